@@ -1,9 +1,9 @@
-"""Measures the Python package beside hiredis and redis-py.
+"""Benchmarks the Python package against hiredis and redis-py.
 
     python bench.py client|cluster|drop-ins|resp|slots|testing [--data DIR]
 
-It needs `quorate`, `hiredis` and `redis` installed. The workloads are those of `quorate-benches gen`, which is run here unless
---data names a directory that has them. Results are lines of JSON, as those of the Rust program beside this one.
+Requires `quorate`, `hiredis` and `redis`. The workloads come from `quorate-benches gen`, which is run unless --data
+names a directory that already has them. Results are JSON lines in the same format as the Rust benchmarks'.
 """
 
 import argparse
@@ -51,9 +51,9 @@ def line(
     theirs: Callable[[], object],
     clock: Callable[[], int] = time.thread_time_ns,
 ) -> None:
-    """Lets the two take turns, in windows of a few milliseconds, and prints the medians and that of the turns' ratios.
+    """Runs both sides alternately in windows of a few milliseconds, and prints the median times and the median ratio.
 
-    Time is what the thread ran, so that other programs do not count. A run of more than a third of a second gets three turns.
+    The default clock is the thread's CPU time, so other programs do not count. Runs over 300 ms get only three pairs.
     """
     gc.collect()
     our_repeats, our_run = repeats(ours)
@@ -61,7 +61,7 @@ def line(
     pairs = 3 if max(our_run, peer_run) > 300_000_000 else PAIRS
     our_times, peer_times = [], []
     for pair in range(pairs):
-        # Each goes first in every other pair, so that neither always finds the caches as the other left them.
+        # Alternate the order, so that neither side always inherits the other's cache state.
         turns = [(our_times, our_repeats, ours), (peer_times, peer_repeats, theirs)]
         for times, runs, call in turns if pair % 2 == 0 else reversed(turns):
             times.append(measure(runs, call, clock) / count)
@@ -79,7 +79,7 @@ def line(
 
 
 def repeats(call: Callable[[], object]) -> tuple[int, float]:
-    """How many runs fill a window, and nanoseconds a run."""
+    """Returns the number of runs that fill a window, and the nanoseconds per run."""
     call()
     run = measure(1, call)
     if run < WINDOW_NS / 10:
@@ -88,7 +88,7 @@ def repeats(call: Callable[[], object]) -> tuple[int, float]:
 
 
 def measure(runs: int, call: Callable[[], object], clock: Callable[[], int] = time.thread_time_ns) -> float:
-    """Nanoseconds a run."""
+    """Returns the nanoseconds per run."""
     start = clock()
     for _ in range(runs):
         call()
@@ -159,7 +159,7 @@ def resp(data: Path) -> None:
 
 
 def drop_ins(data: Path) -> None:
-    """`quorate.compat.hiredis`, called as redis-py calls it, and under redis-py itself."""
+    """Benchmarks `quorate.compat.hiredis`: directly with redis-py's call pattern, and under redis-py itself."""
     for name, (unit, count) in UNITS.items():
         whole = (data / f"{name}.resp").read_bytes()
         for kind, options in {"bytes": {}, "str": {"encoding": "utf-8"}}.items():
@@ -207,7 +207,7 @@ def slots(data: Path) -> None:
         ]:
             compare(f"slot {name} {kind}", peer="redis-py 8.1 key_slot", ours=partial(each, key_slot, given), theirs=theirs)
             compare(f"batch {name} {kind}", peer="redis-py 8.1 key_slot", ours=partial(key_slots, given), theirs=theirs)
-        # The same checksum in the standard library, without the search for a tag: what a call into C costs.
+        # The standard library's CRC, without the hash tag scan, shows the cost of a call into C.
         compare(
             f"slot {name} bytes",
             peer="limit: binascii.crc_hqx",
@@ -228,10 +228,10 @@ def workloads_of_keys(data: Path) -> Iterator[tuple[str, list[bytes]]]:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description="Measures the Python package beside its peers.")
+    parser = argparse.ArgumentParser(description="Benchmarks the Python package against its peers.")
     parser.add_argument("suite", choices=["client", "cluster", "drop-ins", "resp", "slots", "testing"])
     parser.add_argument("--data", type=Path, help="a directory that `quorate-benches gen` has filled")
-    parser.add_argument("--json", action="store_true", help="as always")
+    parser.add_argument("--json", action="store_true", help="has no effect: the output is always JSON")
     args = parser.parse_args()
     suites = {
         "client": lambda _: client(line),

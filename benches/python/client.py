@@ -1,7 +1,7 @@
-"""Clients of a real server, whose port is in `QUORATE_REDIS_PORT`: `quorate.aio` and `quorate.blocking` beside redis-py.
+"""Benchmarks `quorate.aio` and `quorate.blocking` against redis-py, on the real server at `QUORATE_REDIS_PORT`.
 
-A command is a ``GET`` of twenty bytes; so many callers ask at once, each again when it has
-its reply, or one asks in pipelines."""
+Each command is a ``GET`` of a 20-byte value. Either N concurrent callers each send one command at a time, or one
+caller sends pipelines."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ PIPELINE = 100
 
 
 async def callers(get: Callable[[str], Awaitable[object]], count: int) -> None:
-    """Lets so many callers share the commands."""
+    """Splits the commands among `count` concurrent callers."""
 
     async def caller() -> None:
         for _ in range(COMMANDS // count):
@@ -34,7 +34,7 @@ async def callers(get: Callable[[str], Awaitable[object]], count: int) -> None:
 
 
 class Bare(asyncio.Protocol):
-    """Writes a command, and takes whatever comes for its reply."""
+    """The minimal client: writes a command, and treats the next received bytes as its reply."""
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         assert isinstance(transport, asyncio.Transport)
@@ -68,7 +68,7 @@ def client(line: Callable[..., None]) -> None:
     for count in CALLERS:
         pair = run(callers, ours.get, count), run(callers, theirs.get, count)
         line("client", f"asyncio, {count} callers", "command", COMMANDS, PEER, *pair)
-    # What one caller alone cannot do without: to write, to wait, and to read.
+    # The lower bound for a single caller: write, wait and read.
     link = loop.run_until_complete(loop.create_connection(Bare, "127.0.0.1", int(os.environ["QUORATE_REDIS_PORT"])))[1]
     pair = run(callers, ours.get, 1), run(callers, link.get, 1)
     line("client", "asyncio, 1 callers", "command", COMMANDS, "limit: a bare socket", *pair)
@@ -95,7 +95,7 @@ def under_redis_py(line: Callable[..., None]) -> None:
     port = int(os.environ["QUORATE_REDIS_PORT"])
 
     def pipeline(client: redis.Redis) -> Callable[[], object]:
-        client.set("k", "v" * 20)  # It connects, and takes the reader that is installed.
+        client.set("k", "v" * 20)  # Connects now, with the reader that is currently installed.
 
         def run() -> object:
             pipe = client.pipeline(transaction=False)

@@ -1,9 +1,7 @@
-"""What a client of a cluster does between its user and its sockets, beside redis-py: its own methods, with no server behind
-them.
+"""Benchmarks cluster routing against redis-py's own methods, without a server.
 
-`slot lookup` is from a key to the node that serves it; `shards of 100` reads what a node tells of a hundred shards, from the
-bytes to a map that can be asked; `plan 10,000` splits an `MGET` of so many keys into the commands for each node, and `group
-10,000` the keys alone."""
+`slot lookup` maps a key to its node. `shards of 100` parses the topology reply of 100 shards, from bytes to a slot map.
+`plan 10,000` splits an `MGET` of 10,000 keys into commands for each node. `group 10,000` only groups the keys."""
 
 from __future__ import annotations
 
@@ -24,7 +22,7 @@ REDIS = "redis-py 8.1"
 
 
 class Nodes(NodesManager):
-    """redis-py's map, asked for from a node that answers at once. Connections to the others are left out."""
+    """redis-py's slot map, loaded from a mock node that replies immediately. It opens no connections."""
 
     def __init__(self, slots: bytes) -> None:
         self.slots = slots

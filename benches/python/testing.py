@@ -1,4 +1,4 @@
-"""The door of `quorate.testing`, beside the TCP server of fakeredis. Both run on a thread of the client's process."""
+"""Benchmarks the TCP servers of `quorate.testing` and fakeredis. Both run on a thread in the client's process."""
 
 import sys
 import threading

@@ -1,5 +1,6 @@
-//! Clients of a real server, whose port is in `QUORATE_REDIS_PORT`: `quorate-tokio` beside redis-rs' multiplexed connection, each in a runtime of one
-//! thread. A command is a `GET` of twenty bytes; so many callers ask at once, each again when it has its reply, or one asks in pipelines.
+//! Benchmarks `quorate-tokio` against redis-rs' multiplexed connection, on a single-threaded runtime and the real
+//! server at `QUORATE_REDIS_PORT`. Each command is a `GET` of a 20-byte value. Either N concurrent callers each send
+//! one command at a time, or one caller sends pipelines.
 
 use quorate_tokio::Redis;
 use redis::aio::MultiplexedConnection;
@@ -14,7 +15,7 @@ const COMMANDS: usize = 2_000;
 const PIPELINE: usize = 100;
 const PEER: &str = "redis 1.8 (redis-rs), multiplexed";
 
-/// Lets so many callers share the commands.
+/// Splits the commands among `count` concurrent callers.
 fn callers<F: Future<Output = ()> + Send + 'static>(runtime: &Runtime, count: usize, caller: impl Fn(usize) -> F) {
     runtime.block_on(async {
         let tasks: Vec<_> = (0..count).map(|_| tokio::spawn(caller(COMMANDS / count))).collect();
@@ -61,7 +62,7 @@ pub(crate) fn run() {
         line("client", &format!("{count} callers"), "command", PEER, &found);
     }
 
-    // What one caller alone cannot do without: to write, to wait, and to read.
+    // The lower bound for a single caller: write, wait and read.
     let mut socket = runtime
         .block_on(TcpStream::connect(format!("127.0.0.1:{port}")))
         .expect("a server");

@@ -1,7 +1,8 @@
-//! Measures the core beside its peers in Rust, and writes the workloads that the programs in `python/` and `js/` measure with.
+//! Benchmarks the core against its Rust peers, and generates the workloads for the programs in `python/` and `js/`.
 //!
-//! Results are lines of JSON: `suite`, `workload`, `language`, `peer`, `ours_ns` and `peer_ns` (a unit of work, medians), `ratio`
-//! (ours divided by the peer's, the median of pairs) and `unit`. A peer `limit: ...` is no peer but what the machine can do.
+//! Results are JSON lines with `suite`, `workload`, `language`, `peer`, `ours_ns` and `peer_ns` (median times per unit
+//! of work), `ratio` (our time divided by the peer's, the median over all pairs) and `unit`. A peer named `limit: ...`
+//! is a lower bound for this machine, not a library.
 
 mod client;
 mod cluster;

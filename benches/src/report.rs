@@ -1,25 +1,25 @@
-//! Measuring in pairs, and saying what came out.
+//! Paired measurements and their output.
 //!
-//! A machine that does other work too is faster at one moment than at the next, by more than what two programs differ. So the
-//! two take turns in windows of a few milliseconds, each turn gives a ratio, and the median of the ratios is the result. Time
-//! is the time that the thread ran.
+//! On a shared machine, speed varies over time by more than the difference between two programs. So the two alternate
+//! in windows of a few milliseconds, each pair gives a ratio, and the result is the median ratio. Times are the
+//! thread's CPU time.
 
 use std::time::Duration;
 
 use cpu_time::ThreadTime;
 
-/// How long one turn lasts at least.
+/// The target duration of one measurement.
 const WINDOW: Duration = Duration::from_millis(3);
 const PAIRS: usize = 21;
-/// When one run takes longer than this, three pairs must do, and one when it takes ten times as long.
+/// If one run takes longer than this, only three pairs are measured. At ten times this, only one is.
 const SLOW: Duration = Duration::from_millis(300);
 
-/// What came out of a comparison.
+/// The result of a comparison.
 pub(crate) struct Comparison {
-    /// Nanoseconds a unit, the medians.
+    /// The median nanoseconds per unit, as is `peer`.
     pub(crate) ours: f64,
     pub(crate) peer: f64,
-    /// Ours divided by the peer's: the median of the pairs.
+    /// Our time divided by the peer's: the median over all pairs.
     pub(crate) ratio: f64,
 }
 
@@ -34,7 +34,7 @@ pub(crate) fn compare(units: usize, mut ours: impl FnMut(), mut peer: impl FnMut
     };
     let (mut our_times, mut peer_times, mut ratios) = (Vec::new(), Vec::new(), Vec::new());
     for pair in 0..pairs {
-        // Each goes first in every other pair, so that neither always finds the caches as the other left them.
+        // Alternate the order, so that neither side always inherits the other's cache state.
         let mut turn = |first: bool| {
             if first == (pair % 2 == 0) {
                 our_times.push(time(our_repeats, &mut ours) / units as f64);
@@ -53,7 +53,7 @@ pub(crate) fn compare(units: usize, mut ours: impl FnMut(), mut peer: impl FnMut
     }
 }
 
-/// How many runs fill a window, and how long one took.
+/// Returns the number of runs that fill a window, and the duration of one run.
 fn repeats(run: &mut impl FnMut()) -> (u32, Duration) {
     // The first run fills caches, buffers and the branch predictor.
     run();
@@ -70,7 +70,7 @@ fn repeats(run: &mut impl FnMut()) -> (u32, Duration) {
     }
 }
 
-/// Nanoseconds a run.
+/// Returns the nanoseconds per run.
 fn time(repeats: u32, run: &mut impl FnMut()) -> f64 {
     let start = ThreadTime::now();
     (0..repeats).for_each(|_| run());
@@ -82,7 +82,7 @@ pub(crate) fn median(mut numbers: Vec<f64>) -> f64 {
     numbers[numbers.len() / 2]
 }
 
-/// Prints what a comparison gave, as one line of JSON. Names are plain words, so that quoting them is all that JSON asks for.
+/// Prints a comparison as one line of JSON. The names are plain text, so `Debug` quoting gives valid JSON.
 pub(crate) fn line(suite: &str, workload: &str, unit: &str, peer: &str, found: &Comparison) {
     let Comparison {
         ours,

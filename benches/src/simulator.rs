@@ -1,8 +1,8 @@
-//! The simulator: events a second, and how long it takes to go to any moment of a run.
+//! Benchmarks the simulator: the time per event, and the time to seek to any point of a run.
 //!
-//! There is no peer that does the same. What bounds a run is the work of the machines themselves: `limit: the machines alone` is a
-//! group of as many nodes that get ticks, commands and messages from a queue, without a clock, a network, disks, clients, or anybody
-//! who looks whether all holds. What bounds a seek is the copy that is restored and the events from there on.
+//! No peer does the same. The lower bound of a run is the work of the state machines. `limit: the machines alone` is a
+//! group of the same size that gets ticks, commands and messages from a queue, without a clock, network, disks, clients
+//! or invariant checks. The lower bound of a seek is restoring a checkpoint and replaying the events after it.
 
 use std::collections::VecDeque;
 
@@ -13,7 +13,7 @@ use quorate_simulator::{Config, Kind, Storm, World};
 use crate::report::{Comparison, compare, line};
 
 const EVENTS: usize = 10_000;
-/// As many events lie between two copies that a world keeps of itself, as long as there are few of them.
+/// The number of events between two checkpoints of a world, as long as it has few checkpoints.
 const INTERVAL: u64 = 128;
 const SEEKS: usize = 1_000;
 const NODES: u64 = 5;
@@ -33,14 +33,14 @@ pub(crate) fn run() {
     seeks();
 }
 
-/// A Raft group of five, unless something else is said.
+/// Returns a world with a Raft group of five nodes, the default.
 fn world(watched: bool) -> World {
     let config = Config {
         clients: 3,
         loss: 10_000,
         ..Config::default()
     };
-    World::watched(config, watched).expect("a config of ours")
+    World::watched(config, watched).expect("a valid config")
 }
 
 fn forward(watched: bool) {
@@ -50,10 +50,10 @@ fn forward(watched: bool) {
     assert!(world.violations().is_empty() && world.leader().is_some());
 }
 
-/// What a soak does: worlds of all sizes, with faults.
+/// Benchmarks the work of a soak test: worlds of all sizes, with random faults.
 fn storms(limit: &str) {
     let storms: Vec<Storm> = (1..=20).map(|seed| Storm::new(Kind::Raft, seed)).collect();
-    let run = |storm: &Storm| storm.run().expect("a config of ours").events;
+    let run = |storm: &Storm| storm.run().expect("a valid config").events;
     let events: u64 = storms.iter().map(run).sum();
     let ours = || assert_eq!(storms.iter().map(run).sum::<u64>(), events);
     let found = compare(events as usize, ours, || alone(events as usize));
@@ -66,9 +66,9 @@ fn seeks() {
     world.seek_event(EVENTS as u64);
     let event = nanoseconds(start) / EVENTS as f64;
 
-    let anywhere = seek(&mut world, |place| place % EVENTS as u64);
-    // To where a copy was made: nothing is left to do from there on.
-    let to_copies = seek(&mut world, |place| place % (EVENTS as u64 / INTERVAL) * INTERVAL);
+    let anywhere = seek(&mut world, |index| index % EVENTS as u64);
+    // Seek exactly to checkpoints, so that no events are replayed.
+    let to_copies = seek(&mut world, |index| index % (EVENTS as u64 / INTERVAL) * INTERVAL);
     for (name, share) in [("median", 0.5), ("p95", 0.95)] {
         let ours = at(&anywhere, share);
         let peer = at(&to_copies, 0.5) + share * INTERVAL as f64 * event;
@@ -89,19 +89,19 @@ fn seeks() {
     }
 }
 
-/// How long each of many seeks took, the shortest first.
-fn seek(world: &mut World, place_of: impl Fn(u64) -> u64) -> Vec<f64> {
+/// Returns the durations of many seeks in nanoseconds, shortest first.
+fn seek(world: &mut World, index_of: impl Fn(u64) -> u64) -> Vec<f64> {
     let mut random = 1_u64;
     let mut times = Vec::new();
     for _ in 0..SEEKS {
         random = random
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
-        let place = place_of(random >> 33);
+        let index = index_of(random >> 33);
         let start = ThreadTime::now();
-        world.seek_event(place);
+        world.seek_event(index);
         times.push(nanoseconds(start));
-        assert_eq!(world.event_count(), place);
+        assert_eq!(world.event_count(), index);
     }
     times.sort_by(f64::total_cmp);
     times
@@ -115,10 +115,10 @@ fn nanoseconds(start: ThreadTime) -> f64 {
     start.elapsed().as_secs_f64() * 1e9
 }
 
-/// As many events, of the nodes alone: a tick, a message that arrives or a write that is durable is one each.
+/// Runs `events` events on the nodes alone. A tick, a delivered message and a completed write each count as one.
 fn alone(events: usize) {
     let ids: Vec<u64> = (1..=NODES).collect();
-    let node = |&id: &u64| Node::new(raft::Config::new(id, id), Stored::group(&ids)).expect("a config of ours");
+    let node = |&id: &u64| Node::new(raft::Config::new(id, id), Stored::group(&ids)).expect("a valid config");
     let mut group = Alone {
         nodes: ids.iter().map(node).collect(),
         messages: VecDeque::new(),
@@ -126,10 +126,10 @@ fn alone(events: usize) {
     };
     let mut command = 0_u64;
     while group.events < events {
-        for place in 0..group.nodes.len() {
-            group.nodes[place].tick().expect("a node that runs");
+        for index in 0..group.nodes.len() {
+            group.nodes[index].tick().expect("a running node");
             group.events += 1;
-            group.drain(place);
+            group.drain(index);
         }
         if let Some(leader) = group
             .nodes
@@ -143,10 +143,10 @@ fn alone(events: usize) {
             group.drain(leader);
         }
         while let Some(message) = group.messages.pop_front() {
-            let place = message.to as usize - 1;
-            group.nodes[place].step(message).expect("a message of ours");
+            let index = message.to as usize - 1;
+            group.nodes[index].step(message).expect("a valid message");
             group.events += 1;
-            group.drain(place);
+            group.drain(index);
         }
     }
     assert!(command > 0);
@@ -159,18 +159,18 @@ struct Alone {
 }
 
 impl Alone {
-    /// Does what a node says.
-    fn drain(&mut self, place: usize) {
-        while let Some(output) = self.nodes[place].poll() {
+    /// Processes a node's outputs.
+    fn drain(&mut self, index: usize) {
+        while let Some(output) = self.nodes[index].poll() {
             match output {
                 Output::Send(message) => self.messages.push_back(message),
                 Output::Persist { ticket, .. } => {
-                    self.nodes[place].persisted(ticket).expect("a ticket that is open");
+                    self.nodes[index].persisted(ticket).expect("a pending ticket");
                     self.events += 1;
                 }
                 Output::Apply(entries) => {
                     let last = entries.last().map_or(0, |entry| entry.index);
-                    self.nodes[place].applied(last).expect("entries to apply");
+                    self.nodes[index].applied(last).expect("entries to apply");
                 }
                 _ => {}
             }

@@ -1,8 +1,8 @@
-//! Slot hashing beside the CRC crates that clients of a cluster use.
+//! Benchmarks slot hashing against the CRC crates that cluster clients use.
 //!
-//! Three tasks: `crc` is the checksum alone; `slot` is what a client asks for, the tag found and the slot computed, where each
-//! peer is given the tag scan that clients write; `batch` is `slot` for all keys by one call of ours. Keys are many and
-//! differ, so that their work may overlap as it does in a client.
+//! There are three tasks. `crc` is the checksum alone. `slot` finds the hash tag and computes the slot; each peer gets
+//! the tag scan that clients usually write. `batch` is `slot` for all keys in one Quorate call. There are many
+//! different keys, so the CPU can overlap their work as it does in a client.
 
 use std::hint::black_box;
 
@@ -39,14 +39,14 @@ pub(crate) fn run() {
         });
         workload.slot("redis-protocol 6 redis_keyslot", redis_protocol::redis_keyslot);
         workload.limit();
-        // What a CPU without the best kernel's features gets.
+        // The fallbacks for CPUs that lack the best kernel's features.
         for kernel in Kernel::available().filter(|&kernel| kernel != Kernel::best()) {
             workload.kernel(kernel);
         }
     }
 }
 
-/// The tag as client libraries look for it.
+/// Returns the hash tag or the whole key, found as client libraries do.
 #[inline]
 fn tag(key: &[u8]) -> &[u8] {
     let Some(open) = key.iter().position(|&byte| byte == b'{') else {
@@ -96,7 +96,7 @@ impl Workload<'_> {
         self.line("batch", peer, &compare(self.keys.len(), batch, || self.each(theirs)));
     }
 
-    /// The least that any checksum does: read each byte once.
+    /// Compares with the lower bound of any checksum: reading each byte once.
     fn limit(&self) {
         let read = |key: &[u8]| {
             let (words, rest) = key.as_chunks::<8>();

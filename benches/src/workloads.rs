@@ -1,12 +1,12 @@
-//! The workloads, made from a seed: the same bytes in every language and at every run.
+//! The workloads. They are generated from fixed seeds, so every language and every run gets the same bytes.
 //!
-//! | name | bytes | what | unit |
+//! | name | bytes | contents | unit |
 //! |---|---|---|---|
 //! | w1 | 50 KB | 10,000 replies `+OK` | reply |
 //! | w2 | 230 KB | 10,000 bulk strings of 16 bytes | reply |
 //! | w3 | 3.9 MB | one array of 100,000 bulk strings of 32 bytes | element |
 //! | w4 | 13.1 MB | 200 bulk strings of 64 KiB | reply |
-//! | w5 | 1.2 MB | 20 maps as `CLUSTER SHARDS` answers in RESP3, of 89,600 leaves | leaf |
+//! | w5 | 1.2 MB | 20 `CLUSTER SHARDS` replies in RESP3, with 89,600 leaves in total | leaf |
 //! | w6 | 1.2 MB | 100,000 integers of 1 to 18 digits | reply |
 //! | w7 | 9.9 MB | 100,000 commands `SET key:N VALUE` of 64 bytes, to be encoded | command |
 
@@ -18,10 +18,10 @@ use std::path::Path;
 pub(crate) struct Replies {
     pub(crate) name: &'static str,
     pub(crate) bytes: Vec<u8>,
-    /// How many units of work it is, and what one is called.
+    /// The number of units of work, each of which is called `unit`.
     pub(crate) units: usize,
     pub(crate) unit: &'static str,
-    /// Whether it takes a decoder of RESP3.
+    /// Whether it requires a RESP3 decoder.
     pub(crate) resp3: bool,
 }
 
@@ -56,13 +56,13 @@ pub(crate) fn commands() -> Vec<[String; 2]> {
     (0..100_000).map(|n| [format!("key:{n}"), random.text(64)]).collect()
 }
 
-/// Keys to hash. They fit the first cache.
+/// Keys to hash. They fit in the L1 cache.
 pub(crate) struct Keys {
     pub(crate) name: String,
     pub(crate) keys: Vec<Vec<u8>>,
 }
 
-/// Keys of one length each, of lengths as they occur, and with a tag.
+/// Returns sets of keys: of fixed lengths, of realistic mixed lengths, and with hash tags.
 pub(crate) fn keys() -> Vec<Keys> {
     let mut random = Random(16);
     let mut workloads = Vec::new();
@@ -91,22 +91,22 @@ pub(crate) fn keys() -> Vec<Keys> {
     workloads
 }
 
-/// A cluster of a hundred shards, each with two replicas, and keys that are all over it.
+/// A cluster of 100 shards with two replicas each, and keys spread across it.
 pub(crate) struct Cluster {
     pub(crate) nodes: Vec<ShardNodes>,
-    /// The answer to `CLUSTER SHARDS` in RESP2.
+    /// The reply to `CLUSTER SHARDS` in RESP2.
     pub(crate) shards: Vec<u8>,
-    /// The answer to `CLUSTER SLOTS` in RESP2.
+    /// The reply to `CLUSTER SLOTS` in RESP2.
     pub(crate) slots: Vec<u8>,
-    /// 10,000 of them.
+    /// 10,000 keys.
     pub(crate) keys: Vec<String>,
 }
 
 /// A shard of a [`Cluster`].
 pub(crate) struct ShardNodes {
-    /// The first slot and the last.
+    /// The first and last slot.
     pub(crate) slots: (u16, u16),
-    /// Where its nodes are, the primary before its replicas.
+    /// The addresses of its nodes, primary first.
     pub(crate) addresses: Vec<(String, u16)>,
 }
 
@@ -148,7 +148,7 @@ pub(crate) fn cluster() -> Cluster {
     cluster
 }
 
-/// A node as `CLUSTER SHARDS` has it in RESP2.
+/// Appends a node in the RESP2 format of `CLUSTER SHARDS`.
 fn push_node(out: &mut Vec<u8>, id: &str, ip: &str, port: u16, offset: u64, replica: bool) {
     push(out, "*14\r\n".into());
     push_bulk(out, "id");
@@ -167,9 +167,12 @@ fn push_node(out: &mut Vec<u8>, id: &str, ip: &str, port: u16, offset: u64, repl
     push_bulk(out, "online");
 }
 
-/// Writes w1.resp to w6.resp; w7.txt, a command a line, its arguments separated by one space; keys.txt, where a line that
-/// begins with `# ` names the workload of the keys that follow, one a line; and of a cluster cluster-shards.resp, cluster-slots.resp
-/// and cluster-keys.txt, a key a line.
+/// Writes the workloads to `dir`:
+///
+/// - `w1.resp` to `w6.resp`.
+/// - `w7.txt`: one command per line, with arguments separated by one space.
+/// - `keys.txt`: one key per line. A line that starts with `# ` names the workload of the keys that follow.
+/// - `cluster-shards.resp`, `cluster-slots.resp`, and `cluster-keys.txt` with one key per line.
 pub(crate) fn write(dir: &Path) -> io::Result<()> {
     fs::create_dir_all(dir)?;
     for workload in replies() {
@@ -209,7 +212,7 @@ fn integers(count: usize) -> Vec<u8> {
     (0..count).map(integer).collect::<String>().into_bytes()
 }
 
-/// Replies of so many shards, each of six slot ranges and four nodes: 70 leaves.
+/// Generates `CLUSTER SHARDS` replies. Each shard has six slot ranges and four nodes, which makes 70 leaves.
 fn shards(replies: usize, shards: usize) -> Vec<u8> {
     let mut random = Random(5);
     let mut out = Vec::new();
@@ -255,11 +258,11 @@ fn push_bulk(out: &mut Vec<u8>, text: &str) {
     push(out, format!("${}\r\n{text}\r\n", text.len()));
 }
 
-/// Numbers that look random, by SplitMix64 (Steele, Lea, Flood 2014).
+/// The SplitMix64 pseudorandom generator (Steele, Lea, Flood 2014).
 pub(crate) struct Random(pub(crate) u64);
 
 impl Random {
-    /// Below `end`. The slight bias of a modulo matters to no workload.
+    /// Returns a number below `end`. The slight modulo bias does not matter here.
     pub(crate) fn below(&mut self, end: u64) -> u64 {
         self.0 = self.0.wrapping_add(0x9E37_79B9_7F4A_7C15);
         let z = (self.0 ^ self.0 >> 30).wrapping_mul(0xBF58_476D_1CE4_E5B9);
@@ -267,7 +270,7 @@ impl Random {
         (z ^ z >> 31) % end
     }
 
-    /// Letters and digits.
+    /// Returns `len` random letters and digits.
     pub(crate) fn text(&mut self, len: usize) -> String {
         const ALPHABET: &[u8] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
         (0..len).map(|_| ALPHABET[self.below(62) as usize] as char).collect()

@@ -1,4 +1,4 @@
-"""Writes the reference of the installed wheel into the folder that is named."""
+"""Generates the API reference of the installed wheel. Usage: python.py OUTPUT_FOLDER"""
 
 import __future__
 
@@ -16,14 +16,14 @@ import pdoc.render
 import quorate
 
 modules = [importlib.import_module(found.name) for found in pkgutil.walk_packages(quorate.__path__, "quorate.")]
-# Classes name their public module as their own. The texts of their fields are found only where they are written.
+# Classes set `__module__` to their public module, but pdoc finds field docstrings only in the defining module.
 for module in modules:
     source = inspect.getsource(module) if str(module.__file__).endswith(".py") else ""
     for name, value in inspect.getmembers(module, inspect.isclass):
         if f"\nclass {name}(" in source or f"\nclass {name}:" in source:
             value.__module__ = module.__name__
 
-# What is written in Rust has its types in the stub only, so the stub's classes and functions take its place.
+# The extension module's type annotations exist only in its stub, so document the stub's classes and functions instead.
 native = sys.modules["quorate._quorate"]
 stub = ModuleType("quorate._stub")
 sys.modules[stub.__name__] = stub
@@ -52,7 +52,7 @@ for module in (module for module in modules if "._" not in module.__name__):
             made.__module__, made.__name__, made.__qualname__ = module.__name__, name, name
             setattr(module, name, made)
 
-# Modules are found twice, inherited fields have no source, and some annotations are shown as they are written.
+# Expected warnings: modules are found twice, inherited fields have no source, and some annotations stay unevaluated.
 warnings.filterwarnings("ignore", "The module specification|Error parsing type annotation|Cannot determine where")
 pdoc.render.configure(show_source=False)
 pdoc.pdoc(

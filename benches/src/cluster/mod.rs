@@ -1,9 +1,9 @@
-//! What a client of a cluster does between its user and its sockets, beside redis-rs.
+//! Benchmarks cluster routing against redis-rs, without sockets.
 //!
-//! `slot lookup` is from a key to the node that serves it; `shards of 100` reads the answer to `CLUSTER SHARDS` of a hundred shards
-//! with two replicas each, from its bytes to a map; `plan 10,000` splits an `MGET` of so many keys by slot, and `group 10,000` does
-//! that with the keys alone. redis-rs says little of its own in public, so that each row names what of it is measured: functions that
-//! it has, or its whole client with connections that live in memory, beside as much of ours.
+//! `slot lookup` maps a key to its node. `shards of 100` parses a `CLUSTER SHARDS` reply of 100 shards with two
+//! replicas each, from bytes to a slot map. `plan 10,000` splits an `MGET` of 10,000 keys by slot, and `group 10,000`
+//! only groups the keys. Little of redis-rs' routing is public, so each row names the part that is measured: individual
+//! functions, or the whole client over in-memory connections. Our side does the equivalent work.
 
 mod without_sockets;
 
@@ -39,9 +39,9 @@ pub(crate) fn run() {
 struct Bench {
     cluster: Cluster,
     map: SlotMap,
-    /// The same of redis-rs.
+    /// redis-rs' equivalent of `map`.
     topology: ClusterTopology,
-    /// Of each key.
+    /// The hash slot of each key.
     slots: Vec<u16>,
 }
 
@@ -52,7 +52,7 @@ impl Bench {
             let node = self.map.node_for_key(key.as_bytes())?;
             Some(node.address.as_ref()?.port)
         };
-        // Its slots do not say their number: it is looked up by one that is known, beside the slot that it computes.
+        // redis-rs' `Slot` does not expose its number. So compute the slot, but look up a precomputed one.
         let their_port = |key: &String, slot: u16| {
             black_box(Slot::for_key(key));
             Some(self.topology.shard_for_slot(slot)?.primary().port())
@@ -85,7 +85,7 @@ impl Bench {
         let bytes = &self.cluster.shards;
         let mut decoder = Decoder::default();
         let mut ours = || _ = black_box(read_shards(&mut decoder, black_box(bytes)));
-        // It asks for CLUSTER SLOTS, and reads that in private; but a value it needs first, of either.
+        // redis-rs uses CLUSTER SLOTS and its map parser is private. Measure only RESP decoding, which it needs first.
         let theirs = || _ = black_box(redis::parse_redis_value(black_box(bytes)).expect("a value"));
         let found = compare(1, &mut ours, theirs);
         let peer = "redis 1.8 parse_redis_value: no map yet";
@@ -103,7 +103,7 @@ impl Bench {
             .collect();
         let keys = self.cluster.keys.len();
         let mut reads = ReadRouter::new(ReadPolicy::Primary, 1);
-        // All but the sockets: the commands as bytes, and one reply of theirs.
+        // Everything except I/O: plan, encode the commands, and merge their replies.
         let mut out = Vec::new();
         let ours = || {
             let plan = plan(black_box(&argv), &self.map, &mut reads).expect("a plan");
@@ -128,7 +128,7 @@ impl Bench {
 
         let mut reads = ReadRouter::new(ReadPolicy::Primary, 1);
         let ours = || _ = black_box(plan(black_box(&argv), &self.map, &mut reads).expect("a plan"));
-        self.beside_the_limit("plan 10,000", ours);
+        self.against_lower_bound("plan 10,000", ours);
     }
 
     fn group(&self) {
@@ -156,11 +156,11 @@ impl Bench {
             peer,
             &compare(keys.len(), ours, theirs),
         );
-        self.beside_the_limit("group 10,000", ours);
+        self.against_lower_bound("group 10,000", ours);
     }
 
-    /// Beside the slots of the keys, which is a CRC of all their bytes.
-    fn beside_the_limit(&self, workload: &str, ours: impl FnMut()) {
+    /// Compares with the lower bound of computing the keys' slots, which is a CRC of all their bytes.
+    fn against_lower_bound(&self, workload: &str, ours: impl FnMut()) {
         let keys = &self.cluster.keys;
         let mut slots = vec![0; keys.len()];
         let limit = || {

@@ -1,4 +1,4 @@
-//! redis-rs's client of a cluster over connections that live in memory, as its own tests have it.
+//! redis-rs' cluster client over in-memory connections, as in its own tests.
 
 use std::sync::OnceLock;
 use std::time::Duration;
@@ -6,7 +6,7 @@ use std::time::Duration;
 use redis::cluster::{ClusterClient, ClusterConnection, Connect};
 use redis::{ConnectionLike, IntoConnectionInfo, RedisResult, Value, parse_redis_value};
 
-/// The answer to `CLUSTER SLOTS`.
+/// The reply to `CLUSTER SLOTS`.
 static SLOTS: OnceLock<Vec<u8>> = OnceLock::new();
 
 pub(super) fn cluster_connection(slots: &[u8]) -> ClusterConnection<Memory> {

@@ -1,28 +1,29 @@
-//! The Raft node beside raft-rs: whole groups in one process, messages handed over as they are.
+//! Benchmarks the Raft node against raft-rs. Whole groups run in one process, and messages are not serialized.
 //!
-//! In a pass every node takes what came for it and does all that it has to do: a group has settled when a pass finds nothing
-//! to do. Writing is keeping in memory, done at once; applying is counting. So a commit is an entry that all nodes have
-//! applied. Both sides drop what all have applied once a run is over, in the time that is measured.
+//! In one pass, every node processes its inbox and all its outputs. A group has settled when a pass finds no work.
+//! Persisting is an immediate write to memory, and applying only counts entries. A commit is an entry that all nodes
+//! have applied. Both sides compact their logs at the end of each run, within the measured time.
 //!
-//! The commands are of 64 bytes. `settle` waits for each batch before the next; `pipelined` makes one pass a batch.
+//! Commands are 64 bytes long. `settle` waits for each batch before proposing the next. `pipelined` makes one pass per
+//! batch.
 
 mod ours;
 mod theirs;
 
 use crate::report::{compare, line};
 
-/// The entries of one run: the groups drop their logs then.
+/// The number of entries per run, after which the groups compact their logs.
 const COMMANDS: usize = 4096;
 const COMMAND: [u8; 64] = [b'x'; 64];
 const ROUNDS: usize = 256;
 
-/// How a group is made.
+/// The configuration of a group.
 #[derive(Clone, Copy)]
 struct Settings {
     nodes: u64,
     pre_vote: bool,
     check_quorum: bool,
-    /// What is appended in one go leaves in one message: `coalesce_appends` here, `batch_append` there.
+    /// Whether consecutive appends share one message: `coalesce_appends` in Quorate, `batch_append` in raft-rs.
     coalesce: bool,
 }
 
@@ -37,42 +38,42 @@ const COALESCED: Settings = Settings {
     ..THREE
 };
 
-/// Some nodes, and the messages between them. Nodes are counted from 0.
+/// A group of nodes, indexed from 0, and the messages between them.
 trait Group {
     fn new(settings: Settings) -> Self;
     fn campaign(&mut self, node: usize);
     fn propose(&mut self, node: usize);
-    /// As many commands in one call.
+    /// Proposes `commands` entries in one call.
     fn propose_batch(&mut self, node: usize, commands: usize);
     fn tick(&mut self, node: usize);
     fn read(&mut self, node: usize, context: u64);
-    /// Every node takes what came for it. Says whether there was anything to do.
+    /// Lets every node process its inbox and outputs. Returns whether there was any work.
     fn pass(&mut self) -> bool;
-    /// Drops what every node has applied.
+    /// Drops the applied entries from every log.
     fn compact(&mut self);
-    /// How many entries the nodes have applied, all counted.
+    /// Returns the number of applied entries, summed over all nodes.
     fn applied(&self) -> u64;
-    /// How many reads were answered.
+    /// Returns the number of completed reads.
     fn reads(&self) -> u64;
-    fn leads(&self, node: usize) -> bool;
+    fn is_leader(&self, node: usize) -> bool;
 
     fn settle(&mut self) {
         while self.pass() {}
     }
 
-    fn led(settings: Settings) -> Self
+    fn with_leader(settings: Settings) -> Self
     where
         Self: Sized,
     {
         let mut group = Self::new(settings);
         group.campaign(0);
         group.settle();
-        assert!(group.leads(0));
+        assert!(group.is_leader(0));
         group
     }
 }
 
-/// How commands come in.
+/// How commands are proposed.
 #[derive(Clone, Copy)]
 struct Load {
     batch: usize,
@@ -114,8 +115,8 @@ pub(crate) fn run() {
     }
 }
 
-/// What is compared: ours that lets what is proposed in one go leave in one message, with theirs as it comes and with theirs
-/// that merges messages; and both with a message for each proposal.
+/// The compared configurations: Quorate with coalescing against raft-rs with its defaults and with `batch_append`, and
+/// both with one message per proposal.
 const PAIRS: [(&str, Settings, &str, Settings); 3] = [
     ("coalesced", COALESCED, "raft-rs 0.7", THREE),
     ("coalesced", COALESCED, "raft-rs 0.7 batch_append", COALESCED),
@@ -131,8 +132,8 @@ fn commits(load: Load) {
     let way = if pipelined { "pipelined" } else { "settle" };
     let call = if one_call { "in one call" } else { "one by one" };
     for (how, ours, peer, theirs) in PAIRS {
-        let mut ours = ours::Nodes::led(ours);
-        let mut theirs = theirs::Nodes::led(theirs);
+        let mut ours = ours::Nodes::with_leader(ours);
+        let mut theirs = theirs::Nodes::with_leader(theirs);
         let found = compare(COMMANDS, || commit(&mut ours, load), || commit(&mut theirs, load));
         line("raft", &format!("{way}, {batch} {call}, {how}"), "commit", peer, &found);
     }
@@ -158,28 +159,28 @@ fn commit(group: &mut impl Group, load: Load) {
 }
 
 fn elections(settings: Settings) {
-    let mut ours = ours::Nodes::led(settings);
-    let mut theirs = theirs::Nodes::led(settings);
+    let mut ours = ours::Nodes::with_leader(settings);
+    let mut theirs = theirs::Nodes::with_leader(settings);
     let found = compare(ROUNDS, || elect(&mut ours, settings), || elect(&mut theirs, settings));
     let ask = if settings.pre_vote { " with pre-vote" } else { "" };
     let workload = format!("election of {}{ask}", settings.nodes);
     line("raft", &workload, "election", "raft-rs 0.7", &found);
 }
 
-/// One node after the other becomes the leader, and all apply its first entry.
+/// Elects each node in turn. All nodes apply each new leader's first entry.
 fn elect(group: &mut impl Group, settings: Settings) {
     let before = group.applied();
     for round in 1..=ROUNDS {
         let node = round % settings.nodes as usize;
-        // Whoever leads already does not stand.
-        let node = if group.leads(node) {
+        // The current leader cannot campaign.
+        let node = if group.is_leader(node) {
             (node + 1) % settings.nodes as usize
         } else {
             node
         };
         group.campaign(node);
         group.settle();
-        assert!(group.leads(node));
+        assert!(group.is_leader(node));
     }
     assert_eq!(group.applied() - before, settings.nodes * ROUNDS as u64);
     group.compact();
@@ -190,8 +191,8 @@ fn heartbeats() {
         check_quorum: true,
         ..COALESCED
     };
-    let mut ours = ours::Nodes::led(settings);
-    let mut theirs = theirs::Nodes::led(settings);
+    let mut ours = ours::Nodes::with_leader(settings);
+    let mut theirs = theirs::Nodes::with_leader(settings);
     let found = compare(ROUNDS, || beat(&mut ours), || beat(&mut theirs));
     line("raft", "heartbeat with quorum check", "round", "raft-rs 0.7", &found);
 }
@@ -201,12 +202,12 @@ fn beat(group: &mut impl Group) {
         group.tick(0);
         group.settle();
     }
-    assert!(group.leads(0));
+    assert!(group.is_leader(0));
 }
 
 fn read_indices(reads: usize) {
-    let mut ours = ours::Nodes::led(COALESCED);
-    let mut theirs = theirs::Nodes::led(COALESCED);
+    let mut ours = ours::Nodes::with_leader(COALESCED);
+    let mut theirs = theirs::Nodes::with_leader(COALESCED);
     let (mut our_context, mut their_context) = (0, 0);
     let found = compare(
         ROUNDS * reads,

@@ -1,4 +1,4 @@
-//! A group of ours.
+//! A group of Quorate nodes.
 
 use quorate::raft::{Config, Entry, HardState, Message, Node, Output, Role, Stored};
 
@@ -13,7 +13,7 @@ pub(super) struct Nodes {
 struct Member {
     node: Node,
     inbox: Vec<Message>,
-    /// What would be on a disk.
+    /// With `stored`, the in-memory substitute for a disk.
     hard_state: HardState,
     stored: Vec<Entry>,
 }
@@ -29,7 +29,7 @@ impl Group for Nodes {
                 ..Config::new(id, id)
             };
             Member {
-                node: Node::new(config, Stored::group(&ids)).expect("a config of ours"),
+                node: Node::new(config, Stored::group(&ids)).expect("a valid config"),
                 inbox: Vec::new(),
                 hard_state: HardState::default(),
                 stored: Vec::new(),
@@ -43,7 +43,7 @@ impl Group for Nodes {
     }
 
     fn campaign(&mut self, node: usize) {
-        self.members[node].node.campaign().expect("a node that runs");
+        self.members[node].node.campaign().expect("a running node");
     }
 
     fn propose(&mut self, node: usize) {
@@ -56,7 +56,7 @@ impl Group for Nodes {
     }
 
     fn tick(&mut self, node: usize) {
-        self.members[node].node.tick().expect("a node that runs");
+        self.members[node].node.tick().expect("a running node");
     }
 
     fn read(&mut self, node: usize, context: u64) {
@@ -66,18 +66,18 @@ impl Group for Nodes {
 
     fn pass(&mut self) -> bool {
         let mut busy = false;
-        for place in 0..self.members.len() {
-            let mut inbox = std::mem::take(&mut self.members[place].inbox);
+        for index in 0..self.members.len() {
+            let mut inbox = std::mem::take(&mut self.members[index].inbox);
             busy |= !inbox.is_empty();
-            self.members[place]
+            self.members[index]
                 .node
                 .step_many(inbox.drain(..))
                 .expect("well-formed messages");
-            // What it says goes to the others, so its own box is still empty.
-            self.members[place].inbox = inbox;
-            while let Some(output) = self.members[place].node.poll() {
+            // A node sends only to others, so its own inbox is still empty.
+            self.members[index].inbox = inbox;
+            while let Some(output) = self.members[index].node.poll() {
                 busy = true;
-                self.act(place, output);
+                self.act(index, output);
             }
         }
         busy
@@ -99,13 +99,13 @@ impl Group for Nodes {
         self.reads
     }
 
-    fn leads(&self, node: usize) -> bool {
+    fn is_leader(&self, node: usize) -> bool {
         self.members[node].node.soft_state().role == Role::Leader
     }
 }
 
 impl Nodes {
-    fn act(&mut self, place: usize, output: Output) {
+    fn act(&mut self, index: usize, output: Output) {
         match output {
             Output::Send(message) => self.members[message.to as usize - 1].inbox.push(message),
             Output::Persist {
@@ -114,7 +114,7 @@ impl Nodes {
                 entries,
                 ..
             } => {
-                let member = &mut self.members[place];
+                let member = &mut self.members[index];
                 member.hard_state = hard_state.unwrap_or(member.hard_state);
                 if let (Some(first), Some(last)) = (entries.first(), member.stored.last())
                     && first.index <= last.index
@@ -122,12 +122,12 @@ impl Nodes {
                     member.stored.retain(|entry| entry.index < first.index);
                 }
                 member.stored.extend(entries);
-                member.node.persisted(ticket).expect("a ticket that is open");
+                member.node.persisted(ticket).expect("a pending ticket");
             }
             Output::Apply(entries) => {
                 self.applied += entries.len() as u64;
                 let last = entries.last().map_or(0, |entry| entry.index);
-                self.members[place].node.applied(last).expect("entries to apply");
+                self.members[index].node.applied(last).expect("entries to apply");
             }
             Output::ReadReady { .. } => self.reads += 1,
             _ => {}

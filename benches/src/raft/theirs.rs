@@ -1,4 +1,4 @@
-//! A group of raft-rs' nodes, driven as its own examples do: one `Ready` at a time, written to its `MemStorage`.
+//! A group of raft-rs nodes, driven as in its own examples: one `Ready` at a time, written to its `MemStorage`.
 
 use raft::eraftpb::{Entry, Message, MessageType};
 use raft::storage::MemStorage;
@@ -23,7 +23,7 @@ impl Group for Nodes {
         let ids: Vec<u64> = (1..=settings.nodes).collect();
         let logger = Logger::root(Discard, o!());
         let member = |&id: &u64| {
-            // The same limits as the defaults of ours.
+            // The same limits as Quorate's defaults.
             let config = Config {
                 id,
                 election_tick: 10,
@@ -37,7 +37,7 @@ impl Group for Nodes {
             };
             let storage = MemStorage::new_with_conf_state((ids.clone(), Vec::new()));
             Member {
-                node: RawNode::new(&config, storage, &logger).expect("a config of theirs"),
+                node: RawNode::new(&config, storage, &logger).expect("a valid config"),
                 inbox: Vec::new(),
             }
         };
@@ -49,7 +49,7 @@ impl Group for Nodes {
     }
 
     fn campaign(&mut self, node: usize) {
-        self.members[node].node.campaign().expect("a node that runs");
+        self.members[node].node.campaign().expect("a running node");
     }
 
     fn propose(&mut self, node: usize) {
@@ -79,16 +79,16 @@ impl Group for Nodes {
 
     fn pass(&mut self) -> bool {
         let mut busy = false;
-        for place in 0..self.members.len() {
-            let mut inbox = std::mem::take(&mut self.members[place].inbox);
+        for index in 0..self.members.len() {
+            let mut inbox = std::mem::take(&mut self.members[index].inbox);
             busy |= !inbox.is_empty();
             for message in inbox.drain(..) {
-                self.members[place].node.step(message).expect("well-formed messages");
+                self.members[index].node.step(message).expect("well-formed messages");
             }
-            self.members[place].inbox = inbox;
-            while self.members[place].node.has_ready() {
+            self.members[index].inbox = inbox;
+            while self.members[index].node.has_ready() {
                 busy = true;
-                self.do_ready(place);
+                self.do_ready(index);
             }
         }
         busy
@@ -98,7 +98,7 @@ impl Group for Nodes {
         for member in &mut self.members {
             let applied = member.node.raft.raft_log.applied;
             let mut storage = member.node.mut_store().wl();
-            // It keeps the entry before those that follow.
+            // `MemStorage` keeps the entry at `applied`.
             storage.compact(applied).expect("everything is applied");
         }
     }
@@ -111,14 +111,14 @@ impl Group for Nodes {
         self.reads
     }
 
-    fn leads(&self, node: usize) -> bool {
+    fn is_leader(&self, node: usize) -> bool {
         self.members[node].node.raft.state == StateRole::Leader
     }
 }
 
 impl Nodes {
-    fn do_ready(&mut self, place: usize) {
-        let node = &mut self.members[place].node;
+    fn do_ready(&mut self, index: usize) {
+        let node = &mut self.members[index].node;
         let mut ready = node.ready();
         self.reads += ready.take_read_states().len() as u64;
         let sent = ready.take_messages();

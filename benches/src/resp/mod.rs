@@ -1,8 +1,9 @@
-//! The codec beside those of the Rust clients.
+//! Benchmarks the codec against those of the Rust clients.
 //!
-//! Replies are decoded to values that own themselves, and freed; fed whole, in pieces of 64 and 16 KiB as a client reads them, and of
-//! 1460 bytes as a network delivers them. `tape` is decoding without values, for those who read views. Of a peer with two
-//! protocols, RESP2 is measured where the workload allows it, and RESP3 too.
+//! Replies are decoded to owned values, and freed. The input is fed whole, in chunks of 64 and 16 KiB as a client reads
+//! them, and in chunks of 1460 bytes as a network delivers them. `tape` decodes without building values, as when
+//! reading views. A peer with a decoder for each protocol is measured with RESP3, and also with RESP2 where the
+//! workload allows it.
 
 mod peers;
 
@@ -51,7 +52,7 @@ impl Workload {
         }
         for (pieces, piece) in PIECES {
             if P::RESTARTS && piece < 10_000 && self.0.name == "w3" {
-                // 100,000 elements parsed anew for each of 2,700 pieces would take a minute and more a run.
+                // Reparsing 100,000 elements for each of 2,700 chunks would take over a minute per run.
                 continue;
             }
             let (our_texts, texts) = (texts::<Quorate>(&self.0.bytes, piece), texts::<P>(&self.0.bytes, piece));
@@ -69,7 +70,7 @@ impl Workload {
         }
     }
 
-    /// Pieces beside the whole, and the whole beside a mere copy of the bytes.
+    /// Compares chunked input with whole input, and whole input with a plain copy of the bytes.
     fn in_pieces(&self) {
         let bytes = &self.0.bytes;
         for (pieces, piece) in &PIECES[1..] {
@@ -116,14 +117,14 @@ impl Workload {
     }
 }
 
-/// All values of a workload, as text.
+/// Returns all values of a workload as text.
 fn texts<C: Codec>(bytes: &[u8], piece: usize) -> Vec<String> {
     let mut texts = Vec::new();
     C::default().decode(bytes, piece, |value| texts.push(C::text(&value)));
     texts
 }
 
-/// w7: commands one by one, each into a buffer of its own as a client does that sends it at once; and by the hundred.
+/// w7: encodes commands one by one, each into a new buffer as for sending it immediately, and in batches of 100.
 fn encode() {
     let commands = commands();
     let sets: Vec<[&[u8]; 3]> = commands
@@ -152,7 +153,7 @@ fn encode() {
         &mut || sets.iter().for_each(|set| drop(black_box(theirs(black_box(set))))),
     );
 
-    // By the hundred, into a buffer that is kept.
+    // Batches of 100, into a reused buffer.
     let mut out = Vec::new();
     let mut ours = || {
         for sets in sets.chunks(100) {

@@ -1,4 +1,4 @@
-//! Ways to decode, ours and the peers', behind one trait, and their values as one text, to see that they say the same.
+//! One trait for all decoders, with a common text form of their values to check that they agree.
 
 use std::fmt::Write as _;
 use std::io::Read;
@@ -11,16 +11,16 @@ use redis_protocol::resp3::{decode::complete as decode3, types as types3};
 /// A decoder with the buffers that a connection keeps.
 pub(crate) trait Codec: Default {
     const NAME: &'static str;
-    /// Whether it starts a reply anew with each piece, so that a long reply in many pieces takes minutes.
+    /// Whether it reparses an incomplete reply with each chunk, so that a long reply in many chunks takes minutes.
     const RESTARTS: bool = false;
     const RESP3: bool;
 
     type Value;
 
-    /// Decodes all of `bytes`, handed over in pieces, and passes each value on as soon as it is there.
+    /// Feeds `bytes` in chunks of `piece` bytes, and calls `value` with each value as soon as it is complete.
     fn decode(&mut self, bytes: &[u8], piece: usize, value: impl FnMut(Self::Value));
 
-    /// The value as the text that our `Display` gives.
+    /// Formats the value like Quorate's `Display`.
     fn text(value: &Self::Value) -> String;
 }
 
@@ -47,7 +47,7 @@ impl Codec for Quorate {
     }
 }
 
-/// No values, only the tape that they are read from.
+/// Decodes only to the tape, without building values.
 #[derive(Default)]
 pub(crate) struct QuorateTape(resp::Decoder);
 
@@ -66,7 +66,7 @@ impl QuorateTape {
     }
 }
 
-/// Reads from `bytes` as a socket would give them.
+/// Reads `bytes` in chunks, like a socket.
 struct Pieces<'a> {
     bytes: &'a [u8],
     piece: usize,
@@ -89,8 +89,8 @@ impl Codec for RedisRs {
     type Value = redis::Value;
 
     fn decode(&mut self, bytes: &[u8], piece: usize, mut value: impl FnMut(redis::Value)) {
-        // The parser reads ahead, so the input is at its end before the values are. It tells that by an error, and is not to be
-        // used after one.
+        // The parser reads ahead, so the input ends before the values do. It reports the end with an error, and cannot
+        // be reused after one.
         let (mut parser, mut input) = (redis::Parser::new(), Pieces { bytes, piece });
         while let Ok(found) = parser.parse_value(&mut input) {
             value(found);
@@ -119,14 +119,14 @@ impl Codec for RedisRs {
     }
 }
 
-/// redis-protocol's decoders differ in their function and in the type of what it returns.
+/// Implements [`Codec`] for one of redis-protocol's decoders, which differ in their function and frame type.
 macro_rules! redis_protocol {
-    ($name:ident, $says:literal, $resp3:literal, $frame:ty, $text:path, |$buffer:ident| $next:expr) => {
+    ($name:ident, $label:literal, $resp3:literal, $frame:ty, $text:path, |$buffer:ident| $next:expr) => {
         #[derive(Default)]
         pub(crate) struct $name(BytesMut);
 
         impl Codec for $name {
-            const NAME: &'static str = $says;
+            const NAME: &'static str = $label;
             const RESTARTS: bool = true;
             const RESP3: bool = $resp3;
 
@@ -149,7 +149,7 @@ macro_rules! redis_protocol {
     };
 }
 
-/// Decodes the frame at the front of a buffer and takes it off.
+/// Decodes and removes the frame at the front of a buffer.
 fn front<F>(
     buffer: &mut BytesMut,
     decode: impl Fn(&[u8]) -> Result<Option<(F, usize)>, redis_protocol::error::RedisProtocolError>,
@@ -212,7 +212,7 @@ fn bytes2(frame: &types2::BytesFrame) -> String {
     }
 }
 
-/// This decoder fills a map from its end.
+/// This decoder returns a map's pairs in reverse order.
 fn owned3(frame: &types3::OwnedFrame) -> String {
     use types3::OwnedFrame as F;
     match frame {
@@ -243,7 +243,7 @@ fn bytes3(frame: &types3::BytesFrame) -> String {
     }
 }
 
-/// The workloads' strings are letters, digits and the like, of which none is escaped.
+/// Quotes a string. The workloads' strings need no escaping.
 fn quoted(bytes: &[u8]) -> String {
     format!("\"{}\"", std::str::from_utf8(bytes).unwrap())
 }

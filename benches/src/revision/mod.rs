@@ -1,8 +1,8 @@
-//! The store of revisions, beside two other ways to keep versions.
+//! Benchmarks the revision store against two other multi-version maps.
 //!
-//! 100,000 keys of 35 bytes with common beginnings, values of 64 bytes, a million versions. Whoever reads gets shared keys and values from
-//! all three. Ours also checks requests as etcd does, keeps a log for watches, and makes etcd's answers. What bounds a write is
-//! `limit: a hash, a copy and a push`.
+//! The data is 100,000 keys of 35 bytes with common prefixes, 64-byte values, and a million versions. All three return
+//! reference-counted keys and values. Quorate's store also validates requests as etcd does, keeps a log for watches,
+//! and builds etcd's responses.
 
 mod peers;
 
@@ -20,16 +20,16 @@ use crate::report::{Comparison, compare, line, median};
 const KEYS: usize = 100_000;
 const VERSIONS: usize = 1_000_000;
 const VALUE: [u8; 64] = [b'v'; 64];
-/// How many of a kind are done in one run.
+/// The number of operations per run.
 const BATCH: usize = 1_000;
 
-/// A key of Kubernetes' kind.
+/// Returns a Kubernetes-style key.
 fn key(number: usize) -> Vec<u8> {
     let number = number % KEYS;
     format!("/registry/pods/team-{:02}/worker-{number:06}", number / 1_000).into_bytes()
 }
 
-/// Numbers without an order, the same each time.
+/// Returns the `nth` number of a fixed pseudorandom sequence.
 fn scattered(nth: usize) -> usize {
     nth.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 20
 }
@@ -42,7 +42,7 @@ fn put(number: usize) -> PutRequest {
     }
 }
 
-/// A million versions, each key as often as any other.
+/// Returns a store with a million versions, spread evenly over the keys.
 fn filled() -> Store {
     let mut store = Store::new(Config::default());
     (0..VERSIONS).for_each(|nth| _ = store.put(&put(scattered(nth))));
@@ -50,13 +50,14 @@ fn filled() -> Store {
 }
 
 pub(crate) fn run() {
-    beside::<MapOfVectors>();
-    beside::<SkipList>();
-    alone();
+    against_peer::<MapOfVectors>();
+    against_peer::<SkipList>();
+    without_peer();
     pages();
 }
 
-/// A page of 1,000 keys from 200,000 beside one from 20,000: now, and when half of the keys were there.
+/// Compares reading a page of 1,000 keys from 200,000 keys and from 20,000: at the current revision, and at the one
+/// when half of the keys existed.
 fn pages() {
     let stores = [200_000, 20_000].map(|count| {
         let mut store = Store::new(Config::default());
@@ -89,7 +90,7 @@ fn pages() {
     }
 }
 
-fn beside<P: Peer>() {
+fn against_peer<P: Peer>() {
     let report = |workload: &str, unit: &str, found: &Comparison| line("revision", workload, unit, P::NAME, found);
     let new: Vec<PutRequest> = (0..KEYS).map(|nth| put(scattered(nth))).collect();
     let all_new = || {
@@ -107,19 +108,19 @@ fn beside<P: Peer>() {
     (0..VERSIONS).for_each(|nth| _ = peer.put(&key(scattered(nth)), &VALUE));
     let mut at = [0, 0];
     let requests: Vec<PutRequest> = (0..64 * BATCH).map(|nth| put(scattered(nth + 7))).collect();
-    let mut next = |who: usize| {
-        at[who] = (at[who] + BATCH) % requests.len();
-        &requests[at[who]..][..BATCH]
+    let mut next = |side: usize| {
+        at[side] = (at[side] + BATCH) % requests.len();
+        &requests[at[side]..][..BATCH]
     };
     let batches: Vec<(Vec<PutRequest>, Vec<PutRequest>)> =
         (0..64).map(|_| (next(0).to_vec(), next(1).to_vec())).collect();
     let (mut ours, mut theirs) = (batches.iter().cycle(), batches.iter().cycle());
     let update = || {
-        let (batch, _) = ours.next().expect("it goes round");
+        let (batch, _) = ours.next().expect("the iterator cycles");
         batch.iter().for_each(|request| _ = black_box(store.put(request)));
     };
     let their_update = || {
-        let (_, batch) = theirs.next().expect("it goes round");
+        let (_, batch) = theirs.next().expect("the iterator cycles");
         batch
             .iter()
             .for_each(|request| _ = black_box(peer.put(&request.key, &request.value)));
@@ -172,7 +173,7 @@ fn beside<P: Peer>() {
     report("forgetting a million versions", "version", &found);
 }
 
-/// Forgets bit by bit. How long all of it took, and the longest bit, in nanoseconds.
+/// Compacts incrementally. Returns the total time and the longest step, in nanoseconds.
 fn compact(store: &mut Store, revision: i64) -> (f64, f64) {
     let request = CompactionRequest {
         revision,
@@ -185,7 +186,7 @@ fn compact(store: &mut Store, revision: i64) -> (f64, f64) {
         let took = start.elapsed().as_secs_f64() * 1e9;
         (total, longest) = (total + took, longest.max(took));
     };
-    timed(&mut || _ = store.compact(&request).expect("it can be forgotten"));
+    timed(&mut || _ = store.compact(&request).expect("the revision can be compacted"));
     let mut now = 0;
     while store.next_tick_ms().is_some() {
         now += 1;
@@ -194,14 +195,14 @@ fn compact(store: &mut Store, revision: i64) -> (f64, f64) {
     (total, longest)
 }
 
-/// What has no peer, beside what bounds it.
-fn alone() {
+/// Benchmarks the operations that have no peer against a baseline or lower bound.
+fn without_peer() {
     let report =
         |workload: &str, unit: &str, peer: &str, found: &Comparison| line("revision", workload, unit, peer, found);
     let mut store = filled();
     let requests: Vec<PutRequest> = (0..64 * BATCH).map(|nth| put(scattered(nth))).collect();
 
-    // 10,000 watches for which nothing happens: half of them on keys, half on prefixes.
+    // 10,000 idle watches: half on single keys, half on prefixes.
     let mut watched = store.clone();
     for nth in 0..10_000 {
         let name = format!("/registry/secrets/{nth:05}");
@@ -222,7 +223,7 @@ fn alone() {
     let mut outputs = Vec::new();
     watched.drain(&mut outputs);
     let write = |store: &mut Store, batch: Option<&[PutRequest]>| {
-        for request in batch.expect("it goes round") {
+        for request in batch.expect("the iterator cycles") {
             black_box(store.put(request)).expect("a put");
             assert!(store.poll().is_none());
         }
@@ -236,7 +237,7 @@ fn alone() {
     );
     report("put with 10,000 idle watches", "put", "the same without them", &found);
 
-    // A put that so many watches are told of.
+    // A put that notifies `watches` watches.
     for watches in [1, 100, 10_000_u64] {
         let mut store = Store::new(Config::default());
         for stream in 0..watches {
@@ -251,14 +252,14 @@ fn alone() {
         }
         while store.poll().is_some() {}
         let puts = (10_000 / watches as usize).clamp(1, BATCH);
-        let tell = || {
+        let notify = || {
             for request in &requests[..puts] {
                 store.put(request).expect("a put");
-                let told = std::iter::from_fn(|| store.poll()).filter(|output| matches!(output, Output::News { .. }));
-                assert_eq!(told.count() as u64, watches);
+                let events = std::iter::from_fn(|| store.poll()).filter(|output| matches!(output, Output::News { .. }));
+                assert_eq!(events.count() as u64, watches);
             }
         };
-        // Each is handed an event of its own, which is this long.
+        // Each watch gets its own event of this size.
         let event = [0_u8; 256];
         let mut copies = vec![event; watches as usize];
         let copy = || {
@@ -267,7 +268,7 @@ fn alone() {
             }
         };
         let units = puts * watches as usize;
-        let found = compare(units, tell, copy);
+        let found = compare(units, notify, copy);
         report(
             &format!("a put told to {watches} watches"),
             "watch",
@@ -276,7 +277,7 @@ fn alone() {
         );
     }
 
-    // If a key is as it was, write it and read two.
+    // A transaction with one comparison, one put and one get.
     let txn = |nth: usize| TxnRequest {
         compare: vec![Compare {
             key: key(scattered(nth)),

@@ -1,5 +1,5 @@
-//! Two other ways to keep versions, as they are commonly written: a sorted map of vectors, and a concurrent skip list of them, as Xline's
-//! index is (`crates/xline/src/storage/index.rs`). Keys and values are shared, not copied, as ours are.
+//! Two common designs of a multi-version map: a sorted map of vectors, and a concurrent skip list of vectors like
+//! Xline's index (`crates/xline/src/storage/index.rs`). As in Quorate, keys and values are shared rather than copied.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -7,7 +7,7 @@ use std::sync::{Arc, RwLock};
 
 use crossbeam_skiplist::SkipMap;
 
-/// A key as it was from one revision on. Nothing, if it was deleted.
+/// A key's state from one revision on. `value` is `None` for a deletion.
 #[derive(Clone)]
 pub(super) struct Version {
     revision: i64,
@@ -16,10 +16,10 @@ pub(super) struct Version {
     value: Option<Arc<[u8]>>,
 }
 
-/// What a read gives for each key.
+/// A read's result: key, value, modification revision, creation revision and version.
 pub(super) type Found = (Arc<[u8]>, Arc<[u8]>, i64, i64, i64);
 
-/// What both can do.
+/// The operations of both peers.
 pub(super) trait Peer: Default {
     const NAME: &'static str;
 
@@ -40,15 +40,15 @@ fn push(versions: &mut Vec<Version>, revision: i64, value: &[u8]) {
 }
 
 fn find(key: &Arc<[u8]>, versions: &[Version], revision: i64) -> Option<Found> {
-    let place = versions
+    let index = versions
         .partition_point(|version| version.revision <= revision)
         .checked_sub(1)?;
-    let version = &versions[place];
+    let version = &versions[index];
     let value = version.value.clone()?;
     Some((key.clone(), value, version.revision, version.created, version.version))
 }
 
-fn forget(versions: &mut Vec<Version>, revision: i64) {
+fn compact_versions(versions: &mut Vec<Version>, revision: i64) {
     let newest = versions.partition_point(|version| version.revision <= revision);
     let gone = newest
         .checked_sub(1)
@@ -91,7 +91,7 @@ impl Peer for MapOfVectors {
 
     fn compact(&mut self, revision: i64) {
         self.keys.retain(|_, versions| {
-            forget(versions, revision);
+            compact_versions(versions, revision);
             !versions.is_empty()
         });
     }
@@ -112,28 +112,36 @@ impl Peer for SkipList {
             Some(entry) => entry,
             None => self.keys.insert(key.into(), RwLock::default()),
         };
-        push(&mut entry.value().write().expect("nobody panics"), self.revision, value);
+        push(
+            &mut entry.value().write().expect("the lock is not poisoned"),
+            self.revision,
+            value,
+        );
         self.revision
     }
 
     fn get(&self, key: &[u8], revision: i64) -> Option<Found> {
         let entry = self.keys.get(key)?;
-        let versions = entry.value().read().expect("nobody panics");
+        let versions = entry.value().read().expect("the lock is not poisoned");
         find(entry.key(), &versions, revision)
     }
 
     fn range(&self, from: &[u8], to: &[u8], revision: i64) -> Vec<Found> {
         let keys = self.keys.range::<[u8], _>((Bound::Included(from), Bound::Excluded(to)));
         let found = |entry: crossbeam_skiplist::map::Entry<'_, Arc<[u8]>, RwLock<Vec<Version>>>| {
-            find(entry.key(), &entry.value().read().expect("nobody panics"), revision)
+            find(
+                entry.key(),
+                &entry.value().read().expect("the lock is not poisoned"),
+                revision,
+            )
         };
         keys.filter_map(found).collect()
     }
 
     fn compact(&mut self, revision: i64) {
         for entry in &self.keys {
-            let mut versions = entry.value().write().expect("nobody panics");
-            forget(&mut versions, revision);
+            let mut versions = entry.value().write().expect("the lock is not poisoned");
+            compact_versions(&mut versions, revision);
             if versions.is_empty() {
                 drop(versions);
                 entry.remove();

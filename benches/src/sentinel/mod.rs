@@ -1,8 +1,8 @@
-//! Sentinels: how much faster than real time five of them watch few and many masters, and what a failover costs.
+//! Benchmarks five sentinels: how much faster than real time they monitor few and many masters, and the cost of a
+//! failover.
 //!
-//! There is no peer that does the same: a `redis-sentinel` lives in real time. So `real time` is what the sentinels are measured
-//! beside. What bounds them is what they say: `limit: the servers and messages alone` is the same world over again, in which
-//! the sentinels' outputs, made beforehand, take their place.
+//! No peer does the same, because `redis-sentinel` runs in real time. So the baseline is `real time`. The lower bound,
+//! `limit: the servers and messages alone`, is the same world with the sentinels replaced by a replay of their outputs.
 
 mod world;
 
@@ -13,10 +13,10 @@ use self::world::{SENTINELS, World};
 use crate::report::{Comparison, line, median};
 
 const RUNS: usize = 7;
-/// All masters of a run have so many seconds together, so that runs of few masters are not too short to measure.
+/// Masters times simulated seconds per run, so that runs with few masters are not too short to measure.
 const MASTER_SECONDS: usize = 6_000;
 const REAL_TIME: f64 = 1e9;
-/// How long everybody has got to find everybody.
+/// The time allowed for the sentinels to discover all replicas and each other.
 const SETTLING: Millis = 60_000;
 const FAILOVERS: usize = 20;
 
@@ -29,7 +29,7 @@ pub(crate) fn run() {
     }
 }
 
-/// A world in which all know each other.
+/// Returns a world in which discovery has completed.
 fn settled(masters: usize) -> World {
     let mut world = World::new(masters);
     world.run_for(SETTLING);
@@ -37,7 +37,7 @@ fn settled(masters: usize) -> World {
     world
 }
 
-/// Nothing happens, and five sentinels see to it.
+/// Benchmarks five sentinels that monitor a healthy deployment.
 fn watch(masters: usize) {
     let seconds = (MASTER_SECONDS / masters).max(10);
     let span = seconds as Millis * 1_000;
@@ -50,14 +50,14 @@ fn watch(masters: usize) {
 
     let (mut ours, mut limits, mut ratios) = (Vec::new(), Vec::new(), Vec::new());
     for _ in 0..RUNS {
-        let (mut world, mut played) = (settled.clone(), settled.clone());
-        played.play(&recorded);
-        for (world, times) in [(&mut world, &mut ours), (&mut played, &mut limits)] {
+        let (mut world, mut replayed) = (settled.clone(), settled.clone());
+        replayed.replay(&recorded);
+        for (world, times) in [(&mut world, &mut ours), (&mut replayed, &mut limits)] {
             let from = world.inputs;
             let start = ThreadTime::now();
             world.run_for(span);
             times.push(start.elapsed().as_secs_f64() * 1e9 / seconds as f64);
-            assert_eq!(world.inputs - from, inputs, "the same again");
+            assert_eq!(world.inputs - from, inputs, "the replay diverged");
         }
         ratios.push(ours[ours.len() - 1] / limits[limits.len() - 1]);
     }
@@ -77,7 +77,7 @@ fn watch(masters: usize) {
     line("sentinel", &workload, unit, peer, &found(limit, median(ratios)));
 }
 
-/// The first master dies again and again, and is back as a replica before it is its turn once more.
+/// Benchmarks repeated failovers of the first master. Each killed master rejoins as a replica before the next one.
 fn fail_over(masters: usize) {
     let mut world = settled(masters);
     let mut times = Vec::new();
@@ -87,20 +87,20 @@ fn fail_over(masters: usize) {
         world.kill(master);
         let from = world.now;
         let start = ThreadTime::now();
-        while (0..SENTINELS).any(|seat| world.master(seat, 0) == master) {
+        while (0..SENTINELS).any(|host| world.master(host, 0) == master) {
             world.run_for(10);
-            assert!(world.now - from < 120_000, "there is a failover");
+            assert!(world.now - from < 120_000, "no failover within 120 s");
         }
         times.push(start.elapsed().as_secs_f64() * 1e9);
         spans.push((world.now - from) as f64 * 1e6);
         world.restart(master);
-        // The one that was master becomes a replica, and no failover of late is in the way of the next.
+        // Wait until the old master is a replica, and the last failover no longer delays the next.
         world.run_for(45_000);
         let start = ThreadTime::now();
         world.run_for(1_000);
         quiet.push(start.elapsed().as_secs_f64());
     }
-    // What the same time costs when nothing happens.
+    // The cost of the same simulated time without a failover.
     let peer = median(quiet) * median(spans.clone());
     let ours = median(times);
     let workload = format!("a failover among {masters} masters");

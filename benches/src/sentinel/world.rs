@@ -1,4 +1,4 @@
-//! Servers and sentinels in virtual time, wired with as little as will do: what is measured is the sentinels.
+//! A minimal simulation of servers and sentinels in virtual time, so that the sentinels dominate the measurement.
 
 use std::collections::VecDeque;
 use std::fmt::Write;
@@ -12,51 +12,51 @@ pub(super) const REPLICAS: usize = 2;
 const QUORUM: u32 = 3;
 const DOWN_AFTER: Millis = 1_000;
 const FAILOVER_TIMEOUT: Millis = 10_000;
-/// How long everything is on its way.
+/// The one-way latency of every message.
 const LATENCY: Millis = 1;
 const FIRST_SERVER: usize = 10_000;
 const FIRST_SENTINEL: usize = 60_000;
 const HOST: &str = "127.0.0.1";
 
-/// A Redis server, as far as sentinels see it.
+/// The part of a Redis server that sentinels observe.
 #[derive(Clone)]
 struct Server {
-    /// The number of its master; none for a master.
+    /// The index of its master, or `None` for a master.
     master: Option<usize>,
-    /// A link to a master that failed is down.
+    /// When its link to the master went down.
     down_since: Option<Millis>,
     alive: bool,
-    /// Which sentinels' links are subscribed.
+    /// The subscribed links, each with the index of its sentinel.
     subscribers: Vec<(usize, LinkId)>,
     /// The open transactions.
     queued: Vec<(usize, LinkId, Vec<Vec<Bytes>>)>,
 }
 
-/// A sentinel, or the outputs that one gave at some time.
+/// A sentinel, or a recording of its outputs.
 #[derive(Clone)]
 enum Machine {
     Sentinel(Box<Sentinel>),
-    /// What came after each input.
-    Played(VecDeque<Vec<Output>>),
+    /// The outputs that followed each input.
+    Replayed(VecDeque<Vec<Output>>),
 }
 
 #[derive(Clone)]
-struct Seat {
+struct Host {
     machine: Machine,
-    /// Where each link leads to, by its number.
+    /// The destination port and kind of each link, by link ID.
     links: Vec<Option<(usize, LinkKind)>>,
     next_tick: Millis,
     ticks: VecDeque<Millis>,
     recorded: Option<VecDeque<Vec<Output>>>,
 }
 
-/// Something that is on its way.
+/// A message in flight.
 #[derive(Clone)]
-enum Parcel {
+enum Packet {
     Command(Vec<Bytes>),
-    /// A command's reply, or none from who is not there.
+    /// A command's reply.
     Reply(Value),
-    /// A message over a subscription.
+    /// A Pub/Sub message.
     Message(Rc<Bytes>),
     Lost,
 }
@@ -65,12 +65,12 @@ enum Parcel {
 pub(super) struct World {
     pub(super) now: Millis,
     servers: Vec<Server>,
-    seats: Vec<Seat>,
-    /// By the time of arrival, as all are equally long on their way: to or from which sentinel, over which link.
-    parcels: VecDeque<(Millis, usize, LinkId, Parcel)>,
+    hosts: Vec<Host>,
+    /// Arrival time, sentinel, link and message. The latency is constant, so the queue is sorted by arrival time.
+    packets: VecDeque<(Millis, usize, LinkId, Packet)>,
     outputs: Vec<Output>,
     info: String,
-    /// How often a sentinel was told something.
+    /// The number of inputs fed to the sentinels.
     pub(super) inputs: u64,
 }
 
@@ -91,7 +91,7 @@ impl World {
             subscribers: Vec::new(),
             queued: Vec::new(),
         };
-        let seat = |number: usize| {
+        let host = |number: usize| {
             let mut config = Config::new(&run_id(FIRST_SENTINEL + number), number as u64 + 1);
             config.ip = HOST.into();
             config.port = port(FIRST_SENTINEL, number);
@@ -103,8 +103,8 @@ impl World {
                 settings.failover_timeout = FAILOVER_TIMEOUT;
                 config.masters.push(settings);
             }
-            let sentinel = Sentinel::new(config, &[], 0).expect("settings of ours");
-            Seat {
+            let sentinel = Sentinel::new(config, &[], 0).expect("a valid config");
+            Host {
                 machine: Machine::Sentinel(Box::new(sentinel)),
                 links: Vec::new(),
                 next_tick: number as Millis * 20,
@@ -115,21 +115,21 @@ impl World {
         let mut world = Self {
             now: 0,
             servers: (0..masters * (REPLICAS + 1)).map(server).collect(),
-            seats: (0..SENTINELS).map(seat).collect(),
-            parcels: VecDeque::new(),
+            hosts: (0..SENTINELS).map(host).collect(),
+            packets: VecDeque::new(),
             outputs: Vec::new(),
             info: String::new(),
             inputs: 0,
         };
-        (0..SENTINELS).for_each(|seat| world.drain(seat));
+        (0..SENTINELS).for_each(|host| world.drain(host));
         world
     }
 
-    // ---- questions
+    // ---- queries
 
-    /// Where the sentinel says that the master is: the number of a server.
-    pub(super) fn master(&self, seat: usize, master: usize) -> usize {
-        let Machine::Sentinel(sentinel) = &self.seats[seat].machine else {
+    /// Returns the index of the server that a sentinel considers the master.
+    pub(super) fn master(&self, host: usize, master: usize) -> usize {
+        let Machine::Sentinel(sentinel) = &self.hosts[host].machine else {
             return usize::MAX;
         };
         let address = sentinel
@@ -138,9 +138,9 @@ impl World {
         usize::from(address.port) - FIRST_SERVER
     }
 
-    /// Whether all sentinels know all servers and each other, and are on good terms.
+    /// Returns whether all sentinels know all servers and each other, and consider them connected and up.
     pub(super) fn is_settled(&self) -> bool {
-        self.seats.iter().all(|seat| match &seat.machine {
+        self.hosts.iter().all(|host| match &host.machine {
             Machine::Sentinel(sentinel) => sentinel.status().masters.iter().all(|master| {
                 let peers = master.sentinels.iter().map(|sentinel| &sentinel.instance);
                 let replicas = master.replicas.iter().map(|replica| &replica.instance);
@@ -149,11 +149,11 @@ impl World {
                     && master.replicas.len() == REPLICAS
                     && all.all(|one| !one.disconnected && !one.flags.iter().any(|flag| flag == "s_down"))
             }),
-            Machine::Played(_) => true,
+            Machine::Replayed(_) => true,
         })
     }
 
-    // ---- what happens
+    // ---- faults and time
 
     pub(super) fn kill(&mut self, number: usize) {
         let server = &mut self.servers[number];
@@ -169,18 +169,18 @@ impl World {
     pub(super) fn run_for(&mut self, span: Millis) {
         let end = self.now + span;
         loop {
-            let tick = (0..self.seats.len())
-                .map(|seat| (self.seats[seat].next_tick, seat))
+            let tick = (0..self.hosts.len())
+                .map(|host| (self.hosts[host].next_tick, host))
                 .min()
                 .unwrap_or((Millis::MAX, 0));
-            let parcel = self.parcels.front().map_or(Millis::MAX, |parcel| parcel.0);
-            if tick.0.min(parcel) > end {
+            let packet = self.packets.front().map_or(Millis::MAX, |packet| packet.0);
+            if tick.0.min(packet) > end {
                 break;
             }
-            if parcel <= tick.0 {
-                let (at, seat, link, parcel) = self.parcels.pop_front().expect("a parcel");
+            if packet <= tick.0 {
+                let (at, host, link, packet) = self.packets.pop_front().expect("a packet");
                 self.now = at;
-                self.deliver(seat, link, parcel);
+                self.deliver(host, link, packet);
             } else {
                 self.now = tick.0;
                 self.tick(tick.1);
@@ -190,36 +190,37 @@ impl World {
     }
 
     fn tick(&mut self, number: usize) {
-        let seat = &mut self.seats[number];
+        let host = &mut self.hosts[number];
         self.inputs += 1;
-        let period = match &mut seat.machine {
+        let period = match &mut host.machine {
             Machine::Sentinel(sentinel) => {
                 sentinel.tick(self.now);
                 sentinel.tick_period()
             }
-            Machine::Played(_) => seat.ticks.pop_front().unwrap_or(Millis::MAX / 2),
+            Machine::Replayed(_) => host.ticks.pop_front().unwrap_or(Millis::MAX / 2),
         };
-        if seat.recorded.is_some() {
-            seat.ticks.push_back(period);
+        if host.recorded.is_some() {
+            host.ticks.push_back(period);
         }
-        seat.next_tick = self.now + period;
+        host.next_tick = self.now + period;
         self.drain(number);
     }
 
-    // ---- the same again without the machines
+    // ---- recording and replay
 
-    /// From now on, what the sentinels say is kept.
+    /// Starts recording the sentinels' outputs.
     pub(super) fn record(&mut self) {
-        for seat in &mut self.seats {
-            seat.recorded = Some(VecDeque::new());
+        for host in &mut self.hosts {
+            host.recorded = Some(VecDeque::new());
         }
     }
 
-    /// Lets what was kept be said again, in place of the sentinels of a world that is as the other was when recording began.
-    pub(super) fn play(&mut self, recorded: &Self) {
-        for (seat, played) in self.seats.iter_mut().zip(&recorded.seats) {
-            seat.machine = Machine::Played(played.recorded.clone().unwrap_or_default());
-            seat.ticks.clone_from(&played.ticks);
+    /// Replaces the sentinels with a replay of `recorded`. This world must be in the state in which the recording
+    /// began.
+    pub(super) fn replay(&mut self, recorded: &Self) {
+        for (host, replayed) in self.hosts.iter_mut().zip(&recorded.hosts) {
+            host.machine = Machine::Replayed(replayed.recorded.clone().unwrap_or_default());
+            host.ticks.clone_from(&replayed.ticks);
         }
     }
 
@@ -227,38 +228,38 @@ impl World {
 
     fn drain(&mut self, number: usize) {
         let mut outputs = std::mem::take(&mut self.outputs);
-        let seat = &mut self.seats[number];
-        match &mut seat.machine {
+        let host = &mut self.hosts[number];
+        match &mut host.machine {
             Machine::Sentinel(sentinel) => {
                 while let Some(output) = sentinel.poll() {
                     if let Output::Persist { ticket, .. } = &output {
-                        sentinel.persisted(*ticket).expect("a ticket that is open");
+                        sentinel.persisted(*ticket).expect("a pending ticket");
                     }
                     outputs.push(output);
                 }
             }
-            Machine::Played(played) => outputs = played.pop_front().unwrap_or_default(),
+            Machine::Replayed(replayed) => outputs = replayed.pop_front().unwrap_or_default(),
         }
-        if let Some(recorded) = &mut seat.recorded {
+        if let Some(recorded) = &mut host.recorded {
             recorded.push_back(outputs.clone());
         }
         for output in outputs.drain(..) {
-            self.obey(number, output);
+            self.handle_output(number, output);
         }
         self.outputs = outputs;
     }
 
-    fn obey(&mut self, number: usize, output: Output) {
+    fn handle_output(&mut self, number: usize, output: Output) {
         match output {
-            Output::Send { link, argv } => self.post(number, link, Parcel::Command(argv)),
+            Output::Send { link, argv } => self.post(number, link, Packet::Command(argv)),
             Output::Reply { client, value } => {
-                let (asker, link) = ((client >> 32) as usize, client & u64::from(u32::MAX));
-                self.post(asker, link, Parcel::Reply(value));
+                let (sender, link) = ((client >> 32) as usize, client & u64::from(u32::MAX));
+                self.post(sender, link, Packet::Reply(value));
             }
             Output::Connect {
                 link, address, kind, ..
             } => {
-                let links = &mut self.seats[number].links;
+                let links = &mut self.hosts[number].links;
                 links.resize(link as usize + 1, None);
                 links[link as usize] = Some((usize::from(address.port), kind));
                 let server = usize::from(address.port).checked_sub(FIRST_SERVER);
@@ -266,7 +267,7 @@ impl World {
                     .and_then(|server| self.servers.get(server))
                     .is_some_and(|server| !server.alive)
                 {
-                    self.post(number, link, Parcel::Lost);
+                    self.post(number, link, Packet::Lost);
                 }
             }
             Output::Close { link } => self.forget(number, link),
@@ -274,44 +275,44 @@ impl World {
         }
     }
 
-    fn forget(&mut self, seat: usize, link: LinkId) {
-        let gone = self.seats[seat].links[link as usize].take();
+    fn forget(&mut self, host: usize, link: LinkId) {
+        let gone = self.hosts[host].links[link as usize].take();
         if let Some((port, LinkKind::PubSub)) = gone {
             self.servers[port - FIRST_SERVER]
                 .subscribers
-                .retain(|subscriber| *subscriber != (seat, link));
+                .retain(|subscriber| *subscriber != (host, link));
         }
     }
 
-    fn post(&mut self, seat: usize, link: LinkId, parcel: Parcel) {
-        self.parcels.push_back((self.now + LATENCY, seat, link, parcel));
+    fn post(&mut self, host: usize, link: LinkId, packet: Packet) {
+        self.packets.push_back((self.now + LATENCY, host, link, packet));
     }
 
     fn drop_links(&mut self, server: usize, kind: Option<LinkKind>, but: Option<(usize, LinkId)>) {
-        for seat in 0..self.seats.len() {
-            for link in 0..self.seats[seat].links.len() {
+        for host in 0..self.hosts.len() {
+            for link in 0..self.hosts[host].links.len() {
                 let fits = |(port, of)| port == FIRST_SERVER + server && kind.is_none_or(|kind| kind == of);
                 let link_id = link as LinkId;
-                if self.seats[seat].links[link].is_some_and(fits) && but != Some((seat, link_id)) {
-                    self.post(seat, link_id, Parcel::Lost);
+                if self.hosts[host].links[link].is_some_and(fits) && but != Some((host, link_id)) {
+                    self.post(host, link_id, Packet::Lost);
                 }
             }
         }
     }
 
-    // ---- the wire
+    // ---- the network
 
-    fn deliver(&mut self, number: usize, link: LinkId, parcel: Parcel) {
-        let Some((port, _)) = self.seats[number].links[link as usize] else {
+    fn deliver(&mut self, number: usize, link: LinkId, packet: Packet) {
+        let Some((port, _)) = self.hosts[number].links[link as usize] else {
             return;
         };
-        if let Parcel::Command(argv) = parcel {
+        if let Packet::Command(argv) = packet {
             return match port.checked_sub(FIRST_SENTINEL) {
                 None => self.serve(number, link, port - FIRST_SERVER, argv),
                 Some(peer) => {
                     let client = (number as u64) << 32 | link;
                     self.inputs += 1;
-                    if let Machine::Sentinel(sentinel) = &mut self.seats[peer].machine {
+                    if let Machine::Sentinel(sentinel) = &mut self.hosts[peer].machine {
                         let words: [&[u8]; 8] = std::array::from_fn(|at| argv.get(at).map_or(&[][..], |word| word));
                         sentinel.command(client, &words[..argv.len().min(8)], self.now);
                     }
@@ -319,23 +320,23 @@ impl World {
                 }
             };
         }
-        if matches!(parcel, Parcel::Lost) {
+        if matches!(packet, Packet::Lost) {
             self.forget(number, link);
         }
         self.inputs += 1;
-        if let Machine::Sentinel(sentinel) = &mut self.seats[number].machine {
-            match parcel {
-                Parcel::Reply(value) => sentinel.reply(link, &value, self.now),
-                Parcel::Message(payload) => sentinel.message(link, &payload, self.now),
-                Parcel::Lost | Parcel::Command(_) => sentinel.disconnected(link),
+        if let Machine::Sentinel(sentinel) = &mut self.hosts[number].machine {
+            match packet {
+                Packet::Reply(value) => sentinel.reply(link, &value, self.now),
+                Packet::Message(payload) => sentinel.message(link, &payload, self.now),
+                Packet::Lost | Packet::Command(_) => sentinel.disconnected(link),
             }
-            .expect("a link that is open");
+            .expect("an open link");
         }
         self.drain(number);
     }
 
-    /// What a server does with a command.
-    fn serve(&mut self, seat: usize, link: LinkId, number: usize, argv: Vec<Bytes>) {
+    /// Executes a command on a server.
+    fn serve(&mut self, host: usize, link: LinkId, number: usize, argv: Vec<Bytes>) {
         let server = &mut self.servers[number];
         if !server.alive {
             return;
@@ -344,9 +345,9 @@ impl World {
         let open = server
             .queued
             .iter_mut()
-            .find(|queued| (queued.0, queued.1) == (seat, link));
+            .find(|queued| (queued.0, queued.1) == (host, link));
         let reply = match (command, open) {
-            (b"EXEC", _) => return self.execute(seat, link, number),
+            (b"EXEC", _) => return self.execute(host, link, number),
             (_, Some(queued)) => {
                 queued.2.push(argv);
                 Value::SimpleString("QUEUED".into())
@@ -354,11 +355,11 @@ impl World {
             (b"PING", None) => Value::SimpleString("PONG".into()),
             (b"INFO", None) => Value::BulkString(self.describe(number)),
             (b"MULTI", None) => {
-                server.queued.push((seat, link, Vec::new()));
+                server.queued.push((host, link, Vec::new()));
                 Value::SimpleString("OK".into())
             }
             (b"SUBSCRIBE", None) => {
-                server.subscribers.push((seat, link));
+                server.subscribers.push((host, link));
                 let items = [
                     Value::BulkString("subscribe".into()),
                     Value::BulkString(argv[1].clone()),
@@ -373,28 +374,28 @@ impl World {
             }
             (_, None) => Value::SimpleString("OK".into()),
         };
-        self.post(seat, link, Parcel::Reply(reply));
+        self.post(host, link, Packet::Reply(reply));
     }
 
-    /// A message goes to the subscribers of a server and of its replicas.
+    /// Sends a message to the subscribers of a server and of its replicas.
     fn publish(&mut self, number: usize, payload: &Rc<Bytes>) {
         let group = number / (REPLICAS + 1) * (REPLICAS + 1);
         for other in group..=group + REPLICAS {
             if (other == number || self.servers[other].master == Some(number)) && self.servers[other].alive {
                 for at in 0..self.servers[other].subscribers.len() {
-                    let (seat, link) = self.servers[other].subscribers[at];
-                    self.post(seat, link, Parcel::Message(Rc::clone(payload)));
+                    let (host, link) = self.servers[other].subscribers[at];
+                    self.post(host, link, Packet::Message(Rc::clone(payload)));
                 }
             }
         }
     }
 
-    fn execute(&mut self, seat: usize, link: LinkId, number: usize) {
+    fn execute(&mut self, host: usize, link: LinkId, number: usize) {
         let queued = &mut self.servers[number].queued;
-        let at = queued.iter().position(|queued| (queued.0, queued.1) == (seat, link));
+        let at = queued.iter().position(|queued| (queued.0, queued.1) == (host, link));
         let Some(at) = at else { return };
         let (_, _, commands) = queued.remove(at);
-        self.post(seat, link, Parcel::Reply(Value::Array(List::from(Vec::new()))));
+        self.post(host, link, Packet::Reply(Value::Array(List::from(Vec::new()))));
         for argv in commands {
             let words: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
             match words[..] {
@@ -409,14 +410,14 @@ impl World {
                         b"pubsub" => LinkKind::PubSub,
                         _ => LinkKind::Command,
                     };
-                    self.drop_links(number, Some(kind), Some((seat, link)));
+                    self.drop_links(number, Some(kind), Some((host, link)));
                 }
                 _ => {}
             }
         }
     }
 
-    /// The lines of INFO that sentinels read.
+    /// Returns the `INFO` fields that sentinels read.
     fn describe(&mut self, number: usize) -> Bytes {
         let text = &mut self.info;
         text.clear();

@@ -71,7 +71,7 @@ impl Comparison {
         }
     }
 
-    /// Returns the line which says that all languages agree.
+    /// Returns the line that reports the agreement of all languages.
     ///
     /// # Errors
     /// A list of the results that differ, the runs that went wrong and the languages without results.
