@@ -27,7 +27,7 @@
 #ifndef QUORATE_H
 #define QUORATE_H
 
-/* Statuses, bytes and versions. */
+/* Status codes, byte buffers and version numbers. */
 #include "quorate/common.h"
 
 /* The wire of Redis: replies read and written, commands, requests. */

@@ -2,7 +2,7 @@
  * A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
- * The rules of every function stand in <quorate/common.h>.
+ * See <quorate/common.h> for the rules that apply to all functions.
  *
  * A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster.
  *     quorate_client_new - Makes a client, which connects when there is something to do.
@@ -29,7 +29,7 @@
  *     quorate_client_next_tick - When quorate_client_tick has something to do next.
  *     quorate_client_waiting - How many bytes of commands wait for their replies.
  *
- * The lifecycle of quorate_client.
+ * Lifecycle functions of quorate_client.
  *     quorate_client_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_client_error_code - Returns the status of the last input that `handle` rejected, or QUORATE_OK if there
  *         was none.
@@ -449,7 +449,7 @@ enum quorate_status quorate_client_next_tick(const struct quorate_client *client
  */
 size_t quorate_client_waiting(const struct quorate_client *client);
 
-/* ---- The lifecycle of quorate_client. ---- */
+/* ---- Lifecycle functions of quorate_client. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.

@@ -2,7 +2,7 @@
  * The cluster: slots, maps, keys of commands, routing, planning, and the node.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
- * The rules of every function stand in <quorate/common.h>.
+ * See <quorate/common.h> for the rules that apply to all functions.
  *
  * What is known of each command: which of its arguments are keys, and how a cluster takes it.
  *     quorate_cluster_keys_of - The keys of a command of `count` arguments at `args`, in the order in which the
@@ -170,12 +170,12 @@
  *     quorate_cluster_map_plurality - Which of several maps clients of Valkey GLIDE's kind would take: the one that
  *         came most often, if it came in a fifth of the answers.
  *
- * The lifecycle of quorate_cluster_map.
+ * Lifecycle functions of quorate_cluster_map.
  *     quorate_cluster_map_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_cluster_map_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle` is
  *         NULL or invalid.
  *
- * The lifecycle of quorate_cluster_node.
+ * Lifecycle functions of quorate_cluster_node.
  *     quorate_cluster_node_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_cluster_node_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle` is
  *         NULL or invalid.
@@ -190,23 +190,23 @@
  *     quorate_cluster_node_error - Writes the message of the last input that `handle` rejected to `buf`: at most
  *         `cap` bytes, NUL-terminated.
  *
- * The lifecycle of quorate_cluster_read_router.
+ * Lifecycle functions of quorate_cluster_read_router.
  *     quorate_cluster_read_router_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_cluster_plan.
+ * Lifecycle functions of quorate_cluster_plan.
  *     quorate_cluster_plan_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_cluster_steps.
+ * Lifecycle functions of quorate_cluster_steps.
  *     quorate_cluster_steps_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_cluster_subscriptions.
+ * Lifecycle functions of quorate_cluster_subscriptions.
  *     quorate_cluster_subscriptions_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_cluster_subscriptions_state - Appends the saved state of `handle` to `buffer`, including any outputs
  *         that have not been polled.
  *     quorate_cluster_subscriptions_from_state - Restores a saved state from the `len` bytes at `data`, and writes
  *         the new handle to `handle`.
  *
- * The lifecycle of quorate_cluster_router.
+ * Lifecycle functions of quorate_cluster_router.
  *     quorate_cluster_router_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_cluster_router_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle`
  *         is NULL or invalid.
@@ -2678,7 +2678,7 @@ enum quorate_status quorate_cluster_map_plurality(const struct quorate_cluster_m
                                                   char *error,
                                                   size_t cap);
 
-/* ---- The lifecycle of quorate_cluster_map. ---- */
+/* ---- Lifecycle functions of quorate_cluster_map. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
@@ -2691,7 +2691,7 @@ void quorate_cluster_map_free(struct quorate_cluster_map *handle);
  */
 struct quorate_cluster_map *quorate_cluster_map_clone(const struct quorate_cluster_map *handle);
 
-/* ---- The lifecycle of quorate_cluster_node. ---- */
+/* ---- Lifecycle functions of quorate_cluster_node. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
@@ -2748,28 +2748,28 @@ enum quorate_status quorate_cluster_node_error_code(const struct quorate_cluster
  */
 size_t quorate_cluster_node_error(const struct quorate_cluster_node *handle, char *buf, size_t cap);
 
-/* ---- The lifecycle of quorate_cluster_read_router. ---- */
+/* ---- Lifecycle functions of quorate_cluster_read_router. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_cluster_read_router_free(struct quorate_cluster_read_router *handle);
 
-/* ---- The lifecycle of quorate_cluster_plan. ---- */
+/* ---- Lifecycle functions of quorate_cluster_plan. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_cluster_plan_free(struct quorate_cluster_plan *handle);
 
-/* ---- The lifecycle of quorate_cluster_steps. ---- */
+/* ---- Lifecycle functions of quorate_cluster_steps. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_cluster_steps_free(struct quorate_cluster_steps *handle);
 
-/* ---- The lifecycle of quorate_cluster_subscriptions. ---- */
+/* ---- Lifecycle functions of quorate_cluster_subscriptions. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
@@ -2800,7 +2800,7 @@ enum quorate_status quorate_cluster_subscriptions_from_state(const uint8_t *data
     char *error,
     size_t cap);
 
-/* ---- The lifecycle of quorate_cluster_router. ---- */
+/* ---- Lifecycle functions of quorate_cluster_router. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.

@@ -963,7 +963,7 @@ enum quorate_status quorate_buffer_clear(struct quorate_buffer *buffer);
  */
 const char *quorate_status_str(int32_t status);
 
-/* ---- The lifecycle of quorate_buffer. ---- */
+/* ---- Lifecycle functions of quorate_buffer. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.

@@ -2,7 +2,7 @@
  * A member of a Raft group.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
- * The rules of every function stand in <quorate/common.h>.
+ * See <quorate/common.h> for the rules that apply to all functions.
  *
  * What a node is made with.
  *     quorate_raft_config_init - Fills in the defaults, for a node of that name and randomness.
@@ -148,16 +148,16 @@
  *     quorate_raft_encode_snapshot - Appends a snapshot to `buffer`, as it may be stored.
  *     quorate_raft_encode_conf_change - Appends a change of membership to `buffer`, as an entry holds it.
  *
- * The lifecycle of quorate_raft_members.
+ * Lifecycle functions of quorate_raft_members.
  *     quorate_raft_members_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_raft_node.
+ * Lifecycle functions of quorate_raft_node.
  *     quorate_raft_node_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_raft_ready_node.
+ * Lifecycle functions of quorate_raft_ready_node.
  *     quorate_raft_ready_node_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_raft_decoder.
+ * Lifecycle functions of quorate_raft_decoder.
  *     quorate_raft_decoder_free - Frees `handle`, which invalidates every view that it returned.
  */
 
@@ -2185,28 +2185,28 @@ enum quorate_status quorate_raft_encode_snapshot(const struct quorate_raft_snaps
 enum quorate_status quorate_raft_encode_conf_change(const struct quorate_raft_conf_change *change,
                                                     struct quorate_buffer *buffer);
 
-/* ---- The lifecycle of quorate_raft_members. ---- */
+/* ---- Lifecycle functions of quorate_raft_members. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_raft_members_free(struct quorate_raft_members *handle);
 
-/* ---- The lifecycle of quorate_raft_node. ---- */
+/* ---- Lifecycle functions of quorate_raft_node. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_raft_node_free(struct quorate_raft_node *handle);
 
-/* ---- The lifecycle of quorate_raft_ready_node. ---- */
+/* ---- Lifecycle functions of quorate_raft_ready_node. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_raft_ready_node_free(struct quorate_raft_ready_node *handle);
 
-/* ---- The lifecycle of quorate_raft_decoder. ---- */
+/* ---- Lifecycle functions of quorate_raft_decoder. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.

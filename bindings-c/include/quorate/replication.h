@@ -2,7 +2,7 @@
  * Replication between Redis servers, and the ledger of what is lost.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
- * The rules of every function stand in <quorate/common.h>.
+ * See <quorate/common.h> for the rules that apply to all functions.
  *
  * What a server is told before it starts.
  *     quorate_replication_config_init - Fills in the defaults, for a server on that port and with that randomness.
@@ -91,7 +91,7 @@
  *     quorate_replication_server_set_stream_database - Sets the database in which the primary's stream goes on, from
  *         a snapshot's repl-stream-db.
  *
- * The lifecycle of quorate_replication_ledger.
+ * Lifecycle functions of quorate_replication_ledger.
  *     quorate_replication_ledger_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_replication_ledger_clone - Returns an independent copy of `handle` in the same state, or NULL if
  *         `handle` is NULL or invalid.
@@ -102,7 +102,7 @@
  *     quorate_replication_ledger_state_hash - Returns a hash of the state of `handle`, which is the same on every
  *         platform and in every language.
  *
- * The lifecycle of quorate_replication_server.
+ * Lifecycle functions of quorate_replication_server.
  *     quorate_replication_server_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_replication_server_clone - Returns an independent copy of `handle` in the same state, or NULL if
  *         `handle` is NULL or invalid.
@@ -1179,7 +1179,7 @@ enum quorate_status quorate_replication_server_propagate(struct quorate_replicat
 enum quorate_status quorate_replication_server_set_stream_database(struct quorate_replication_server *server,
                                                                    uint32_t database);
 
-/* ---- The lifecycle of quorate_replication_ledger. ---- */
+/* ---- Lifecycle functions of quorate_replication_ledger. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
@@ -1222,7 +1222,7 @@ enum quorate_status quorate_replication_ledger_from_state(const uint8_t *data,
  */
 uint64_t quorate_replication_ledger_state_hash(const struct quorate_replication_ledger *handle);
 
-/* ---- The lifecycle of quorate_replication_server. ---- */
+/* ---- Lifecycle functions of quorate_replication_server. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.

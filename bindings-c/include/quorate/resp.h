@@ -2,7 +2,7 @@
  * The wire of Redis: replies read and written, commands, requests.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
- * The rules of every function stand in <quorate/common.h>.
+ * See <quorate/common.h> for the rules that apply to all functions.
  *
  * Commands, as clients send them.
  *     quorate_resp_encode_command - Appends one command to `buffer`: `count` arguments at `args`, the first of which
@@ -142,16 +142,16 @@
  *     quorate_resp_value_tokens - Writes the tokens of the value, its attributes included, in the order of the wire:
  *         at most `cap` of them to `out`.
  *
- * The lifecycle of quorate_resp_prefix.
+ * Lifecycle functions of quorate_resp_prefix.
  *     quorate_resp_prefix_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_resp_decoder.
+ * Lifecycle functions of quorate_resp_decoder.
  *     quorate_resp_decoder_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_resp_encoder.
+ * Lifecycle functions of quorate_resp_encoder.
  *     quorate_resp_encoder_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_resp_request_decoder.
+ * Lifecycle functions of quorate_resp_request_decoder.
  *     quorate_resp_request_decoder_free - Frees `handle`, which invalidates every view that it returned.
  */
 
@@ -1112,28 +1112,28 @@ enum quorate_status quorate_resp_value_tokens(const struct quorate_resp_decoder 
                                               size_t cap,
                                               size_t *count);
 
-/* ---- The lifecycle of quorate_resp_prefix. ---- */
+/* ---- Lifecycle functions of quorate_resp_prefix. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_resp_prefix_free(struct quorate_resp_prefix *handle);
 
-/* ---- The lifecycle of quorate_resp_decoder. ---- */
+/* ---- Lifecycle functions of quorate_resp_decoder. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_resp_decoder_free(struct quorate_resp_decoder *handle);
 
-/* ---- The lifecycle of quorate_resp_encoder. ---- */
+/* ---- Lifecycle functions of quorate_resp_encoder. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_resp_encoder_free(struct quorate_resp_encoder *handle);
 
-/* ---- The lifecycle of quorate_resp_request_decoder. ---- */
+/* ---- Lifecycle functions of quorate_resp_request_decoder. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.

@@ -2,7 +2,7 @@
  * etcd's history of every key, and what its clients do.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
- * The rules of every function stand in <quorate/common.h>.
+ * See <quorate/common.h> for the rules that apply to all functions.
  *
  * A copy of a range of keys that follows etcd.
  *     quorate_revision_cache_new - A copy of a key or a range, with its last `window` revisions (2048 is usual).
@@ -158,7 +158,7 @@
  *         and the seconds that it has left; or QUORATE_NOTHING.
  *     quorate_revision_checkpoint_lease - Applies a checkpoint of the group's log.
  *
- * The lifecycle of quorate_revision_client.
+ * Lifecycle functions of quorate_revision_client.
  *     quorate_revision_client_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_revision_client_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle`
  *         is NULL or invalid.
@@ -173,20 +173,20 @@
  *     quorate_revision_client_error - Writes the message of the last input that `handle` rejected to `buf`: at most
  *         `cap` bytes, NUL-terminated.
  *
- * The lifecycle of quorate_revision_gateway.
+ * Lifecycle functions of quorate_revision_gateway.
  *     quorate_revision_gateway_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_revision_snowflake.
+ * Lifecycle functions of quorate_revision_snowflake.
  *     quorate_revision_snowflake_free - Frees `handle`, which invalidates every view that it returned.
  *
- * The lifecycle of quorate_revision_auth.
+ * Lifecycle functions of quorate_revision_auth.
  *     quorate_revision_auth_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_revision_auth_state - Appends the saved state of `handle` to `buffer`, including any outputs that have
  *         not been polled.
  *     quorate_revision_auth_from_state - Restores a saved state from the `len` bytes at `data`, and writes the new
  *         handle to `handle`.
  *
- * The lifecycle of quorate_revision_store.
+ * Lifecycle functions of quorate_revision_store.
  *     quorate_revision_store_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_revision_store_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle`
  *         is NULL or invalid.
@@ -1478,7 +1478,7 @@ enum quorate_status quorate_revision_checkpoint_lease(struct quorate_revision_st
                                                       int64_t lease,
                                                       int64_t remaining_s);
 
-/* ---- The lifecycle of quorate_revision_client. ---- */
+/* ---- Lifecycle functions of quorate_revision_client. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
@@ -1535,21 +1535,21 @@ enum quorate_status quorate_revision_client_error_code(const struct quorate_revi
  */
 size_t quorate_revision_client_error(const struct quorate_revision_client *handle, char *buf, size_t cap);
 
-/* ---- The lifecycle of quorate_revision_gateway. ---- */
+/* ---- Lifecycle functions of quorate_revision_gateway. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_revision_gateway_free(struct quorate_revision_gateway *handle);
 
-/* ---- The lifecycle of quorate_revision_snowflake. ---- */
+/* ---- Lifecycle functions of quorate_revision_snowflake. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_revision_snowflake_free(struct quorate_revision_snowflake *handle);
 
-/* ---- The lifecycle of quorate_revision_auth. ---- */
+/* ---- Lifecycle functions of quorate_revision_auth. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
@@ -1580,7 +1580,7 @@ enum quorate_status quorate_revision_auth_from_state(const uint8_t *data,
     char *error,
     size_t cap);
 
-/* ---- The lifecycle of quorate_revision_store. ---- */
+/* ---- Lifecycle functions of quorate_revision_store. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.

@@ -2,7 +2,7 @@
  * Sentinel: the monitor that votes masters out and replicas in, and the discovery that clients build upon.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
- * The rules of every function stand in <quorate/common.h>.
+ * See <quorate/common.h> for the rules that apply to all functions.
  *
  * What a sentinel is made with.
  *     quorate_sentinel_config_init - Fills in the defaults, for a sentinel of that run id and randomness which
@@ -82,7 +82,7 @@
  *         failover is, and times as they came in.
  *     quorate_sentinel_lines - What would be persisted now: `count` lines, each ended by NUL.
  *
- * The lifecycle of quorate_sentinel_discovery.
+ * Lifecycle functions of quorate_sentinel_discovery.
  *     quorate_sentinel_discovery_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_sentinel_discovery_clone - Returns an independent copy of `handle` in the same state, or NULL if
  *         `handle` is NULL or invalid.
@@ -97,7 +97,7 @@
  *     quorate_sentinel_discovery_error - Writes the message of the last input that `handle` rejected to `buf`: at
  *         most `cap` bytes, NUL-terminated.
  *
- * The lifecycle of quorate_sentinel.
+ * Lifecycle functions of quorate_sentinel.
  *     quorate_sentinel_free - Frees `handle`, which invalidates every view that it returned.
  *     quorate_sentinel_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL
  *         or invalid.
@@ -1592,7 +1592,7 @@ enum quorate_status quorate_sentinel_lines(struct quorate_sentinel *sentinel,
                                            const char *const **lines,
                                            size_t *count);
 
-/* ---- The lifecycle of quorate_sentinel_discovery. ---- */
+/* ---- Lifecycle functions of quorate_sentinel_discovery. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
@@ -1649,7 +1649,7 @@ enum quorate_status quorate_sentinel_discovery_error_code(const struct quorate_s
  */
 size_t quorate_sentinel_discovery_error(const struct quorate_sentinel_discovery *handle, char *buf, size_t cap);
 
-/* ---- The lifecycle of quorate_sentinel. ---- */
+/* ---- Lifecycle functions of quorate_sentinel. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.

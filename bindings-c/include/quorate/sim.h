@@ -2,7 +2,7 @@
  * Simulated worlds: text in, text out.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
- * The rules of every function stand in <quorate/common.h>.
+ * See <quorate/common.h> for the rules that apply to all functions.
  *
  * Simulated worlds: text in, text out.
  *     quorate_sim_world_new - Makes a world from the `len` bytes of a script, whose machines have just started;
@@ -46,7 +46,7 @@
  *     quorate_sim_world_to_script - A script that makes the same run: the settings, and every action at its moment.
  *     quorate_sim_world_error - Writes why the latest call was refused: at most `cap` bytes, ended by NUL.
  *
- * The lifecycle of quorate_sim_world.
+ * Lifecycle functions of quorate_sim_world.
  *     quorate_sim_world_free - Frees `handle`, which invalidates every view that it returned.
  */
 
@@ -404,7 +404,7 @@ size_t quorate_sim_world_error(const struct quorate_sim_world *world,
                                char *buf,
                                size_t cap);
 
-/* ---- The lifecycle of quorate_sim_world. ---- */
+/* ---- Lifecycle functions of quorate_sim_world. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
