@@ -331,16 +331,6 @@ impl World {
         .into())
     }
 
-    fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(self.0.lock(py)?.clone())))
-    }
-
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
     fn __reduce__<'py>(&self, py: Python<'py>) -> PyResult<(Bound<'py, PyAny>, (String,), Option<PendingScript>)> {
         let again = py.import("quorate._sim")?.getattr("again")?;
         let world = self.0.lock(py)?;
@@ -363,6 +353,8 @@ impl World {
         ))
     }
 }
+
+crate::state::copyable!(World);
 
 /// The text of a script that has not run to its end, and its next line.
 type PendingScript = (String, usize);

@@ -399,12 +399,6 @@ impl SlotMap {
         self.core(py).map(Self::from)
     }
 
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
     #[pyo3(signature = () -> "tuple[Any, ...]")]
     fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, PyTuple>> {
         let py = slf.py();
@@ -428,6 +422,8 @@ impl SlotMap {
         ))
     }
 }
+
+state::deepcopy!(SlotMap);
 
 impl SlotMap {
     /// A copy of the core's map. Two maps are never locked at once, so that one may be compared with itself.

@@ -305,40 +305,6 @@ impl Node {
         Ok(self.0.lock(py)?.info_text())
     }
 
-    /// All that the node knows, as bytes: outputs that wait to be polled and messages that are not whole yet, too. It is for moving,
-    /// showing and branching a node that runs, within this release and later ones, and what a pickled one is; one that comes back after a
-    /// crash starts with `restore`.
-    fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
-        let node = self.0.lock(py)?;
-        Ok(state::write(py, &*node))
-    }
-
-    /// Makes a node that goes on where the one that gave `state` was. Raises `ClusterError` (code ``invalid_state``).
-    #[staticmethod]
-    fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        state::read::<_, crate::error::ClusterError>(&state).map(|node| Self(Lock::new(node)))
-    }
-
-    /// A hash of everything that the node knows, the same on every platform and in every language.
-    fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
-        Ok(self.0.lock(py)?.state_hash())
-    }
-
-    /// A node in the same state, which goes its own way from here.
-    fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(self.0.lock(py)?.clone())))
-    }
-
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
-    fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<state::Pickled<'py>> {
-        state::pickled(slf.get_type(), slf.get().state(slf.py())?)
-    }
-
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
         let node = self.0.lock(py)?;
         Ok(format!(
@@ -349,6 +315,14 @@ impl Node {
             word_of(node.state())
         ))
     }
+}
+
+state::lifecycle! {
+    /// The state includes unpolled outputs and partly received messages. Use it to move, inspect or branch a running node.
+    /// After a crash, restart with `restore` instead.
+    Node,
+    read: state::read::<_, crate::error::ClusterError>,
+    raises: ClusterError,
 }
 
 fn made(py: Python<'_>, output: Output) -> PyResult<Bound<'_, PyAny>> {

@@ -9,7 +9,6 @@ use super::map::SlotMap;
 use super::records::{Address, LastAddress, Records, SubscriptionOutput, SubscriptionOutputs, list};
 use crate::data::Keys;
 use crate::lock::Lock;
-use crate::raft::wire::Bytes;
 use crate::record::make;
 use crate::resp::command::with_arguments;
 use crate::resp::value::to_core;
@@ -106,46 +105,19 @@ impl ShardSubscriptions {
         Ok(machine.standing().map(|channel| PyBytes::new(py, channel)).collect())
     }
 
-    /// All that it knows, as bytes: for moving, showing and branching it, within this release and later ones. It is what a pickled one
-    /// is.
-    fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
-        let machine = self.0.lock(py)?;
-        Ok(state::write(py, &*machine))
-    }
-
-    /// Makes one that goes on where the one that gave `state` was. Raises `ClusterError` (code ``invalid_state``).
-    #[staticmethod]
-    fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let read = state::read::<_, crate::error::ClusterError>(&state);
-        read.map(|machine| Self(Lock::new(machine)))
-    }
-
-    /// A hash of everything that it knows, the same on every platform and in every language.
-    fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
-        Ok(self.0.lock(py)?.state_hash())
-    }
-
-    /// One in the same state, which goes its own way from here.
-    fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(self.0.lock(py)?.clone())))
-    }
-
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
-    fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<state::Pickled<'py>> {
-        state::pickled(slf.get_type(), slf.get().state(slf.py())?)
-    }
-
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
         Ok(format!(
             "<ShardSubscriptions standing={}>",
             self.0.lock(py)?.standing().count()
         ))
     }
+}
+
+state::lifecycle! {
+    /// Use it to move, inspect or branch the subscriptions.
+    ShardSubscriptions,
+    read: state::read::<_, crate::error::ClusterError>,
+    raises: ClusterError,
 }
 
 fn made<'py>(

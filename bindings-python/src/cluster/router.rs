@@ -268,12 +268,6 @@ impl Router {
         Ok(Machine { router, replies }.lock())
     }
 
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
     #[pyo3(signature = () -> "tuple[Any, ...]")]
     fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, PyTuple>> {
         let (py, state) = (slf.py(), slf.get().state(slf.py())?);
@@ -297,6 +291,8 @@ impl Router {
         Ok(format!("<Router nodes={nodes} pending={}>", router.pending()))
     }
 }
+
+state::deepcopy!(Router);
 
 /// The next output, and whether it is a send that wants a connection of its own.
 fn next(router: &mut cluster::Router) -> Option<(cluster::RouterOutput, bool)> {

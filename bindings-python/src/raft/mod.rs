@@ -7,6 +7,7 @@ pub(crate) mod message;
 pub(crate) mod node;
 mod output;
 pub(crate) mod ready;
+mod shared;
 mod trace;
 pub(crate) mod wire;
 

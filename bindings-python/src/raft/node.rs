@@ -3,14 +3,13 @@
 use std::sync::Arc;
 
 use pyo3::prelude::*;
-use pyo3::types::{PyBytes, PyType};
 use quorate::raft;
 
 use super::config::{Config, Stored};
 use super::members::ById;
 use super::message::{ConfChange, ConfState, Entries, Entry, EntryId, HardState, Message, Messages, Snapshot, entries};
 use super::output::{Output, Proposed, Role, Status};
-use super::wire::Bytes;
+use super::shared::node_methods;
 use crate::data::{Data, Keys};
 use crate::error;
 use crate::lock::Lock;
@@ -64,25 +63,6 @@ impl Node {
     fn drain(&self, py: Python<'_>) -> PyResult<Vec<Output>> {
         let mut node = self.0.lock(py)?;
         Ok(std::iter::from_fn(|| node.poll_with_contexts()).map(Output).collect())
-    }
-
-    /// One tick of the clock.
-    fn tick(&self, py: Python<'_>) -> PyResult<()> {
-        self.0.lock(py)?.tick().map_err(error::raft)
-    }
-
-    /// A message came from another member.
-    ///
-    /// Only `Corrupt` is about this node, which must be stopped then. All else that is raised is about the message, which is
-    /// refused, and a driver goes on:
-    ///
-    /// - `UnknownPeer`: an answer of somebody who was removed. It happens, and means nothing.
-    /// - `ProposalDropped`, `ReadDropped`: of a proposal or a read that was forwarded here. It happens while leadership
-    ///   changes, and whoever asked asks again.
-    /// - `LocalMessage`, `InvalidMessage`, `MembershipError`: no member sends such a message, which is worth a line in a log.
-    fn step(&self, py: Python<'_>, message: &Bound<'_, Message>) -> PyResult<()> {
-        let message = message.get().0.clone();
-        self.0.lock(py)?.step(message).map_err(error::raft)
     }
 
     /// Messages came from other members. All are taken in, whatever is wrong with some; then the first error is raised, as by
@@ -139,12 +119,6 @@ impl Node {
         proposed.map(Proposed).map_err(error::raft)
     }
 
-    /// Applies a change of membership that was handed out to be applied, and says who is a member then. Raises `MembershipError`.
-    fn apply_conf_change(&self, py: Python<'_>, change: ConfChange) -> PyResult<ConfState> {
-        let state = self.0.lock(py)?.apply_conf_change(&change.0);
-        state.map(ConfState).map_err(error::raft)
-    }
-
     /// Starts a linearizable read. It ends with one `ReadReady` or `ReadLost` that has `context`.
     ///
     /// No two reads of a node may have the same context, in whichever of its lives: the answer to an earlier one, perhaps from
@@ -153,44 +127,6 @@ impl Node {
     fn read_index(&self, py: Python<'_>, context: Data<'_>) -> PyResult<()> {
         let context = context.as_slice();
         self.0.lock(py)?.read_index(context).map_err(error::raft)
-    }
-
-    /// Hands leadership over to `to`. Asked of a follower, it asks the leader.
-    fn transfer_leader(&self, py: Python<'_>, to: u64) -> PyResult<()> {
-        self.0.lock(py)?.transfer_leader(to).map_err(error::raft)
-    }
-
-    /// Stands for election now.
-    fn campaign(&self, py: Python<'_>) -> PyResult<()> {
-        self.0.lock(py)?.campaign().map_err(error::raft)
-    }
-
-    /// Forgets who leads, so that the node may vote for another at once.
-    fn forget_leader(&self, py: Python<'_>) -> PyResult<()> {
-        self.0.lock(py)?.forget_leader().map_err(error::raft)
-    }
-
-    /// The last message to `peer` did not arrive.
-    fn report_unreachable(&self, py: Python<'_>, peer: u64) -> PyResult<()> {
-        self.0.lock(py)?.report_unreachable(peer).map_err(error::raft)
-    }
-
-    /// The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
-    #[pyo3(signature = (peer, *, ok))]
-    fn report_snapshot(&self, py: Python<'_>, peer: u64, ok: bool) -> PyResult<()> {
-        self.0.lock(py)?.report_snapshot(peer, ok).map_err(error::raft)
-    }
-
-    /// The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
-    ///
-    /// Its term is `term_at` its index, and its members are those as of that index. Raises `UselessSnapshot`.
-    fn snapshot_taken(&self, py: Python<'_>, snapshot: Snapshot) -> PyResult<()> {
-        self.0.lock(py)?.snapshot_taken(snapshot.0).map_err(error::raft)
-    }
-
-    /// Drops the entries up to `index` from the window. They must be applied and durable. Raises `NotCompactable`.
-    fn compact(&self, py: Python<'_>, index: u64) -> PyResult<()> {
-        self.0.lock(py)?.compact(index).map_err(error::raft)
     }
 
     /// The entries that a `Fetch` asked for: the one at `previous` first, and as many as there are behind it. None at all says
@@ -209,13 +145,6 @@ impl Node {
     /// Puts members into groups, each id with its group, for `Config.group_commit`. Ids of no member are passed over.
     fn assign_commit_groups(&self, py: Python<'_>, groups: ById<u64>) -> PyResult<()> {
         self.0.lock(py)?.assign_commit_groups(&groups.0);
-        Ok(())
-    }
-
-    /// Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew: for tests
-    /// and lessons in which it matters who is first.
-    fn set_election_timeout(&self, py: Python<'_>, ticks: u64) -> PyResult<()> {
-        self.0.lock(py)?.set_election_timeout(ticks);
         Ok(())
     }
 
@@ -261,11 +190,6 @@ impl Node {
         Ok(EntryId(self.0.lock(py)?.last()))
     }
 
-    /// What the node knows and believes.
-    fn status(&self, py: Python<'_>) -> PyResult<Status> {
-        Ok(Status(self.0.lock(py)?.status()))
-    }
-
     /// The entries from `low` to before `high`, as far as the window has them.
     fn entries(&self, py: Python<'_>, low: u64, high: u64) -> PyResult<Vec<Entry>> {
         Ok(entries(&self.0.lock(py)?.entries(low, high)))
@@ -275,64 +199,6 @@ impl Node {
     fn term_at(&self, py: Python<'_>, index: u64) -> PyResult<Option<u64>> {
         Ok(self.0.lock(py)?.term_at(index))
     }
-
-    /// All that the node knows, as bytes: outputs that wait to be polled and tickets that are open, too.
-    ///
-    /// What `from_state` makes of them goes on as this node does, in any language and on any platform of this version of the
-    /// package. It is for moving, showing and branching a node that runs, and what a pickled node is; a node that comes back
-    /// after a crash starts from `Stored`, for what was promised to others is there.
-    fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
-        Ok(PyBytes::new(py, &self.0.lock(py)?.state()))
-    }
-
-    /// Makes a node that goes on where the one that gave `state` was.
-    ///
-    /// Any bytes are safe to give, but who can write what has the right hash decides what the node believes. Raises `StateError`.
-    #[staticmethod]
-    fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let node = raft::Node::from_state(state.0.as_slice()).map_err(error::raft)?;
-        Ok(Self(Lock::new(node)))
-    }
-
-    /// A hash of everything that the node knows, the same on every platform and in every language.
-    fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
-        Ok(self.0.lock(py)?.state_hash())
-    }
-
-    /// A node in the same state, which goes its own way from here.
-    fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(self.0.lock(py)?.clone())))
-    }
-
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
-    fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<Pickled<'py>> {
-        let py = slf.py();
-        let again = py.import("quorate._raft")?.getattr("again")?;
-        Ok((again, (slf.get_type(), slf.get().state(py)?)))
-    }
-
-    fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
-        Ok(repr("Node", &self.0.lock(py)?.status()))
-    }
 }
 
-/// A function, and what to call it with to have the node again.
-pub(super) type Pickled<'py> = (Bound<'py, PyAny>, (Bound<'py, PyType>, Bound<'py, PyBytes>));
-
-/// What a node of either class prints as.
-pub(super) fn repr(class: &str, status: &raft::Status) -> String {
-    format!(
-        "<{class} id={} role={} term={} lead={} commit={} last={}>",
-        status.id,
-        super::snake_case(&format!("{:?}", status.role)),
-        status.hard_state.term,
-        status.lead,
-        status.hard_state.commit,
-        status.last.index
-    )
-}
+node_methods!(Node);

@@ -3,7 +3,6 @@
 use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;
 use pyo3::type_hint_identifier;
-use pyo3::types::PyBytes;
 use quorate::replication::{self, Risk};
 
 use super::MODULE;
@@ -11,7 +10,6 @@ use super::output::{Cause, History, id};
 use crate::data::made_in_python;
 use crate::error::ReplicationError;
 use crate::lock::Lock;
-use crate::raft::wire::Bytes;
 use crate::state;
 
 struct Status(replication::WriteStatus);
@@ -156,39 +154,6 @@ impl Ledger {
         Ok(self.0.lock(py)?.copies(id, offset))
     }
 
-    /// All that the ledger knows, as bytes, within this release and later ones. It is what a pickled one is.
-    fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
-        let ledger = self.0.lock(py)?;
-        Ok(state::write(py, &*ledger))
-    }
-
-    /// Makes a ledger that goes on where the one that gave `state` was. Raises `ReplicationError` (code ``invalid_state``).
-    #[staticmethod]
-    fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let ledger = state::read::<_, crate::error::ReplicationError>(&state)?;
-        Ok(Self(Lock::new(ledger)))
-    }
-
-    /// A hash of everything that the ledger knows, the same on every platform and in every language.
-    fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
-        Ok(self.0.lock(py)?.state_hash())
-    }
-
-    /// A ledger in the same state, which goes its own way from here.
-    fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(self.0.lock(py)?.clone())))
-    }
-
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
-    fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<state::Pickled<'py>> {
-        state::pickled(slf.get_type(), slf.get().state(slf.py())?)
-    }
-
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
         let counts = self.0.lock(py)?.counts();
         Ok(format!(
@@ -196,4 +161,11 @@ impl Ledger {
             counts.acknowledged, counts.replicated, counts.at_risk, counts.lost
         ))
     }
+}
+
+state::lifecycle! {
+    /// Use it to move, inspect or branch the ledger.
+    Ledger,
+    read: state::read::<_, crate::error::ReplicationError>,
+    raises: ReplicationError,
 }

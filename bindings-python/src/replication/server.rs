@@ -9,7 +9,6 @@ use crate::data::{Data, Keys, word};
 use crate::error;
 use crate::lock::Lock;
 use crate::object::snake_case;
-use crate::raft::wire::Bytes;
 use crate::state;
 
 /// The replication of one Redis server: a primary, a replica, or a replica with replicas of its own. See the module for how to drive
@@ -313,40 +312,6 @@ impl Server {
         Ok(self.0.lock(py)?.next_tick_ms())
     }
 
-    /// All that the server knows, as bytes: for moving, showing and branching one that runs, within this release and later ones. It is
-    /// what a pickled one is.
-    fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
-        let server = self.0.lock(py)?;
-        Ok(state::write(py, &*server))
-    }
-
-    /// Makes a server that goes on where the one that gave `state` was. Raises `ReplicationError` (code ``invalid_state``).
-    #[staticmethod]
-    fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let server = state::read::<_, error::ReplicationError>(&state)?;
-        Ok(Self(Lock::new(server)))
-    }
-
-    /// A hash of everything that the server knows, the same on every platform and in every language.
-    fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
-        Ok(self.0.lock(py)?.state_hash())
-    }
-
-    /// A server in the same state, which goes its own way from here.
-    fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(self.0.lock(py)?.clone())))
-    }
-
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
-    fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<state::Pickled<'py>> {
-        state::pickled(slf.get_type(), slf.get().state(slf.py())?)
-    }
-
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
         let server = self.0.lock(py)?;
         let history = server.history();
@@ -357,6 +322,13 @@ impl Server {
             history.offset,
         ))
     }
+}
+
+state::lifecycle! {
+    /// The state includes unpolled outputs. Use it to move, inspect or branch a running server.
+    Server,
+    read: state::read::<_, crate::error::ReplicationError>,
+    raises: ReplicationError,
 }
 
 fn borrowed(args: &[Vec<u8>]) -> Vec<&[u8]> {

@@ -1,14 +1,12 @@
 //! What stands between requests and a store: `Namespace`, `Auth`, and requests as text.
 
 use pyo3::prelude::*;
-use pyo3::types::PyBytes;
 use quorate::revision::{self, AuthError, InvalidMessage};
 
 use super::message::word;
 use super::store::{Request, Store, bytes};
 use crate::data::Data;
 use crate::lock::Lock;
-use crate::raft::wire::Bytes;
 use crate::{error, state};
 
 /// The path and the body with which a request is sent to etcd's gateway: ``to_json(TxnRequest([mutex.guard()], [PutRequest("k", "v")]))``.
@@ -120,22 +118,13 @@ impl Auth {
             .check_json(user, path, body.as_slice(), &*store.0.lock(py)?);
         checked.map_err(unreadable)?.map_err(refused)
     }
+}
 
-    /// All users and roles as bytes, which `from_state` takes in any language.
-    fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
-        let auth = self.0.lock(py)?;
-        Ok(state::write(py, &*auth))
-    }
-
-    /// What `state` wrote.
-    #[staticmethod]
-    fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(state::read_revision(&state)?)))
-    }
-
-    fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<state::Pickled<'py>> {
-        state::pickled(slf.get_type(), slf.get().state(slf.py())?)
-    }
+state::saved! {
+    /// The state holds all users and roles.
+    Auth,
+    read: state::read_revision,
+    raises: RevisionError,
 }
 
 fn refused(failed: AuthError) -> PyErr {

@@ -470,37 +470,9 @@ impl Store {
         restored.map_err(|failed| error::not_of_etcd(&failed, failed.code()))
     }
 
-    /// A snapshot, the settings, the clock and what it is to others, as bytes: it is what a pickled store is. Its watches are left out, for
-    /// they belong to connections.
-    fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
-        let store = self.0.lock(py)?;
-        Ok(state::write(py, &*store))
-    }
-
-    /// Makes one that goes on where the one that gave ``state`` was. Raises `RevisionError` (``invalid_state``).
-    #[staticmethod]
-    fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        state::read_revision(&state).map(|store| Self(Lock::new(store)))
-    }
-
     /// A hash of all that a snapshot has, the same on every platform and in every language.
     fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.state_hash())
-    }
-
-    /// One in the same state, watches too, which goes its own way from here.
-    fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(self.0.lock(py)?.clone())))
-    }
-
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
-    fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<state::Pickled<'py>> {
-        state::pickled(slf.get_type(), slf.get().state(slf.py())?)
     }
 
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
@@ -510,6 +482,15 @@ impl Store {
         Ok(format!("<Store revision={revision} keys={keys} versions={versions}>"))
     }
 }
+
+state::saved! {
+    /// The state holds a snapshot, the settings, the clock and the store's identity. It leaves out watches, which belong
+    /// to connections. `copy.copy` keeps them.
+    Store,
+    read: state::read_revision,
+    raises: RevisionError,
+}
+state::copyable!(Store);
 
 pub(super) fn bytes(data: Option<Data<'_>>) -> Vec<u8> {
     data.map_or_else(Vec::new, |data| data.as_slice().into())

@@ -4,7 +4,6 @@ use pyo3::exceptions::PyNotImplementedError;
 use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;
 use pyo3::type_hint_identifier;
-use pyo3::types::PyBytes;
 use quorate::sentinel::Framed;
 use quorate::sentinel::Millis;
 use quorate::sentinel::discovery::{self, ReadPreference, Stale};
@@ -16,7 +15,6 @@ use crate::data::{Data, made_in_python, read_from_python, word};
 use crate::error;
 use crate::lock::Lock;
 use crate::object::{Style, event, object};
-use crate::raft::wire::Bytes;
 use crate::state;
 
 const MODULE: &str = "quorate._discovery";
@@ -231,43 +229,16 @@ impl Discovery {
             .collect())
     }
 
-    /// All that it knows, as bytes: for moving, showing and branching it, within this release and later ones. It is what a pickled one
-    /// is.
-    fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
-        let machine = self.0.lock(py)?;
-        Ok(state::write(py, &*machine))
-    }
-
-    /// Makes one that goes on where the one that gave `state` was. Raises `SentinelError` (code ``invalid_state``).
-    #[staticmethod]
-    fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let machine = state::read::<_, error::SentinelError>(&state)?;
-        Ok(Self(Lock::new(machine)))
-    }
-
-    /// A hash of everything that it knows, the same on every platform and in every language.
-    fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
-        Ok(self.0.lock(py)?.state_hash())
-    }
-
-    /// One in the same state, which goes its own way from here.
-    fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(self.0.lock(py)?.clone())))
-    }
-
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
-    fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<state::Pickled<'py>> {
-        state::pickled(slf.get_type(), slf.get().state(slf.py())?)
-    }
-
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
         let machine = self.0.lock(py)?;
         let primary = machine.primary().map_or("unknown".into(), ToString::to_string);
         Ok(format!("<Discovery name={} primary={primary}>", machine.config().name))
     }
+}
+
+state::lifecycle! {
+    /// The state includes unpolled outputs and partly received replies. Use it to move, inspect or branch a discovery.
+    Discovery,
+    read: state::read::<_, crate::error::SentinelError>,
+    raises: SentinelError,
 }

@@ -1,7 +1,6 @@
 //! `quorate.sentinel.Sentinel`.
 
 use pyo3::prelude::*;
-use pyo3::types::PyBytes;
 use quorate::sentinel::Framed;
 use quorate::sentinel::{self, Millis, ScriptExit};
 
@@ -12,7 +11,6 @@ use crate::data::{Data, Keys};
 use crate::error;
 use crate::lock::Lock;
 use crate::object::{Style, object};
-use crate::raft::wire::Bytes;
 use crate::state;
 
 /// A Redis Sentinel: one that real ones count, ask, vote for and follow. See the module for how to drive it.
@@ -200,42 +198,6 @@ impl Sentinel {
         Ok(self.0.lock(py)?.lines())
     }
 
-    /// All that the sentinel knows, as bytes: outputs that wait to be polled and replies that are not whole yet, too.
-    ///
-    /// It is for moving, showing and branching a sentinel that runs, within this release and later ones, and what a pickled one is;
-    /// one that comes back after a crash starts from its persisted lines, for what was promised to others is there.
-    fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
-        let machine = self.0.lock(py)?;
-        Ok(state::write(py, &*machine))
-    }
-
-    /// Makes a sentinel that goes on where the one that gave `state` was. Raises `SentinelError` (code ``invalid_state``).
-    #[staticmethod]
-    fn from_state(state: Bytes<'_>) -> PyResult<Self> {
-        let machine = state::read::<_, error::SentinelError>(&state)?;
-        Ok(Self(Lock::new(machine)))
-    }
-
-    /// A hash of everything that the sentinel knows, the same on every platform and in every language.
-    fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
-        Ok(self.0.lock(py)?.state_hash())
-    }
-
-    /// A sentinel in the same state, which goes its own way from here.
-    fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
-        Ok(Self(Lock::new(self.0.lock(py)?.clone())))
-    }
-
-    #[pyo3(signature = (memo, /))]
-    fn __deepcopy__(&self, py: Python<'_>, memo: &Bound<'_, PyAny>) -> PyResult<Self> {
-        let _ = memo;
-        self.__copy__(py)
-    }
-
-    fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<state::Pickled<'py>> {
-        state::pickled(slf.get_type(), slf.get().state(slf.py())?)
-    }
-
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
         let machine = self.0.lock(py)?;
         let status = machine.status();
@@ -248,4 +210,12 @@ impl Sentinel {
             if status.tilt_since.is_some() { " tilt" } else { "" },
         ))
     }
+}
+
+state::lifecycle! {
+    /// The state includes unpolled outputs and partly received replies. Use it to move, inspect or branch a running
+    /// sentinel. After a crash, restart from the persisted lines instead: only they are sure to hold the votes that it sent.
+    Sentinel,
+    read: state::read::<_, crate::error::SentinelError>,
+    raises: SentinelError,
 }
