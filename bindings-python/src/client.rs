@@ -28,17 +28,23 @@ records!("quorate._client" {
     ended = "Ended",
 });
 
-/// A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster.
+/// A Redis or Valkey client that does no IO, for a standalone server, Sentinel or a cluster.
 ///
-/// 1. Give it commands (`submit`); 2. do what `drain` says: connect, write, close; 3. tell it what connections do (`connected`, `received`, `closed`).
-/// Call `tick` at `next_tick_ms`. Times are milliseconds of any clock that does not go back. `quorate.aio` does all this.
+/// 1. Pass commands to `submit`.
+/// 2. Carry out the outputs of `drain`: connect, write and close.
+/// 3. Report what happens on each connection with `connected`, `received` and `closed`.
 ///
-/// - `url`: ``redis://user:password@host:port/database``, ``redis-sentinel://host,host?master=name`` or ``redis-cluster://host,host``; with ``rediss`` it is
-///   TLS. More options stand behind the ``?``: ``client_name``, ``timeout_ms``, ``connect_timeout_ms``, ``cache_mb``, ``sentinel_username``,
-///   ``sentinel_password``, ``reads`` (``primary``, ``replica``, ``any`` or ``zone:NAME``). Raises `ClientError` (code ``invalid_url``).
-///   The manual lists the others.
-/// - `tls`: whether connections are encrypted even if the URL's scheme does not say so.
-/// - `encoding`, `errors`, `maps`, `sets`, `attributes`: what replies are given out as, as in `quorate.resp.Decoder`.
+/// Call `tick` at `next_tick_ms`. All times, such as `now`, are milliseconds of a monotonic clock. `quorate.aio` and
+/// `quorate.blocking` do all this for you.
+///
+/// - `url`: ``redis://user:password@host:port/database``, ``redis-sentinel://host,host?master=name`` or
+///   ``redis-cluster://host,host``. ``rediss`` selects TLS. Options follow the ``?``: ``client_name``, ``timeout_ms``,
+///   ``connect_timeout_ms``, ``cache_mb``, ``sentinel_username``, ``sentinel_password`` and ``reads`` (``primary``,
+///   ``replica``, ``any`` or ``zone:NAME``). The manual lists the others.
+/// - `tls`: whether to use TLS even if the URL's scheme does not ask for it.
+/// - `encoding`, `errors`, `maps`, `sets`, `attributes`: how replies are decoded, as in `quorate.resp.Decoder`.
+///
+/// Raises `ClientError` (code ``invalid_url``) if the URL is malformed.
 ///
 /// >>> from quorate.client import Client, Connect, Done, Send
 /// >>> client = Client("redis://10.0.0.1", encoding="utf-8")
@@ -115,49 +121,63 @@ impl RedisClient {
         })))
     }
 
-    /// Takes a command, its name and arguments, and gives the number that its `Done` or `Failed` will have.
+    /// Submits a command, given as its name and arguments. Returns the request ID that its `Done` or `Failed` will
+    /// carry.
     ///
-    /// Raises `ClientError` (code ``changes_connection``) for one that changes the connection that it goes over, for others share it.
+    /// Raises `ClientError` if the command is rejected: for example, with code ``changes_connection`` if it would
+    /// change the state of the shared connection.
     fn submit(&self, py: Python<'_>, argv: Argv<'_>, now: u64) -> PyResult<u64> {
         let client = &mut self.0.lock(py)?.client;
         with_arguments(&argv.0, |argv| client.submit(argv, now))?.map_err(|refused| error::client(&refused))
     }
 
-    /// Takes commands that are wanted together, and gives their numbers. Either all are taken or none. Raises as `submit`.
+    /// Submits a pipeline, and returns the request IDs of its commands. Either all are accepted or none.
+    ///
+    /// Raises `ClientError`, like `submit`.
     fn submit_all(&self, py: Python<'_>, commands: Vec<Argv<'_>>, now: u64) -> PyResult<Vec<u64>> {
         let taken = self.0.lock(py)?.client.submit_all(&owned(&commands)?, now);
         taken.map(Iterator::collect).map_err(|refused| error::client(&refused))
     }
 
-    /// Takes the commands of a transaction, without ``MULTI`` and ``EXEC``. The reply is that of ``EXEC``. Raises as `submit`.
+    /// Submits a transaction, and returns its request ID. The reply is that of ``EXEC``.
+    ///
+    /// Pass the commands without ``MULTI`` and ``EXEC``. Raises `ClientError`, like `submit`.
     fn submit_transaction(&self, py: Python<'_>, commands: Vec<Argv<'_>>, now: u64) -> PyResult<u64> {
         let taken = self.0.lock(py)?.client.submit_transaction(&owned(&commands)?, now);
         taken.map_err(|refused| error::client(&refused))
     }
 
-    /// Begins a session, and gives its number: what is given to `submit_in` goes over a connection that nobody shares. If that is
-    /// lost, so is what was watched: the session takes nothing more, and the caller begins another.
+    /// Starts a session, and returns its ID. Commands passed to `submit_in` use a dedicated connection.
+    ///
+    /// If that connection is lost, so are the watched keys: the session accepts no more commands, and you must start a
+    /// new one.
     fn session(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.client.session())
     }
 
-    /// Takes a command of a session. ``WATCH``, ``UNWATCH``, ``MULTI``, ``EXEC`` and ``DISCARD`` are taken, too, and so is ``MONITOR``, behind whose `Done` come
-    /// `Monitored`. Raises `ClientError` (codes
-    /// ``unknown_session``, ``session_lost``, and as `submit`).
+    /// Submits a command in a session, and returns its request ID.
+    ///
+    /// ``WATCH``, ``UNWATCH``, ``MULTI``, ``EXEC`` and ``DISCARD`` are allowed here. So is ``MONITOR``, whose `Done` is
+    /// followed by `Monitored` outputs. Raises `ClientError` like `submit`, or with code ``unknown_session`` or
+    /// ``session_lost``.
     fn submit_in(&self, py: Python<'_>, session: u64, argv: Argv<'_>, now: u64) -> PyResult<u64> {
         let client = &mut self.0.lock(py)?.client;
         let taken = with_arguments(&argv.0, |argv| client.submit_in(session, argv, now))?;
         taken.map_err(|refused| error::client(&refused))
     }
 
-    /// Ends a session. What was watched is forgotten, and what has no reply yet gets none. Raises `ClientError` (code ``unknown_session``).
+    /// Ends a session. Its keys are unwatched, and its pending requests get no reply.
+    ///
+    /// Raises `ClientError` (code ``unknown_session``) if the session is unknown or has already ended.
     fn end_session(&self, py: Python<'_>, session: u64, now: u64) -> PyResult<()> {
         let ended = self.0.lock(py)?.client.end_session(session, now);
         ended.map_err(|refused| error::client(&refused))
     }
 
-    /// Subscribes to a channel, or with `pattern` to those that it matches, or with `sharded` to one that a cluster keeps apart by its slot. Its `Done` says that it has begun; what is published comes as
-    /// `Message`. It goes on over the next connection when one is lost.
+    /// Subscribes to a channel, and returns the ID of the request whose `Done` confirms it.
+    ///
+    /// With `pattern`, `name` is a glob pattern (``PSUBSCRIBE``); with `sharded`, it is a shard channel
+    /// (``SSUBSCRIBE``). Messages arrive as `Message` outputs. The client resubscribes after a reconnect.
     #[pyo3(signature = (name, now, *, pattern=false, sharded=false))]
     fn subscribe(&self, py: Python<'_>, name: Data<'_>, now: u64, pattern: bool, sharded: bool) -> PyResult<u64> {
         Ok(self
@@ -167,14 +187,18 @@ impl RedisClient {
             .subscribe(channels(pattern, sharded), name.as_slice(), now))
     }
 
-    /// Ends a subscription. Its `Done` says that it has ended.
+    /// Unsubscribes from a channel or pattern, and returns the ID of the request whose `Done` confirms it.
+    ///
+    /// Pass the same `pattern` and `sharded` as to `subscribe`.
     #[pyo3(signature = (name, now, *, pattern=false, sharded=false))]
     fn unsubscribe(&self, py: Python<'_>, name: Data<'_>, now: u64, pattern: bool, sharded: bool) -> PyResult<u64> {
         let client = &mut self.0.lock(py)?.client;
         Ok(client.unsubscribe(channels(pattern, sharded), name.as_slice(), now))
     }
 
-    /// Returns why a subscription cannot resume, or `None`. The client keeps trying, and emits `Interrupted` for each new error.
+    /// Returns the error that prevents resubscribing to `name`, or `None`.
+    ///
+    /// The client keeps retrying, and emits `Interrupted` for each new error.
     #[pyo3(signature = (name, *, pattern=false, sharded=false))]
     fn subscription_error<'py>(
         &self,
@@ -188,41 +212,52 @@ impl RedisClient {
         Ok(refusal.map(|refusal| Refusal(error::client(refusal).into_value(py).into_bound(py))))
     }
 
-    /// Call this on a new client that replaces `previous`. It takes over the cursors of unfinished scans, the slot map, and whether
-    /// requests wait for a server that is down.
+    /// Takes over state from `previous`, the client that this new one replaces.
+    ///
+    /// It copies the cursors of unfinished scans, the slot map, and whether requests wait for a server that is down.
     fn inherit(&self, py: Python<'_>, previous: PyRef<'_, Self>, now: u64) -> PyResult<()> {
         self.0.lock(py)?.client.inherit(&previous.0.lock(py)?.client, now);
         Ok(())
     }
 
-    /// Changes the credentials of open and future connections, except for open sessions. Without `username`, the user stays the same.
+    /// Updates the credentials of open and future connections, except for open sessions and sentinels.
+    ///
+    /// Without `username`, the user stays the same.
     #[pyo3(signature = (password, now, *, username=None))]
     fn login(&self, py: Python<'_>, password: &str, now: u64, username: Option<&str>) -> PyResult<()> {
         self.0.lock(py)?.client.login(username, password, now);
         Ok(())
     }
 
-    /// Nobody waits for a request any more: it has neither a `Done` nor a `Failed`. Raises `ClientError` (code ``unknown_request``).
+    /// Cancels a request, so that it gets neither a `Done` nor a `Failed`. If it is still unsent, it never will be
+    /// sent.
+    ///
+    /// Raises `ClientError` (code ``unknown_request``) if the request is unknown or already complete.
     fn cancel(&self, py: Python<'_>, request: u64, now: u64) -> PyResult<()> {
         let cancelled = self.0.lock(py)?.client.cancel(request, now);
         cancelled.map_err(|refused| error::client(&refused))
     }
 
-    /// A connection stands. Raises `ClientError` (code ``unknown_link``).
+    /// Call this when the connection that a `Connect` requested is established.
+    ///
+    /// Raises `ClientError` (code ``unknown_link``) if the connection is unknown or closed.
     fn connected(&self, py: Python<'_>, link: u64, now: u64) -> PyResult<()> {
         let taken = self.0.lock(py)?.client.connected(link, now);
         taken.map_err(|refused| error::client(&refused))
     }
 
-    /// Bytes came over a connection. Raises `ClientError` (code ``unknown_link``).
+    /// Call this with the bytes that were read from a connection.
+    ///
+    /// Raises `ClientError` (code ``unknown_link``) if the connection is unknown or closed.
     fn received(&self, py: Python<'_>, link: u64, data: Data<'_>, now: u64) -> PyResult<()> {
         let taken = self.0.lock(py)?.client.received(link, data.as_slice(), now);
         taken.map_err(|refused| error::client(&refused))
     }
 
-    /// Call this when a connection could not be made, or has closed. Errors repeat `cause`, the message of the system or of TLS.
+    /// Call this when a connection attempt fails or a connection closes.
     ///
-    /// Raises `ClientError` (code ``unknown_link``).
+    /// `cause` is the operating system's or TLS library's message, which the resulting errors include. Raises
+    /// `ClientError` (code ``unknown_link``) if the connection is unknown or already closed.
     #[pyo3(signature = (link, now, cause=None))]
     fn closed(&self, py: Python<'_>, link: u64, now: u64, cause: Option<&str>) -> PyResult<()> {
         let client = &mut self.0.lock(py)?.client;
@@ -230,13 +265,13 @@ impl RedisClient {
         taken.map_err(|refused| error::client(&refused))
     }
 
-    /// The clock reads `now`.
+    /// Runs the timers that are due at `now`, in milliseconds. Call this at `next_tick_ms`.
     fn tick(&self, py: Python<'_>, now: u64) -> PyResult<()> {
         self.0.lock(py)?.client.tick(now);
         Ok(())
     }
 
-    /// All that there is to do, in order. A reply that cannot be decoded makes its command's `Failed`.
+    /// Returns all pending outputs in order. A reply that cannot be decoded becomes its command's `Failed`.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<Outputs<'py>> {
         let Machine { client, replies } = &mut *self.0.lock(py)?;
         let records = Records::get(py)?;
@@ -285,20 +320,22 @@ impl RedisClient {
         PyList::new(py, outputs).map(Outputs)
     }
 
-    /// Plans the attempts at a host name's addresses, given in the resolver's order (RFC 8305). Returns their indexes in the order
-    /// in which they are tried, and the milliseconds between two attempts.
+    /// Plans the connection attempts to the addresses of a host name (RFC 8305).
+    ///
+    /// `is_ipv6` has one item per address, in the resolver's order. Returns the indexes of the addresses in the order
+    /// in which to try them, and the delay between attempts in milliseconds.
     fn plan_attempts(&self, py: Python<'_>, is_ipv6: Vec<bool>) -> PyResult<(Vec<usize>, u64)> {
         let attempts = client::Attempts::new(&is_ipv6, self.0.lock(py)?.client.connect_timeout_ms());
         Ok((attempts.order, attempts.delay_ms))
     }
 
-    /// When `tick` has something to do next, or `None` while nothing waits.
+    /// The time in milliseconds at which `tick` is next due, or `None` if no timer is set. Any input may change it.
     #[getter]
     fn next_tick_ms(&self, py: Python<'_>) -> PyResult<Option<u64>> {
         Ok(self.0.lock(py)?.client.next_tick_ms())
     }
 
-    /// How many bytes of commands wait for their replies.
+    /// The total size in bytes of the commands awaiting replies. Use it for backpressure.
     #[getter]
     fn waiting(&self, py: Python<'_>) -> PyResult<usize> {
         Ok(self.0.lock(py)?.client.waiting())

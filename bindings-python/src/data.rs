@@ -1,4 +1,4 @@
-//! Bytes that come in: anything with a buffer, or `str` as UTF-8. One rule for whatever takes some.
+//! Byte arguments, which accept any buffer or a `str` as UTF-8, and the macros for other conversions.
 
 use std::ffi::c_char;
 use std::slice;
@@ -10,13 +10,13 @@ use pyo3::prelude::*;
 use pyo3::types::PyBytes;
 use pyo3::{ffi, type_hint_identifier, type_hint_subscript, type_hint_union};
 
-/// Bytes of an argument, borrowed from it for the length of the call.
+/// The bytes of an argument, borrowed for the duration of the call.
 pub(crate) enum Data<'a> {
-    /// Of an object that cannot change and that the caller keeps alive: `bytes`, `str`.
+    /// Borrowed from an immutable object that the caller keeps alive: `bytes` or `str`.
     Fixed(&'a [u8]),
-    /// Of any other, held by its buffer protocol so that it is neither moved nor freed.
+    /// Borrowed from any other object through the buffer protocol, which keeps them from being moved or freed.
     Held(Held),
-    /// Of a `str` that stands for bytes which are no text.
+    /// Copied from a `str` with surrogate escapes.
     Escaped(Vec<u8>),
 }
 
@@ -24,7 +24,7 @@ pub(crate) enum Data<'a> {
 pub(crate) struct Held(Box<ffi::Py_buffer>);
 
 impl Data<'_> {
-    /// The bytes.
+    /// Returns the bytes.
     #[inline]
     pub(crate) fn as_slice(&self) -> &[u8] {
         match self {
@@ -41,32 +41,32 @@ impl Held {
         if length == 0 {
             return &[];
         }
-        // SAFETY: the exporter keeps `buf` readable for `len` bytes until the release in `drop`. Python code that writes to it
-        // from another thread meanwhile can change which bytes are read, as with every reader of the buffer protocol; nothing
-        // that is read is trusted to be the same when read again.
+        // SAFETY: the exporter keeps `buf` readable for `len` bytes until the release in `drop`. Another Python thread
+        // may change the bytes meanwhile, as for any user of the buffer protocol, so no caller relies on reading the
+        // same byte twice.
         unsafe { slice::from_raw_parts(self.0.buf.cast::<u8>(), length) }
     }
 }
 
 impl Drop for Held {
     fn drop(&mut self) {
-        // SAFETY: `get` filled it, and it is made and dropped inside one call from Python, attached.
+        // SAFETY: `get` filled the buffer, and `Held` lives within one call from Python, so the thread is attached.
         unsafe { ffi::PyBuffer_Release(&mut *self.0) }
     }
 }
 
 impl<'a, 'py> Data<'a> {
-    /// The bytes of `object`, or `None` where it has no bytes to give; then no exception is set.
+    /// Returns the bytes of `object`, or `None` without setting an exception if it is neither a buffer nor a `str`.
     ///
     /// # Errors
-    /// `UnicodeEncodeError` for a `str` with lone surrogates that stand for no byte.
+    /// `UnicodeEncodeError` for a `str` with lone surrogates that do not escape a byte.
     #[inline]
     pub(crate) fn get(object: Borrowed<'a, 'py, PyAny>) -> PyResult<Option<Self>> {
         if let Some(bytes) = fixed(object)? {
             return Ok(Some(Self::Fixed(bytes)));
         }
         let pointer = object.as_ptr();
-        // SAFETY: a live object; the buffer is released when `Held` is dropped.
+        // SAFETY: `object` is alive, and the buffer is released when `Held` is dropped.
         unsafe {
             if ffi::PyUnicode_Check(pointer) != 0 {
                 return escaped(object).map(Some);
@@ -83,11 +83,11 @@ impl<'a, 'py> Data<'a> {
     }
 }
 
-/// The bytes that a `str` stands for which has lone surrogates: `os.fsdecode`, and a decoder with the error handler `surrogateescape`,
-/// give names that are no text so. They go out as they came in.
+/// Encodes a `str` with lone surrogates. `os.fsdecode` and the error handler `surrogateescape` represent invalid UTF-8
+/// that way, so this restores the original bytes.
 #[cold]
 fn escaped<'a>(object: Borrowed<'_, '_, PyAny>) -> PyResult<Data<'a>> {
-    // SAFETY: a live `str`, and names that end with NUL; a new `bytes` or an error comes back.
+    // SAFETY: `object` is a live `str` and both names are NUL-terminated. The call returns a new `bytes` or NULL.
     let bytes = unsafe {
         let bytes = ffi::PyUnicode_AsEncodedString(object.as_ptr(), c"utf-8".as_ptr(), c"surrogateescape".as_ptr());
         Bound::from_owned_ptr_or_err(object.py(), bytes)?
@@ -95,13 +95,13 @@ fn escaped<'a>(object: Borrowed<'_, '_, PyAny>) -> PyResult<Data<'a>> {
     Ok(Data::Escaped(bytes.cast::<PyBytes>()?.as_bytes().to_vec()))
 }
 
-/// The bytes of an object that cannot change, or `None` for any other, and for a `str` that has no UTF-8.
+/// Returns the bytes of a `bytes` or `str` object. Returns `None` for other objects, and for a `str` with surrogates.
 #[inline(always)]
 pub(crate) fn fixed<'a>(object: Borrowed<'a, '_, PyAny>) -> PyResult<Option<&'a [u8]>> {
     let pointer = object.as_ptr();
     let mut length: ffi::Py_ssize_t = 0;
-    // SAFETY: `pointer` is a live object for 'a, and of the type that each call wants. Neither `bytes` nor the UTF-8 that a
-    // `str` caches ever changes or moves while the object lives. A length of an object is never negative.
+    // SAFETY: `pointer` is alive for 'a, and its type is checked before each call. Neither `bytes` nor the cached UTF-8
+    // of a `str` changes or moves while the object lives. An object's length is never negative.
     unsafe {
         let class = ffi::Py_TYPE(pointer);
         let start: *const c_char = if class == &raw mut ffi::PyBytes_Type {
@@ -141,7 +141,7 @@ impl<'a, 'py> FromPyObject<'a, 'py> for Data<'a> {
     }
 }
 
-/// The `TypeError` for an object that is not what was `expected`.
+/// Returns the `TypeError` for an object that is not of the `expected` type.
 #[cold]
 pub(crate) fn not_bytes(object: &Bound<'_, PyAny>, expected: &str) -> PyErr {
     match object.get_type().qualname() {
@@ -150,7 +150,7 @@ pub(crate) fn not_bytes(object: &Bound<'_, PyAny>, expected: &str) -> PyErr {
     }
 }
 
-/// Keys, as any iterable gives them.
+/// An iterable of keys, or of other byte strings.
 pub(crate) struct Keys<'py>(pub(crate) Bound<'py, PyAny>);
 
 impl<'py> FromPyObject<'_, 'py> for Keys<'py> {
@@ -159,7 +159,7 @@ impl<'py> FromPyObject<'_, 'py> for Keys<'py> {
     const INPUT_TYPE: PyStaticExpr = type_hint_subscript!(type_hint_identifier!("collections.abc", "Iterable"), DATA);
 
     fn extract(object: Borrowed<'_, 'py, PyAny>) -> PyResult<Self> {
-        // One string is an iterable of strings too, and never what was meant.
+        // A single string is iterable too, but passing one is always a mistake.
         if Data::get(object)?.is_some() {
             return Err(PyTypeError::new_err("expected an iterable of keys, found one key"));
         }
@@ -168,9 +168,9 @@ impl<'py> FromPyObject<'_, 'py> for Keys<'py> {
 }
 
 impl<'py> Keys<'py> {
-    /// The keys as a sequence that nobody else can change.
+    /// Returns the keys as a tuple, which other code cannot modify.
     pub(crate) fn to_tuple(&self) -> PyResult<Bound<'py, pyo3::types::PyTuple>> {
-        // SAFETY: any object may be given, and a new tuple or an error comes back.
+        // SAFETY: `PySequence_Tuple` accepts any live object, and returns a new tuple or NULL.
         unsafe {
             Bound::from_owned_ptr_or_err(self.0.py(), ffi::PySequence_Tuple(self.0.as_ptr()))
                 .map(|tuple| tuple.cast_into_unchecked())
@@ -184,7 +184,7 @@ impl<'py> Keys<'py> {
     }
 }
 
-/// For a wrapper of an object that goes out: it says in the stub what the object's Rust type cannot.
+/// Implements `IntoPyObject` for a wrapper of a Python object, to give it a more precise type in the stubs.
 macro_rules! comes_out {
     ($type:ident, $target:ty, $hint:expr) => {
         impl<'py> IntoPyObject<'py> for $type<'py> {
@@ -202,7 +202,7 @@ macro_rules! comes_out {
 }
 pub(crate) use comes_out;
 
-/// For a wrapper of a core's value: how it becomes an object of the class of that name in that module.
+/// Implements `IntoPyObject` for a wrapper of a core value, which becomes an instance of the given Python class.
 macro_rules! made_in_python {
     ($type:ident($core:ty), $module:literal, $class:literal, |$py:ident, $value:ident| $build:expr) => {
         impl<'py> IntoPyObject<'py> for $type {
@@ -221,7 +221,7 @@ macro_rules! made_in_python {
 }
 pub(crate) use made_in_python;
 
-/// For a wrapper of a core's value: how it is read from an object of the class of that name in that module.
+/// Implements `FromPyObject` for a wrapper of a core value, which is read from an instance of the given Python class.
 macro_rules! read_from_python {
     ($type:ident, $module:literal, $class:literal, |$object:ident| $read:expr) => {
         impl FromPyObject<'_, '_> for $type {
@@ -241,7 +241,7 @@ macro_rules! read_from_python {
 }
 pub(crate) use read_from_python;
 
-/// An enum's value in Python's words, the other way round.
+/// Looks up a Python string in a table of enum values. `class` names the enum in errors.
 pub(crate) fn word<T: Copy>(object: &Bound<'_, PyAny>, class: &str, words: &[(&str, T)]) -> PyResult<T> {
     let word = object
         .extract::<std::borrow::Cow<'_, str>>()
@@ -252,7 +252,7 @@ pub(crate) fn word<T: Copy>(object: &Bound<'_, PyAny>, class: &str, words: &[(&s
         .ok_or_else(|| pyo3::exceptions::PyValueError::new_err(format!("expected a {class}, found {word:?}")))
 }
 
-/// For a word that goes out: a `str`, of which the stub says which there are.
+/// Defines a wrapper of a returned `str`, whose type in the stubs is a `Literal` of its possible values.
 macro_rules! word_out {
     ($type:ident, $($word:literal),+ $(,)?) => {
         pub(crate) struct $type(&'static str);
@@ -275,7 +275,7 @@ macro_rules! word_out {
 }
 pub(crate) use word_out;
 
-/// What `match` finds by position. Type checkers want to see the words themselves.
+/// Defines the value of a `__match_args__`. Type checkers need its field names as literal types.
 macro_rules! match_args {
     ($type:ident, $($name:literal),+) => {
         pub(crate) struct $type;

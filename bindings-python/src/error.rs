@@ -1,4 +1,4 @@
-//! The core's errors as the exceptions of `quorate._errors`. They are defined in Python, so that users can import them.
+//! Converts the core's errors to the exceptions of `quorate._errors`, which are defined in Python.
 
 use pyo3::prelude::*;
 use quorate::sentinel::discovery;
@@ -131,7 +131,7 @@ pub(crate) fn raft(error: raft::Error) -> PyErr {
     }
 }
 
-/// Why a proposal was dropped, and which node that has to do with.
+/// Returns the reason for a dropped proposal, and the ID of the node involved, if any.
 fn dropped(reason: raft::Dropped) -> (&'static str, raft::NodeId) {
     use raft::Dropped;
 
@@ -222,7 +222,7 @@ pub(crate) fn revision(error: revision::Error) -> PyErr {
     RevisionError::new_err((error.to_string(), error.code(), error.grpc_code()))
 }
 
-/// Of what etcd would not say: why a client gave up, or text that cannot be read.
+/// Returns a `RevisionError` without a gRPC code, for errors that etcd does not have: client failures and parse errors.
 #[cold]
 pub(crate) fn not_of_etcd(text: &impl std::fmt::Display, code: &'static str) -> PyErr {
     RevisionError::new_err((text.to_string(), code, None::<u32>))

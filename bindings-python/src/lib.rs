@@ -1,10 +1,10 @@
-//! The Python bindings: convert, call the core, convert back.
+//! The Python bindings. Each function converts its arguments, calls the core and converts the result.
 //!
-//! One extension module holds everything; `python/quorate/*.py` lays it out in the modules that users import, and defines in
-//! Python what is better there: exceptions and values. A class here is frozen and holds its state behind a lock, so an object
-//! may be shared between threads, with or without a global interpreter lock.
-// The core's enums are `non_exhaustive`, so every match needs a wildcard. This fails the build's lint step as soon as
-// one hides a variant that exists.
+//! There is one extension module. `python/quorate/*.py` re-exports it as the modules that users import, and defines the
+//! exceptions and value classes. The classes here are frozen and keep their state behind a lock, so objects may be
+//! shared between threads, with or without the GIL.
+// The core's enums are `non_exhaustive`, so every match needs a wildcard. These lints fail as soon as a wildcard hides
+// an existing variant.
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 
 mod client;
@@ -24,7 +24,7 @@ mod state;
 
 use pyo3::prelude::*;
 
-/// What `quorate` is built on. Import `quorate.resp`, `quorate.cluster`, `quorate.raft` and so on in its place.
+/// The native part of `quorate`. Import `quorate.resp`, `quorate.cluster`, `quorate.raft` and so on instead.
 #[pymodule]
 mod _quorate {
     #[pymodule_export]
@@ -80,7 +80,7 @@ mod _quorate {
     #[pymodule_export]
     use super::sim::World;
 
-    /// How many slots a cluster has.
+    /// The number of hash slots in a cluster: 16384.
     #[pymodule_export]
     const SLOTS: u16 = quorate::cluster::SLOTS;
 

@@ -9,19 +9,19 @@ use std::time::Duration;
 use pyo3::exceptions::PyRuntimeError;
 use pyo3::prelude::*;
 
-/// A value that one thread uses at a time. Others wait, detached from the interpreter.
+/// A mutex that detects reentrant calls. Other threads wait for it detached from the interpreter.
 ///
-/// It costs a third of a `std::sync::Mutex` when nobody else wants it, which is nearly always and at every call: a decoder
-/// belongs to a connection, and under a global interpreter lock another thread finds it in use only if that was given up in
-/// the middle of a call. And it knows who holds it: a call that comes from inside another on the same thread (a finalizer, a
-/// codec's error handler, a signal handler) would wait for itself forever; it gets a `RuntimeError`.
+/// Uncontended, it costs a third of a `std::sync::Mutex`. That matters because every call takes it, and contention is
+/// rare: a decoder belongs to one connection, and under the GIL another thread only finds it locked if the GIL was
+/// released during a call. It also records its owner, so a nested call on the same thread (from a finalizer, a codec's
+/// error handler or a signal handler) gets a `RuntimeError` instead of a deadlock.
 pub(crate) struct Lock<T> {
     /// The thread that holds the lock, by [`this_thread`], or 0.
     owner: AtomicUsize,
     value: UnsafeCell<T>,
 }
 
-// SAFETY: the value is reached through a `Locked` only, of which one exists at a time.
+// SAFETY: the value is only accessible through a `Locked`, and at most one exists at a time.
 unsafe impl<T: Send> Sync for Lock<T> {}
 
 impl<T> Lock<T> {
@@ -32,10 +32,10 @@ impl<T> Lock<T> {
         }
     }
 
-    /// Waits for the value.
+    /// Acquires the lock, waiting if another thread holds it.
     ///
     /// # Errors
-    /// `RuntimeError` if this thread is using it already.
+    /// `RuntimeError` if this thread already holds it.
     #[inline(always)]
     pub(crate) fn lock(&self, py: Python<'_>) -> PyResult<Locked<'_, T>> {
         let this = this_thread();
@@ -59,7 +59,7 @@ fn wait(py: Python<'_>, owner: &AtomicUsize, this: usize, holder: usize) -> PyRe
         ));
     }
     py.detach(|| {
-        // The holder is a call that does no IO, so it is soon done, unless it waits for a processor itself.
+        // The holder does no IO, so it finishes soon unless it is descheduled.
         let mut pause = Duration::from_micros(1);
         while try_take(owner, this).is_err() {
             thread::sleep(pause);
@@ -69,7 +69,7 @@ fn wait(py: Python<'_>, owner: &AtomicUsize, this: usize, holder: usize) -> PyRe
     Ok(())
 }
 
-/// The value, until dropped.
+/// A guard that gives access to the value, and releases the lock when dropped.
 pub(crate) struct Locked<'a, T>(&'a Lock<T>);
 
 impl<T> Deref for Locked<'_, T> {
@@ -77,7 +77,7 @@ impl<T> Deref for Locked<'_, T> {
 
     #[inline(always)]
     fn deref(&self) -> &T {
-        // SAFETY: this thread holds the lock, and gives out one `Locked`.
+        // SAFETY: this thread holds the lock, and this is its only guard.
         unsafe { &*self.0.value.get() }
     }
 }
@@ -85,7 +85,7 @@ impl<T> Deref for Locked<'_, T> {
 impl<T> DerefMut for Locked<'_, T> {
     #[inline(always)]
     fn deref_mut(&mut self) -> &mut T {
-        // SAFETY: likewise.
+        // SAFETY: this thread holds the lock, and its only guard is borrowed exclusively.
         unsafe { &mut *self.0.value.get() }
     }
 }
@@ -97,7 +97,7 @@ impl<T> Drop for Locked<'_, T> {
     }
 }
 
-/// A number that no other living thread has.
+/// Returns a nonzero number that is unique among running threads.
 #[inline(always)]
 fn this_thread() -> usize {
     thread_local! { static MARK: Cell<u8> = const { Cell::new(0) } }

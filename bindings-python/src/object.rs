@@ -1,4 +1,4 @@
-//! Values of many shapes as plain Python objects, by what serde says of them: dicts, lists, strings and numbers.
+//! Converts serializable values to plain Python objects: dicts, lists, strings and numbers.
 
 use std::borrow::Cow;
 use std::fmt::Display;
@@ -11,37 +11,37 @@ pub(crate) use quorate_bindings::snake_case;
 use quorate_bindings::{Builder, Container, Part, Scalar, Shape, build};
 use serde::{Serialize, de, ser};
 
-/// How names are written, and which fields are bytes.
+/// The options of a conversion.
 #[derive(Clone, Copy)]
 pub(crate) struct Style {
-    /// What becomes of the name of a variant.
+    /// Converts the name of a variant.
     pub(crate) variant: fn(&'static str) -> Cow<'static, str>,
-    /// The field, if there is one, that serde sees as a list of numbers and Python as `bytes`.
+    /// The field, if any, that serde sees as a list of numbers and that becomes `bytes`.
     pub(crate) bytes: Option<&'static str>,
 }
 
 impl Style {
-    /// Exactly what the same value is as JSON.
+    /// The same structure and names as the value's JSON.
     pub(crate) const JSON: Self = Self {
         variant: |name| Cow::Borrowed(name),
         bytes: None,
     };
 
-    /// Variants in snake case, as Python's enums have them.
+    /// Variant names in snake case, like the values of the Python enums.
     pub(crate) const SNAKE: Self = Self {
         variant: |name| Cow::Owned(snake_case(name)),
         bytes: None,
     };
 }
 
-/// A variant's name, and its fields.
+/// Returns the name of an enum variant, and its fields.
 pub(crate) fn event<'py, T: Serialize>(
     py: Python<'py>,
     event: &T,
     style: Style,
 ) -> PyResult<(String, Bound<'py, PyDict>)> {
     let object = object(py, event, style)?;
-    // A variant with fields is a `dict` of its name; one without is the name alone.
+    // A variant with fields is `{name: fields}`; one without is just its name.
     match object.cast::<PyDict>() {
         Ok(dict) => match dict.iter().next() {
             Some((name, fields)) => Ok((name.extract()?, fields.cast_into::<PyDict>()?)),
@@ -51,7 +51,7 @@ pub(crate) fn event<'py, T: Serialize>(
     }
 }
 
-/// The value as Python objects.
+/// Converts a value to Python objects.
 pub(crate) fn object<'py, T: Serialize + ?Sized>(
     py: Python<'py>,
     value: &T,
@@ -60,7 +60,7 @@ pub(crate) fn object<'py, T: Serialize + ?Sized>(
     build(ToPython { py, style }, value).map_err(|failed| failed.0)
 }
 
-/// A Python exception on its way through serde.
+/// A Python exception, wrapped as a serde error.
 #[derive(Debug)]
 pub(crate) struct Failed(pub(crate) PyErr);
 
@@ -92,7 +92,7 @@ impl From<PyErr> for Failed {
 
 pub(crate) type Built<'py> = Result<Bound<'py, PyAny>, Failed>;
 
-/// Returns a value without parts as a Python object.
+/// Converts a scalar to a Python object.
 #[inline]
 pub(crate) fn scalar<'py>(py: Python<'py>, scalar: Scalar<'_>) -> Built<'py> {
     Ok(match scalar {

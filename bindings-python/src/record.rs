@@ -1,4 +1,4 @@
-//! Frozen dataclasses that are defined in Python, made from here field by field: their own `__init__` takes several times as long.
+//! Creates instances of frozen Python dataclasses field by field. Calling their `__init__` takes several times as long.
 
 use std::ptr;
 
@@ -6,7 +6,7 @@ use pyo3::ffi;
 use pyo3::prelude::*;
 use pyo3::types::{PyString, PyType};
 
-/// A class and the names of its fields. It has `slots`, and neither defaults that are computed nor a `__post_init__` that matters.
+/// A dataclass and its field names. It must have `slots`, no computed defaults and no essential `__post_init__`.
 pub(crate) struct Record {
     class: Py<PyType>,
     fields: Vec<Py<PyString>>,
@@ -22,7 +22,7 @@ impl Record {
         })
     }
 
-    /// An object with these values, one for each field: see [`make`].
+    /// Creates an instance from one value per field. See [`make`].
     pub(crate) fn make<'py, const N: usize>(
         &self,
         py: Python<'py>,
@@ -31,16 +31,18 @@ impl Record {
         self.make_of(py, &values)
     }
 
-    /// The same, where nobody knows before how many fields there are.
+    /// Creates an instance whose number of fields is only known at run time.
     pub(crate) fn make_of<'py>(&self, py: Python<'py>, values: &[Bound<'py, PyAny>]) -> PyResult<Bound<'py, PyAny>> {
         debug_assert_eq!(values.len(), self.fields.len());
-        // SAFETY: the class is alive, made from `object`, and has no `__new__` of its own, so this is all that its `__new__` does.
+        // SAFETY: the class is alive, derives from `object` and does not override `__new__`, so this call is equivalent
+        // to it.
         let object = unsafe {
             let made = ffi::PyType_GenericNew(self.class.as_ptr().cast(), ptr::null_mut(), ptr::null_mut());
             Bound::from_owned_ptr_or_err(py, made)?
         };
         for (name, value) in self.fields.iter().zip(values) {
-            // SAFETY: all three are alive. It is what `object.__setattr__` does, which the class itself uses in its `__init__`.
+            // SAFETY: the object, name and value are alive. This is `object.__setattr__`, which the class's `__init__`
+            // also uses.
             if unsafe { ffi::PyObject_GenericSetAttr(object.as_ptr(), name.as_ptr(), value.as_ptr()) } != 0 {
                 return Err(PyErr::fetch(py));
             }
@@ -49,7 +51,7 @@ impl Record {
     }
 }
 
-/// An object of a [`Record`], of anything that becomes Python's.
+/// Creates an instance of a [`Record`] from values that convert to Python objects.
 macro_rules! make {
     ($record:expr, $py:expr $(, $value:expr)* $(,)?) => {
         $record.make($py, [$(pyo3::IntoPyObjectExt::into_bound_py_any($value, $py)?),*])
@@ -57,7 +59,7 @@ macro_rules! make {
 }
 pub(crate) use make;
 
-/// The classes of a module that are looked up once.
+/// Defines `Records`, which caches the given classes of a module.
 macro_rules! records {
     ($module:literal { $($field:ident = $class:literal),+ $(,)? }) => {
         pub(super) struct Records {
@@ -65,7 +67,7 @@ macro_rules! records {
         }
 
         impl Records {
-            /// The classes. The first call imports their module.
+            /// Returns the classes. The first call imports their module.
             #[inline]
             pub(super) fn get(py: Python<'_>) -> PyResult<&'static Self> {
                 static RECORDS: pyo3::sync::PyOnceLock<Records> = pyo3::sync::PyOnceLock::new();

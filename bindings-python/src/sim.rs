@@ -1,4 +1,4 @@
-//! `quorate.sim`: simulated worlds. It knows worlds, and nothing of what the machines in them are.
+//! `quorate.sim`: simulated worlds. This module does not depend on the kinds of machines in them.
 
 use std::ops::DerefMut;
 
@@ -14,17 +14,17 @@ use crate::error;
 use crate::lock::Lock;
 use crate::object::{Style, object};
 
-/// How much of a world's time passes between two looks for a signal, such as Ctrl-C.
+/// The simulated time between two checks for a signal, such as Ctrl-C.
 const SLICE: Time = 100 * MILLISECOND;
 
-/// A seeded world of machines, clients and a network.
+/// A deterministic simulation of machines, clients and a network. All times are simulated microseconds.
 ///
-/// - `kind`: what its machines are. ``"raft"``, the default: members of one Raft group. ``"sentinel"``: Redis servers that
-///   replicate, and sentinels. ``"cluster"``: Redis servers that share the slots of a cluster.
-///   ``"revision"``: members of etcd, and clients that write, queue for a lock, or watch.
-/// - `settings`: see `Settings`. Durations are microseconds or text as ``"10ms"``, shares are 0 to 1 or text as ``"2%"``.
+/// - `kind`: ``"raft"`` (the default) for one Raft group, ``"sentinel"`` for replicating Redis servers and sentinels,
+///   ``"cluster"`` for a Redis Cluster, or ``"revision"`` for etcd members with clients that write, lock and watch.
+/// - `settings`: see `Settings`. A duration is in microseconds, or text such as ``"10ms"``. A probability is from 0 to
+///   1, or text such as ``"2%"``.
 ///
-/// Raises `SimError`.
+/// Raises `SimError` for an unknown kind or an invalid setting.
 ///
 /// >>> from quorate.sim import MILLISECOND, SECOND, World
 /// >>> world = World("raft", nodes=5, seed=7, latency=10 * MILLISECOND)
@@ -37,7 +37,7 @@ const SLICE: Time = 100 * MILLISECOND;
 /// False
 /// >>> world.violations()
 /// []
-/// >>> world.seek_moment(then)                            # back, as it was
+/// >>> world.seek_moment(then)                            # back to before the crash
 /// >>> world.ask("leader") == leader
 /// True
 #[pyclass(frozen, module = "quorate.sim")]
@@ -49,7 +49,7 @@ impl World {
     #[pyo3(signature = (kind="raft", **settings: "bool | int | float | str"))]
     fn new(kind: &str, settings: Option<Bound<'_, PyDict>>) -> PyResult<Self> {
         let mut script = format!("{kind}\n");
-        // A kind that is not known is refused with the script.
+        // An unknown kind is rejected when the script is parsed.
         if let (Some(settings), Some(kind)) = (settings, Kind::named(kind)) {
             for (name, value) in settings.iter() {
                 let name = name.extract::<String>()?.replace('_', "-");
@@ -59,9 +59,10 @@ impl World {
         Self::from_script(&script)
     }
 
-    /// Makes a world from a script, whose steps `run` carries out. See `docs/simulator.md` for what a script may say.
+    /// Creates a world from a script. Call `run` to execute its steps. ``docs/simulator.md`` describes the syntax.
     ///
-    /// Raises `SimError`: ``invalid_script``, with the line; ``broken_rules_absent`` for a script about rules that this build keeps.
+    /// Raises `SimError` with code ``invalid_script`` and the line number, or with ``broken_rules_absent`` if the
+    /// script breaks a safety rule and this build does not support that.
     #[staticmethod]
     fn from_script(text: &str) -> PyResult<Self> {
         let world = quorate_simulator::World::from_script(text);
@@ -70,33 +71,34 @@ impl World {
             .map_err(|failed| error::sim(&failed))
     }
 
-    /// Carries out the script that the world was made from, to its end.
+    /// Runs the world's script to its end, and returns the report.
     fn run(&self, py: Python<'_>) -> PyResult<Report> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
         Ok(Report(py.detach(|| world.run())))
     }
 
-    /// Carries out the next line of the script that the world was made from, and returns its number; `None` at the end.
+    /// Runs the next line of the world's script and returns its number, or `None` at the end.
     ///
-    /// What is not as expected stands in the `report`, and the script goes on.
+    /// A failed expectation is added to the `report`, and does not stop the script.
     fn run_line(&self, py: Python<'_>) -> PyResult<Option<usize>> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
         Ok(py.detach(|| world.run_line()))
     }
 
-    /// How the script went, as far as it was carried out.
+    /// Returns the report for the script's lines that have run so far.
     fn report(&self, py: Python<'_>) -> PyResult<Report> {
         Ok(Report(self.0.lock(py)?.report()))
     }
 
-    /// Lets the next thing happen. Says whether there was one.
+    /// Processes the next event. Returns whether there was one.
     fn step(&self, py: Python<'_>) -> PyResult<bool> {
         Ok(self.0.lock(py)?.step())
     }
 
-    /// Goes on until that time: everything that is due by then happens. Does nothing if it is past.
+    /// Runs until the time `at`, in microseconds, processing everything that is due by then. Does nothing if `at` has
+    /// passed.
     fn run_until(&self, py: Python<'_>, at: Time) -> PyResult<()> {
         let mut world = self.0.lock(py)?;
         sliced(py, &mut world, at, |world, until| {
@@ -106,7 +108,7 @@ impl World {
         Ok(())
     }
 
-    /// Goes on for so many microseconds.
+    /// Runs for `duration` microseconds.
     fn run_for(&self, py: Python<'_>, duration: Time) -> PyResult<()> {
         let mut world = self.0.lock(py)?;
         let at = world.now().saturating_add(duration);
@@ -117,10 +119,11 @@ impl World {
         Ok(())
     }
 
-    /// Goes on until something holds, for so many microseconds at the most; default 10 seconds. Says whether it holds.
+    /// Runs until `predicate` holds, for at most `within` microseconds (10 seconds by default). Returns whether it
+    /// holds.
     ///
-    /// `predicate` is what a script would expect: ``"leader != none"``, ``"commit 1 >= 3"``. Raises `SimError` (code
-    /// ``invalid_question``).
+    /// `predicate` is written as in a script: ``"leader != none"``, ``"commit 1 >= 3"``. Raises `SimError` (code
+    /// ``invalid_question``) if it cannot be parsed.
     #[pyo3(signature = (predicate, within=10 * SECOND))]
     fn until(&self, py: Python<'_>, predicate: &str, within: Time) -> PyResult<bool> {
         let mut world = self.0.lock(py)?;
@@ -130,22 +133,25 @@ impl World {
         })
     }
 
-    /// Does something to the world, now: ``"crash 3"``, ``"partition 1 2 | 3 4 5"``, ``"ask c1 x=1"``. See `docs/simulator.md`.
+    /// Applies an action now, such as ``"crash 3"``, ``"partition 1 2 | 3 4 5"`` or ``"ask c1 x=1"``.
     ///
-    /// If the world went back in time, the future that it came from is gone; a `branch` keeps it. Raises `SimError`; its code is
-    /// ``refused`` where a machine refused, which is part of the run.
+    /// ``docs/simulator.md`` lists the actions. After a seek backwards, this discards the old future; use `branch` to
+    /// keep it. Raises `SimError` if the action is invalid or impossible. The code ``refused`` means that a machine
+    /// rejected it, which still counts as part of the run.
     fn act(&self, py: Python<'_>, action: &str) -> PyResult<()> {
         let mut world = self.0.lock(py)?;
         world.act(action).map_err(|failed| error::sim(&failed))
     }
 
-    /// Answers what scripts ask: ``"leader"``, ``"commit 1"``, ``"value 3 x"``. Raises `SimError` (code ``invalid_question``).
+    /// Answers a question as written in scripts, such as ``"leader"``, ``"commit 1"`` or ``"value 3 x"``.
+    ///
+    /// Raises `SimError` (code ``invalid_question``) if it is unknown or refers to something that does not exist.
     fn ask(&self, py: Python<'_>, question: &str) -> PyResult<String> {
         let world = self.0.lock(py)?;
         world.ask(question).map_err(|failed| error::sim(&failed))
     }
 
-    /// Goes to a time, back or on: everything that was due by then has happened, and every action until then was done.
+    /// Seeks backwards or forwards to the time `at`, in microseconds. All events and actions up to then are in effect.
     fn seek(&self, py: Python<'_>, at: Time) -> PyResult<()> {
         let mut world = self.0.lock(py)?;
         if at < world.now() {
@@ -159,7 +165,7 @@ impl World {
         Ok(())
     }
 
-    /// Goes to where so many events were processed, back or on, and every action until then was done.
+    /// Seeks backwards or forwards to the point at which `events` events have been processed, including its actions.
     fn seek_event(&self, py: Python<'_>, events: u64) -> PyResult<()> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
@@ -172,19 +178,19 @@ impl World {
             };
             py.detach(|| world.seek_event(next));
             py.check_signals()?;
-            // There may be no more of them.
+            // The world may run out of events.
             if next == events || world.event_count() == before {
                 return Ok(());
             }
         }
     }
 
-    /// This moment, for `seek_moment`. Several may share a time.
+    /// Returns the current point in the run, for `seek_moment`. Several moments may have the same time.
     fn moment(&self, py: Python<'_>) -> PyResult<Moment> {
         Ok(Moment(self.0.lock(py)?.moment()))
     }
 
-    /// Goes to a moment that was, as `moment` named it. Raises `SimError` (code ``no_such_moment``) for one of another branch.
+    /// Seeks to a moment that `moment` returned. Raises `SimError` (code ``no_such_moment``) for one of another branch.
     fn seek_moment(&self, py: Python<'_>, moment: Moment) -> PyResult<()> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
@@ -192,29 +198,29 @@ impl World {
         sought.map_err(|failed| error::sim(&failed))
     }
 
-    /// Another world that is the same up to here and knows of no future.
+    /// Returns an independent copy of the world at the current moment, without its future.
     fn branch(&self, py: Python<'_>) -> PyResult<Self> {
         Ok(Self(Lock::new(self.0.lock(py)?.branch())))
     }
 
-    /// Microseconds since the world began.
+    /// The simulated time, in microseconds since the world began.
     #[getter]
     fn now(&self, py: Python<'_>) -> PyResult<Time> {
         Ok(self.0.lock(py)?.now())
     }
 
-    /// How many events were processed.
+    /// The number of events processed.
     #[getter]
     fn event_count(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.event_count())
     }
 
-    /// All that a drawing of this moment needs: machines, logs, timers, messages in flight, clients. See `View`.
+    /// Returns the current state as a `View`: machines, logs, timers, messages in flight and clients.
     fn view<'py>(&self, py: Python<'py>) -> PyResult<View<'py>> {
         object(py, &self.0.lock(py)?.view(), Style::JSON).map(View)
     }
 
-    /// What happened, from that many events of the list on; see `Event`. Going back in time makes the list shorter.
+    /// Returns the recorded events from index `start` on, each an `Event`. Seeking backwards shortens the list.
     #[pyo3(signature = (start=0))]
     fn events<'py>(&self, py: Python<'py>, start: usize) -> PyResult<Events<'py>> {
         let world = self.0.lock(py)?;
@@ -222,44 +228,50 @@ impl World {
         object(py, events.get(start..).unwrap_or_default(), Style::JSON).map(Events)
     }
 
-    /// What clients asked, and how it ended; see `Operation`.
+    /// Returns the clients' operations and their outcomes, each an `Operation`.
     fn history<'py>(&self, py: Python<'py>) -> PyResult<Operations<'py>> {
         object(py, self.0.lock(py)?.history(), Style::JSON).map(Operations)
     }
 
-    /// What does not hold: the first `Violation` of each invariant.
+    /// Returns the first `Violation` of each invariant. The list is empty if all invariants hold.
     fn violations<'py>(&self, py: Python<'py>) -> PyResult<Violations<'py>> {
         object(py, self.0.lock(py)?.violations(), Style::JSON).map(Violations)
     }
 
-    /// What happened between two times, as a space-time diagram in text; by default all of it.
+    /// Returns a text space-time diagram of the events between two times in microseconds; by default, of all events.
     ///
-    /// Time runs down, each machine is a lane, an arrow is a message that arrives. Heartbeats are counted, not drawn.
+    /// Time runs down, each machine is a lane, and each arrow is a delivered message. Heartbeats are counted, not
+    /// drawn.
     #[pyo3(signature = (start=0, end=None))]
     fn diagram(&self, py: Python<'_>, start: Time, end: Option<Time>) -> PyResult<String> {
         let world = self.0.lock(py)?;
         Ok(world.diagram(start, end.unwrap_or(world.now())))
     }
 
-    /// The script that leads to this moment in any world of this version.
+    /// Returns a script that reproduces this moment in this version of the simulator.
     ///
-    /// A world that was made from a script and has not moved since returns that script.
+    /// A world that was created from a script and has not advanced since returns that script.
     fn to_script(&self, py: Python<'_>) -> PyResult<String> {
         Ok(self.0.lock(py)?.to_script())
     }
 
-    /// A hash of all that can be seen of the world, as 16 hexadecimal digits, the same on every platform and in every language.
+    /// Returns a hash of the observable state, as 16 hexadecimal digits. It is the same on every platform and in every
+    /// language.
     fn state_hash(&self, py: Python<'_>) -> PyResult<String> {
         Ok(digits(self.0.lock(py)?.state_hash()))
     }
 
-    /// Connects a program of yours to a machine, ``"1"`` or ``"10.0.0.1:6379"``, and returns the number of the connection.
-    /// `quorate.testing` does this for sockets. Raises `SimError`.
+    /// Connects a guest (your own program) to a machine, such as ``"1"`` or ``"10.0.0.1:6379"``. Returns the connection
+    /// ID.
+    ///
+    /// `quorate.testing` does this for real sockets. Raises `SimError` if the address is invalid or this is a Raft
+    /// world.
     fn connect(&self, py: Python<'_>, address: &str) -> PyResult<u64> {
         self.0.lock(py)?.connect(address).map_err(|failed| error::sim(&failed))
     }
 
-    /// Writes to a connection: RESP, or HTTP to etcd.
+    /// Writes a guest's bytes to a connection: RESP for Redis, or HTTP for etcd. Raises `SimError` if it was never
+    /// opened.
     fn write(&self, py: Python<'_>, link: u64, data: Data<'_>) -> PyResult<()> {
         self.0
             .lock(py)?
@@ -267,12 +279,14 @@ impl World {
             .map_err(|failed| error::sim(&failed))
     }
 
-    /// Closes a connection.
+    /// Closes a guest's connection. Raises `SimError` if it was never opened.
     fn disconnect(&self, py: Python<'_>, link: u64) -> PyResult<()> {
         self.0.lock(py)?.disconnect(link).map_err(|failed| error::sim(&failed))
     }
 
-    /// The next thing for a guest: ``"connected"``, ``"data"`` or ``"closed"``, the connection, and the bytes.
+    /// Returns the next output for the guests, or `None` if there is none.
+    ///
+    /// It is a tuple of the kind (``"connected"``, ``"data"`` or ``"closed"``), the connection ID and the bytes.
     fn poll_guests<'py>(&self, py: Python<'py>) -> PyResult<Option<(&'static str, u64, Bound<'py, PyBytes>)>> {
         let output = self.0.lock(py)?.poll_guests().map(|output| match output {
             GuestOutput::Connected(link) => ("connected", link, Vec::new()),
@@ -282,7 +296,8 @@ impl World {
         Ok(output.map(|(kind, link, bytes)| (kind, link, PyBytes::new(py, &bytes))))
     }
 
-    /// Lets `least` microseconds pass, and up to `most` more while guests wait for the world. Says whether they still wait.
+    /// Runs for `least` microseconds, and then for up to `most` more while guests are waiting. Returns whether they
+    /// still are.
     #[pyo3(signature = (least=0, most=SECOND))]
     fn serve_guests(&self, py: Python<'_>, least: Time, most: Time) -> PyResult<bool> {
         let mut world = self.0.lock(py)?;
@@ -299,13 +314,16 @@ impl World {
         Ok(!served)
     }
 
-    /// From now on guests are told that the machines are at these ports of 127.0.0.1.
+    /// Sets the machines' ports on 127.0.0.1, in the order of their numbers.
+    ///
+    /// Later replies to guests contain these instead of the simulated addresses.
     fn announce(&self, py: Python<'_>, ports: Vec<u16>) -> PyResult<()> {
         self.0.lock(py)?.announce(&ports);
         Ok(())
     }
 
-    /// Has `serve_guests` do an action after so many microseconds. Raises `SimError`.
+    /// Schedules an action for `serve_guests` to apply `after` microseconds from now. Raises `SimError` if it is
+    /// invalid.
     fn plan(&self, py: Python<'_>, after: Time, action: &str) -> PyResult<()> {
         self.0
             .lock(py)?
@@ -313,12 +331,13 @@ impl World {
             .map_err(|failed| error::sim(&failed))
     }
 
-    /// The faults of a storm, each as arguments for `plan`.
+    /// Generates one to four random faults from a seed. Each is a list of ``(after, action)`` arguments for `plan`.
     fn faults(&self, py: Python<'_>, seed: u64) -> PyResult<Vec<Vec<(Time, String)>>> {
         Ok(self.0.lock(py)?.faults(seed))
     }
 
-    /// The commands of guests that were ``"lost"``, ``"repeated"`` and ``"redirected"``, as sentences.
+    /// Returns descriptions of the guests' commands that were ``"lost"``, ``"repeated"`` or ``"redirected"``, under
+    /// those keys.
     fn findings(&self, py: Python<'_>) -> PyResult<std::collections::BTreeMap<&'static str, Vec<String>>> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
@@ -356,15 +375,15 @@ impl World {
 
 crate::state::copyable!(World);
 
-/// The text of a script that has not run to its end, and its next line.
+/// The text of an unfinished script, and the number of its next line.
 type PendingScript = (String, usize);
 
 fn digits(hash: u64) -> String {
     format!("{hash:016x}")
 }
 
-/// Lets a world go on to a time in slices, between which a signal may end it, or until `go` says that it is enough. A world in
-/// which nothing happens is gone through in ever larger ones.
+/// Runs a world until `at` in slices, checking for signals between them. Stops early, and returns true, if `go` returns
+/// true. The slices double in length while the world is idle.
 fn sliced(
     py: Python<'_>,
     world: &mut quorate_simulator::World,
@@ -387,13 +406,13 @@ fn sliced(
     }
 }
 
-/// The value as a script writes it.
+/// Formats a setting's value for a script.
 fn setting(kind: Kind, name: &str, value: &Bound<'_, PyAny>) -> PyResult<String> {
     let mut texts = Vec::new();
     if value.is_instance_of::<PyBool>() {
         texts.push(if value.is_truthy()? { "on" } else { "off" }.to_string());
     } else if value.is_instance_of::<PyInt>() {
-        // A number, or a duration; nothing, or everything.
+        // An integer may be a count, a duration, or a probability of 0 or 1.
         let number = value.str()?.extract::<String>()?;
         texts.extend([number.clone(), format!("{number}us")]);
         texts.extend(value.extract::<u64>().ok().and_then(share_of_whole));
@@ -411,7 +430,7 @@ fn setting(kind: Kind, name: &str, value: &Bound<'_, PyAny>) -> PyResult<String>
     for text in texts {
         match Config::of(kind).set(name, &text) {
             Ok(()) => return Ok(text),
-            // What was given, and not what it might have meant.
+            // Report the first error, which is about the value as it was given.
             Err(failed) => refused = refused.or(Some(failed)),
         }
     }
@@ -423,12 +442,12 @@ fn share_of_whole(number: u64) -> Option<String> {
     (number <= 1).then(|| format!("{}%", number * 100))
 }
 
-/// Parts in a million. What is no share is refused where it is read.
+/// Formats a probability in parts per million. The script's parser checks its range.
 fn share(value: f64) -> String {
     format!("{}ppm", (value * 1e6).round())
 }
 
-/// For what is shown as plain objects: the type that the stub says it has.
+/// Defines wrappers of plain objects, each with its type in the stubs.
 macro_rules! shown {
     ($($type:ident: $hint:expr),+ $(,)?) => {
         $(struct $type<'py>(Bound<'py, PyAny>);

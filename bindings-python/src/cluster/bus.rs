@@ -37,7 +37,7 @@ pub(super) fn refused(error: &BusError) -> PyErr {
     error::BusError::new_err((error.to_string(), error.code(), error.is_fatal()))
 }
 
-/// A message of the cluster bus: what nodes of a cluster send each other.
+/// A message of the cluster bus, the binary protocol between the nodes of a Redis Cluster.
 ///
 /// >>> from quorate.cluster.node import Config, Connect, Message, Node, Persist, Send
 /// >>> node = Node(Config(id="a" * 40, port=7000, seed=1), now=0)
@@ -65,7 +65,7 @@ impl Message {
         MessageArgs
     }
 
-    /// Reads a whole message. Raises `BusError`.
+    /// Decodes exactly one complete message. Raises `BusError` if it is malformed.
     #[staticmethod]
     fn decode(data: Bytes<'_>) -> PyResult<Self> {
         bus::Message::decode(data.0.as_slice())
@@ -73,27 +73,33 @@ impl Message {
             .map_err(|failed| refused(&failed))
     }
 
-    /// The message as it stands on the wire.
+    /// Returns the message in its wire format.
     fn encode<'py>(&self, py: Python<'py>) -> Bound<'py, PyBytes> {
         PyBytes::new(py, &self.0.encode())
     }
 
-    /// What kind it is: ``ping``, ``pong``, ``meet``, ``fail``, ``publish``, ``auth_request``, ``auth_ack``, ``update``,
-    /// ``manual_failover_start``, ``module`` or ``publish_shard``.
+    /// The message type.
+    ///
+    /// One of ``ping``, ``pong``, ``meet``, ``fail``, ``publish``, ``auth_request``, ``auth_ack``, ``update``,
+    /// ``manual_failover_start``, ``module`` and ``publish_shard``.
     #[getter]
     fn kind(&self) -> String {
         snake_case(&format!("{:?}", self.0.body.kind()))
     }
 
-    /// The name of the node that sends it.
+    /// The sender's node ID.
     #[getter]
     fn sender(&self) -> String {
         self.0.header.sender.text().into_owned()
     }
 
-    /// What it says, by name. Pings, pongs and meets: ``gossip``, a list of `Gossip`, and ``hostname``; ``fail``: ``node``; ``publish`` and
-    /// ``publish_shard``: ``channel`` and ``message``; ``update``: ``config_epoch``, ``node`` and ``slots``; ``module``: ``module``,
-    /// ``kind`` and ``payload``. Others: nothing.
+    /// The message's content as a dict. Its keys depend on `kind`, and it is empty for kinds that are not listed:
+    ///
+    /// - ``ping``, ``pong``, ``meet``: ``gossip``, a list of `Gossip`, and ``hostname``.
+    /// - ``fail``: ``node``.
+    /// - ``publish``, ``publish_shard``: ``channel`` and ``message``.
+    /// - ``update``: ``config_epoch``, ``node`` and ``slots``.
+    /// - ``module``: ``module``, ``kind`` and ``payload``.
     #[getter]
     fn body<'py>(&self, py: Python<'py>) -> PyResult<BodyOut<'py>> {
         let body = PyDict::new(py);
@@ -141,43 +147,43 @@ impl Message {
         Ok(BodyOut(body))
     }
 
-    /// The epoch that the sender knows of.
+    /// The sender's current epoch.
     #[getter]
     fn current_epoch(&self) -> u64 {
         self.0.header.current_epoch
     }
 
-    /// The config epoch of the sender; of its primary, if it is a replica.
+    /// The sender's config epoch, or its primary's if it is a replica.
     #[getter]
     fn config_epoch(&self) -> u64 {
         self.0.header.config_epoch
     }
 
-    /// How far the sender's replication is, in bytes.
+    /// The sender's replication offset, in bytes.
     #[getter]
     fn offset(&self) -> u64 {
         self.0.header.offset
     }
 
-    /// The sender's slots; its primary's, if it is a replica.
+    /// The sender's hash slots as ranges, or its primary's if it is a replica.
     #[getter]
     fn slots<'py>(&self, py: Python<'py>) -> PyResult<SlotRanges<'py>> {
         ranges(py, &self.0.header.slots)
     }
 
-    /// The sender's primary, if it is a replica.
+    /// The node ID of the sender's primary, or `None` if the sender is not a replica.
     #[getter]
     fn replica_of(&self) -> Option<String> {
         self.0.header.replica_of.as_ref().map(text)
     }
 
-    /// What the sender is: see `Node.flags`.
+    /// The sender's flags as in ``CLUSTER NODES``, such as ``master`` or ``slave``.
     #[getter]
     fn flags<'py>(&self, py: Python<'py>) -> PyResult<Flags<'py>> {
         flags(py, self.0.header.flags)
     }
 
-    /// Whether the sender takes the cluster to be down.
+    /// Whether the sender considers the cluster down.
     #[getter]
     fn cluster_down(&self) -> bool {
         self.0.header.cluster_down
@@ -195,7 +201,9 @@ impl Message {
     }
 }
 
-/// Cuts the bytes of one connection into messages. `limit` is the length of the longest that is read; default 64 MiB.
+/// An incremental decoder for the bytes of one cluster bus connection.
+///
+/// `limit` is the maximum length of a message in bytes; 64 MiB by default.
 ///
 /// >>> from quorate.cluster.node import BusDecoder
 /// >>> decoder = BusDecoder()
@@ -213,41 +221,41 @@ impl BusDecoder {
         Self(Lock::new(bus::BusDecoder::new(limit)))
     }
 
-    /// These bytes came. Ignored after an error that is fatal.
+    /// Appends received bytes to the input. Does nothing after a fatal error.
     fn feed(&self, py: Python<'_>, data: Bytes<'_>) -> PyResult<()> {
         self.0.lock(py)?.feed(data.0.as_slice());
         Ok(())
     }
 
-    /// The next message, or `None` if more bytes are needed.
+    /// Returns the next message, or `None` if more bytes are needed.
     ///
-    /// Raises `BusError`. If it is fatal, every further call does; otherwise the message is passed over, and the next call gives the one
-    /// behind it.
+    /// Raises `BusError` for a malformed message. If the error is fatal, every later call raises it again. Otherwise
+    /// the message is skipped, and the next call continues after it.
     fn poll(&self, py: Python<'_>) -> PyResult<Option<Message>> {
         let polled = self.0.lock(py)?.poll().map_err(|failed| refused(&failed))?;
         Ok(polled.map(Message))
     }
 
-    /// How many bytes wait for the rest of their message.
+    /// The number of buffered bytes that are not decoded yet.
     #[getter]
     fn buffered(&self, py: Python<'_>) -> PyResult<usize> {
         Ok(self.0.lock(py)?.buffered())
     }
 }
 
-/// A node's name.
+/// Returns a node ID as a string.
 pub(super) fn text(id: &NodeId) -> String {
     id.text().into_owned()
 }
 
-/// What a node is taken for, in the words of `CLUSTER NODES`.
+/// Converts a node's flags to their names in `CLUSTER NODES`.
 pub(super) fn flags(py: Python<'_>, flags: NodeFlags) -> PyResult<Flags<'_>> {
     let words = flags.to_string();
     let words = words.split(',').filter(|word| *word != "noflags");
     PyFrozenSet::new(py, words).map(Flags)
 }
 
-/// Slots in as few ranges as there are.
+/// Converts slots to as few ranges as possible.
 pub(super) fn ranges<'py>(py: Python<'py>, slots: &SlotSet) -> PyResult<SlotRanges<'py>> {
     let ranges = slots
         .ranges()
@@ -264,7 +272,7 @@ pub(crate) struct Flags<'py>(Bound<'py, PyFrozenSet>);
 /// `list[range]`
 pub(crate) struct SlotRanges<'py>(Bound<'py, PyList>);
 
-/// What a message says, by name.
+/// A message's content, as a dict.
 pub(crate) struct BodyOut<'py>(Bound<'py, PyDict>);
 
 crate::data::comes_out!(

@@ -1,4 +1,4 @@
-//! Keys of commands, what commands are, and what errors mean.
+//! The keys and metadata of commands, and the parsing of redirects.
 
 use pyo3::prelude::*;
 use pyo3::types::PyFrozenSet;
@@ -11,10 +11,11 @@ use crate::object::{Style, object};
 use crate::record::make;
 use crate::resp::command::{Argv, with_arguments};
 
-/// The keys of a command, in the order in which the server finds them, and what is done to each. A command without keys has none;
-/// channels of sharded pub/sub are among them, as ``not_key``, for they are hashed like keys.
+/// Returns the positions and access flags of a command's keys, like ``COMMAND GETKEYSANDFLAGS`` but without a server.
 ///
-/// What ``COMMAND GETKEYSANDFLAGS`` says, without asking a server: it knows the commands of Redis 8.2 and Valkey 9.1. Raises `KeysError`.
+/// The keys are in the order in which the server finds them. Sharded pub/sub channels are included as ``not_key``,
+/// because they are hashed like keys. It knows the commands of Redis 8.2 and Valkey 9.1. Raises `KeysError` if the
+/// command is unknown or its arguments are invalid.
 ///
 /// >>> from quorate.cluster import keys_of
 /// >>> argv = ["ZUNIONSTORE", "sum", 2, "a", "b", "WEIGHTS", 1, 2]
@@ -24,7 +25,7 @@ use crate::resp::command::{Argv, with_arguments};
 pub(crate) fn keys_of<'py>(py: Python<'py>, argv: Argv<'_>) -> PyResult<KeyPositions<'py>> {
     let keys = with_arguments(&argv.0, |argv| cluster::keys_of(argv))?.map_err(error::keys)?;
     let records = Records::get(py)?;
-    // The keys of one command are nearly always of one kind.
+    // A command's keys nearly always have the same flags, so reuse the last set.
     let mut last: Option<(u32, Bound<'py, PyFrozenSet>)> = None;
     let keys = keys.into_iter().map(|key| {
         let access = match &last {
@@ -41,8 +42,9 @@ pub(crate) fn keys_of<'py>(py: Python<'py>, argv: Argv<'_>) -> PyResult<KeyPosit
     list(py, keys).map(KeyPositions)
 }
 
-/// What is known of the command that begins so, in any case; if it has subcommands, of the one that is named. `None` if neither
-/// Redis 8.2 nor Valkey 9.1 has such a command or subcommand.
+/// Returns the metadata of the command or subcommand that `argv` begins with, ignoring case.
+///
+/// Returns `None` if neither Redis 8.2 nor Valkey 9.1 has it.
 ///
 /// >>> from quorate.cluster import command_info
 /// >>> info = command_info(["mget", "a", "b"])
@@ -77,7 +79,7 @@ fn policy<T: PartialEq>(names: &[(&'static str, T)], wanted: T) -> &'static str 
     found.map_or("default", |(name, _)| *name)
 }
 
-/// What `Redirect.parse` does.
+/// Implements `Redirect.parse`.
 #[pyfunction]
 pub(crate) fn parse_redirect<'py>(py: Python<'py>, error: ErrorOr<'_>) -> PyResult<Option<Redirect<'py>>> {
     let parsed = match &error {

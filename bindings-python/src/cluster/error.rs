@@ -1,4 +1,4 @@
-//! The errors of the cluster as exceptions.
+//! Converts the cluster's errors to exceptions.
 
 use pyo3::prelude::*;
 use quorate::cluster;

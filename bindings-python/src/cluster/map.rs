@@ -21,13 +21,13 @@ use crate::record::make;
 use crate::resp::value::to_core;
 use crate::state;
 
-/// Which node serves which slot, as one node told it or as several were merged. A lookup is one load.
+/// A cluster's slot map: the node that serves each hash slot, as one node reported it or merged from several.
 ///
-/// It is a value that can be changed, copied, compared and pickled. An empty one knows no nodes.
+/// A lookup is one table access. The map can be modified, copied, compared and pickled. A new one has no nodes.
 ///
 /// >>> from quorate.cluster import SlotMap
 /// >>> reply = [[0, 8191, [b"10.0.0.1", 6379, b"a" * 40]], [8192, 16383, [b"10.0.0.2", 6379, b"b" * 40]]]
-/// >>> map = SlotMap.from_slots(reply, asked=("10.0.0.1", 6379))          # the answer to CLUSTER SLOTS
+/// >>> map = SlotMap.from_slots(reply, asked=("10.0.0.1", 6379))          # the reply to CLUSTER SLOTS
 /// >>> map.node_for_key("foo").address
 /// Address(host='10.0.0.2', port=6379)
 /// >>> map.coverage().is_full
@@ -37,12 +37,12 @@ use crate::state;
 #[pyclass(frozen, module = "quorate.cluster")]
 pub(crate) struct SlotMap(Lock<Machine>);
 
-/// A map, and the objects of its nodes and shards that were asked for, by their places. They are given out again.
+/// A map, with a cache of the Python objects for its nodes and shards, by index.
 pub(super) struct Machine {
     pub(super) core: cluster::SlotMap,
     nodes: Vec<Option<Py<PyAny>>>,
     shards: Vec<Option<Py<PyAny>>>,
-    /// The nodes that lookups give out, by their shards.
+    /// The cached primary of each shard, for lookups.
     primaries: Vec<Option<Py<PyAny>>>,
 }
 
@@ -58,7 +58,7 @@ impl From<cluster::SlotMap> for SlotMap {
 }
 
 impl Machine {
-    /// The node at that place.
+    /// Returns the node at that index.
     pub(super) fn node<'py>(&mut self, py: Python<'py>, place: u16) -> PyResult<Option<Node<'py>>> {
         let at = usize::from(place);
         if let Some(Some(known)) = self.nodes.get(at) {
@@ -111,7 +111,7 @@ impl Machine {
         Ok(Some(Shard(made)))
     }
 
-    /// The node that serves a slot.
+    /// Returns the primary that serves a slot.
     #[inline]
     pub(super) fn primary<'py>(&mut self, py: Python<'py>, slot: u16) -> PyResult<Option<Node<'py>>> {
         let Some(shard) = self.core.shard_index(slot) else {
@@ -143,9 +143,11 @@ impl SlotMap {
         cluster::SlotMap::new().into()
     }
 
-    /// Reads the answer to ``CLUSTER SLOTS``: what `quorate.resp` or another client library made of it, or its bytes as they came, which is
-    /// fastest. `asked` is the address of the node that gave it, which it may leave out. Raises `TopologyError`, and `ProtocolError` where
-    /// bytes are no reply.
+    /// Parses the reply to ``CLUSTER SLOTS``.
+    ///
+    /// `reply` is its raw bytes, which is fastest, or the value from `quorate.resp` or another client library. `asked`
+    /// is the address of the queried node, which replaces empty hosts. Raises `TopologyError` if the reply is an error
+    /// or is malformed, and `ProtocolError` if the bytes are not RESP.
     ///
     /// >>> from quorate.cluster import SlotMap
     /// >>> SlotMap.from_slots(b"*1\r\n*3\r\n:0\r\n:99\r\n*2\r\n+10.0.0.2\r\n:6379\r\n", ("10.0.0.1", 6379)).node_for_slot(7).address
@@ -159,8 +161,10 @@ impl SlotMap {
         read.map(Self::from).map_err(error::topology)
     }
 
-    /// Reads the answer to ``CLUSTER SHARDS`` (Redis 7.0), in either protocol. Failed nodes and shards without slots are in it. Otherwise
-    /// as `from_slots`.
+    /// Parses the reply to ``CLUSTER SHARDS`` (Redis 7.0), which includes failed nodes and shards without slots.
+    ///
+    /// `reply` is its raw bytes or its decoded value, in either protocol. `asked` is the address of the queried node.
+    /// Raises `TopologyError` if the reply is an error or is malformed, and `ProtocolError` if the bytes are not RESP.
     #[staticmethod]
     fn from_shards(reply: &Bound<'_, PyAny>, asked: Address) -> PyResult<Self> {
         let read = match wire(reply)? {
@@ -170,7 +174,9 @@ impl SlotMap {
         read.map(Self::from).map_err(error::topology)
     }
 
-    /// Reads the text of ``CLUSTER NODES``, which tells most: epochs, links, slots on their way. Otherwise as `from_slots`.
+    /// Parses the text of ``CLUSTER NODES``, which has the most detail: epochs, link states and migrating slots.
+    ///
+    /// `asked` is the address of the queried node. Raises `TopologyError` if the text is an error or is malformed.
     #[staticmethod]
     fn from_nodes(text: ErrorOr<'_>, asked: Address) -> PyResult<Self> {
         let read = match text {
@@ -182,12 +188,12 @@ impl SlotMap {
         read.map(Self::from).map_err(error::topology)
     }
 
-    /// The node that serves the slot of a key, or `None`.
+    /// Returns the primary that serves a key's slot, or `None` if there is none.
     fn node_for_key<'py>(&self, py: Python<'py>, key: KeySlot) -> PyResult<Option<Node<'py>>> {
         self.0.lock(py)?.primary(py, key.0)
     }
 
-    /// The node that serves each key, or `None` in its place. One call for a pipeline's keys costs less than one for each.
+    /// Returns the primary that serves each key, with `None` where there is none. Faster than `node_for_key` in a loop.
     fn nodes_for_keys<'py>(&self, py: Python<'py>, keys: Keys<'_>) -> PyResult<MaybeNodes<'py>> {
         let slots = slots_of(&keys)?;
         let mut machine = self.0.lock(py)?;
@@ -195,12 +201,12 @@ impl SlotMap {
         PyList::new(py, nodes.collect::<PyResult<Vec<_>>>()?).map(MaybeNodes)
     }
 
-    /// The node that serves a slot, or `None`.
+    /// Returns the primary that serves a slot, or `None` if there is none.
     fn node_for_slot<'py>(&self, py: Python<'py>, slot: Slot) -> PyResult<Option<Node<'py>>> {
         self.0.lock(py)?.primary(py, slot.0)
     }
 
-    /// The shard that serves a slot, or `None`.
+    /// Returns the shard that serves a slot, or `None` if the slot is unassigned.
     fn shard_for_slot<'py>(&self, py: Python<'py>, slot: Slot) -> PyResult<Option<Shard<'py>>> {
         let mut machine = self.0.lock(py)?;
         match machine.core.shard_index(slot.0) {
@@ -209,7 +215,7 @@ impl SlotMap {
         }
     }
 
-    /// The node that clients reach at that address, or `None`.
+    /// Returns the node with this client address, or `None`.
     fn find_address<'py>(&self, py: Python<'py>, address: Address) -> PyResult<Option<Node<'py>>> {
         let mut machine = self.0.lock(py)?;
         match machine.core.find_address(&address.0) {
@@ -218,7 +224,7 @@ impl SlotMap {
         }
     }
 
-    /// The node of that id, or `None`.
+    /// Returns the node with this ID, or `None`.
     fn find_id<'py>(&self, py: Python<'py>, id: &str) -> PyResult<Option<Node<'py>>> {
         let mut machine = self.0.lock(py)?;
         match machine.core.find_id(id) {
@@ -227,14 +233,15 @@ impl SlotMap {
         }
     }
 
-    /// Which keys go to which node: for each primary, the indices of its keys, in their order. A pipeline's keys cost one call.
+    /// Groups keys by the primary that serves them. Returns a dict from each primary to the indexes of its keys, in
+    /// order.
     ///
-    /// Raises `PlanError` (code ``slot_unserved``) if nobody is known to serve one of them.
+    /// Raises `PlanError` (code ``slot_unserved``) if no known node serves one of the keys.
     fn group_by_node<'py>(&self, py: Python<'py>, keys: Keys<'py>) -> PyResult<ByNode<'py>> {
         let slots = slots_of(&keys)?;
         let mut machine = self.0.lock(py)?;
         let mut groups: Vec<Vec<u32>> = vec![Vec::new(); machine.core.nodes().len()];
-        // In the order in which the keys name them.
+        // The primaries, in the order of their first keys.
         let mut order = Vec::new();
         for (index, &slot) in (0..).zip(&slots) {
             let primary = machine.core.shard_for_slot(slot).and_then(|shard| shard.primary);
@@ -253,7 +260,7 @@ impl SlotMap {
         Ok(ByNode(dict))
     }
 
-    /// The nodes, in the order in which they were told.
+    /// All nodes, in the order of the reply.
     #[getter]
     fn nodes<'py>(&self, py: Python<'py>) -> PyResult<Nodes<'py>> {
         let mut machine = self.0.lock(py)?;
@@ -262,7 +269,7 @@ impl SlotMap {
         list(py, nodes.map(|node| Ok(node?.0))).map(Nodes)
     }
 
-    /// The shards, those without slots too.
+    /// All shards, including those without slots.
     #[getter]
     fn shards<'py>(&self, py: Python<'py>) -> PyResult<Shards<'py>> {
         let mut machine = self.0.lock(py)?;
@@ -271,7 +278,7 @@ impl SlotMap {
         list(py, shards.map(|shard| Ok(shard?.0))).map(Shards)
     }
 
-    /// The slots on their way, as the node that was asked told of itself. Only ``CLUSTER NODES`` tells them.
+    /// The slots that the queried node is migrating or importing. Only ``CLUSTER NODES`` reports them.
     #[getter]
     fn open_slots<'py>(&self, py: Python<'py>) -> PyResult<OpenSlots<'py>> {
         let machine = self.0.lock(py)?;
@@ -285,7 +292,7 @@ impl SlotMap {
         list(py, open).map(OpenSlots)
     }
 
-    /// The slots in order, in as few ranges as there are.
+    /// Returns the assigned slots with their shards, in ascending order and in as few ranges as possible.
     fn ranges<'py>(&self, py: Python<'py>) -> PyResult<Ranges<'py>> {
         let mut machine = self.0.lock(py)?;
         let ranges = machine.core.ranges().into_iter().map(|found| {
@@ -295,7 +302,7 @@ impl SlotMap {
         list(py, ranges).map(Ranges)
     }
 
-    /// Which slots are served, and which are not.
+    /// Returns a summary of the assigned, unassigned and unserved slots.
     fn coverage<'py>(&self, py: Python<'py>) -> PyResult<Coverage<'py>> {
         let coverage = self.0.lock(py)?.core.coverage();
         let missing = coverage.missing.iter().map(|slots| range(py, slots));
@@ -310,8 +317,9 @@ impl SlotMap {
         .map(Coverage)
     }
 
-    /// A copy of the table: for each slot the place of its shard in `shards`, 65,535 for nobody's. For those who look slots up by
-    /// themselves, such as NumPy: its format is ``H``.
+    /// Returns a copy of the lookup table: each slot's index in `shards`, or 65535 if the slot is unassigned.
+    ///
+    /// Use it for your own lookups, as with NumPy. The view's format is ``H``, unsigned 16-bit integers.
     fn table<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyMemoryView>> {
         let bytes: Vec<u8> = self
             .0
@@ -325,10 +333,14 @@ impl SlotMap {
         Ok(view.call_method1("cast", ("H",))?.cast_into()?)
     }
 
-    /// Takes in that `slot` is served at `address`, as ``MOVED`` says, as far as one slot tells about the others.
+    /// Applies a ``MOVED`` redirect of `slot` to `address`, and returns the kind of change:
     ///
-    /// Says what changed: nothing (``known``); a replica leads its whole shard (``failover``); the slot went to another shard (``migrated``),
-    /// to another shard's replica (``replica_left``) or to a node that was not known (``new_node``); or there is no such slot (``ignored``).
+    /// - ``known``: nothing changed.
+    /// - ``failover``: a replica became the primary of its shard, so all the shard's slots moved.
+    /// - ``migrated``: the slot moved to another shard.
+    /// - ``replica_left``: the slot moved to a replica of another shard.
+    /// - ``new_node``: the slot moved to a node that was not known.
+    /// - ``ignored``: there is no such slot.
     ///
     /// >>> from quorate.cluster import SlotMap
     /// >>> map = SlotMap()
@@ -353,15 +365,17 @@ impl SlotMap {
         }))
     }
 
-    /// What changed since `old`: slots in order, then nodes.
+    /// Returns the changes since the map `old`: slot changes in ascending order, then node changes.
     fn diff<'py>(&self, py: Python<'py>, old: &Bound<'_, Self>) -> PyResult<Changes<'py>> {
         let old = old.get().core(py)?;
         let found = self.0.lock(py)?.core.diff(&old);
         changes(py, found)
     }
 
-    /// Merges what several nodes say, slot by slot, as nodes themselves do: a slot belongs to whoever claims it at the highest config
-    /// epoch. Views are those of ``CLUSTER NODES``, which tells epochs; without one, 0 is assumed.
+    /// Merges several nodes' views as the nodes do: a slot belongs to the node that claims it with the highest config
+    /// epoch.
+    ///
+    /// Use views from ``CLUSTER NODES``, which includes epochs. A missing epoch counts as 0.
     #[staticmethod]
     fn merge<'py>(py: Python<'py>, views: Vec<Bound<'py, Self>>) -> PyResult<Merged<'py>> {
         let merged = cluster::SlotMap::merge(&cores(py, &views)?);
@@ -375,10 +389,10 @@ impl SlotMap {
         .map(Merged)
     }
 
-    /// Which of several views other clients would take: the one that came most often, by its place. It looks at no epoch; `merge` does.
+    /// Returns the index of the most frequent view, as other clients choose one. Unlike `merge`, this ignores epochs.
     ///
-    /// Of several that came equally often, the one that covers most slots is taken where there are fewer than three views or asking again
-    /// is over (`last_try`). Otherwise raises `NoPlurality`: ask again.
+    /// In a tie, the view that covers the most slots wins if there are fewer than three views or `last_try` is true.
+    /// Raises `NoPlurality` for any other tie, or if no view is frequent enough; query the nodes again then.
     #[staticmethod]
     #[pyo3(signature = (views, last_try=false))]
     fn plurality(py: Python<'_>, views: Vec<Bound<'_, Self>>, last_try: bool) -> PyResult<usize> {
@@ -406,7 +420,7 @@ impl SlotMap {
         (py.import("quorate._cluster")?.getattr("map_again")?, (state,)).into_pyobject(py)
     }
 
-    /// What a pickled map is made of again.
+    /// Restores a pickled map.
     #[staticmethod]
     fn _from_state(state: Bytes<'_>) -> PyResult<Self> {
         state::read::<cluster::SlotMap, crate::error::ClusterError>(&state).map(Self::from)
@@ -426,7 +440,7 @@ impl SlotMap {
 state::deepcopy!(SlotMap);
 
 impl SlotMap {
-    /// A copy of the core's map. Two maps are never locked at once, so that one may be compared with itself.
+    /// Returns a copy of the core's map. This avoids locking two maps at once, so a map can be compared with itself.
     pub(super) fn core(&self, py: Python<'_>) -> PyResult<cluster::SlotMap> {
         Ok(self.0.lock(py)?.core.clone())
     }
@@ -440,12 +454,12 @@ pub(super) fn cores(py: Python<'_>, views: &[Bound<'_, SlotMap>]) -> PyResult<Ve
     views.iter().map(|view| view.get().core(py)).collect()
 }
 
-/// The bytes of an answer, if they are what was given: no answer that has been decoded is one string.
+/// Returns the bytes if a reply was passed raw. That is unambiguous, because a decoded topology is never one string.
 fn wire<'a>(answer: &'a Bound<'_, PyAny>) -> PyResult<Option<Data<'a>>> {
     Data::get(answer.as_borrowed())
 }
 
-/// The reply that bytes of the wire are.
+/// Decodes one reply from raw bytes.
 fn one_reply<'a>(decoder: &'a mut Decoder, wire: &Data<'_>) -> PyResult<View<'a>> {
     decoder.feed(wire.as_slice());
     let reply = decoder.poll().map_err(|failed| protocol(&failed))?;
@@ -458,7 +472,7 @@ fn one_reply<'a>(decoder: &'a mut Decoder, wire: &Data<'_>) -> PyResult<View<'a>
     })
 }
 
-/// What differs between two maps.
+/// Converts the differences between two maps.
 pub(super) fn changes(py: Python<'_>, changes: Vec<Change>) -> PyResult<Changes<'_>> {
     let records = Records::get(py)?;
     let change = |change| match change {
@@ -479,7 +493,7 @@ pub(super) fn changes(py: Python<'_>, changes: Vec<Change>) -> PyResult<Changes<
             let (old, new) = (address_or_none(py, from.as_ref())?, address_or_none(py, to.as_ref())?);
             make!(records.address_changed, py, node, old, new)
         }
-        // The core's enum may grow; the binding is built with the core it was written for.
+        // Unreachable: the enum is `non_exhaustive`, but the binding is built with its own version of the core.
         other => Err(pyo3::exceptions::PyNotImplementedError::new_err(format!("{other:?}"))),
     };
     list(py, changes.into_iter().map(change)).map(Changes)
@@ -495,7 +509,7 @@ word_out!(
     "ignored"
 );
 
-/// A text that a server sent, or the error in its place.
+/// An argument that is a server's text or a `ReplyError`.
 pub(crate) enum ErrorOr<'a> {
     Data(Data<'a>),
     Error(Vec<u8>),

@@ -1,4 +1,4 @@
-//! `quorate.cluster`: slots, the map, commands, and what goes where.
+//! `quorate.cluster`: hash slots, the slot map, commands and their routing.
 
 pub(crate) mod bus;
 pub(crate) mod command;

@@ -38,7 +38,7 @@ pub(crate) struct Config(node::Config);
 read_from_python!(Config, "quorate._node", "Config", |object| {
     let profiles = [("redis", Profile::Redis), ("valkey", Profile::Valkey)];
     let id: String = object.getattr("id")?.extract()?;
-    // One that is no name is refused with the other settings.
+    // An invalid ID becomes the null ID, which the core rejects when it validates the settings.
     let id = NodeId::parse(&id).unwrap_or(NodeId::NULL);
     let port: u16 = object.getattr("port")?.extract()?;
     let seed: u64 = object.getattr("seed")?.extract()?;
@@ -94,9 +94,10 @@ impl FromPyObject<'_, '_> for Link {
     }
 }
 
-/// A node of a cluster: see the module for how to drive it. It begins as a master without slots that knows nobody.
+/// A Redis Cluster node's side of the cluster bus, without IO. It starts as a master with no slots and no known peers.
 ///
-/// Raises `NodeError` (code ``invalid_config``).
+/// The documentation of `quorate.cluster.node` explains how to drive it. All times, such as `now`, are in milliseconds.
+/// Raises `NodeError` (code ``invalid_config``) if a setting is out of range.
 #[pyclass(frozen, name = "BusNode", module = "quorate.cluster.node")]
 pub(crate) struct Node(Lock<node::Node>);
 
@@ -108,199 +109,217 @@ impl Node {
         Ok(Self(Lock::new(node)))
     }
 
-    /// Makes a node of its file, the text of the last `Persist`. The name in it holds, whatever the settings say. Raises `NodeError` (codes
-    /// ``invalid_config``, ``invalid_line``).
+    /// Restores a node from its ``nodes.conf``, the text of the last `Persist`. The node ID in it overrides that of
+    /// `config`.
+    ///
+    /// Raises `NodeError` (code ``invalid_config`` or ``invalid_line``).
     #[staticmethod]
     fn restore(config: Config, text: &str, now: u64) -> PyResult<Self> {
         let node = node::Node::restore(config.0, text, now).map_err(refused)?;
         Ok(Self(Lock::new(node)))
     }
 
-    /// The next thing to do, or `None` when there is nothing, or when a `Persist` must be answered first.
+    /// Returns the next output, or `None` if there is none or a `Persist` must be acknowledged first.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Option<OutputOut<'py>>> {
         let output = self.0.lock(py)?.poll();
         Ok(output.map(|output| made(py, output)).transpose()?.map(OutputOut))
     }
 
-    /// All that there is to do, in order: one call for a loop of them. After a `Persist` that must be on the disk comes nothing before it
-    /// is answered, so drain until nothing comes.
+    /// Returns all available outputs in order, like calling `poll` until it returns `None`.
+    ///
+    /// Outputs after a `Persist` that must be durable are held back until you call `persisted`, so drain again until
+    /// the list is empty.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<Outputs<'py>> {
         let mut node = self.0.lock(py)?;
         let outputs = std::iter::from_fn(|| node.poll());
         list(py, outputs.map(|output| made(py, output))).map(Outputs)
     }
 
-    /// The clock reads `now`. To be called every 100 ms.
+    /// Runs the periodic work at the time `now`, in milliseconds. Call this every 100 ms.
     fn tick(&self, py: Python<'_>, now: u64) -> PyResult<()> {
         self.0.lock(py)?.tick(now);
         Ok(())
     }
 
-    /// Somebody connected to the bus, from `peer_ip`, to `own_ip` of this machine. Says what the connection is called.
+    /// Registers an inbound bus connection from `peer_ip` to the local address `own_ip`. Returns its link ID.
     fn accept(&self, py: Python<'_>, peer_ip: &str, own_ip: &str, now: u64) -> PyResult<u64> {
         Ok(self.0.lock(py)?.accept(peer_ip, own_ip, now))
     }
 
-    /// ``cluster-announce-human-nodename``: what other nodes call this one in their logs and files. Raises `NodeError` for what a
-    /// node's file cannot hold.
+    /// Sets ``cluster-announce-human-nodename``: the name that other nodes use for this one in their logs and files.
+    ///
+    /// Raises `NodeError` if it exceeds 255 bytes, or has characters other than letters, digits and ``-._:/``.
     fn set_human_name(&self, py: Python<'_>, name: &str, now: u64) -> PyResult<()> {
         self.0.lock(py)?.set_human_name(name, now).map_err(refused)
     }
 
-    /// A connection that was asked for stands. Raises `NodeError` (code ``unknown_link``) for one that was closed meanwhile.
+    /// Call this when the connection that a `Connect` requested is established.
+    ///
+    /// Raises `NodeError` (code ``unknown_link``) if it was closed in the meantime.
     fn connected(&self, py: Python<'_>, link: u64, now: u64) -> PyResult<()> {
         self.0.lock(py)?.connected(link, now).map_err(refused)
     }
 
-    /// A connection is gone, or did not come about. Raises `NodeError` (code ``unknown_link``) for one that was closed meanwhile.
+    /// Call this when a connection closes, or could not be established.
+    ///
+    /// Raises `NodeError` (code ``unknown_link``) if it was closed in the meantime.
     fn disconnected(&self, py: Python<'_>, link: u64, now: u64) -> PyResult<()> {
         self.0.lock(py)?.disconnected(link, now).map_err(refused)
     }
 
-    /// Bytes came over a connection, in pieces of any size.
+    /// Processes bytes received on a bus connection. They may arrive in chunks of any size.
     ///
-    /// Raises `NodeError` (code ``unknown_link``), and `BusError` for bytes that are no message; what can be read was taken.
+    /// Raises `NodeError` (code ``unknown_link``) if the connection is not open. Raises `BusError` for the first
+    /// message that cannot be decoded; the readable ones are still processed.
     fn received(&self, py: Python<'_>, link: u64, data: Bytes<'_>, now: u64) -> PyResult<()> {
         let mut node = self.0.lock(py)?;
         node.received(link, data.0.as_slice(), now).map_err(refused)
     }
 
-    /// A message came over a connection, for those who read the bytes themselves or have none. Raises `NodeError` (code
-    /// ``unknown_link``).
+    /// Processes a decoded message received on a connection. An alternative to `received`.
+    ///
+    /// Raises `NodeError` (code ``unknown_link``) if the connection is not open.
     fn message(&self, py: Python<'_>, link: u64, message: &Bound<'_, Message>, now: u64) -> PyResult<()> {
         let mut node = self.0.lock(py)?;
         node.message(link, &message.get().0, now).map_err(refused)
     }
 
-    /// A client sent a command of the family ``CLUSTER``, its name included. Returns the answer, as `quorate.resp.Decoder` gives it: an
-    /// error is a `ReplyError`. It may be sent once the outputs are carried out.
+    /// Executes a client's ``CLUSTER`` command, and returns the reply. `argv` includes the command name.
+    ///
+    /// The reply has the types of `quorate.resp.Decoder`, so an error is a returned `ReplyError`. Send it only after
+    /// you have carried out the outputs.
     fn command<'py>(&self, py: Python<'py>, argv: Argv<'_>, now: u64) -> PyResult<Bound<'py, PyAny>> {
         let mut node = self.0.lock(py)?;
         let answer = with_arguments(&argv.0, |argv| node.command(argv, now))?;
         to_python(py, &answer)
     }
 
-    /// How far the replication of this node is, in bytes of its history, and how its connection to the master does: a `Linked` or an
-    /// `Unlinked`. Of a master the latter is of no account.
+    /// Sets this node's replication offset, in bytes, and the state of its link to the master: `Linked` or `Unlinked`.
+    ///
+    /// A master ignores `link`.
     fn set_replication(&self, py: Python<'_>, offset: u64, link: Link, now: u64) -> PyResult<()> {
         self.0.lock(py)?.set_replication(offset, link.0, now);
         Ok(())
     }
 
-    /// How many keys there are in a slot. What is no slot has none.
+    /// Sets the number of keys in a slot. A slot outside 0 to 16383 is ignored.
     fn set_keys(&self, py: Python<'_>, slot: Slot, keys: u64) -> PyResult<()> {
         self.0.lock(py)?.set_keys(slot.0, keys);
         Ok(())
     }
 
-    /// Sends a message of ``PUBLISH`` to all nodes, or one of ``SPUBLISH`` to those of the same shard.
+    /// Forwards a ``PUBLISH`` message to all nodes or, if `sharded`, an ``SPUBLISH`` message to the nodes of this
+    /// shard.
     fn publish(&self, py: Python<'_>, channel: Data<'_>, message: Data<'_>, sharded: bool, now: u64) -> PyResult<()> {
         let mut node = self.0.lock(py)?;
         node.publish(channel.as_slice(), message.as_slice(), sharded, now);
         Ok(())
     }
 
-    /// The file of that ticket is on the disk. Raises `NodeError` (code ``unknown_ticket``).
+    /// Call this when the file of the `Persist` with this ticket is on disk. Raises `NodeError` (code
+    /// ``unknown_ticket``).
     fn persisted(&self, py: Python<'_>, ticket: u64) -> PyResult<()> {
         self.0.lock(py)?.persisted(ticket).map_err(refused)
     }
 
-    // ---- questions
+    // ---- Queries
 
-    /// The node's name.
+    /// The node ID.
     #[getter]
     fn id(&self, py: Python<'_>) -> PyResult<String> {
         Ok(text(&self.0.lock(py)?.id()))
     }
 
-    /// Whether it takes the cluster to be working: ``ok`` or ``fail``.
+    /// The cluster's state as this node sees it: ``ok`` or ``fail``.
     #[getter]
     fn cluster_state(&self, py: Python<'_>) -> PyResult<StateWord> {
         Ok(StateWord(word_of(self.0.lock(py)?.state())))
     }
 
-    /// Whether it is a master.
+    /// Whether this node is a master.
     #[getter]
     fn is_master(&self, py: Python<'_>) -> PyResult<bool> {
         Ok(self.0.lock(py)?.is_master())
     }
 
-    /// Its master, if it is a replica that knows it.
+    /// The ID of this node's master, or `None` if it is a master or does not know its master.
     #[getter]
     fn master(&self, py: Python<'_>) -> PyResult<Option<String>> {
         Ok(self.0.lock(py)?.master().as_ref().map(text))
     }
 
-    /// The epoch that it knows of.
+    /// The cluster's current epoch, as far as this node knows.
     #[getter]
     fn current_epoch(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.current_epoch())
     }
 
-    /// Its own config epoch.
+    /// This node's own config epoch.
     #[getter]
     fn config_epoch(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.config_epoch())
     }
 
-    /// The epoch in which it last gave its vote.
+    /// The epoch in which this node last voted.
     #[getter]
     fn last_vote_epoch(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.last_vote_epoch())
     }
 
-    /// How many masters have slots, as it was last counted.
+    /// The number of masters with slots, as last counted (``cluster_size``).
     #[getter]
     fn size(&self, py: Python<'_>) -> PyResult<u32> {
         Ok(self.0.lock(py)?.size())
     }
 
-    /// The names of all that are known, itself included, in order.
+    /// The IDs of all known nodes, including this one, in ascending order.
     #[getter]
     fn known_nodes(&self, py: Python<'_>) -> PyResult<Vec<String>> {
         Ok(self.0.lock(py)?.known_nodes().map(|id| text(&id)).collect())
     }
 
-    /// What it takes a node for, in the words of ``CLUSTER NODES``: ``myself``, ``master``, ``slave``, ``fail?``, ``fail``, ``handshake``,
-    /// ``noaddr``, ``nofailover``. `None` if it does not know it.
+    /// Returns the flags of the node with the ID `node` as this node sees them, or `None` if it is unknown.
+    ///
+    /// They are those of ``CLUSTER NODES``: ``myself``, ``master``, ``slave``, ``fail?``, ``fail``, ``handshake``,
+    /// ``noaddr`` and ``nofailover``.
     fn flags<'py>(&self, py: Python<'py>, node: &str) -> PyResult<Option<Flags<'py>>> {
         let found = NodeId::parse(node).map(|id| self.0.lock(py).map(|node| node.flags(id)));
         found.transpose()?.flatten().map(|found| flags(py, found)).transpose()
     }
 
-    /// The slots that it takes to be a node's; `None` if it does not know the node.
+    /// Returns the slot ranges of the node with the ID `node` as this node sees them, or `None` if it is unknown.
     fn slots_of<'py>(&self, py: Python<'py>, node: &str) -> PyResult<Option<SlotRanges<'py>>> {
         let found = NodeId::parse(node).map(|id| self.0.lock(py).map(|node| node.slots_of(id).cloned()));
         found.transpose()?.flatten().map(|found| ranges(py, &found)).transpose()
     }
 
-    /// The config epoch that it knows of a node; `None` if it does not know it.
+    /// Returns the config epoch of the node with the ID `node` as this node sees it, or `None` if it is unknown.
     fn config_epoch_of(&self, py: Python<'_>, node: &str) -> PyResult<Option<u64>> {
         let found = NodeId::parse(node).map(|id| self.0.lock(py).map(|node| node.config_epoch_of(id)));
         Ok(found.transpose()?.flatten())
     }
 
-    /// Who serves a slot, as far as it knows.
+    /// Returns the ID of a slot's owner as this node sees it, or `None` if the slot is unassigned.
     fn owner(&self, py: Python<'_>, slot: Slot) -> PyResult<Option<String>> {
         Ok(self.0.lock(py)?.owner(slot.0).as_ref().map(text))
     }
 
-    /// Who serves the slot of a key, as far as it knows.
+    /// Returns the ID of the owner of a key's slot as this node sees it, or `None` if the slot is unassigned.
     fn owner_of_key(&self, py: Python<'_>, key: Data<'_>) -> PyResult<Option<String>> {
         Ok(self.0.lock(py)?.owner_of_key(key.as_slice()).as_ref().map(text))
     }
 
-    /// How it sees the cluster, as clients would be told.
+    /// Returns the slot map that a client would get from this node.
     fn slot_map(&self, py: Python<'_>) -> PyResult<SlotMap> {
         Ok(self.0.lock(py)?.slot_map().into())
     }
 
-    /// The text of ``CLUSTER NODES``.
+    /// Returns the text of ``CLUSTER NODES``.
     fn nodes_text(&self, py: Python<'_>) -> PyResult<String> {
         Ok(self.0.lock(py)?.nodes_text())
     }
 
-    /// The text of ``CLUSTER INFO``.
+    /// Returns the text of ``CLUSTER INFO``.
     fn info_text(&self, py: Python<'_>) -> PyResult<String> {
         Ok(self.0.lock(py)?.info_text())
     }
@@ -355,7 +374,7 @@ fn made(py: Python<'_>, output: Output) -> PyResult<Bound<'_, PyAny>> {
             let (kind, fields) = event(py, &trace, Style::SNAKE)?;
             make!(records.trace, py, kind, fields)
         }
-        // The core's enum may grow; the binding is built with the core it was written for.
+        // Unreachable: the enum is `non_exhaustive`, but the binding is built with its own version of the core.
         other => Err(PyNotImplementedError::new_err(format!("{other:?}"))),
     }
 }

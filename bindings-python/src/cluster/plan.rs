@@ -1,4 +1,4 @@
-//! `quorate.cluster.plan`, `merge` and what they go by.
+//! `quorate.cluster.plan`, `merge` and their types.
 
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ use crate::lock::Lock;
 use crate::resp::command::{Argv, with_arguments};
 use crate::resp::value::{to_core, to_python};
 
-/// A word of `ReadPolicy`, and the zone for those that need one.
+/// Reads a value of `ReadPolicy`, with the zone that some policies need.
 pub(super) fn read_policy(policy: &Bound<'_, PyAny>, zone: Option<String>) -> PyResult<cluster::ReadPolicy> {
     use cluster::ReadPolicy;
 
@@ -48,11 +48,11 @@ pub(super) fn read_policy(policy: &Bound<'_, PyAny>, zone: Option<String>) -> Py
     }
 }
 
-/// Chooses nodes for reads, by one policy. It is a plain value: the same seed and questions give the same choices.
+/// Chooses nodes for reads according to a policy. The same seed and calls always give the same choices.
 ///
-/// - `policy`: a `ReadPolicy`, or its word.
-/// - `seed`: what is random.
-/// - `zone`: the availability zone of the client, for the policies that look at it.
+/// - `policy`: a `ReadPolicy` or its string value. By default, reads go to primaries.
+/// - `seed`: the seed for random choices.
+/// - `zone`: the client's availability zone. The zone policies raise `ValueError` without it.
 #[pyclass(frozen, module = "quorate.cluster")]
 pub(crate) struct ReadRouter(Lock<cluster::ReadRouter>);
 
@@ -68,15 +68,17 @@ impl ReadRouter {
         Ok(Self(Lock::new(cluster::ReadRouter::new(policy, seed))))
     }
 
-    /// Takes in how long a node took to answer, in microseconds, by its name. What is kept is a moving average in which the latest counts
-    /// for an eighth.
+    /// Records a latency sample in microseconds for the node with this ID (or address, if it has no ID).
+    ///
+    /// The latency is a moving average in which the latest sample has weight 1/8.
     fn measured(&self, py: Python<'_>, node: &str, microseconds: u64) -> PyResult<()> {
         self.0.lock(py)?.measured(node, microseconds);
         Ok(())
     }
 
-    /// The node that the next read of a slot goes to. Nodes that failed or load their data are passed over as long as there is another;
-    /// `None` if the slot has no node that can be reached.
+    /// Returns the node for the next read of a slot, or `None` if the slot has no node with a known address.
+    ///
+    /// Replicas that have failed or are loading are skipped, unless there is no other node.
     fn choose<'py>(&self, py: Python<'py>, map: &Bound<'_, SlotMap>, slot: Slot) -> PyResult<Option<Node<'py>>> {
         let mut map = map.get().lock(py)?;
         let Some(shard) = map.core.shard_for_slot(slot.0) else {
@@ -90,28 +92,31 @@ impl ReadRouter {
     }
 }
 
-/// Where a command goes. `plan` makes it.
+/// The routing plan of a command: its destinations, and the arguments for each. `plan` creates it.
 #[pyclass(frozen, module = "quorate.cluster")]
 pub(crate) struct Plan {
     planned: Arc<Planned>,
-    /// Made when they are asked for.
+    /// Created on first access.
     parts: PyOnceLock<Py<PyTuple>>,
 }
 
 struct Planned {
     core: cluster::Plan,
-    /// How many arguments the command has.
+    /// The number of arguments of the command.
     length: usize,
     /// The node of each part.
     nodes: Vec<Py<PyAny>>,
 }
 
-/// Plans where a command goes: its keys' slots, its tips and the map decide. Reads go where `reads` says; without it, to primaries.
+/// Plans the routing of a command from its keys' slots, its command tips and the slot map.
 ///
-/// A command whose tips allow it is split by slot, even where one node serves several of them, because the server takes keys of one slot
-/// only. What is split is not atomic any more. ``MSETNX`` is not split, although its tips say so: all or nothing is what it is for.
+/// `reads` chooses the node for a read-only command. Without it, reads go to primaries.
 ///
-/// Raises `PlanError`.
+/// If its tips allow it, a command is split by slot, even when one node serves several of the slots, because a server
+/// only accepts keys of one slot per command. A split command is no longer atomic. ``MSETNX`` and ``MSETEX`` are never
+/// split, because their purpose is to set all keys or none.
+///
+/// Raises `PlanError` if the command is unknown or invalid, spans slots but cannot be split, or has no node to go to.
 ///
 /// >>> from quorate.cluster import SlotMap, merge, plan
 /// >>> map = SlotMap.from_slots([[0, 8191, ["10.0.0.1", 6379]], [8192, 16383, ["10.0.0.2", 6379]]], ("10.0.0.1", 6379))
@@ -159,14 +164,16 @@ pub(crate) fn plan(
 
 #[pymethods]
 impl Plan {
-    /// The command.
+    /// The command's metadata, such as its name and flags.
     #[getter]
     fn command<'py>(&self, py: Python<'py>) -> PyResult<CommandInfo<'py>> {
         info(py, self.planned.core.command)
     }
 
-    /// What it is about: keys of one slot (``slot``), of several (``slots``), no keys, so that any node will do (``any_node``), or all
-    /// primaries (``all_shards``) or nodes (``all_nodes``).
+    /// The command's targets.
+    ///
+    /// One of ``slot`` (keys in one slot), ``slots`` (keys in several), ``any_node`` (no keys), ``all_shards`` (every
+    /// primary) and ``all_nodes``.
     #[getter]
     fn scope(&self) -> ScopeWord {
         ScopeWord(match self.planned.core.scope {
@@ -178,7 +185,8 @@ impl Plan {
         })
     }
 
-    /// Who gets what. Parts for one node stand together, so that they leave in one write.
+    /// The parts of the command, each for one node. Parts for the same node are adjacent, so they can be sent in one
+    /// write.
     #[getter]
     fn parts<'py>(&self, py: Python<'py>) -> PyResult<Parts<'py>> {
         let parts = self.parts.get_or_try_init(py, || {
@@ -191,10 +199,10 @@ impl Plan {
         Ok(Parts(parts.bind(py).clone()))
     }
 
-    /// Each node with the commands that it gets, of the command that was planned: what `quorate.resp.encode_pipeline` takes. One call for
-    /// all parts, in their order.
+    /// Returns each destination node with its list of commands, in the order of the parts.
     ///
-    /// Raises `IndexError` if `argv` is shorter than that was.
+    /// `argv` is the command that was planned. Each list can be passed to `quorate.resp.encode_pipeline`. Raises
+    /// `IndexError` if `argv` is shorter than the planned command.
     fn commands<'py>(&self, argv: Argv<'py>) -> PyResult<Commands<'py>> {
         let (py, argv) = (argv.0.py(), argv.0);
         if argv.len() < self.planned.length {
@@ -206,7 +214,7 @@ impl Plan {
         let mut last: Option<(u16, Bound<'py, PyList>)> = None;
         for (part, node) in self.planned.core.parts.iter().zip(&self.planned.nodes) {
             let arguments = part.arguments.iter();
-            // SAFETY: the tuple is as long as the command of which these are places.
+            // SAFETY: each index is below the planned command's length, and the tuple was checked to be that long.
             let arguments = arguments.map(|index| unsafe { item(&argv, *index as ffi::Py_ssize_t) });
             let command = PyList::new(py, arguments)?;
             match &last {
@@ -221,13 +229,13 @@ impl Plan {
         Ok(Commands(commands))
     }
 
-    /// How many keys the command has.
+    /// The number of keys in the command.
     #[getter]
     fn keys(&self) -> u32 {
         self.planned.core.keys
     }
 
-    /// What becomes of the replies: see `CommandInfo.response_policy`.
+    /// The rule by which `merge` combines the parts' replies. See `CommandInfo.response_policy`.
     #[getter]
     fn response_policy(&self) -> &'static str {
         response_policy(self.planned.core.response_policy())
@@ -283,7 +291,7 @@ comes_out!(
 
 word_out!(ScopeWord, "any_node", "slot", "slots", "all_shards", "all_nodes");
 
-/// What one node gets of a command.
+/// The part of a command that is sent to one node.
 #[pyclass(frozen, module = "quorate.cluster")]
 pub(crate) struct Part {
     plan: Arc<Planned>,
@@ -303,33 +311,33 @@ impl Part {
         PartArgs
     }
 
-    /// Which node.
+    /// The node that this part is sent to.
     #[getter]
     fn node<'py>(&self, py: Python<'py>) -> Node<'py> {
         Node(self.plan.nodes[self.index].bind(py).clone())
     }
 
-    /// The slot of its keys; `None` if it has none.
+    /// The hash slot of this part's keys, or `None` if it has no keys.
     #[getter]
     fn slot(&self) -> Option<u16> {
         self.core().slot
     }
 
-    /// Which arguments, by their places in the whole command, in order; its name is the first.
+    /// The indexes of this part's arguments in the original command, in order. The first is that of the command name.
     #[getter]
     fn arguments(&self) -> Vec<u32> {
         self.core().arguments.clone()
     }
 
-    /// Which of the command's keys these are, counted from 0.
+    /// The indexes of this part's keys among the original command's keys, starting at 0.
     #[getter]
     fn keys(&self) -> Vec<u32> {
         self.core().keys.clone()
     }
 
-    /// The arguments themselves, of the command that was planned.
+    /// Returns this part's arguments, selected from the original command `argv`.
     ///
-    /// Raises `IndexError` if `argv` is shorter than that was.
+    /// Raises `IndexError` if `argv` is shorter than the planned command.
     #[pyo3(signature = (argv: "list[Any] | tuple[Any, ...]") -> "list[Any]")]
     fn argv<'py>(&self, argv: &Bound<'py, PySequence>) -> PyResult<Bound<'py, PyList>> {
         let arguments = self.core().arguments.iter();
@@ -347,11 +355,14 @@ impl Part {
     }
 }
 
-/// Makes one reply of those to a plan's parts, in their order. An exception in the place of one, as `asyncio.gather` gives it, stands for
-/// a node that did not answer; a `ReplyError` is a reply.
+/// Merges the replies to a plan's parts into one. Pass them in the order of the parts.
 ///
-/// The command's tips say how: values of keys go where their keys stand, numbers are added up, lists of whole nodes are joined. Where only
-/// the command itself knows (``INFO``), the replies come as a list. Raises `MergeError`, which says which parts failed, and with what.
+/// An exception instead of a reply, as `asyncio.gather` returns it, means that the node did not reply. A `ReplyError`
+/// counts as a reply.
+///
+/// The command's response policy determines the result: per-key values are put in the order of the keys, counts are
+/// summed, and lists from whole nodes are concatenated. For a command-specific policy (``INFO``), the result is the
+/// list of replies. Raises `MergeError`, which lists the failed parts with their errors.
 #[pyfunction]
 pub(crate) fn merge<'py>(
     py: Python<'py>,

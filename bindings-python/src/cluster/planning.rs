@@ -74,11 +74,11 @@ read_from_python!(Creation, "quorate._planning", "Creation", |object| {
     }
 });
 
-/// Plans a cluster of these nodes, as ``redis-cli --cluster create`` would: hosts take turns in being given primaries, slots are dealt
-/// out in order, and replicas go to other hosts than their primary's and each other's, as far as there are some.
+/// Plans a cluster of these nodes with `replicas` replicas per primary, as ``redis-cli --cluster create`` does.
 ///
-/// `replicas` is how many each primary has; default none. Where that is not had at once, replicas are exchanged at random; `seed` decides those.
-/// Raises `PlanningError`.
+/// Primaries are picked from the hosts in turn, and get consecutive slot ranges. Where possible, the nodes of a shard
+/// are on different hosts. If the first assignment does not achieve that, replicas are swapped at random, as determined
+/// by `seed`. Raises `PlanningError` if there are too few nodes, or one is listed twice.
 #[pyfunction]
 #[pyo3(signature = (nodes, replicas=0, seed=0))]
 pub(crate) fn create(nodes: Vec<Address>, replicas: usize, seed: u64) -> PyResult<Creation> {
@@ -87,7 +87,7 @@ pub(crate) fn create(nodes: Vec<Address>, replicas: usize, seed: u64) -> PyResul
         .map_err(refused)
 }
 
-/// What `Creation.steps` does.
+/// Implements `Creation.steps`.
 #[pyfunction]
 #[pyo3(signature = (creation, nodes, names, ip=None, bus_port=None))]
 pub(crate) fn creation_steps(
@@ -104,11 +104,13 @@ pub(crate) fn creation_steps(
     steps(py, planned.map_err(refused)?)
 }
 
-/// Plans which slots move to a primary, as ``redis-cli --cluster reshard`` would: each source gives in proportion to what it has, its
-/// lowest slots first. Exactly `slots` slots move if the sources have that many. `move_slots` returns the steps.
+/// Chooses `slots` slots to move to the primary `to`, as ``redis-cli --cluster reshard`` does.
 ///
-/// Nodes go by name; without sources, all other primaries are meant. Raises `PlanningError`, also if a slot is open, has no owner, or has
-/// a dead one.
+/// Each source in `from_` contributes in proportion to its slot count, lowest slots first. Exactly `slots` slots move
+/// if the sources have that many. Nodes are given by ID; if `from_` is empty, all other primaries are sources. Pass the
+/// result to `move_slots` for the steps.
+///
+/// Raises `PlanningError` if the arguments are invalid, or if a slot is open, is unassigned or has a dead owner.
 #[pyfunction]
 #[pyo3(signature = (map, slots, to, from_=Vec::new()))]
 pub(crate) fn reshard<'py>(
@@ -123,14 +125,14 @@ pub(crate) fn reshard<'py>(
     moves(py, planning::reshard(&map.core, slots, to, &from).map_err(refused)?)
 }
 
-/// Plans which slots move so that each primary has its share, as ``redis-cli --cluster rebalance`` would. Nothing moves if everybody is
-/// within the threshold.
+/// Chooses the slot moves that give each primary its weighted share, as ``redis-cli --cluster rebalance`` does.
 ///
-/// - `weights`: by the names of nodes; 1 where nothing is said. A node of weight 0 gives all that it has.
-/// - `use_empty`: whether primaries without slots get some, whatever their weight. Dead ones never do.
-/// - `threshold`: by more than how many percent a node must be off for anything to be done.
+/// - `weights`: the weight of each node by its ID; 1 by default. A node of weight 0 gives up all its slots.
+/// - `use_empty`: whether primaries without slots take part. Dead ones never do.
+/// - `threshold`: the deviation from a node's share, in percent, that is tolerated. There are no moves if every primary
+///   is within it.
 ///
-/// Raises `PlanningError`, also if a slot is open, has no owner, or has a dead one.
+/// Raises `PlanningError` if a weight is invalid, or if a slot is open, is unassigned or has a dead owner.
 #[pyfunction]
 #[pyo3(signature = (map, weights=HashMap::new(), *, use_empty=false, threshold=2.0))]
 pub(crate) fn rebalance<'py>(
@@ -151,12 +153,13 @@ pub(crate) fn rebalance<'py>(
     moves(py, planning::rebalance(&map.core, &balance).map_err(refused)?)
 }
 
-/// Returns the steps that move a slot while clients go on. `from_` and `to` are the address and the name of the two nodes, `others` the
-/// remaining primaries.
+/// Returns the steps that move a slot while it keeps serving clients.
 ///
-/// `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the steps move database 0, and the
-/// old owner refuses to give up a slot that has keys in another. Unless it is 1, the old owner is told first, so the two nodes redirect clients
-/// to each other until the next step.
+/// `from_` and `to` are each an address and a node ID. `others` are the addresses of the remaining primaries.
+///
+/// `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the
+/// steps move database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old
+/// owner gives up the slot first, so the two nodes redirect clients to each other until the next step.
 ///
 /// Prefer `move_slots`, which checks the move against the map and handles a primary's last slot.
 #[pyfunction]
@@ -183,10 +186,10 @@ read_from_python!(Move, "quorate._planning", "SlotMove", |object| {
     }
 });
 
-/// Returns the steps for `moves`, one slot after the other. `databases` is as in `move_slot`.
+/// Returns the steps for `moves`, one slot after the other. `databases` is the number of databases, as in `move_slot`.
 ///
-/// Dead primaries are not told of the moves. A primary that gives away its last slot becomes a replica, and gets no later commands.
-/// Before each claim, the plan checks that the source has not failed over.
+/// Dead primaries get no commands. A primary that gives up its last slot becomes a replica, and gets no later commands.
+/// Before a target claims a slot, the plan checks that the source has not failed over.
 ///
 /// Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between other nodes.
 #[pyfunction]
@@ -203,16 +206,18 @@ pub(crate) fn move_slots<'py>(
 }
 
 choice!(
-    /// Whose commands move slots as a whole.
+    /// The kind of server, which determines the commands for atomic slot migration.
     Servers,
     Valkey = "valkey",
     Redis = "redis"
 );
 
-/// The steps by which slots move as a whole, with all their keys in all databases: no client meets a slot that is half here and half there.
+/// Returns the steps that migrate slots atomically, with their keys in all databases. Clients never see a partly moved
+/// slot.
 ///
-/// Servers do it by themselves: ``"valkey"`` since version 9, ``"redis"`` since 8.4. The last steps send each new owner an ``EXISTS``,
-/// which it answers with ``MOVED`` if the slots did not arrive. Raises `PlanningError`.
+/// `servers` is ``"valkey"`` (version 9 or later) or ``"redis"`` (8.4 or later). The last steps send each new owner an
+/// ``EXISTS``, which it answers with ``MOVED`` if the slots did not arrive. Raises `PlanningError` if there are no
+/// moves, a move is invalid or a slot is open.
 ///
 /// >>> from quorate.cluster import SlotMap, planning
 /// >>> text = "a 10.0.0.1:6379@16379 master - 0 0 1 connected 0-9999\nb 10.0.0.2:6379@16379 master - 0 0 2 connected 10000-16383"
@@ -236,10 +241,12 @@ pub(crate) fn migrate<'py>(
     steps(py, steps_of.map_err(refused)?)
 }
 
-/// Reads what a node answered in an `AwaitMigration`: whether its latest migration has succeeded and none is in progress.
+/// Parses the reply in an `AwaitMigration`. Returns whether the node's latest migration has succeeded and none is in
+/// progress.
 ///
-/// Redis retries a failed import without limit, so that is not an end. Raises `PlanningError` (code ``migration_failed``) if the latest
-/// migration failed or was cancelled, or if the node lists none, as after a restart.
+/// Redis retries a failed import without limit, so that counts as in progress. Raises `PlanningError` (code
+/// ``migration_failed``) if the latest migration failed or was cancelled, or if the node lists none, as after a
+/// restart.
 #[pyfunction]
 pub(crate) fn migration_over(reply: &Bound<'_, PyAny>) -> PyResult<bool> {
     planning::migration_over(&to_core(reply)?).map_err(refused)
@@ -264,13 +271,16 @@ read_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
     }
 });
 
-/// Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
-/// from what each primary says of itself. No step loses a key: whose a slot is to be gets the keys of all others. `databases` is as in
-/// `move_slot`. A migration that both sides know of is always completed.
+/// Plans a repair from each primary's report of its own slots, as ``redis-cli --cluster fix`` does.
 ///
-/// **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan could lose their
-/// keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up. Without `maps`, a primary that is down
-/// keeps its slots only if it has more than 64, or an open slot names it: the plan then stops with ``Slot … is already busy``.
+/// The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. No step loses a
+/// key: the chosen owner receives the keys of all other nodes. A migration that both sides know of is always completed.
+/// `databases` is the number of databases, as in `move_slot`.
+///
+/// **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan
+/// could lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up.
+/// Without `maps`, a primary that is down keeps its slots only if it has more than 64, or an open slot names it: the
+/// plan then stops with ``Slot … is already busy``.
 #[pyfunction]
 #[pyo3(signature = (nodes, databases=0, *, maps=Vec::new(), force=false))]
 pub(crate) fn fix<'py>(
@@ -330,7 +340,7 @@ fn steps(py: Python<'_>, steps: Vec<planning::Step>) -> PyResult<Steps<'_>> {
             let argv = PyList::new(py, argv.iter().map(|arg| PyBytes::new(py, arg)))?;
             make!(records.await_migration, py, last.of(py, node)?, argv)
         }
-        // The core's enum may grow; the binding is built with the core it was written for.
+        // Unreachable: the enum is `non_exhaustive`, but the binding is built with its own version of the core.
         other => Err(PyNotImplementedError::new_err(format!("{other:?}"))),
     };
     list(py, steps.into_iter().map(step)).map(Steps)

@@ -14,10 +14,11 @@ use crate::resp::command::with_arguments;
 use crate::resp::value::to_core;
 use crate::state;
 
-/// Keeps subscriptions to sharded channels where their slots are.
+/// Keeps each sharded pub/sub subscription on the node that serves its channel's slot. It does no IO.
 ///
-/// A server whose slot leaves sends ``sunsubscribe`` unasked, which looks like the answer to a question; what tells them apart is whether
-/// there was one. Channels of several slots are never named in one command, for the server would refuse it.
+/// When a slot moves away, the server sends an unsolicited ``sunsubscribe``, which looks like the reply to
+/// ``SUNSUBSCRIBE``. The two are distinguished by whether such a command is pending. A command never mixes channels of
+/// different slots, because the server would reject it.
 ///
 /// >>> from quorate.cluster import ShardSubscriptions, SlotMap
 /// >>> map, subscriptions = SlotMap(), ShardSubscriptions()
@@ -42,55 +43,59 @@ impl ShardSubscriptions {
         Self(Lock::new(cluster::ShardSubscriptions::new()))
     }
 
-    /// Subscribes to channels. Those that are subscribed to already stay so.
+    /// Subscribes to channels. Existing subscriptions are unaffected.
     fn subscribe(&self, py: Python<'_>, channels: Keys<'_>) -> PyResult<()> {
         let channels = channels.to_tuple()?;
         let mut machine = self.0.lock(py)?;
         with_arguments(&channels, |channels| machine.subscribe(channels))
     }
 
-    /// Ends subscriptions.
+    /// Unsubscribes from channels.
     fn unsubscribe(&self, py: Python<'_>, channels: Keys<'_>) -> PyResult<()> {
         let channels = channels.to_tuple()?;
         let mut machine = self.0.lock(py)?;
         with_arguments(&channels, |channels| machine.unsubscribe(channels))
     }
 
-    /// Takes a new map, of which it keeps a copy: what is subscribed to at the wrong node goes to the right one.
+    /// Sets a copy of a new slot map, and moves each subscription to the node that now serves its slot.
     fn topology(&self, py: Python<'_>, map: &Bound<'_, SlotMap>) -> PyResult<()> {
         let map = map.get().core(py)?;
         self.0.lock(py)?.topology(&map);
         Ok(())
     }
 
-    /// Takes a push of a node: ``ssubscribe``, ``sunsubscribe`` or ``smessage``. Others are not looked at. In RESP2 it is a list.
+    /// Call this with each push message from a node (a list in RESP2).
+    ///
+    /// It handles ``ssubscribe``, ``sunsubscribe`` and ``smessage``, and ignores the rest.
     fn push(&self, py: Python<'_>, node: Address, push: &Bound<'_, PyAny>) -> PyResult<()> {
         let push = to_core(push)?;
         self.0.lock(py)?.push(&node.0, &push);
         Ok(())
     }
 
-    /// A node refused ``SSUBSCRIBE`` for channels (``MOVED``, ``CLUSTERDOWN``): it is asked again when there is a new map.
+    /// Call this when a node rejects ``SSUBSCRIBE`` for these channels, as with ``MOVED`` or ``CLUSTERDOWN``.
+    ///
+    /// They are retried with the next slot map.
     fn refused(&self, py: Python<'_>, node: Address, channels: Keys<'_>) -> PyResult<()> {
         let channels = channels.to_tuple()?;
         let mut machine = self.0.lock(py)?;
         with_arguments(&channels, |channels| machine.refused(&node.0, channels))
     }
 
-    /// The connection to a node was lost, and its subscriptions with it.
+    /// Call this when the connection to a node is lost. Its subscriptions are restored with the next slot map.
     fn lost(&self, py: Python<'_>, node: Address) -> PyResult<()> {
         self.0.lock(py)?.lost(&node.0);
         Ok(())
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Option<SubscriptionOutput<'py>>> {
         let output = self.0.lock(py)?.poll();
         let made = output.map(|output| made(py, output, &mut LastAddress::default()));
         Ok(made.transpose()?.map(SubscriptionOutput))
     }
 
-    /// All that there is to do, in order: one call for a loop of them.
+    /// Returns all pending outputs in order, like calling `poll` until it returns `None`.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<SubscriptionOutputs<'py>> {
         let mut machine = self.0.lock(py)?;
         let mut last = LastAddress::default();
@@ -98,7 +103,7 @@ impl ShardSubscriptions {
         list(py, outputs.map(|output| made(py, output, &mut last))).map(SubscriptionOutputs)
     }
 
-    /// The channels that messages come from now.
+    /// The channels whose subscriptions are currently confirmed.
     #[getter]
     fn standing<'py>(&self, py: Python<'py>) -> PyResult<Vec<Bound<'py, PyBytes>>> {
         let machine = self.0.lock(py)?;
@@ -143,7 +148,7 @@ fn made<'py>(
         }
         SubscriptionOutput::Interrupted { channel } => make!(records.interrupted, py, bytes(channel)),
         SubscriptionOutput::Resubscribed { channel } => make!(records.resubscribed, py, bytes(channel)),
-        // The core's enum may grow; the binding is built with the core it was written for.
+        // Unreachable: the enum is `non_exhaustive`, but the binding is built with its own version of the core.
         other => Err(PyNotImplementedError::new_err(format!("{other:?}"))),
     }
 }

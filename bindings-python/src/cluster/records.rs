@@ -1,4 +1,4 @@
-//! The classes of `quorate._cluster`, and what all of the cluster's files make and read.
+//! The classes of `quorate._cluster`, and the conversions that the cluster's modules share.
 
 use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;
@@ -40,7 +40,7 @@ records!("quorate._cluster" {
     decision = "Decision",
 });
 
-/// Where a node listens for clients. Any pair of a host and a port goes in.
+/// A node's client address. As an argument, it accepts any pair of a host and a port.
 #[derive(Clone)]
 pub(crate) struct Address(pub(super) cluster::Address);
 
@@ -69,7 +69,7 @@ impl<'py> IntoPyObject<'py> for &Address {
     }
 }
 
-/// An `Address`.
+/// Converts an address to a Python `Address`.
 pub(crate) fn address<'py>(py: Python<'py>, address: &cluster::Address) -> PyResult<Bound<'py, PyAny>> {
     static CLASS: pyo3::sync::PyOnceLock<Py<PyAny>> = pyo3::sync::PyOnceLock::new();
     let class = CLASS.get_or_try_init(py, || {
@@ -78,7 +78,7 @@ pub(crate) fn address<'py>(py: Python<'py>, address: &cluster::Address) -> PyRes
     class.bind(py).call1((&address.host, address.port))
 }
 
-/// An `Address` or `None`.
+/// Converts an optional address to a Python `Address` or `None`.
 pub(super) fn address_or_none<'py>(
     py: Python<'py>,
     given: Option<&cluster::Address>,
@@ -86,7 +86,7 @@ pub(super) fn address_or_none<'py>(
     given.map(|given| address(py, given)).transpose()
 }
 
-/// The same addresses come again and again where outputs are drained: each is made once in a row.
+/// A cache of the last converted address. Consecutive outputs often have the same one.
 #[derive(Default)]
 pub(super) struct LastAddress<'py>(Option<(cluster::Address, Bound<'py, PyAny>)>);
 
@@ -103,12 +103,12 @@ impl<'py> LastAddress<'py> {
     }
 }
 
-/// Slots from the first to the last as a `range`.
+/// Converts an inclusive range of slots to a `range`.
 pub(super) fn range<'py>(py: Python<'py>, slots: &std::ops::RangeInclusive<u16>) -> PyResult<Bound<'py, PyRange>> {
     PyRange::new(py, *slots.start() as isize, *slots.end() as isize + 1)
 }
 
-/// Any `int`. What is no slot becomes one that nobody has.
+/// A slot argument. It accepts any `int`; one that does not fit in 16 bits becomes the invalid slot 16384.
 pub(crate) struct Slot(pub(super) u16);
 
 impl FromPyObject<'_, '_> for Slot {
@@ -122,7 +122,7 @@ impl FromPyObject<'_, '_> for Slot {
     }
 }
 
-/// An enum of the core in words, as an interned `str`.
+/// Defines a function that converts a core enum to an interned `str`.
 macro_rules! words {
     ($name:ident($type:ty) { $($word:literal = $pattern:pat),+ $(,)? }) => {
         pub(super) fn $name(py: Python<'_>, value: $type) -> Bound<'_, PyAny> {
@@ -145,7 +145,7 @@ words!(health(cluster::Health) {
     "failed" = cluster::Health::Failed,
 });
 
-/// Objects in a list, made one by one.
+/// Collects objects into a list, stopping at the first error.
 pub(super) fn list<'py>(
     py: Python<'py>,
     objects: impl Iterator<Item = PyResult<Bound<'py, PyAny>>>,
@@ -153,7 +153,7 @@ pub(super) fn list<'py>(
     PyList::new(py, objects.collect::<PyResult<Vec<_>>>()?)
 }
 
-/// For what goes out as an object of a class that is defined in Python: the type that the stub says it has.
+/// Defines wrappers of returned objects, each with a class of `quorate._cluster` as its type in the stubs.
 macro_rules! out {
     ($($type:ident = $class:literal),+ $(,)?) => {
         $(
@@ -163,7 +163,7 @@ macro_rules! out {
     };
 }
 
-/// The same, for lists of them.
+/// Defines wrappers of returned lists, each with its element type in the stubs.
 macro_rules! out_list {
     ($($type:ident = $class:literal),+ $(,)?) => {
         $(

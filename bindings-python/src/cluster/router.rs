@@ -21,7 +21,7 @@ use crate::resp::decoder::{Maps, Sets};
 use crate::resp::value::{Replies, Settings, to_core};
 use crate::state;
 
-/// The settings, and those that have methods of their own.
+/// The core's settings, with `answer_timeout_ms` and `learn`, which it sets through methods.
 pub(crate) struct RouterConfig((cluster::RouterConfig, u64, bool));
 
 read_from_python!(RouterConfig, "quorate._cluster", "RouterConfig", |object| {
@@ -52,13 +52,18 @@ read_from_python!(RouterConfig, "quorate._cluster", "RouterConfig", |object| {
     )
 });
 
-/// The client of a cluster, without its sockets: it knows where commands go, follows redirects, tries again and asks for maps.
+/// The routing logic of a cluster client, without IO. It routes commands, follows redirects, retries, and refreshes the
+/// slot map.
 ///
-/// 1. Give it commands (`submit`); 2. do what `drain` says; 3. tell it what came of it (`reply`, `lost`, `topology`). Call `tick` at
-/// `next_tick_ms`. Times are milliseconds of any clock that does not go back. Raises `RouteError` (code ``no_seeds``).
+/// 1. Pass commands to `submit`.
+/// 2. Carry out the outputs of `drain`.
+/// 3. Report the results with `reply`, `lost` and `topology`.
 ///
-/// - `encoding`, `errors`, `maps`, `sets`, `attributes`: what replies are given out as, as a `quorate.resp.Decoder` with these settings
-///   gives them. What cannot be decoded makes the command's `Failed`.
+/// Call `tick` at `next_tick_ms`. All times, such as `now`, are milliseconds of a monotonic clock.
+///
+/// - `config`: the router's settings. Raises `RouteError` (code ``no_seeds``) if it has no seed nodes.
+/// - `encoding`, `errors`, `maps`, `sets`, `attributes`: how replies are decoded, as in `quorate.resp.Decoder`. A reply
+///   that cannot be decoded becomes its command's `Failed`.
 ///
 /// >>> from quorate.cluster import Done, Refresh, Router, RouterConfig, Send, SlotMap
 /// >>> router = Router(RouterConfig([("10.0.0.1", 6379)]))
@@ -68,7 +73,7 @@ read_from_python!(RouterConfig, "quorate._cluster", "RouterConfig", |object| {
 /// ...     for output in outputs:
 /// ...         match output:
 /// ...             case Refresh([node, *_]):
-/// ...                 slots = [[0, 16383, [node.host, node.port]]]                  # what it answers to CLUSTER SLOTS
+/// ...                 slots = [[0, 16383, [node.host, node.port]]]                  # its reply to CLUSTER SLOTS
 /// ...                 router.topology(SlotMap.from_slots(slots, node), now=1)       # 3
 /// ...             case Send(id, node, data):
 /// ...                 print(node, data)
@@ -114,28 +119,33 @@ impl Router {
         Ok(Machine { router, replies }.lock())
     }
 
-    /// Takes a command, its name and arguments, and gives the number that its `Done` or `Failed` will have.
+    /// Submits a command, given as its name and arguments. Returns the request ID that its `Done` or `Failed` will
+    /// carry.
     ///
-    /// Raises `PlanError` for one that no map can make right: unknown, of a wrong number of arguments, or of several slots; `RouteError` (code
-    /// ``changes_connection``) for one that changes the connection that it goes over, as ``MULTI`` and ``SUBSCRIBE`` do, for others share it.
+    /// ``SCAN`` covers the whole cluster, node by node: start with cursor 0, and continue with each reply's cursor
+    /// until it is 0 again. Keys whose slots move during the scan may be missed.
     ///
-    /// ``SCAN`` goes through the whole cluster, node after node: begin with the cursor 0, go on with that of each reply, and end when that
-    /// is 0. Keys whose slots move meanwhile may be missed.
+    /// Raises `PlanError` if the command is unknown, has the wrong number of arguments, or spans slots and cannot be
+    /// split. Raises `RouteError` (code ``changes_connection``) if it would change the state of a shared connection, as
+    /// ``MULTI`` and ``SUBSCRIBE`` do.
     fn submit(&self, py: Python<'_>, argv: Argv<'_>, now: u64) -> PyResult<u64> {
         let router = &mut self.0.lock(py)?.router;
         with_arguments(&argv.0, |argv| router.submit(argv, now))?.map_err(|refused| error::route(py, refused))
     }
 
-    /// Takes a command that goes to whoever serves `slot`, whatever it is: one of a module, or of a later version than the table of
-    /// commands, which `submit` refuses. It is taken for one that writes.
+    /// Submits any command to the primary that serves `slot`, and returns its request ID. It is treated as a write.
+    ///
+    /// Use this for commands that `submit` does not know, such as those of modules or of later server versions.
     fn submit_to_slot(&self, py: Python<'_>, argv: Argv<'_>, slot: Slot, now: u64) -> PyResult<u64> {
         let router = &mut self.0.lock(py)?.router;
         let taken = with_arguments(&argv.0, |argv| router.submit_to_slot(argv, slot.0, now))?;
         taken.map_err(|refused| error::route(py, refused))
     }
 
-    /// Takes the commands of a transaction, without ``MULTI`` and ``EXEC``, whose keys must be of one slot. The reply is that of ``EXEC``.
-    /// If the slot moved, all of it is sent again. Raises as `submit`.
+    /// Submits a transaction, and returns its request ID. The reply is that of ``EXEC``.
+    ///
+    /// Pass the commands without ``MULTI`` and ``EXEC``. All keys must be in one slot. If the slot has moved, the whole
+    /// transaction is resent. Raises `PlanError` or `RouteError`, like `submit`.
     fn submit_transaction(&self, py: Python<'_>, commands: Vec<Argv<'_>>, now: u64) -> PyResult<u64> {
         let owned = |argv: &Argv<'_>| with_arguments(&argv.0, |argv| argv.iter().map(|arg| arg.to_vec()).collect());
         let commands: Vec<Vec<Vec<u8>>> = commands.iter().map(owned).collect::<PyResult<_>>()?;
@@ -143,69 +153,78 @@ impl Router {
         taken.map_err(|refused| error::route(py, refused))
     }
 
-    /// Gives a request a deadline, in place of any that it had. What is not served by then ends with a `RouteError` (code ``timed_out``), and
-    /// nothing of it was done, unless `RouterConfig.retry_writes` let it be tried again; a write that is under way then ends with
-    /// `UnknownOutcome`. Raises `RouteError` (code ``unknown_request``) for one that is over.
+    /// Sets or replaces a request's deadline. `at` is a time in milliseconds.
+    ///
+    /// A request that is not served by then fails with a `RouteError` (code ``timed_out``). It has not run, unless
+    /// `RouterConfig.retry_writes` allowed a retry. A write that is in flight fails with `UnknownOutcome` instead.
+    /// Raises `RouteError` (code ``unknown_request``) if the request is unknown or already complete.
     fn deadline(&self, py: Python<'_>, request: u64, at: u64) -> PyResult<()> {
         let set = self.0.lock(py)?.router.deadline(request, at);
         set.map_err(|refused| error::route(py, refused))
     }
 
-    /// Nobody waits for a request any more. What was not sent yet never is, and there is neither a `Done` nor a `Failed`. Raises `RouteError`
-    /// (code ``unknown_request``) for one that is over.
+    /// Cancels a request, so that it gets neither a `Done` nor a `Failed`. Its unsent parts are never sent.
+    ///
+    /// Raises `RouteError` (code ``unknown_request``) if the request is unknown or already complete.
     fn cancel(&self, py: Python<'_>, request: u64) -> PyResult<()> {
         let cancelled = self.0.lock(py)?.router.cancel(request);
         cancelled.map_err(|refused| error::route(py, refused))
     }
 
-    /// Takes a reply to a `Send`, as `quorate.resp.Decoder` or another client library made it; text as its UTF-8. Replies to one come in
-    /// order. Raises `RouteError` (code ``unknown_send``).
+    /// Call this with each reply to the `Send` with this `id`, in order.
+    ///
+    /// `reply` is a value from `quorate.resp.Decoder` or another client library; a `str` is encoded as UTF-8. Raises
+    /// `RouteError` (code ``unknown_send``) if that `Send` is not in flight.
     fn reply(&self, py: Python<'_>, id: u64, reply: &Bound<'_, PyAny>, now: u64) -> PyResult<()> {
         let reply = to_core(reply)?;
         let taken = self.0.lock(py)?.router.reply(id, reply, now);
         taken.map_err(|refused| error::route(py, refused))
     }
 
-    /// The connection for a `Send` could not be made, or was lost before all replies came. `sent` says whether any of its bytes may have
-    /// reached the node. Raises `RouteError` (code ``unknown_send``).
+    /// Call this when the connection for a `Send` could not be established, or was lost before all replies arrived.
+    ///
+    /// `sent` is whether any of its bytes may have reached the node. Raises `RouteError` (code ``unknown_send``) if
+    /// that `Send` is not in flight.
     fn lost(&self, py: Python<'_>, id: u64, sent: bool, now: u64) -> PyResult<()> {
         let taken = self.0.lock(py)?.router.lost(id, sent, now);
         taken.map_err(|refused| error::route(py, refused))
     }
 
-    /// Takes a new map, of which it keeps a copy.
+    /// Sets a new slot map, usually in response to a `Refresh`. The router keeps a copy.
     fn topology(&self, py: Python<'_>, map: &Bound<'_, SlotMap>, now: u64) -> PyResult<()> {
         let map = map.get().core(py)?;
         self.0.lock(py)?.router.topology(map, now);
         Ok(())
     }
 
-    /// Nobody gave a map. It is asked for again after a while; what waits for it is told when it has waited too often.
+    /// Call this when none of a `Refresh`'s nodes returned a slot map.
+    ///
+    /// The router retries after a backoff. Requests that wait for the map fail once they run out of retries.
     fn topology_failed(&self, py: Python<'_>, now: u64) -> PyResult<()> {
         self.0.lock(py)?.router.topology_failed(now);
         Ok(())
     }
 
-    /// The clock reads `now`.
+    /// Runs the timers that are due at `now`, in milliseconds. Call this at `next_tick_ms`.
     fn tick(&self, py: Python<'_>, now: u64) -> PyResult<()> {
         self.0.lock(py)?.router.tick(now);
         Ok(())
     }
 
-    /// Takes in how long a node took to answer, for `ReadPolicy.LOWEST_LATENCY`.
+    /// Records a node's latency in microseconds, for `ReadPolicy.LOWEST_LATENCY`.
     fn measured(&self, py: Python<'_>, node: Address, microseconds: u64) -> PyResult<()> {
         self.0.lock(py)?.router.measured(&node.0, microseconds);
         Ok(())
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Option<RouterOutput<'py>>> {
         let Machine { router, replies } = &mut *self.0.lock(py)?;
         let made = next(router).map(|next| made(py, next, replies, &mut LastAddress::default()));
         Ok(made.transpose()?.map(RouterOutput))
     }
 
-    /// All that there is to do, in order: one call for a loop of them.
+    /// Returns all pending outputs in order, like calling `poll` until it returns `None`.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<RouterOutputs<'py>> {
         let Machine { router, replies } = &mut *self.0.lock(py)?;
         let mut last = LastAddress::default();
@@ -213,32 +232,35 @@ impl Router {
         list(py, outputs.map(|next| made(py, next, replies, &mut last))).map(RouterOutputs)
     }
 
-    /// When `tick` has something to do next, or `None` while nothing waits.
+    /// The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
     #[getter]
     fn next_tick_ms(&self, py: Python<'_>) -> PyResult<Option<u64>> {
         Ok(self.0.lock(py)?.router.next_tick_ms())
     }
 
-    /// A copy of the map, as far as it is known.
+    /// Returns a copy of the router's current slot map.
     fn map(&self, py: Python<'_>) -> PyResult<SlotMap> {
         Ok(self.0.lock(py)?.router.map().clone().into())
     }
 
-    /// How many requests are not over.
+    /// The number of requests that are not complete.
     #[getter]
     fn pending(&self, py: Python<'_>) -> PyResult<usize> {
         Ok(self.0.lock(py)?.router.pending())
     }
 
-    /// All that it knows, as bytes: for moving, showing and branching it, within this release and later ones. It is what a pickled one
-    /// is.
+    /// Returns the router's state as bytes, for `from_state`. Pickling uses the same bytes.
+    ///
+    /// Use it to move, inspect or branch a running router.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let router = &self.0.lock(py)?.router;
         Ok(state::write(py, router))
     }
 
-    /// Makes one that goes on where the one that gave `state` was. What replies are given out as is said anew. Raises `ClusterError` (code
-    /// ``invalid_state``).
+    /// Restores a router from the bytes that `state` returned, in this release or an earlier one.
+    ///
+    /// The state does not include how replies are decoded, so pass those keywords again. Raises `ClusterError` (code
+    /// ``invalid_state``) if the bytes are not a valid state.
     #[staticmethod]
     #[pyo3(signature = (state, *, encoding=None, errors="strict", maps=Maps::Dict, sets=Sets::List, attributes=false))]
     fn from_state(
@@ -255,12 +277,12 @@ impl Router {
         Ok(Machine { router, replies }.lock())
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a 64-bit hash of the router's state, which is the same on every platform and in every language.
     fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.router.state_hash())
     }
 
-    /// One in the same state, which goes its own way from here.
+    /// Returns an independent copy in the same state.
     fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
         let machine = self.0.lock(py)?;
         let replies = Replies::new(py, machine.replies.settings().clone())?;
@@ -294,7 +316,7 @@ impl Router {
 
 state::deepcopy!(Router);
 
-/// The next output, and whether it is a send that wants a connection of its own.
+/// Returns the next output, and whether it is a blocking send, which needs a dedicated connection.
 fn next(router: &mut cluster::Router) -> Option<(cluster::RouterOutput, bool)> {
     let output = router.poll()?;
     let blocking = matches!(output, cluster::RouterOutput::Send { id, .. } if router.is_blocking(id));
@@ -338,7 +360,7 @@ fn made<'py>(
         RouterOutput::Done { request, reply } => match reply.map(|reply| replies.give(py, &reply)) {
             Ok(Ok(reply)) => make!(records.done, py, request, reply),
             Ok(Err(undecodable)) => {
-                // It is told where the request was made, and other outputs with it.
+                // Fail only this request: raising here would lose the other outputs.
                 let failed = RouteError::new_err((undecodable.to_string(), "unexpected_reply"));
                 failed.set_cause(py, Some(undecodable));
                 make!(records.failed, py, request, failed.into_value(py))
@@ -351,7 +373,7 @@ fn made<'py>(
         RouterOutput::Changed(found) => make!(records.changed, py, changes(py, found)?),
         RouterOutput::Reconnect { node } => make!(records.reconnect, py, last.of(py, node)?),
         RouterOutput::Close { id } => make!(records.close, py, id),
-        // The core's enum may grow; the binding is built with the core it was written for.
+        // Unreachable: the enum is `non_exhaustive`, but the binding is built with its own version of the core.
         other => Err(PyNotImplementedError::new_err(format!("{other:?}"))),
     }
 }

@@ -65,7 +65,10 @@ read_from_python!(Asked, "quorate._cluster", "Asked", |object| {
     )
 });
 
-/// What a node does with a command whose (first) key belongs to `slot`. The order of the questions is the server's, and it matters.
+/// Decides whether a node serves, redirects or rejects a command whose first key hashes to `slot`.
+///
+/// `serving` is the node's state for that slot, and `asked` describes the command. The checks run in the server's
+/// order.
 ///
 /// >>> from quorate.cluster import Asked, SlotServing, decide
 /// >>> str(decide(3999, SlotServing("other", ("10.0.0.2", 6379)), Asked(keys=1)))

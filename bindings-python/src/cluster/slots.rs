@@ -9,7 +9,9 @@ use quorate::cluster;
 use crate::data::{Data, Keys, comes_out, fixed};
 use crate::error;
 
-/// The bytes of a key that are hashed: what stands between the first `{` and the next `}` if that is not empty, else all.
+/// Returns the part of a key that is hashed: its hash tag if it has one, and otherwise the whole key.
+///
+/// The tag is the bytes between the first ``{`` and the next ``}``, unless there are none.
 ///
 /// >>> from quorate.cluster import hash_tag
 /// >>> hash_tag("{user:1000}.following"), hash_tag("foo{}bar")
@@ -19,7 +21,7 @@ pub(crate) fn hash_tag<'py>(py: Python<'py>, key: Data<'_>) -> Bound<'py, PyByte
     PyBytes::new(py, cluster::hash_tag(key.as_slice()))
 }
 
-/// The slot of a key, 0 to 16,383: the CRC16 of its hash tag, modulo 16,384. Linear in the bytes hashed.
+/// Returns a key's hash slot, from 0 to 16383, like ``CLUSTER KEYSLOT``: the CRC16 of its `hash_tag`, modulo 16384.
 ///
 /// >>> from quorate.cluster import key_slot
 /// >>> key_slot("somekey"), key_slot(b"foo{hash_tag}")
@@ -29,7 +31,7 @@ pub(crate) fn key_slot(key: KeySlot) -> u16 {
     key.0
 }
 
-/// The slots of many keys, in their order. One call for a pipeline's keys costs less than one for each.
+/// Returns the hash slot of each key, in order. This is faster than calling `key_slot` for each.
 ///
 /// Raises `TypeError` if a key is neither bytes-like nor `str`.
 ///
@@ -40,8 +42,8 @@ pub(crate) fn key_slot(key: KeySlot) -> u16 {
 pub(crate) fn key_slots<'py>(keys: Keys<'py>) -> PyResult<Slots<'py>> {
     let py = keys.0.py();
     let keys = keys.to_tuple()?;
-    // SAFETY: the list is as long as the tuple and every place in it is filled with a new int before it is seen; `Bound` frees
-    // it, half filled or not, when a key is refused.
+    // SAFETY: the list is as long as the tuple, and every slot is filled before Python sees it. If a key is rejected,
+    // `Bound` frees the partly filled list.
     unsafe {
         let length = ffi::PyTuple_Size(keys.as_ptr());
         let list = Bound::from_owned_ptr_or_err(py, ffi::PyList_New(length))?;
@@ -56,7 +58,7 @@ pub(crate) fn key_slots<'py>(keys: Keys<'py>) -> PyResult<Slots<'py>> {
     }
 }
 
-/// Which keys live together: for each slot, in slot order, the indices of its keys, in the order of the keys.
+/// Groups keys by hash slot. Returns a dict from each slot, in ascending order, to the indexes of its keys.
 ///
 /// Raises `TypeError` if a key is neither bytes-like nor `str`.
 ///
@@ -72,7 +74,7 @@ pub(crate) fn group_by_slot(keys: Keys<'_>) -> PyResult<Groups<'_>> {
     Ok(Groups(groups))
 }
 
-/// The slots of keys, for what is done with them here.
+/// Returns the slot of each key.
 pub(super) fn slots_of(keys: &Keys<'_>) -> PyResult<Vec<u16>> {
     let keys = keys.to_tuple()?;
     let mut slots = Vec::with_capacity(keys.len());
@@ -94,17 +96,17 @@ fn with_slices<R>(keys: &Keys<'_>, use_them: impl FnOnce(&[&[u8]]) -> R) -> PyRe
     Ok(use_them(&slices))
 }
 
-/// A hash tag for a slot: a short text such that `"{" + tag + "}"` anywhere in a key puts the key there.
+/// Returns a short hash tag for a slot. A key whose first braces contain it hashes to that slot.
 ///
-/// It is the shortest of letters and digits, the first in the order of `0-9A-Za-z` among those.
-/// Raises `UnknownSlot` if `slot` is not from 0 to 16,383.
+/// It is the shortest alphanumeric tag, and of those the first in the order ``0-9A-Za-z``. Raises `UnknownSlot` unless
+/// `slot` is from 0 to 16383.
 ///
 /// >>> from quorate.cluster import key_slot, tag_for_slot
 /// >>> key_slot("{%s}:config" % tag_for_slot(9000))
 /// 9000
 #[pyfunction]
 pub(crate) fn tag_for_slot(slot: &Bound<'_, PyInt>) -> PyResult<String> {
-    // A number that does not fit is no slot either, so it is refused in the same way.
+    // A number that does not fit in 16 bits gets the same error as any other invalid slot.
     let slot = slot.extract::<u16>().unwrap_or(cluster::SLOTS);
     match cluster::tag_for_slot(slot) {
         Ok(tag) => Ok(tag.to_string()),
@@ -112,7 +114,7 @@ pub(crate) fn tag_for_slot(slot: &Bound<'_, PyInt>) -> PyResult<String> {
     }
 }
 
-/// A key of which no more is wanted than its slot.
+/// A key argument, reduced to its slot.
 pub(crate) struct KeySlot(pub(super) u16);
 
 impl<'py> FromPyObject<'_, 'py> for KeySlot {
@@ -120,7 +122,7 @@ impl<'py> FromPyObject<'_, 'py> for KeySlot {
 
     const INPUT_TYPE: PyStaticExpr = Data::INPUT_TYPE;
 
-    /// Hashes the key where it lies: to move its bytes' place and length about costs more than many a hash.
+    /// Hashes the key during extraction: passing a `Data` around costs more than hashing a typical key.
     #[inline(always)]
     fn extract(object: Borrowed<'_, 'py, PyAny>) -> PyResult<Self> {
         match fixed(object)? {
@@ -131,10 +133,10 @@ impl<'py> FromPyObject<'_, 'py> for KeySlot {
 }
 
 /// # Safety
-/// `index` is below the tuple's length.
+/// `index` must be below the tuple's length.
 #[inline]
 pub(super) unsafe fn item<'a, 'py>(tuple: &'a Bound<'py, PyTuple>, index: ffi::Py_ssize_t) -> Borrowed<'a, 'py, PyAny> {
-    // SAFETY: by the caller's promise, and a tuple keeps its items for as long as it lives.
+    // SAFETY: the caller guarantees that `index` is in range, and a tuple keeps its items alive as long as it lives.
     unsafe { Borrowed::from_ptr(tuple.py(), ffi::PyTuple_GetItem(tuple.as_ptr(), index)) }
 }
 
@@ -148,7 +150,7 @@ pub(crate) struct Slots<'py>(Bound<'py, PyList>);
 pub(crate) struct Groups<'py>(Bound<'py, PyDict>);
 
 impl Groups<'_> {
-    /// Indices of keys.
+    /// The type of a list of key indexes.
     pub(super) const INDICES: PyStaticExpr = INTS;
 }
 

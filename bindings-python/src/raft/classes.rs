@@ -1,4 +1,4 @@
-//! The classes that are defined in Python, looked up once, and what goes between them and the core's types.
+//! The cached Raft classes that are defined in Python, and macros that convert between them and the core's types.
 
 use std::borrow::Cow;
 
@@ -7,7 +7,7 @@ use pyo3::prelude::*;
 use pyo3::sync::PyOnceLock;
 use pyo3::types::PyType;
 
-/// An enum that is defined in Python: its members, in the order of the core's.
+/// An enum that is defined in Python. Its members are in the order of the core's variants.
 pub(super) struct Words {
     class: &'static str,
     words: Vec<String>,
@@ -27,15 +27,15 @@ impl Words {
         })
     }
 
-    /// The member of that number.
+    /// Returns the member at index `number`.
     pub(super) fn member<'py>(&self, py: Python<'py>, number: usize) -> Bound<'py, PyAny> {
         self.members[number].bind(py).clone()
     }
 
-    /// The number of that member, or of the one with that value.
+    /// Returns the index of a member, given the member or its string value.
     ///
     /// # Errors
-    /// `TypeError` if it is no `str`, `ValueError` if it is another.
+    /// `TypeError` if `object` is not a `str`, `ValueError` if no member has that value.
     pub(super) fn number(&self, object: Borrowed<'_, '_, PyAny>) -> PyResult<usize> {
         let word = object
             .extract::<Cow<'_, str>>()
@@ -44,7 +44,7 @@ impl Words {
         number.ok_or_else(|| PyValueError::new_err(format!("expected a {}, found {word:?}", self.class)))
     }
 
-    /// What that member is called in Python.
+    /// Returns the string value of the member at index `number`.
     pub(super) fn word(&self, number: usize) -> &str {
         &self.words[number]
     }
@@ -58,7 +58,7 @@ macro_rules! classes {
         }
 
         impl Classes {
-            /// The classes. The first call imports their module.
+            /// Returns the classes. The first call imports their module.
             #[inline]
             pub(super) fn get(py: Python<'_>) -> PyResult<&'static Self> {
                 static CLASSES: PyOnceLock<Classes> = PyOnceLock::new();
@@ -115,7 +115,7 @@ classes! {
     }
 }
 
-/// For a wrapper of a core's value: how it becomes an object of the class of that name in `quorate._raft`.
+/// Implements `IntoPyObject` for a wrapper of a core value, which becomes an instance of a class of `quorate._raft`.
 macro_rules! comes_out {
     ($type:ident($core:ty), $class:literal, |$py:ident, $value:ident| $build:expr) => {
         impl<'py> IntoPyObject<'py> for $type {
@@ -134,7 +134,8 @@ macro_rules! comes_out {
 }
 pub(super) use comes_out;
 
-/// For a wrapper of a core's value: how it is read from an object of the class of that name in `quorate._raft`.
+/// Implements `FromPyObject` for a wrapper of a core value, which is read from an instance of a class of
+/// `quorate._raft`.
 macro_rules! goes_in {
     ($type:ident, $field:ident, $class:literal, |$object:ident| $read:expr) => {
         impl FromPyObject<'_, '_> for $type {
@@ -153,7 +154,7 @@ macro_rules! goes_in {
 }
 pub(super) use goes_in;
 
-/// A wrapper of a core's enum, which is one of `Words` in Python. A `str` of its value goes in as well.
+/// Defines a wrapper that converts a core enum to and from a Python enum. A member's string value is also accepted.
 macro_rules! word {
     ($type:ident($core:ty), $field:ident, $class:literal, $number:expr, $from_number:expr) => {
         #[derive(Clone, Copy)]

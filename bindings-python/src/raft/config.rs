@@ -1,4 +1,4 @@
-//! `Config` and `Stored`: what a node is made with.
+//! Reads `Config` and `Stored`, the arguments of a node's constructor.
 
 use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;

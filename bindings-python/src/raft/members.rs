@@ -1,4 +1,4 @@
-//! `quorate.raft.Members`: who is a member, what a change would make of that, and what a quorum is.
+//! `quorate.raft.Members`: a membership, with its changes and quorums.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -26,13 +26,13 @@ word!(
     vote_result
 );
 
-/// Who is a member, and how a quorum of them agrees. A value: a change makes a new one.
+/// The immutable membership of a Raft group, with its quorum calculations.
 ///
-/// A `Node` has its own; this is for those who want to know what would become of a change, or how a vote would end.
+/// A `Node` manages its own. Use this class to preview the effect of a change, or the result of a vote.
 ///
-/// - `conf_state`: the members. Default nobody.
+/// - `conf_state`: the voters and learners. Empty by default.
 ///
-/// Raises `MembershipError` if nobody among them votes.
+/// Raises `MembershipError` if there are members but no voters.
 ///
 /// >>> from quorate.raft import ConfChange, ConfState, Members
 /// >>> members = Members(ConfState([1, 2, 3]))
@@ -51,7 +51,7 @@ word!(
 pub(crate) struct Members(raft::Members);
 
 impl PartialEq for Members {
-    /// What a leader knows of each is none of this class's business.
+    /// Ignores replication progress, which this class does not expose.
     fn eq(&self, other: &Self) -> bool {
         self.0.config() == other.0.config()
     }
@@ -68,38 +68,41 @@ impl Members {
             .map_err(|error| error::raft(raft::Error::Membership(error)))
     }
 
-    /// The members, as snapshots have them.
+    /// The voters and learners, in the form that snapshots store.
     #[getter]
     fn conf_state(&self) -> ConfState {
         ConfState(self.0.config().conf_state())
     }
 
-    /// Everyone who votes in either half, in order.
+    /// The IDs of the voters in ascending order. In a joint configuration, those of both halves.
     #[getter]
     fn voters(&self) -> Vec<u64> {
         self.0.config().voters().as_slice().to_vec()
     }
 
-    /// Whether the configuration is joint: both halves of it must agree.
+    /// Whether the configuration is joint, so that decisions need a majority of both the old and the new voters.
     #[getter]
     fn is_joint(&self) -> bool {
         self.0.config().is_joint()
     }
 
-    /// Whether `id` votes in either half.
+    /// Returns whether the node `id` is a voter, in either half of a joint configuration.
     fn is_voter(&self, id: u64) -> bool {
         self.0.config().is_voter(id)
     }
 
-    /// The largest index that a quorum has, where `matched` says which each voter has; who is not in it has none.
+    /// Returns the highest log index that a quorum has acknowledged.
     ///
-    /// Where nobody votes it is 2**64 - 1.
+    /// `matched` maps voter IDs to their match indexes; a missing voter counts as 0. Without voters, the result is
+    /// ``2**64 - 1``.
     fn committed(&self, matched: ById<u64>) -> u64 {
         self.0.config().committed(|id| matched.get(id).unwrap_or(0))
     }
 
-    /// As `committed`, but an index counts only once voters of two `groups` have it (see `Config.group_commit`); 0 and who is not
-    /// in it belong to none. Says also whether there were two.
+    /// Returns the commit index under group commit (`Config.group_commit`), and whether two commit groups were found.
+    ///
+    /// Like `committed`, but an index counts only once voters of two groups have it. `groups` maps voter IDs to groups;
+    /// a voter that is missing or in group 0 belongs to none.
     fn group_committed(&self, matched: ById<u64>, groups: ById<u64>) -> (u64, bool) {
         self.0.config().group_committed(|id| quorum::Acked {
             index: matched.get(id).unwrap_or(0),
@@ -107,12 +110,15 @@ impl Members {
         })
     }
 
-    /// How a vote stands, where `votes` says who granted it and who refused; who is not in it did not vote yet.
+    /// Returns whether a vote is won, lost or pending.
+    ///
+    /// `votes` maps voter IDs to whether they granted it; a missing voter has not responded yet.
     fn vote_result(&self, votes: ById<bool>) -> VoteResult {
         VoteResult(self.0.config().vote_result(|id| votes.get(id)))
     }
 
-    /// Who is a member after that change, or in the midst of it. Raises `MembershipError` where it cannot be.
+    /// Returns the membership after `change`, which may be a joint configuration. Raises `MembershipError` if it is
+    /// invalid.
     fn changed(&self, change: ConfChange) -> PyResult<Self> {
         let changed = self.0.changed(&change.0, 0);
         changed
@@ -126,7 +132,7 @@ impl Members {
         hasher.finish()
     }
 
-    /// As etcd prints it.
+    /// Returns the membership in etcd's format.
     fn __str__(&self) -> String {
         self.0.config().to_string()
     }

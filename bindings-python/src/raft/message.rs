@@ -1,4 +1,4 @@
-//! What members say to each other and keep: messages, entries, hard state, snapshots and changes of membership.
+//! The values that Raft members exchange and store: messages, entries, hard state, snapshots and membership changes.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
@@ -43,13 +43,14 @@ word!(
     |number| raft::ConfChangeTransition::from_number(number as u64)
 );
 
-/// One place in the log.
+/// An entry of the Raft log.
 ///
-/// - `term`: the term of the leader that made it.
-/// - `index`: its place, from 1 on.
-/// - `kind`: what it holds, an `EntryKind`. Default `EntryKind.NORMAL`, a command.
-/// - `data`: the command or the encoded change. Default empty.
-/// - `context`: whatever goes with it. raft-rs has it, and hands it out with the entry; etcd's members pass over it. Default empty.
+/// - `term`: the term of the leader that created it.
+/// - `index`: its position in the log, starting at 1.
+/// - `kind`: an `EntryKind`. The default, `EntryKind.NORMAL`, is a command.
+/// - `data`: the command or the encoded membership change. Empty by default.
+/// - `context`: opaque bytes that accompany the entry. A raft-rs extension, which etcd's members ignore. Empty by
+///   default.
 ///
 /// >>> from quorate.raft import Entry
 /// >>> entry = Entry(2, 7, data=b"x = 1")
@@ -85,37 +86,37 @@ impl Entry {
         })
     }
 
-    /// The term of the leader that made it.
+    /// The term of the leader that created the entry.
     #[getter]
     fn term(&self) -> u64 {
         self.0.term
     }
 
-    /// Its place in the log, from 1 on.
+    /// The entry's position in the log, starting at 1.
     #[getter]
     fn index(&self) -> u64 {
         self.0.index
     }
 
-    /// What it holds.
+    /// Whether the entry holds a command or a membership change.
     #[getter]
     fn kind(&self) -> EntryKind {
         EntryKind(self.0.content().0)
     }
 
-    /// The command, or the encoded change of membership. Empty when a leader begins its term.
+    /// The command or the encoded membership change. Empty in the entry that a leader appends at the start of its term.
     #[getter]
     fn data<'py>(&self, py: Python<'py>) -> Bound<'py, PyBytes> {
         PyBytes::new(py, self.0.content().1)
     }
 
-    /// Whatever its proposer gave it beside the command.
+    /// Opaque bytes that the proposer attached to the entry. A raft-rs extension.
     #[getter]
     fn context<'py>(&self, py: Python<'py>) -> Bound<'py, PyBytes> {
         PyBytes::new(py, self.0.context())
     }
 
-    /// The change of membership that the entry holds; `None` if it is a command. Raises `WireError` if it is not one.
+    /// Returns the entry's membership change, or `None` if it is a command. Raises `WireError` if it cannot be decoded.
     ///
     /// >>> from quorate.raft import ConfChange, Entry
     /// >>> Entry(1, 2, "conf_change_v2", ConfChange().add_node(4).encode()).conf_change().changes[0].node_id
@@ -124,13 +125,13 @@ impl Entry {
         Ok(self.0.conf_change().map_err(error::wire)?.map(ConfChange))
     }
 
-    /// Its bytes, as they may be stored. Only who shares the storage with members of another `Dialect` needs to name one.
+    /// Returns the entry as ``raftpb`` bytes, for storage. Pass `dialect` only if you share the storage with raft-rs.
     #[pyo3(signature = (dialect=Dialect(wire::Dialect::Etcd)))]
     fn encode<'py>(&self, py: Python<'py>, dialect: Dialect) -> Bound<'py, PyBytes> {
         PyBytes::new(py, &wire::encode_entry_as(&self.0, dialect.0))
     }
 
-    /// Reads what `encode` wrote, or what a member of that `Dialect` stored. Raises `WireError`.
+    /// Decodes an entry that `encode` or a member of the given `Dialect` wrote. Raises `WireError` if it is malformed.
     #[staticmethod]
     #[pyo3(signature = (data, dialect=Dialect(wire::Dialect::Etcd)))]
     fn decode(data: Bytes<'_>, dialect: Dialect) -> PyResult<Self> {
@@ -161,9 +162,9 @@ impl Entry {
     }
 }
 
-/// A message from a member to another. Fields that a kind does not use are 0, false or empty.
+/// A Raft message from one member to another. Fields that its kind does not use are 0, false or empty.
 ///
-/// All but the kind are given by name; `to` and `from_` are ids.
+/// All arguments except `kind` are keyword-only. `to` and `from_` are node IDs.
 ///
 /// >>> from quorate.raft import Message
 /// >>> message = Message("heartbeat", to=2, from_=1, term=5, commit=3)
@@ -210,7 +211,7 @@ impl Message {
         request_snapshot: u64,
         responses: Messages,
     ) -> PyResult<Self> {
-        // No thread is told to answer with an order. Messages in messages in messages would be freed by recursion.
+        // A storage thread's responses never have responses. Unbounded nesting would overflow the stack when dropped.
         if responses.0.iter().any(|response| !response.responses.is_empty()) {
             return Err(PyValueError::new_err("a response has no responses"));
         }
@@ -235,19 +236,19 @@ impl Message {
         }))
     }
 
-    /// What it says.
+    /// The message type.
     #[getter]
     fn kind(&self) -> MessageKind {
         MessageKind(self.0.kind)
     }
 
-    /// Who it is for.
+    /// The recipient's node ID.
     #[getter]
     fn to(&self) -> u64 {
         self.0.to
     }
 
-    /// Who it is from. The name ends in ``_`` because ``from`` is a keyword.
+    /// The sender's node ID. The name ends in ``_`` because ``from`` is a keyword.
     #[getter]
     fn from_(&self) -> u64 {
         self.0.from
@@ -259,13 +260,13 @@ impl Message {
         self.0.term
     }
 
-    /// The term of the entry at `index`; in a rejection that of the entry at `reject_hint`.
+    /// The term of the entry at `index`; in a rejected append, that of the entry at `reject_hint`.
     #[getter]
     fn log_term(&self) -> u64 {
         self.0.log_term
     }
 
-    /// The entry before `entries`, or the one that is acknowledged, rejected or asked about.
+    /// The index of the entry before `entries`, or the index that is acknowledged, rejected or requested.
     #[getter]
     fn index(&self) -> u64 {
         self.0.index
@@ -277,74 +278,75 @@ impl Message {
         entries(&self.0.entries)
     }
 
-    /// How far the sender knows the log to be committed.
+    /// The sender's commit index.
     #[getter]
     fn commit(&self) -> u64 {
         self.0.commit
     }
 
-    /// The term of the entry at `commit`. Only raft-rs sends it, with votes.
+    /// The term of the entry at `commit`. Only in vote messages of raft-rs.
     #[getter]
     fn commit_term(&self) -> u64 {
         self.0.commit_term
     }
 
-    /// The vote to make durable. Only in messages of kind ``storage_append``, which a `ReadyNode` with asynchronous storage sends.
+    /// The vote to persist. Only in ``storage_append`` messages, which a `ReadyNode` with asynchronous storage sends.
     #[getter]
     fn vote(&self) -> u64 {
         self.0.vote
     }
 
-    /// The snapshot, if there is one. Each access copies its data.
+    /// The snapshot to install, or `None`. Each access copies its data.
     #[getter]
     fn snapshot(&self) -> Option<Snapshot> {
         self.0.snapshot.as_deref().cloned().map(Snapshot)
     }
 
-    /// Whether the sender refuses.
+    /// Whether the sender rejects the request.
     #[getter]
     fn reject(&self) -> bool {
         self.0.reject
     }
 
-    /// How far the sender's log may match.
+    /// In a rejected append, the highest index at which the sender's log may match the leader's.
     #[getter]
     fn reject_hint(&self) -> u64 {
         self.0.reject_hint
     }
 
-    /// Whatever the sender wants back: a read's token, or why a vote is asked for.
+    /// Opaque bytes: a read token that the response echoes, or the reason for a vote request.
     #[getter]
     fn context<'py>(&self, py: Python<'py>) -> Bound<'py, PyBytes> {
         PyBytes::new(py, &self.0.context)
     }
 
-    /// How much the sender should rather lead than others. Only raft-rs sends it.
+    /// The sender's election priority. Only raft-rs sends it.
     #[getter]
     fn priority(&self) -> i64 {
         self.0.priority
     }
 
-    /// From where the sender wants a snapshot, 0 if it wants none. Only raft-rs sends it.
+    /// The minimum index of the snapshot that the sender requests, or 0 if it requests none. Only raft-rs sends it.
     #[getter]
     fn request_snapshot(&self) -> u64 {
         self.0.request_snapshot
     }
 
-    /// What to send, or to tell the node, once this is done. Only in messages to `APPEND_THREAD` and `APPLY_THREAD`.
+    /// The messages to deliver once this one is processed. Only in messages to `APPEND_THREAD` and `APPLY_THREAD`.
     #[getter]
     fn responses(&self) -> Vec<Message> {
         self.0.responses.iter().cloned().map(Message).collect()
     }
 
-    /// Its bytes on the wire, as members of that `Dialect` read them. Fields that only the other has are left out, and so are
-    /// `responses`, which stay in the process.
+    /// Returns the message as ``raftpb`` bytes in the given `Dialect`.
+    ///
+    /// Fields that only the other dialect has are left out, and so are `responses`, which never leave the process.
     #[pyo3(signature = (dialect=Dialect(wire::Dialect::Etcd)))]
     fn encode<'py>(&self, py: Python<'py>, dialect: Dialect) -> Bound<'py, PyBytes> {
         PyBytes::new(py, &wire::encode_message(&self.0, dialect.0))
     }
 
-    /// Reads a message that a member of that `Dialect` wrote. Raises `WireError`.
+    /// Decodes a message from a member of the given `Dialect`. Raises `WireError` if it is malformed.
     #[staticmethod]
     #[pyo3(signature = (data, dialect=Dialect(wire::Dialect::Etcd)))]
     fn decode(data: Bytes<'_>, dialect: Dialect) -> PyResult<Self> {
@@ -371,7 +373,7 @@ impl Message {
 }
 
 impl Message {
-    /// What is not as it would be if it were not given.
+    /// Returns the fields that differ from their defaults.
     fn fields<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyDict>> {
         let (message, fields) = (&self.0, PyDict::new(py));
         let numbers = [
@@ -411,7 +413,7 @@ impl Message {
     }
 }
 
-/// Entries as they go in: as any iterable gives them.
+/// An argument of type `Iterable[Entry]`.
 pub(crate) struct Entries(pub(super) Vec<raft::Entry>);
 
 impl FromPyObject<'_, '_> for Entries {
@@ -431,7 +433,7 @@ impl FromPyObject<'_, '_> for Entries {
     }
 }
 
-/// Messages as they go in, likewise.
+/// An argument of type `Iterable[Message]`.
 pub(crate) struct Messages(pub(super) Vec<raft::Message>);
 
 impl FromPyObject<'_, '_> for Messages {
@@ -467,7 +469,7 @@ crate::data::comes_out!(
 match_args!(EntryArgs, "term", "index", "kind", "data");
 match_args!(MessageArgs, "kind");
 
-/// Entries as they come out.
+/// Copies entries for returning them to Python.
 pub(super) fn entries(entries: &[raft::Entry]) -> Vec<Entry> {
     entries.iter().cloned().map(Entry).collect()
 }

@@ -14,15 +14,16 @@ use crate::data::{Data, Keys};
 use crate::error;
 use crate::lock::Lock;
 
-/// A member of a Raft group. See the module for how to drive it.
+/// A member of a Raft group. The documentation of `quorate.raft` explains how to drive it.
 ///
-/// - `config`: its settings.
-/// - `stored`: what it finds. `Stored.group` for the first members of a new group, and what was persisted for one that starts
-///   again; see `Stored` for one that is added later.
-/// - `group_id`: from 1 to 9,000,000, the same for every member at every start. The disks and messages of other groups are refused.
+/// - `config`: the node's settings.
+/// - `stored`: the state to start from: `Stored.group` for the initial members of a new group, an empty `Stored` for a
+///   node that joins later, and the persisted state for one that restarts.
+/// - `group_id`: an optional ID from 1 to 9,000,000. Pass the same one to every member at every start. Stored state and
+///   messages of other groups are then rejected.
 ///
-/// Raises `ConfigError`, `StoredError` or `MembershipError`. Every method that tells it something raises `Corrupt` once something
-/// came in that contradicts what is committed.
+/// Raises `ConfigError`, `StoredError` or `MembershipError`. Once an input has contradicted the committed log, every
+/// input method raises `Corrupt`.
 ///
 /// >>> from quorate.raft import Config, Node, Stored
 /// >>> node = Node(Config(id=1, seed=42), Stored.group([1, 2, 3]))
@@ -54,41 +55,52 @@ impl Node {
         Ok(Self(Lock::new(node.map_err(error::raft)?)))
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     fn poll(&self, py: Python<'_>) -> PyResult<Option<Output>> {
         Ok(self.0.lock(py)?.poll_with_contexts().map(Output))
     }
 
-    /// All that there is to do, in order: one call for a loop of them.
+    /// Returns all pending outputs in order, like calling `poll` until it returns `None`.
     fn drain(&self, py: Python<'_>) -> PyResult<Vec<Output>> {
         let mut node = self.0.lock(py)?;
         Ok(std::iter::from_fn(|| node.poll_with_contexts()).map(Output).collect())
     }
 
-    /// Messages came from other members. All are taken in, whatever is wrong with some; then the first error is raised, as by
-    /// `step`.
+    /// Processes several messages from other members, like `step`.
+    ///
+    /// An error does not stop the remaining messages. The first one is raised at the end.
     fn step_many(&self, py: Python<'_>, messages: Messages) -> PyResult<()> {
         self.0.lock(py)?.step_many(messages.0).map_err(error::raft)
     }
 
-    /// What the ticket stands for is durable, and so is everything before it. Raises `UnknownTicket`.
+    /// Call this when the `Persist` with this ticket, and every earlier one, is durable.
+    ///
+    /// Raises `UnknownTicket` if the ticket is unknown or already persisted.
     fn persisted(&self, py: Python<'_>, ticket: u64) -> PyResult<()> {
         self.0.lock(py)?.persisted(ticket).map_err(error::raft)
     }
 
-    /// The state machine has applied everything up to `index`. Raises `NotApplying` or `ConfChangeSkipped`.
+    /// Call this when the state machine has applied all entries up to and including `index`.
+    ///
+    /// Raises `NotApplying` if `index` is outside the range of entries being applied, or `ConfChangeSkipped` if a
+    /// membership change among them was not passed to `apply_conf_change`.
     fn applied(&self, py: Python<'_>, index: u64) -> PyResult<()> {
         self.0.lock(py)?.applied(index).map_err(error::raft)
     }
 
-    /// Proposes a command. Raises `ProposalDropped`.
+    /// Proposes a command. Returns its log position on a leader, or `Forwarded` on a follower.
+    ///
+    /// The command is committed only once it appears in an `Apply`. Raises `ProposalDropped`, for example without a
+    /// leader.
     fn propose(&self, py: Python<'_>, data: Data<'_>) -> PyResult<Proposed> {
         let data = data.as_slice();
         let proposed = self.0.lock(py)?.propose(data);
         proposed.map(Proposed).map_err(error::raft)
     }
 
-    /// Proposes commands that follow one another: all of them or none. The answer names the last. Raises `ProposalDropped`.
+    /// Proposes several commands as consecutive entries, either all or none. The result refers to the last entry.
+    ///
+    /// Raises `ProposalDropped`, for example without a leader.
     fn propose_batch(&self, py: Python<'_>, commands: Keys<'_>) -> PyResult<Proposed> {
         let mut batch: Vec<Arc<[u8]>> = Vec::new();
         for command in commands.to_tuple()?.iter() {
@@ -98,8 +110,11 @@ impl Node {
         proposed.map(Proposed).map_err(error::raft)
     }
 
-    /// Proposes entries that follow one another, all of them or none: commands and encoded changes of membership, with or
-    /// without a context. Their terms and indices are of no account. The answer names the last. Raises `ProposalDropped`.
+    /// Proposes consecutive entries, either all or none: commands and encoded membership changes, with or without a
+    /// context.
+    ///
+    /// Their terms and indexes are ignored. The result refers to the last entry. Raises the exceptions of
+    /// `propose_conf_change`, or `InvalidMessage` for a membership change that cannot be decoded.
     ///
     /// >>> from quorate.raft import Config, Entry, Node, Stored
     /// >>> node = Node(Config(id=1, seed=42), Stored.group([1]))
@@ -112,90 +127,97 @@ impl Node {
         proposed.map(Proposed).map_err(error::raft)
     }
 
-    /// Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when
-    /// it is applied. Raises `ProposalDropped`, also on a leader that cannot make it now, or `MembershipError`.
+    /// Proposes a membership change. An empty change leaves a joint configuration.
+    ///
+    /// A forwarded change has succeeded only once it appears in an `Apply`. Raises `ProposalDropped`, also on a leader
+    /// that cannot make the change now, or `MembershipError` for an invalid change.
     fn propose_conf_change(&self, py: Python<'_>, change: ConfChange) -> PyResult<Proposed> {
         let proposed = self.0.lock(py)?.propose_conf_change(&change.0);
         proposed.map(Proposed).map_err(error::raft)
     }
 
-    /// Starts a linearizable read. It ends with one `ReadReady` or `ReadLost` that has `context`.
+    /// Starts a linearizable read. It ends with exactly one `ReadReady` or `ReadLost` output that carries `context`.
     ///
-    /// No two reads of a node may have the same context, in whichever of its lives: the answer to an earlier one, perhaps from
-    /// before a restart, would be taken for that to a later. A counter behind something that each start draws anew will do.
-    /// Raises `ReadDropped`.
+    /// `context` must be unique among all reads of this node, including those before a restart. Otherwise the response
+    /// to an earlier read could be mistaken for the response to a later one. A random prefix per start, followed by a
+    /// counter, is enough. Raises `ReadDropped` if the read cannot be started.
     fn read_index(&self, py: Python<'_>, context: Data<'_>) -> PyResult<()> {
         let context = context.as_slice();
         self.0.lock(py)?.read_index(context).map_err(error::raft)
     }
 
-    /// The entries that a `Fetch` asked for: the one at `previous` first, and as many as there are behind it. None at all says
-    /// that they are gone. Raises `InvalidMessage` if they do not follow one another.
+    /// Passes the entries that a `Fetch` output requested for the node `to`.
+    ///
+    /// Pass the entry at `Fetch.previous` first, then as many of the following ones as are available, or an empty list
+    /// if they no longer exist. Raises `InvalidMessage` if they are not consecutive.
     fn entries_fetched(&self, py: Python<'_>, to: u64, entries: Entries) -> PyResult<()> {
         self.0.lock(py)?.entries_fetched(to, entries.0).map_err(error::raft)
     }
 
-    /// Asks the leader for a snapshot, because this node's own state is of no use. Of raft-rs.
+    /// Requests a snapshot from the leader, for when this node's own state is unusable. A raft-rs extension.
     ///
-    /// Raises `ProposalDropped` while no leader is known, or a snapshot is under way.
+    /// Raises `ProposalDropped` on the leader, while no leader is known, or while a snapshot is being installed.
     fn request_snapshot(&self, py: Python<'_>) -> PyResult<()> {
         self.0.lock(py)?.request_snapshot().map_err(error::raft)
     }
 
-    /// Puts members into groups, each id with its group, for `Config.group_commit`. Ids of no member are passed over.
+    /// Assigns members to commit groups for `Config.group_commit`.
+    ///
+    /// `groups` maps node IDs to groups; group 0 means none. IDs that are not members are ignored.
     fn assign_commit_groups(&self, py: Python<'_>, groups: ById<u64>) -> PyResult<()> {
         self.0.lock(py)?.assign_commit_groups(&groups.0);
         Ok(())
     }
 
-    /// What the node is called.
+    /// The node ID.
     #[getter]
     fn id(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.id())
     }
 
-    /// What the node is.
+    /// The node's current role, such as follower or leader.
     #[getter]
     fn role(&self, py: Python<'_>) -> PyResult<Role> {
         Ok(Role(self.0.lock(py)?.soft_state().role))
     }
 
-    /// Who leads, as far as the node knows, or `NONE`.
+    /// The ID of the leader that this node knows of, or `NONE`.
     #[getter]
     fn lead(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.soft_state().lead)
     }
 
-    /// The latest term that the node has seen.
+    /// The current term: the latest that the node has seen.
     #[getter]
     fn term(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.term())
     }
 
-    /// The term, the vote and how far the log is committed, durable or not.
+    /// The current term, vote and commit index, which may not be durable yet.
     #[getter]
     fn hard_state(&self, py: Python<'_>) -> PyResult<HardState> {
         Ok(HardState(self.0.lock(py)?.hard_state()))
     }
 
-    /// Who is a member.
+    /// The current membership: voters and learners.
     #[getter]
     fn conf_state(&self, py: Python<'_>) -> PyResult<ConfState> {
         Ok(ConfState(self.0.lock(py)?.membership().conf_state()))
     }
 
-    /// The last entry of the log.
+    /// The term and index of the last log entry.
     #[getter]
     fn last(&self, py: Python<'_>) -> PyResult<EntryId> {
         Ok(EntryId(self.0.lock(py)?.last()))
     }
 
-    /// The entries from `low` to before `high`, as far as the window has them.
+    /// Returns the in-memory log entries from `low` up to but excluding `high`. The list is empty if `low` is
+    /// compacted.
     fn entries(&self, py: Python<'_>, low: u64, high: u64) -> PyResult<Vec<Entry>> {
         Ok(entries(&self.0.lock(py)?.entries(low, high)))
     }
 
-    /// The term of the entry at `index`, or `None` where it is not known.
+    /// Returns the term of the entry at `index`, or `None` if it is compacted or beyond the end of the log.
     fn term_at(&self, py: Python<'_>, index: u64) -> PyResult<Option<u64>> {
         Ok(self.0.lock(py)?.term_at(index))
     }

@@ -1,4 +1,4 @@
-//! What a node says: outputs, what became of a proposal, and its status.
+//! Converts a node's outputs, proposal results and status.
 
 use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;
@@ -45,7 +45,7 @@ comes_out!(Output(raft::Output), "Output", |py, output| {
         raft::Output::RoleChanged { role, lead, term } => classes.role_changed.bind(py).call1((Role(role), lead, term)),
         raft::Output::Fetch { to, previous, end } => classes.fetch.bind(py).call1((to, previous, end)),
         raft::Output::Trace(event) => Trace(event).into_pyobject(py),
-        // The core's enum may grow; the binding is built with the core it was written for.
+        // Unreachable: the enum is `non_exhaustive`, but the binding is built with its own version of the core.
         other => Err(pyo3::exceptions::PyNotImplementedError::new_err(format!("{other:?}"))),
     }
 });

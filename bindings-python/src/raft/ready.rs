@@ -46,17 +46,19 @@ comes_out!(Ready(raft::Ready), "Ready", |py, ready| {
     ))
 });
 
-/// A member of a Raft group as users of etcd's ``RawNode`` drive it: take a `Ready`, do what it says, advance.
+/// A member of a Raft group with the interface of etcd's ``RawNode``: take a `Ready`, process it, then call `advance`.
 ///
-/// `Node` is the safer way: it holds back by itself what must not leave before a write is durable. This one is for those who port
-/// code, and for comparing with etcd message by message.
+/// `Node` is safer, because it holds back messages until the writes that they depend on are durable. Use this class to
+/// port code from etcd, or to compare with it message by message.
 ///
-/// - `config`, `stored`: as for a `Node`.
-/// - `async_storage`: writes and applications are messages to `APPEND_THREAD` and `APPLY_THREAD`, whose `Message.responses` are
-///   sent, or told to the node with `step`, when they are done. Default false: they are done when `advance` is called.
+/// - `config`: the node's settings.
+/// - `stored`: the state to start from: `Stored.group` for a new group, or the persisted state after a restart.
+/// - `async_storage`: if true, writes and entries to apply are messages to `APPEND_THREAD` and `APPLY_THREAD`. When one
+///   is complete, send its `Message.responses`, or pass those for this node to `step`. By default, `advance` reports
+///   completion.
 ///
-/// Raises `ConfigError`, `StoredError` or `MembershipError`. Every method that tells it something raises `Corrupt` once something
-/// came in that contradicts what is committed.
+/// Raises `ConfigError`, `StoredError` or `MembershipError`. Once an input has contradicted the committed log, every
+/// input method raises `Corrupt`.
 ///
 /// >>> from quorate.raft import Config, ReadyNode, Stored
 /// >>> node = ReadyNode(Config(id=1, seed=42), Stored.group([1]))
@@ -67,7 +69,7 @@ comes_out!(Ready(raft::Ready), "Ready", |py, ready| {
 /// >>> def work():
 /// ...     while node.has_ready:
 /// ...         ready = node.ready()
-/// ...         # 1. Write ready.hard_state, ready.entries and ready.snapshot. 2. Send ready.messages. 3. Apply:
+/// ...         # 1. Write ready.snapshot, ready.entries and ready.hard_state. 2. Send ready.messages. 3. Apply:
 /// ...         for entry in ready.committed_entries:
 /// ...             print(entry.index, entry.data)
 /// ...         node.advance()
@@ -88,47 +90,58 @@ impl ReadyNode {
         Ok(Self(Lock::new(node)))
     }
 
-    /// Whether `ready` would have anything in it.
+    /// Whether `ready` has work to return.
     #[getter]
     fn has_ready(&self, py: Python<'_>) -> PyResult<bool> {
         Ok(self.0.lock(py)?.has_ready())
     }
 
-    /// Takes out all that there is to do.
+    /// Takes all pending work as one batch.
     fn ready(&self, py: Python<'_>) -> PyResult<Ready> {
         Ok(Ready(self.0.lock(py)?.ready_with_contexts()))
     }
 
-    /// The last `Ready` is done with: written, sent and applied. Not for asynchronous storage.
+    /// Call this when the last `Ready` has been written, sent and applied. Not used with asynchronous storage.
+    ///
+    /// Raises `ConfChangeSkipped` if a membership change was not passed to `apply_conf_change`. Apply it, then call
+    /// this again.
     fn advance(&self, py: Python<'_>) -> PyResult<()> {
         self.0.lock(py)?.advance().map_err(error::raft)
     }
 
-    /// Proposes a command. Raises `ProposalDropped`.
+    /// Proposes a command. Raises `ProposalDropped`, for example without a leader.
     fn propose(&self, py: Python<'_>, data: Data<'_>) -> PyResult<()> {
         let data = data.as_slice();
         self.0.lock(py)?.propose(data).map_err(error::raft)
     }
 
-    /// Proposes entries that are encoded already: changes of membership of either version, or commands, with or without a context.
-    /// Their terms and indices are of no account. Raises `ProposalDropped`.
+    /// Proposes entries that are already encoded: commands or membership changes of either version, with or without a
+    /// context.
+    ///
+    /// Their terms and indexes are ignored. As in etcd, a membership change that cannot be made now is replaced by an
+    /// empty entry. Raises `ProposalDropped`, for example without a leader.
     fn propose_entries(&self, py: Python<'_>, entries: Entries) -> PyResult<()> {
         self.0.lock(py)?.propose_entries(entries.0).map_err(error::raft)
     }
 
-    /// Proposes a change of membership. Raises `ProposalDropped`.
+    /// Proposes a membership change. An empty change leaves a joint configuration.
+    ///
+    /// Raises `ProposalDropped`, also on a leader that cannot make the change now, or `MembershipError` for an invalid
+    /// change.
     fn propose_conf_change(&self, py: Python<'_>, change: ConfChange) -> PyResult<()> {
         self.0.lock(py)?.propose_conf_change(&change.0).map_err(error::raft)
     }
 
-    /// Asks for an index from which a read is linearizable. The answer comes in `Ready.read_states`. No two reads of a node may
-    /// have the same context: see `Node.read_index`. Raises `ReadDropped`.
+    /// Requests the index for a linearizable read. The result arrives in `Ready.read_states`.
+    ///
+    /// `context` must be unique among all reads of this node: see `Node.read_index`. Raises `ReadDropped` if the read
+    /// cannot be started.
     fn read_index(&self, py: Python<'_>, context: Data<'_>) -> PyResult<()> {
         let context = context.as_slice();
         self.0.lock(py)?.read_index(context).map_err(error::raft)
     }
 
-    /// What happened since the last call, and why. Empty unless `Config.trace` is set.
+    /// Takes the trace events since the last call. There are none unless `Config.trace` is set.
     fn traces(&self, py: Python<'_>) -> PyResult<Vec<Trace>> {
         Ok(self.0.lock(py)?.traces().into_iter().map(Trace).collect())
     }

@@ -1,4 +1,4 @@
-//! Trace events as a word and a `dict` of fields. There are some sixty of them, so that what serde says of each is what is used.
+//! Converts trace events to a name and a `dict` of fields. There are about sixty kinds, so this uses serde.
 
 use pyo3::prelude::*;
 use pyo3::types::PyDict;
@@ -12,7 +12,7 @@ const STYLE: Style = Style {
     ..Style::SNAKE
 };
 
-/// The event's name, and its fields.
+/// Returns the event's name and its fields.
 pub(super) fn event<'py>(py: Python<'py>, event: &raft::Trace) -> PyResult<(String, Bound<'py, PyDict>)> {
     object::event(py, event, STYLE)
 }

@@ -1,4 +1,4 @@
-//! Hard states, snapshots and changes of membership as `raftpb` bytes, for the methods of their classes in `quorate._raft`.
+//! The `raftpb` encoding of hard states, snapshots and membership changes, for their classes in `quorate._raft`.
 
 use pyo3::buffer::PyBuffer;
 use pyo3::inspect::PyStaticExpr;
@@ -24,7 +24,7 @@ word!(
     dialect
 );
 
-/// Anything with a buffer. Text is no protocol buffer.
+/// A bytes-like argument. Unlike [`Data`], it rejects `str`.
 pub(crate) struct Bytes<'a>(pub(crate) Data<'a>);
 
 impl<'a, 'py> FromPyObject<'a, 'py> for Bytes<'a> {
@@ -42,13 +42,13 @@ impl<'a, 'py> FromPyObject<'a, 'py> for Bytes<'a> {
     }
 }
 
-/// What `HardState.encode` does.
+/// Implements `HardState.encode`.
 #[pyfunction]
 pub(crate) fn encode_hard_state<'py>(py: Python<'py>, state: HardState) -> Bound<'py, PyBytes> {
     PyBytes::new(py, &wire::encode_hard_state(&state.0))
 }
 
-/// What `HardState.decode` does.
+/// Implements `HardState.decode`.
 #[pyfunction]
 pub(crate) fn decode_hard_state(data: Bytes<'_>) -> PyResult<HardState> {
     wire::decode_hard_state(data.0.as_slice())
@@ -56,13 +56,13 @@ pub(crate) fn decode_hard_state(data: Bytes<'_>) -> PyResult<HardState> {
         .map_err(error::wire)
 }
 
-/// What `Snapshot.encode` does.
+/// Implements `Snapshot.encode`.
 #[pyfunction]
 pub(crate) fn encode_snapshot<'py>(py: Python<'py>, snapshot: Snapshot) -> Bound<'py, PyBytes> {
     PyBytes::new(py, &wire::encode_snapshot(&snapshot.0))
 }
 
-/// What `Snapshot.decode` does.
+/// Implements `Snapshot.decode`.
 #[pyfunction]
 pub(crate) fn decode_snapshot(data: Bytes<'_>) -> PyResult<Snapshot> {
     wire::decode_snapshot(data.0.as_slice())
@@ -70,13 +70,13 @@ pub(crate) fn decode_snapshot(data: Bytes<'_>) -> PyResult<Snapshot> {
         .map_err(error::wire)
 }
 
-/// What `ConfChange.encode` does.
+/// Implements `ConfChange.encode`.
 #[pyfunction]
 pub(crate) fn encode_conf_change<'py>(py: Python<'py>, change: ConfChange) -> Bound<'py, PyBytes> {
     PyBytes::new(py, &wire::encode_change_v2(&change.0))
 }
 
-/// What `ConfChange.decode` does.
+/// Implements `ConfChange.decode`.
 #[pyfunction]
 pub(crate) fn decode_conf_change(data: Bytes<'_>) -> PyResult<ConfChange> {
     wire::decode_change_v2(data.0.as_slice())
@@ -84,13 +84,13 @@ pub(crate) fn decode_conf_change(data: Bytes<'_>) -> PyResult<ConfChange> {
         .map_err(error::wire)
 }
 
-/// What `ConfChangeV1.encode` does.
+/// Implements `ConfChangeV1.encode`.
 #[pyfunction]
 pub(crate) fn encode_conf_change_v1<'py>(py: Python<'py>, change: ConfChangeV1) -> Bound<'py, PyBytes> {
     PyBytes::new(py, &wire::encode_change_v1(&change.0))
 }
 
-/// What `ConfChangeV1.decode` does.
+/// Implements `ConfChangeV1.decode`.
 #[pyfunction]
 pub(crate) fn decode_conf_change_v1(data: Bytes<'_>) -> PyResult<ConfChangeV1> {
     wire::decode_change_v1(data.0.as_slice())

@@ -61,24 +61,24 @@ made_in_python!(Loss(replication::Loss), "quorate._replication", "Loss", |py, lo
     ))
 });
 
-/// Says of every acknowledged write whether it is replicated, at risk or lost.
+/// A record of acknowledged writes, which classifies each as replicated, at risk or lost.
 ///
-/// It stands outside of the servers, and is told what clients were promised (`acknowledged`) and where each server's data is (`at`,
-/// `changed`, `gone`). A server has a write if its own history is the write's, or grew out of it behind the write. Times are of one
-/// clock, the teller's.
+/// The ledger observes the servers from outside. Report each acknowledged write (`acknowledged`) and each server's
+/// position (`at`, `changed`, `gone`). A server has a write if it reached the write's offset in the same history, or in
+/// one that forked off after the write. All times are milliseconds of one clock, the caller's.
 ///
 /// >>> from quorate.replication import History, Ledger
 /// >>> old, new = "a" * 40, "b" * 40
 /// >>> ledger = Ledger()
 /// >>> ledger.at(1, History(old, 100), now_ms=0)
 /// >>> ledger.at(2, History(old, 100), now_ms=0)
-/// >>> ledger.acknowledged(7, server=1, id=old, offset=142, now_ms=10)    # 42 bytes that the replica does not have yet
+/// >>> ledger.acknowledged(7, server=1, id=old, offset=142, now_ms=10)    # the replica lacks these 42 bytes
 /// >>> ledger.status(7)
 /// AtRisk(risk='one_copy')
 /// >>> ledger.at(2, History(old, 100).fork(new), now_ms=3000)             # it is promoted without them
 /// >>> ledger.status(7)
 /// AtRisk(risk='forked')
-/// >>> ledger.gone(1, now_ms=13000)                                       # and the old primary throws its data away
+/// >>> ledger.gone(1, now_ms=13000)                                       # the old primary discards its data
 /// >>> ledger.status(7)
 /// Lost(at_ms=13000)
 #[pyclass(frozen, module = "quorate.replication")]
@@ -91,9 +91,10 @@ impl Ledger {
         Self(Lock::new(replication::Ledger::new()))
     }
 
-    /// A client was told that its write is done: by `server`, in the history `id`, at `offset`, which is what `Server.write` answered.
+    /// Records that `server` acknowledged the write with the ID `write` to a client.
     ///
-    /// Raises `ReplicationError` (codes ``duplicate_write``, ``invalid_replication_id``).
+    /// `id` is the server's replication ID, and `offset` is the result of `Server.write`. Raises `ReplicationError`
+    /// (code ``duplicate_write`` or ``invalid_replication_id``).
     #[pyo3(signature = (write, *, server, id, offset, now_ms))]
     fn acknowledged(
         &self,
@@ -109,46 +110,49 @@ impl Ledger {
         told.map_err(|refused| ReplicationError::new_err((refused.to_string(), refused.code())))
     }
 
-    /// A server's data is the result of that history now. What it had and has no more may be lost.
+    /// Records a server's current replication ID and offset. Writes that it no longer has may become lost.
     fn at(&self, py: Python<'_>, server: u64, history: History, now_ms: u64) -> PyResult<()> {
         self.0.lock(py)?.at(server, &history.0, now_ms);
         Ok(())
     }
 
-    /// A server's history has another name, for that reason: what `HistoryChanged` says.
+    /// Records that a server's replication ID changed. Call this with the fields of each `HistoryChanged` output.
     fn changed(&self, py: Python<'_>, server: u64, history: History, cause: Cause, now_ms: u64) -> PyResult<()> {
         self.0.lock(py)?.changed(server, &history.0, cause.0, now_ms);
         Ok(())
     }
 
-    /// A server's data is gone: it started again without any, or threw it away for its primary's (`LoadSnapshot`). One that is down
-    /// and comes back with its data is not gone.
+    /// Records that a server lost its data: it restarted empty, or discarded the data for a `LoadSnapshot`.
+    ///
+    /// Do not call this for a server that is down but will return with its data.
     fn gone(&self, py: Python<'_>, server: u64, now_ms: u64) -> PyResult<()> {
         self.0.lock(py)?.gone(server, now_ms);
         Ok(())
     }
 
-    /// How a write stands, or `None` if it was never told of.
+    /// Returns whether a write is replicated, at risk or lost, or `None` if it was never recorded.
     fn status(&self, py: Python<'_>, write: u64) -> PyResult<Option<Status>> {
         Ok(self.0.lock(py)?.status(write).map(Status))
     }
 
-    /// How many writes stand how. Linear in the writes, times the servers.
+    /// Returns the number of writes in each status. The cost is proportional to the writes times the servers.
     fn counts(&self, py: Python<'_>) -> PyResult<Counts> {
         Ok(Counts(self.0.lock(py)?.counts()))
     }
 
-    /// What was lost, in the order in which it was.
+    /// Returns the groups of writes that were lost together, oldest first.
     fn losses(&self, py: Python<'_>) -> PyResult<Vec<Loss>> {
         Ok(self.0.lock(py)?.losses().iter().copied().map(Loss).collect())
     }
 
-    /// The writes that are lost, by history, in the order of their offsets.
+    /// Returns the IDs of the lost writes, sorted by replication ID and then by offset.
     fn lost(&self, py: Python<'_>) -> PyResult<Vec<u64>> {
         Ok(self.0.lock(py)?.lost().collect())
     }
 
-    /// How many servers have what is at that offset of that history. Raises `ReplicationError` (code ``invalid_replication_id``).
+    /// Returns the number of servers that have the history with the replication ID `id` up to `offset`.
+    ///
+    /// Raises `ReplicationError` (code ``invalid_replication_id``) unless `id` is 40 hexadecimal digits.
     fn copies(&self, py: Python<'_>, id: &str, offset: u64) -> PyResult<u64> {
         let id = self::id(id)?;
         Ok(self.0.lock(py)?.copies(id, offset))

@@ -1,8 +1,8 @@
-//! `quorate.replication`: offsets and histories of Redis servers, and what of them is lost.
+//! `quorate.replication`: Redis replication, and a ledger of lost writes.
 
 pub(crate) mod ledger;
 mod output;
 pub(crate) mod server;
 
-/// The module whose classes these are made of and into.
+/// The Python module that defines the value classes.
 const MODULE: &str = "quorate._replication";

@@ -1,4 +1,4 @@
-//! What goes into a server and comes out of it.
+//! Converts a server's settings, histories and outputs.
 
 use pyo3::exceptions::PyNotImplementedError;
 use pyo3::inspect::PyStaticExpr;
@@ -12,7 +12,7 @@ use crate::data::{made_in_python, read_from_python, word};
 use crate::error::ReplicationError;
 use crate::object::{Style, event, object};
 
-/// A replication id, from its 40 digits.
+/// Parses a replication ID from its 40 hexadecimal digits.
 pub(super) fn id(digits: &str) -> PyResult<ReplicationId> {
     let id: Result<ReplicationId, replication::InvalidId> = digits.parse();
     id.map_err(|refused| ReplicationError::new_err((refused.to_string(), refused.code())))
@@ -106,7 +106,7 @@ read_from_python!(Stored, "quorate._replication", "Stored", |object| replication
     offset: object.getattr("offset")?.extract()?,
 });
 
-/// A word of `HistoryCause`.
+/// An argument that is a value of `HistoryCause`.
 pub(crate) struct Cause(pub(super) HistoryCause);
 
 impl FromPyObject<'_, '_> for Cause {
@@ -172,7 +172,7 @@ made_in_python!(
             }
             Output::LinkChanged { up } => class("LinkChanged")?.call1((up,)),
             Output::Trace(trace) => class("Trace")?.call1(event(py, &trace, Style::SNAKE)?),
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // Unreachable: the enum is `non_exhaustive`, but the binding is built with its own version of the core.
             other => Err(PyNotImplementedError::new_err(format!("{other:?}"))),
         }
     }

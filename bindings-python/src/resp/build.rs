@@ -1,7 +1,7 @@
-//! From the core's tape straight to Python objects: no value of Rust's own in between, and nothing recurses.
+//! Builds Python objects directly from the core's token tape, without intermediate Rust values or recursion.
 //!
-//! References are counted by hand here, because a tree of a million objects is built one pointer at a time. The rule is one
-//! sentence: every pointer in `frames` and `values` is owned, and leaves there by being handed to Python or by `abandon`.
+//! References are counted by hand, because a reply may have millions of objects. The invariant is that every pointer in
+//! `frames` and `values` is an owned reference, which is either passed to Python or released by `abandon`.
 
 use std::ptr::{self, NonNull};
 
@@ -21,33 +21,34 @@ type Object = NonNull<ffi::PyObject>;
 #[derive(Debug)]
 pub(super) struct Raised;
 
-/// What a decoder makes of the types that Python has several of.
+/// The Python types that a decoder uses where there is a choice.
 #[derive(Default)]
 pub(super) struct Shapes {
     pub(super) text: Option<Text>,
-    /// What makes an object of an error's message; `ReplyError` if none is given.
+    /// The callable that creates an error reply's object from its message; `ReplyError` by default.
     pub(super) reply_error: Option<Py<PyAny>>,
     pub(super) maps_as_pairs: bool,
     pub(super) sets_as_sets: bool,
     pub(super) attributes: bool,
-    /// For users of hiredis: what makes an object of a push's list. Then verbatim strings and big numbers are strings like others, and an error's message
-    /// has U+FFFD where it is not UTF-8. A repeated key of a map keeps its last value.
+    /// Enables hiredis compatibility, and holds the callable that wraps a push's list. Verbatim strings and big numbers
+    /// are then plain strings, error messages replace invalid UTF-8 with U+FFFD, and a repeated map key keeps its last
+    /// value.
     pub(super) as_hiredis: Option<Py<PyAny>>,
 }
 
-/// Builds replies, and keeps what is worth keeping from one to the next.
+/// Builds replies. It keeps its buffers and cached strings from one reply to the next.
 pub(super) struct Builder {
     shapes: Shapes,
     cache: Cache,
     /// Aggregates that are being filled, outermost first. Empty between replies.
     frames: Vec<Frame>,
-    /// The keys and values so far of every map that is being filled. Empty between replies.
+    /// The keys and values of all unfinished maps. Empty between replies.
     values: Vec<Object>,
-    /// A streamed string that is being joined.
+    /// The buffer in which a streamed string's chunks are joined.
     scratch: Vec<u8>,
 }
 
-// SAFETY: the pointers are owned references, which may be used on any thread that is attached; there are none between calls.
+// SAFETY: the raw pointers are owned references, which any attached thread may use, and none remains between calls.
 unsafe impl Send for Builder {}
 
 /// An aggregate that is being filled.
@@ -55,13 +56,12 @@ struct Frame {
     shape: Shape,
     /// Whether an end marker follows the last element.
     streamed: bool,
-    /// The list to fill. Null where the elements are in `values`.
+    /// The list to fill, or null if the elements are in `values`.
     object: *mut ffi::PyObject,
-    /// How many elements it has, and how many are to have in the end. Both are of a finished reply, so that the second is no
-    /// more than its bytes.
+    /// The number of elements so far, and in total. The reply is complete, so its size in bytes bounds the total.
     filled: u32,
     elements: u32,
-    /// Where its elements begin in `values`.
+    /// The index of its first element in `values`.
     base: usize,
 }
 
@@ -72,11 +72,11 @@ enum Shape {
     Push,
     Map,
     Attributes,
-    /// The attributes are complete; the value that they decorate comes next, or more of them.
+    /// The attributes are complete. Next comes the value that they decorate, or more attributes.
     Attributed,
 }
 
-/// The tape and the bytes of some finished replies.
+/// The tape and the bytes of complete replies.
 #[derive(Clone, Copy)]
 pub(super) struct Source<'a> {
     pub(super) tape: &'a [RawToken],
@@ -99,7 +99,7 @@ impl<'a> Source<'a> {
         &self.bytes[token.position()..token.position() + token.length()]
     }
 
-    /// One past the last token of the reply that starts at `index`, its attributes included.
+    /// Returns the index after the last token of the reply that starts at `index`, including its attributes.
     pub(super) fn reply_end(&self, mut index: usize) -> usize {
         loop {
             let token = &self.tape[index];
@@ -126,16 +126,16 @@ impl Builder {
         }
     }
 
-    /// Makes strings otherwise from now on.
+    /// Sets how later strings are decoded.
     pub(super) fn set_text(&mut self, text: Option<Text>) {
         self.shapes.text = text;
         self.cache = Cache::default();
     }
 
-    /// Builds the reply that starts at `*index`, and moves `*index` past it, whether that succeeds or not.
+    /// Builds the reply that starts at `*index`, and advances `*index` past it, even on failure.
     ///
     /// # Errors
-    /// Whatever Python raised: `UnicodeDecodeError`, `MemoryError`.
+    /// Any Python exception, such as `UnicodeDecodeError` or `MemoryError`.
     #[inline]
     pub(super) fn build<'py>(
         &mut self,
@@ -146,7 +146,7 @@ impl Builder {
         let start = *index;
         let classes = Classes::get(py)?;
         match self.reply(py, classes, source, index) {
-            // SAFETY: the builder gives an owned reference.
+            // SAFETY: `reply` returns an owned reference.
             Ok(object) => Ok(unsafe { Bound::from_owned_ptr(py, object.as_ptr()) }),
             Err(Raised) => {
                 let error = PyErr::fetch(py);
@@ -157,10 +157,10 @@ impl Builder {
         }
     }
 
-    /// Builds what the decoder's `poll_leaf` gave.
+    /// Builds a token that the decoder's `poll_leaf` returned.
     ///
     /// # Errors
-    /// As of [`build`](Self::build).
+    /// Those of [`build`](Self::build).
     #[inline(always)]
     #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
     pub(super) fn build_leaf<'py>(
@@ -178,22 +178,22 @@ impl Builder {
         let object = match token.kind() {
             Kind::BulkString => self.string(py, source.payload(token), decode),
             Kind::SimpleString => self.repeated(py, source, token),
-            // SAFETY: a plain number.
+            // SAFETY: the thread is attached, and the call takes only an integer.
             _ => unsafe { owned(ffi::PyLong_FromLongLong(token.integer())) },
         };
-        // SAFETY: an owned reference, or null with an exception set.
+        // SAFETY: the pointer is an owned reference, or null with an exception set.
         unsafe { Bound::from_owned_ptr_or_err(py, object.map_or(ptr::null_mut(), NonNull::as_ptr)) }
     }
 
-    /// Lets go of everything that a failed reply left behind.
+    /// Releases the references that a failed reply left behind.
     #[cold]
     fn abandon(&mut self) {
         for frame in self.frames.drain(..) {
-            // SAFETY: owned, or null, which `Py_XDECREF` passes over.
+            // SAFETY: a frame's object is an owned reference, or null, which `Py_XDECREF` ignores.
             unsafe { ffi::Py_XDECREF(frame.object) };
         }
         for value in self.values.drain(..) {
-            // SAFETY: owned.
+            // SAFETY: each of `values` is an owned reference.
             unsafe { ffi::Py_DECREF(value.as_ptr()) };
         }
     }
@@ -235,7 +235,7 @@ impl Builder {
                 }
                 _ => self.leaf(py, classes, source, token)?,
             };
-            // Hand the value to the aggregate that it stands in; if that is complete then, hand it on likewise.
+            // Add the value to its parent. If that completes the parent, repeat with the parent as the value.
             loop {
                 let Some(frame) = self.frames.last_mut() else {
                     *index = next;
@@ -243,7 +243,8 @@ impl Builder {
                 };
                 match frame.shape {
                     Shape::List | Shape::Set | Shape::Push => {
-                        // SAFETY: the list has `elements` places, of which `filled` are taken; it takes the reference over.
+                        // SAFETY: the list has `elements` slots, and slot `filled` is the first empty one. It steals
+                        // the reference.
                         unsafe {
                             ffi::PyList_SetItem(frame.object, frame.filled as ffi::Py_ssize_t, value.as_ptr());
                         }
@@ -265,7 +266,7 @@ impl Builder {
         }
     }
 
-    /// A frame for the aggregate that `token` begins.
+    /// Creates a frame for the aggregate that `token` begins.
     #[inline]
     #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
     fn open(&mut self, token: &RawToken) -> Result<Frame, Raised> {
@@ -293,7 +294,7 @@ impl Builder {
         }
         let object = match shape {
             Shape::Map | Shape::Attributes | Shape::Attributed => ptr::null_mut(),
-            // SAFETY: the length is no less than 0.
+            // SAFETY: the thread is attached, and the length is not negative.
             Shape::List | Shape::Set | Shape::Push => unsafe {
                 owned(ffi::PyList_New(elements as ffi::Py_ssize_t))?.as_ptr()
             },
@@ -308,8 +309,8 @@ impl Builder {
         })
     }
 
-    /// Fills a new list for as long as its elements are the two that lists are full of, strings and integers, without a look at
-    /// anything else. Returns how many it took; the loop in `reply` goes on from there.
+    /// The fast path for a new list: fills it while its elements are bulk strings or integers, the most common kinds.
+    /// Returns how many it added; the loop in `reply` continues from there.
     #[inline]
     #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
     fn plain_elements(
@@ -326,16 +327,16 @@ impl Builder {
         for token in source.tape[next..].iter().take(frame.elements as usize) {
             let element = match token.kind() {
                 Kind::BulkString => self.string(py, source.payload(token), source.decode),
-                // SAFETY: a plain number.
+                // SAFETY: the thread is attached, and the call takes only an integer.
                 Kind::Integer => unsafe { owned(ffi::PyLong_FromLongLong(token.integer())) },
                 _ => break,
             };
             let Ok(element) = element else {
-                // SAFETY: owned, and in no frame yet.
+                // SAFETY: the list is an owned reference, and `abandon` cannot release it: it is not in `frames` yet.
                 unsafe { ffi::Py_DECREF(frame.object) };
                 return Err(Raised);
             };
-            // SAFETY: the list has `elements` places, of which `taken` are taken; it takes the reference over.
+            // SAFETY: the list has `elements` slots, and slot `taken` is the first empty one. It steals the reference.
             unsafe {
                 ffi::PyList_SetItem(frame.object, taken as ffi::Py_ssize_t, element.as_ptr());
             }
@@ -345,7 +346,7 @@ impl Builder {
         Ok(taken)
     }
 
-    /// What a complete aggregate is in Python, or `None` for attributes, which wait for the value that they decorate.
+    /// Returns the Python object for a complete aggregate, or `None` for attributes, which wait for their value.
     #[inline]
     fn finish(&mut self, classes: &Classes, frame: Frame, next: &mut usize) -> Result<Option<Object>, Raised> {
         if frame.streamed {
@@ -378,7 +379,7 @@ impl Builder {
             Shape::Attributed => {
                 let value = self.values.pop().ok_or(Raised)?;
                 let attributes = self.map(classes, frame.base);
-                // SAFETY: all three are live, and the two that are owned here are let go of once.
+                // SAFETY: the class, the value and the attributes are alive. The last two are owned, and released once.
                 unsafe {
                     let object = match &attributes {
                         Ok(attributes) => ffi::PyObject_CallFunctionObjArgs(
@@ -399,7 +400,7 @@ impl Builder {
         }
     }
 
-    /// A `dict` of the keys and values from `base` on, or a `Pairs` where a `dict` would lose one.
+    /// Returns a `dict` of the keys and values from `base` on, or a `Pairs` if a `dict` would lose an entry.
     #[inline]
     fn map(&mut self, classes: &Classes, base: usize) -> Result<Object, Raised> {
         let dict = if self.shapes.maps_as_pairs {
@@ -412,7 +413,7 @@ impl Builder {
             None => call(classes.pairs.as_ptr(), pairs(&self.values[base..])?)?,
         };
         for value in self.values.drain(base..) {
-            // SAFETY: owned; the map has references of its own.
+            // SAFETY: each of `values` is an owned reference, and the map holds its own.
             unsafe { ffi::Py_DECREF(value.as_ptr()) };
         }
         Ok(map)
@@ -427,7 +428,7 @@ impl Builder {
         source: Source<'_>,
         token: &RawToken,
     ) -> Result<Object, Raised> {
-        // SAFETY (of each block): the calls take plain numbers, or bytes that live until they return.
+        // SAFETY (for each block): the thread is attached, and the calls take only numbers or immortal singletons.
         match token.kind() {
             Kind::BulkString => {
                 let is_key = self
@@ -474,7 +475,7 @@ impl Builder {
                 }
             },
             Kind::Verbatim => self.verbatim(py, classes, source, token),
-            // The nulls; what has children, and the tokens that only stand in those, are never leaves.
+            // The nulls. Aggregates, and tokens that only occur inside streams, never reach this function.
             _ => unsafe { owned(ffi::Py_NewRef(ffi::Py_None())) },
         }
     }
@@ -483,7 +484,7 @@ impl Builder {
     fn string(&self, py: Python<'_>, bytes: &[u8], decode: bool) -> Result<Object, Raised> {
         match &self.shapes.text {
             Some(text) if decode => owned(text.decode(py, bytes)),
-            // SAFETY: the bytes are copied before the call returns.
+            // SAFETY: the pointer and length are those of `bytes`, which the call copies.
             _ => unsafe {
                 owned(ffi::PyBytes_FromStringAndSize(
                     bytes.as_ptr().cast(),
@@ -493,7 +494,7 @@ impl Builder {
         }
     }
 
-    /// A string of a kind that is the same in many replies.
+    /// Builds a string that is likely to recur in many replies, through the cache.
     #[inline]
     fn repeated(&mut self, py: Python<'_>, source: Source<'_>, token: &RawToken) -> Result<Object, Raised> {
         let bytes = source.payload(token);
@@ -501,12 +502,12 @@ impl Builder {
         let object = self.cache.get(py, bytes, text.is_some(), || {
             let object = match text {
                 Some(text) => text.decode(py, bytes),
-                // SAFETY: as in `string`.
+                // SAFETY: the pointer and length are those of `bytes`, which the call copies.
                 None => unsafe {
                     ffi::PyBytes_FromStringAndSize(bytes.as_ptr().cast(), bytes.len() as ffi::Py_ssize_t)
                 },
             };
-            // SAFETY: an owned reference.
+            // SAFETY: `object` is a new reference, and `owned` has checked that it is not null.
             Ok(unsafe { Bound::from_owned_ptr(py, owned(object)?.as_ptr()) }.unbind())
         })?;
         owned(object.into_ptr())
@@ -535,7 +536,7 @@ impl Builder {
         source: Source<'_>,
         token: &RawToken,
     ) -> Result<Object, Raised> {
-        // The format stands before the data: three bytes and a colon.
+        // The format precedes the data: three bytes and a colon.
         let format = &source.bytes[token.position() - 4..token.position() - 1];
         let decode = source.decode && self.shapes.text.is_some();
         let class = if decode {
@@ -544,7 +545,7 @@ impl Builder {
             classes.verbatim.as_ptr()
         };
         let data = self.string(py, source.payload(token), source.decode)?;
-        // SAFETY: the format has three bytes; all references made here are let go of once.
+        // SAFETY: `format` has three bytes. `data` and the decoded format are owned, and released once.
         unsafe {
             let format = ffi::PyUnicode_DecodeLatin1(format.as_ptr().cast(), 3, ptr::null());
             let object = if format.is_null() {
@@ -565,15 +566,15 @@ impl Drop for Builder {
     }
 }
 
-/// The object, unless a call failed to make it.
+/// Converts the result of a C API call, which is null on failure.
 #[inline]
 fn owned(object: *mut ffi::PyObject) -> Result<Object, Raised> {
     NonNull::new(object).ok_or(Raised)
 }
 
-/// `class(argument)`, which takes the argument over.
+/// Calls `class(argument)`, and releases `argument`.
 fn call(class: *mut ffi::PyObject, argument: Object) -> Result<Object, Raised> {
-    // SAFETY: both are live; the argument is let go of once.
+    // SAFETY: the class and the argument are alive. The argument is owned, and released once.
     unsafe {
         let object = ffi::PyObject_CallFunctionObjArgs(class, argument.as_ptr(), ptr::null_mut::<ffi::PyObject>());
         ffi::Py_DECREF(argument.as_ptr());
@@ -581,12 +582,12 @@ fn call(class: *mut ffi::PyObject, argument: Object) -> Result<Object, Raised> {
     }
 }
 
-/// A `dict` of keys and values in turn, or `None` if it would not hold them all. Takes none of them over.
+/// Returns a `dict` of alternating keys and values, or `None` if a key is unhashable or repeated. Borrows the items.
 ///
-/// With `last_value_wins`, a repeated key is no reason for `None`.
+/// With `last_value_wins`, repeated keys are allowed.
 #[inline]
 fn dict(items: &[Object], last_value_wins: bool) -> Result<Option<Object>, Raised> {
-    // SAFETY: the objects are live, and `dict` is owned until it is returned or let go of.
+    // SAFETY: the items are alive, and `dict` is owned until it is returned or released.
     unsafe {
         let dict = owned(ffi::PyDict_New())?;
         for pair in items.chunks_exact(2) {
@@ -595,7 +596,7 @@ fn dict(items: &[Object], last_value_wins: bool) -> Result<Option<Object>, Raise
                 return unhashable().map(|()| None);
             }
         }
-        // A key that equals an earlier one took its place.
+        // The dict is smaller if a key replaced an equal one.
         if last_value_wins || ffi::PyDict_Size(dict.as_ptr()) as usize == items.len() / 2 {
             return Ok(Some(dict));
         }
@@ -604,9 +605,9 @@ fn dict(items: &[Object], last_value_wins: bool) -> Result<Option<Object>, Raise
     }
 }
 
-/// A list of tuples of keys and values in turn. Takes none of them over.
+/// Returns a list of pairs from alternating keys and values. Borrows the items.
 fn pairs(items: &[Object]) -> Result<Object, Raised> {
-    // SAFETY: the list has a place for each tuple and takes it over; `list` is owned until it is returned or let go of.
+    // SAFETY: the list has a slot for each tuple, and steals it. `list` is owned until it is returned or released.
     unsafe {
         let list = owned(ffi::PyList_New((items.len() / 2) as ffi::Py_ssize_t))?;
         for (place, pair) in items.chunks_exact(2).enumerate() {
@@ -621,9 +622,9 @@ fn pairs(items: &[Object]) -> Result<Object, Raised> {
     }
 }
 
-/// A `set` of what the list holds, or the list itself if the set would not hold it all.
+/// Converts a list to a `set`, or returns the list itself if an element is unhashable or repeated.
 fn set(list: Object) -> Result<Object, Raised> {
-    // SAFETY: the list is owned, and returned or let go of once.
+    // SAFETY: the list and the set are owned, and each is either returned or released once.
     unsafe {
         let set = ffi::PySet_New(list.as_ptr());
         if set.is_null() {
@@ -643,10 +644,10 @@ fn set(list: Object) -> Result<Object, Raised> {
     }
 }
 
-/// Clears the exception that says that a value cannot be hashed or compared.
+/// Clears the exception that was raised because a value cannot be hashed or compared.
 ///
 /// # Errors
-/// Any other is left set: no memory, an interrupt.
+/// `MemoryError`, and exceptions such as `KeyboardInterrupt` that do not derive from `Exception`, stay set.
 #[cold]
 fn unhashable() -> Result<(), Raised> {
     // SAFETY: an exception is set; the classes live as long as the interpreter.

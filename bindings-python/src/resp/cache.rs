@@ -1,17 +1,17 @@
-//! Strings that come again and again: the keys of maps, `OK`, `QUEUED`. One object of each is kept and given out.
+//! A cache of Python objects for frequently repeated strings, such as map keys, `OK` and `QUEUED`.
 
 use pyo3::prelude::*;
 
-/// Longer strings are never kept.
+/// The maximum length of a cached string, in bytes.
 const LONGEST: usize = 32;
-/// How many strings are kept at most. A power of two.
+/// The number of cache slots. A power of two.
 const SLOTS: usize = 256;
 
-/// Keeps the string that was last seen in each of its slots. A reply can neither make it grow nor make it slow: a collision
-/// costs one object, which would have been made anyway.
+/// A direct-mapped cache: each slot holds its most recent string. Input can neither grow it nor slow it down, because a
+/// collision only costs the object that would have been created anyway.
 #[derive(Default)]
 pub(super) struct Cache {
-    /// Empty until first used, for decoders that see no repeated strings.
+    /// Allocated on first use, because some decoders never need it.
     entries: Vec<Entry>,
 }
 
@@ -24,7 +24,7 @@ struct Entry {
 }
 
 impl Cache {
-    /// The object for `bytes`, kept or from `make`.
+    /// Returns the cached object for `bytes`, or creates it with `make`.
     #[inline]
     pub(super) fn get<E>(
         &mut self,
@@ -56,7 +56,7 @@ impl Cache {
     }
 }
 
-/// Mixes the length with the first and the last bytes, which tell short strings apart well enough.
+/// Hashes the length with the first and last bytes, which distinguishes short strings well enough.
 #[inline]
 fn slot(bytes: &[u8]) -> usize {
     let word = |at: usize| u64::from_le_bytes(bytes[at..at + 8].try_into().unwrap_or_default());

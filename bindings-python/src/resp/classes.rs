@@ -1,4 +1,4 @@
-//! The classes that are defined in Python, looked up once.
+//! The cached RESP classes that are defined in Python.
 
 use pyo3::inspect::PyStaticExpr;
 use pyo3::intern;
@@ -11,7 +11,7 @@ use quorate::resp;
 use crate::data::comes_out;
 use crate::error;
 
-/// What the tape's values become where no built-in type fits.
+/// The classes for values that have no matching built-in type.
 pub(super) struct Classes {
     pub(super) pairs: Py<PyType>,
     pub(super) push: Py<PyType>,
@@ -28,7 +28,7 @@ pub(super) struct Classes {
 }
 
 impl Classes {
-    /// The classes. The first call imports their modules.
+    /// Returns the classes. The first call imports their modules.
     #[inline]
     pub(super) fn get(py: Python<'_>) -> PyResult<&Self> {
         static CLASSES: PyOnceLock<Classes> = PyOnceLock::new();
@@ -55,7 +55,7 @@ impl Classes {
         })
     }
 
-    /// A `Token`.
+    /// Converts a token to a Python `Token`.
     fn token<'py>(&self, py: Python<'py>, token: &resp::Token) -> PyResult<Bound<'py, PyAny>> {
         self.token.bind(py).call1((
             self.kind.bind(py).call1((token.kind.name(),))?,
@@ -70,7 +70,7 @@ impl Classes {
     }
 }
 
-/// Tokens as they come out: `list[Token]`.
+/// `list[Token]`
 pub(crate) struct Tokens<'py>(pub(super) Bound<'py, PyList>);
 
 comes_out!(
@@ -90,10 +90,10 @@ impl<'py> Tokens<'py> {
     }
 }
 
-/// A `Limits`, as it goes in and comes out.
+/// A Python `Limits`, as an argument or a result.
 pub(crate) struct Limits<'py>(Bound<'py, PyAny>);
 
-/// A `RequestLimits`, as it goes in and comes out.
+/// A Python `RequestLimits`, as an argument or a result.
 pub(crate) struct RequestLimits<'py>(Bound<'py, PyAny>);
 
 impl Limits<'_> {
@@ -105,7 +105,7 @@ impl Limits<'_> {
             false => self.0.getattr(intern!(py, "max_line"))?.extract()?,
         };
         Ok(resp::Limits {
-            // No reply that fits a memory is deeper than 32 bits can say.
+            // No reply that fits in memory is nested deeper than `u32::MAX`.
             max_depth: max_depth.map(|depth| u32::try_from(depth).unwrap_or(u32::MAX)),
             max_bulk: self.0.getattr(intern!(py, "max_bulk"))?.extract()?,
             max_line,
@@ -127,11 +127,11 @@ impl RequestLimits<'_> {
     }
 }
 
-/// Both directions of a class of `quorate._values` that Python code makes and Rust code reads.
+/// Implements the conversions for a wrapper of a settings class of `quorate._values`.
 macro_rules! settings {
     ($type:ident, $class:ident, $name:literal) => {
         impl<'py> $type<'py> {
-            /// The given one, or the defaults.
+            /// Returns the given settings, or the defaults.
             pub(super) fn or_default(py: Python<'py>, given: Option<Self>) -> PyResult<Self> {
                 match given {
                     Some(given) => Ok(given),
@@ -139,12 +139,12 @@ macro_rules! settings {
                 }
             }
 
-            /// The object itself.
+            /// Returns the Python object.
             pub(super) fn unbind(self) -> Py<PyAny> {
                 self.0.unbind()
             }
 
-            /// One that was kept.
+            /// Wraps a stored Python object.
             pub(super) fn of(object: &Py<PyAny>, py: Python<'py>) -> Self {
                 Self(object.bind(py).clone())
             }
@@ -171,7 +171,7 @@ macro_rules! settings {
 settings!(Limits, limits, "Limits");
 settings!(RequestLimits, request_limits, "RequestLimits");
 
-/// The error that a decoder is stuck in, as it comes out.
+/// The `ProtocolError` of a failed decoder, as a return value.
 pub(crate) struct StickyError<'py>(Bound<'py, PyAny>);
 
 impl<'py> StickyError<'py> {

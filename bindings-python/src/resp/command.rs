@@ -16,7 +16,7 @@ use crate::error;
 /// One argument of a command, as bytes.
 enum Argument<'a> {
     Data(Data<'a>),
-    /// The text of a number, and how long it is.
+    /// The digits of a number, and their count.
     Short([u8; 24], u8),
     Long(Vec<u8>),
 }
@@ -46,7 +46,7 @@ impl<'a, 'py> FromPyObject<'a, 'py> for Argument<'a> {
         if let Some(bytes) = data::fixed(object)? {
             return Ok(Self::Data(Data::Fixed(bytes)));
         }
-        // SAFETY: a live object.
+        // SAFETY: `object` is alive.
         if unsafe { ffi::PyLong_Check(object.as_ptr()) } != 0 {
             return integer(&object);
         }
@@ -57,13 +57,13 @@ impl<'a, 'py> FromPyObject<'a, 'py> for Argument<'a> {
     }
 }
 
-/// The digits of an `int`. A `bool` is one too, but no argument that Redis knows.
+/// Formats an `int`. Rejects `bool`, which is a subclass of `int` but not a valid Redis argument.
 fn integer<'a>(object: &Bound<'_, PyAny>) -> PyResult<Argument<'a>> {
     if object.is_instance_of::<PyBool>() {
         return Err(refused(object));
     }
     let mut overflow = 0;
-    // SAFETY: an `int` or of a class made from it.
+    // SAFETY: the caller checked that `object` is an instance of `int` or of a subclass.
     let small = unsafe { ffi::PyLong_AsLongLongAndOverflow(object.as_ptr(), &mut overflow) };
     if overflow == 0 {
         let mut digits = [0; 24];
@@ -80,7 +80,7 @@ fn other<'a>(object: &Bound<'_, PyAny>) -> PyResult<Argument<'a>> {
     if !object.is_instance_of::<PyFloat>() {
         return Err(refused(object));
     }
-    // The same as the `repr` of a `float`, also for classes made from it that print otherwise.
+    // Use the `repr` of an exact `float`, because a subclass may override it.
     let exact = PyFloat::new(object.py(), object.extract()?);
     Ok(Argument::Long(exact.repr()?.to_cow()?.as_bytes().to_vec()))
 }
@@ -90,7 +90,7 @@ fn refused(object: &Bound<'_, PyAny>) -> PyErr {
     data::not_bytes(object, "bytes-like, str, int or float")
 }
 
-/// Writes the digits of `number` to the end of `digits`, and says where they start.
+/// Writes the digits of `number` to the end of `digits`, and returns the index of the first.
 #[inline]
 fn decimal(number: i64, digits: &mut [u8; 24]) -> usize {
     let mut rest = number.unsigned_abs();
@@ -110,10 +110,10 @@ fn decimal(number: i64, digits: &mut [u8; 24]) -> usize {
     start
 }
 
-/// So many arguments, if they are `bytes` and `str`, are collected without an allocation.
+/// Up to this many `bytes` and `str` arguments are collected without an allocation.
 const FEW: usize = 8;
 
-/// Calls `use_them` with the bytes of the arguments from `first` on.
+/// Calls `use_them` with the bytes of each argument.
 #[inline]
 pub(crate) fn with_arguments<R>(arguments: &Bound<'_, PyTuple>, use_them: impl FnOnce(&[&[u8]]) -> R) -> PyResult<R> {
     let count = arguments.len();
@@ -130,7 +130,7 @@ pub(crate) fn with_arguments<R>(arguments: &Bound<'_, PyTuple>, use_them: impl F
             return Ok(use_them(&slices[..count]));
         }
     }
-    // Many are nearly always `bytes` and `str` too, and then nothing has to be held.
+    // Long commands also nearly always have only `bytes` and `str`, which need no buffer to be held.
     let mut slices = Vec::with_capacity(count);
     while slices.len() < count
         && let Some(bytes) = data::fixed(arguments.get_borrowed_item(slices.len())?)?
@@ -147,13 +147,13 @@ pub(crate) fn with_arguments<R>(arguments: &Bound<'_, PyTuple>, use_them: impl F
     Ok(use_them(&slices))
 }
 
-/// Makes a `bytes` of what `write` writes to a buffer that is used again and again.
+/// Calls `write` with a reused thread-local buffer, and returns its contents as `bytes`.
 #[inline]
 fn written<'py, R>(py: Python<'py>, write: impl FnOnce(&mut Vec<u8>) -> PyResult<R>) -> PyResult<Bound<'py, PyBytes>> {
-    /// What one large command needed is not kept.
+    /// The capacity above which the buffer is freed after use.
     const KEPT: usize = 64 * 1024;
     thread_local! { static BUFFER: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) } }
-    // Taken out, so that a call from inside `write` finds another buffer and not this one in use.
+    // Take the buffer out, so that a nested call from `write` gets an empty one.
     let mut buffer = BUFFER.with(RefCell::take);
     buffer.clear();
     let result = write(&mut buffer).map(|_| PyBytes::new(py, &buffer));
@@ -163,7 +163,7 @@ fn written<'py, R>(py: Python<'py>, write: impl FnOnce(&mut Vec<u8>) -> PyResult
     result
 }
 
-/// The arguments of one command given as a whole, as a tuple that nobody else can change.
+/// Returns a command that is a list or a tuple as an immutable tuple, or `None` for any other type.
 fn whole<'py>(command: &Bound<'py, PyAny>) -> PyResult<Option<Bound<'py, PyTuple>>> {
     if let Ok(tuple) = command.cast::<PyTuple>() {
         return Ok(Some(tuple.clone()));
@@ -171,13 +171,13 @@ fn whole<'py>(command: &Bound<'py, PyAny>) -> PyResult<Option<Bound<'py, PyTuple
     Ok(command.cast::<PyList>().ok().map(|list| list.to_tuple()))
 }
 
-/// The bytes of one command, its name first: `encode_command("SET", key, value)`, or with one list or tuple of all.
+/// Encodes a command, given as its name and arguments, or as one list or tuple of them.
 ///
-/// Arguments are bytes-like, `str` (as UTF-8), `int` and `float` (as their `repr`). A name that is no text, as `os.fsdecode` or a
-/// decoder with ``errors="surrogateescape"`` gives it, goes out as the bytes that it came from. The command's own name is sent as it is:
-/// of one of two words, such as ``CONFIG GET``, each is an argument.
+/// Arguments may be bytes-like, `str` (as UTF-8), `int` or `float` (as their `repr`). Surrogate escapes in a `str`, as
+/// from `os.fsdecode` or ``errors="surrogateescape"``, become their original bytes. The name is not split, so pass
+/// ``CONFIG GET`` as two arguments.
 ///
-/// Raises `TypeError` for anything else, `bool` and `None` included, and if there is no argument at all.
+/// Raises `TypeError` for any other type, including `bool` and `None`, and for an empty command.
 ///
 /// >>> from quorate.resp import encode_command
 /// >>> encode_command("GET", "key")
@@ -200,9 +200,9 @@ pub(crate) fn encode_command<'py>(args: &Bound<'py, PyTuple>) -> PyResult<Bound<
     })
 }
 
-/// The bytes of many commands, one after the other. Each is a list or tuple of its arguments, as `encode_command` takes them.
+/// Encodes several commands, one after the other. Each is a list or tuple of arguments, as for `encode_command`.
 ///
-/// Raises `TypeError` if one is not, or has an argument that cannot be sent.
+/// Raises `TypeError` if a command has another type, is empty, or has an unsupported argument.
 ///
 /// >>> from quorate.resp import encode_pipeline
 /// >>> encode_pipeline([("INCR", "a"), ["GET", "b"]])
@@ -222,7 +222,7 @@ pub(crate) fn encode_pipeline(commands: Commands<'_>) -> PyResult<Bound<'_, PyBy
     })
 }
 
-/// An empty command would get no answer, and every later answer would seem to belong to the command before.
+/// Rejects an empty command. It would get no reply, so every later reply would be matched to the wrong command.
 fn check_not_empty(arguments: &Bound<'_, PyTuple>) -> PyResult<()> {
     if arguments.is_empty() {
         return Err(PyTypeError::new_err("a command needs at least its name"));
@@ -230,13 +230,13 @@ fn check_not_empty(arguments: &Bound<'_, PyTuple>) -> PyResult<()> {
     Ok(())
 }
 
-/// A command in one piece: its name and arguments, as any iterable gives them, in a tuple that nobody else can change.
+/// An argument that is a command: any iterable of its name and arguments, copied to an immutable tuple.
 pub(crate) struct Argv<'py>(pub(crate) Bound<'py, PyTuple>);
 
 impl<'py> FromPyObject<'_, 'py> for Argv<'py> {
     type Error = PyErr;
 
-    /// A list of texts and numbers is one of objects to a type checker, so it cannot be told more.
+    /// `Any`, because type checkers infer `list[object]` for a list of strings and numbers.
     const INPUT_TYPE: PyStaticExpr = type_hint_subscript!(
         type_hint_identifier!("collections.abc", "Iterable"),
         type_hint_identifier!("typing", "Any")
@@ -254,7 +254,7 @@ impl<'py> FromPyObject<'_, 'py> for Argv<'py> {
     }
 }
 
-/// Commands, as any iterable gives them.
+/// An argument that is an iterable of commands.
 pub(crate) struct Commands<'py>(Bound<'py, PyAny>);
 
 impl<'py> FromPyObject<'_, 'py> for Commands<'py> {
@@ -282,10 +282,10 @@ impl<'py> FromPyObject<'_, 'py> for Commands<'py> {
     }
 }
 
-/// A command whose first arguments are always the same, with their bytes made ahead: `Prefix("SET", more=2).encode(key, value)`.
+/// A command whose leading arguments are fixed and encoded in advance: ``Prefix("SET", more=2).encode(key, value)``.
 ///
-/// `more` is how many arguments `encode` is going to be given, 0 by default.
-/// Raises `TypeError` as `encode_command` does.
+/// `more` is the number of arguments that `encode` takes, 0 by default. Raises `TypeError` for an unsupported argument,
+/// like `encode_command`.
 ///
 /// >>> from quorate.resp import Prefix
 /// >>> get = Prefix("GET", more=1)
@@ -316,9 +316,9 @@ impl Prefix {
         })
     }
 
-    /// The bytes of the command with these last arguments.
+    /// Encodes the command with the fixed arguments followed by these.
     ///
-    /// Raises `PrefixError` if they are not as many as `more` says, and `TypeError` as `encode_command` does.
+    /// Raises `PrefixError` unless there are exactly `more` of them, and `TypeError` for an unsupported argument.
     #[pyo3(signature = (*rest: "Buffer | str | int | float"))]
     fn encode<'py>(&self, rest: &Bound<'py, PyTuple>) -> PyResult<Bound<'py, PyBytes>> {
         written(rest.py(), |buffer| {
@@ -326,13 +326,13 @@ impl Prefix {
         })
     }
 
-    /// The arguments that are always the same.
+    /// The fixed leading arguments, including the command name.
     #[getter]
     fn fixed<'py>(&self, py: Python<'py>) -> Fixed<'py> {
         Fixed(self.fixed.bind(py).clone())
     }
 
-    /// How many arguments `encode` takes.
+    /// The number of arguments that `encode` takes.
     #[getter]
     fn more(&self) -> usize {
         self.more
@@ -363,7 +363,7 @@ impl Prefix {
 
     #[pyo3(signature = () -> "tuple[Any, ...]")]
     fn __reduce__<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyTuple>> {
-        // `more` is given by name, which needs a function of its own.
+        // `more` is keyword-only, and `__reduce__` can only pass positional arguments.
         let partial = py.import("functools")?.getattr("partial")?;
         let keywords = pyo3::types::PyDict::new(py);
         keywords.set_item("more", self.more)?;

@@ -19,21 +19,23 @@ use crate::data::{Data, comes_out};
 use crate::error;
 use crate::lock::{Lock, Locked};
 
-/// Decodes RESP2 and RESP3, whatever pieces it comes in.
+/// An incremental decoder of RESP2 and RESP3 replies. Input may arrive in chunks of any size.
 ///
-/// Both protocols are read at all times. Work is linear in the bytes fed, however they are fed; memory is a small multiple of
-/// the bytes of the unfinished reply, whatever its headers announce.
+/// It always accepts both protocols. Time is linear in the bytes fed, however they are split. Memory is a small
+/// multiple of the size of the unfinished reply, whatever lengths its headers declare.
 ///
-/// - `limits`: how much one reply may be, a `Limits`. Default: its defaults.
-/// - `encoding`: a codec that makes strings `str`. Default `None`: strings are `bytes`.
-/// - `errors`: what to do with bytes that the codec refuses, as in `bytes.decode`. Default ``"strict"``: the poll that would
-///   return the reply raises `UnicodeDecodeError`; the reply is passed over, and the next poll returns the one after it.
-/// - `maps`: ``"dict"`` (default: a `dict`, or a `Pairs` where that would lose something) or ``"pairs"`` (always a `Pairs`).
-/// - `sets`: ``"list"`` (default) or ``"set"`` (a `set`, or a `list` where that would lose something).
-/// - `reply_error`: what makes the object for an error that the server sent, called with the message as a `str` (in which bytes
-///   that are not UTF-8 stand as lone surrogates). Default: `ReplyError`. What it raises, the poll raises; the reply is passed
-///   over then. It must not call the decoder.
-/// - `attributes`: whether to return an `Attributed` for a value with attributes, and not the value alone. Default false.
+/// - `limits`: the size limits for one reply, or `None` for the default `Limits`.
+/// - `encoding`: the codec with which strings are decoded to `str`. By default they stay `bytes`.
+/// - `errors`: the codec's error handler, as in `bytes.decode`. With the default, ``"strict"``, polling an undecodable
+///   reply raises `UnicodeDecodeError` and skips it; the next poll returns the following reply.
+/// - `maps`: ``"dict"`` (the default) returns a map as a `dict`, or as `Pairs` if it has duplicate or unhashable keys.
+///   ``"pairs"`` always returns `Pairs`.
+/// - `sets`: ``"list"`` (the default) returns a set as a `list`. ``"set"`` returns a `set`, or a `list` if it has
+///   duplicate or unhashable elements.
+/// - `reply_error`: a callable that creates the object for an error reply; `ReplyError` by default. It gets the message
+///   as a `str`, with invalid UTF-8 as lone surrogates, and must not call the decoder. If it raises, the poll raises
+///   and the reply is skipped.
+/// - `attributes`: whether to return a value with attributes as an `Attributed`. By default, attributes are dropped.
 ///
 /// Raises `LookupError` for an unknown encoding or error handler.
 ///
@@ -46,21 +48,21 @@ use crate::lock::{Lock, Locked};
 pub(crate) struct Decoder {
     machine: Lock<Machine>,
     limits: Py<PyAny>,
-    /// The only object here that may refer back to the decoder. The builder has it too.
+    /// The only object here that may refer back to the decoder. The builder holds a second reference.
     reply_error: Option<Py<PyAny>>,
 }
 
 struct Machine {
     core: resp::Decoder,
     builder: Builder,
-    /// What is left of a batch in which a reply could not be built.
+    /// The rest of a batch in which a reply could not be built.
     late: Option<Late>,
     loan: Option<Loan>,
 }
 
-/// Replies that the core gave out and this decoder has not.
+/// Replies that were polled from the core, but not yet returned to Python.
 struct Late {
-    /// To be raised before anything else is given out: it stands in the place of the reply before them.
+    /// The error of the reply before them, which must be raised first.
     error: Option<PyErr>,
     tape: Vec<resp::RawToken>,
     bytes: Vec<u8>,
@@ -104,18 +106,19 @@ impl Decoder {
         })
     }
 
-    /// Takes in a copy of `data`: what arrived, in pieces of any size. A `str` counts as its UTF-8.
+    /// Appends a copy of `data` to the input. It may be a chunk of any size. A `str` is encoded as UTF-8.
     ///
-    /// After a `ProtocolError` it is dropped, until `reset`. Raises `BufferError` while a buffer from `reserve` is in use.
+    /// After a `ProtocolError`, input is discarded until `reset`. Raises `BufferError` while a buffer from `reserve` is
+    /// in use.
     fn feed(&self, py: Python<'_>, data: Data<'_>) -> PyResult<()> {
         self.machine(py)?.core.feed(data.as_slice());
         Ok(())
     }
 
-    /// Lends a writable buffer of `n` bytes or more, so that a socket can be read without a copy in between.
+    /// Returns a writable buffer of at least `n` bytes, so that a socket can be read without an intermediate copy.
     ///
-    /// Nothing counts as input until `commit`, which also releases the buffer. While it is in use, everything else that reads
-    /// or moves input raises `BufferError`; to give it up, `release` it or let go of it.
+    /// Its bytes become input only with `commit`, which also releases it. While it is in use, other methods that read
+    /// or move input raise `BufferError`. To abandon it, call its `release` or drop all references to it.
     ///
     /// >>> import socket
     /// >>> from quorate.resp import Decoder
@@ -140,21 +143,21 @@ impl Decoder {
         Ok(view)
     }
 
-    /// Takes in the first `n` bytes of the buffer that `reserve` lent, and releases it.
+    /// Adds the first `n` bytes of the buffer from `reserve` to the input, and releases the buffer.
     ///
-    /// Raises `CommitError` if `n` is more than was lent, and `BufferError` if another view of the buffer is in use; nothing
-    /// is taken in then.
+    /// Raises `CommitError` if `n` exceeds the buffer's size, and `BufferError` if another view of the buffer is in
+    /// use. Nothing is added then.
     fn commit(&self, py: Python<'_>, n: usize) -> PyResult<()> {
         let mut machine = self.machine.lock(py)?;
         let machine = &mut *machine;
         Loan::commit(&mut machine.loan, py, n, || machine.core.commit(n))
     }
 
-    /// The next reply or push, or `NEED_MORE`, which is false, when none is complete.
+    /// Returns the next reply or push, or the falsy `NEED_MORE` if none is complete.
     ///
-    /// With ``decode=False`` its strings are `bytes` even if the decoder has an encoding.
+    /// With ``decode=False``, its strings are `bytes` even if the decoder has an encoding.
     ///
-    /// Raises `ProtocolError` where the input stops being RESP or goes past a limit, at every call until `reset`.
+    /// Raises `ProtocolError` if the input is not RESP or exceeds a limit, and again at every call until `reset`.
     #[pyo3(signature = (*, decode=true))]
     fn poll<'py>(&self, py: Python<'py>, decode: bool) -> PyResult<Bound<'py, PyAny>> {
         match self.machine(py)?.poll(py, decode)? {
@@ -163,23 +166,23 @@ impl Decoder {
         }
     }
 
-    /// Every reply and push that is complete, in order, in a list that may be empty.
+    /// Returns a list of all complete replies and pushes, in order. This is faster than calling `poll` for each.
     ///
-    /// One call for all that a read brought costs less than one for each. `decode` is as in `poll`.
+    /// With ``decode=False``, strings are `bytes` even if the decoder has an encoding.
     ///
-    /// Raises as `poll` does, but only when nothing precedes what is wrong; else the next call does.
+    /// Raises the exceptions of `poll`. If valid replies precede the error, it returns those, and the next call raises.
     #[pyo3(signature = (*, decode=true))]
     fn poll_all<'py>(&self, py: Python<'py>, decode: bool) -> PyResult<List<'py>> {
         self.machine(py)?.poll_up_to(py, usize::MAX, decode).map(List)
     }
 
-    /// As `poll_all`, but at most `max` replies.
+    /// Returns a list of at most `max` complete replies and pushes. Otherwise it behaves like `poll_all`.
     #[pyo3(signature = (max, *, decode=true))]
     fn poll_up_to<'py>(&self, py: Python<'py>, max: usize, decode: bool) -> PyResult<List<'py>> {
         self.machine(py)?.poll_up_to(py, max, decode).map(List)
     }
 
-    /// The decoder itself: iterating it yields the replies that are complete.
+    /// Returns the decoder itself. Iterating over it yields the complete replies.
     fn __iter__(slf: PyRef<'_, Self>) -> PyRef<'_, Self> {
         slf
     }
@@ -191,7 +194,7 @@ impl Decoder {
         }
     }
 
-    /// Forgets all input and any error, as for a new connection. Offsets count from 0 again.
+    /// Discards all input and any error, as for a new connection. Offsets start at 0 again.
     ///
     /// Raises `BufferError` while a buffer from `reserve` is in use.
     fn reset(&self, py: Python<'_>) -> PyResult<()> {
@@ -201,7 +204,8 @@ impl Decoder {
         Ok(())
     }
 
-    /// The finished tokens of the reply that is not complete, as far as the latest poll read it: for byte inspectors.
+    /// Returns the finished tokens of the incomplete reply, as far as the latest poll has read it. For protocol
+    /// inspectors.
     ///
     /// >>> from quorate.resp import Decoder
     /// >>> decoder = Decoder()
@@ -215,33 +219,36 @@ impl Decoder {
         Tokens::of(py, &tokens)
     }
 
-    /// The tokens of the replies that the latest poll gave out, one reply after the other: for byte inspectors. Empty once
-    /// something was fed or reserved, and after `reset`.
+    /// Returns the tokens of the replies that the latest poll returned, in order. For protocol inspectors.
+    ///
+    /// The list is empty after `feed`, `reserve` or `reset`.
     fn last_tokens<'py>(&self, py: Python<'py>) -> PyResult<Tokens<'py>> {
         let last = |machine: &Machine| machine.core.last().flat_map(|reply| reply.tokens()).collect();
         let tokens: Vec<resp::Token> = last(&*self.machine(py)?);
         Tokens::of(py, &tokens)
     }
 
-    /// A hash of all that the decoder knows, the same on every platform and in every language.
+    /// Returns a 64-bit hash of the decoder's state, which is the same on every platform and in every language.
     fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.machine(py)?.core.state_hash())
     }
 
-    /// The least number of further bytes that could finish the next token: at least 1, and 0 after an error. Inside a bulk
-    /// string it is known exactly, so that the rest can be read in one go.
+    /// The minimum number of further bytes needed to finish the next token: at least 1, or 0 after an error.
+    ///
+    /// Inside a bulk string it is exact, so the rest can be read at once.
     #[getter]
     fn needed(&self, py: Python<'_>) -> PyResult<usize> {
         Ok(self.machine.lock(py)?.core.needed())
     }
 
-    /// How many bytes were fed and are not yet given out as replies.
+    /// The number of bytes that were fed and not yet returned as replies.
     #[getter]
     fn buffered(&self, py: Python<'_>) -> PyResult<usize> {
         Ok(self.machine.lock(py)?.core.buffered())
     }
 
-    /// These bytes: what a protocol begins with that follows this one on a connection.
+    /// Returns the bytes that were fed and not yet returned as replies, as when a connection switches to another
+    /// protocol.
     ///
     /// >>> from quorate.resp import Decoder
     /// >>> decoder = Decoder()
@@ -252,19 +259,19 @@ impl Decoder {
         Ok(PyBytes::new(py, self.machine.lock(py)?.core.unread()))
     }
 
-    /// How many bytes were given out as replies since the decoder was made or reset.
+    /// The number of bytes that were returned as replies since the decoder was created or reset.
     #[getter]
     fn offset(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.machine.lock(py)?.core.offset())
     }
 
-    /// What the decoder was made with.
+    /// The decoder's `Limits`.
     #[getter]
     fn limits<'py>(&self, py: Python<'py>) -> Limits<'py> {
         Limits::of(&self.limits, py)
     }
 
-    /// The `ProtocolError` that every poll raises, or `None` while there is none.
+    /// The `ProtocolError` that every poll raises until `reset`, or `None` if there is none.
     #[getter]
     fn error<'py>(&self, py: Python<'py>) -> PyResult<Option<StickyError<'py>>> {
         let error = self.machine.lock(py)?.core.error().cloned();
@@ -272,7 +279,7 @@ impl Decoder {
     }
 
     fn __traverse__(&self, visit: PyVisit<'_>) -> Result<(), PyTraverseError> {
-        // For each reference: the builder's is counted, too, and is never another.
+        // Once per reference: the builder always holds one to the same object.
         visit.call(&self.reply_error)?;
         visit.call(&self.reply_error)
     }
@@ -288,7 +295,7 @@ impl Decoder {
 }
 
 impl Decoder {
-    /// The machine, for calls that move input.
+    /// Locks the machine for a call that moves input.
     ///
     /// # Errors
     /// `BufferError` while a buffer from `reserve` is in use.
@@ -368,13 +375,13 @@ impl Machine {
     }
 }
 
-/// The core ends a batch of many tokens before its input ends; none with fewer than this.
+/// The core only ends a batch before the end of its input if the batch has at least this many tokens.
 const LARGE: usize = 1 << 20;
 
-/// The list of replies that a call returns, made with a place for each where their number is known.
+/// The list of replies that a call returns, preallocated if their number is known.
 struct Replies<'py> {
     list: Option<Bound<'py, PyList>>,
-    /// Places in the list, and how many of them are taken.
+    /// The number of preallocated slots in the list.
     places: usize,
     taken: usize,
     max: usize,
@@ -396,15 +403,16 @@ impl<'py> Replies<'py> {
         self.taken == 0
     }
 
-    /// How many more may be added.
+    /// Returns how many more replies may be added.
     fn room(&self) -> usize {
         self.max - self.taken
     }
 
-    /// Makes places for `more` replies, if there is no list yet. They are there to be placed: each has bytes that were fed.
+    /// Creates the list with `more` slots, unless it exists. `more` counts finished replies, so the input bounds it.
     fn reserve(&mut self, more: usize) -> PyResult<()> {
         if self.list.is_none() {
-            // SAFETY: a new list, whose places are all taken before it is given out, or cut off in `into_list`.
+            // SAFETY: `PyList_New` returns a new list or NULL. Its slots are filled before Python sees it, or removed
+            // in `into_list`.
             let list = unsafe {
                 Bound::from_owned_ptr_or_err(self.py, ffi::PyList_New(more as ffi::Py_ssize_t))?.cast_into_unchecked()
             };
@@ -421,7 +429,7 @@ impl<'py> Replies<'py> {
             return self.push(reply);
         };
         if self.taken < self.places {
-            // SAFETY: the place exists and is not taken; the list takes the reference over.
+            // SAFETY: the slot exists and is empty. The list steals the reference.
             unsafe {
                 ffi::PyList_SetItem(list.as_ptr(), self.taken as ffi::Py_ssize_t, reply.into_ptr());
             }
@@ -432,10 +440,10 @@ impl<'py> Replies<'py> {
         Ok(())
     }
 
-    /// Adds the replies of `source` from `*index` on, as long as there is room, and moves `*index` on past each.
+    /// Adds the replies of `source` from `*index` on while there is room, and advances `*index` past each.
     ///
     /// # Errors
-    /// Of the first that cannot be built; `*index` is past that one too.
+    /// That of the first reply that cannot be built. `*index` is then past that reply.
     fn fill(&mut self, builder: &mut Builder, source: Source<'_>, index: &mut usize) -> PyResult<()> {
         while *index < source.tape.len() && self.room() > 0 {
             self.push(builder.build(self.py, source, index)?)?;
@@ -490,7 +498,7 @@ impl FromPyObject<'_, '_> for ReplyError {
     }
 }
 
-/// An option that is one of two words.
+/// Defines an option whose value is one of two strings.
 macro_rules! choice {
     ($(#[$doc:meta])* $type:ident, $first:ident = $first_word:literal, $second:ident = $second_word:literal) => {
         $(#[$doc])*
@@ -501,8 +509,8 @@ macro_rules! choice {
         }
 
         impl $type {
-            /// The word that says so.
-            #[allow(dead_code, reason = "not all of these are told again")]
+            /// Returns the option's string.
+            #[allow(dead_code, reason = "not every option is converted back to a string")]
             pub(crate) fn word(self) -> &'static str {
                 match self {
                     Self::$first => $first_word,
@@ -541,13 +549,13 @@ macro_rules! choice {
 pub(crate) use choice;
 
 choice!(
-    /// What maps become.
+    /// The Python type that RESP3 maps become.
     Maps,
     Dict = "dict",
     Pairs = "pairs"
 );
 choice!(
-    /// What sets become.
+    /// The Python type that RESP3 sets become.
     Sets,
     List = "list",
     Set = "set"

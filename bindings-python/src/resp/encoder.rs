@@ -1,4 +1,4 @@
-//! `quorate.resp.Encoder` and `encode`: what a server sends.
+//! `quorate.resp.Encoder` and `encode`: the encoding of replies.
 
 use std::collections::HashSet;
 
@@ -15,13 +15,13 @@ use crate::data::{self, Data};
 use crate::error::{self, EncodeError};
 use crate::lock::Lock;
 
-/// Writes replies, value by value, in RESP3 or as a server writes them for a client that speaks RESP2.
+/// An incremental encoder of replies in RESP3 or RESP2. Write values with its methods, then call `take`.
 ///
-/// What it writes is always well formed: a call that would make it otherwise raises `EncodeError` and writes nothing. After the
-/// header of an aggregate the next values are its elements. In RESP2 maps become flat arrays, sets and pushes arrays, doubles,
-/// big numbers and verbatim strings bulk strings, booleans 1 and 0; attributes are left out.
+/// Its output is always well formed: a call that would break that raises `EncodeError` and writes nothing. The values
+/// after an aggregate's header are its elements. In RESP2, maps become flat arrays; sets and pushes become arrays;
+/// doubles, big numbers and verbatim strings become bulk strings; booleans become 1 and 0; and attributes are left out.
 ///
-/// - `protocol`: 3 (default) or 2. Raises `ValueError` for any other.
+/// - `protocol`: 3 (the default) or 2. Raises `ValueError` for any other value.
 ///
 /// >>> from quorate.resp import Encoder
 /// >>> encoder = Encoder()
@@ -45,94 +45,100 @@ impl Encoder {
         })
     }
 
-    /// A short text without line breaks, such as ``OK``.
+    /// Writes a simple string, such as ``OK``. Raises `EncodeError` if it contains a line break.
     fn simple_string(&self, py: Python<'_>, text: Data<'_>) -> PyResult<()> {
         self.write(py, |core| core.simple_string(text.as_slice()))
     }
 
-    /// An error without line breaks. By convention its first word is a code in capitals, such as ``ERR``.
+    /// Writes a simple error. Raises `EncodeError` if it contains a line break.
+    ///
+    /// By convention, its first word is an upper-case code, such as ``ERR``.
     fn simple_error(&self, py: Python<'_>, message: Data<'_>) -> PyResult<()> {
         self.write(py, |core| core.simple_error(message.as_slice()))
     }
 
-    /// An integer of 64 bits. Raises `OverflowError` for a larger one: see `big_number`.
+    /// Writes a signed 64-bit integer. Raises `OverflowError` for a larger one; use `big_number` for that.
     fn integer(&self, py: Python<'_>, value: i64) -> PyResult<()> {
         self.write(py, |core| core.integer(value))
     }
 
-    /// Any bytes.
+    /// Writes a bulk string, which may contain any bytes.
     fn bulk_string(&self, py: Python<'_>, data: Data<'_>) -> PyResult<()> {
         self.write(py, |core| core.bulk_string(data.as_slice()))
     }
 
-    /// Nothing: ``_``; in RESP2 the null of a string, ``$-1``.
+    /// Writes a null: ``_`` in RESP3, and the null bulk string ``$-1`` in RESP2.
     fn null(&self, py: Python<'_>) -> PyResult<()> {
         self.write(py, resp::Encoder::null)
     }
 
-    /// Nothing in the place of an array: ``_``; in RESP2 ``*-1``.
+    /// Writes a null: ``_`` in RESP3, and the null array ``*-1`` in RESP2.
     fn null_array(&self, py: Python<'_>) -> PyResult<()> {
         self.write(py, resp::Encoder::null_array)
     }
 
-    /// True or false.
+    /// Writes a boolean. In RESP2 it is the integer 1 or 0.
     fn boolean(&self, py: Python<'_>, value: bool) -> PyResult<()> {
         self.write(py, |core| core.boolean(value))
     }
 
-    /// A double, in the shortest text that reads back the same.
+    /// Writes a double, in the shortest form that parses back to the same value. In RESP2 it is a bulk string.
     fn double(&self, py: Python<'_>, value: f64) -> PyResult<()> {
         self.write(py, |core| core.double(value))
     }
 
-    /// An integer of any size, as an `int` or as its decimal digits.
+    /// Writes an integer of any size, given as an `int` or as decimal digits. In RESP2 it is a bulk string.
     fn big_number(&self, py: Python<'_>, value: BigNumber<'_>) -> PyResult<()> {
         self.write(py, |core| core.big_number(value.as_slice()))
     }
 
-    /// An error of any bytes. In RESP2 line breaks become spaces.
+    /// Writes a bulk error, which may contain any bytes. In RESP2 it is a simple error, with spaces for line breaks.
     fn bulk_error(&self, py: Python<'_>, message: Data<'_>) -> PyResult<()> {
         self.write(py, |core| core.bulk_error(message.as_slice()))
     }
 
-    /// A text and the three characters that say what it is, such as ``txt`` or ``mkd``.
+    /// Writes a verbatim string. In RESP2 it is a bulk string.
+    ///
+    /// `format` is three Latin-1 characters, such as ``txt`` or ``mkd``; anything else raises `ValueError`.
     fn verbatim(&self, py: Python<'_>, format: &str, text: Data<'_>) -> PyResult<()> {
         let format = format_of(format)?;
         self.write(py, |core| core.verbatim(format, text.as_slice()))
     }
 
-    /// The header of an array: the next `count` values are its elements.
+    /// Writes the header of an array. The next `count` values are its elements.
     fn array(&self, py: Python<'_>, count: u64) -> PyResult<()> {
         self.write(py, |core| core.array(count))
     }
 
-    /// The header of a map: the next ``2 * pairs`` values are its keys and values in turn.
+    /// Writes the header of a map. The next ``2 * pairs`` values are its keys and values, alternating.
     fn map(&self, py: Python<'_>, pairs: u64) -> PyResult<()> {
         self.write(py, |core| core.map(pairs))
     }
 
-    /// The header of a set: the next `count` values are its elements.
+    /// Writes the header of a set. The next `count` values are its elements.
     fn set(&self, py: Python<'_>, count: u64) -> PyResult<()> {
         self.write(py, |core| core.set(count))
     }
 
-    /// The header of a push: the next `count` values are its elements, the first of which names its kind.
+    /// Writes the header of a push. The next `count` values are its elements, the first of which names its kind.
     fn push(&self, py: Python<'_>, count: u64) -> PyResult<()> {
         self.write(py, |core| core.push(count))
     }
 
-    /// The header of attributes: the next ``2 * pairs`` values are their keys and values in turn, and the value after those is
-    /// the one that they decorate.
+    /// Writes the header of attributes.
+    ///
+    /// The next ``2 * pairs`` values are their keys and values, alternating. The value after those is the one that they
+    /// decorate.
     fn attributes(&self, py: Python<'_>, pairs: u64) -> PyResult<()> {
         self.write(py, |core| core.attributes(pairs))
     }
 
-    /// Begins a string whose length is not known: `chunk` follows, any number of times, then `end_string`. RESP3 only.
+    /// Begins a string of unknown length. Call `chunk` any number of times, then `end_string`. RESP3 only.
     fn stream_string(&self, py: Python<'_>) -> PyResult<()> {
         self.write(py, resp::Encoder::stream_string)
     }
 
-    /// A piece of a streamed string.
+    /// Writes a chunk of the string that `stream_string` began.
     fn chunk(&self, py: Python<'_>, data: Data<'_>) -> PyResult<()> {
         self.write(py, |core| core.chunk(data.as_slice()))
     }
@@ -142,17 +148,17 @@ impl Encoder {
         self.write(py, resp::Encoder::end_string)
     }
 
-    /// Begins an array whose length is not known: values follow, then `end`. RESP3 only.
+    /// Begins an array of unknown length. Write its elements, then call `end`. RESP3 only.
     fn stream_array(&self, py: Python<'_>) -> PyResult<()> {
         self.write(py, resp::Encoder::stream_array)
     }
 
-    /// Begins a set whose length is not known: values follow, then `end`. RESP3 only.
+    /// Begins a set of unknown length. Write its elements, then call `end`. RESP3 only.
     fn stream_set(&self, py: Python<'_>) -> PyResult<()> {
         self.write(py, resp::Encoder::stream_set)
     }
 
-    /// Begins a map whose length is not known: keys and values follow in turn, then `end`. RESP3 only.
+    /// Begins a map of unknown length. Write its keys and values alternately, then call `end`. RESP3 only.
     fn stream_map(&self, py: Python<'_>) -> PyResult<()> {
         self.write(py, resp::Encoder::stream_map)
     }
@@ -162,9 +168,12 @@ impl Encoder {
         self.write(py, resp::Encoder::end)
     }
 
-    /// A whole Python value, as `encode` takes it. If it is refused, none of it is written.
+    /// Writes a complete Python value of any type that `encode` accepts.
+    ///
+    /// Raises `TypeError` for an unsupported type, and `EncodeError` for a value that is invalid here. Nothing is
+    /// written then.
     fn value(&self, py: Python<'_>, value: &Bound<'_, PyAny>) -> PyResult<()> {
-        // Written apart and read back first: then the core can take it as a whole or not at all.
+        // Encode and decode it separately first, so that the core writes either all of it or none.
         let mut apart = resp::Encoder::new(Protocol::Resp3);
         write_value(&mut apart, value)?;
         let mut decoder = resp::Decoder::new(resp::Limits {
@@ -182,24 +191,26 @@ impl Encoder {
         }
     }
 
-    /// Takes out the bytes of the values that are complete. What was begun stays, and can be finished.
+    /// Removes and returns the bytes of the complete values. An unfinished value stays, and can still be finished.
     fn take<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         Ok(PyBytes::new(py, &self.core.lock(py)?.take()))
     }
 
-    /// Drops everything that was written, finished or not.
+    /// Discards everything that was written, including an unfinished value.
     fn clear(&self, py: Python<'_>) -> PyResult<()> {
         self.core.lock(py)?.clear();
         Ok(())
     }
 
-    /// Whether every value that was begun is finished.
+    /// Whether all aggregates and streams that were begun are finished.
     #[getter]
     fn is_complete(&self, py: Python<'_>) -> PyResult<bool> {
         Ok(self.core.lock(py)?.is_complete())
     }
 
-    /// Which protocol is written, 2 or 3. It may be set between values, as a server does after ``HELLO``; inside one that raises `EncodeError`.
+    /// The protocol version, 2 or 3.
+    ///
+    /// It may be set between values, as a server does after ``HELLO``. Setting it inside a value raises `EncodeError`.
     #[getter]
     fn protocol(&self, py: Python<'_>) -> PyResult<u8> {
         Ok(self.core.lock(py)?.protocol().number())
@@ -233,13 +244,16 @@ impl Encoder {
     }
 }
 
-/// The bytes of one Python value: `None`, `bool`, `int` (a big number beyond 64 bits), `float`, bytes-like and `str` (bulk
-/// strings), `list` and `tuple` (arrays), `set` and `frozenset`, `dict` and `Pairs` (maps), `Push`, `Verbatim`, `ReplyError` and
-/// `Attributed`, in each other as deep as they come.
+/// Encodes a Python value as a RESP reply. Containers may be nested to any depth.
 ///
-/// - `protocol`: 3 (default) or 2, with RESP2's forms of what it lacks. Raises `ValueError` for any other.
+/// It accepts `None`, `bool`, `int` (a big number beyond 64 bits), `float`, bytes-like and `str` (bulk strings), `list`
+/// and `tuple` (arrays), `set` and `frozenset`, `dict` and `Pairs` (maps), `Push`, `Verbatim`, `ReplyError` and
+/// `Attributed`.
 ///
-/// Raises `TypeError` for a value of any other type, and `EncodeError` for one that cannot be written, such as a `Push` in a list.
+/// - `protocol`: 3 (the default) or 2, which converts the RESP3 types as `Encoder` does. Raises `ValueError` for any
+///   other value.
+///
+/// Raises `TypeError` for any other type, and `EncodeError` for an invalid value, such as a `Push` inside a list.
 ///
 /// >>> from quorate.resp import encode
 /// >>> encode({"a": [1, None]})
@@ -259,7 +273,7 @@ fn protocol_of(number: u64) -> PyResult<Protocol> {
         .ok_or_else(|| PyValueError::new_err(format!("the protocol is 2 or 3, found {number}")))
 }
 
-/// Three characters of Latin-1 as the three bytes that they stand for.
+/// Converts a verbatim string's format from three Latin-1 characters to bytes.
 fn format_of(format: &str) -> PyResult<[u8; 3]> {
     let bytes: Option<Vec<u8>> = format
         .chars()
@@ -272,14 +286,14 @@ fn format_of(format: &str) -> PyResult<[u8; 3]> {
 
 /// A container that is being written.
 struct Open<'py> {
-    /// Its elements when it was met, so that the count in its header is right whatever becomes of it.
+    /// A copy of its elements, so that the count in its header stays correct if it is modified.
     items: Bound<'py, PyTuple>,
     next: usize,
-    /// The container itself, which must not stand in itself.
+    /// The container itself, to detect circular references.
     container: Bound<'py, PyAny>,
 }
 
-/// Writes a value and everything in it. Nothing recurses.
+/// Writes a value and its contents, without recursion.
 pub(crate) fn write_value(encoder: &mut resp::Encoder, value: &Bound<'_, PyAny>) -> PyResult<()> {
     let classes = Classes::get(value.py())?;
     let mut open: Vec<Open<'_>> = Vec::new();
@@ -313,7 +327,7 @@ pub(crate) fn write_value(encoder: &mut resp::Encoder, value: &Bound<'_, PyAny>)
     }
 }
 
-/// Writes a leaf, or the header of a container, whose elements are returned: of maps, keys and values in turn.
+/// Writes a scalar, or writes a container's header and returns its elements. A map's keys and values alternate.
 fn write_one<'py>(
     encoder: &mut resp::Encoder,
     classes: &Classes,
@@ -332,7 +346,7 @@ fn write_one<'py>(
     }
     if let Ok(value) = value.cast::<PyInt>() {
         let mut overflow = 0;
-        // SAFETY: an `int` or of a class made from it.
+        // SAFETY: `value` is a live instance of `int` or of a subclass.
         let small = unsafe { ffi::PyLong_AsLongLongAndOverflow(value.as_ptr(), &mut overflow) };
         return leaf(if overflow == 0 {
             encoder.integer(small)
@@ -399,7 +413,7 @@ fn write_one<'py>(
     Ok(Some(items))
 }
 
-/// The keys and values in turn of a `dict` or a `Pairs`, or `None` for anything else.
+/// Returns the alternating keys and values of a `dict` or a `Pairs`, or `None` for any other type.
 fn pairs_of<'py>(value: &Bound<'py, PyAny>, classes: &Classes) -> PyResult<Option<Bound<'py, PyTuple>>> {
     let py = value.py();
     let mut flat = Vec::new();
@@ -418,7 +432,7 @@ fn pairs_of<'py>(value: &Bound<'py, PyAny>, classes: &Classes) -> PyResult<Optio
     PyTuple::new(py, flat).map(Some)
 }
 
-/// An `int`, or its digits.
+/// An argument that is an `int` or its decimal digits.
 pub(crate) enum BigNumber<'a> {
     Digits(Data<'a>),
     Number(Vec<u8>),

@@ -1,4 +1,4 @@
-//! `quorate.compat.hiredis`: the reader that redis-py and others know.
+//! `quorate.compat.hiredis`: a replacement for hiredis-py, which redis-py and other clients use.
 
 use std::sync::OnceLock;
 
@@ -15,21 +15,23 @@ use super::text::Text;
 use crate::data::Data;
 use crate::lock::Lock;
 
-/// What `getmaxbuf` says unless it was set.
+/// The default result of `getmaxbuf`.
 const MAX_BUFFER: usize = 16 << 10;
 
-/// Reads replies as hiredis-py does.
+/// A reply parser with the interface and behavior of hiredis-py's ``Reader``.
 ///
-/// `protocolError` and `replyError` are called with a message: what the first makes is raised where the input stops being RESP, what the second makes
-/// stands for an error of the server's. With `encoding` strings are `str`, and `errors` is as in `bytes.decode`. `notEnoughData` is what `gets` returns
-/// while no reply is complete. With ``convertSetsToLists=False`` a set is a `set`, as with libvalkey-py.
+/// - `protocolError`: a callable that gets a message, and returns the exception to raise if the input is not RESP.
+/// - `replyError`: a callable that gets a message, and returns the object that represents an error reply.
+/// - `encoding`, `errors`: how strings are decoded to `str`, as in `bytes.decode`. By default they stay `bytes`.
+/// - `notEnoughData`: the value that `gets` returns while no reply is complete; `False` by default.
+/// - `convertSetsToLists`: if false, a set is returned as a `set`, as in libvalkey-py.
 #[pyclass(subclass, frozen, module = "quorate.compat.hiredis")]
 pub(crate) struct Reader {
     machine: Lock<Machine>,
     made_with: OnceLock<MadeWith>,
 }
 
-/// What a reader keeps of its caller's. It may refer back to the reader.
+/// The caller's objects that a reader holds. They may refer back to the reader.
 struct MadeWith {
     protocol_error: Py<PyAny>,
     reply_error: Py<PyAny>,
@@ -43,7 +45,7 @@ struct Machine {
     max_buffer: usize,
 }
 
-/// What `gets` returns while no reply is complete: `False` unless something is given, be it `None`.
+/// The `notEnoughData` argument. It distinguishes an explicit `None` from the default, `False`.
 struct NotEnough(Option<Py<PyAny>>);
 
 impl FromPyObject<'_, '_> for NotEnough {
@@ -58,7 +60,7 @@ impl FromPyObject<'_, '_> for NotEnough {
 
 #[pymethods]
 impl Reader {
-    /// What it is made with is told to `__init__`, so that subclasses may take arguments of their own.
+    /// Ignores its arguments and leaves them to `__init__`, so that subclasses may take their own.
     #[new]
     #[pyo3(signature = (*_args: "Any", **_kwargs: "Any"))]
     fn new(_args: &Bound<'_, PyTuple>, _kwargs: Option<&Bound<'_, PyDict>>) -> Self {
@@ -72,7 +74,7 @@ impl Reader {
         }
     }
 
-    #[expect(non_snake_case, reason = "so hiredis calls them")]
+    #[expect(non_snake_case, reason = "these are hiredis-py's names")]
     #[expect(clippy::too_many_arguments, reason = "the signature is that of libvalkey-py")]
     #[pyo3(signature = (protocolError=None, replyError=None, encoding=None, errors=None, notEnoughData=NotEnough(None), *, convertSetsToLists=true))]
     fn __init__(
@@ -112,7 +114,9 @@ impl Reader {
         Ok(())
     }
 
-    /// Takes in `len` bytes of `buf` from `off` on, by default all that is left.
+    /// Appends `len` bytes of `buf`, starting at the offset `off`, to the input. By default, it appends all of them.
+    ///
+    /// Raises `ValueError` if the range is outside `buf`.
     #[pyo3(signature = (buf, off=0, len=-1))]
     fn feed(&self, py: Python<'_>, buf: Data<'_>, off: isize, len: isize) -> PyResult<()> {
         let bytes = buf.as_slice();
@@ -131,8 +135,10 @@ impl Reader {
         Ok(())
     }
 
-    /// The next reply, or what `notEnoughData` was. With ``gets(False)`` its strings are `bytes`.
-    #[expect(non_snake_case, reason = "so hiredis calls it")]
+    /// Returns the next reply, or `notEnoughData` if none is complete. With ``gets(False)``, its strings are `bytes`.
+    ///
+    /// Raises the result of `protocolError` if the input is not RESP.
+    #[expect(non_snake_case, reason = "this is hiredis-py's name")]
     #[pyo3(signature = (shouldDecode=true))]
     fn gets<'py>(&self, py: Python<'py>, shouldDecode: bool) -> PyResult<Bound<'py, PyAny>> {
         let mut machine = self.machine.lock(py)?;
@@ -152,7 +158,9 @@ impl Reader {
         }
     }
 
-    /// Strings are made so from now on.
+    /// Sets the codec and the error handler for the strings of later replies. Without `encoding`, they are `bytes`.
+    ///
+    /// Raises `LookupError` if either is unknown.
     #[pyo3(signature = (encoding=None, errors=None))]
     fn set_encoding(&self, py: Python<'_>, encoding: Option<&str>, errors: Option<&str>) -> PyResult<()> {
         let text = Text::optional(py, encoding, errors)?;
@@ -160,22 +168,26 @@ impl Reader {
         Ok(())
     }
 
-    /// Whether something was fed that is in no reply yet.
+    /// Returns whether any bytes were fed and not yet returned as replies.
     fn has_data(&self, py: Python<'_>) -> PyResult<bool> {
         Ok(self.machine.lock(py)?.core.buffered() > 0)
     }
 
-    /// How many bytes were fed that are in no reply yet.
+    /// Returns the number of bytes that were fed and not yet returned as replies.
     fn len(&self, py: Python<'_>) -> PyResult<usize> {
         Ok(self.machine.lock(py)?.core.buffered())
     }
 
-    /// What `setmaxbuf` was told. Memory for large replies is given back by itself.
+    /// Returns the value set with `setmaxbuf`, or 16384. It has no effect: memory for large replies is freed
+    /// automatically.
     fn getmaxbuf(&self, py: Python<'_>) -> PyResult<usize> {
         Ok(self.machine.lock(py)?.max_buffer)
     }
 
-    /// Takes what hiredis takes: a number, or `None` for its default.
+    /// Sets the value that `getmaxbuf` returns, or resets it with `None`. For compatibility only; it has no other
+    /// effect.
+    ///
+    /// Raises `ValueError` if it is negative.
     #[pyo3(signature = (maxbuf))]
     fn setmaxbuf(&self, py: Python<'_>, maxbuf: Option<isize>) -> PyResult<()> {
         let max_buffer = maxbuf.map_or(Ok(MAX_BUFFER), usize::try_from);
@@ -190,7 +202,7 @@ impl Reader {
         };
         visit.call(&made_with.protocol_error)?;
         visit.call(&made_with.not_enough)?;
-        // For each reference: the builder has these two, too.
+        // Once per reference: the builder also holds these two.
         for shared in [&made_with.reply_error, &made_with.push] {
             visit.call(shared)?;
             visit.call(shared)?;
@@ -206,7 +218,7 @@ impl Reader {
     }
 }
 
-/// The bytes of a command: a `tuple` of its name and arguments.
+/// Encodes a command, given as a `tuple` of its name and arguments. Raises `TypeError` for an unsupported argument.
 #[pyfunction]
 #[pyo3(signature = (cmd: "tuple[Any, ...]"))]
 pub(crate) fn pack_command<'py>(cmd: &Bound<'py, PyTuple>) -> PyResult<Bound<'py, PyBytes>> {

@@ -1,4 +1,4 @@
-//! `quorate.resp`: the codec.
+//! `quorate.resp`: the RESP codec.
 
 mod build;
 mod cache;

@@ -1,18 +1,18 @@
-//! Integers of any size as decimal digits, and back.
+//! Converts integers of any size to and from decimal digits.
 //!
-//! CPython itself refuses to convert more than 4,300 digits, since its time grows with their square. Here long numbers are
-//! split in halves, so that the time is that of its multiplication and division.
+//! CPython refuses to convert more than 4,300 digits, because its algorithm is quadratic. This module splits long
+//! numbers in halves, so the cost is that of CPython's multiplication and division.
 
 use pyo3::ffi;
 use pyo3::prelude::*;
 use pyo3::types::PyInt;
 
-/// Numbers of no more digits are converted at once. No interpreter can be set to refuse as few.
+/// The maximum number of digits to convert directly. CPython's limit cannot be set this low.
 const SHORT: usize = 512;
-/// No number of as many bits has more than [`SHORT`] digits.
+/// A number with at most this many bits has at most [`SHORT`] digits.
 const SHORT_BITS: usize = 1_700;
 
-/// The `int` that decimal digits with an optional sign stand for.
+/// Parses decimal digits with an optional sign as an `int`.
 pub(super) fn from_digits<'py>(py: Python<'py>, digits: &[u8]) -> PyResult<Bound<'py, PyAny>> {
     match digits {
         [b'-', digits @ ..] => natural(py, digits)?.neg(),
@@ -24,7 +24,7 @@ fn natural<'py>(py: Python<'py>, digits: &[u8]) -> PyResult<Bound<'py, PyAny>> {
     if digits.len() <= SHORT {
         let mut text = [0; SHORT + 1];
         text[..digits.len()].copy_from_slice(digits);
-        // SAFETY: the text ends with a NUL; a new reference or an error comes back.
+        // SAFETY: `text` is NUL-terminated, and the call returns a new reference or NULL.
         return unsafe {
             Bound::from_owned_ptr_or_err(
                 py,
@@ -38,11 +38,11 @@ fn natural<'py>(py: Python<'py>, digits: &[u8]) -> PyResult<Bound<'py, PyAny>> {
         .add(natural(py, low)?)
 }
 
-/// The decimal digits of an `int`, with a `-` if it is negative.
+/// Returns the decimal digits of an `int`, with a `-` if it is negative.
 pub(super) fn to_digits(number: &Bound<'_, PyInt>) -> PyResult<Vec<u8>> {
     let py = number.py();
     let mut digits = Vec::new();
-    // A class made from `int` may compute as it likes; its number is what counts.
+    // Convert to an exact `int`, because a subclass may override arithmetic.
     let mut rest = py.get_type::<PyInt>().call1((number,))?;
     if rest.lt(0)? {
         digits.push(b'-');
@@ -52,7 +52,7 @@ pub(super) fn to_digits(number: &Bound<'_, PyInt>) -> PyResult<Vec<u8>> {
     Ok(digits)
 }
 
-/// Appends the digits of a number that is not negative, with zeros before them up to `width`.
+/// Appends the digits of a non-negative number, padded with leading zeros to `width`.
 fn push_natural(number: &Bound<'_, PyAny>, width: usize, digits: &mut Vec<u8>) -> PyResult<()> {
     let bits: usize = number.call_method0("bit_length")?.extract()?;
     if bits <= SHORT_BITS {
@@ -62,7 +62,7 @@ fn push_natural(number: &Bound<'_, PyAny>, width: usize, digits: &mut Vec<u8>) -
         digits.extend_from_slice(text.as_bytes());
         return Ok(());
     }
-    // A little less than half of its digits: each is 3.3 bits.
+    // Slightly less than half of its digits, at 3.3 bits each.
     let low_width = bits / 7;
     let parts = number.divmod(power_of_ten(number.py(), low_width)?)?;
     push_natural(&parts.get_item(0)?, width.saturating_sub(low_width), digits)?;

@@ -1,4 +1,4 @@
-//! `quorate.resp.RequestDecoder` and `split_inline`: what a client sends.
+//! `quorate.resp.RequestDecoder` and `split_inline`: the decoding of clients' requests.
 
 use pyo3::exceptions::PyStopIteration;
 use pyo3::inspect::PyStaticExpr;
@@ -13,11 +13,11 @@ use crate::data::{Data, comes_out};
 use crate::error;
 use crate::lock::{Lock, Locked};
 
-/// Decodes what clients send, as a Redis server does: arrays of strings, and lines of text with Redis's quoting rules.
+/// An incremental decoder of clients' requests, as in a Redis server: arrays of bulk strings, and inline commands.
 ///
-/// Empty requests are skipped. Iterating it yields the requests that are complete.
+/// Inline commands follow Redis's quoting rules. Empty requests are skipped. Iterating yields the complete requests.
 ///
-/// - `limits`: how much one request may be, a `RequestLimits`. Default: its defaults.
+/// - `limits`: the size limits for one request, or `None` for the default `RequestLimits`.
 ///
 /// >>> from quorate.resp import RequestDecoder
 /// >>> decoder = RequestDecoder()
@@ -50,15 +50,18 @@ impl RequestDecoder {
         })
     }
 
-    /// Takes in a copy of `data`: what arrived, in pieces of any size. A `str` counts as its UTF-8.
+    /// Appends a copy of `data` to the input. It may be a chunk of any size. A `str` is encoded as UTF-8.
     ///
-    /// After a `RequestError` it is dropped, until `reset`. Raises `BufferError` while a buffer from `reserve` is in use.
+    /// After a `RequestError`, input is discarded until `reset`. Raises `BufferError` while a buffer from `reserve` is
+    /// in use.
     fn feed(&self, py: Python<'_>, data: Data<'_>) -> PyResult<()> {
         self.machine(py)?.core.feed(data.as_slice());
         Ok(())
     }
 
-    /// Lends a writable buffer of `n` bytes or more, as `Decoder.reserve` does.
+    /// Returns a writable buffer of at least `n` bytes, so that a socket can be read without an intermediate copy.
+    ///
+    /// Call `commit` afterwards. `Decoder.reserve` has the details.
     fn reserve<'py>(slf: &Bound<'py, Self>, n: usize) -> PyResult<Bound<'py, PyMemoryView>> {
         let mut machine = slf.get().machine.lock(slf.py())?;
         tail::check_size(n)?;
@@ -71,16 +74,19 @@ impl RequestDecoder {
         Ok(view)
     }
 
-    /// Takes in the first `n` bytes of the buffer that `reserve` lent, and releases it, as `Decoder.commit` does.
+    /// Adds the first `n` bytes of the buffer from `reserve` to the input, and releases the buffer.
+    ///
+    /// Raises `CommitError` if `n` exceeds the buffer's size, and `BufferError` if another view of the buffer is in
+    /// use.
     fn commit(&self, py: Python<'_>, n: usize) -> PyResult<()> {
         let mut machine = self.machine.lock(py)?;
         let machine = &mut *machine;
         Loan::commit(&mut machine.loan, py, n, || machine.core.commit(n))
     }
 
-    /// The next `Request`, or `NEED_MORE`, which is false, when none is complete.
+    /// Returns the next `Request`, or the falsy `NEED_MORE` if none is complete.
     ///
-    /// Raises `RequestError` where the input is not a request or goes past a limit, at every call until `reset`.
+    /// Raises `RequestError` if the input is not a request or exceeds a limit, and again at every call until `reset`.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
         match self.machine(py)?.poll(py)? {
             Some(request) => Ok(request),
@@ -88,9 +94,10 @@ impl RequestDecoder {
         }
     }
 
-    /// Every request that is complete, in order, in a list that may be empty.
+    /// Returns a list of all complete requests, in order.
     ///
-    /// Raises as `poll` does, but only when no request precedes what is wrong; else the next call does.
+    /// Raises `RequestError` like `poll`. If valid requests precede the error, it returns those, and the next call
+    /// raises.
     fn poll_all<'py>(&self, py: Python<'py>) -> PyResult<Requests<'py>> {
         let mut machine = self.machine(py)?;
         let requests = PyList::empty(py);
@@ -103,7 +110,7 @@ impl RequestDecoder {
         }
     }
 
-    /// The decoder itself: iterating it yields the requests that are complete.
+    /// Returns the decoder itself. Iterating over it yields the complete requests.
     fn __iter__(slf: PyRef<'_, Self>) -> PyRef<'_, Self> {
         slf
     }
@@ -115,7 +122,7 @@ impl RequestDecoder {
         }
     }
 
-    /// Forgets all input and any error, as for a new connection. Offsets count from 0 again.
+    /// Discards all input and any error, as for a new connection. Offsets start at 0 again.
     ///
     /// Raises `BufferError` while a buffer from `reserve` is in use.
     fn reset(&self, py: Python<'_>) -> PyResult<()> {
@@ -123,7 +130,8 @@ impl RequestDecoder {
         Ok(())
     }
 
-    /// Whether the client may send what it likes; before that, little. Set it when the client has authenticated.
+    /// Whether the client has authenticated. Until you set this, much smaller limits apply to its requests, as in
+    /// Redis.
     #[getter]
     fn authenticated(&self, py: Python<'_>) -> PyResult<bool> {
         Ok(self.machine.lock(py)?.core.limits().authenticated)
@@ -135,37 +143,38 @@ impl RequestDecoder {
         Ok(())
     }
 
-    /// The least number of further bytes that could finish the next part of a request: at least 1, and 0 after an error.
+    /// The minimum number of further bytes needed to finish the next part of a request: at least 1, or 0 after an
+    /// error.
     #[getter]
     fn needed(&self, py: Python<'_>) -> PyResult<usize> {
         Ok(self.machine.lock(py)?.core.needed())
     }
 
-    /// How many bytes were fed and are not yet given out as requests.
+    /// The number of bytes that were fed and not yet returned as requests.
     #[getter]
     fn buffered(&self, py: Python<'_>) -> PyResult<usize> {
         Ok(self.machine.lock(py)?.core.buffered())
     }
 
-    /// How many bytes were given out as requests since the decoder was made or reset.
+    /// The number of bytes that were returned as requests since the decoder was created or reset.
     #[getter]
     fn offset(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.machine.lock(py)?.core.offset())
     }
 
-    /// The `RequestError` that every poll raises, or `None` while there is none.
+    /// The `RequestError` that every poll raises until `reset`, or `None` if there is none.
     #[getter]
     fn error<'py>(&self, py: Python<'py>) -> PyResult<Option<RequestFailure<'py>>> {
         let error = self.machine.lock(py)?.core.error().cloned();
         Ok(error.map(|error| RequestFailure(error::request(&error).into_value(py).into_bound(py).into_any())))
     }
 
-    /// A hash of all that the decoder knows, the same on every platform and in every language.
+    /// Returns a 64-bit hash of the decoder's state, which is the same on every platform and in every language.
     fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.machine(py)?.core.state_hash())
     }
 
-    /// What the decoder was made with.
+    /// The `RequestLimits` that the decoder was created with.
     #[getter]
     fn limits<'py>(&self, py: Python<'py>) -> RequestLimits<'py> {
         RequestLimits::of(&self.limits, py)
@@ -182,7 +191,7 @@ impl RequestDecoder {
 }
 
 impl RequestDecoder {
-    /// The machine, for calls that move input.
+    /// Locks the machine for a call that moves input.
     ///
     /// # Errors
     /// `BufferError` while a buffer from `reserve` is in use.
@@ -213,10 +222,10 @@ impl Machine {
     }
 }
 
-/// The arguments of a line of text, split as a Redis server and redis-cli split it: at white space, with ``"\x00\n"`` and
-/// ``'...'`` quoted.
+/// Splits a line into arguments as a Redis server and redis-cli do: at white space, except inside quotes.
 ///
-/// Raises `UnbalancedQuotes` if a quote is not closed, or if something follows a closing one.
+/// Double quotes support escapes, as in ``"\x00\n"``; single quotes do not. Raises `UnbalancedQuotes` if a quote is not
+/// closed, or if a closing quote is not followed by white space.
 ///
 /// >>> from quorate.resp import split_inline
 /// >>> split_inline(r'set "a\x62c" hello')

@@ -12,7 +12,7 @@ use quorate::resp;
 
 use crate::error;
 
-/// What a decoder knows of the memory that it has lent. While any of it is in use, the decoder touches none of its input.
+/// A decoder's record of the memory that it has lent. While that is in use, the decoder does not touch its input.
 pub(super) struct Loan {
     uses: Arc<Uses>,
     view: Py<PyWeakrefReference>,
@@ -20,8 +20,8 @@ pub(super) struct Loan {
 }
 
 impl Loan {
-    /// Lends `memory`, which stays where it is until the loan is over because its owner asks [`Loan::end`] or
-    /// [`Loan::check_over`] before it does anything else with it.
+    /// Lends `memory` as a `memoryview`. The memory stays valid for the whole loan, because its owner calls
+    /// [`Loan::end`] or [`Loan::check_over`] before any other use of it.
     pub(super) fn new<'py>(owner: Bound<'py, PyAny>, memory: &mut [u8]) -> PyResult<(Self, Bound<'py, PyMemoryView>)> {
         let py = owner.py();
         let uses = Arc::new(Uses(AtomicIsize::new(0)));
@@ -37,17 +37,17 @@ impl Loan {
         let view = PyMemoryView::from(&tail)?;
         let loan = Self {
             uses,
-            // Not a strong reference: the view keeps its owner alive, and the owner keeps this.
+            // A strong reference would form a cycle: the view keeps its owner alive, and the owner holds this loan.
             view: PyWeakrefReference::new(&view)?.unbind(),
             length: memory.len(),
         };
         Ok((loan, view))
     }
 
-    /// Ends a loan that nobody uses any more.
+    /// Ends the loan if no view uses it.
     ///
     /// # Errors
-    /// `BufferError` while someone does.
+    /// `BufferError` if one does.
     #[inline]
     pub(super) fn check_over(loan: &mut Option<Self>) -> PyResult<()> {
         if let Some(lent) = loan {
@@ -59,10 +59,11 @@ impl Loan {
         Ok(())
     }
 
-    /// Ends the loan and has `commit` take in the first `n` bytes of it.
+    /// Ends the loan, and calls `commit` to add its first `n` bytes to the input.
     ///
     /// # Errors
-    /// `CommitError` if `n` is more than was lent, `BufferError` if another view of the memory is in use; the loan goes on.
+    /// `CommitError` if `n` exceeds the loan, `BufferError` if another view of the memory is in use. The loan
+    /// continues.
     pub(super) fn commit(
         loan: &mut Option<Self>,
         py: Python<'_>,
@@ -81,10 +82,10 @@ impl Loan {
         Ok(())
     }
 
-    /// Releases the view that was given out, so that the memory cannot be written to any more.
+    /// Releases the lent view, so that the memory can no longer be written.
     ///
     /// # Errors
-    /// `BufferError` if someone else uses it: another view made from that one, or a call that is writing to it.
+    /// `BufferError` if the memory is still in use, by a view derived from that one or by a call that is writing to it.
     pub(super) fn end(&self, py: Python<'_>) -> PyResult<()> {
         if let Some(view) = self.view.bind(py).upgrade() {
             view.call_method0(intern!(py, "release"))?;
@@ -93,13 +94,13 @@ impl Loan {
     }
 }
 
-/// The `BufferError` of a call that would move memory that is lent.
+/// Returns the `BufferError` for a call that would move lent memory.
 #[cold]
 fn in_use() -> PyErr {
     PyBufferError::new_err("the buffer from reserve() is still in use: commit() or release it first")
 }
 
-/// How many views use a memory, or -1 once it may not be used any more.
+/// The number of views that use the memory, or -1 once the loan has ended.
 struct Uses(AtomicIsize);
 
 impl Uses {
@@ -122,7 +123,7 @@ impl Uses {
     }
 }
 
-/// What a view is a view of.
+/// The object that exports the lent memory to a `memoryview`.
 #[pyclass(frozen, module = "quorate.resp", name = "_Tail")]
 struct Tail {
     start: Start,
@@ -134,9 +135,9 @@ struct Tail {
 
 struct Start(*mut u8);
 
-// SAFETY: `Tail` only hands the pointer to the buffer protocol, whose users answer for their own threads.
+// SAFETY: `Tail` only passes the pointer to the buffer protocol, whose users synchronize their own accesses.
 unsafe impl Send for Start {}
-// SAFETY: likewise.
+// SAFETY: `Tail` never changes or dereferences the pointer.
 unsafe impl Sync for Start {}
 
 #[pymethods]
@@ -148,8 +149,8 @@ impl Tail {
                 "the buffer from reserve() was committed or given up",
             ));
         }
-        // SAFETY: the memory is valid for `length` bytes: its owner lives as long as `slf`, which the view holds, and leaves
-        // it alone while `uses` is not closed.
+        // SAFETY: the memory is valid for `length` bytes. Its owner lives as long as `slf`, which the view holds, and
+        // does not touch it until `uses` is closed.
         let filled = unsafe {
             ffi::PyBuffer_FillInfo(
                 view,
@@ -177,7 +178,7 @@ impl Tail {
     }
 }
 
-/// Refuses a size that memory cannot be had for, which would otherwise end the process.
+/// Rejects a size that cannot be allocated, which would otherwise abort the process.
 ///
 /// # Errors
 /// `MemoryError`.

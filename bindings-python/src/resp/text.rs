@@ -1,4 +1,4 @@
-//! How strings become `str`.
+//! Decodes byte strings to `str`.
 
 use std::ffi::{CStr, CString, c_char};
 
@@ -18,10 +18,10 @@ enum Codec {
 }
 
 impl Text {
-    /// Looks both names up.
+    /// Looks up the codec and the error handler.
     ///
     /// # Errors
-    /// `LookupError` for an unknown codec, one that gives no text, or an unknown error handler.
+    /// `LookupError` for an unknown codec, one that is not a text encoding, or an unknown error handler.
     pub(super) fn new(py: Python<'_>, encoding: &str, errors: &str) -> PyResult<Self> {
         let codecs = py.import("codecs")?;
         let codec = codecs.call_method1(intern!(py, "lookup"), (encoding,))?;
@@ -41,10 +41,11 @@ impl Text {
         })
     }
 
-    /// The same where there may be no encoding. The error handler is looked up all the same; it is ``"strict"`` if none is named.
+    /// Like [`new`](Self::new), but returns `None` without an encoding. It still checks the error handler, which
+    /// defaults to `"strict"`.
     ///
     /// # Errors
-    /// As of [`new`](Self::new).
+    /// Those of [`new`](Self::new).
     pub(super) fn optional(py: Python<'_>, encoding: Option<&str>, errors: Option<&str>) -> PyResult<Option<Self>> {
         let errors = errors.unwrap_or("strict");
         match encoding {
@@ -53,14 +54,14 @@ impl Text {
         }
     }
 
-    /// A new `str`, or null with an exception set.
+    /// Returns a new `str`, or null with an exception set.
     #[inline]
     pub(super) fn decode(&self, _: Python<'_>, bytes: &[u8]) -> *mut ffi::PyObject {
         let (start, length) = (bytes.as_ptr().cast(), bytes.len() as ffi::Py_ssize_t);
-        // SAFETY: `start` has `length` bytes, and the names end with a NUL.
+        // SAFETY: `start` points to `length` bytes, and the names are NUL-terminated.
         unsafe {
             match &self.codec {
-                // CPython's decoder copies ASCII eight bytes at a time before it looks further.
+                // CPython's decoder has a fast path that copies ASCII eight bytes at a time.
                 Codec::Utf8 => ffi::PyUnicode_DecodeUTF8(start, length, self.errors.as_ptr()),
                 Codec::Other(name) => ffi::PyUnicode_Decode(start, length, name.as_ptr(), self.errors.as_ptr()),
             }
@@ -80,18 +81,18 @@ fn c_string(name: &str) -> PyResult<CString> {
     CString::new(name).map_err(|_| PyValueError::new_err("embedded null character"))
 }
 
-/// A new `str` of bytes that are most often UTF-8; others stand as lone surrogates, so that nothing is lost (PEP 383).
+/// Decodes UTF-8 to a new `str`. Invalid bytes become lone surrogates, so nothing is lost (PEP 383).
 pub(super) fn escaped(py: Python<'_>, bytes: &[u8]) -> *mut ffi::PyObject {
     utf8(py, bytes, c"surrogateescape")
 }
 
-/// The same with U+FFFD for what is not UTF-8.
+/// Decodes UTF-8 to a new `str`. Invalid bytes become U+FFFD.
 pub(super) fn replaced(py: Python<'_>, bytes: &[u8]) -> *mut ffi::PyObject {
     utf8(py, bytes, c"replace")
 }
 
 fn utf8(_: Python<'_>, bytes: &[u8], errors: &CStr) -> *mut ffi::PyObject {
-    // SAFETY: as in `decode`.
+    // SAFETY: the pointer and length are those of `bytes`, and `errors` is NUL-terminated.
     unsafe {
         ffi::PyUnicode_DecodeUTF8(
             bytes.as_ptr().cast::<c_char>(),

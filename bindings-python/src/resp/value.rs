@@ -1,4 +1,4 @@
-//! Whole replies between Python and the core: as `quorate.resp` or another client library made them, and as the core has them.
+//! Converts complete replies between the core's `Value` and the objects of `quorate.resp` or another client library.
 
 use pyo3::prelude::*;
 use pyo3::types::{PyBool, PyBytes, PyDict, PyFloat, PyInt, PyList, PyString, PyTuple};
@@ -12,11 +12,11 @@ use super::encoder::write_value;
 use super::text::{self, Text};
 use crate::error;
 
-/// What is this deep at the most, and of the plain types alone, is converted as it stands. All else goes through the codec, which
-/// knows every type and needs no stack.
+/// The maximum depth to which values of plain types are converted directly. Everything else goes through the codec,
+/// which supports all types and does not recurse.
 const SHALLOW: u32 = 16;
 
-/// A value as the core has it. Strings come as bulk strings.
+/// Converts a Python object to the core's value. Strings become bulk strings.
 pub(crate) fn to_core(object: &Bound<'_, PyAny>) -> PyResult<Value> {
     if let Some(value) = plain(object, SHALLOW)? {
         return Ok(value);
@@ -32,14 +32,15 @@ pub(crate) fn to_core(object: &Bound<'_, PyAny>) -> PyResult<Value> {
     }
 }
 
-/// Types are asked for exactly: what is made from them (`Push`, `Verbatim`) is something else.
+/// Converts plain types directly, or returns `None`. It checks exact types, because subclasses such as `Push` and
+/// `Verbatim` are different RESP types.
 fn plain(object: &Bound<'_, PyAny>, depth: u32) -> PyResult<Option<Value>> {
     if let Ok(bytes) = object.cast_exact::<PyBytes>() {
         return Ok(Some(Value::bulk(bytes.as_bytes())));
     }
     if let Ok(number) = object.cast_exact::<PyInt>() {
         let mut overflow = 0;
-        // SAFETY: an `int`.
+        // SAFETY: `number` is a live `int`.
         let small = unsafe { ffi::PyLong_AsLongLongAndOverflow(number.as_ptr(), &mut overflow) };
         return Ok((overflow == 0).then_some(Value::Integer(small)));
     }
@@ -88,7 +89,7 @@ fn items<'py>(length: usize, objects: impl Iterator<Item = Bound<'py, PyAny>>, d
     Ok(Some(Value::Array(values.into())))
 }
 
-/// Settings of a `Decoder` that say what replies become.
+/// The settings of a `Decoder` that determine the Python types of replies.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Settings {
     pub(crate) encoding: Option<String>,
@@ -110,7 +111,7 @@ impl Settings {
     }
 }
 
-/// Gives out replies as a `Decoder` with those settings does.
+/// Converts replies to Python as a `Decoder` with the given settings does.
 pub(crate) struct Replies {
     settings: Settings,
     text: Option<Text>,
@@ -141,22 +142,24 @@ impl Replies {
         &self.settings
     }
 
-    /// A reply that was polled alone, straight from its tape.
+    /// Converts a reply that was polled on its own, directly from its tape.
     ///
     /// # Errors
-    /// As [`give`](Self::give).
+    /// Those of [`give`](Self::give).
     pub(crate) fn read<'py>(&mut self, py: Python<'py>, reply: &resp::View<'_>) -> PyResult<Bound<'py, PyAny>> {
         first(py, &reply.batch(), &mut self.builder)
     }
 
-    /// A string.
+    /// Converts a string.
     ///
     /// # Errors
-    /// As [`give`](Self::give).
+    /// Those of [`give`](Self::give).
     pub(crate) fn text<'py>(&self, py: Python<'py>, bytes: &[u8]) -> PyResult<Bound<'py, PyAny>> {
         string(py, bytes, self.text.as_ref())
     }
 
+    /// Converts a value.
+    ///
     /// # Errors
     /// `UnicodeDecodeError`, if the error handler raises it.
     pub(crate) fn give<'py>(&mut self, py: Python<'py>, value: &Value) -> PyResult<Bound<'py, PyAny>> {
@@ -167,7 +170,7 @@ impl Replies {
     }
 }
 
-/// A value as a `Decoder` without settings gives it.
+/// Converts a value as a `Decoder` with default settings does.
 pub(crate) fn to_python<'py>(py: Python<'py>, value: &Value) -> PyResult<Bound<'py, PyAny>> {
     match is_plain(value, SHALLOW) {
         true => object(py, value, None),
@@ -184,7 +187,7 @@ fn through_the_codec<'py>(py: Python<'py>, value: &Value, builder: &mut Builder)
     first(py, &batch, builder)
 }
 
-/// The first reply of a batch.
+/// Builds the first reply of a batch.
 fn first<'py>(py: Python<'py>, batch: &resp::Batch<'_>, builder: &mut Builder) -> PyResult<Bound<'py, PyAny>> {
     let source = Source::of(batch, true);
     builder.build(py, source, &mut 0)
@@ -208,7 +211,7 @@ fn object<'py>(py: Python<'py>, value: &Value, text: Option<&Text>) -> PyResult<
         Value::Boolean(value) => value.into_bound_py_any(py),
         Value::Double(value) => value.into_bound_py_any(py),
         Value::SimpleError(message) | Value::BulkError(message) => {
-            // SAFETY: a new reference, or null with an exception set.
+            // SAFETY: `escaped` returns a new reference, or null with an exception set.
             let message = unsafe { Bound::from_owned_ptr_or_err(py, text::escaped(py, message))? };
             Classes::get(py)?.reply_error.bind(py).call1((message,))
         }
@@ -222,7 +225,7 @@ fn object<'py>(py: Python<'py>, value: &Value, text: Option<&Text>) -> PyResult<
 
 fn string<'py>(py: Python<'py>, bytes: &[u8], text: Option<&Text>) -> PyResult<Bound<'py, PyAny>> {
     match text {
-        // SAFETY: a new reference, or null with an exception set.
+        // SAFETY: `decode` returns a new reference, or null with an exception set.
         Some(text) => unsafe { Bound::from_owned_ptr_or_err(py, text.decode(py, bytes)) },
         None => Ok(PyBytes::new(py, bytes).into_any()),
     }

@@ -1,4 +1,4 @@
-//! `quorate.revision.client`: what clients of etcd do.
+//! `quorate.revision.client`: etcd's client recipes, such as sessions, locks, elections and watches.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -25,17 +25,21 @@ comes_out!(
     type_hint_identifier!("quorate._revision", "ClientOutput")
 );
 
-/// A client of etcd, whichever it is: all are driven alike. See the module.
+/// The base class of the etcd client recipes, such as `Session` and `Mutex`. They do no IO, and are all driven alike.
 ///
-/// A session that was given to a lock or a candidate is a part of it: then two objects drive one machine.
+/// The documentation of `quorate.revision.client` explains how. All times, such as `now`, are milliseconds of a
+/// monotonic clock. A `Session` that is passed to a `Mutex` or an `Election` becomes part of it: both objects then
+/// drive the same state machine.
 #[pyclass(frozen, subclass, module = "quorate.revision.client")]
 pub(crate) struct Client(Arc<Lock<client::Client>>);
 
 #[pymethods]
 impl Client {
-    /// The answer to a `Call`: the JSON that etcd's gateway answered with, whatever the HTTP status was; `None` if there is none, because the
-    /// connection failed or time ran out. An answer that came too late is passed over. Raises `RevisionError` (``invalid_message``) for what is
-    /// no answer of the gateway: `None` is to be said then.
+    /// Handles the response to the `Call` with this `id`. The response to a superseded call is ignored.
+    ///
+    /// `body` is the JSON from etcd's gateway, whatever the HTTP status, or `None` if the connection failed or timed
+    /// out. Raises `RevisionError` (code ``invalid_message``) if it is not a gateway response; call this again with
+    /// `None` then.
     #[pyo3(signature = (id, body, *, now))]
     fn answer(&self, py: Python<'_>, id: u64, body: Option<Data<'_>>, now: u64) -> PyResult<()> {
         let mut client = self.0.lock(py)?;
@@ -50,47 +54,49 @@ impl Client {
         Ok(())
     }
 
-    /// News of the watch that was asked for last: a line of the gateway's stream, or a `WatchResponse`. Raises `RevisionError`
-    /// (``invalid_message``) for what is none: the watch is lost then.
+    /// Handles a response on the stream of the latest `Watch`: a JSON line from the gateway, or a `WatchResponse`.
+    ///
+    /// Raises `RevisionError` (code ``invalid_message``) if the line is not a watch response; call `watch_lost` then.
     #[pyo3(signature = (news, *, now))]
     fn watched(&self, py: Python<'_>, news: News, now: u64) -> PyResult<()> {
         self.0.lock(py)?.watched(&news.0, now);
         Ok(())
     }
 
-    /// The stream of the watch is lost, or could not be made.
+    /// Call this when the watch stream breaks or cannot be opened.
     #[pyo3(signature = (*, now))]
     fn watch_lost(&self, py: Python<'_>, now: u64) -> PyResult<()> {
         self.0.lock(py)?.watch_lost(now);
         Ok(())
     }
 
-    /// The clock reads ``now``: milliseconds of any clock that does not go back.
+    /// Runs the timers that are due at `now`, in milliseconds of a monotonic clock. Call this at `next_tick_ms`.
     fn tick(&self, py: Python<'_>, now: u64) -> PyResult<()> {
         self.0.lock(py)?.tick(now);
         Ok(())
     }
 
-    /// When `tick` has something to do next, or `None` while there is nothing.
+    /// The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
     #[getter]
     fn next_tick_ms(&self, py: Python<'_>) -> PyResult<Option<u64>> {
         Ok(self.0.lock(py)?.next_tick_ms())
     }
 
-    /// Whether requests wait for a new token: the last one was refused because its own is not valid any more. Get one from
-    /// ``/v3/auth/authenticate``; they are sent again by themselves.
+    /// Whether the last request was rejected for a missing or invalid auth token.
+    ///
+    /// Get a new token from ``/v3/auth/authenticate``. The request is retried automatically.
     #[getter]
     fn needs_token(&self, py: Python<'_>) -> PyResult<bool> {
         Ok(self.0.lock(py)?.needs_token())
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Option<ClientOutput<'py>>> {
         let output = self.0.lock(py)?.poll();
         output.map(|output| output_of(py, output)).transpose()
     }
 
-    /// All that there is to do, in order: one call for a loop of them.
+    /// Returns all pending outputs in order, like calling `poll` until it returns `None`.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<Vec<ClientOutput<'py>>> {
         let mut client = self.0.lock(py)?;
         std::iter::from_fn(|| client.poll())
@@ -98,24 +104,29 @@ impl Client {
             .collect()
     }
 
-    /// All that it knows, as bytes: for moving, showing and branching it. It is what a pickled one is, and later versions read it.
+    /// Returns the client's state as bytes, for `from_state`. Pickling uses the same bytes.
+    ///
+    /// Use it to move, inspect or branch a running client.
     fn state<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         let client = self.0.lock(py)?;
         Ok(state::write(py, &*client))
     }
 
-    /// Makes one that goes on where the one that gave ``state`` was, of the same class. Raises `RevisionError` (``invalid_state``).
+    /// Restores a client from the bytes that `state` returned, as an instance of its original class.
+    ///
+    /// The bytes may come from this release or an earlier one. Raises `RevisionError` (code ``invalid_state``) if they
+    /// are not a valid state.
     #[staticmethod]
     fn from_state<'py>(py: Python<'py>, state: Bytes<'_>) -> PyResult<AnyClient<'py>> {
         object(py, state::read_revision(&state)?).map(AnyClient)
     }
 
-    /// A hash of everything that it knows, the same on every platform and in every language.
+    /// Returns a 64-bit hash of the client's state, which is the same on every platform and in every language.
     fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.state_hash())
     }
 
-    /// One in the same state, which goes its own way from here.
+    /// Returns an independent copy in the same state.
     fn __copy__<'py>(&self, py: Python<'py>) -> PyResult<AnyClient<'py>> {
         let client = self.0.lock(py)?.clone();
         object(py, client).map(AnyClient)
@@ -132,11 +143,11 @@ impl Client {
     }
 }
 
-/// A client as an object of its own class.
+/// An instance of any subclass of `Client`.
 pub(crate) struct AnyClient<'py>(Bound<'py, PyAny>);
 comes_out!(AnyClient, PyAny, type_hint_identifier!("typing", "Any"));
 
-/// News as text or as a message.
+/// An argument that is a watch response, as JSON or as a `WatchResponse`.
 pub(crate) struct News(WatchResponse);
 
 impl FromPyObject<'_, '_> for News {
@@ -214,7 +225,7 @@ macro_rules! clients {
             }
         )+
 
-        /// The client as an object of its class.
+        /// Wraps a client in an instance of the matching subclass.
         fn object<'py>(py: Python<'py>, client: client::Client) -> PyResult<Bound<'py, PyAny>> {
             match &client {
                 $(client::Client::$name(_) => Bound::new(py, new($name, client)).map(Bound::into_any),)+
@@ -224,14 +235,14 @@ macro_rules! clients {
     };
 }
 
-/// How a class finds its own in the client that it is.
+/// Maps a subclass of `Client` to its core type, and finds that in the shared machine.
 pub(super) trait Of: PyClass<BaseType = Client, Frozen = pyo3::pyclass::boolean_struct::True> {
     type Core;
 
     fn of(client: &mut client::Client) -> Option<&mut Self::Core>;
 }
 
-/// What may be a part of another client.
+/// A recipe that another client may own. Only a session can be owned.
 trait Part: Sized {
     fn of(_: &mut client::Client) -> Option<&mut Self> {
         None
@@ -253,22 +264,28 @@ impl Part for client::WatchTracker {}
 impl Part for client::WatchCache {}
 
 clients! {
-    /// A lease of one's own, which is kept alive three times in its life. It says `Started`, and in the end `Ended`, or `Failed` if the server refused
-    /// it. It ends for its holder before it can end for the server.
+    /// An etcd lease that is kept alive, with three keep-alives per TTL.
     ///
-    /// ``ttl_s`` is how many seconds the lease lasts when it is not kept alive; ``lease`` its number, 0 to have one chosen; ``margin_ms`` how long before
-    /// it can end its holder must think it lost: more than clocks drift in that time, and than it takes to stop what the holder does.
+    /// It emits `Started` when it has the lease, and finishes with `Ended`, or with `Failed` if the server rejects it.
+    /// It always ends for its holder before the lease can expire on the server.
+    ///
+    /// - `ttl_s`: the lease's TTL in seconds.
+    /// - `lease`: the lease ID to request, or 0 to let the server choose.
+    /// - `margin_ms`: how many milliseconds before its possible expiry the lease counts as lost. It must cover clock
+    ///   drift and the time that the holder needs to stop.
     Session;
-    /// A lock over a name, held by a lease. It says `Held`, `Released` or `Failed`.
+    /// A named distributed lock, which is held through a lease. It emits `Held`, `Released` or `Failed`.
     ///
-    /// Give it a `Session`, and that is a part of the lock: it is begun and ended with it, kept alive by the same loop, and when it ends the lock says
-    /// so. Several locks can share a lease by its number, as soon as the session has said `Started`; tell them when it ends (`session_ended`).
-    ///
-    /// ``patience_ms`` is after how long without news it looks whether it is its turn: its watch may be dead.
+    /// - `name`: the lock's name, which is the prefix of its keys.
+    /// - `lease`: a `Session` or a lease ID. The lock starts a `Session`, keeps it alive, ends it on unlock, and fails
+    ///   if it expires. To share one lease among several locks, pass its ID once the session has emitted `Started`, and
+    ///   call `session_ended` on each lock when the session ends.
+    /// - `patience_ms`: after waiting this many milliseconds, the lock reads the queue again, in case its watch is
+    ///   dead.
     ///
     /// >>> from quorate.revision import Store
     /// >>> from quorate.revision.client import Call, Held, Mutex, Session
-    /// >>> store = Store()                                                    # here in place of etcd
+    /// >>> store = Store()                                                    # instead of a real etcd
     /// >>> mutex = Mutex("queue", Session(ttl_s=10))
     /// >>> mutex.lock()
     /// >>> while output := mutex.poll():
@@ -280,29 +297,48 @@ clients! {
     /// ...             print("held", token)
     /// held 2
     Mutex;
-    /// A candidate for a name, by a lease or a session of its own, as a `Mutex`. It says `Elected`, `Proclaimed`, `Resigned`, `NotLeader` or `Failed`.
+    /// A candidate in a named leader election. It emits `Elected`, `Proclaimed`, `Resigned`, `NotLeader` or `Failed`.
+    ///
+    /// - `name`: the election's name, which is the prefix of its keys.
+    /// - `lease`: a `Session`, which the candidate then manages, or the ID of a lease that is kept alive elsewhere.
+    /// - `patience_ms`: after waiting this many milliseconds, it reads the queue again, in case its watch is dead.
     Election;
-    /// Somebody who wants to know who leads, without being a candidate. It says `Leader`.
+    /// A client that follows the leader of the election `name` without being a candidate. It emits `Leader`.
     Observer;
-    /// A transaction that reads first and writes later. Read, write and commit; at `Conflict`, do the same again. It says `Answered`, `Committed`,
-    /// `Conflict`, `Unknown` or `Failed`.
+    /// An optimistic transaction (software transactional memory). Read, write and commit, and repeat after a
+    /// `Conflict`.
     ///
-    /// ``isolation`` is what it may see of others: ``"serializable_snapshot"``, ``"serializable"``, ``"repeatable_reads"`` or ``"read_committed"``.
+    /// It emits `Answered`, `Committed`, `Conflict`, `Unknown` or `Failed`. `isolation` is the isolation level:
+    /// ``"serializable_snapshot"``, ``"serializable"``, ``"repeatable_reads"`` or ``"read_committed"``.
     Stm;
-    /// A watch that misses nothing, repeats nothing and splits nothing, whatever becomes of its connection. It begins with what there is. It says
-    /// `Changed`, `Progress`, `Relisting`, `Restarted` or `Failed`.
-    WatchTracker;
-    /// A copy of a range of keys that follows etcd: reads and watches of one's own, without asking. Drive it as a `WatchTracker`; what it says changed is in
-    /// the copy already.
+    /// A watch on a key or range that survives reconnects. It never misses or repeats a change, or splits a revision.
     ///
-    /// ``window`` is how many revisions are kept, for reads of the past and for watches that are behind.
+    /// It starts by listing the existing keys, and emits `Changed`, `Progress`, `Relisting`, `Restarted` or `Failed`.
+    ///
+    /// - `key`, `range_end`: the keys to watch, as in `quorate.revision.Store.range`.
+    /// - `prev_kv`: whether events include the previous value.
+    /// - `progress_ms`: the idle time in milliseconds after which it requests a progress notification, or `None` for
+    ///   never.
+    /// - `patience_ms`: how many milliseconds it waits for a response before it gives up on the watch.
+    WatchTracker;
+    /// A local copy of a range of etcd's keys, kept current by a watch. It serves reads and watches without a request.
+    ///
+    /// Create and drive it like a `WatchTracker`. The changes that it reports are already in the copy. `window` is the
+    /// number of revisions to keep, for reads of past revisions and for local watches that fall behind.
     WatchCache;
-    /// The least free number under a name, for as long as its own lease lives, and ids that are made with it. It says `Held`, `Released` and
-    /// `Failed`. No id comes twice, whatever clocks and pauses do.
+    /// A Snowflake ID generator that leases its worker number from etcd. IDs stay unique despite clock jumps and
+    /// pauses.
+    ///
+    /// After `claim`, it takes the lowest free number and emits `Held`. It generates IDs until it emits `Released` or
+    /// `Failed`.
+    ///
+    /// - `name`: the key prefix that all workers share.
+    /// - `config`: the layout of the IDs, or `None` for the default `SnowflakeConfig`.
+    /// - `ttl_s`: the TTL of its lease, in seconds.
     Worker;
 }
 
-/// The core's client below an object of a class.
+/// Locks the machine behind `object`, and calls `act` with its core client.
 pub(super) fn with<T: Of, R>(object: &Bound<'_, T>, act: impl FnOnce(&mut T::Core) -> R) -> PyResult<R> {
     let mut client: Locked<'_, client::Client> = object.as_super().get().0.lock(object.py())?;
     let core = T::of(&mut client).ok_or_else(|| pyo3::exceptions::PyTypeError::new_err("another client"))?;
@@ -313,7 +349,7 @@ pub(super) fn new<T: PyClass<BaseType = Client>>(class: T, client: impl Into<cli
     PyClassInitializer::from(Client(Arc::new(Lock::new(client.into())))).add_subclass(class)
 }
 
-/// By what a lock is held.
+/// The `lease` argument of a lock or a candidate: an ID or a session.
 pub(crate) enum Lease<'a, 'py> {
     Number(i64),
     Session(Borrowed<'a, 'py, Session>),
@@ -335,7 +371,7 @@ impl<'a, 'py> FromPyObject<'a, 'py> for Lease<'a, 'py> {
     }
 }
 
-/// A lock or a candidate: by a lease, or in place of a session, whose object stays one for the same machine.
+/// Creates a lock or a candidate. A session is converted in place, so its Python object refers to the same machine.
 fn by_lease<T: PyClass<BaseType = Client>>(
     py: Python<'_>,
     class: T,
@@ -371,31 +407,31 @@ impl Session {
         new(Self, client::Session::new(config))
     }
 
-    /// Asks for the lease.
+    /// Requests a lease, unless the session has one or is requesting one. An ended session gets a new lease.
     #[pyo3(signature = (*, now))]
     fn start(slf: &Bound<'_, Self>, now: u64) -> PyResult<()> {
         with(slf, |session| session.start(now))
     }
 
-    /// Ends the lease, and with it all keys that live by it.
+    /// Revokes the lease, which deletes all keys attached to it.
     #[pyo3(signature = (*, now))]
     fn close(slf: &Bound<'_, Self>, now: u64) -> PyResult<()> {
         with(slf, |session| session.close(now))
     }
 
-    /// The lease's number; 0 if there is none yet.
+    /// The lease ID. Before the first grant, this is the configured ID, which is 0 by default.
     #[getter]
     fn lease(slf: &Bound<'_, Self>) -> PyResult<i64> {
         with(slf, |session| session.lease())
     }
 
-    /// Up to when its holder may act on what rests on the lease.
+    /// The time in milliseconds until which the holder may rely on the lease. It is always before the lease can expire.
     #[getter]
     fn valid_until_ms(slf: &Bound<'_, Self>) -> PyResult<u64> {
         with(slf, |session| session.valid_until_ms())
     }
 
-    /// Whether its holder may act now.
+    /// Returns whether the holder may rely on the lease at `now`, in milliseconds.
     #[pyo3(signature = (*, now))]
     fn is_valid(slf: &Bound<'_, Self>, now: u64) -> PyResult<bool> {
         with(slf, |session| session.is_valid(now))
@@ -404,7 +440,7 @@ impl Session {
 
 #[pymethods]
 impl Mutex {
-    /// Raises `RevisionError` (``no_lease``) for lease 0, which a session has that has not started.
+    /// Raises `RevisionError` (code ``no_lease``) for lease ID 0, which a session has before it starts.
     #[new]
     #[pyo3(signature = (name, lease, *, patience_ms=30_000))]
     fn new(
@@ -420,50 +456,54 @@ impl Mutex {
         })
     }
 
-    /// Takes the lock, and waits for it if somebody has it. Who has it already by the same lease has it again.
+    /// Starts acquiring the lock. `Held` follows once no other session holds it.
+    ///
+    /// There is no wait if the same lease already holds it.
     fn lock(slf: &Bound<'_, Self>) -> PyResult<()> {
         with(slf, client::Mutex::lock)
     }
 
-    /// Takes the lock if nobody has it; else says `Failed` (code ``locked``).
+    /// Starts acquiring the lock without waiting. Emits `Held` if it is free, and otherwise `Failed` (code ``locked``).
     fn try_lock(slf: &Bound<'_, Self>) -> PyResult<()> {
         with(slf, client::Mutex::try_lock)
     }
 
-    /// Gives the lock back, or stops to wait for it. It is not held from now on; `Released` says that others can have it.
+    /// Releases the lock, or stops waiting for it.
+    ///
+    /// The lock counts as not held immediately; `Released` follows once others can acquire it.
     fn unlock(slf: &Bound<'_, Self>) -> PyResult<()> {
         with(slf, client::Mutex::unlock)
     }
 
-    /// The session has ended, or must be thought to have: the lock is lost.
+    /// Call this when the lease's session has ended, or may have. The lock is lost.
     fn session_ended(slf: &Bound<'_, Self>) -> PyResult<()> {
         with(slf, client::Mutex::session_ended)
     }
 
-    /// Whether the lock is held, as far as is known.
+    /// Whether the lock is held, as far as this client knows.
     #[getter]
     fn is_held(slf: &Bound<'_, Self>) -> PyResult<bool> {
         with(slf, |mutex| mutex.is_held())
     }
 
-    /// The key that stands for this holder; empty as long as there is no lease.
+    /// This client's key in the lock's queue. It is empty until there is a lease.
     #[getter]
     fn key<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, PyBytes>> {
         with(slf, |mutex| PyBytes::new(slf.py(), mutex.key()))
     }
 
-    /// A condition for transactions: they do nothing if the lock is not held any more.
+    /// Returns a transaction comparison that holds only while this client holds the lock.
     fn guard<'py>(slf: &Bound<'py, Self>) -> PyResult<Compare<'py>> {
         let guard = with(slf, |mutex| mutex.guard())?;
         to_python(slf.py(), &guard).map(Compare)
     }
 }
 
-/// A condition.
+/// A transaction comparison.
 pub(crate) struct Compare<'py>(Bound<'py, PyAny>);
 comes_out!(Compare, PyAny, type_hint_identifier!("quorate._revision", "Compare"));
 
-/// The key by which somebody leads.
+/// The key that identifies a leader.
 pub(crate) struct LeaderKey<'py>(Bound<'py, PyAny>);
 comes_out!(
     LeaderKey,
@@ -475,7 +515,7 @@ arguments!(Leader: client::LeaderKey = type_hint_identifier!("quorate._revision"
 
 #[pymethods]
 impl Election {
-    /// As `Mutex`.
+    /// Raises `RevisionError` (code ``no_lease``) for lease ID 0, which a session has before it starts.
     #[new]
     #[pyo3(signature = (name, lease, *, patience_ms=30_000))]
     fn new(
@@ -491,46 +531,46 @@ impl Election {
         })
     }
 
-    /// Goes on as the leader that `leader_key` named: for a program that was started anew.
+    /// Creates a candidate that resumes its leadership after a restart, from a saved `leader_key`.
     #[staticmethod]
     fn resume(py: Python<'_>, leader: Leader) -> PyResult<Bound<'_, Self>> {
         Bound::new(py, new(Self, client::Election::resume(leader.0)))
     }
 
-    /// Becomes a candidate with a value, and waits until it is elected.
+    /// Joins the election with a value. `Elected` follows when this candidate wins.
     fn campaign(slf: &Bound<'_, Self>, value: Data<'_>) -> PyResult<()> {
         with(slf, |election| election.campaign(value.as_slice()))
     }
 
-    /// Puts another value in place of the leader's.
+    /// Updates the leader's value without a new election. Emits `Proclaimed`, or `NotLeader`.
     fn proclaim(slf: &Bound<'_, Self>, value: Data<'_>) -> PyResult<()> {
         with(slf, |election| election.proclaim(value.as_slice()))
     }
 
-    /// Stops to lead, or to be a candidate.
+    /// Gives up leadership, or withdraws the candidacy.
     fn resign(slf: &Bound<'_, Self>) -> PyResult<()> {
         with(slf, client::Election::resign)
     }
 
-    /// The session has ended, or must be thought to have: it leads no more.
+    /// Call this when the lease's session has ended, or may have. Leadership or candidacy is lost.
     fn session_ended(slf: &Bound<'_, Self>) -> PyResult<()> {
         with(slf, client::Election::session_ended)
     }
 
-    /// Whether it leads, as far as is known.
+    /// Whether this candidate is the leader, as far as it knows.
     #[getter]
     fn is_leader(slf: &Bound<'_, Self>) -> PyResult<bool> {
         with(slf, |election| election.is_leader())
     }
 
-    /// The key by which it leads, or will.
+    /// The key that identifies this candidate as the leader, now or once it is elected.
     #[getter]
     fn leader_key<'py>(slf: &Bound<'py, Self>) -> PyResult<LeaderKey<'py>> {
         let leader = with(slf, |election| election.leader_key())?;
         to_python(slf.py(), &leader).map(LeaderKey)
     }
 
-    /// A condition for transactions: they do nothing if it does not lead any more.
+    /// Returns a transaction comparison that holds only while this candidate is the leader.
     fn guard<'py>(slf: &Bound<'py, Self>) -> PyResult<Compare<'py>> {
         let guard = with(slf, |election| election.guard())?;
         to_python(slf.py(), &guard).map(Compare)
@@ -545,7 +585,7 @@ impl Observer {
     }
 }
 
-/// What a transaction reads: bytes, `None`, or `ASKED`.
+/// The result of `Stm.read`: bytes, `None` or `ASKED`.
 pub(crate) struct Found<'py>(Bound<'py, PyAny>);
 comes_out!(
     Found,
@@ -567,8 +607,9 @@ impl Stm {
         Ok(new(Self, client::Stm::new(word(isolation)?)))
     }
 
-    /// Reads a key: as this transaction wrote it, or as it is in the store; `None` if there is none. `ASKED`, which is false, says that it has to be
-    /// asked for first: read again when `Answered` has come.
+    /// Returns a key's value, or `None` if it does not exist. The transaction sees its own writes.
+    ///
+    /// Returns `ASKED`, which is falsy, while the key is being fetched. Read it again after `Answered`.
     fn read<'py>(slf: &Bound<'py, Self>, key: Data<'_>) -> PyResult<Found<'py>> {
         let py = slf.py();
         let found = with(slf, |stm| stm.read(key.as_slice()))?;
@@ -579,18 +620,21 @@ impl Stm {
         }))
     }
 
-    /// Writes a key, once the transaction is committed.
+    /// Buffers a put until the commit. `lease` is a lease ID, or 0 for none.
     #[pyo3(signature = (key, value, *, lease=0))]
     fn write(slf: &Bound<'_, Self>, key: Data<'_>, value: Data<'_>, lease: i64) -> PyResult<()> {
         with(slf, |stm| stm.write(key.as_slice(), value.as_slice(), lease))
     }
 
-    /// Deletes a key, once the transaction is committed.
+    /// Buffers the deletion of a key until the commit.
     fn delete(slf: &Bound<'_, Self>, key: Data<'_>) -> PyResult<()> {
         with(slf, |stm| stm.delete(key.as_slice()))
     }
 
-    /// The keys of a range with their values, in order; `None` if it has to be asked for first. It is a conflict if one comes, goes or changes.
+    /// Returns the keys and values from `key` up to but excluding `range_end`, in key order.
+    ///
+    /// Returns `None` while the range is being fetched; read it again after `Answered`. The commit conflicts if a key
+    /// in the range is created, deleted or changed.
     fn read_range(
         slf: &Bound<'_, Self>,
         key: Data<'_>,
@@ -602,12 +646,13 @@ impl Stm {
         })
     }
 
-    /// Deletes a range, once the transaction is committed. What is written into it afterwards stays.
+    /// Buffers the deletion of a range until the commit. Keys that the transaction writes into the range later are
+    /// kept.
     fn delete_range(slf: &Bound<'_, Self>, key: Data<'_>, range_end: Data<'_>) -> PyResult<()> {
         with(slf, |stm| stm.delete_range(key.as_slice(), range_end.as_slice()))
     }
 
-    /// Does it, if what it read still holds.
+    /// Commits the buffered writes. Emits `Committed`, or `Conflict` if the isolation level detects one.
     fn commit(slf: &Bound<'_, Self>) -> PyResult<()> {
         with(slf, client::Stm::commit)
     }
@@ -631,7 +676,6 @@ fn tracker_config(
 
 #[pymethods]
 impl WatchTracker {
-    /// `progress_ms` is after how long without news it is asked how far the watch is, `None` for never; `patience_ms` how long an answer may take.
     #[new]
     #[pyo3(signature = (key, range_end=None, *, prev_kv=false, progress_ms=60_000, patience_ms=30_000))]
     fn new(
@@ -645,13 +689,13 @@ impl WatchTracker {
         new(Self, client::WatchTracker::new(config))
     }
 
-    /// Up to which revision everything was told; -1 before anything was.
+    /// The revision up to which all changes have been reported, or -1 before the first listing.
     #[getter]
     fn revision(slf: &Bound<'_, Self>) -> PyResult<i64> {
         with(slf, |tracker| tracker.revision())
     }
 
-    /// Whether the watch stands, so that what is told is new.
+    /// Whether the watch is established, so that changes are reported as they happen.
     #[getter]
     fn is_live(slf: &Bound<'_, Self>) -> PyResult<bool> {
         with(slf, |tracker| tracker.is_live())
@@ -673,7 +717,9 @@ impl WatchCache {
         new(Self, client::WatchCache::new(client::CacheConfig { tracker, window }))
     }
 
-    /// Reads the copy, as `Store.range`.
+    /// Reads a key or a range from the local copy, like `quorate.revision.Store.range`.
+    ///
+    /// Raises `RevisionError`, for example with code ``compacted`` for a revision before the window.
     #[pyo3(signature = (key, range_end=None, *, revision=0, limit=0))]
     fn range<'py>(
         slf: &Bound<'py, Self>,
@@ -693,18 +739,21 @@ impl WatchCache {
         to_python(slf.py(), &found).map(RangeResponse)
     }
 
-    /// Up to which revision of etcd's the copy goes, and when that was heard: how old what is read can be.
+    /// The copy's revision, and the time in milliseconds at which it was last known to be current.
     #[getter]
     fn as_of(slf: &Bound<'_, Self>) -> PyResult<(i64, u64)> {
         with(slf, |cache| cache.as_of())
     }
 
-    /// Has it catch up with etcd. After `Answered`, a read sees every write that was done before. The driver has to carry out `RequestProgress`.
+    /// Catches up with etcd's current revision. After `Answered`, reads see every write that completed before this
+    /// call.
+    ///
+    /// The driver must handle the `RequestProgress` output.
     fn refresh(slf: &Bound<'_, Self>) -> PyResult<()> {
         with(slf, client::WatchCache::refresh)
     }
 
-    /// Makes a watch on the copy, as `Store.watch`. What it is told comes from `drain_watches`.
+    /// Creates a local watch on the copy, like `quorate.revision.Store.watch`. Its responses come from `drain_watches`.
     #[pyo3(signature = (stream, key, range_end=None, *, start_revision=0))]
     fn watch(
         slf: &Bound<'_, Self>,
@@ -722,12 +771,12 @@ impl WatchCache {
         with(slf, |cache| cache.watch(stream, &request))
     }
 
-    /// A stream of watches on the copy has ended.
+    /// Closes a local watch stream, and removes its watches.
     fn close_stream(slf: &Bound<'_, Self>, stream: u64) -> PyResult<()> {
         with(slf, |cache| cache.close_stream(stream))
     }
 
-    /// What the watches on the copy are told.
+    /// Returns all pending responses for the local watches, in order.
     fn drain_watches<'py>(slf: &Bound<'py, Self>) -> PyResult<Vec<StoreOutput<'py>>> {
         let outputs = with(slf, |cache| {
             std::iter::from_fn(|| cache.poll_watches()).collect::<Vec<_>>()
@@ -739,7 +788,8 @@ impl WatchCache {
     }
 }
 
-/// What a resource that a lock protects has to do, if it is not etcd itself: remember the greatest token, and refuse lesser ones.
+/// The fencing check for a lock-protected resource outside etcd. It remembers the highest token, and rejects lower
+/// ones.
 ///
 /// >>> from quorate.revision.client import Fence
 /// >>> fence = Fence()
@@ -757,13 +807,16 @@ impl Fence {
         Self(Lock::new(client::Fence::new()))
     }
 
-    /// The greatest token so far. Keep it with what is protected; after a restart, `admit` it to a new fence.
+    /// The highest token admitted so far. Persist it with the protected data, and `admit` it to a new fence after a
+    /// restart.
     #[getter]
     fn greatest(&self, py: Python<'_>) -> PyResult<i64> {
         Ok(self.0.lock(py)?.greatest())
     }
 
-    /// Lets a holder in, and keeps out all who held the lock before it. Raises `StaleToken`.
+    /// Admits a lock holder's token. From then on, the tokens of earlier holders are rejected.
+    ///
+    /// Raises `StaleToken` if a higher token was already admitted.
     fn admit(&self, py: Python<'_>, token: i64) -> PyResult<()> {
         let admitted = self.0.lock(py)?.admit(token);
         admitted.map_err(|stale| StaleToken::new_err((stale.to_string(), stale.code(), stale.token, stale.greatest)))

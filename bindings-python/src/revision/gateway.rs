@@ -18,14 +18,17 @@ comes_out!(
     type_hint_identifier!("quorate._gateway", "GatewayOutput")
 );
 
-/// A server of etcd's JSON gateway without its sockets. Say `accept` for each connection of a client, hand over what is read, `tick` at
-/// `next_tick_ms`, and do what `drain` says.
+/// An HTTP server for etcd's JSON gateway, without sockets. Create one with `of_store` or `of_proxy`.
+///
+/// Call `accept` for each client connection, pass incoming bytes to `received`, call `tick` at `next_tick_ms`, and
+/// carry out the outputs of `drain`. All times, such as `now`, are milliseconds of a monotonic clock.
 #[pyclass(frozen, module = "quorate.revision.gateway")]
 pub(crate) struct Gateway(Lock<gateway::Gateway>);
 
 #[pymethods]
 impl Gateway {
-    /// Answers from a copy of a store, as a cluster of one member that clients find at `url`.
+    /// Creates a gateway that serves a copy of `store` as a single-member cluster. `url` is the client URL that it
+    /// advertises.
     #[staticmethod]
     fn of_store(py: Python<'_>, store: &Store, url: &str) -> PyResult<Self> {
         Ok(Self(Lock::new(gateway::Gateway::of_store(
@@ -34,7 +37,9 @@ impl Gateway {
         ))))
     }
 
-    /// Answers by asking so many members, each of which may take `timeout_ms`. Serializable reads are cached for `cache_ms`.
+    /// Creates a gateway that forwards requests to a cluster. `members` is the number of its members.
+    ///
+    /// A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms` milliseconds.
     #[staticmethod]
     #[pyo3(signature = (members, *, timeout_ms=5_000, cache_ms=1_000))]
     fn of_proxy(members: u32, timeout_ms: u64, cache_ms: u64) -> Self {
@@ -43,40 +48,40 @@ impl Gateway {
         Self(Lock::new(gateway::Gateway::of_proxy(Proxy::new(config))))
     }
 
-    /// A client has connected. Says what the connection is called.
+    /// Call this when a client connects. Returns the ID of the connection.
     fn accept(&self, py: Python<'_>) -> PyResult<u32> {
         Ok(self.0.lock(py)?.accept())
     }
 
-    /// A connection to a member stands.
+    /// Call this when the connection to a member that a `Connect` requested is established.
     fn connected(&self, py: Python<'_>, link: u32) -> PyResult<()> {
         self.0.lock(py).map(|mut gateway| gateway.connected(link))
     }
 
-    /// Bytes came, in whatever pieces.
+    /// Processes bytes read from a connection. They may arrive in chunks of any size.
     fn received(&self, py: Python<'_>, link: u32, data: Bytes<'_>, now: u64) -> PyResult<()> {
         self.0
             .lock(py)
             .map(|mut gateway| gateway.received(link, data.0.as_slice(), now))
     }
 
-    /// A connection is gone, or did not come about.
+    /// Call this when a connection closes or cannot be established.
     fn closed(&self, py: Python<'_>, link: u32, now: u64) -> PyResult<()> {
         self.0.lock(py).map(|mut gateway| gateway.closed(link, now))
     }
 
-    /// The clock reads `now`: milliseconds of any clock that does not go back.
+    /// Runs the timers that are due at `now`, in milliseconds of a monotonic clock. Call this at `next_tick_ms`.
     fn tick(&self, py: Python<'_>, now: u64) -> PyResult<()> {
         self.0.lock(py).map(|mut gateway| gateway.tick(now))
     }
 
-    /// When `tick` has something to do.
+    /// The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
     #[getter]
     fn next_tick_ms(&self, py: Python<'_>) -> PyResult<Option<u64>> {
         Ok(self.0.lock(py)?.next_tick_ms())
     }
 
-    /// All that is to be done, in order.
+    /// Returns all pending outputs in order.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<Vec<GatewayOutput<'py>>> {
         let (classes, mut gateway) = (py.import("quorate._gateway")?, self.0.lock(py)?);
         let outputs = std::iter::from_fn(|| gateway.poll()).map(|output| match output {

@@ -14,7 +14,13 @@ use crate::lock::Lock;
 
 arguments!(Layout: SnowflakeConfig = type_hint_identifier!("quorate._revision", "SnowflakeConfig"));
 
-/// Makes ids that only grow, for a worker whose number is given. `after_ms` is the `last_ms` of its last life.
+/// A generator of strictly increasing IDs for a fixed worker number. A `Worker` gets the number from etcd instead.
+///
+/// - `worker`: the worker number.
+/// - `config`: the layout of the IDs, or `None` for the default `SnowflakeConfig`.
+/// - `after_ms`: the `last_ms` of the previous generator with this number, or 0. All IDs have later timestamps.
+///
+/// Raises `RevisionError` if the layout is invalid or the number does not fit into it.
 #[pyclass(frozen, module = "quorate.revision.client")]
 pub(crate) struct Snowflake(Lock<client::Snowflake>);
 
@@ -27,18 +33,21 @@ impl Snowflake {
         Ok(Self(Lock::new(ids.map_err(refused)?)))
     }
 
-    /// The next id, when the wall clock reads `unix_ms`. Raises `IdNotDue`, and `RevisionError` (``clock_went_back``, ``time_out_of_range``).
+    /// Returns the next ID. `unix_ms` is the current Unix time in milliseconds.
+    ///
+    /// Raises `IdNotDue` if you must wait and retry, or `RevisionError` (code ``clock_went_back`` or
+    /// ``time_out_of_range``).
     fn next_id(&self, py: Python<'_>, unix_ms: u64) -> PyResult<u64> {
         self.0.lock(py)?.next_id(unix_ms).map_err(refused)
     }
 
-    /// The Unix time in the last id.
+    /// The timestamp of the last ID, as Unix time in milliseconds.
     #[getter]
     fn last_ms(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.last_ms())
     }
 
-    /// The Unix time, the worker and the sequence of an id.
+    /// Splits an ID into its Unix time in milliseconds, its worker number and its sequence number.
     fn parts(&self, py: Python<'_>, id: u64) -> PyResult<(u64, u32, u64)> {
         Ok(self.0.lock(py)?.parts(id))
     }
@@ -57,25 +66,29 @@ impl Worker {
         Ok(new(Self, worker.map_err(refused)?))
     }
 
-    /// Claims a number. `unix_ms` is the wall clock, `now` the clock that does not go back.
+    /// Claims a worker number. `unix_ms` is the wall clock and `now` the monotonic clock, both in milliseconds.
     #[pyo3(signature = (unix_ms, *, now))]
     fn claim(slf: &Bound<'_, Self>, unix_ms: u64, now: u64) -> PyResult<()> {
         with(slf, |worker| worker.claim(unix_ms, now))
     }
 
-    /// Gives the number back, so that the next holder need not wait.
+    /// Releases the worker number and its unused timestamps, so that the next holder need not wait.
     #[pyo3(signature = (*, now))]
     fn release(slf: &Bound<'_, Self>, now: u64) -> PyResult<()> {
         with(slf, |worker| worker.release(now))
     }
 
-    /// As `Snowflake.next_id`; raises with the code ``no_number`` if it has none, or its lease may have ended. After `IdNotDue`, drain it.
+    /// Returns the next ID. `unix_ms` is the wall clock and `now` the monotonic clock, both in milliseconds.
+    ///
+    /// Raises `RevisionError` (code ``no_number``) if the worker has no number or its lease may have expired, and the
+    /// exceptions of `Snowflake.next_id`. After `IdNotDue`, call `drain`: the worker may need to reserve more
+    /// timestamps.
     #[pyo3(signature = (unix_ms, *, now))]
     fn next_id(slf: &Bound<'_, Self>, unix_ms: u64, now: u64) -> PyResult<u64> {
         with(slf, |worker| worker.next_id(unix_ms, now))?.map_err(refused)
     }
 
-    /// Its number, while it holds one.
+    /// The worker number, or `None` if none is held.
     #[getter]
     fn number(slf: &Bound<'_, Self>) -> PyResult<Option<u32>> {
         with(slf, |worker| worker.number())

@@ -1,5 +1,5 @@
-//! Messages of etcd as the dataclasses of `quorate._revision`, both ways, by what serde says of them: each class has the name and the fields, in
-//! their order, that the core's struct has.
+//! Converts etcd's messages to and from the dataclasses of `quorate._revision`, through serde. Each class has the same
+//! name, fields and field order as the core's struct.
 
 use std::collections::HashMap;
 
@@ -19,10 +19,10 @@ use crate::data::{Data, not_bytes};
 use crate::object::{Built, Failed, scalar, snake_case};
 use crate::record::Record;
 
-/// Where the classes are.
+/// The Python module that defines the classes.
 pub(super) const MODULE: &str = "quorate._revision";
 
-/// The requests of a transaction, and their answers, each without the wrapper that says which it is: the class does.
+/// The classes of a transaction's operations, with their fields in `RequestOp`. Python has no such wrapper.
 const WRAPPED: [(&str, &str); 4] = [
     ("RangeRequest", "request_range"),
     ("PutRequest", "request_put"),
@@ -30,23 +30,23 @@ const WRAPPED: [(&str, &str); 4] = [
     ("TxnRequest", "request_txn"),
 ];
 
-/// A message as Python has it.
+/// Converts a message to its Python dataclass.
 pub(super) fn to_python<'py>(py: Python<'py>, message: &impl Serialize) -> PyResult<Bound<'py, PyAny>> {
     build(ToPython(py), message).map_err(|failed| failed.0)
 }
 
-/// A message that Python gave.
+/// Reads a message from its Python dataclass.
 pub(super) fn from_python<T: DeserializeOwned>(object: &Bound<'_, PyAny>) -> PyResult<T> {
     T::deserialize(FromPython(object)).map_err(|failed| failed.0)
 }
 
-/// A word of an enum.
+/// Parses an enum from the name of a variant.
 pub(super) fn word<T: DeserializeOwned>(text: &str) -> PyResult<T> {
     let text: StrDeserializer<'_, Failed> = text.into_deserializer();
     T::deserialize(text).map_err(|failed| failed.0)
 }
 
-/// The class of that name. The first call imports their module.
+/// Returns the class of that name. The first call imports the module.
 fn class(py: Python<'_>, name: &'static str) -> PyResult<&'static Record> {
     static CLASSES: PyOnceLock<HashMap<String, Record>> = PyOnceLock::new();
     let classes = CLASSES.get_or_try_init(py, || {
@@ -62,7 +62,7 @@ fn class(py: Python<'_>, name: &'static str) -> PyResult<&'static Record> {
         .ok_or_else(|| PyValueError::new_err(format!("there is no class {name}")))
 }
 
-// ---- to Python
+// ---- To Python
 
 #[derive(Clone, Copy)]
 struct ToPython<'py>(Python<'py>);
@@ -118,7 +118,7 @@ impl<'py> Container for Parts<'py> {
         let Self { py, shape, values } = self;
         match shape {
             Shape::List => Ok(PyList::new(py, values)?.into_any()),
-            // These wrappers only tell which kind their one value is, and so does its class.
+            // These wrappers only identify the kind of their single value, which its class does too.
             Shape::NewtypeVariant(_) | Shape::Struct("RequestOp" | "ResponseOp") => Ok(values
                 .into_iter()
                 .find(|value| !value.is_none())
@@ -131,7 +131,7 @@ impl<'py> Container for Parts<'py> {
     }
 }
 
-// ---- from Python
+// ---- From Python
 
 struct FromPython<'a, 'py>(&'a Bound<'py, PyAny>);
 
@@ -200,7 +200,7 @@ impl<'de> Deserializer<'de> for FromPython<'_, '_> {
     }
 
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Failed> {
-        // Bytes are a list of numbers to some.
+        // Some byte fields are deserialized as a sequence of numbers, so a `str` yields its UTF-8.
         let items: Vec<Bound<'_, PyAny>> = match self.0.cast::<PyString>() {
             Ok(text) => text.encode_utf8()?.try_iter()?.collect::<PyResult<_>>()?,
             Err(_) => self.0.try_iter()?.collect::<PyResult<_>>()?,
@@ -257,7 +257,7 @@ impl<'de> Deserializer<'de> for FromPython<'_, '_> {
         })
     }
 
-    /// A request, by its class; or a word.
+    /// Reads a request, whose class selects the variant, or any other enum from a string.
     fn deserialize_enum<V: Visitor<'de>>(
         self,
         name: &'static str,
@@ -288,7 +288,7 @@ impl<'de> Deserializer<'de> for FromPython<'_, '_> {
     }
 }
 
-/// Whether it is the name that a field has in JSON beside its own: `rangeEnd` of `range_end`.
+/// Returns whether `name` is the JSON alias of another field, such as `rangeEnd` for `range_end`.
 fn is_json_name(name: &str, fields: &[&str]) -> bool {
     let is_own = |field: &&str| field.contains('_') && letters(field).eq(letters(name));
     name.bytes().any(|byte| byte.is_ascii_uppercase()) && fields.iter().any(is_own)

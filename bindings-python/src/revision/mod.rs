@@ -1,4 +1,4 @@
-//! `quorate.revision`: etcd's history of every key, and what its clients do.
+//! `quorate.revision`: etcd's multi-version store, its gateway and its client recipes.
 
 pub(crate) mod client;
 pub(crate) mod gateway;

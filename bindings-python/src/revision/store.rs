@@ -13,7 +13,7 @@ use crate::lock::Lock;
 use crate::raft::wire::Bytes;
 use crate::state;
 
-/// Declares what goes out: an object, and the class that the stub says it has.
+/// Defines wrappers of returned objects, each with the class of the same name as its type in the stubs.
 macro_rules! messages {
     ($($name:ident),+ $(,)?) => { $(
         pub(super) struct $name<'py>(pub(super) Bound<'py, PyAny>);
@@ -37,7 +37,9 @@ messages!(
     StoreOutput,
 );
 
-/// The range end for all keys that begin with ``prefix``: for the empty prefix together with a key of one zero byte.
+/// Returns the `range_end` that selects all keys starting with `prefix`.
+///
+/// For the empty prefix, use a single zero byte as the start key.
 ///
 /// >>> from quorate.revision import prefix_end
 /// >>> prefix_end("queue/")
@@ -47,13 +49,14 @@ pub(crate) fn prefix_end<'py>(py: Python<'py>, prefix: Data<'_>) -> Bound<'py, P
     PyBytes::new(py, &revision::prefix_end(prefix.as_slice()))
 }
 
-/// etcd's history of every key, as a plain value. See the module for how to use it.
+/// etcd's multi-version key-value store, with watches and leases, in memory and without IO.
 ///
-/// Times are milliseconds of any clock that does not go back. They matter to leases and to progress alone.
+/// The documentation of `quorate.revision` explains how to use it. All times, such as `now`, are milliseconds of a
+/// monotonic clock. They only affect leases and progress notifications.
 #[pyclass(frozen, module = "quorate.revision")]
 pub(crate) struct Store(pub(super) Lock<revision::Store>);
 
-/// What is read of an argument, of which the stub says the class.
+/// Defines wrappers of arguments that are read through serde, each with its type in the stubs.
 macro_rules! arguments {
     ($($name:ident: $type:ty = $hint:expr),+ $(,)?) => { $(
         pub(crate) struct $name(pub(super) $type);
@@ -89,7 +92,7 @@ arguments!(
 );
 
 impl Store {
-    /// Asks the core for something, and gives its answer.
+    /// Runs a request on the locked store, and converts its response.
     fn ask<'py, T: serde::Serialize>(
         &self,
         py: Python<'py>,
@@ -109,24 +112,28 @@ impl Store {
         Self(Lock::new(revision::Store::new(config)))
     }
 
-    /// The next checkpoint for the primary of a group to propose: a lease, and the seconds that it has left. Ask after each tick, and after each
-    /// keep-alive, which is answered when its checkpoint is applied. Without them each new leader gives a lease its whole time again.
+    /// Returns the next lease checkpoint for the primary to propose, or `None`: a lease ID and its remaining seconds.
+    ///
+    /// Without checkpoints, each new leader resets leases to their full TTL. Call this after each tick. Also call it
+    /// after each keep-alive, and apply the checkpoint before you respond.
     #[pyo3(signature = (*, now))]
     fn next_lease_checkpoint(&self, py: Python<'_>, now: u64) -> PyResult<Option<(i64, i64)>> {
         Ok(self.0.lock(py)?.next_lease_checkpoint(now))
     }
 
-    /// Applies a checkpoint of the group's log.
+    /// Applies a lease checkpoint from the Raft log. `remaining_s` is in seconds. Unknown leases are ignored.
     fn checkpoint_lease(&self, py: Python<'_>, id: i64, remaining_s: i64) -> PyResult<()> {
         self.0.lock(py)?.checkpoint_lease(id, remaining_s);
         Ok(())
     }
 
-    /// Reads a key, or a range of them, as they are or as they were. Raises `RevisionError` (``empty_key``, ``future_revision``,
-    /// ``compacted``, ``invalid_sort_option``).
+    /// Reads a key or a range of keys, at the current or a past revision.
     ///
-    /// ``range_end`` is the key behind the last one: empty for a single key, one zero byte for all keys from ``key`` on; see
-    /// `prefix_end`. ``revision`` is the one that is asked about, 0 for the present one.
+    /// `range_end` is the exclusive end of the range: `None` or empty for a single key, a single zero byte for all keys
+    /// from `key` on, or the result of `prefix_end`. `revision` is the revision to read, or 0 for the current one. The
+    /// other arguments are the fields of `RangeRequest`.
+    ///
+    /// Raises `RevisionError` (code ``empty_key``, ``future_revision``, ``compacted`` or ``invalid_sort_option``).
     #[pyo3(signature = (
         key, range_end=None, *, revision=0, limit=0, sort_order="NONE", sort_target="KEY", keys_only=false, count_only=false,
         min_mod_revision=0, max_mod_revision=0, min_create_revision=0, max_create_revision=0
@@ -166,7 +173,9 @@ impl Store {
         self.ask(py, |store| store.range(&request)).map(RangeResponse)
     }
 
-    /// The value of a key as it is or as it was; `None` if there is none. Raises as `range`.
+    /// Returns a key's value at `revision` (0 for the current one), or `None` if the key does not exist.
+    ///
+    /// Raises `RevisionError` (code ``empty_key``, ``future_revision`` or ``compacted``).
     #[pyo3(signature = (key, *, revision=0))]
     fn get<'py>(&self, py: Python<'py>, key: Data<'_>, revision: i64) -> PyResult<Option<Bound<'py, PyBytes>>> {
         let request = revision::RangeRequest {
@@ -178,7 +187,9 @@ impl Store {
         Ok(found.kvs.first().map(|kv| PyBytes::new(py, &kv.value)))
     }
 
-    /// Writes a key. Raises `RevisionError` (``empty_key``, ``value_provided``, ``lease_provided``, ``lease_not_found``,
+    /// Writes a key. The keyword arguments are the fields of `PutRequest`.
+    ///
+    /// Raises `RevisionError` (code ``empty_key``, ``value_provided``, ``lease_provided``, ``lease_not_found`` or
     /// ``key_not_found``).
     #[pyo3(signature = (key, value=None, *, lease=0, prev_kv=false, ignore_value=false, ignore_lease=false))]
     #[allow(clippy::too_many_arguments, reason = "they are named where it is called")]
@@ -203,7 +214,8 @@ impl Store {
         self.ask(py, |store| store.put(&request)).map(PutResponse)
     }
 
-    /// Deletes a key, or a range of them. Raises `RevisionError` (``empty_key``).
+    /// Deletes a key, or the keys from `key` up to but excluding `range_end`. Raises `RevisionError` (code
+    /// ``empty_key``).
     #[pyo3(signature = (key, range_end=None, *, prev_kv=false))]
     fn delete_range<'py>(
         &self,
@@ -221,8 +233,11 @@ impl Store {
             .map(DeleteRangeResponse)
     }
 
-    /// Carries out several requests as one, in one revision: those of ``success`` if all conditions hold, else those of ``failure``.
-    /// Raises `RevisionError`: what its requests can raise, ``too_many_ops``, ``duplicate_key``. Nothing of it is done then.
+    /// Runs a transaction atomically: the requests of `success` if all comparisons hold, and otherwise those of
+    /// `failure`.
+    ///
+    /// All its writes share one revision. Raises `RevisionError` with the code of a failing request, ``too_many_ops``
+    /// or ``duplicate_key``. Nothing is applied then.
     #[pyo3(signature = (compare, success, failure=None))]
     fn txn<'py>(
         &self,
@@ -239,27 +254,31 @@ impl Store {
         self.ask(py, |store| store.txn(&request)).map(TxnResponse)
     }
 
-    /// Forgets what was superseded before a revision. It is so at once for all who ask; what is dropped goes bit by bit, with later
-    /// writes and ticks, unless it is wanted at once (``physical``). Raises `RevisionError` (``compacted``, ``future_revision``).
+    /// Compacts the history, so that revisions before `revision` can no longer be read or watched.
+    ///
+    /// This takes effect immediately. The memory is freed incrementally by later writes and ticks, or at once if
+    /// `physical` is true. Raises `RevisionError` (code ``compacted`` or ``future_revision``).
     #[pyo3(signature = (revision, *, physical=false))]
     fn compact<'py>(&self, py: Python<'py>, revision: i64, physical: bool) -> PyResult<CompactionResponse<'py>> {
         let request = revision::CompactionRequest { revision, physical };
         self.ask(py, |store| store.compact(&request)).map(CompactionResponse)
     }
 
-    /// The hash of all that is stored up to a revision, as etcd has it: members that have forgotten the same have the same. Raises
-    /// `RevisionError` (``compacted``, ``future_revision``).
+    /// Returns etcd's hash of the stored keys and their history up to `revision` (0 for the current one).
+    ///
+    /// Members that have compacted to the same revision return the same hash. Raises `RevisionError` (code
+    /// ``compacted`` or ``future_revision``).
     #[pyo3(signature = (revision=0))]
     fn hash_kv<'py>(&self, py: Python<'py>, revision: i64) -> PyResult<HashKvResponse<'py>> {
         let request = revision::HashKvRequest { revision };
         self.ask(py, |store| store.hash_kv(&request)).map(HashKvResponse)
     }
 
-    /// Grants a lease for so many seconds; ``id`` 0 has a number chosen. Raises `RevisionError` (``lease_exists``,
-    /// ``lease_ttl_too_large``).
+    /// Grants a lease with a TTL of `ttl` seconds. If `id` is 0, the store chooses the lease ID.
     ///
-    /// When its time is over, `drain` gives `LeaseEnded`: have it revoked then. Only members of a Raft group, who `apply` what their log
-    /// says, leave that to the primary.
+    /// When the lease expires, the store emits `LeaseEnded`; call `lease_revoke` then. Members of a Raft group use
+    /// `apply` instead, and leave expiry to the primary. Raises `RevisionError` (code ``lease_exists`` or
+    /// ``lease_ttl_too_large``).
     #[pyo3(signature = (ttl, id=0, *, now))]
     fn lease_grant<'py>(&self, py: Python<'py>, ttl: i64, id: i64, now: u64) -> PyResult<LeaseGrantResponse<'py>> {
         let request = revision::LeaseGrantRequest { ttl, id };
@@ -267,21 +286,23 @@ impl Store {
             .map(LeaseGrantResponse)
     }
 
-    /// Ends a lease, and deletes its keys in one revision. Raises `RevisionError` (``lease_not_found``).
+    /// Revokes a lease, and deletes its keys in one revision. Raises `RevisionError` (code ``lease_not_found``).
     fn lease_revoke<'py>(&self, py: Python<'py>, id: i64) -> PyResult<LeaseRevokeResponse<'py>> {
         let request = revision::LeaseRevokeRequest { id };
         self.ask(py, |store| store.lease_revoke(&request))
             .map(LeaseRevokeResponse)
     }
 
-    /// Keeps a lease alive. Its ``TTL`` is 0 if there is no such lease any more, or its time is over.
+    /// Renews a lease. The response's ``TTL`` is 0 if the lease is unknown or has expired.
     #[pyo3(signature = (id, *, now))]
     fn lease_keep_alive<'py>(&self, py: Python<'py>, id: i64, now: u64) -> PyResult<LeaseKeepAliveResponse<'py>> {
         self.ask(py, |store| Ok(store.lease_keep_alive(id, now)))
             .map(LeaseKeepAliveResponse)
     }
 
-    /// Says how a lease stands, and if wanted which keys live by it. Its ``TTL`` is -1 if there is no such lease.
+    /// Returns a lease's remaining and granted TTL in seconds, and its keys if `keys` is true.
+    ///
+    /// The response's ``TTL`` is -1 for an unknown lease.
     #[pyo3(signature = (id, *, keys=false, now))]
     fn lease_time_to_live<'py>(
         &self,
@@ -295,22 +316,27 @@ impl Store {
             .map(LeaseTimeToLiveResponse)
     }
 
-    /// All leases.
+    /// Lists all leases, sorted by ID.
     fn lease_leases<'py>(&self, py: Python<'py>) -> PyResult<LeaseLeasesResponse<'py>> {
         self.ask(py, |store| Ok(store.lease_leases())).map(LeaseLeasesResponse)
     }
 
-    /// Carries out any request: what a member of a Raft group does with an entry of its log. Raises what the request's own method does.
-    /// Leases that are granted so end only where `set_primary` said so.
+    /// Applies any request, as a member of a Raft group does with a committed entry, and returns its response.
+    ///
+    /// Leases granted this way expire only on a store that `set_primary` made the primary. Raises `RevisionError`, like
+    /// the request's own method.
     #[pyo3(signature = (request, *, now=0))]
     fn apply<'py>(&self, py: Python<'py>, request: Request, now: u64) -> PyResult<Response<'py>> {
         self.ask(py, |store| store.apply(&request.0, now)).map(Response)
     }
 
-    // ---- the gateway
+    // ---- The gateway
 
-    /// Answers as etcd's JSON gateway does to a ``POST`` of ``body`` at ``path``: the HTTP status, and the JSON. With an HTTP server
-    /// around it, or without one, a client of etcd finds a store in place of a cluster. Requests of more than 1.5 MiB are refused, as there.
+    /// Handles a ``POST`` of `body` to `path` as etcd's JSON gateway does. Returns the HTTP status and the JSON
+    /// response.
+    ///
+    /// This lets a store replace a cluster for an etcd client, with or without an HTTP server. Requests over 1.5 MiB
+    /// are rejected, as in etcd.
     ///
     /// >>> from quorate.revision import Store
     /// >>> Store().serve("/v3/kv/put", '{"key": "Zm9v", "value": "YmFy"}')
@@ -321,17 +347,21 @@ impl Store {
         Ok((served.status, served.body))
     }
 
-    /// Takes what a client sends over a stream of watches (``/v3/watch``): JSON with a ``create_request``, a ``cancel_request`` or a
-    /// ``progress_request``. Raises `RevisionError` (``invalid_message``).
+    /// Handles a client's JSON on a ``/v3/watch`` stream: a ``create_request``, ``cancel_request`` or
+    /// ``progress_request``.
+    ///
+    /// Responses come from `drain`. Raises `RevisionError` (code ``invalid_message``) for other JSON.
     fn serve_watch(&self, py: Python<'_>, stream: u64, body: Data<'_>) -> PyResult<()> {
         let taken = self.0.lock(py)?.serve_watch(stream, body.as_slice());
         taken.map_err(|failed| error::not_of_etcd(&failed, failed.code()))
     }
 
-    // ---- watches
+    // ---- Watches
 
-    /// Makes a watch on a stream: from now on, `drain` gives what changes. ``start_revision`` is the first revision whose changes are
-    /// wanted, 0 for those to come. The first answer says that it was made, and its number; or why not.
+    /// Creates a watch on a key or range. `stream` is an ID of your choice. The responses come from `drain`.
+    ///
+    /// `start_revision` is the first revision to report, or 0 for future changes only. The first response either
+    /// confirms the watch and has its ID, or has ``canceled`` set and gives the reason.
     #[pyo3(signature = (
         stream, key, range_end=None, *, start_revision=0, prev_kv=false, progress_notify=false, filters=None, watch_id=0,
         fragment=false
@@ -364,113 +394,122 @@ impl Store {
         Ok(())
     }
 
-    /// Ends a watch. Says whether there was one; then an answer comes.
+    /// Cancels a watch. Returns whether it existed; if so, a response with ``canceled`` set follows.
     fn cancel_watch(&self, py: Python<'_>, stream: u64, watch_id: i64) -> PyResult<bool> {
         Ok(self.0.lock(py)?.cancel_watch(stream, watch_id))
     }
 
-    /// Asks how far the watches of a stream are. If one of them is behind, no answer comes: ask again.
+    /// Requests a progress notification for a stream. If one of its watches is behind, there is no response: request
+    /// again.
     fn request_progress(&self, py: Python<'_>, stream: u64) -> PyResult<()> {
         self.0.lock(py)?.request_progress(stream);
         Ok(())
     }
 
-    /// A stream takes nothing for a while. Its watches keep their places, and cost nothing until `resume_stream`.
+    /// Pauses a stream, for backpressure. Its watches keep their positions, and cost nothing until `resume_stream`.
     fn pause_stream(&self, py: Python<'_>, stream: u64) -> PyResult<()> {
         self.0.lock(py)?.pause_stream(stream);
         Ok(())
     }
 
-    /// A stream takes news again: what it missed comes first, or word that it is forgotten.
+    /// Resumes a paused stream. Each watch first gets the events that it missed, or is canceled if they have been
+    /// compacted.
     fn resume_stream(&self, py: Python<'_>, stream: u64) -> PyResult<()> {
         self.0.lock(py)?.resume_stream(stream);
         Ok(())
     }
 
-    /// A stream has ended, and its watches with it. Nothing more comes for it.
+    /// Closes a stream: removes its watches and drops its pending outputs.
     fn close_stream(&self, py: Python<'_>, stream: u64) -> PyResult<()> {
         self.0.lock(py)?.close_stream(stream);
         Ok(())
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Option<StoreOutput<'py>>> {
         let output = self.0.lock(py)?.poll();
         output.map(|output| convert_output(py, &output)).transpose()
     }
 
-    /// All that there is to do, in order: one call for a loop of them.
+    /// Returns all pending outputs in order, like calling `poll` until it returns `None`.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<Vec<StoreOutput<'py>>> {
         let mut outputs = Vec::new();
         self.0.lock(py)?.drain(&mut outputs);
         outputs.iter().map(|output| convert_output(py, output)).collect()
     }
 
-    // ---- time, and what it is to others
+    // ---- Time and role
 
-    /// The clock reads ``now``: leases end, watches hear how far they are, and what is forgotten is dropped.
+    /// Advances the clock to `now`, in milliseconds. Call this at `next_tick_ms`.
+    ///
+    /// It reports expired leases, sends progress notifications and frees compacted history.
     fn tick(&self, py: Python<'_>, now: u64) -> PyResult<()> {
         self.0.lock(py)?.tick(now);
         Ok(())
     }
 
-    /// When `tick` has something to do, or `None` while there is nothing.
+    /// The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
     #[getter]
     fn next_tick_ms(&self, py: Python<'_>) -> PyResult<Option<u64>> {
         Ok(self.0.lock(py)?.next_tick_ms())
     }
 
-    /// Makes this store the one that looks at the clock for leases, or has it stop: in a group the leader's does. One that stands alone does
-    /// from its first `lease_grant` on, and needs to be told only after `restore`. ``extra_ms`` is what leases last longer at first, because
-    /// nobody knows when they were kept alive last: an election's time.
+    /// Sets whether this store is the primary, which tracks lease expiry. In a Raft group, that is the leader's store.
+    ///
+    /// A standalone store is the primary from its first `lease_grant` on, and needs this call only after `restore`. The
+    /// last keep-alives are unknown, so every lease restarts with `extra_ms` more milliseconds; pass the election
+    /// timeout.
     #[pyo3(signature = (primary, *, extra_ms=0, now))]
     fn set_primary(&self, py: Python<'_>, primary: bool, extra_ms: u64, now: u64) -> PyResult<()> {
         self.0.lock(py)?.set_primary(primary, extra_ms, now);
         Ok(())
     }
 
-    /// The term of the Raft group that the store applies to, which answers carry beside the revision.
+    /// Sets the Raft term that response headers report.
     fn set_term(&self, py: Python<'_>, term: u64) -> PyResult<()> {
         self.0.lock(py)?.set_term(term);
         Ok(())
     }
 
-    // ---- questions
+    // ---- Queries
 
-    /// The present revision.
+    /// The current revision.
     #[getter]
     fn revision(&self, py: Python<'_>) -> PyResult<i64> {
         Ok(self.0.lock(py)?.revision())
     }
 
-    /// Up to which revision history is forgotten; -1 if it never was.
+    /// The revision of the last compaction, or -1 if there was none.
     #[getter]
     fn compact_revision(&self, py: Python<'_>) -> PyResult<i64> {
         Ok(self.0.lock(py)?.compact_revision())
     }
 
-    /// How many versions are kept, and how many keys have any.
+    /// The number of stored versions, and the number of keys that have at least one.
     #[getter]
     fn size(&self, py: Python<'_>) -> PyResult<(usize, usize)> {
         Ok(self.0.lock(py)?.size())
     }
 
-    // ---- as a whole
+    // ---- Snapshots
 
-    /// Everything that members of a group have in common, as bytes: keys with their history, revisions, leases. Stores that applied the
-    /// same requests give the same bytes, in every language.
+    /// Returns the replicated state as bytes: keys with their history, revisions and leases.
+    ///
+    /// Stores that applied the same requests return the same bytes, in every language.
     fn snapshot<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyBytes>> {
         Ok(PyBytes::new(py, &self.0.lock(py)?.snapshot()))
     }
 
-    /// Takes over what a snapshot has, in place of what is here. Watches stay, and are told what they did not hear of yet, or that it is
-    /// forgotten; if it is older than what is here, they end. Raises `RevisionError` (``invalid_snapshot``).
+    /// Replaces the store's contents with bytes that `snapshot` returned.
+    ///
+    /// Watches continue with the events that they missed, or are canceled if those have been compacted. If the snapshot
+    /// is older than the store, all watches are canceled. Raises `RevisionError` (code ``invalid_snapshot``).
     fn restore(&self, py: Python<'_>, snapshot: Bytes<'_>) -> PyResult<()> {
         let restored = self.0.lock(py)?.restore(snapshot.0.as_slice());
         restored.map_err(|failed| error::not_of_etcd(&failed, failed.code()))
     }
 
-    /// A hash of all that a snapshot has, the same on every platform and in every language.
+    /// Returns a 64-bit hash of the store's `snapshot`, which is the same on every platform and in every language.
     fn state_hash(&self, py: Python<'_>) -> PyResult<u64> {
         Ok(self.0.lock(py)?.state_hash())
     }
@@ -484,8 +523,8 @@ impl Store {
 }
 
 state::saved! {
-    /// The state holds a snapshot, the settings, the clock and the store's identity. It leaves out watches, which belong
-    /// to connections. `copy.copy` keeps them.
+    /// The state holds a snapshot, the settings, the clock, the term and whether the store is the primary. It leaves
+    /// out watches, which belong to connections; `copy.copy` keeps them.
     Store,
     read: state::read_revision,
     raises: RevisionError,

@@ -1,4 +1,4 @@
-//! `Config`, `MasterConfig` and `Timing`: what a sentinel is made with.
+//! Reads a sentinel's settings: `Config`, `MasterConfig` and `Timing`.
 
 use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;

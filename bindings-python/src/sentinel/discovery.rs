@@ -54,7 +54,7 @@ read_from_python!(Config, "quorate._discovery", "Config", |object| {
     } sentinels, stale, nat, weights)
 });
 
-/// A word of `ReadPreference`.
+/// An argument that is a value of `ReadPreference`.
 pub(crate) struct Preference(ReadPreference);
 
 impl FromPyObject<'_, '_> for Preference {
@@ -108,7 +108,7 @@ made_in_python!(
     }
 );
 
-/// A connection that was handed out.
+/// A connection that was handed to the caller.
 struct HandedOut((u64, Address, &'static str));
 
 made_in_python!(
@@ -118,9 +118,10 @@ made_in_python!(
     |py, handed| py.import(MODULE)?.getattr("HandedOut")?.call1(handed)
 );
 
-/// Finds the primary of a group, and its replicas, through sentinels. See the module for how to drive it.
+/// Finds a primary and its replicas through sentinels, on behalf of a client. It does no IO.
 ///
-/// Raises `SettingError`.
+/// The documentation of `quorate.sentinel.discovery` explains how to drive it. All times, such as `now`, are
+/// milliseconds of a monotonic clock. Raises `SettingError` for an invalid setting.
 #[pyclass(frozen, module = "quorate.sentinel.discovery")]
 pub(crate) struct Discovery(Lock<Framed<discovery::Discovery>>);
 
@@ -132,94 +133,107 @@ impl Discovery {
         Ok(Self(Lock::new(Framed::new(core))))
     }
 
-    /// The next thing to do, or `None` when there is nothing.
+    /// Returns the next output, or `None` if there is none.
     fn poll(&self, py: Python<'_>) -> PyResult<Option<Output>> {
         Ok(self.0.lock(py)?.poll().map(Output))
     }
 
-    /// All that there is to do, in order: one call for a loop of them.
+    /// Returns all pending outputs in order, like calling `poll` until it returns `None`.
     fn drain(&self, py: Python<'_>) -> PyResult<Vec<Output>> {
         let mut machine = self.0.lock(py)?;
         Ok(std::iter::from_fn(|| machine.poll()).map(Output).collect())
     }
 
-    /// Asks for a connection to such a server, and says what the request is called. `Resolved` or `Failed` answers.
+    /// Requests a connection to a server that matches `preference`, a `ReadPreference`. Returns the request ID.
     ///
-    /// Ask before every connection, also one that replaces a broken one. Raises `SentinelError` (code ``too_many_requests``).
+    /// The request completes with a `Resolved` or `Failed` output. Call this for every connection, including one that
+    /// replaces a broken one. Raises `SentinelError` (code ``too_many_requests``) if `Config.max_requests` are pending.
     fn request(&self, py: Python<'_>, preference: Preference, now: Millis) -> PyResult<u64> {
         let mut machine = self.0.lock(py)?;
         machine.request(preference.0, now).map_err(error::discovery)
     }
 
-    /// Nobody waits for that request any more. Raises `SentinelError` (code ``unknown_request``).
+    /// Cancels a pending request.
+    ///
+    /// Raises `SentinelError` (code ``unknown_request``) if it is unknown or already complete.
     fn cancel(&self, py: Python<'_>, request: u64, now: Millis) -> PyResult<()> {
         self.0.lock(py)?.cancel(request, now).map_err(error::discovery)
     }
 
-    /// The connection stands, and is set up. Raises `UnknownLink` for one that was closed meanwhile.
+    /// Call this when a connection is established and its handshake is complete.
+    ///
+    /// Raises `UnknownLink` if it was closed in the meantime.
     fn connected(&self, py: Python<'_>, link: u64, now: Millis) -> PyResult<()> {
         self.0.lock(py)?.connected(link, now).map_err(error::discovery)
     }
 
-    /// The connection is gone, or did not come about: one of this machine's, or one that was handed out. Raises `UnknownLink` for one
-    /// that was closed meanwhile.
+    /// Call this when a connection is lost or could not be established, including one that a `Resolved` handed to you.
+    ///
+    /// Raises `UnknownLink` if it was closed in the meantime.
     fn disconnected(&self, py: Python<'_>, link: u64, now: Millis) -> PyResult<()> {
         let mut machine = self.0.lock(py)?;
         machine.disconnected(link, now).map_err(error::discovery)
     }
 
-    /// These bytes came over the connection, in pieces of any size. Not for those that were handed out.
+    /// Processes bytes received on a connection, in chunks of any size. Stop calling it once a `Resolved` hands it to
+    /// you.
     ///
-    /// Raises `UnknownLink` for a connection that was closed meanwhile, `ProtocolError` for bytes that are no replies, and
-    /// `SentinelError` (code ``unexpected_reply``) for more replies than commands. After the last two, close the connection and say
-    /// `disconnected`.
+    /// Raises `UnknownLink` if the connection was closed in the meantime, `ProtocolError` if the bytes are not RESP,
+    /// and `SentinelError` (code ``unexpected_reply``) if no command is pending. After the last two, close the
+    /// connection and call `disconnected`.
     fn received(&self, py: Python<'_>, link: u64, data: Data<'_>, now: Millis) -> PyResult<()> {
         let mut machine = self.0.lock(py)?;
         let result = machine.received(link, data.as_slice(), now);
         result.map_err(|failed| wires::refusal(failed, error::discovery))
     }
 
-    /// A whole reply or push came over the connection: as `quorate.resp.Decoder` makes it, where it was decoded already. Raises as
-    /// `received`.
+    /// Processes a reply or push that a `quorate.resp.Decoder` has already decoded. An alternative to `received`.
+    ///
+    /// Raises `UnknownLink` if the connection was closed in the meantime, and `SentinelError` (code
+    /// ``unexpected_reply``) if no command is pending.
     fn reply(&self, py: Python<'_>, link: u64, value: &Bound<'_, PyAny>, now: Millis) -> PyResult<()> {
         let value = wires::value(value)?;
         let mut machine = self.0.lock(py)?;
         machine.reply(link, &value, now).map_err(error::discovery)
     }
 
-    /// A command over a connection that was handed out was answered with that error (`ReplyError.raw`). Says whether the connection is
-    /// of no use any more: then it, and all others to that server, are given up with `Invalidate`. Raises `UnknownLink`.
+    /// Reports an error reply (`ReplyError.raw`) on a connection that a `Resolved` handed to you.
+    ///
+    /// Returns whether the error makes the connection unusable. If so, `Invalidate` is emitted for it and for all
+    /// others to that server in the same role. Raises `UnknownLink` if `link` is not such an open connection.
     fn refused(&self, py: Python<'_>, link: u64, error: Data<'_>, now: Millis) -> PyResult<bool> {
         let mut machine = self.0.lock(py)?;
         machine.refused(link, error.as_slice(), now).map_err(error::discovery)
     }
 
-    /// The clock reads `now`: milliseconds of a clock that never goes back.
+    /// Runs the timers that are due at `now`, in milliseconds of a monotonic clock. Call this at `next_tick_ms`.
     fn tick(&self, py: Python<'_>, now: Millis) -> PyResult<()> {
         self.0.lock(py)?.tick(now);
         Ok(())
     }
 
-    /// When `tick` has something to do next, or `None` while nothing is under way.
+    /// The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
     #[getter]
     fn next_tick_ms(&self, py: Python<'_>) -> PyResult<Option<Millis>> {
         Ok(self.0.lock(py)?.next_tick_ms())
     }
 
-    /// The server that said last that it is the primary, if one did. It is no answer to where the primary is.
+    /// The address of the last server that confirmed that it is the primary, or `None`.
+    ///
+    /// It may be outdated: use `request` to connect.
     #[getter]
     fn primary(&self, py: Python<'_>) -> PyResult<Option<Address>> {
         Ok(self.0.lock(py)?.primary().cloned().map(Address))
     }
 
-    /// The sentinels, in the order in which they are asked next.
+    /// The known sentinels, in the order in which they will be queried next.
     #[getter]
     fn sentinels(&self, py: Python<'_>) -> PyResult<Vec<Address>> {
         let machine = self.0.lock(py)?;
         Ok(machine.sentinels().iter().cloned().map(Address).collect())
     }
 
-    /// The connections that were handed out and still stand.
+    /// The open connections that `Resolved` outputs have handed to you.
     #[getter]
     fn handed_out(&self, py: Python<'_>) -> PyResult<Vec<HandedOut>> {
         let machine = self.0.lock(py)?;

@@ -1,4 +1,4 @@
-//! `quorate.sentinel`: a sentinel among others, and what clients find servers with.
+//! `quorate.sentinel`: the sentinel, and server discovery for clients.
 
 mod config;
 pub(crate) mod discovery;
@@ -7,5 +7,5 @@ mod output;
 pub(crate) mod server;
 mod wires;
 
-/// The module whose classes these are made of and into.
+/// The Python module that defines the value classes.
 const MODULE: &str = "quorate._sentinel";

@@ -1,4 +1,4 @@
-//! What a sentinel says: its outputs, and its status.
+//! Converts a sentinel's outputs and status.
 
 use pyo3::exceptions::PyNotImplementedError;
 use pyo3::inspect::PyStaticExpr;
@@ -12,7 +12,7 @@ use super::wires::argv;
 use crate::data::made_in_python;
 use crate::object::{Style, event};
 
-/// Where somebody is reached.
+/// A host and port.
 pub(super) struct Address(pub(super) sentinel::Address);
 
 made_in_python!(
@@ -74,13 +74,13 @@ made_in_python!(
             Output::Resolve { host } => class("Resolve")?.call1((host,)),
             Output::Exit { code } => class("Exit")?.call1((code,)),
             Output::Trace(trace) => class("Trace")?.call1(event(py, &trace, Style::SNAKE)?),
-            // The core's enum may grow; the binding is built with the core it was written for.
+            // Unreachable: the enum is `non_exhaustive`, but the binding is built with its own version of the core.
             other => Err(PyNotImplementedError::new_err(format!("{other:?}"))),
         }
     }
 );
 
-/// For what is shown as plain objects: the type that the stub says it has.
+/// A status of plain objects, whose type in the stubs is `Status`.
 pub(super) struct Status<'py>(pub(super) Bound<'py, PyAny>);
 
 crate::data::comes_out!(Status, PyAny, type_hint_identifier!("quorate._sentinel", "Status"));

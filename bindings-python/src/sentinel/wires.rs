@@ -1,4 +1,4 @@
-//! What comes over the links of a machine, and the commands that go out there.
+//! Converts the replies and commands on a machine's links.
 
 use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyList};
@@ -15,8 +15,8 @@ pub(super) fn refusal<E>(failed: NotTaken<E>, convert: fn(E) -> PyErr) -> PyErr 
     }
 }
 
-/// A value as `quorate.resp` makes it, as the core has it. Strings come as bulk strings, but for a single line that is a reply of its
-/// own, such as `PONG`: a simple string.
+/// Converts a decoded Python reply to the core's value. Nested strings become bulk strings, but a top-level string of
+/// one line, such as `PONG`, becomes a simple string.
 #[expect(clippy::wildcard_enum_match_arm, reason = "these kinds of value are handled alike")]
 pub(super) fn value(object: &Bound<'_, PyAny>) -> PyResult<Value> {
     Ok(match to_core(object)? {
@@ -25,7 +25,7 @@ pub(super) fn value(object: &Bound<'_, PyAny>) -> PyResult<Value> {
     })
 }
 
-/// A command and its arguments.
+/// Converts a command's name and arguments to a list of `bytes`.
 pub(super) fn argv<'py>(py: Python<'py>, argv: &[resp::Bytes]) -> PyResult<Bound<'py, PyList>> {
     PyList::new(py, argv.iter().map(|arg| PyBytes::new(py, arg)))
 }
