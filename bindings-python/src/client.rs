@@ -7,7 +7,7 @@ use pyo3::types::{PyBytes, PyList};
 use pyo3::{type_hint_identifier, type_hint_subscript};
 use quorate::client::{self, Output};
 
-use crate::data::{Data, comes_out};
+use crate::data::{Data, typed_result};
 use crate::error;
 use crate::lock::Lock;
 use crate::record::{make, records};
@@ -76,7 +76,7 @@ fn owned(commands: &[Argv<'_>]) -> PyResult<Vec<Vec<Vec<u8>>>> {
 
 pub(crate) struct Outputs<'py>(Bound<'py, PyList>);
 
-comes_out!(
+typed_result!(
     Outputs,
     PyList,
     type_hint_subscript!(
@@ -87,7 +87,7 @@ comes_out!(
 
 pub(crate) struct Refusal<'py>(Bound<'py, PyBaseException>);
 
-comes_out!(
+typed_result!(
     Refusal,
     PyBaseException,
     type_hint_identifier!("quorate._errors", "ClientError")

@@ -137,13 +137,13 @@ impl<'a, 'py> FromPyObject<'a, 'py> for Data<'a> {
 
     #[inline]
     fn extract(object: Borrowed<'a, 'py, PyAny>) -> PyResult<Self> {
-        Self::get(object)?.ok_or_else(|| not_bytes(&object, "bytes-like or str"))
+        Self::get(object)?.ok_or_else(|| wrong_type(&object, "bytes-like or str"))
     }
 }
 
 /// Returns the `TypeError` for an object that is not of the `expected` type.
 #[cold]
-pub(crate) fn not_bytes(object: &Bound<'_, PyAny>, expected: &str) -> PyErr {
+pub(crate) fn wrong_type(object: &Bound<'_, PyAny>, expected: &str) -> PyErr {
     match object.get_type().qualname() {
         Ok(name) => PyTypeError::new_err(format!("expected {expected}, found {name}")),
         Err(error) => error,
@@ -185,7 +185,7 @@ impl<'py> Keys<'py> {
 }
 
 /// Implements `IntoPyObject` for a wrapper of a Python object, to give it a more precise type in the stubs.
-macro_rules! comes_out {
+macro_rules! typed_result {
     ($type:ident, $target:ty, $hint:expr) => {
         impl<'py> IntoPyObject<'py> for $type<'py> {
             type Target = $target;
@@ -200,10 +200,10 @@ macro_rules! comes_out {
         }
     };
 }
-pub(crate) use comes_out;
+pub(crate) use typed_result;
 
 /// Implements `IntoPyObject` for a wrapper of a core value, which becomes an instance of the given Python class.
-macro_rules! made_in_python {
+macro_rules! convert_to_python {
     ($type:ident($core:ty), $module:literal, $class:literal, |$py:ident, $value:ident| $build:expr) => {
         impl<'py> IntoPyObject<'py> for $type {
             type Target = PyAny;
@@ -219,10 +219,10 @@ macro_rules! made_in_python {
         }
     };
 }
-pub(crate) use made_in_python;
+pub(crate) use convert_to_python;
 
 /// Implements `FromPyObject` for a wrapper of a core value, which is read from an instance of the given Python class.
-macro_rules! read_from_python {
+macro_rules! convert_from_python {
     ($type:ident, $module:literal, $class:literal, |$object:ident| $read:expr) => {
         impl FromPyObject<'_, '_> for $type {
             type Error = PyErr;
@@ -232,20 +232,20 @@ macro_rules! read_from_python {
             fn extract($object: Borrowed<'_, '_, PyAny>) -> PyResult<Self> {
                 let class = $object.py().import($module)?.getattr($class)?;
                 if !$object.is_instance(&class)? {
-                    return Err(crate::data::not_bytes(&$object, $class));
+                    return Err(crate::data::wrong_type(&$object, $class));
                 }
                 Ok(Self($read))
             }
         }
     };
 }
-pub(crate) use read_from_python;
+pub(crate) use convert_from_python;
 
 /// Looks up a Python string in a table of enum values. `class` names the enum in errors.
 pub(crate) fn word<T: Copy>(object: &Bound<'_, PyAny>, class: &str, words: &[(&str, T)]) -> PyResult<T> {
     let word = object
         .extract::<std::borrow::Cow<'_, str>>()
-        .map_err(|_| not_bytes(object, class))?;
+        .map_err(|_| wrong_type(object, class))?;
     let found = words.iter().find(|(known, _)| *known == word);
     found
         .map(|&(_, value)| value)

@@ -224,6 +224,6 @@ pub(crate) fn revision(error: revision::Error) -> PyErr {
 
 /// Returns a `RevisionError` without a gRPC code, for errors that etcd does not have: client failures and parse errors.
 #[cold]
-pub(crate) fn not_of_etcd(text: &impl std::fmt::Display, code: &'static str) -> PyErr {
+pub(crate) fn revision_without_grpc(text: &impl std::fmt::Display, code: &'static str) -> PyErr {
     RevisionError::new_err((text.to_string(), code, None::<u32>))
 }

@@ -55,7 +55,7 @@ fn try_take(owner: &AtomicUsize, this: usize) -> Result<usize, usize> {
 fn wait(py: Python<'_>, owner: &AtomicUsize, this: usize, holder: usize) -> PyResult<()> {
     if holder == this {
         return Err(PyRuntimeError::new_err(
-            "this object is in use by a call that has not returned yet",
+            "reentrant call: this object is already in use on this thread",
         ));
     }
     py.detach(|| {

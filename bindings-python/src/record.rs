@@ -37,8 +37,8 @@ impl Record {
         // SAFETY: the class is alive, derives from `object` and does not override `__new__`, so this call is equivalent
         // to it.
         let object = unsafe {
-            let made = ffi::PyType_GenericNew(self.class.as_ptr().cast(), ptr::null_mut(), ptr::null_mut());
-            Bound::from_owned_ptr_or_err(py, made)?
+            let instance = ffi::PyType_GenericNew(self.class.as_ptr().cast(), ptr::null_mut(), ptr::null_mut());
+            Bound::from_owned_ptr_or_err(py, instance)?
         };
         for (name, value) in self.fields.iter().zip(values) {
             // SAFETY: the object, name and value are alive. This is `object.__setattr__`, which the class's `__init__`

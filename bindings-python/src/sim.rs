@@ -101,7 +101,7 @@ impl World {
     /// passed.
     fn run_until(&self, py: Python<'_>, at: Time) -> PyResult<()> {
         let mut world = self.0.lock(py)?;
-        sliced(py, &mut world, at, |world, until| {
+        run_in_slices(py, &mut world, at, |world, until| {
             world.run_until(until);
             Ok(false)
         })?;
@@ -112,7 +112,7 @@ impl World {
     fn run_for(&self, py: Python<'_>, duration: Time) -> PyResult<()> {
         let mut world = self.0.lock(py)?;
         let at = world.now().saturating_add(duration);
-        sliced(py, &mut world, at, |world, until| {
+        run_in_slices(py, &mut world, at, |world, until| {
             world.run_until(until);
             Ok(false)
         })?;
@@ -128,7 +128,7 @@ impl World {
     fn until(&self, py: Python<'_>, predicate: &str, within: Time) -> PyResult<bool> {
         let mut world = self.0.lock(py)?;
         let at = world.now().saturating_add(within);
-        sliced(py, &mut world, at, |world, until| {
+        run_in_slices(py, &mut world, at, |world, until| {
             world.until(predicate, until - world.now())
         })
     }
@@ -158,7 +158,7 @@ impl World {
             let world = world.deref_mut();
             py.detach(|| world.seek(at));
         }
-        sliced(py, &mut world, at, |world, until| {
+        run_in_slices(py, &mut world, at, |world, until| {
             world.seek(until);
             Ok(false)
         })?;
@@ -169,11 +169,11 @@ impl World {
     fn seek_event(&self, py: Python<'_>, events: u64) -> PyResult<()> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
-        const FEW: u64 = 10_000;
+        const BATCH: u64 = 10_000;
         loop {
             let before = world.event_count();
             let next = match before < events {
-                true => events.min(before.saturating_add(FEW)),
+                true => events.min(before.saturating_add(BATCH)),
                 false => events,
             };
             py.detach(|| world.seek_event(next));
@@ -303,12 +303,12 @@ impl World {
         let mut world = self.0.lock(py)?;
         let end = world.now().saturating_add(least);
         if least > 0 {
-            sliced(py, &mut world, end, |world, until| {
+            run_in_slices(py, &mut world, end, |world, until| {
                 world.serve_guests(until - world.now(), 0);
                 Ok(false)
             })?;
         }
-        let served = sliced(py, &mut world, end.saturating_add(most), |world, until| {
+        let served = run_in_slices(py, &mut world, end.saturating_add(most), |world, until| {
             Ok(!world.serve_guests(0, until - world.now()))
         })?;
         Ok(!served)
@@ -351,10 +351,10 @@ impl World {
     }
 
     fn __reduce__<'py>(&self, py: Python<'py>) -> PyResult<(Bound<'py, PyAny>, (String,), Option<PendingScript>)> {
-        let again = py.import("quorate._sim")?.getattr("again")?;
+        let restore = py.import("quorate._sim")?.getattr("again")?;
         let world = self.0.lock(py)?;
         let pending = world.pending_script().map(|(text, line)| (text.to_owned(), line));
-        Ok((again, (world.history_script(),), pending))
+        Ok((restore, (world.history_script(),), pending))
     }
 
     fn __setstate__(&self, py: Python<'_>, state: PendingScript) -> PyResult<()> {
@@ -382,21 +382,23 @@ fn digits(hash: u64) -> String {
     format!("{hash:016x}")
 }
 
-/// Runs a world until `at` in slices, checking for signals between them. Stops early, and returns true, if `go` returns
-/// true. The slices double in length while the world is idle.
-fn sliced(
+/// Runs a world until `at` in slices, checking for signals between them. Stops early, and returns true, if `advance`
+/// returns true. The slices double in length while the world is idle.
+fn run_in_slices(
     py: Python<'_>,
     world: &mut quorate_simulator::World,
     at: Time,
-    go: impl Fn(&mut quorate_simulator::World, Time) -> Result<bool, Error> + Sync,
+    advance: impl Fn(&mut quorate_simulator::World, Time) -> Result<bool, Error> + Sync,
 ) -> PyResult<bool> {
     let mut slice = SLICE;
     loop {
         let (now, events) = (world.now(), world.event_count());
         let until = now.saturating_add(slice).min(at).max(now);
-        let enough = py.detach(|| go(world, until)).map_err(|failed| error::sim(&failed))?;
-        if enough || until >= at {
-            return Ok(enough);
+        let done = py
+            .detach(|| advance(world, until))
+            .map_err(|failed| error::sim(&failed))?;
+        if done || until >= at {
+            return Ok(done);
         }
         py.check_signals()?;
         slice = match world.event_count() == events {
@@ -415,9 +417,9 @@ fn setting(kind: Kind, name: &str, value: &Bound<'_, PyAny>) -> PyResult<String>
         // An integer may be a count, a duration, or a probability of 0 or 1.
         let number = value.str()?.extract::<String>()?;
         texts.extend([number.clone(), format!("{number}us")]);
-        texts.extend(value.extract::<u64>().ok().and_then(share_of_whole));
+        texts.extend(value.extract::<u64>().ok().and_then(integer_probability));
     } else if value.is_instance_of::<PyFloat>() {
-        texts.push(share(value.extract()?));
+        texts.push(probability(value.extract()?));
     } else if let Ok(text) = value.extract::<String>() {
         texts.push(text);
     } else {
@@ -438,21 +440,21 @@ fn setting(kind: Kind, name: &str, value: &Bound<'_, PyAny>) -> PyResult<String>
     Err(error::sim(&refused))
 }
 
-fn share_of_whole(number: u64) -> Option<String> {
+fn integer_probability(number: u64) -> Option<String> {
     (number <= 1).then(|| format!("{}%", number * 100))
 }
 
 /// Formats a probability in parts per million. The script's parser checks its range.
-fn share(value: f64) -> String {
+fn probability(value: f64) -> String {
     format!("{}ppm", (value * 1e6).round())
 }
 
 /// Defines wrappers of plain objects, each with its type in the stubs.
-macro_rules! shown {
+macro_rules! typed_objects {
     ($($type:ident: $hint:expr),+ $(,)?) => {
         $(struct $type<'py>(Bound<'py, PyAny>);
 
-        crate::data::comes_out!($type, PyAny, $hint);)+
+        crate::data::typed_result!($type, PyAny, $hint);)+
     };
 }
 
@@ -465,7 +467,7 @@ macro_rules! list_of {
     };
 }
 
-shown! {
+typed_objects! {
     View: type_hint_identifier!("quorate._sim", "View"),
     Events: list_of!("Event"),
     Operations: list_of!("Operation"),
@@ -532,7 +534,7 @@ impl FromPyObject<'_, '_> for Moment {
     fn extract(object: Borrowed<'_, '_, PyAny>) -> PyResult<Self> {
         let class = object.py().import("quorate._sim")?.getattr("Moment")?;
         if !object.is_instance(&class)? {
-            return Err(crate::data::not_bytes(&object, "Moment"));
+            return Err(crate::data::wrong_type(&object, "Moment"));
         }
         Ok(Self(quorate_simulator::Moment {
             at: object.getattr("at")?.extract()?,

@@ -23,7 +23,9 @@ pub(crate) fn read<M: Saved, E: PyTypeInfo>(state: &Bytes<'_>) -> PyResult<M> {
 
 /// Restores a machine of `quorate.revision`, whose errors have more arguments.
 pub(crate) fn read_revision<M: Saved>(state: &Bytes<'_>) -> PyResult<M> {
-    read_or(state, |failed| crate::error::not_of_etcd(&failed, failed.code()))
+    read_or(state, |failed| {
+        crate::error::revision_without_grpc(&failed, failed.code())
+    })
 }
 
 fn read_or<M: Saved>(state: &Bytes<'_>, error: fn(InvalidState) -> PyErr) -> PyResult<M> {

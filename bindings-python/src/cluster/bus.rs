@@ -192,8 +192,8 @@ impl Message {
     #[pyo3(signature = () -> "tuple[Any, ...]")]
     fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, pyo3::types::PyTuple>> {
         let py = slf.py();
-        let again = py.import("quorate._node")?.getattr("message_again")?;
-        (again, (slf.get().encode(py),)).into_pyobject(py)
+        let restore = py.import("quorate._node")?.getattr("message_again")?;
+        (restore, (slf.get().encode(py),)).into_pyobject(py)
     }
 
     fn __repr__(&self) -> String {
@@ -275,7 +275,7 @@ pub(crate) struct SlotRanges<'py>(Bound<'py, PyList>);
 /// A message's content, as a dict.
 pub(crate) struct BodyOut<'py>(Bound<'py, PyDict>);
 
-crate::data::comes_out!(
+crate::data::typed_result!(
     Flags,
     PyFrozenSet,
     pyo3::type_hint_subscript!(
@@ -283,7 +283,7 @@ crate::data::comes_out!(
         type_hint_identifier!("builtins", "str")
     )
 );
-crate::data::comes_out!(
+crate::data::typed_result!(
     SlotRanges,
     PyList,
     pyo3::type_hint_subscript!(
@@ -291,4 +291,4 @@ crate::data::comes_out!(
         type_hint_identifier!("builtins", "range")
     )
 );
-crate::data::comes_out!(BodyOut, PyDict, type_hint_identifier!("quorate._node", "Body"));
+crate::data::typed_result!(BodyOut, PyDict, type_hint_identifier!("quorate._node", "Body"));

@@ -13,7 +13,7 @@ use super::records::{
     health, list, range, role,
 };
 use super::slots::{Groups, KeySlot, slots_of};
-use crate::data::{Data, Keys, not_bytes, word_out};
+use crate::data::{Data, Keys, word_out, wrong_type};
 use crate::error::protocol;
 use crate::lock::Lock;
 use crate::raft::wire::Bytes;
@@ -59,15 +59,15 @@ impl From<cluster::SlotMap> for SlotMap {
 
 impl Machine {
     /// Returns the node at that index.
-    pub(super) fn node<'py>(&mut self, py: Python<'py>, place: u16) -> PyResult<Option<Node<'py>>> {
-        let at = usize::from(place);
+    pub(super) fn node<'py>(&mut self, py: Python<'py>, index: u16) -> PyResult<Option<Node<'py>>> {
+        let at = usize::from(index);
         if let Some(Some(known)) = self.nodes.get(at) {
             return Ok(Some(Node(known.bind(py).clone())));
         }
-        let Some(node) = self.core.node(place) else {
+        let Some(node) = self.core.node(index) else {
             return Ok(None);
         };
-        let made = make!(
+        let object = make!(
             Records::get(py)?.node,
             py,
             &node.id,
@@ -85,12 +85,12 @@ impl Machine {
             node.linked,
         )?;
         self.nodes.resize_with(self.core.nodes().len(), || None);
-        self.nodes[at] = Some(made.clone().unbind());
-        Ok(Some(Node(made)))
+        self.nodes[at] = Some(object.clone().unbind());
+        Ok(Some(Node(object)))
     }
 
-    fn shard<'py>(&mut self, py: Python<'py>, place: u16) -> PyResult<Option<Shard<'py>>> {
-        let at = usize::from(place);
+    fn shard<'py>(&mut self, py: Python<'py>, index: u16) -> PyResult<Option<Shard<'py>>> {
+        let at = usize::from(index);
         if let Some(Some(known)) = self.shards.get(at) {
             return Ok(Some(Shard(known.bind(py).clone())));
         }
@@ -105,10 +105,10 @@ impl Machine {
             .into_iter()
             .filter_map(|replica| self.node(py, replica).transpose());
         let replicas = PyTuple::new(py, replicas.collect::<PyResult<Vec<_>>>()?)?;
-        let made = make!(Records::get(py)?.shard, py, primary, replicas)?;
+        let object = make!(Records::get(py)?.shard, py, primary, replicas)?;
         self.shards.resize_with(self.core.shards().len(), || None);
-        self.shards[at] = Some(made.clone().unbind());
-        Ok(Some(Shard(made)))
+        self.shards[at] = Some(object.clone().unbind());
+        Ok(Some(Shard(object)))
     }
 
     /// Returns the primary that serves a slot.
@@ -219,7 +219,7 @@ impl SlotMap {
     fn find_address<'py>(&self, py: Python<'py>, address: Address) -> PyResult<Option<Node<'py>>> {
         let mut machine = self.0.lock(py)?;
         match machine.core.find_address(&address.0) {
-            Some(place) => machine.node(py, place),
+            Some(index) => machine.node(py, index),
             None => Ok(None),
         }
     }
@@ -228,7 +228,7 @@ impl SlotMap {
     fn find_id<'py>(&self, py: Python<'py>, id: &str) -> PyResult<Option<Node<'py>>> {
         let mut machine = self.0.lock(py)?;
         match machine.core.find_id(id) {
-            Some(place) => machine.node(py, place),
+            Some(index) => machine.node(py, index),
             None => Ok(None),
         }
     }
@@ -253,9 +253,9 @@ impl SlotMap {
             group.push(index);
         }
         let dict = PyDict::new(py);
-        for place in order {
-            let node = machine.node(py, place)?;
-            dict.set_item(node, PyList::new(py, &groups[usize::from(place)])?)?;
+        for index in order {
+            let node = machine.node(py, index)?;
+            dict.set_item(node, PyList::new(py, &groups[usize::from(index)])?)?;
         }
         Ok(ByNode(dict))
     }
@@ -264,8 +264,8 @@ impl SlotMap {
     #[getter]
     fn nodes<'py>(&self, py: Python<'py>) -> PyResult<Nodes<'py>> {
         let mut machine = self.0.lock(py)?;
-        let places = 0..machine.core.nodes().len() as u16;
-        let nodes = places.filter_map(|place| machine.node(py, place).transpose());
+        let indexes = 0..machine.core.nodes().len() as u16;
+        let nodes = indexes.filter_map(|index| machine.node(py, index).transpose());
         list(py, nodes.map(|node| Ok(node?.0))).map(Nodes)
     }
 
@@ -273,8 +273,8 @@ impl SlotMap {
     #[getter]
     fn shards<'py>(&self, py: Python<'py>) -> PyResult<Shards<'py>> {
         let mut machine = self.0.lock(py)?;
-        let places = 0..machine.core.shards().len() as u16;
-        let shards = places.filter_map(|place| machine.shard(py, place).transpose());
+        let indexes = 0..machine.core.shards().len() as u16;
+        let shards = indexes.filter_map(|index| machine.shard(py, index).transpose());
         list(py, shards.map(|shard| Ok(shard?.0))).map(Shards)
     }
 
@@ -529,7 +529,7 @@ impl<'a, 'py> FromPyObject<'a, 'py> for ErrorOr<'a> {
             Ok(quorate::resp::Value::SimpleError(message) | quorate::resp::Value::BulkError(message)) => {
                 Ok(Self::Error(message.into_vec()))
             }
-            _ => Err(not_bytes(&object, "bytes-like, str or ReplyError")),
+            _ => Err(wrong_type(&object, "bytes-like, str or ReplyError")),
         }
     }
 }
@@ -537,7 +537,7 @@ impl<'a, 'py> FromPyObject<'a, 'py> for ErrorOr<'a> {
 /// `list[ClusterNode | None]`
 pub(crate) struct MaybeNodes<'py>(Bound<'py, PyList>);
 
-crate::data::comes_out!(
+crate::data::typed_result!(
     MaybeNodes,
     PyList,
     type_hint_subscript!(
@@ -549,7 +549,7 @@ crate::data::comes_out!(
 /// `dict[ClusterNode, list[int]]`
 pub(crate) struct ByNode<'py>(Bound<'py, PyDict>);
 
-crate::data::comes_out!(
+crate::data::typed_result!(
     ByNode,
     PyDict,
     type_hint_subscript!(

@@ -11,7 +11,7 @@ use quorate::cluster::node::{self, ClusterState, Output, Profile, ReplicationLin
 use super::bus::{Flags, Message, Records, SlotRanges, flags, ranges, refused as bus_refused, text};
 use super::map::SlotMap;
 use super::records::{Slot, list};
-use crate::data::{Data, comes_out, not_bytes, read_from_python, word, word_out};
+use crate::data::{Data, convert_from_python, typed_result, word, word_out, wrong_type};
 use crate::error::NodeError;
 use crate::lock::Lock;
 use crate::object::{Style, event};
@@ -35,7 +35,7 @@ fn refused(error: node::Error) -> PyErr {
 
 pub(crate) struct Config(node::Config);
 
-read_from_python!(Config, "quorate._node", "Config", |object| {
+convert_from_python!(Config, "quorate._node", "Config", |object| {
     let profiles = [("redis", Profile::Redis), ("valkey", Profile::Valkey)];
     let id: String = object.getattr("id")?.extract()?;
     // An invalid ID becomes the null ID, which the core rejects when it validates the settings.
@@ -90,7 +90,7 @@ impl FromPyObject<'_, '_> for Link {
             let since = object.getattr("since")?.extract()?;
             return Ok(Self(ReplicationLink::Down { since }));
         }
-        Err(not_bytes(&object, "Linked or Unlinked"))
+        Err(wrong_type(&object, "Linked or Unlinked"))
     }
 }
 
@@ -122,7 +122,10 @@ impl Node {
     /// Returns the next output, or `None` if there is none or a `Persist` must be acknowledged first.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Option<OutputOut<'py>>> {
         let output = self.0.lock(py)?.poll();
-        Ok(output.map(|output| made(py, output)).transpose()?.map(OutputOut))
+        Ok(output
+            .map(|output| convert_output(py, output))
+            .transpose()?
+            .map(OutputOut))
     }
 
     /// Returns all available outputs in order, like calling `poll` until it returns `None`.
@@ -132,7 +135,7 @@ impl Node {
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<Outputs<'py>> {
         let mut node = self.0.lock(py)?;
         let outputs = std::iter::from_fn(|| node.poll());
-        list(py, outputs.map(|output| made(py, output))).map(Outputs)
+        list(py, outputs.map(|output| convert_output(py, output))).map(Outputs)
     }
 
     /// Runs the periodic work at the time `now`, in milliseconds. Call this every 100 ms.
@@ -337,14 +340,14 @@ impl Node {
 }
 
 state::lifecycle! {
-    /// The state includes unpolled outputs and partly received messages. Use it to move, inspect or branch a running node.
-    /// After a crash, restart with `restore` instead.
+    /// The state includes unpolled outputs and partly received messages. Use it to move, inspect or branch a running
+    /// node. After a crash, restart with `restore` instead.
     Node,
     read: state::read::<_, crate::error::ClusterError>,
     raises: ClusterError,
 }
 
-fn made(py: Python<'_>, output: Output) -> PyResult<Bound<'_, PyAny>> {
+fn convert_output(py: Python<'_>, output: Output) -> PyResult<Bound<'_, PyAny>> {
     let records = Records::get(py)?;
     let bytes = |bytes: &[u8]| PyBytes::new(py, bytes);
     match output {
@@ -394,8 +397,8 @@ pub(crate) struct Outputs<'py>(Bound<'py, PyList>);
 
 const OUTPUT: PyStaticExpr = type_hint_identifier!("quorate._node", "Output");
 
-comes_out!(OutputOut, PyAny, OUTPUT);
-comes_out!(
+typed_result!(OutputOut, PyAny, OUTPUT);
+typed_result!(
     Outputs,
     PyList,
     type_hint_subscript!(type_hint_identifier!("builtins", "list"), OUTPUT)

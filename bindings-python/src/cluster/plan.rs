@@ -15,7 +15,7 @@ use super::error;
 use super::map::SlotMap;
 use super::records::{CommandInfo, Node, Slot};
 use super::slots::item;
-use crate::data::{comes_out, match_args, word, word_out};
+use crate::data::{match_args, typed_result, word, word_out};
 use crate::lock::Lock;
 use crate::resp::command::{Argv, with_arguments};
 use crate::resp::value::{to_core, to_python};
@@ -86,7 +86,7 @@ impl ReadRouter {
         };
         let chosen = self.0.lock(py)?.choose(&map.core, shard);
         match chosen {
-            Some(place) => map.node(py, place),
+            Some(node_index) => map.node(py, node_index),
             None => Ok(None),
         }
     }
@@ -206,9 +206,7 @@ impl Plan {
     fn commands<'py>(&self, argv: Argv<'py>) -> PyResult<Commands<'py>> {
         let (py, argv) = (argv.0.py(), argv.0);
         if argv.len() < self.planned.length {
-            return Err(PyIndexError::new_err(
-                "the command is shorter than the one that was planned",
-            ));
+            return Err(PyIndexError::new_err("argv is shorter than the planned command"));
         }
         let commands = PyList::empty(py);
         let mut last: Option<(u16, Bound<'py, PyList>)> = None;
@@ -218,7 +216,7 @@ impl Plan {
             let arguments = arguments.map(|index| unsafe { item(&argv, *index as ffi::Py_ssize_t) });
             let command = PyList::new(py, arguments)?;
             match &last {
-                Some((place, of_node)) if *place == part.node => of_node.append(command)?,
+                Some((node_index, of_node)) if *node_index == part.node => of_node.append(command)?,
                 _ => {
                     let of_node = PyList::new(py, [command])?;
                     commands.append((node, &of_node))?;
@@ -259,7 +257,7 @@ const LIST: PyStaticExpr = type_hint_identifier!("builtins", "list");
 /// `list[tuple[ClusterNode, list[list[Any]]]]`
 pub(crate) struct Commands<'py>(Bound<'py, PyList>);
 
-comes_out!(
+typed_result!(
     Commands,
     PyList,
     type_hint_subscript!(
@@ -277,7 +275,7 @@ match_args!(PartArgs, "node", "slot", "arguments", "keys");
 /// `tuple[Part, ...]`
 pub(crate) struct Parts<'py>(Bound<'py, PyTuple>);
 
-comes_out!(
+typed_result!(
     Parts,
     PyTuple,
     type_hint_subscript!(

@@ -12,7 +12,7 @@ use quorate::cluster::planning;
 
 use super::map::{SlotMap, cores};
 use super::records::{Address, LastAddress, address, list, range};
-use crate::data::{made_in_python, read_from_python};
+use crate::data::{convert_from_python, convert_to_python};
 use crate::error::PlanningError;
 use crate::record::{make, records};
 use crate::resp::decoder::choice;
@@ -40,7 +40,7 @@ fn all(nodes: Vec<Address>) -> Vec<quorate::cluster::Address> {
 
 pub(crate) struct Creation(planning::Creation);
 
-made_in_python!(
+convert_to_python!(
     Creation(planning::Creation),
     "quorate._planning",
     "Creation",
@@ -48,7 +48,7 @@ made_in_python!(
         let primaries = creation
             .primaries
             .iter()
-            .map(|(place, slots)| Ok((*place, range(py, slots)?)));
+            .map(|(index, slots)| Ok((*index, range(py, slots)?)));
         let primaries = primaries.collect::<PyResult<Vec<_>>>()?;
         make!(
             Records::get(py)?.creation,
@@ -60,12 +60,12 @@ made_in_python!(
     }
 );
 
-read_from_python!(Creation, "quorate._planning", "Creation", |object| {
+convert_from_python!(Creation, "quorate._planning", "Creation", |object| {
     let mut primaries = Vec::new();
     for primary in object.getattr("primaries")?.try_iter()? {
-        let (place, slots): (usize, Bound<'_, PyRange>) = primary?.extract()?;
+        let (index, slots): (usize, Bound<'_, PyRange>) = primary?.extract()?;
         let slot = |slot: isize| u16::try_from(slot).map_err(PyErr::from);
-        primaries.push((place, slot(slots.start()?)?..=slot(slots.stop()? - 1)?));
+        primaries.push((index, slot(slots.start()?)?..=slot(slots.stop()? - 1)?));
     }
     planning::Creation {
         primaries,
@@ -178,7 +178,7 @@ pub(crate) fn move_slot<'py>(
 
 pub(crate) struct Move(planning::SlotMove);
 
-read_from_python!(Move, "quorate._planning", "SlotMove", |object| {
+convert_from_python!(Move, "quorate._planning", "SlotMove", |object| {
     planning::SlotMove {
         slot: object.getattr("slot")?.extract()?,
         from: object.getattr("from_")?.extract()?,
@@ -191,7 +191,8 @@ read_from_python!(Move, "quorate._planning", "SlotMove", |object| {
 /// Dead primaries get no commands. A primary that gives up its last slot becomes a replica, and gets no later commands.
 /// Before a target claims a slot, the plan checks that the source has not failed over.
 ///
-/// Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between other nodes.
+/// Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between
+/// other nodes.
 #[pyfunction]
 #[pyo3(signature = (map, moves, databases=0))]
 pub(crate) fn move_slots<'py>(
@@ -254,7 +255,7 @@ pub(crate) fn migration_over(reply: &Bound<'_, PyAny>) -> PyResult<bool> {
 
 pub(crate) struct NodeSlots(planning::NodeSlots);
 
-read_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
+convert_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
     let Address(address) = object.getattr("address")?.extract()?;
     let owned: Vec<u16> = object
         .getattr("owned")?
@@ -352,7 +353,7 @@ pub(crate) struct Moves<'py>(Bound<'py, PyList>);
 /// `list[Step]`
 pub(crate) struct Steps<'py>(Bound<'py, PyList>);
 
-crate::data::comes_out!(
+crate::data::typed_result!(
     Moves,
     PyList,
     type_hint_subscript!(
@@ -360,7 +361,7 @@ crate::data::comes_out!(
         type_hint_identifier!("quorate._planning", "SlotMove")
     )
 );
-crate::data::comes_out!(
+crate::data::typed_result!(
     Steps,
     PyList,
     type_hint_subscript!(

@@ -91,8 +91,8 @@ impl ShardSubscriptions {
     /// Returns the next output, or `None` if there is none.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Option<SubscriptionOutput<'py>>> {
         let output = self.0.lock(py)?.poll();
-        let made = output.map(|output| made(py, output, &mut LastAddress::default()));
-        Ok(made.transpose()?.map(SubscriptionOutput))
+        let object = output.map(|output| convert_output(py, output, &mut LastAddress::default()));
+        Ok(object.transpose()?.map(SubscriptionOutput))
     }
 
     /// Returns all pending outputs in order, like calling `poll` until it returns `None`.
@@ -100,7 +100,7 @@ impl ShardSubscriptions {
         let mut machine = self.0.lock(py)?;
         let mut last = LastAddress::default();
         let outputs = std::iter::from_fn(|| machine.poll());
-        list(py, outputs.map(|output| made(py, output, &mut last))).map(SubscriptionOutputs)
+        list(py, outputs.map(|output| convert_output(py, output, &mut last))).map(SubscriptionOutputs)
     }
 
     /// The channels whose subscriptions are currently confirmed.
@@ -125,7 +125,7 @@ state::lifecycle! {
     raises: ClusterError,
 }
 
-fn made<'py>(
+fn convert_output<'py>(
     py: Python<'py>,
     output: cluster::SubscriptionOutput,
     last: &mut LastAddress<'py>,

@@ -158,7 +158,7 @@ macro_rules! out {
     ($($type:ident = $class:literal),+ $(,)?) => {
         $(
             pub(crate) struct $type<'py>(pub(crate) Bound<'py, PyAny>);
-            crate::data::comes_out!($type, PyAny, type_hint_identifier!("quorate._cluster", $class));
+            crate::data::typed_result!($type, PyAny, type_hint_identifier!("quorate._cluster", $class));
         )+
     };
 }
@@ -168,7 +168,7 @@ macro_rules! out_list {
     ($($type:ident = $class:literal),+ $(,)?) => {
         $(
             pub(crate) struct $type<'py>(pub(crate) Bound<'py, PyList>);
-            crate::data::comes_out!(
+            crate::data::typed_result!(
                 $type,
                 PyList,
                 type_hint_subscript!(

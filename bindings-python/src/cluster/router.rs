@@ -11,7 +11,7 @@ use super::error;
 use super::map::{SlotMap, changes};
 use super::plan::read_policy;
 use super::records::{Address, LastAddress, Records, RouterOutput, RouterOutputs, Slot, list};
-use crate::data::read_from_python;
+use crate::data::convert_from_python;
 use crate::error::RouteError;
 use crate::lock::Lock;
 use crate::raft::wire::Bytes;
@@ -24,7 +24,7 @@ use crate::state;
 /// The core's settings, with `answer_timeout_ms` and `learn`, which it sets through methods.
 pub(crate) struct RouterConfig((cluster::RouterConfig, u64, bool));
 
-read_from_python!(RouterConfig, "quorate._cluster", "RouterConfig", |object| {
+convert_from_python!(RouterConfig, "quorate._cluster", "RouterConfig", |object| {
     let seeds: Vec<Address> = object.getattr("seeds")?.extract()?;
     macro_rules! config {
         ($($field:ident),+ $(,)?) => {
@@ -199,7 +199,8 @@ impl Router {
 
     /// Call this when none of a `Refresh`'s nodes returned a slot map.
     ///
-    /// The router retries after a backoff. Requests that wait for the map fail once they run out of retries.
+    /// Requests that are not planned yet fail. Others that wait for the map use up one retry, and the refresh is
+    /// repeated later.
     fn topology_failed(&self, py: Python<'_>, now: u64) -> PyResult<()> {
         self.0.lock(py)?.router.topology_failed(now);
         Ok(())
@@ -220,8 +221,8 @@ impl Router {
     /// Returns the next output, or `None` if there is none.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Option<RouterOutput<'py>>> {
         let Machine { router, replies } = &mut *self.0.lock(py)?;
-        let made = next(router).map(|next| made(py, next, replies, &mut LastAddress::default()));
-        Ok(made.transpose()?.map(RouterOutput))
+        let object = next(router).map(|next| convert_output(py, next, replies, &mut LastAddress::default()));
+        Ok(object.transpose()?.map(RouterOutput))
     }
 
     /// Returns all pending outputs in order, like calling `poll` until it returns `None`.
@@ -229,7 +230,7 @@ impl Router {
         let Machine { router, replies } = &mut *self.0.lock(py)?;
         let mut last = LastAddress::default();
         let outputs = std::iter::from_fn(|| next(router));
-        list(py, outputs.map(|next| made(py, next, replies, &mut last))).map(RouterOutputs)
+        list(py, outputs.map(|next| convert_output(py, next, replies, &mut last))).map(RouterOutputs)
     }
 
     /// The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
@@ -303,8 +304,8 @@ impl Router {
         keywords.set_item("maps", settings.maps.word())?;
         keywords.set_item("sets", settings.sets.word())?;
         keywords.set_item("attributes", settings.attributes)?;
-        let again = py.import("quorate._cluster")?.getattr("router_again")?;
-        (again, (state, keywords)).into_pyobject(py)
+        let restore = py.import("quorate._cluster")?.getattr("router_again")?;
+        (restore, (state, keywords)).into_pyobject(py)
     }
 
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {
@@ -323,7 +324,7 @@ fn next(router: &mut cluster::Router) -> Option<(cluster::RouterOutput, bool)> {
     Some((output, blocking))
 }
 
-fn made<'py>(
+fn convert_output<'py>(
     py: Python<'py>,
     (output, blocking): (cluster::RouterOutput, bool),
     replies: &mut Replies,
@@ -357,7 +358,7 @@ fn made<'py>(
             let nodes = PyTuple::new(py, nodes.collect::<PyResult<Vec<_>>>()?)?;
             make!(records.refresh, py, nodes)
         }
-        RouterOutput::Done { request, reply } => match reply.map(|reply| replies.give(py, &reply)) {
+        RouterOutput::Done { request, reply } => match reply.map(|reply| replies.convert(py, &reply)) {
             Ok(Ok(reply)) => make!(records.done, py, request, reply),
             Ok(Err(undecodable)) => {
                 // Fail only this request: raising here would lose the other outputs.

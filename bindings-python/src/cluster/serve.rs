@@ -5,7 +5,7 @@ use pyo3::prelude::*;
 use quorate::cluster::{self, Owner};
 
 use super::records::{Address, Decision, Records, Slot, address_or_none};
-use crate::data::{read_from_python, word};
+use crate::data::{convert_from_python, word};
 use crate::object::{Style, object};
 use crate::record::make;
 use pyo3::inspect::PyStaticExpr;
@@ -13,7 +13,7 @@ use pyo3::type_hint_identifier;
 
 pub(crate) struct SlotServing(cluster::SlotServing);
 
-read_from_python!(SlotServing, "quorate._cluster", "SlotServing", |object| {
+convert_from_python!(SlotServing, "quorate._cluster", "SlotServing", |object| {
     let address = |name: &str| -> PyResult<Option<cluster::Address>> {
         let address: Option<Address> = object.getattr(name)?.extract()?;
         Ok(address.map(|address| address.0))
@@ -25,9 +25,7 @@ read_from_python!(SlotServing, "quorate._cluster", "SlotServing", |object| {
         (2, Some(address)) => Owner::MyPrimary(address),
         (_, Some(address)) => Owner::Other(address),
         (_, None) => {
-            return Err(PyValueError::new_err(
-                "another owner than the node itself needs an address",
-            ));
+            return Err(PyValueError::new_err("an owner other than this node needs an address"));
         }
     };
     cluster::SlotServing {
@@ -39,7 +37,7 @@ read_from_python!(SlotServing, "quorate._cluster", "SlotServing", |object| {
 
 pub(crate) struct Asked(cluster::Asked);
 
-read_from_python!(Asked, "quorate._cluster", "Asked", |object| {
+convert_from_python!(Asked, "quorate._cluster", "Asked", |object| {
     macro_rules! asked {
         ($($field:ident),+ $(,)?) => {{
             let keys = object.getattr("keys")?.extract()?;

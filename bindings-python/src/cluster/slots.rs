@@ -6,7 +6,7 @@ use pyo3::types::{PyBytes, PyDict, PyInt, PyList, PyTuple};
 use pyo3::{ffi, type_hint_identifier, type_hint_subscript};
 use quorate::cluster;
 
-use crate::data::{Data, Keys, comes_out, fixed};
+use crate::data::{Data, Keys, fixed, typed_result};
 use crate::error;
 
 /// Returns the part of a key that is hashed: its hash tag if it has one, and otherwise the whole key.
@@ -86,14 +86,14 @@ pub(super) fn slots_of(keys: &Keys<'_>) -> PyResult<Vec<u16>> {
     Ok(slots)
 }
 
-fn with_slices<R>(keys: &Keys<'_>, use_them: impl FnOnce(&[&[u8]]) -> R) -> PyResult<R> {
+fn with_slices<R>(keys: &Keys<'_>, callback: impl FnOnce(&[&[u8]]) -> R) -> PyResult<R> {
     let keys = keys.to_tuple()?;
     let held = (0..keys.len())
         // SAFETY: `index` is below the tuple's length.
         .map(|index| Data::extract(unsafe { item(&keys, index as ffi::Py_ssize_t) }))
         .collect::<PyResult<Vec<_>>>()?;
     let slices: Vec<&[u8]> = held.iter().map(Data::as_slice).collect();
-    Ok(use_them(&slices))
+    Ok(callback(&slices))
 }
 
 /// Returns a short hash tag for a slot. A key whose first braces contain it hashes to that slot.
@@ -154,8 +154,8 @@ impl Groups<'_> {
     pub(super) const INDICES: PyStaticExpr = INTS;
 }
 
-comes_out!(Slots, PyList, INTS);
-comes_out!(
+typed_result!(Slots, PyList, INTS);
+typed_result!(
     Groups,
     PyDict,
     type_hint_subscript!(type_hint_identifier!("builtins", "dict"), INT, INTS)

@@ -8,13 +8,13 @@ use pyo3::sync::PyOnceLock;
 use pyo3::types::PyType;
 
 /// An enum that is defined in Python. Its members are in the order of the core's variants.
-pub(super) struct Words {
+pub(super) struct PythonEnum {
     class: &'static str,
     words: Vec<String>,
     members: Vec<Py<PyAny>>,
 }
 
-impl Words {
+impl PythonEnum {
     fn of(module: &Bound<'_, PyModule>, class: &'static str) -> PyResult<Self> {
         let members = module.getattr(class)?.try_iter()?.collect::<PyResult<Vec<_>>>()?;
         let words = members
@@ -39,7 +39,7 @@ impl Words {
     pub(super) fn number(&self, object: Borrowed<'_, '_, PyAny>) -> PyResult<usize> {
         let word = object
             .extract::<Cow<'_, str>>()
-            .map_err(|_| crate::data::not_bytes(&object, self.class))?;
+            .map_err(|_| crate::data::wrong_type(&object, self.class))?;
         let number = self.words.iter().position(|known| *known == word);
         number.ok_or_else(|| PyValueError::new_err(format!("expected a {}, found {word:?}", self.class)))
     }
@@ -53,7 +53,7 @@ impl Words {
 macro_rules! classes {
     (words { $($words:ident = $enum:literal),+ $(,)? } classes { $($field:ident = $class:literal),+ $(,)? }) => {
         pub(super) struct Classes {
-            $(pub(super) $words: Words,)+
+            $(pub(super) $words: PythonEnum,)+
             $(pub(super) $field: Py<PyType>,)+
         }
 
@@ -65,7 +65,7 @@ macro_rules! classes {
                 CLASSES.get_or_try_init(py, || {
                     let module = py.import("quorate._raft")?;
                     Ok(Self {
-                        $($words: Words::of(&module, $enum)?,)+
+                        $($words: PythonEnum::of(&module, $enum)?,)+
                         $($field: module.getattr($class)?.cast_into::<PyType>()?.unbind(),)+
                     })
                 })
@@ -116,7 +116,7 @@ classes! {
 }
 
 /// Implements `IntoPyObject` for a wrapper of a core value, which becomes an instance of a class of `quorate._raft`.
-macro_rules! comes_out {
+macro_rules! convert_to_python {
     ($type:ident($core:ty), $class:literal, |$py:ident, $value:ident| $build:expr) => {
         impl<'py> IntoPyObject<'py> for $type {
             type Target = PyAny;
@@ -132,11 +132,11 @@ macro_rules! comes_out {
         }
     };
 }
-pub(super) use comes_out;
+pub(super) use convert_to_python;
 
 /// Implements `FromPyObject` for a wrapper of a core value, which is read from an instance of a class of
 /// `quorate._raft`.
-macro_rules! goes_in {
+macro_rules! convert_from_python {
     ($type:ident, $field:ident, $class:literal, |$object:ident| $read:expr) => {
         impl FromPyObject<'_, '_> for $type {
             type Error = PyErr;
@@ -145,14 +145,14 @@ macro_rules! goes_in {
 
             fn extract($object: Borrowed<'_, '_, PyAny>) -> PyResult<Self> {
                 if !$object.is_instance(Classes::get($object.py())?.$field.bind($object.py()))? {
-                    return Err(crate::data::not_bytes(&$object, $class));
+                    return Err(crate::data::wrong_type(&$object, $class));
                 }
                 Ok(Self($read))
             }
         }
     };
 }
-pub(super) use goes_in;
+pub(super) use convert_from_python;
 
 /// Defines a wrapper that converts a core enum to and from a Python enum. A member's string value is also accepted.
 macro_rules! word {
@@ -170,11 +170,11 @@ macro_rules! word {
                 let number = words.number(object)?;
                 $from_number(number)
                     .map(Self)
-                    .ok_or_else(|| crate::data::not_bytes(&object, $class))
+                    .ok_or_else(|| crate::data::wrong_type(&object, $class))
             }
         }
 
-        comes_out!($type($core), $class, |py, value| Ok(Classes::get(py)?
+        convert_to_python!($type($core), $class, |py, value| Ok(Classes::get(py)?
             .$field
             .member(py, $number(value))));
     };

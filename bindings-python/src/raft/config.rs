@@ -5,12 +5,12 @@ use pyo3::prelude::*;
 use pyo3::type_hint_identifier;
 use quorate::raft;
 
-use super::classes::{Classes, comes_out, goes_in, word};
+use super::classes::{Classes, convert_from_python, convert_to_python, word};
 use super::message::{ConfState, Entries, HardState, Snapshot};
 
 pub(crate) struct Config(pub(super) raft::Config);
 
-goes_in!(Config, config, "Config", |object| {
+convert_from_python!(Config, config, "Config", |object| {
     let ReadOnly(read_only) = object.getattr("read_only")?.extract()?;
     macro_rules! config {
         ($($field:ident),+) => {
@@ -45,7 +45,7 @@ goes_in!(Config, config, "Config", |object| {
 
 pub(crate) struct Stored(pub(super) raft::Stored);
 
-goes_in!(Stored, stored, "Stored", |object| {
+convert_from_python!(Stored, stored, "Stored", |object| {
     let hard_state: HardState = object.getattr("hard_state")?.extract()?;
     let conf_state: ConfState = object.getattr("conf_state")?.extract()?;
     let snapshot: Option<Snapshot> = object.getattr("snapshot")?.extract()?;

@@ -8,7 +8,7 @@ use pyo3::types::PyMapping;
 use pyo3::{type_hint_identifier, type_hint_subscript};
 use quorate::raft::{self, quorum};
 
-use super::classes::{Classes, comes_out, word};
+use super::classes::{Classes, convert_to_python, word};
 use super::message::{ConfChange, ConfState};
 use crate::error;
 

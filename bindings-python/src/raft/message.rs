@@ -9,7 +9,7 @@ use pyo3::types::{PyBytes, PyDict};
 use pyo3::{type_hint_identifier, type_hint_subscript};
 use quorate::raft::{self, wire};
 
-use super::classes::{Classes, comes_out, goes_in, word};
+use super::classes::{Classes, convert_from_python, convert_to_python, word};
 use super::wire::{Bytes, Dialect};
 use crate::data::{Data, match_args};
 use crate::error;
@@ -191,7 +191,7 @@ impl Message {
         snapshot=None, reject=false, reject_hint=0, context=Data::Fixed(b""), priority=0, request_snapshot=0,
         responses=Messages(Vec::new())
     ))]
-    #[allow(clippy::too_many_arguments, reason = "they are given by name")]
+    #[allow(clippy::too_many_arguments, reason = "they are keywords in Python")]
     fn new(
         kind: MessageKind,
         to: u64,
@@ -213,7 +213,7 @@ impl Message {
     ) -> PyResult<Self> {
         // A storage thread's responses never have responses. Unbounded nesting would overflow the stack when dropped.
         if responses.0.iter().any(|response| !response.responses.is_empty()) {
-            return Err(PyValueError::new_err("a response has no responses"));
+            return Err(PyValueError::new_err("a response cannot have responses of its own"));
         }
         Ok(Self(raft::Message {
             kind: kind.0,
@@ -456,7 +456,7 @@ impl FromPyObject<'_, '_> for Messages {
 /// `dict[str, Any]`
 pub(crate) struct Keywords<'py>(Bound<'py, PyDict>);
 
-crate::data::comes_out!(
+crate::data::typed_result!(
     Keywords,
     PyDict,
     type_hint_subscript!(
@@ -482,32 +482,32 @@ fn hash(bytes: &[u8]) -> u64 {
 
 pub(crate) struct EntryId(pub(super) raft::EntryId);
 
-comes_out!(EntryId(raft::EntryId), "EntryId", |py, id| {
+convert_to_python!(EntryId(raft::EntryId), "EntryId", |py, id| {
     Classes::get(py)?.entry_id.bind(py).call1((id.term, id.index))
 });
 
 pub(crate) struct HardState(pub(super) raft::HardState);
 
-goes_in!(HardState, hard_state, "HardState", |object| raft::HardState {
+convert_from_python!(HardState, hard_state, "HardState", |object| raft::HardState {
     term: object.getattr("term")?.extract()?,
     vote: object.getattr("vote")?.extract()?,
     commit: object.getattr("commit")?.extract()?,
 });
-comes_out!(HardState(raft::HardState), "HardState", |py, state| {
+convert_to_python!(HardState(raft::HardState), "HardState", |py, state| {
     let class = Classes::get(py)?.hard_state.bind(py);
     class.call1((state.term, state.vote, state.commit))
 });
 
 pub(crate) struct ConfState(pub(super) raft::ConfState);
 
-goes_in!(ConfState, conf_state, "ConfState", |object| raft::ConfState {
+convert_from_python!(ConfState, conf_state, "ConfState", |object| raft::ConfState {
     voters: object.getattr("voters")?.extract()?,
     learners: object.getattr("learners")?.extract()?,
     voters_outgoing: object.getattr("voters_outgoing")?.extract()?,
     learners_next: object.getattr("learners_next")?.extract()?,
     auto_leave: object.getattr("auto_leave")?.extract()?,
 });
-comes_out!(ConfState(raft::ConfState), "ConfState", |py, state| {
+convert_to_python!(ConfState(raft::ConfState), "ConfState", |py, state| {
     Classes::get(py)?.conf_state.bind(py).call1((
         state.voters,
         state.learners,
@@ -519,7 +519,7 @@ comes_out!(ConfState(raft::ConfState), "ConfState", |py, state| {
 
 pub(crate) struct Snapshot(pub(super) raft::Snapshot);
 
-goes_in!(Snapshot, snapshot, "Snapshot", |object| {
+convert_from_python!(Snapshot, snapshot, "Snapshot", |object| {
     let conf_state: ConfState = object.getattr("conf_state")?.extract()?;
     let data = object.getattr("data")?;
     raft::Snapshot {
@@ -531,7 +531,7 @@ goes_in!(Snapshot, snapshot, "Snapshot", |object| {
         },
     }
 });
-comes_out!(Snapshot(raft::Snapshot), "Snapshot", |py, snapshot| {
+convert_to_python!(Snapshot(raft::Snapshot), "Snapshot", |py, snapshot| {
     let metadata = snapshot.metadata;
     Classes::get(py)?.snapshot.bind(py).call1((
         metadata.index,
@@ -543,14 +543,14 @@ comes_out!(Snapshot(raft::Snapshot), "Snapshot", |py, snapshot| {
 
 struct ConfChangeSingle(raft::ConfChangeSingle);
 
-goes_in!(ConfChangeSingle, conf_change_single, "ConfChangeSingle", |object| {
+convert_from_python!(ConfChangeSingle, conf_change_single, "ConfChangeSingle", |object| {
     let ConfChangeKind(kind) = object.getattr("kind")?.extract()?;
     raft::ConfChangeSingle {
         kind,
         node_id: object.getattr("node_id")?.extract()?,
     }
 });
-comes_out!(
+convert_to_python!(
     ConfChangeSingle(raft::ConfChangeSingle),
     "ConfChangeSingle",
     |py, single| {
@@ -561,7 +561,7 @@ comes_out!(
 
 pub(crate) struct ConfChange(pub(super) raft::ConfChangeV2);
 
-goes_in!(ConfChange, conf_change, "ConfChange", |object| {
+convert_from_python!(ConfChange, conf_change, "ConfChange", |object| {
     let ConfChangeTransition(transition) = object.getattr("transition")?.extract()?;
     let changes: Vec<ConfChangeSingle> = object.getattr("changes")?.extract()?;
     let context = object.getattr("context")?;
@@ -571,7 +571,7 @@ goes_in!(ConfChange, conf_change, "ConfChange", |object| {
         context: context.extract::<Data<'_>>()?.as_slice().to_vec(),
     }
 });
-comes_out!(ConfChange(raft::ConfChangeV2), "ConfChange", |py, change| {
+convert_to_python!(ConfChange(raft::ConfChangeV2), "ConfChange", |py, change| {
     let changes: Vec<_> = change.changes.into_iter().map(ConfChangeSingle).collect();
     Classes::get(py)?.conf_change.bind(py).call1((
         changes,
@@ -582,7 +582,7 @@ comes_out!(ConfChange(raft::ConfChangeV2), "ConfChange", |py, change| {
 
 pub(crate) struct ConfChangeV1(pub(super) raft::ConfChange);
 
-goes_in!(ConfChangeV1, conf_change_v1, "ConfChangeV1", |object| {
+convert_from_python!(ConfChangeV1, conf_change_v1, "ConfChangeV1", |object| {
     let ConfChangeKind(kind) = object.getattr("kind")?.extract()?;
     let context = object.getattr("context")?;
     raft::ConfChange {
@@ -592,7 +592,7 @@ goes_in!(ConfChangeV1, conf_change_v1, "ConfChangeV1", |object| {
         id: object.getattr("id")?.extract()?,
     }
 });
-comes_out!(ConfChangeV1(raft::ConfChange), "ConfChangeV1", |py, change| {
+convert_to_python!(ConfChangeV1(raft::ConfChange), "ConfChangeV1", |py, change| {
     Classes::get(py)?.conf_change_v1.bind(py).call1((
         ConfChangeKind(change.kind),
         change.node_id,

@@ -6,7 +6,7 @@ use pyo3::type_hint_identifier;
 use pyo3::types::{PyBytes, PyDict};
 use quorate::raft;
 
-use super::classes::{Classes, comes_out, word};
+use super::classes::{Classes, convert_to_python, word};
 use super::message::{ConfState, EntryId, HardState, Message, Snapshot, entries};
 use super::trace;
 
@@ -20,7 +20,7 @@ word!(Role(raft::Role), roles, "Role", |value| value as usize, role);
 
 pub(crate) struct Output(pub(super) raft::Output);
 
-comes_out!(Output(raft::Output), "Output", |py, output| {
+convert_to_python!(Output(raft::Output), "Output", |py, output| {
     let classes = Classes::get(py)?;
     match output {
         raft::Output::Send(message) => classes.send.bind(py).call1((Message(message),)),
@@ -52,14 +52,14 @@ comes_out!(Output(raft::Output), "Output", |py, output| {
 
 pub(crate) struct Trace(pub(super) raft::Trace);
 
-comes_out!(Trace(raft::Trace), "Trace", |py, event| {
+convert_to_python!(Trace(raft::Trace), "Trace", |py, event| {
     let (kind, fields) = trace::event(py, &event)?;
     Classes::get(py)?.trace.bind(py).call1((kind, fields))
 });
 
 pub(crate) struct Proposed(pub(super) raft::Proposed);
 
-comes_out!(Proposed(raft::Proposed), "ProposalResult", |py, proposed| {
+convert_to_python!(Proposed(raft::Proposed), "ProposalResult", |py, proposed| {
     let classes = Classes::get(py)?;
     match proposed {
         raft::Proposed::At(id) => classes.proposed.bind(py).call1((id.index, id.term)),
@@ -69,7 +69,7 @@ comes_out!(Proposed(raft::Proposed), "ProposalResult", |py, proposed| {
 
 struct LogSummary(raft::LogSummary);
 
-comes_out!(LogSummary(raft::LogSummary), "LogSummary", |py, log| {
+convert_to_python!(LogSummary(raft::LogSummary), "LogSummary", |py, log| {
     Classes::get(py)?.log_summary.bind(py).call1((
         log.committed,
         log.applied,
@@ -82,7 +82,7 @@ comes_out!(LogSummary(raft::LogSummary), "LogSummary", |py, log| {
 
 struct Progress(raft::Progress);
 
-comes_out!(Progress(raft::Progress), "Progress", |py, progress| {
+convert_to_python!(Progress(raft::Progress), "Progress", |py, progress| {
     let classes = Classes::get(py)?;
     classes.progress.bind(py).call1((
         progress.matched,
@@ -99,7 +99,7 @@ comes_out!(Progress(raft::Progress), "Progress", |py, progress| {
 
 pub(crate) struct Status(pub(super) raft::Status);
 
-comes_out!(Status(raft::Status), "Status", |py, status| {
+convert_to_python!(Status(raft::Status), "Status", |py, status| {
     let progress = PyDict::new(py);
     for (id, of_member) in status.progress {
         progress.set_item(id, Progress(of_member))?;

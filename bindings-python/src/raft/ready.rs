@@ -6,7 +6,7 @@ use pyo3::type_hint_identifier;
 use pyo3::types::PyBytes;
 use quorate::raft;
 
-use super::classes::{Classes, comes_out};
+use super::classes::{Classes, convert_to_python};
 use super::config::{Config, Stored};
 use super::message::{ConfChange, ConfState, Entries, HardState, Message, Snapshot, entries};
 use super::output::{Role, Status, Trace};
@@ -17,21 +17,21 @@ use crate::lock::Lock;
 
 struct SoftState(raft::SoftState);
 
-comes_out!(SoftState(raft::SoftState), "SoftState", |py, soft| {
+convert_to_python!(SoftState(raft::SoftState), "SoftState", |py, soft| {
     let class = Classes::get(py)?.soft_state.bind(py);
     class.call1((soft.lead, Role(soft.role)))
 });
 
 struct ReadState(raft::ReadState);
 
-comes_out!(ReadState(raft::ReadState), "ReadState", |py, read| {
+convert_to_python!(ReadState(raft::ReadState), "ReadState", |py, read| {
     let class = Classes::get(py)?.read_state.bind(py);
     class.call1((read.index, PyBytes::new(py, &read.context)))
 });
 
 pub(crate) struct Ready(raft::Ready);
 
-comes_out!(Ready(raft::Ready), "Ready", |py, ready| {
+convert_to_python!(Ready(raft::Ready), "Ready", |py, ready| {
     let read_states: Vec<_> = ready.read_states.into_iter().map(ReadState).collect();
     let messages: Vec<_> = ready.messages.into_iter().map(Message).collect();
     Classes::get(py)?.ready.bind(py).call1((

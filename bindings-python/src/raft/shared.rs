@@ -16,12 +16,14 @@ macro_rules! node_methods {
 
             /// Processes a message from another member. A `ReadyNode` also takes the responses of its storage threads.
             ///
-            /// Only `Corrupt` is fatal: stop the node. These exceptions reject just the message, so continue after them:
+            /// Only `Corrupt` is fatal: stop the node. These exceptions reject just the message, so continue after
+            /// them:
             ///
             /// - `UnknownPeer`: a response from a removed member. This is normal and harmless.
             /// - `ProposalDropped`, `ReadDropped`: a forwarded proposal or read was dropped. This happens during leader
             ///   changes, and the originator retries.
-            /// - `LocalMessage`, `InvalidMessage`, `MembershipError`: no correct member sends such a message, so log it.
+            /// - `LocalMessage`, `InvalidMessage`, `MembershipError`: no correct member sends such a message, so log
+            ///   it.
             fn step(&self, py: Python<'_>, message: &Bound<'_, Message>) -> PyResult<()> {
                 let message = message.get().0.clone();
                 self.0.lock(py)?.step(message).map_err(error::raft)
@@ -29,7 +31,8 @@ macro_rules! node_methods {
 
             /// Applies a committed membership change, and returns the new membership.
             ///
-            /// Call this for each membership change among the entries to apply. Raises `MembershipError` if it is invalid.
+            /// Call this for each membership change among the entries to apply. Raises `MembershipError` if it is
+            /// invalid.
             fn apply_conf_change(&self, py: Python<'_>, change: ConfChange) -> PyResult<ConfState> {
                 let state = self.0.lock(py)?.apply_conf_change(&change.0);
                 state.map(ConfState).map_err(error::raft)
@@ -65,7 +68,8 @@ macro_rules! node_methods {
                 self.0.lock(py)?.report_snapshot(peer, ok).map_err(error::raft)
             }
 
-            /// Call this when the application has taken a snapshot. The node sends it to members that are too far behind.
+            /// Call this when the application has taken a snapshot. The node sends it to members that are too far
+            /// behind.
             ///
             /// Its index must be applied, and its term and membership must be those at that index (see `Node.term_at`).
             /// Raises `UselessSnapshot` if they are not, or if the snapshot is outdated.
@@ -103,7 +107,8 @@ macro_rules! node_methods {
 
         crate::state::lifecycle! {
             /// The state includes pending outputs and writes. Use it to move, inspect or branch a running node. After a
-            /// crash, restart from `Stored` instead: only that is sure to hold the votes and acknowledgements that were sent.
+            /// crash, restart from `Stored` instead: only that is sure to hold the votes and acknowledgements that were
+            /// sent.
             $class,
             write: raft::$class::state,
             read: |state: &super::wire::Bytes<'_>| raft::$class::from_state(state.0.as_slice()).map_err(error::raft),

@@ -7,7 +7,7 @@ use pyo3::type_hint_identifier;
 use pyo3::types::PyBytes;
 use quorate::raft::wire;
 
-use super::classes::{Classes, comes_out, word};
+use super::classes::{Classes, convert_to_python, word};
 use super::message::{ConfChange, ConfChangeV1, HardState, Snapshot};
 use crate::data::Data;
 use crate::error;
@@ -34,11 +34,11 @@ impl<'a, 'py> FromPyObject<'a, 'py> for Bytes<'a> {
 
     fn extract(object: Borrowed<'a, 'py, PyAny>) -> PyResult<Self> {
         if object.is_instance_of::<pyo3::types::PyString>() {
-            return Err(crate::data::not_bytes(&object, "bytes-like"));
+            return Err(crate::data::wrong_type(&object, "bytes-like"));
         }
         Data::get(object)?
             .map(Self)
-            .ok_or_else(|| crate::data::not_bytes(&object, "bytes-like"))
+            .ok_or_else(|| crate::data::wrong_type(&object, "bytes-like"))
     }
 }
 

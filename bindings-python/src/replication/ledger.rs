@@ -7,14 +7,14 @@ use quorate::replication::{self, Risk};
 
 use super::MODULE;
 use super::output::{Cause, History, id};
-use crate::data::made_in_python;
+use crate::data::convert_to_python;
 use crate::error::ReplicationError;
 use crate::lock::Lock;
 use crate::state;
 
 struct Status(replication::WriteStatus);
 
-made_in_python!(
+convert_to_python!(
     Status(replication::WriteStatus),
     "quorate._replication",
     "WriteStatus",
@@ -35,7 +35,7 @@ made_in_python!(
 
 struct Counts(replication::Counts);
 
-made_in_python!(
+convert_to_python!(
     Counts(replication::Counts),
     "quorate._replication",
     "Counts",
@@ -47,7 +47,7 @@ made_in_python!(
 
 struct Loss(replication::Loss);
 
-made_in_python!(Loss(replication::Loss), "quorate._replication", "Loss", |py, loss| {
+convert_to_python!(Loss(replication::Loss), "quorate._replication", "Loss", |py, loss| {
     let class = py.import(MODULE)?.getattr("Loss")?;
     class.call1((
         loss.history.to_string(),
@@ -106,8 +106,8 @@ impl Ledger {
         now_ms: u64,
     ) -> PyResult<()> {
         let id = self::id(id)?;
-        let told = self.0.lock(py)?.acknowledged(write, server, id, offset, now_ms);
-        told.map_err(|refused| ReplicationError::new_err((refused.to_string(), refused.code())))
+        let result = self.0.lock(py)?.acknowledged(write, server, id, offset, now_ms);
+        result.map_err(|refused| ReplicationError::new_err((refused.to_string(), refused.code())))
     }
 
     /// Records a server's current replication ID and offset. Writes that it no longer has may become lost.

@@ -8,7 +8,7 @@ use pyo3::types::{PyBytes, PyList};
 use quorate::replication::{self, HistoryCause, ReplicationId, SecondId};
 
 use super::MODULE;
-use crate::data::{made_in_python, read_from_python, word};
+use crate::data::{convert_from_python, convert_to_python, word};
 use crate::error::ReplicationError;
 use crate::object::{Style, event, object};
 
@@ -20,7 +20,7 @@ pub(super) fn id(digits: &str) -> PyResult<ReplicationId> {
 
 pub(crate) struct Config(pub(super) replication::Config);
 
-read_from_python!(Config, "quorate._replication", "Config", |object| {
+convert_from_python!(Config, "quorate._replication", "Config", |object| {
     macro_rules! config {
         ($($field:ident),+ $(,)?) => {
             replication::Config { $($field: object.getattr(stringify!($field))?.extract()?,)+ }
@@ -54,7 +54,7 @@ read_from_python!(Config, "quorate._replication", "Config", |object| {
 
 pub(crate) struct History(pub(super) replication::History);
 
-made_in_python!(
+convert_to_python!(
     History(replication::History),
     "quorate._replication",
     "History",
@@ -73,7 +73,7 @@ made_in_python!(
     }
 );
 
-read_from_python!(History, "quorate._replication", "History", |object| {
+convert_from_python!(History, "quorate._replication", "History", |object| {
     let second = object.getattr("second")?;
     let second = match second.is_none() {
         true => None,
@@ -91,7 +91,7 @@ read_from_python!(History, "quorate._replication", "History", |object| {
 
 pub(crate) struct Stored(pub(super) replication::Stored);
 
-made_in_python!(
+convert_to_python!(
     Stored(replication::Stored),
     "quorate._replication",
     "Stored",
@@ -101,7 +101,7 @@ made_in_python!(
     }
 );
 
-read_from_python!(Stored, "quorate._replication", "Stored", |object| replication::Stored {
+convert_from_python!(Stored, "quorate._replication", "Stored", |object| replication::Stored {
     id: id(&object.getattr("id")?.extract::<String>()?)?,
     offset: object.getattr("offset")?.extract()?,
 });
@@ -127,7 +127,7 @@ impl FromPyObject<'_, '_> for Cause {
 
 pub(crate) struct Output(pub(super) replication::Output);
 
-made_in_python!(
+convert_to_python!(
     Output(replication::Output),
     "quorate._replication",
     "Output",
@@ -180,7 +180,7 @@ made_in_python!(
 
 pub(crate) struct Replica(pub(super) replication::Replica);
 
-made_in_python!(
+convert_to_python!(
     Replica(replication::Replica),
     "quorate._replication",
     "Replica",

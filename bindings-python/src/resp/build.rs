@@ -610,13 +610,13 @@ fn pairs(items: &[Object]) -> Result<Object, Raised> {
     // SAFETY: the list has a slot for each tuple, and steals it. `list` is owned until it is returned or released.
     unsafe {
         let list = owned(ffi::PyList_New((items.len() / 2) as ffi::Py_ssize_t))?;
-        for (place, pair) in items.chunks_exact(2).enumerate() {
+        for (index, pair) in items.chunks_exact(2).enumerate() {
             let tuple = ffi::PyTuple_Pack(2, pair[0].as_ptr(), pair[1].as_ptr());
             if tuple.is_null() {
                 ffi::Py_DECREF(list.as_ptr());
                 return Err(Raised);
             }
-            ffi::PyList_SetItem(list.as_ptr(), place as ffi::Py_ssize_t, tuple);
+            ffi::PyList_SetItem(list.as_ptr(), index as ffi::Py_ssize_t, tuple);
         }
         Ok(list)
     }

@@ -8,7 +8,7 @@ use pyo3::types::{PyList, PyType};
 use pyo3::{type_hint_identifier, type_hint_subscript};
 use quorate::resp;
 
-use crate::data::comes_out;
+use crate::data::typed_result;
 use crate::error;
 
 /// The classes for values that have no matching built-in type.
@@ -73,7 +73,7 @@ impl Classes {
 /// `list[Token]`
 pub(crate) struct Tokens<'py>(pub(super) Bound<'py, PyList>);
 
-comes_out!(
+typed_result!(
     Tokens,
     PyList,
     type_hint_subscript!(
@@ -159,12 +159,12 @@ macro_rules! settings {
                 if object.is_instance(Classes::get(object.py())?.$class.bind(object.py()))? {
                     Ok(Self(object.to_owned()))
                 } else {
-                    Err(crate::data::not_bytes(&object, $name))
+                    Err(crate::data::wrong_type(&object, $name))
                 }
             }
         }
 
-        comes_out!($type, PyAny, type_hint_identifier!("quorate._values", $name));
+        typed_result!($type, PyAny, type_hint_identifier!("quorate._values", $name));
     };
 }
 
@@ -180,7 +180,7 @@ impl<'py> StickyError<'py> {
     }
 }
 
-comes_out!(
+typed_result!(
     StickyError,
     PyAny,
     type_hint_identifier!("quorate._errors", "ProtocolError")

@@ -10,7 +10,7 @@ use pyo3::{ffi, type_hint_identifier, type_hint_subscript, type_hint_union};
 use quorate::resp;
 
 use super::number;
-use crate::data::{self, Data, comes_out};
+use crate::data::{self, Data, typed_result};
 use crate::error;
 
 /// One argument of a command, as bytes.
@@ -87,7 +87,7 @@ fn other<'a>(object: &Bound<'_, PyAny>) -> PyResult<Argument<'a>> {
 
 #[cold]
 fn refused(object: &Bound<'_, PyAny>) -> PyErr {
-    data::not_bytes(object, "bytes-like, str, int or float")
+    data::wrong_type(object, "bytes-like, str, int or float")
 }
 
 /// Writes the digits of `number` to the end of `digits`, and returns the index of the first.
@@ -113,9 +113,9 @@ fn decimal(number: i64, digits: &mut [u8; 24]) -> usize {
 /// Up to this many `bytes` and `str` arguments are collected without an allocation.
 const FEW: usize = 8;
 
-/// Calls `use_them` with the bytes of each argument.
+/// Calls `callback` with the bytes of each argument.
 #[inline]
-pub(crate) fn with_arguments<R>(arguments: &Bound<'_, PyTuple>, use_them: impl FnOnce(&[&[u8]]) -> R) -> PyResult<R> {
+pub(crate) fn with_arguments<R>(arguments: &Bound<'_, PyTuple>, callback: impl FnOnce(&[&[u8]]) -> R) -> PyResult<R> {
     let count = arguments.len();
     if count <= FEW {
         let mut slices = [&[][..]; FEW];
@@ -127,7 +127,7 @@ pub(crate) fn with_arguments<R>(arguments: &Bound<'_, PyTuple>, use_them: impl F
             filled += 1;
         }
         if filled == count {
-            return Ok(use_them(&slices[..count]));
+            return Ok(callback(&slices[..count]));
         }
     }
     // Long commands also nearly always have only `bytes` and `str`, which need no buffer to be held.
@@ -138,13 +138,13 @@ pub(crate) fn with_arguments<R>(arguments: &Bound<'_, PyTuple>, use_them: impl F
         slices.push(bytes);
     }
     if slices.len() == count {
-        return Ok(use_them(&slices));
+        return Ok(callback(&slices));
     }
     let held = (0..count)
         .map(|index| Argument::extract(arguments.get_borrowed_item(index)?))
         .collect::<PyResult<Vec<_>>>()?;
     let slices: Vec<&[u8]> = held.iter().map(Argument::as_slice).collect();
-    Ok(use_them(&slices))
+    Ok(callback(&slices))
 }
 
 /// Calls `write` with a reused thread-local buffer, and returns its contents as `bytes`.
@@ -158,7 +158,7 @@ fn written<'py, R>(py: Python<'py>, write: impl FnOnce(&mut Vec<u8>) -> PyResult
     buffer.clear();
     let result = write(&mut buffer).map(|_| PyBytes::new(py, &buffer));
     if buffer.capacity() <= KEPT {
-        BUFFER.with(|place| place.replace(buffer));
+        BUFFER.with(|cell| cell.replace(buffer));
     }
     result
 }
@@ -214,7 +214,7 @@ pub(crate) fn encode_pipeline(commands: Commands<'_>) -> PyResult<Bound<'_, PyBy
         for command in commands.0.try_iter()? {
             let command = command?;
             let arguments =
-                whole(&command)?.ok_or_else(|| data::not_bytes(&command, "a list or tuple of arguments"))?;
+                whole(&command)?.ok_or_else(|| data::wrong_type(&command, "a list or tuple of arguments"))?;
             check_not_empty(&arguments)?;
             with_arguments(&arguments, |slices| resp::encode_command(slices, buffer))?;
         }
@@ -245,7 +245,7 @@ impl<'py> FromPyObject<'_, 'py> for Argv<'py> {
     fn extract(object: Borrowed<'_, 'py, PyAny>) -> PyResult<Self> {
         if Data::get(object)?.is_some() {
             return Err(PyTypeError::new_err(
-                "expected a command as its name and arguments, found one text",
+                "expected a command as its name and arguments, found one string",
             ));
         }
         let argv = data::Keys(object.to_owned()).to_tuple()?;
@@ -375,7 +375,7 @@ impl Prefix {
 /// `tuple[bytes, ...]`
 pub(crate) struct Fixed<'py>(Bound<'py, PyTuple>);
 
-comes_out!(
+typed_result!(
     Fixed,
     PyTuple,
     type_hint_subscript!(

@@ -15,7 +15,7 @@ use super::build::{Builder, Shapes, Source};
 use super::classes::{Classes, Limits, StickyError, Tokens};
 use super::tail::{self, Loan};
 use super::text::Text;
-use crate::data::{Data, comes_out};
+use crate::data::{Data, typed_result};
 use crate::error;
 use crate::lock::{Lock, Locked};
 
@@ -56,12 +56,12 @@ struct Machine {
     core: resp::Decoder,
     builder: Builder,
     /// The rest of a batch in which a reply could not be built.
-    late: Option<Late>,
+    pending: Option<Pending>,
     loan: Option<Loan>,
 }
 
 /// Replies that were polled from the core, but not yet returned to Python.
-struct Late {
+struct Pending {
     /// The error of the reply before them, which must be raised first.
     error: Option<PyErr>,
     tape: Vec<resp::RawToken>,
@@ -98,7 +98,7 @@ impl Decoder {
                     attributes,
                     as_hiredis: None,
                 }),
-                late: None,
+                pending: None,
                 loan: None,
             }),
             limits: limits.unbind(),
@@ -200,7 +200,7 @@ impl Decoder {
     fn reset(&self, py: Python<'_>) -> PyResult<()> {
         let mut machine = self.machine(py)?;
         machine.core.reset();
-        machine.late = None;
+        machine.pending = None;
         Ok(())
     }
 
@@ -302,7 +302,7 @@ impl Decoder {
     #[inline(always)]
     fn machine(&self, py: Python<'_>) -> PyResult<Locked<'_, Machine>> {
         let mut machine = self.machine.lock(py)?;
-        Loan::check_over(&mut machine.loan)?;
+        Loan::check_ended(&mut machine.loan)?;
         Ok(machine)
     }
 }
@@ -310,7 +310,7 @@ impl Decoder {
 impl Machine {
     #[inline(always)]
     fn poll<'py>(&mut self, py: Python<'py>, decode: bool) -> PyResult<Option<Bound<'py, PyAny>>> {
-        if self.late.is_some() {
+        if self.pending.is_some() {
             return Ok(self.poll_up_to(py, 1, decode)?.iter().next());
         }
         let batch = self.core.poll_up_to(1).map_err(|error| error::protocol(&error))?;
@@ -323,26 +323,26 @@ impl Machine {
 
     fn poll_up_to<'py>(&mut self, py: Python<'py>, max: usize, decode: bool) -> PyResult<Bound<'py, PyList>> {
         let mut replies = Replies::new(py, max);
-        if let Some(late) = &mut self.late
+        if let Some(pending) = &mut self.pending
             && max > 0
         {
-            if let Some(error) = late.error.take() {
+            if let Some(error) = pending.error.take() {
                 return Err(error);
             }
             let source = Source {
-                tape: &late.tape,
-                bytes: &late.bytes,
+                tape: &pending.tape,
+                bytes: &pending.bytes,
                 decode,
             };
-            if let Err(error) = replies.fill(&mut self.builder, source, &mut late.index) {
+            if let Err(error) = replies.fill(&mut self.builder, source, &mut pending.index) {
                 if replies.is_empty() {
                     return Err(error);
                 }
-                late.error = Some(error);
+                pending.error = Some(error);
                 return replies.into_list();
             }
-            if late.index == late.tape.len() {
-                self.late = None;
+            if pending.index == pending.tape.len() {
+                self.pending = None;
             }
         }
         while replies.room() > 0 {
@@ -355,7 +355,7 @@ impl Machine {
             let source = Source::of(&batch, decode);
             let mut index = 0;
             if let Err(error) = replies.fill(&mut self.builder, source, &mut index) {
-                let late = self.late.insert(Late {
+                let pending = self.pending.insert(Pending {
                     error: None,
                     tape: source.tape.to_vec(),
                     bytes: source.bytes.to_vec(),
@@ -364,7 +364,7 @@ impl Machine {
                 if replies.is_empty() {
                     return Err(error);
                 }
-                late.error = Some(error);
+                pending.error = Some(error);
                 break;
             }
             if source.tape.len() < LARGE {
@@ -382,8 +382,8 @@ const LARGE: usize = 1 << 20;
 struct Replies<'py> {
     list: Option<Bound<'py, PyList>>,
     /// The number of preallocated slots in the list.
-    places: usize,
-    taken: usize,
+    slots: usize,
+    filled: usize,
     max: usize,
     py: Python<'py>,
 }
@@ -392,20 +392,20 @@ impl<'py> Replies<'py> {
     fn new(py: Python<'py>, max: usize) -> Self {
         Self {
             list: None,
-            places: 0,
-            taken: 0,
+            slots: 0,
+            filled: 0,
             max,
             py,
         }
     }
 
     fn is_empty(&self) -> bool {
-        self.taken == 0
+        self.filled == 0
     }
 
     /// Returns how many more replies may be added.
     fn room(&self) -> usize {
-        self.max - self.taken
+        self.max - self.filled
     }
 
     /// Creates the list with `more` slots, unless it exists. `more` counts finished replies, so the input bounds it.
@@ -417,7 +417,7 @@ impl<'py> Replies<'py> {
                 Bound::from_owned_ptr_or_err(self.py, ffi::PyList_New(more as ffi::Py_ssize_t))?.cast_into_unchecked()
             };
             self.list = Some(list);
-            self.places = more;
+            self.slots = more;
         }
         Ok(())
     }
@@ -428,15 +428,15 @@ impl<'py> Replies<'py> {
             self.reserve(0)?;
             return self.push(reply);
         };
-        if self.taken < self.places {
+        if self.filled < self.slots {
             // SAFETY: the slot exists and is empty. The list steals the reference.
             unsafe {
-                ffi::PyList_SetItem(list.as_ptr(), self.taken as ffi::Py_ssize_t, reply.into_ptr());
+                ffi::PyList_SetItem(list.as_ptr(), self.filled as ffi::Py_ssize_t, reply.into_ptr());
             }
         } else {
             list.append(reply)?;
         }
-        self.taken += 1;
+        self.filled += 1;
         Ok(())
     }
 
@@ -456,8 +456,8 @@ impl<'py> Replies<'py> {
         let Some(list) = self.list else {
             return Ok(PyList::empty(self.py));
         };
-        if self.taken < self.places {
-            list.del_slice(self.taken, self.places)?;
+        if self.filled < self.slots {
+            list.del_slice(self.filled, self.slots)?;
         }
         Ok(list)
     }
@@ -466,7 +466,7 @@ impl<'py> Replies<'py> {
 /// `list[Any]`
 pub(crate) struct List<'py>(Bound<'py, PyList>);
 
-comes_out!(
+typed_result!(
     List,
     PyList,
     type_hint_subscript!(
@@ -493,7 +493,7 @@ impl FromPyObject<'_, '_> for ReplyError {
         if object.is_callable() {
             Ok(Self(object.to_owned().unbind()))
         } else {
-            Err(crate::data::not_bytes(&object, "a callable"))
+            Err(crate::data::wrong_type(&object, "a callable"))
         }
     }
 }

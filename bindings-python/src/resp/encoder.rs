@@ -174,8 +174,8 @@ impl Encoder {
     /// written then.
     fn value(&self, py: Python<'_>, value: &Bound<'_, PyAny>) -> PyResult<()> {
         // Encode and decode it separately first, so that the core writes either all of it or none.
-        let mut apart = resp::Encoder::new(Protocol::Resp3);
-        write_value(&mut apart, value)?;
+        let mut separate = resp::Encoder::new(Protocol::Resp3);
+        write_value(&mut separate, value)?;
         let mut decoder = resp::Decoder::new(resp::Limits {
             max_depth: None,
             max_bulk: None,
@@ -183,7 +183,7 @@ impl Encoder {
             max_elements: None,
             max_reply: None,
         });
-        decoder.feed(apart.as_bytes());
+        decoder.feed(separate.as_bytes());
         match decoder.poll() {
             Ok(Some(view)) => self.write(py, |core| core.view(&view)),
             Ok(None) => Err(error::encode(resp::EncodeError::Incomplete)),
@@ -270,7 +270,7 @@ pub(crate) fn encode<'py>(value: &Bound<'py, PyAny>, protocol: u64) -> PyResult<
 
 fn protocol_of(number: u64) -> PyResult<Protocol> {
     Protocol::from_number(number)
-        .ok_or_else(|| PyValueError::new_err(format!("the protocol is 2 or 3, found {number}")))
+        .ok_or_else(|| PyValueError::new_err(format!("protocol must be 2 or 3, found {number}")))
 }
 
 /// Converts a verbatim string's format from three Latin-1 characters to bytes.
@@ -281,7 +281,7 @@ fn format_of(format: &str) -> PyResult<[u8; 3]> {
         .collect();
     bytes
         .and_then(|bytes| bytes.try_into().ok())
-        .ok_or_else(|| PyValueError::new_err(format!("a format is three characters of Latin-1, found {format:?}")))
+        .ok_or_else(|| PyValueError::new_err(format!("format must be three characters of Latin-1, found {format:?}")))
 }
 
 /// A container that is being written.
@@ -303,7 +303,7 @@ pub(crate) fn write_value(encoder: &mut resp::Encoder, value: &Bound<'_, PyAny>)
         if let Some(items) = write_one(encoder, classes, &value)? {
             if !path.insert(value.as_ptr() as usize) {
                 return Err(EncodeError::new_err((
-                    "a container stands in itself",
+                    "a container cannot contain itself",
                     "circular_reference",
                 )));
             }
@@ -378,7 +378,7 @@ fn write_one<'py>(
     if value.is_instance(classes.attributed.bind(py))? {
         let attributes = value.getattr(intern!(py, "attributes"))?;
         let items = pairs_of(&attributes, classes)?
-            .ok_or_else(|| data::not_bytes(&attributes, "a dict or Pairs as attributes"))?;
+            .ok_or_else(|| data::wrong_type(&attributes, "a dict or Pairs as attributes"))?;
         encoder.attributes((items.len() / 2) as u64).map_err(error::encode)?;
         let value = value.getattr(intern!(py, "value"))?;
         let items: Vec<_> = items.iter().chain([value]).collect();
@@ -458,7 +458,7 @@ impl<'a, 'py> FromPyObject<'a, 'py> for BigNumber<'a> {
         }
         match Data::get(object)? {
             Some(digits) => Ok(Self::Digits(digits)),
-            None => Err(data::not_bytes(&object, "int, bytes-like or str")),
+            None => Err(data::wrong_type(&object, "int, bytes-like or str")),
         }
     }
 }

@@ -28,11 +28,11 @@ const MAX_BUFFER: usize = 16 << 10;
 #[pyclass(subclass, frozen, module = "quorate.compat.hiredis")]
 pub(crate) struct Reader {
     machine: Lock<Machine>,
-    made_with: OnceLock<MadeWith>,
+    user_objects: OnceLock<UserObjects>,
 }
 
 /// The caller's objects that a reader holds. They may refer back to the reader.
-struct MadeWith {
+struct UserObjects {
     protocol_error: Py<PyAny>,
     reply_error: Py<PyAny>,
     not_enough: Py<PyAny>,
@@ -70,7 +70,7 @@ impl Reader {
                 builder: Builder::new(Shapes::default()),
                 max_buffer: MAX_BUFFER,
             }),
-            made_with: OnceLock::new(),
+            user_objects: OnceLock::new(),
         }
     }
 
@@ -93,7 +93,7 @@ impl Reader {
             Some(given) if given.bind(py).is_callable() => Ok(given),
             Some(_) => Err(PyTypeError::new_err(format!("{name} must be a callable"))),
         };
-        let made_with = MadeWith {
+        let user_objects = UserObjects {
             protocol_error: callable(protocolError, "protocolError", "ProtocolError")?,
             reply_error: callable(replyError, "replyError", "ReplyError")?,
             not_enough: notEnoughData
@@ -103,12 +103,12 @@ impl Reader {
         };
         let text = Text::optional(py, encoding, errors)?;
         let mut machine = self.machine.lock(py)?;
-        let made_with = self.made_with.get_or_init(|| made_with);
+        let user_objects = self.user_objects.get_or_init(|| user_objects);
         machine.builder = Builder::new(Shapes {
             text,
-            reply_error: Some(made_with.reply_error.clone_ref(py)),
+            reply_error: Some(user_objects.reply_error.clone_ref(py)),
             sets_as_sets: !convertSetsToLists,
-            as_hiredis: Some(made_with.push.clone_ref(py)),
+            as_hiredis: Some(user_objects.push.clone_ref(py)),
             ..Shapes::default()
         });
         Ok(())
@@ -143,16 +143,16 @@ impl Reader {
     fn gets<'py>(&self, py: Python<'py>, shouldDecode: bool) -> PyResult<Bound<'py, PyAny>> {
         let mut machine = self.machine.lock(py)?;
         let Machine { core, builder, .. } = &mut *machine;
-        let made_with = self.made_with()?;
+        let user_objects = self.user_objects()?;
         if let Some((token, bytes)) = core.poll_leaf() {
             return builder.build_leaf(py, &token, bytes, shouldDecode);
         }
         match core.poll_up_to(1) {
-            Ok(batch) if batch.tape().is_empty() => Ok(made_with.not_enough.bind(py).clone()),
+            Ok(batch) if batch.tape().is_empty() => Ok(user_objects.not_enough.bind(py).clone()),
             Ok(batch) => builder.build(py, Source::of(&batch, shouldDecode), &mut 0),
             Err(error) => {
                 drop(machine);
-                let raised = made_with.protocol_error.bind(py).call1((error.to_string(),))?;
+                let raised = user_objects.protocol_error.bind(py).call1((error.to_string(),))?;
                 Err(PyErr::from_value(raised))
             }
         }
@@ -197,13 +197,13 @@ impl Reader {
     }
 
     fn __traverse__(&self, visit: PyVisit<'_>) -> Result<(), PyTraverseError> {
-        let Some(made_with) = self.made_with.get() else {
+        let Some(user_objects) = self.user_objects.get() else {
             return Ok(());
         };
-        visit.call(&made_with.protocol_error)?;
-        visit.call(&made_with.not_enough)?;
+        visit.call(&user_objects.protocol_error)?;
+        visit.call(&user_objects.not_enough)?;
         // Once per reference: the builder also holds these two.
-        for shared in [&made_with.reply_error, &made_with.push] {
+        for shared in [&user_objects.reply_error, &user_objects.push] {
             visit.call(shared)?;
             visit.call(shared)?;
         }
@@ -212,9 +212,9 @@ impl Reader {
 }
 
 impl Reader {
-    fn made_with(&self) -> PyResult<&MadeWith> {
-        let made_with = self.made_with.get();
-        made_with.ok_or_else(|| PyTypeError::new_err("Reader.__init__() was not called"))
+    fn user_objects(&self) -> PyResult<&UserObjects> {
+        let user_objects = self.user_objects.get();
+        user_objects.ok_or_else(|| PyTypeError::new_err("Reader.__init__() was not called"))
     }
 }
 

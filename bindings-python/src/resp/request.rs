@@ -9,7 +9,7 @@ use quorate::resp;
 
 use super::classes::{Classes, RequestLimits};
 use super::tail::{self, Loan};
-use crate::data::{Data, comes_out};
+use crate::data::{Data, typed_result};
 use crate::error;
 use crate::lock::{Lock, Locked};
 
@@ -198,7 +198,7 @@ impl RequestDecoder {
     #[inline]
     fn machine(&self, py: Python<'_>) -> PyResult<Locked<'_, Machine>> {
         let mut machine = self.machine.lock(py)?;
-        Loan::check_over(&mut machine.loan)?;
+        Loan::check_ended(&mut machine.loan)?;
         Ok(machine)
     }
 }
@@ -224,8 +224,8 @@ impl Machine {
 
 /// Splits a line into arguments as a Redis server and redis-cli do: at white space, except inside quotes.
 ///
-/// Double quotes support escapes, as in ``"\x00\n"``; single quotes do not. Raises `UnbalancedQuotes` if a quote is not
-/// closed, or if a closing quote is not followed by white space.
+/// Double quotes support escapes, as in ``"\x00\n"``; single quotes only escape a quote. Raises `UnbalancedQuotes` if a
+/// quote is not closed, or if a closing quote is not followed by white space.
 ///
 /// >>> from quorate.resp import split_inline
 /// >>> split_inline(r'set "a\x62c" hello')
@@ -250,14 +250,14 @@ pub(crate) struct OneRequest<'py>(Bound<'py, PyAny>);
 /// `RequestError`
 pub(crate) struct RequestFailure<'py>(Bound<'py, PyAny>);
 
-comes_out!(
+typed_result!(
     Arguments,
     PyList,
     type_hint_subscript!(LIST, type_hint_identifier!("builtins", "bytes"))
 );
-comes_out!(Requests, PyList, type_hint_subscript!(LIST, REQUEST));
-comes_out!(OneRequest, PyAny, REQUEST);
-comes_out!(
+typed_result!(Requests, PyList, type_hint_subscript!(LIST, REQUEST));
+typed_result!(OneRequest, PyAny, REQUEST);
+typed_result!(
     RequestFailure,
     PyAny,
     type_hint_identifier!("quorate._errors", "RequestError")

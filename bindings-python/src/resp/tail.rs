@@ -21,7 +21,7 @@ pub(super) struct Loan {
 
 impl Loan {
     /// Lends `memory` as a `memoryview`. The memory stays valid for the whole loan, because its owner calls
-    /// [`Loan::end`] or [`Loan::check_over`] before any other use of it.
+    /// [`Loan::end`] or [`Loan::check_ended`] before any other use of it.
     pub(super) fn new<'py>(owner: Bound<'py, PyAny>, memory: &mut [u8]) -> PyResult<(Self, Bound<'py, PyMemoryView>)> {
         let py = owner.py();
         let uses = Arc::new(Uses(AtomicIsize::new(0)));
@@ -49,7 +49,7 @@ impl Loan {
     /// # Errors
     /// `BufferError` if one does.
     #[inline]
-    pub(super) fn check_over(loan: &mut Option<Self>) -> PyResult<()> {
+    pub(super) fn check_ended(loan: &mut Option<Self>) -> PyResult<()> {
         if let Some(lent) = loan {
             if !lent.uses.close() {
                 return Err(in_use());
@@ -146,7 +146,7 @@ impl Tail {
         let this = slf.get();
         if !this.uses.open() {
             return Err(PyBufferError::new_err(
-                "the buffer from reserve() was committed or given up",
+                "the buffer from reserve() was committed or released",
             ));
         }
         // SAFETY: the memory is valid for `length` bytes. Its owner lives as long as `slf`, which the view holds, and

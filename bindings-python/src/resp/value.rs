@@ -145,7 +145,7 @@ impl Replies {
     /// Converts a reply that was polled on its own, directly from its tape.
     ///
     /// # Errors
-    /// Those of [`give`](Self::give).
+    /// Those of [`convert`](Self::give).
     pub(crate) fn read<'py>(&mut self, py: Python<'py>, reply: &resp::View<'_>) -> PyResult<Bound<'py, PyAny>> {
         first(py, &reply.batch(), &mut self.builder)
     }
@@ -153,7 +153,7 @@ impl Replies {
     /// Converts a string.
     ///
     /// # Errors
-    /// Those of [`give`](Self::give).
+    /// Those of [`convert`](Self::give).
     pub(crate) fn text<'py>(&self, py: Python<'py>, bytes: &[u8]) -> PyResult<Bound<'py, PyAny>> {
         string(py, bytes, self.text.as_ref())
     }
@@ -162,7 +162,7 @@ impl Replies {
     ///
     /// # Errors
     /// `UnicodeDecodeError`, if the error handler raises it.
-    pub(crate) fn give<'py>(&mut self, py: Python<'py>, value: &Value) -> PyResult<Bound<'py, PyAny>> {
+    pub(crate) fn convert<'py>(&mut self, py: Python<'py>, value: &Value) -> PyResult<Bound<'py, PyAny>> {
         match is_plain(value, SHALLOW) {
             true => object(py, value, self.text.as_ref()),
             false => through_the_codec(py, value, &mut self.builder),

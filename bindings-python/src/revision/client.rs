@@ -12,14 +12,14 @@ use quorate::revision::{RangeRequest, WatchCreateRequest, WatchResponse};
 
 use super::message::{from_python, to_python, word};
 use super::store::{RangeResponse, StoreOutput, arguments};
-use crate::data::{Data, comes_out};
+use crate::data::{Data, typed_result};
 use crate::error::{self, StaleToken};
 use crate::lock::{Lock, Locked};
 use crate::raft::wire::Bytes;
 use crate::state;
 
 pub(crate) struct ClientOutput<'py>(Bound<'py, PyAny>);
-comes_out!(
+typed_result!(
     ClientOutput,
     PyAny,
     type_hint_identifier!("quorate._revision", "ClientOutput")
@@ -48,7 +48,7 @@ impl Client {
             None => Err(CallFailure::Lost),
             Some(body) => request
                 .read_answer(body.as_slice())
-                .map_err(|failed| error::not_of_etcd(&failed, failed.code()))?,
+                .map_err(|failed| error::revision_without_grpc(&failed, failed.code()))?,
         };
         client.answer(id, answer, now);
         Ok(())
@@ -58,7 +58,7 @@ impl Client {
     ///
     /// Raises `RevisionError` (code ``invalid_message``) if the line is not a watch response; call `watch_lost` then.
     #[pyo3(signature = (news, *, now))]
-    fn watched(&self, py: Python<'_>, news: News, now: u64) -> PyResult<()> {
+    fn watched(&self, py: Python<'_>, news: WatchInput, now: u64) -> PyResult<()> {
         self.0.lock(py)?.watched(&news.0, now);
         Ok(())
     }
@@ -145,12 +145,12 @@ impl Client {
 
 /// An instance of any subclass of `Client`.
 pub(crate) struct AnyClient<'py>(Bound<'py, PyAny>);
-comes_out!(AnyClient, PyAny, type_hint_identifier!("typing", "Any"));
+typed_result!(AnyClient, PyAny, type_hint_identifier!("typing", "Any"));
 
 /// An argument that is a watch response, as JSON or as a `WatchResponse`.
-pub(crate) struct News(WatchResponse);
+pub(crate) struct WatchInput(WatchResponse);
 
-impl FromPyObject<'_, '_> for News {
+impl FromPyObject<'_, '_> for WatchInput {
     type Error = PyErr;
 
     const INPUT_TYPE: PyStaticExpr = type_hint_union!(
@@ -162,7 +162,7 @@ impl FromPyObject<'_, '_> for News {
         match Data::get(object)? {
             Some(line) => WatchResponse::from_json(line.as_slice())
                 .map(Self)
-                .map_err(|failed| error::not_of_etcd(&failed, failed.code())),
+                .map_err(|failed| error::revision_without_grpc(&failed, failed.code())),
             None => from_python(&object).map(Self),
         }
     }
@@ -170,14 +170,14 @@ impl FromPyObject<'_, '_> for News {
 
 fn output_of<'py>(py: Python<'py>, output: Output) -> PyResult<ClientOutput<'py>> {
     let class = |name: &str| py.import(super::message::MODULE)?.getattr(name);
-    let made = match output {
+    let instance = match output {
         Output::Call(call) => class("Call")?.call1((call.id, call.path(), call.body()))?,
         Output::Watch(request) => class("Watch")?.call1((request.to_json(),))?,
         Output::Failed(failure) => {
             let error = if let client::Failure::Refused(refused) = failure {
                 error::revision(refused)
             } else {
-                error::not_of_etcd(&failure, failure.code())
+                error::revision_without_grpc(&failure, failure.code())
             };
             class("Failed")?.call1((error.into_bound_py_any(py)?,))?
         }
@@ -203,7 +203,7 @@ fn output_of<'py>(py: Python<'py>, output: Output) -> PyResult<ClientOutput<'py>
         | Output::Restarted { .. } => to_python(py, &output)?,
         other => return Err(pyo3::exceptions::PyNotImplementedError::new_err(format!("{other:?}"))),
     };
-    Ok(ClientOutput(made))
+    Ok(ClientOutput(instance))
 }
 
 macro_rules! clients {
@@ -213,7 +213,7 @@ macro_rules! clients {
             #[pyclass(frozen, extends = Client, module = "quorate.revision.client")]
             pub(crate) struct $name;
 
-            impl Of for $name {
+            impl Recipe for $name {
                 type Core = client::$name;
 
                 fn of(client: &mut client::Client) -> Option<&mut client::$name> {
@@ -236,7 +236,7 @@ macro_rules! clients {
 }
 
 /// Maps a subclass of `Client` to its core type, and finds that in the shared machine.
-pub(super) trait Of: PyClass<BaseType = Client, Frozen = pyo3::pyclass::boolean_struct::True> {
+pub(super) trait Recipe: PyClass<BaseType = Client, Frozen = pyo3::pyclass::boolean_struct::True> {
     type Core;
 
     fn of(client: &mut client::Client) -> Option<&mut Self::Core>;
@@ -339,9 +339,10 @@ clients! {
 }
 
 /// Locks the machine behind `object`, and calls `act` with its core client.
-pub(super) fn with<T: Of, R>(object: &Bound<'_, T>, act: impl FnOnce(&mut T::Core) -> R) -> PyResult<R> {
+pub(super) fn with<T: Recipe, R>(object: &Bound<'_, T>, act: impl FnOnce(&mut T::Core) -> R) -> PyResult<R> {
     let mut client: Locked<'_, client::Client> = object.as_super().get().0.lock(object.py())?;
-    let core = T::of(&mut client).ok_or_else(|| pyo3::exceptions::PyTypeError::new_err("another client"))?;
+    let core =
+        T::of(&mut client).ok_or_else(|| pyo3::exceptions::PyTypeError::new_err("the client is of another class"))?;
     Ok(act(core))
 }
 
@@ -380,7 +381,7 @@ fn by_lease<T: PyClass<BaseType = Client>>(
     of_number: impl FnOnce(i64) -> client::Client,
     of_session: impl FnOnce(&mut client::Client) -> Result<(), client::Failure>,
 ) -> PyResult<PyClassInitializer<T>> {
-    let refuse = |failure: client::Failure| error::not_of_etcd(&failure, failure.code());
+    let refuse = |failure: client::Failure| error::revision_without_grpc(&failure, failure.code());
     let client = match lease {
         Lease::Number(0) => return Err(refuse(client::Failure::NoLease)),
         Lease::Number(number) => Arc::new(Lock::new(of_number(*number))),
@@ -501,11 +502,11 @@ impl Mutex {
 
 /// A transaction comparison.
 pub(crate) struct Compare<'py>(Bound<'py, PyAny>);
-comes_out!(Compare, PyAny, type_hint_identifier!("quorate._revision", "Compare"));
+typed_result!(Compare, PyAny, type_hint_identifier!("quorate._revision", "Compare"));
 
 /// The key that identifies a leader.
 pub(crate) struct LeaderKey<'py>(Bound<'py, PyAny>);
-comes_out!(
+typed_result!(
     LeaderKey,
     PyAny,
     type_hint_identifier!("quorate._revision", "LeaderKey")
@@ -587,7 +588,7 @@ impl Observer {
 
 /// The result of `Stm.read`: bytes, `None` or `ASKED`.
 pub(crate) struct Found<'py>(Bound<'py, PyAny>);
-comes_out!(
+typed_result!(
     Found,
     PyAny,
     type_hint_union!(

@@ -7,12 +7,12 @@ use quorate::revision::gateway::{self, Output};
 use quorate::revision::proxy::{Config, Proxy};
 
 use super::store::Store;
-use crate::data::comes_out;
+use crate::data::typed_result;
 use crate::lock::Lock;
 use crate::raft::wire::Bytes;
 
 pub(crate) struct GatewayOutput<'py>(Bound<'py, PyAny>);
-comes_out!(
+typed_result!(
     GatewayOutput,
     PyAny,
     type_hint_identifier!("quorate._gateway", "GatewayOutput")

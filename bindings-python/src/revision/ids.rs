@@ -102,6 +102,6 @@ impl Worker {
 fn refused(failed: IdError) -> PyErr {
     match failed {
         IdError::Wait(wait_ms) => IdNotDue::new_err((failed.to_string(), failed.code(), wait_ms)),
-        _ => error::not_of_etcd(&failed, failed.code()),
+        _ => error::revision_without_grpc(&failed, failed.code()),
     }
 }

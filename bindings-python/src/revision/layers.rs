@@ -146,9 +146,9 @@ state::saved! {
 }
 
 fn refused(failed: AuthError) -> PyErr {
-    error::not_of_etcd(&failed, failed.code())
+    error::revision_without_grpc(&failed, failed.code())
 }
 
 fn unreadable(failed: InvalidMessage) -> PyErr {
-    error::not_of_etcd(&failed, failed.code())
+    error::revision_without_grpc(&failed, failed.code())
 }

@@ -15,7 +15,7 @@ use serde::de::{
 };
 use serde::{Serialize, ser};
 
-use crate::data::{Data, not_bytes};
+use crate::data::{Data, wrong_type};
 use crate::object::{Built, Failed, scalar, snake_case};
 use crate::record::Record;
 
@@ -59,7 +59,7 @@ fn class(py: Python<'_>, name: &'static str) -> PyResult<&'static Record> {
     })?;
     classes
         .get(name)
-        .ok_or_else(|| PyValueError::new_err(format!("there is no class {name}")))
+        .ok_or_else(|| PyValueError::new_err(format!("unknown message class {name}")))
 }
 
 // ---- To Python
@@ -168,11 +168,11 @@ impl<'de> Deserializer<'de> for FromPython<'_, '_> {
     }
 
     fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Failed> {
-        Err(de::Error::custom("messages say what they want"))
+        Err(de::Error::custom("etcd's messages are not self-describing"))
     }
 
     fn deserialize_bytes<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Failed> {
-        let data = Data::get(self.0.as_borrowed())?.ok_or_else(|| not_bytes(self.0, "bytes-like or str"))?;
+        let data = Data::get(self.0.as_borrowed())?.ok_or_else(|| wrong_type(self.0, "bytes-like or str"))?;
         visitor.visit_bytes(data.as_slice())
     }
 
@@ -222,7 +222,7 @@ impl<'de> Deserializer<'de> for FromPython<'_, '_> {
     }
 
     fn deserialize_map<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Failed> {
-        Err(de::Error::custom("no message has maps"))
+        Err(de::Error::custom("etcd's messages have no maps"))
     }
 
     fn deserialize_struct<V: Visitor<'de>>(

@@ -7,7 +7,7 @@ use pyo3::types::PyBytes;
 use quorate::revision;
 
 use super::message::{from_python, to_python, word};
-use crate::data::{Data, comes_out};
+use crate::data::{Data, typed_result};
 use crate::error;
 use crate::lock::Lock;
 use crate::raft::wire::Bytes;
@@ -17,7 +17,7 @@ use crate::state;
 macro_rules! messages {
     ($($name:ident),+ $(,)?) => { $(
         pub(super) struct $name<'py>(pub(super) Bound<'py, PyAny>);
-        comes_out!($name, PyAny, type_hint_identifier!("quorate._revision", stringify!($name)));
+        typed_result!($name, PyAny, type_hint_identifier!("quorate._revision", stringify!($name)));
     )+ };
 }
 
@@ -93,13 +93,13 @@ arguments!(
 
 impl Store {
     /// Runs a request on the locked store, and converts its response.
-    fn ask<'py, T: serde::Serialize>(
+    fn execute<'py, T: serde::Serialize>(
         &self,
         py: Python<'py>,
-        ask: impl FnOnce(&mut revision::Store) -> Result<T, revision::Error>,
+        execute: impl FnOnce(&mut revision::Store) -> Result<T, revision::Error>,
     ) -> PyResult<Bound<'py, PyAny>> {
-        let answer = ask(&mut *self.0.lock(py)?).map_err(error::revision)?;
-        to_python(py, &answer)
+        let response = execute(&mut *self.0.lock(py)?).map_err(error::revision)?;
+        to_python(py, &response)
     }
 }
 
@@ -138,7 +138,7 @@ impl Store {
         key, range_end=None, *, revision=0, limit=0, sort_order="NONE", sort_target="KEY", keys_only=false, count_only=false,
         min_mod_revision=0, max_mod_revision=0, min_create_revision=0, max_create_revision=0
     ))]
-    #[allow(clippy::too_many_arguments, reason = "they are named where it is called")]
+    #[allow(clippy::too_many_arguments, reason = "they are keywords in Python")]
     fn range<'py>(
         &self,
         py: Python<'py>,
@@ -170,7 +170,7 @@ impl Store {
             min_create_revision,
             max_create_revision,
         };
-        self.ask(py, |store| store.range(&request)).map(RangeResponse)
+        self.execute(py, |store| store.range(&request)).map(RangeResponse)
     }
 
     /// Returns a key's value at `revision` (0 for the current one), or `None` if the key does not exist.
@@ -192,7 +192,7 @@ impl Store {
     /// Raises `RevisionError` (code ``empty_key``, ``value_provided``, ``lease_provided``, ``lease_not_found`` or
     /// ``key_not_found``).
     #[pyo3(signature = (key, value=None, *, lease=0, prev_kv=false, ignore_value=false, ignore_lease=false))]
-    #[allow(clippy::too_many_arguments, reason = "they are named where it is called")]
+    #[allow(clippy::too_many_arguments, reason = "they are keywords in Python")]
     fn put<'py>(
         &self,
         py: Python<'py>,
@@ -211,7 +211,7 @@ impl Store {
             ignore_value,
             ignore_lease,
         };
-        self.ask(py, |store| store.put(&request)).map(PutResponse)
+        self.execute(py, |store| store.put(&request)).map(PutResponse)
     }
 
     /// Deletes a key, or the keys from `key` up to but excluding `range_end`. Raises `RevisionError` (code
@@ -229,7 +229,7 @@ impl Store {
             range_end: bytes(range_end),
             prev_kv,
         };
-        self.ask(py, |store| store.delete_range(&request))
+        self.execute(py, |store| store.delete_range(&request))
             .map(DeleteRangeResponse)
     }
 
@@ -251,7 +251,7 @@ impl Store {
             success: success.0,
             failure: failure.map_or_else(Vec::new, |ops| ops.0),
         };
-        self.ask(py, |store| store.txn(&request)).map(TxnResponse)
+        self.execute(py, |store| store.txn(&request)).map(TxnResponse)
     }
 
     /// Compacts the history, so that revisions before `revision` can no longer be read or watched.
@@ -261,7 +261,8 @@ impl Store {
     #[pyo3(signature = (revision, *, physical=false))]
     fn compact<'py>(&self, py: Python<'py>, revision: i64, physical: bool) -> PyResult<CompactionResponse<'py>> {
         let request = revision::CompactionRequest { revision, physical };
-        self.ask(py, |store| store.compact(&request)).map(CompactionResponse)
+        self.execute(py, |store| store.compact(&request))
+            .map(CompactionResponse)
     }
 
     /// Returns etcd's hash of the stored keys and their history up to `revision` (0 for the current one).
@@ -271,7 +272,7 @@ impl Store {
     #[pyo3(signature = (revision=0))]
     fn hash_kv<'py>(&self, py: Python<'py>, revision: i64) -> PyResult<HashKvResponse<'py>> {
         let request = revision::HashKvRequest { revision };
-        self.ask(py, |store| store.hash_kv(&request)).map(HashKvResponse)
+        self.execute(py, |store| store.hash_kv(&request)).map(HashKvResponse)
     }
 
     /// Grants a lease with a TTL of `ttl` seconds. If `id` is 0, the store chooses the lease ID.
@@ -282,21 +283,21 @@ impl Store {
     #[pyo3(signature = (ttl, id=0, *, now))]
     fn lease_grant<'py>(&self, py: Python<'py>, ttl: i64, id: i64, now: u64) -> PyResult<LeaseGrantResponse<'py>> {
         let request = revision::LeaseGrantRequest { ttl, id };
-        self.ask(py, |store| store.lease_grant(&request, now))
+        self.execute(py, |store| store.lease_grant(&request, now))
             .map(LeaseGrantResponse)
     }
 
     /// Revokes a lease, and deletes its keys in one revision. Raises `RevisionError` (code ``lease_not_found``).
     fn lease_revoke<'py>(&self, py: Python<'py>, id: i64) -> PyResult<LeaseRevokeResponse<'py>> {
         let request = revision::LeaseRevokeRequest { id };
-        self.ask(py, |store| store.lease_revoke(&request))
+        self.execute(py, |store| store.lease_revoke(&request))
             .map(LeaseRevokeResponse)
     }
 
     /// Renews a lease. The response's ``TTL`` is 0 if the lease is unknown or has expired.
     #[pyo3(signature = (id, *, now))]
     fn lease_keep_alive<'py>(&self, py: Python<'py>, id: i64, now: u64) -> PyResult<LeaseKeepAliveResponse<'py>> {
-        self.ask(py, |store| Ok(store.lease_keep_alive(id, now)))
+        self.execute(py, |store| Ok(store.lease_keep_alive(id, now)))
             .map(LeaseKeepAliveResponse)
     }
 
@@ -312,13 +313,14 @@ impl Store {
         now: u64,
     ) -> PyResult<LeaseTimeToLiveResponse<'py>> {
         let request = revision::LeaseTimeToLiveRequest { id, keys };
-        self.ask(py, |store| Ok(store.lease_time_to_live(&request, now)))
+        self.execute(py, |store| Ok(store.lease_time_to_live(&request, now)))
             .map(LeaseTimeToLiveResponse)
     }
 
     /// Lists all leases, sorted by ID.
     fn lease_leases<'py>(&self, py: Python<'py>) -> PyResult<LeaseLeasesResponse<'py>> {
-        self.ask(py, |store| Ok(store.lease_leases())).map(LeaseLeasesResponse)
+        self.execute(py, |store| Ok(store.lease_leases()))
+            .map(LeaseLeasesResponse)
     }
 
     /// Applies any request, as a member of a Raft group does with a committed entry, and returns its response.
@@ -327,7 +329,7 @@ impl Store {
     /// the request's own method.
     #[pyo3(signature = (request, *, now=0))]
     fn apply<'py>(&self, py: Python<'py>, request: Request, now: u64) -> PyResult<Response<'py>> {
-        self.ask(py, |store| store.apply(&request.0, now)).map(Response)
+        self.execute(py, |store| store.apply(&request.0, now)).map(Response)
     }
 
     // ---- The gateway
@@ -353,7 +355,7 @@ impl Store {
     /// Responses come from `drain`. Raises `RevisionError` (code ``invalid_message``) for other JSON.
     fn serve_watch(&self, py: Python<'_>, stream: u64, body: Data<'_>) -> PyResult<()> {
         let taken = self.0.lock(py)?.serve_watch(stream, body.as_slice());
-        taken.map_err(|failed| error::not_of_etcd(&failed, failed.code()))
+        taken.map_err(|failed| error::revision_without_grpc(&failed, failed.code()))
     }
 
     // ---- Watches
@@ -366,7 +368,7 @@ impl Store {
         stream, key, range_end=None, *, start_revision=0, prev_kv=false, progress_notify=false, filters=None, watch_id=0,
         fragment=false
     ))]
-    #[allow(clippy::too_many_arguments, reason = "they are named where it is called")]
+    #[allow(clippy::too_many_arguments, reason = "they are keywords in Python")]
     fn watch(
         &self,
         py: Python<'_>,
@@ -506,7 +508,7 @@ impl Store {
     /// is older than the store, all watches are canceled. Raises `RevisionError` (code ``invalid_snapshot``).
     fn restore(&self, py: Python<'_>, snapshot: Bytes<'_>) -> PyResult<()> {
         let restored = self.0.lock(py)?.restore(snapshot.0.as_slice());
-        restored.map_err(|failed| error::not_of_etcd(&failed, failed.code()))
+        restored.map_err(|failed| error::revision_without_grpc(&failed, failed.code()))
     }
 
     /// Returns a 64-bit hash of the store's `snapshot`, which is the same on every platform and in every language.

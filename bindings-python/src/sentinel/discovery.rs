@@ -9,9 +9,9 @@ use quorate::sentinel::Millis;
 use quorate::sentinel::discovery::{self, ReadPreference, Stale};
 
 use super::config::fields;
+use super::links::{self, argv};
 use super::output::Address;
-use super::wires::{self, argv};
-use crate::data::{Data, made_in_python, read_from_python, word};
+use crate::data::{Data, convert_from_python, convert_to_python, word};
 use crate::error;
 use crate::lock::Lock;
 use crate::object::{Style, event, object};
@@ -28,7 +28,7 @@ const PREFERENCES: [(&str, ReadPreference); 4] = [
 
 pub(crate) struct Config(discovery::Config);
 
-read_from_python!(Config, "quorate._discovery", "Config", |object| {
+convert_from_python!(Config, "quorate._discovery", "Config", |object| {
     let stale = word(
         &object.getattr("stale")?,
         "Stale",
@@ -69,7 +69,7 @@ impl FromPyObject<'_, '_> for Preference {
 
 pub(crate) struct Output(discovery::Output);
 
-made_in_python!(
+convert_to_python!(
     Output(discovery::Output),
     "quorate._discovery",
     "Output",
@@ -111,7 +111,7 @@ made_in_python!(
 /// A connection that was handed to the caller.
 struct HandedOut((u64, Address, &'static str));
 
-made_in_python!(
+convert_to_python!(
     HandedOut((u64, Address, &'static str)),
     "quorate._discovery",
     "HandedOut",
@@ -184,7 +184,7 @@ impl Discovery {
     fn received(&self, py: Python<'_>, link: u64, data: Data<'_>, now: Millis) -> PyResult<()> {
         let mut machine = self.0.lock(py)?;
         let result = machine.received(link, data.as_slice(), now);
-        result.map_err(|failed| wires::refusal(failed, error::discovery))
+        result.map_err(|failed| links::refusal(failed, error::discovery))
     }
 
     /// Processes a reply or push that a `quorate.resp.Decoder` has already decoded. An alternative to `received`.
@@ -192,7 +192,7 @@ impl Discovery {
     /// Raises `UnknownLink` if the connection was closed in the meantime, and `SentinelError` (code
     /// ``unexpected_reply``) if no command is pending.
     fn reply(&self, py: Python<'_>, link: u64, value: &Bound<'_, PyAny>, now: Millis) -> PyResult<()> {
-        let value = wires::value(value)?;
+        let value = links::value(value)?;
         let mut machine = self.0.lock(py)?;
         machine.reply(link, &value, now).map_err(error::discovery)
     }

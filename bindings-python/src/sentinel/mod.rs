@@ -3,9 +3,9 @@
 mod config;
 pub(crate) mod discovery;
 pub(crate) mod files;
+mod links;
 mod output;
 pub(crate) mod server;
-mod wires;
 
 /// The Python module that defines the value classes.
 const MODULE: &str = "quorate._sentinel";

@@ -8,14 +8,14 @@ use pyo3::types::PyBytes;
 use quorate::sentinel;
 
 use super::MODULE;
-use super::wires::argv;
-use crate::data::made_in_python;
+use super::links::argv;
+use crate::data::convert_to_python;
 use crate::object::{Style, event};
 
 /// A host and port.
 pub(super) struct Address(pub(super) sentinel::Address);
 
-made_in_python!(
+convert_to_python!(
     Address(sentinel::Address),
     "quorate._sentinel",
     "Address",
@@ -39,7 +39,7 @@ impl FromPyObject<'_, '_> for Address {
 /// An output, and its wire form if it is a reply.
 pub(crate) struct Output(pub(super) (sentinel::Output, Vec<u8>));
 
-made_in_python!(
+convert_to_python!(
     Output((sentinel::Output, Vec<u8>)),
     "quorate._sentinel",
     "Output",
@@ -83,4 +83,4 @@ made_in_python!(
 /// A status of plain objects, whose type in the stubs is `Status`.
 pub(super) struct Status<'py>(pub(super) Bound<'py, PyAny>);
 
-crate::data::comes_out!(Status, PyAny, type_hint_identifier!("quorate._sentinel", "Status"));
+crate::data::typed_result!(Status, PyAny, type_hint_identifier!("quorate._sentinel", "Status"));

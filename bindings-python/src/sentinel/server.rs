@@ -5,8 +5,8 @@ use quorate::sentinel::Framed;
 use quorate::sentinel::{self, Millis, ScriptExit};
 
 use super::config::Config;
+use super::links;
 use super::output::{Address, Output, Status};
-use super::wires;
 use crate::data::{Data, Keys};
 use crate::error;
 use crate::lock::Lock;
@@ -92,7 +92,7 @@ impl Sentinel {
     fn received(&self, py: Python<'_>, link: u64, data: Data<'_>, now: Millis) -> PyResult<()> {
         let mut machine = self.0.lock(py)?;
         let result = machine.received(link, data.as_slice(), now);
-        result.map_err(|failed| wires::refusal(failed, error::sentinel))
+        result.map_err(|failed| links::refusal(failed, error::sentinel))
     }
 
     /// Processes a reply or Pub/Sub message that a `quorate.resp.Decoder` has already decoded. An alternative to
@@ -101,7 +101,7 @@ impl Sentinel {
     /// Raises `UnknownLink` if the connection was closed in the meantime, and `SentinelError` (code
     /// ``unexpected_reply``) if no command is pending.
     fn reply(&self, py: Python<'_>, link: u64, value: &Bound<'_, PyAny>, now: Millis) -> PyResult<()> {
-        let value = wires::value(value)?;
+        let value = links::value(value)?;
         let mut machine = self.0.lock(py)?;
         machine.reply(link, &value, now).map_err(error::sentinel)
     }
@@ -242,7 +242,8 @@ impl Sentinel {
 
 state::lifecycle! {
     /// The state includes unpolled outputs and partly received replies. Use it to move, inspect or branch a running
-    /// sentinel. After a crash, restart from the persisted lines instead: only they are sure to hold the votes that it sent.
+    /// sentinel. After a crash, restart from the persisted lines instead: only they are sure to hold the votes that it
+    /// sent.
     Sentinel,
     read: state::read::<_, crate::error::SentinelError>,
     raises: SentinelError,
