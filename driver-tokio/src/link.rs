@@ -15,7 +15,8 @@ use crate::tls;
 #[cfg(feature = "tls")]
 pub(crate) type Tls = tls::Settings;
 #[cfg(not(feature = "tls"))]
-pub(crate) type Tls = ();
+#[derive(Clone, Default)]
+pub(crate) struct Tls {}
 
 enum Stream {
     Plain(TcpStream),

@@ -156,7 +156,7 @@ def test_slots_as_they_came() -> None:
     reply = [[0, 99, [b"", 7001, b"a" * 40], [None, 7002, b"b" * 40]], [100, 16383, [b"10.0.0.3", 7003]]]
     for protocol in (2, 3):
         assert SlotMap.from_slots(encode(reply, protocol=protocol), ASKED) == SlotMap.from_slots(reply, ASKED)
-    with pytest.raises(TopologyError, match="expected a whole one, found its beginning"):
+    with pytest.raises(TopologyError, match="expected a complete reply, found only part of one"):
         SlotMap.from_slots(encode(reply)[:50], ASKED)
     with pytest.raises(TopologyError, match="cluster support disabled"):
         SlotMap.from_slots(b"-ERR This instance has cluster support disabled\r\n", ASKED)
@@ -218,7 +218,7 @@ def test_wrong_types() -> None:
 def test_a_list_in_itself_is_refused() -> None:
     reply: list[Any] = [0]
     reply.append(reply)
-    with pytest.raises(EncodeError, match="stands in itself"):
+    with pytest.raises(EncodeError, match="cannot contain itself"):
         SlotMap.from_slots(reply, ASKED)
 
 

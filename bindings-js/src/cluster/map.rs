@@ -49,7 +49,7 @@ fn reply<T>(bytes: &[u8], read: impl FnOnce(View<'_>) -> T) -> Option<T> {
     match decoder.poll() {
         Ok(Some(view)) => Some(read(view)),
         Ok(None) => {
-            error::report_plain("unexpected_answer", &"reply: expected a whole one, found its beginning");
+            error::report_plain("unexpected_answer", &"reply: expected a complete reply, found only part of one");
             None
         }
         Err(error) => {

@@ -15,6 +15,9 @@ pub(super) const GLUE_GENERATOR: &str = "glue generator";
 /// The step that builds `quorate-docs`.
 pub(crate) const DOCS_GENERATOR: &str = "docs generator";
 
+/// The step that installs the tools of `bindings-js`.
+pub(super) const NPM_TOOLS: &str = "npm tools";
+
 /// A WebAssembly module.
 #[derive(Clone, Copy)]
 pub(super) struct Module {
@@ -66,42 +69,81 @@ const SMALL: Module = Module {
 };
 
 pub(crate) fn javascript(purpose: Purpose) -> Vec<Step> {
-    let wasm = Step::build(Language::JavaScript, "wasm")
-        .needs(&[Tool::Wasm])
-        .exclusive(BUILD);
-    let package = Step::build(Language::JavaScript, NPM_PACKAGE)
-        .after(&[GLUE_GENERATOR, DOCS_GENERATOR, "wasm", "npm tools"])
-        .needs(&[Tool::Node]);
-    let mut modules = MODULES.to_vec();
-    let package = if purpose == Purpose::Demo {
-        // The demo's page has already built the codec, and its simulator replaces both of the package's.
-        modules.retain(|module| ![CODEC.known_as, SMALL.known_as].contains(&module.known_as));
-        let (lab, small) = (purpose.lab(), format!("{PKG}/{}", SMALL.name));
-        package
-            .after(&[DEMO_PAGE])
-            .run(cmd(format!("mkdir -p {small}")))
-            .run(cmd(format!("cp -r {lab}/. {PKG}")))
-            .run(cmd(format!("cp {lab}/sim_bg.wasm {small}")))
-    } else {
-        package
-    };
-    let package = modules
-        .iter()
-        .fold(package, |step, &module| wrap(step, module, PKG, purpose));
+    let mut steps = vec![glue_generator(), docs_generator(), npm_tools(NPM_TOOLS, "bindings-js")];
+    steps.extend(match purpose {
+        Purpose::Release => release_modules(),
+        Purpose::Demo | Purpose::Trial => quick_modules(purpose),
+    });
+    let names: Vec<&str> = steps.iter().map(|step| step.name).collect();
     let dist = absolute(&purpose.dist());
-    vec![
-        glue_generator(),
-        docs_generator(),
-        modules
-            .into_iter()
-            .fold(wasm, |step, module| compile(step, module, purpose)),
-        npm_tools("npm tools", "bindings-js"),
-        package
+    steps.push(
+        Step::build(Language::JavaScript, NPM_PACKAGE)
+            .after(&names)
+            .needs(&[Tool::Node])
             .run(purpose.with_dist_env(cmd("npm run build").dir("bindings-js")))
             .run(expand_docs("typescript bindings-js/dist"))
             .run(cmd("mkdir -p").arg(&dist))
             .run(cmd("npm pack --pack-destination").arg(&dist).dir("bindings-js")),
-    ]
+    );
+    steps
+}
+
+/// Returns the steps that build the modules for tests or for the demo.
+fn quick_modules(purpose: Purpose) -> Vec<Step> {
+    let mut modules = MODULES.to_vec();
+    if purpose == Purpose::Trial {
+        return module_steps(["wasm", "wasm glue"], &modules, BUILD, purpose).into();
+    }
+    // The demo's page has already built the codec, and its simulator replaces both of the package's.
+    modules.retain(|module| ![CODEC.known_as, SMALL.known_as].contains(&module.known_as));
+    let (lab, small) = (purpose.lab(), format!("{PKG}/{}", SMALL.name));
+    let [compiled, glued] = module_steps(["wasm", "wasm glue"], &modules, BUILD, purpose);
+    let glued = glued
+        .after(&[DEMO_PAGE])
+        .run(cmd(format!("mkdir -p {small}")))
+        .run(cmd(format!("cp -r {lab}/. {PKG}")))
+        .run(cmd(format!("cp {lab}/sim_bg.wasm {small}")));
+    vec![compiled, glued]
+}
+
+/// Returns the steps that build the modules to be shipped.
+///
+/// A release compilation uses one core, so the work is split for others to overlap with it. The Raft simulator has a
+/// profile of its own, which cargo locks separately, and the largest module is optimized while the rest compile.
+fn release_modules() -> Vec<Step> {
+    const SIMULATOR: &str = "wasm simulator";
+    let purpose = Purpose::Release;
+    let mut others = MODULES.to_vec();
+    others.retain(|module| module.known_as != SMALL.known_as);
+    let mut steps = Vec::from(module_steps(
+        [SIMULATOR, "wasm simulator glue"],
+        &[module("sim")],
+        BUILD,
+        purpose,
+    ));
+    steps.extend(module_steps(
+        ["wasm Raft simulator", "wasm Raft simulator glue"],
+        &[SMALL],
+        SMALL.name,
+        purpose,
+    ));
+    let [compiled, glued] = module_steps(["wasm", "wasm glue"], &others, BUILD, purpose);
+    steps.extend([compiled.not_before(SIMULATOR), glued]);
+    steps
+}
+
+/// Returns a step that compiles `modules` while it holds `lock`, and one that generates their glue.
+fn module_steps(names: [&'static str; 2], modules: &[Module], lock: &'static str, purpose: Purpose) -> [Step; 2] {
+    let [compiling, gluing] = names.map(|name| Step::build(Language::JavaScript, name));
+    let mut compiling = compiling.needs(&[Tool::Wasm]).exclusive(lock);
+    let mut gluing = gluing
+        .after(&[names[0], GLUE_GENERATOR, NPM_TOOLS])
+        .needs(&[Tool::Node]);
+    for &module in modules {
+        compiling = compile(compiling, module, purpose);
+        gluing = wrap(gluing, module, PKG, purpose);
+    }
+    [compiling, gluing]
 }
 
 /// Builds the generator of the JavaScript glue.

@@ -1,6 +1,6 @@
 //! The visualizer, and the lab that it loads when a tour breaks a rule.
 
-use super::javascript::{CODEC, GLUE_GENERATOR, Module, compile, module, npm_tools, wrap};
+use super::javascript::{CODEC, GLUE_GENERATOR, Module, NPM_TOOLS, compile, module, npm_tools, wrap};
 use super::{BUILD, NPM_PACKAGE, Purpose};
 use crate::cmd::cmd;
 use crate::env::Tool;
@@ -24,7 +24,7 @@ const LAB_MODULE: Module = Module {
 
 fn lab(purpose: Purpose) -> Step {
     let step = Step::build(Language::JavaScript, LAB)
-        .after(&[GLUE_GENERATOR, "npm tools"])
+        .after(&[GLUE_GENERATOR, NPM_TOOLS])
         .needs(&[Tool::Wasm, Tool::Node])
         .exclusive(BUILD);
     wrap(compile(step, LAB_MODULE, purpose), LAB_MODULE, &purpose.lab(), purpose)
