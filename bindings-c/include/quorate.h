@@ -1,27 +1,29 @@
 /*
- * Quorate: the high-availability logic of Redis and etcd, as plain values that do no IO.
+ * Quorate: the high-availability logic of Redis and etcd, as state machines that do no IO.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
- * Generated from bindings-c/src by `cargo xtask gen`: edit there, not here.
+ * Generated from bindings-c/src by `cargo xtask gen`. Do not edit.
  *
- * The rules of every function in this file
+ * Rules for all functions
  *
- * Status.    A function that can fail returns a quorate_status: 0 is success, above 0 means "nothing yet" and is no error,
- *            below 0 is an error. quorate_status_str() gives its stable name. A function that fails leaves its handle and
- *            its out-parameters as they were, unless its own text says otherwise.
- * Handles.   What NAME_new makes is freed by NAME_free, once; NAME_free(NULL) does nothing. A handle is used by one thread
- *            at a time; different handles are independent. There is no global state.
- * Views.     A pointer that a function hands out points into its handle's memory. Nothing handed out is ever freed by the
- *            caller, and each view says until when it is valid.
- * Enums.     A field or argument that goes in is an integer, and its text says which enum it is of.
- * Bytes in.  `data` must point to `len` readable bytes; it may be NULL when `len` is 0. Everything needed later is copied.
- *            What a handle of RESP handed out is not given back to it, which moves it: QUORATE_ERR_INVALID_ARGUMENT.
- * Misuse.    NULL where a pointer is needed, a handle that was freed or is of another type, a value or cursor of an earlier
- *            reply: each is an error status. (A freed handle is recognised by what is left in its memory, so only as long as
- *            the allocator has not given the memory away.)
- * Panics.    A defect inside the library is QUORATE_ERR_PANIC (or NULL, 0, false), never an abort or an unwinding into the
- *            caller. The handle may then only be freed.
- * Memory.    Never reserved by a number that a peer sent: it follows the bytes that came.
+ * Status.    A function that can fail returns a quorate_status: 0 is success, a positive status means "no result yet",
+ *            and a negative one is an error. quorate_status_str() returns its stable name. A function that fails
+ *            leaves its handle and its out-parameters unchanged, unless its comment states otherwise.
+ * Handles.   Free each handle from NAME_new exactly once, with NAME_free. NAME_free(NULL) does nothing. Use a handle
+ *            from one thread at a time. Different handles are independent, and there is no global state.
+ * Views.     A view is a pointer into a handle's memory, returned directly or inside a struct. Never free it. Its
+ *            comment states how long it stays valid.
+ * Enums.     An input field or argument has an integer type, and its comment names the enum that it takes.
+ * Input.     `data` must point to `len` readable bytes, and may be NULL if `len` is 0. Other arrays work the same way.
+ *            Strings must be NUL-terminated, and out-parameters writable. The library copies any input that it needs
+ *            later. Do not pass a view from a RESP decoder, encoder or buffer as input to the same handle, because its
+ *            memory may move; the call returns QUORATE_ERR_INVALID_ARGUMENT.
+ * Misuse.    NULL for a required pointer, a handle that was freed or has another type, and a stale value or cursor each
+ *            give an error status. A function without a status returns NULL, 0 or false, unless its comment states
+ *            otherwise. A freed handle is detected only until the allocator reuses its memory, so do not rely on that.
+ * Panics.    A bug inside the library gives QUORATE_ERR_PANIC (or NULL, 0 or false). It never aborts the process or
+ *            unwinds into the caller. After that, the handle may only be freed.
+ * Memory.    No memory is allocated for a length that a peer declares. Memory use follows the bytes actually received.
  */
 
 #ifndef QUORATE_H
@@ -30,28 +32,28 @@
 /* Status codes, byte buffers and version numbers. */
 #include "quorate/common.h"
 
-/* The wire of Redis: replies read and written, commands, requests. */
+/* RESP, the Redis protocol: decoding and encoding of replies, commands and requests. */
 #include "quorate/resp.h"
 
-/* The cluster: slots, maps, keys of commands, routing, planning, and the node. */
+/* Redis Cluster: hash slots, slot maps, command keys, routing, resharding plans and the cluster node. */
 #include "quorate/cluster.h"
 
-/* Sentinel: the monitor that votes masters out and replicas in, and the discovery that clients build upon. */
+/* Redis Sentinel: the sentinel itself, and the discovery with which clients find the primary. */
 #include "quorate/sentinel.h"
 
-/* A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster. */
+/* A Redis and Valkey client that does no IO, for a standalone server, Sentinel or a cluster. */
 #include "quorate/client.h"
 
-/* Replication between Redis servers, and the ledger of what is lost. */
+/* Redis replication: the primary and replica roles, and a ledger that tracks lost writes. */
 #include "quorate/replication.h"
 
-/* A member of a Raft group. */
+/* Raft consensus, compatible with etcd-io/raft. */
 #include "quorate/raft.h"
 
-/* etcd's history of every key, and what its clients do. */
+/* etcd's multi-version key-value store and its client recipes. */
 #include "quorate/revision.h"
 
-/* Simulated worlds: text in, text out. */
+/* The deterministic simulator, which takes and returns text. */
 #include "quorate/sim.h"
 
 #endif /* QUORATE_H */

@@ -170,6 +170,8 @@ static void own_memory(void) {
     memcpy(room, "+OK\r\n", 5);
     CHECK_STATUS(quorate_resp_decoder_feed(decoder, room, 5), QUORATE_ERR_INVALID_ARGUMENT);
     CHECK_STATUS(quorate_resp_decoder_commit(decoder, 5), QUORATE_OK);
+    CHECK_STATUS(quorate_resp_decoder_unread(decoder, &view), QUORATE_OK);
+    CHECK_STATUS(quorate_resp_decoder_feed(decoder, view.data, view.len), QUORATE_ERR_INVALID_ARGUMENT);
     CHECK_STATUS(quorate_resp_decoder_poll(decoder, &value), QUORATE_OK);
     CHECK_BYTES(value.data, value.len, "OK");
 

@@ -106,7 +106,7 @@ test("what is no map is refused, with its place", () => {
   refuse(new Error("ERR This instance has cluster support disabled"), "refused", "cluster support disabled");
   refuse([[0, 16384, ["a", 1]]], "unexpected_answer", "reply[0][1]: expected a slot");
   refuse([[0, 5, ["a", 1]], [5, 6, ["b", 1]]], "slot_claimed_twice", "slot 5");
-  refuse(encode(answer).subarray(0, 50), "unexpected_answer", "its beginning");
+  refuse(encode(answer).subarray(0, 50), "unexpected_answer", "only part of one");
   assert.throws(() => SlotMap.fromSlots(Buffer.from("nonsense"), asked), (error) => error instanceof ProtocolError && error.offset === 0);
   assert.throws(() => SlotMap.fromSlots(answer), ArgumentError);
   assert.throws(() => SlotMap.fromSlots(answer, { host: "a", port: 65536 }), ArgumentError);

@@ -1,33 +1,34 @@
 /*
- * A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster.
+ * A Redis and Valkey client that does no IO, for a standalone server, Sentinel or a cluster.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
  * See <quorate/common.h> for the rules that apply to all functions.
  *
- * A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster.
- *     quorate_client_new - Makes a client, which connects when there is something to do.
- *     quorate_client_poll - The next thing to do.
- *     quorate_client_submit - Takes a command of `count` arguments at `args`, the first of which is its name.
- *     quorate_client_submit_all - Takes `count` commands that are wanted together, all or none.
- *     quorate_client_submit_transaction - Takes the `count` commands of a transaction, without MULTI and EXEC.
- *     quorate_client_subscribe - Subscribes to a channel, if `kind` is 1 to those that the name matches, or if it is
- *         2 to one that a cluster keeps apart by its slot.
- *     quorate_client_subscription_status - Returns QUORATE_OK, or why a subscription cannot resume;
- *         quorate_client_error then has the text.
- *     quorate_client_unsubscribe - Ends a subscription.
- *     quorate_client_cancel - Nobody waits for a request any more: it has no output.
- *     quorate_client_login - Who logs in, and with what, has changed: all connections that stand are told so, and
- *         those to come.
- *     quorate_client_session - Begins a session: what is submitted in it goes over a connection that nobody shares.
- *     quorate_client_submit_in - Takes a command of a session.
+ * A Redis and Valkey client that does no IO, for a standalone server, Sentinel or a cluster.
+ *     quorate_client_new - Creates a client, which connects when the first command is submitted.
+ *     quorate_client_poll - Writes the client's next output to `output`.
+ *     quorate_client_submit - Submits a command, given as `count` arguments that start with its name.
+ *     quorate_client_submit_all - Submits a pipeline of `count` commands.
+ *     quorate_client_submit_transaction - Submits a transaction of `count` commands, given without MULTI and EXEC.
+ *     quorate_client_subscribe - Subscribes to a channel or a pattern.
+ *     quorate_client_subscription_status - Returns the error that prevents a subscription from resuming, or
+ *         QUORATE_OK.
+ *     quorate_client_unsubscribe - Unsubscribes from a channel or a pattern.
+ *     quorate_client_cancel - Cancels a request.
+ *     quorate_client_login - Updates the credentials of open and future connections, except for open sessions and
+ *         sentinels.
+ *     quorate_client_session - Starts a session, whose commands use a dedicated connection, and writes its ID to
+ *         `session`.
+ *     quorate_client_submit_in - Submits a command in a session, like quorate_client_submit.
  *     quorate_client_end_session - Ends a session.
- *     quorate_client_connected - A connection stands.
- *     quorate_client_received - `len` bytes came over a connection.
- *     quorate_client_closed - A connection could not be made, or is gone.
- *     quorate_client_closed_with_cause - As quorate_client_closed.
- *     quorate_client_tick - The clock reads `now`.
- *     quorate_client_next_tick - When quorate_client_tick has something to do next.
- *     quorate_client_waiting - How many bytes of commands wait for their replies.
+ *     quorate_client_connected - Call this when a connection is established.
+ *     quorate_client_received - Call this with the bytes that were read from a connection.
+ *     quorate_client_closed - Call this when a connection attempt fails or a connection closes.
+ *     quorate_client_closed_with_cause - Reports a failed or closed connection like quorate_client_closed, with the
+ *         reason.
+ *     quorate_client_tick - Runs the timers that are due at `now`.
+ *     quorate_client_next_tick - Sets `at` to the time in milliseconds at which quorate_client_tick is next due.
+ *     quorate_client_waiting - Returns the total size in bytes of the commands awaiting replies.
  *
  * Lifecycle functions of quorate_client.
  *     quorate_client_free - Frees `handle`, which invalidates every view that it returned.
@@ -44,67 +45,70 @@
 #include "cluster.h"
 #include "resp.h"
 /**
- * What an output of a client is, and which member of `as` it is in.
+ * The kind of a quorate_client_output, which selects the member of its union `as`.
  */
 typedef enum quorate_client_output_kind {
     /**
-     * What a newer core says and this header does not know.
+     * An output that this version of the header does not know. Ignore it.
      */
     QUORATE_CLIENT_UNLISTED = 0,
     /**
-     * `as.connect`: open a connection, then call quorate_client_connected or quorate_client_closed.
+     * `as.connect`: Open a connection, then call `quorate_client_connected` or `quorate_client_closed`.
      */
     QUORATE_CLIENT_CONNECT = 1,
     /**
-     * `as.send`: write these bytes to a connection, all of them, in order.
+     * `as.send`: Write all of these bytes to a connection, in order.
      */
     QUORATE_CLIENT_SEND = 2,
     /**
-     * `as.close`: close this connection. Nothing needs to be said of it again.
+     * `as.close`: Close a connection. Do not call `quorate_client_closed` for it.
      */
     QUORATE_CLIENT_CLOSE = 3,
     /**
-     * `as.done`: a request has its reply.
+     * `as.done`: The server answered a request. The reply may be an error reply.
      */
     QUORATE_CLIENT_DONE = 4,
     /**
-     * `as.failed`: a request ended without a reply.
+     * `as.failed`: A request failed without a reply.
      */
     QUORATE_CLIENT_FAILED = 5,
     /**
-     * `as.message`: something was published.
+     * `as.message`: A pub/sub message was received.
      */
     QUORATE_CLIENT_MESSAGE = 6,
     /**
-     * The connection of the subscriptions was lost. They go on over the next; what is published until then is missed.
+     * Subscriptions may have missed messages: their connection was lost, or quorate_client_subscription_status has a
+     * new error for one. The client resubscribes automatically. No member of `as` is set.
      */
     QUORATE_CLIENT_INTERRUPTED = 7,
     /**
-     * `as.invalidated`: a key changed whose replies were kept; `data` is NULL if any may have. Only with `cache_mb` in the URL.
+     * `as.invalidated`: A key in the client-side cache was invalidated. Drop any values derived from it. Emitted only
+     * if the URL sets `cache_mb`.
      */
     QUORATE_CLIENT_INVALIDATED = 8,
     /**
-     * `as.monitored`: what a server was asked by anybody, in a session that said MONITOR.
+     * `as.monitored`: A line of `MONITOR` output was received.
      */
     QUORATE_CLIENT_MONITORED = 9,
     /**
-     * `as.ended`: the connection of this session was lost, and with it what was watched: it takes nothing more.
+     * `as.ended`: A session's connection was lost, along with its watched keys. The session accepts no more
+     * commands.
      */
     QUORATE_CLIENT_ENDED = 10,
 } quorate_client_output_kind;
 
 /**
- * A client of Redis or Valkey without its sockets: greeting, pipelines, deadlines, failovers, and what a lost connection means.
+ * A Redis and Valkey client that does no IO. It handles handshakes, pipelining, timeouts, failovers and reconnects.
  *
- * Give it commands, do what its outputs say, and tell it what its connections do. Call quorate_client_tick at quorate_client_next_tick. Times
- * are milliseconds of any clock that does not go back.
+ * Submit commands, carry out the outputs, and report the events of its connections. Call quorate_client_tick at the
+ * time from quorate_client_next_tick. Every `now` is in milliseconds, on any monotonic clock.
  *
  *     quorate_client_new("redis://10.0.0.1", &client, NULL, 0);
- *     quorate_client_submit(client, args, count, now, &request);             // 1. a command
- *     while (quorate_client_poll(client, &output) == QUORATE_OK) {           // 2. do what it says
+ *     quorate_client_submit(client, args, count, now, &request);             // 1. submit a command
+ *     while (quorate_client_poll(client, &output) == QUORATE_OK) {           // 2. carry out the outputs
  *         switch (output.kind) {
- *         case QUORATE_CLIENT_CONNECT:                                       // 3. and tell it what came of it
- *             open_to(output.as.connect.link, &output.as.connect.address);   //    quorate_client_connected, quorate_client_closed
+ *         case QUORATE_CLIENT_CONNECT:                                       // 3. report the results with
+ *             open_to(output.as.connect.link, &output.as.connect.address);   //    quorate_client_connected or _closed
  *             break;
  *         case QUORATE_CLIENT_SEND:
  *             write_to(output.as.send.link, &output.as.send.wire);           //    quorate_client_received
@@ -117,167 +121,171 @@ typedef enum quorate_client_output_kind {
  *         }
  *     }
  *
- * examples/client/poll.c does so with poll(2), and examples/client/uv.c with libuv. A refused input changes nothing. Inputs are copied.
+ * examples/client/poll.c drives a client with poll(2), and examples/client/uv.c with libuv. Inputs are copied, and a rejected input
+ * changes nothing. Freeing the client does not close its sockets: the caller does that.
  */
 typedef struct quorate_client quorate_client;
 
 /**
- * A connection to be opened.
+ * The data of QUORATE_CLIENT_CONNECT: a connection to open.
  */
 typedef struct quorate_client_connect {
     /**
-     * What it is called from now on.
+     * The ID of the new connection.
      */
     uint64_t link;
     /**
-     * Where to.
+     * The server's address.
      */
     struct quorate_cluster_address address;
     /**
-     * Whether it is encrypted. The certificate is to be that of the host.
+     * Whether to use TLS. The server's certificate must be valid for the host of `address`.
      */
     bool tls;
 } quorate_client_connect;
 
 /**
- * Bytes for a connection.
+ * The data of QUORATE_CLIENT_SEND: bytes to write to a connection.
  */
 typedef struct quorate_client_send {
     /**
-     * Which connection.
+     * The connection ID.
      */
     uint64_t link;
     /**
-     * What to write.
+     * The bytes to write.
      */
     struct quorate_bytes wire;
 } quorate_client_send;
 
 /**
- * A request that has its reply.
+ * The data of QUORATE_CLIENT_DONE: the reply to a request.
  */
 typedef struct quorate_client_done {
     /**
-     * Which.
+     * The request ID that was returned on submission.
      */
     uint64_t request;
     /**
-     * The reply, or an error of the server's. quorate_resp_reply_keep keeps it for longer.
+     * The server's reply, which may be an error reply. Copy it with quorate_resp_reply_keep to use it after the next
+     * input or poll.
      */
     struct quorate_resp_reply reply;
 } quorate_client_done;
 
 /**
- * A request that ended without a reply.
+ * The data of QUORATE_CLIENT_FAILED: a request that failed without a reply.
  */
 typedef struct quorate_client_failure {
     /**
-     * Which.
+     * The request ID that was returned on submission.
      */
     uint64_t request;
     /**
-     * Why, in words. Ended by NUL.
+     * The error message, NUL-terminated.
      */
     const char *message;
     /**
-     * Why: QUORATE_ERR_UNREACHABLE, QUORATE_ERR_REFUSED, QUORATE_ERR_TIMED_OUT, QUORATE_ERR_UNKNOWN_OUTCOME, QUORATE_ERR_SESSION_LOST,
-     * QUORATE_ERR_PROTOCOL_ERROR; with sentinels as of quorate_sentinel_discovery_poll, in a cluster as of quorate_cluster_router_poll.
+     * The error: QUORATE_ERR_UNREACHABLE, QUORATE_ERR_REFUSED, QUORATE_ERR_TIMED_OUT, QUORATE_ERR_UNKNOWN_OUTCOME,
+     * QUORATE_ERR_SESSION_LOST or QUORATE_ERR_PROTOCOL_ERROR. With Sentinel it may also be a failure from
+     * quorate_sentinel_discovery_poll, and in a cluster one from quorate_cluster_router_poll.
      */
     enum quorate_status status;
     /**
-     * Whether the command may have been carried out all the same. If not, it can be given again without harm.
+     * Whether the command may have run. If not, it is safe to submit again.
      */
     bool may_be_done;
 } quorate_client_failure;
 
 /**
- * Something that was published.
+ * The data of QUORATE_CLIENT_MESSAGE: a pub/sub message.
  */
 typedef struct quorate_client_message {
     /**
-     * The channel.
+     * The channel that the message was published to.
      */
     struct quorate_bytes channel;
     /**
-     * The pattern that matched it; `data` is NULL if it was subscribed to by its name.
+     * The matching pattern, for a pattern subscription. Otherwise its `data` is NULL.
      */
     struct quorate_bytes pattern;
     /**
-     * What was published.
+     * The published data.
      */
     struct quorate_bytes payload;
     /**
-     * Whether a cluster keeps the channel apart by its slot.
+     * Whether the subscription is sharded (`SSUBSCRIBE`).
      */
     bool is_sharded;
 } quorate_client_message;
 
 /**
- * What a server was asked.
+ * The data of QUORATE_CLIENT_MONITORED: a line of MONITOR output.
  */
 typedef struct quorate_client_monitored {
     /**
-     * Which session wants to know.
+     * The ID of the session that sent `MONITOR`.
      */
     uint64_t session;
     /**
-     * The time, the database, who asked, and what.
+     * The time, the database, the client's address, and the command.
      */
     struct quorate_bytes line;
 } quorate_client_monitored;
 
 /**
- * What an output of a client holds. Its kind says which member.
+ * The data of a quorate_client_output. The output's `kind` selects the member.
  */
 typedef union quorate_client_output_as {
     /**
-     * QUORATE_CLIENT_CONNECT
+     * For QUORATE_CLIENT_CONNECT: the connection to open.
      */
     struct quorate_client_connect connect;
     /**
-     * QUORATE_CLIENT_SEND
+     * For QUORATE_CLIENT_SEND: the bytes to write.
      */
     struct quorate_client_send send;
     /**
-     * QUORATE_CLIENT_CLOSE: which connection
+     * For QUORATE_CLIENT_CLOSE: the ID of the connection to close.
      */
     uint64_t close;
     /**
-     * QUORATE_CLIENT_DONE
+     * For QUORATE_CLIENT_DONE: the request and its reply.
      */
     struct quorate_client_done done;
     /**
-     * QUORATE_CLIENT_FAILED
+     * For QUORATE_CLIENT_FAILED: the request and its error.
      */
     struct quorate_client_failure failed;
     /**
-     * QUORATE_CLIENT_MESSAGE
+     * For QUORATE_CLIENT_MESSAGE: the pub/sub message.
      */
     struct quorate_client_message message;
     /**
-     * QUORATE_CLIENT_INVALIDATED
+     * For QUORATE_CLIENT_INVALIDATED: the invalidated key. Its `data` is NULL if any key may have changed.
      */
     struct quorate_bytes invalidated;
     /**
-     * QUORATE_CLIENT_ENDED: which session
+     * For QUORATE_CLIENT_ENDED: the session ID.
      */
     uint64_t ended;
     /**
-     * QUORATE_CLIENT_MONITORED
+     * For QUORATE_CLIENT_MONITORED: the session and the line of MONITOR output.
      */
     struct quorate_client_monitored monitored;
 } quorate_client_output_as;
 
 /**
- * What to do, or to know. Its views are valid until the client is told something or polled again, or until it is freed.
+ * An output of the client: an IO instruction for the driver, or a result or event for a caller. Its views are valid
+ * until the client's next input or poll, or until the client is freed.
  */
 typedef struct quorate_client_output {
     /**
-     * What it is.
+     * The kind of output, which selects the member of `as`.
      */
     enum quorate_client_output_kind kind;
     /**
-     * What it holds, by its kind.
+     * The output's data.
      */
     union quorate_client_output_as as;
 } quorate_client_output;
@@ -286,16 +294,22 @@ typedef struct quorate_client_output {
 extern "C" {
 #endif
 
-/* ---- A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster. ---- */
+/* ---- A Redis and Valkey client that does no IO, for a standalone server, Sentinel or a cluster. ---- */
 
 /**
- * Makes a client, which connects when there is something to do. Free it with quorate_client_free.
+ * Creates a client, which connects when the first command is submitted. Free it with quorate_client_free.
  *
- * `url` is redis://user:password@host:port/database, redis-sentinel://host,host?master=NAME or redis-cluster://host,host; with rediss it is
- * TLS. Options stand behind the `?`, with `&` between them: db, client_name, timeout_ms, connect_timeout_ms, cache_mb, reads (primary,
- * replica, any or zone:NAME), sentinel_username, sentinel_password, and the others in the manual.
+ * `url` has one of these forms. For TLS, write `rediss` in place of `redis`.
  *
- * QUORATE_ERR_INVALID_URL; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+ *     redis://user:password@host:port/database
+ *     redis-sentinel://host,host?master=NAME
+ *     redis-cluster://host,host
+ *
+ * Options follow the `?`, separated by `&`. They include db, client_name, timeout_ms, connect_timeout_ms, cache_mb,
+ * reads (primary, replica, any or zone:NAME), sentinel_username and sentinel_password. The manual lists all of them.
+ *
+ * Returns QUORATE_ERR_INVALID_URL if the URL is malformed or has an invalid option. Unless `error` is NULL, the reason
+ * is then written to its `cap` bytes, NUL-terminated.
  */
 enum quorate_status quorate_client_new(const char *url,
                                        struct quorate_client **client,
@@ -303,16 +317,18 @@ enum quorate_status quorate_client_new(const char *url,
                                        size_t cap);
 
 /**
- * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+ * Writes the client's next output to `output`. Call this after every input, until it returns QUORATE_NOTHING, which
+ * leaves `output` unchanged.
  */
 enum quorate_status quorate_client_poll(struct quorate_client *client, struct quorate_client_output *output);
 
 /**
- * Takes a command of `count` arguments at `args`, the first of which is its name. `request`, unless it is NULL, becomes the number that its
- * QUORATE_CLIENT_DONE or QUORATE_CLIENT_FAILED will have.
+ * Submits a command, given as `count` arguments that start with its name. Unless `request` is NULL, it receives the
+ * request ID that the QUORATE_CLIENT_DONE or QUORATE_CLIENT_FAILED output will carry.
  *
- * QUORATE_ERR_INVALID_ARGUMENT without a name. QUORATE_ERR_CHANGES_CONNECTION for one that changes the connection that it goes over, which
- * others share. QUORATE_ERR_FULL if very much waits already. In a cluster also as quorate_cluster_router_submit.
+ * Returns QUORATE_ERR_INVALID_ARGUMENT if `count` is 0, QUORATE_ERR_CHANGES_CONNECTION if the command would change the
+ * state of a shared connection, or QUORATE_ERR_FULL if too many bytes of commands are pending. In a cluster, it also
+ * returns the errors of quorate_cluster_router_submit.
  */
 enum quorate_status quorate_client_submit(struct quorate_client *client,
                                           const struct quorate_bytes *args,
@@ -321,8 +337,10 @@ enum quorate_status quorate_client_submit(struct quorate_client *client,
                                           uint64_t *request);
 
 /**
- * Takes `count` commands that are wanted together, all or none. `first`, unless it is NULL, becomes the number of the first; each of the others has
- * the next. Errors as of quorate_client_submit.
+ * Submits a pipeline of `count` commands. Either all are accepted or none. Unless `first` is NULL, it receives the
+ * request ID of the first command; the others have consecutive IDs.
+ *
+ * Returns the same errors as quorate_client_submit.
  */
 enum quorate_status quorate_client_submit_all(struct quorate_client *client,
                                               const struct quorate_resp_command *commands,
@@ -331,7 +349,10 @@ enum quorate_status quorate_client_submit_all(struct quorate_client *client,
                                               uint64_t *first);
 
 /**
- * Takes the `count` commands of a transaction, without MULTI and EXEC. The reply is that of EXEC. Errors as of quorate_client_submit.
+ * Submits a transaction of `count` commands, given without MULTI and EXEC. Its reply is that of EXEC. Unless `request`
+ * is NULL, it receives the request ID.
+ *
+ * Returns the same errors as quorate_client_submit.
  */
 enum quorate_status quorate_client_submit_transaction(struct quorate_client *client,
                                                       const struct quorate_resp_command *commands,
@@ -340,8 +361,11 @@ enum quorate_status quorate_client_submit_transaction(struct quorate_client *cli
                                                       uint64_t *request);
 
 /**
- * Subscribes to a channel, if `kind` is 1 to those that the name matches, or if it is 2 to one that a cluster keeps apart by its slot. Its QUORATE_CLIENT_DONE says that it has begun; what is
- * published comes as QUORATE_CLIENT_MESSAGE. It goes on over the next connection when one is lost.
+ * Subscribes to a channel or a pattern. `kind` is 0 for a channel (SUBSCRIBE), 1 for a pattern (PSUBSCRIBE) or 2 for a
+ * shard channel (SSUBSCRIBE); other values give QUORATE_ERR_INVALID_ARGUMENT.
+ *
+ * Unless `request` is NULL, it receives the ID of the request whose QUORATE_CLIENT_DONE confirms the subscription.
+ * Messages arrive as QUORATE_CLIENT_MESSAGE. The client resubscribes after a reconnect.
  */
 enum quorate_status quorate_client_subscribe(struct quorate_client *client,
                                              struct quorate_bytes name,
@@ -350,15 +374,17 @@ enum quorate_status quorate_client_subscribe(struct quorate_client *client,
                                              uint64_t *request);
 
 /**
- * Returns QUORATE_OK, or why a subscription cannot resume; quorate_client_error then has the text. Ask after each
- * QUORATE_CLIENT_INTERRUPTED. The client keeps trying. `name` and `kind` are as for quorate_client_subscribe.
+ * Returns the error that prevents a subscription from resuming, or QUORATE_OK. quorate_client_error then has its
+ * message. Call this after each QUORATE_CLIENT_INTERRUPTED; the client keeps retrying in any case. `name` and `kind`
+ * are as for quorate_client_subscribe.
  */
 enum quorate_status quorate_client_subscription_status(struct quorate_client *client,
                                                        struct quorate_bytes name,
                                                        uint8_t kind);
 
 /**
- * Ends a subscription. Its QUORATE_CLIENT_DONE says that it has ended.
+ * Unsubscribes from a channel or a pattern. `name` and `kind` are as for quorate_client_subscribe. Unless `request` is
+ * NULL, it receives the ID of the request whose QUORATE_CLIENT_DONE confirms this.
  */
 enum quorate_status quorate_client_unsubscribe(struct quorate_client *client,
                                                struct quorate_bytes name,
@@ -367,15 +393,20 @@ enum quorate_status quorate_client_unsubscribe(struct quorate_client *client,
                                                uint64_t *request);
 
 /**
- * Nobody waits for a request any more: it has no output. What was not sent yet never is. QUORATE_ERR_UNKNOWN_REQUEST for one that is over.
+ * Cancels a request. It gets neither `QUORATE_CLIENT_DONE` nor `QUORATE_CLIENT_FAILED`, and if it is still unsent,
+ * it never will be sent. Cancelling a blocked command closes its connection; otherwise it could pop an element that
+ * no caller receives.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_REQUEST if the request is unknown or already complete.
  */
-enum quorate_status quorate_client_cancel(struct quorate_client *client,
-                                          uint64_t request,
-                                          uint64_t now);
+enum quorate_status quorate_client_cancel(struct quorate_client *client, uint64_t request, uint64_t now);
 
 /**
- * Who logs in, and with what, has changed: all connections that stand are told so, and those to come. `username` may be NULL. Tokens that run
- * out are renewed by this in time.
+ * Updates the credentials of open and future connections, except for open sessions and sentinels. Without
+ * `username`, the user stays the same. A connection that rejects them is replaced, so later commands report the
+ * error.
+ *
+ * `username` may be NULL. Call this to renew a token before it expires.
  */
 enum quorate_status quorate_client_login(struct quorate_client *client,
                                          const char *username,
@@ -383,17 +414,18 @@ enum quorate_status quorate_client_login(struct quorate_client *client,
                                          uint64_t now);
 
 /**
- * Begins a session: what is submitted in it goes over a connection that nobody shares. If that is lost, so is what was watched: the session takes
- * nothing more, and the caller begins another.
+ * Starts a session, whose commands use a dedicated connection, and writes its ID to `session`. If that connection is
+ * lost, so are the watched keys: the session accepts no more commands, and the caller must start a new one. In a
+ * cluster, a session is bound to the node that serves its first key.
  */
-enum quorate_status quorate_client_session(struct quorate_client *client,
-                                           uint64_t *session);
+enum quorate_status quorate_client_session(struct quorate_client *client, uint64_t *session);
 
 /**
- * Takes a command of a session. WATCH, UNWATCH, MULTI, EXEC and DISCARD are taken, too, and so is MONITOR, behind whose QUORATE_CLIENT_DONE
- * come QUORATE_CLIENT_MONITORED until the session ends.
+ * Submits a command in a session, like quorate_client_submit. WATCH, UNWATCH, MULTI, EXEC and DISCARD are allowed
+ * here. So is MONITOR, whose QUORATE_CLIENT_DONE is followed by QUORATE_CLIENT_MONITORED outputs until the session
+ * ends.
  *
- * QUORATE_ERR_UNKNOWN_SESSION, QUORATE_ERR_SESSION_LOST; else as of quorate_client_submit.
+ * Returns QUORATE_ERR_UNKNOWN_SESSION, QUORATE_ERR_SESSION_LOST, or an error of quorate_client_submit.
  */
 enum quorate_status quorate_client_submit_in(struct quorate_client *client,
                                              uint64_t session,
@@ -403,17 +435,23 @@ enum quorate_status quorate_client_submit_in(struct quorate_client *client,
                                              uint64_t *request);
 
 /**
- * Ends a session. What was watched is forgotten, and what has no reply yet gets none. QUORATE_ERR_UNKNOWN_SESSION.
+ * Ends a session. Its keys are unwatched, its queued commands do not run, and its pending requests get no reply.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_SESSION if the session is unknown or has already ended.
  */
 enum quorate_status quorate_client_end_session(struct quorate_client *client, uint64_t session, uint64_t now);
 
 /**
- * A connection stands. QUORATE_ERR_UNKNOWN_LINK if the client has closed it meanwhile.
+ * Call this when a connection is established.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if `link` is unknown, or the client has closed it in the meantime.
  */
 enum quorate_status quorate_client_connected(struct quorate_client *client, uint64_t link, uint64_t now);
 
 /**
- * `len` bytes came over a connection. QUORATE_ERR_UNKNOWN_LINK.
+ * Call this with the bytes that were read from a connection.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if `link` is unknown or closed.
  */
 enum quorate_status quorate_client_received(struct quorate_client *client,
                                             uint64_t link,
@@ -422,12 +460,16 @@ enum quorate_status quorate_client_received(struct quorate_client *client,
                                             uint64_t now);
 
 /**
- * A connection could not be made, or is gone. QUORATE_ERR_UNKNOWN_LINK.
+ * Call this when a connection attempt fails or a connection closes. Replies that were already received are still
+ * delivered.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if `link` is unknown or already closed.
  */
 enum quorate_status quorate_client_closed(struct quorate_client *client, uint64_t link, uint64_t now);
 
 /**
- * As quorate_client_closed. The messages of failed commands repeat `cause`, such as the text of strerror or of TLS. It is copied, and may be NULL.
+ * Reports a failed or closed connection like quorate_client_closed, with the reason. `cause` is a message such as that
+ * of strerror or a TLS library, and appears in the errors of failed commands. It is copied, and may be NULL.
  */
 enum quorate_status quorate_client_closed_with_cause(struct quorate_client *client,
                                                      uint64_t link,
@@ -435,17 +477,19 @@ enum quorate_status quorate_client_closed_with_cause(struct quorate_client *clie
                                                      uint64_t now);
 
 /**
- * The clock reads `now`.
+ * Runs the timers that are due at `now`. Call this at the time from quorate_client_next_tick. Replies that were
+ * already received do not time out.
  */
 enum quorate_status quorate_client_tick(struct quorate_client *client, uint64_t now);
 
 /**
- * When quorate_client_tick has something to do next. QUORATE_NOTHING, and `at` is left alone, while nothing waits.
+ * Sets `at` to the time in milliseconds at which quorate_client_tick is next due. Any input may change it. Returns
+ * QUORATE_NOTHING and leaves `at` unchanged if no timer is set.
  */
 enum quorate_status quorate_client_next_tick(const struct quorate_client *client, uint64_t *at);
 
 /**
- * How many bytes of commands wait for their replies. 0 on misuse.
+ * Returns the total size in bytes of the commands awaiting replies. A driver can use it for backpressure.
  */
 size_t quorate_client_waiting(const struct quorate_client *client);
 

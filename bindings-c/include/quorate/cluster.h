@@ -1,174 +1,172 @@
 /*
- * The cluster: slots, maps, keys of commands, routing, planning, and the node.
+ * Redis Cluster: hash slots, slot maps, command keys, routing, resharding plans and the cluster node.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
  * See <quorate/common.h> for the rules that apply to all functions.
  *
- * What is known of each command: which of its arguments are keys, and how a cluster takes it.
- *     quorate_cluster_keys_of - The keys of a command of `count` arguments at `args`, in the order in which the
- *         server finds them: what its COMMAND GETKEYSANDFLAGS says, without asking it.
- *     quorate_cluster_command_info - What is known of the command that begins with these `count` arguments, in any
- *         case; if it has subcommands, of the one that is named.
+ * Command metadata: key positions and routing policies.
+ *     quorate_cluster_keys_of - Finds the positions and access flags of a command's keys, like `COMMAND
+ *         GETKEYSANDFLAGS` but without a server.
+ *     quorate_cluster_command_info - Looks up a command in the built-in table, ignoring case, and writes its metadata
+ *         to `command`.
  *
- * Which node serves which slot.
- *     quorate_cluster_map_new - Makes a map of no nodes, which quorate_cluster_map_apply_moved can fill.
- *     quorate_cluster_map_node_for_key - The node that serves the slot of a key.
- *     quorate_cluster_map_node_for_slot - The node that serves a slot.
- *     quorate_cluster_map_shard_for_slot - The shard that serves a slot.
- *     quorate_cluster_map_nodes - The nodes, in the order in which they were told: `count` of them.
- *     quorate_cluster_map_shards - The shards, those without slots too: `count` of them.
- *     quorate_cluster_map_ranges - The slots that have a shard, in order, in as few ranges as there are: `count` of
- *         them.
- *     quorate_cluster_map_open_slots - The slots on their way, as the node that was asked told of itself: `count` of
- *         them.
- *     quorate_cluster_map_coverage - Which slots are served, and which are not.
- *     quorate_cluster_map_table - The shard of each of the QUORATE_CLUSTER_SLOTS slots, as a place in
- *         quorate_cluster_map_shards; 65,535 for nobody's.
+ * Slot maps.
+ *     quorate_cluster_map_new - Creates a map with no nodes, in which all slots are unassigned.
+ *     quorate_cluster_map_node_for_key - Returns the primary that serves the hash slot of a key, the `len` bytes at
+ *         `key`.
+ *     quorate_cluster_map_node_for_slot - Returns the primary that serves `slot`, as a view of `map`.
+ *     quorate_cluster_map_shard_for_slot - Returns the shard that serves `slot`, as a view of `map`.
+ *     quorate_cluster_map_nodes - Lists all nodes, in the order of the reply.
+ *     quorate_cluster_map_shards - Lists all shards, including those without slots.
+ *     quorate_cluster_map_ranges - Lists the assigned slots in ascending order, in as few ranges as possible.
+ *     quorate_cluster_map_open_slots - Lists the slots that the queried node is migrating or importing.
+ *     quorate_cluster_map_coverage - Writes a summary of the assigned, unassigned and unserved slots to `coverage`.
+ *     quorate_cluster_map_table - Returns the shard index of each of the QUORATE_CLUSTER_SLOTS slots, as a view of
+ *         `map`.
  *
- * A node of a cluster, and the messages that nodes send each other.
- *     quorate_cluster_node_new - Makes a node that knows nobody: a master without slots.
- *     quorate_cluster_node_restore - Makes a node of its file: the text of the last QUORATE_CLUSTER_NODE_PERSIST,
- *         ended by NUL.
- *     quorate_cluster_node_poll - The next thing to do.
- *     quorate_cluster_node_tick - The clock reads `now`.
- *     quorate_cluster_node_accept - Somebody connected to the bus, from the IP address `peer_ip`, to `own_ip` of this
- *         machine.
- *     quorate_cluster_node_set_human_name - cluster-announce-human-nodename: what other nodes call this one in their
- *         logs and files.
- *     quorate_cluster_node_connected - A connection that was asked for stands.
- *     quorate_cluster_node_disconnected - A connection is gone, or did not come about.
- *     quorate_cluster_node_received - `len` bytes came over a connection.
- *     quorate_cluster_node_command - A client sent a command of the family CLUSTER: `count` arguments at `args`, the
- *         first of which is CLUSTER.
- *     quorate_cluster_node_set_replication - How far the replication of this node is, in bytes of its history, and
- *         how its connection to the master does: whether it stands (`connected` is not 0), and since when it does
- *         not, or when the master was last heard of.
- *     quorate_cluster_node_set_keys - How many keys there are in a slot.
- *     quorate_cluster_node_publish - Sends a message of PUBLISH to all nodes, or, if `sharded` is not 0, one of
- *         SPUBLISH to those of the same shard.
- *     quorate_cluster_node_persisted - The file of that ticket is on the disk.
- *     quorate_cluster_node_status - How the node stands.
- *     quorate_cluster_node_map - How the node sees the cluster, as clients would be told.
- *     quorate_cluster_decode_message - Reads one whole message of the cluster bus, `len` bytes, and appends what it
- *         says to `buffer`, as a JSON object in one line: its "header" and its "body".
+ * The cluster node and its bus messages.
+ *     quorate_cluster_node_new - Creates a node that knows no other nodes: a master without slots.
+ *     quorate_cluster_node_restore - Restores a node from its `nodes.conf`, the text of the last
+ *         `QUORATE_CLUSTER_NODE_PERSIST`.
+ *     quorate_cluster_node_poll - Writes the next output to `output`.
+ *     quorate_cluster_node_tick - Runs the periodic work at time `now` (`clusterCron`).
+ *     quorate_cluster_node_accept - Registers an inbound bus connection from the IP address `peer_ip` to the local
+ *         address `own_ip`, and writes its ID to `link`.
+ *     quorate_cluster_node_set_human_name - Sets `cluster-announce-human-nodename`: the name that other nodes use for
+ *         this one in their logs and files.
+ *     quorate_cluster_node_connected - Call this when a connection requested by `QUORATE_CLUSTER_NODE_CONNECT` is
+ *         established.
+ *     quorate_cluster_node_disconnected - Call this when a connection closes, or could not be established.
+ *     quorate_cluster_node_received - Processes bytes received on a link.
+ *     quorate_cluster_node_command - Executes a `CLUSTER` command, and writes the reply to `answer`.
+ *     quorate_cluster_node_set_replication - Sets this node's replication offset, in bytes, and the state of its
+ *         replication link to the master.
+ *     quorate_cluster_node_set_keys - Sets the number of keys in a slot.
+ *     quorate_cluster_node_publish - Forwards a `PUBLISH` message to all nodes, or, if `sharded` is non-zero, an
+ *         `SPUBLISH` message to the nodes of this shard.
+ *     quorate_cluster_node_persisted - Call this when the file of the `QUORATE_CLUSTER_NODE_PERSIST` with this ticket
+ *         is on disk.
+ *     quorate_cluster_node_status - Writes the node's role, epochs and cluster state to `status`.
+ *     quorate_cluster_node_map - Returns the slot map that a client would get from this node.
+ *     quorate_cluster_decode_message - Decodes one complete cluster bus message, the `len` bytes at `data`, for tools
+ *         that observe a cluster.
  *
- * What a node of a cluster is made with.
- *     quorate_cluster_node_config_init - Fills in the defaults, for a node of that name, port for clients and
- *         randomness.
+ * Cluster node settings.
+ *     quorate_cluster_node_config_init - Fills `config` with the defaults, the node ID `id`, the client port and the
+ *         random seed.
  *
- * Which nodes a command goes to, and what becomes of their replies.
- *     quorate_cluster_read_router_new - Makes one that goes by that quorate_cluster_read_policy.
- *     quorate_cluster_read_router_measured - Takes in how long the node of that id took to answer, for
- *         QUORATE_CLUSTER_READ_LOWEST_LATENCY.
- *     quorate_cluster_read_router_choose - The node that the next read of a slot goes to, a view of `map`.
- *     quorate_cluster_plan_new - Plans where a command of `count` arguments at `args` goes.
- *     quorate_cluster_plan_parts - Who gets what: `count` parts.
- *     quorate_cluster_plan_merge - Makes one reply of those of the plan's parts, `count` of them in their order, each
- *         as the bytes of its wire form; `data` is NULL of a node that did not answer.
+ * Routing a command to nodes, and merging their replies.
+ *     quorate_cluster_read_router_new - Creates a read router with the given policy.
+ *     quorate_cluster_read_router_measured - Records a latency sample in microseconds for the node with this ID (or
+ *         address, if it has no ID).
+ *     quorate_cluster_read_router_choose - Chooses the node for the next read of `slot`, and returns it as a view of
+ *         `map`.
+ *     quorate_cluster_plan_new - Plans the routing of a command from its keys' slots, its command tips and `map`.
+ *     quorate_cluster_plan_parts - Lists the parts of a plan.
+ *     quorate_cluster_plan_merge - Merges the replies to a plan's parts by the command's response policy, and writes
+ *         the result to `reply`.
  *
- * What a cluster's administrator does, as steps: create a cluster, move slots, balance them, and fix it.
- *     quorate_cluster_steps_next - Gives the next step.
- *     quorate_cluster_steps_with_databases - Fits the steps that are still to come to a cluster of so many databases:
- *         what CONFIG GET cluster-databases says, and 1 where that says nothing.
- *     quorate_cluster_steps_with_owner_checks - Adds two steps to each move of a slot, between its keys and the
- *         target's claim: a QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT of both nodes, and a command that fails unless the
- *         source still owns the slot.
- *     quorate_cluster_steps_databases - In how many databases the latest step moves keys; 0 if it is no
- *         QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES, and on misuse.
- *     quorate_cluster_create - Plans a cluster of `count` new nodes, with so many replicas for each primary: hosts
- *         take turns in being given primaries, and replicas go to other hosts than their primary's, as far as there
- *         are some.
- *     quorate_cluster_create_meeting_at - As quorate_cluster_create.
- *     quorate_cluster_reshard - Plans how `slots` slots move to the primary of that id, while clients go on: each
- *         source gives in proportion to what it has, its lowest slots first.
- *     quorate_cluster_move_slot - Plans how one slot moves to the primary of that id, while clients go on.
- *     quorate_cluster_rebalance - Plans which slots move so that each primary has its share.
- *     quorate_cluster_migrate - Plans how the slots from `first` to `last` move to the primary of that id as a whole,
- *         with all their keys in all databases: no client meets a slot that is half here and half there.
- *     quorate_cluster_migration_over - Reads the answer in a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, as it came over
- *         the wire: `over` becomes whether the node's latest migration has succeeded and none is in progress.
- *     quorate_cluster_fix - Plans how open slots are closed, slots that nobody has are given to somebody, and slots
- *         that several have are given to one of them, from what each of `count` primaries says of itself.
- *     quorate_cluster_fix_with_databases - As quorate_cluster_fix, for a cluster with that many databases; see
- *         quorate_cluster_steps_with_databases.
- *     quorate_cluster_try_fix - As quorate_cluster_fix_with_databases.
+ * Administration plans: creating, resharding, rebalancing and repairing a cluster.
+ *     quorate_cluster_steps_next - Writes the next step of a plan to `step`.
+ *     quorate_cluster_steps_with_databases - Adapts the remaining steps to the cluster's number of databases.
+ *     quorate_cluster_steps_with_owner_checks - Adds two ownership checks to each slot move, between its keys and the
+ *         target's claim.
+ *     quorate_cluster_steps_databases - Returns the number of databases in which the latest step moves keys.
+ *     quorate_cluster_create - Plans a cluster with `replicas` replicas per primary, as `redis-cli --cluster create`
+ *         does.
+ *     quorate_cluster_create_meeting_at - Plans a cluster like quorate_cluster_create, with an explicit address for
+ *         `CLUSTER MEET`.
+ *     quorate_cluster_reshard - Plans a live move of `slots` slots to the primary with the node ID `to`, as
+ *         `redis-cli --cluster reshard` does.
+ *     quorate_cluster_move_slot - Plans a live move of `slot` to the primary with the node ID `to`.
+ *     quorate_cluster_rebalance - Plans the slot moves that give each primary its weighted share, as `redis-cli
+ *         --cluster rebalance` does.
+ *     quorate_cluster_migrate - Plans an atomic migration of the slots from `first` to `last`, inclusive, to the
+ *         primary with the node ID `to`.
+ *     quorate_cluster_migration_over - Parses the RESP-encoded reply to a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, the
+ *         `len` bytes at `reply`.
+ *     quorate_cluster_fix - Plans a repair from each primary's report of its own slots.
+ *     quorate_cluster_fix_with_databases - Plans a repair like quorate_cluster_fix, for a cluster with `databases`
+ *         databases (0 if unknown).
+ *     quorate_cluster_try_fix - Plans a repair like quorate_cluster_fix_with_databases, with an option to force it.
  *
- * Sharded pub/sub across a cluster that changes.
- *     quorate_cluster_subscriptions_new - No subscriptions, and no map.
- *     quorate_cluster_subscriptions_poll - The next thing to do.
- *     quorate_cluster_subscriptions_subscribe - Subscribes to `count` channels.
- *     quorate_cluster_subscriptions_unsubscribe - Ends the subscriptions to `count` channels.
- *     quorate_cluster_subscriptions_topology - Takes a new map, which is copied: what is subscribed to at the wrong
- *         node goes to the right one.
- *     quorate_cluster_subscriptions_push - A push came from a node, or, in RESP2, an array: a value that `decoder`
- *         gave out.
- *     quorate_cluster_subscriptions_refused - A node refused SSUBSCRIBE for `count` channels (MOVED, CLUSTERDOWN):
- *         they are asked for again when there is a new map.
- *     quorate_cluster_subscriptions_lost - The connection to a node was lost, and its subscriptions with it.
- *     quorate_cluster_subscriptions_standing - The channels that messages come from now: `count` of them.
+ * Sharded pub/sub subscriptions that follow their slots.
+ *     quorate_cluster_subscriptions_new - Creates a tracker with no subscriptions and an empty slot map.
+ *     quorate_cluster_subscriptions_poll - Writes the next output to `output`.
+ *     quorate_cluster_subscriptions_subscribe - Subscribes to the `count` channels at `channels`.
+ *     quorate_cluster_subscriptions_unsubscribe - Unsubscribes from the `count` channels at `channels`.
+ *     quorate_cluster_subscriptions_topology - Sets a new slot map, and moves each subscription to the node that now
+ *         serves its slot.
+ *     quorate_cluster_subscriptions_push - Call this with each push message from a node (an array in RESP2).
+ *     quorate_cluster_subscriptions_refused - Call this when a node rejects `SSUBSCRIBE` for these channels (`MOVED`,
+ *         `CLUSTERDOWN`).
+ *     quorate_cluster_subscriptions_lost - Call this when the connection to a node is lost.
+ *     quorate_cluster_subscriptions_standing - Lists the channels whose subscriptions are currently confirmed.
  *
- * The errors by which a node sends a client elsewhere, and those by which it asks for patience.
- *     quorate_cluster_redirect_parse - Reads the `len` bytes of an error, without the `-` and the line's end.
+ * Redirects, and other error replies that affect routing.
+ *     quorate_cluster_redirect_parse - Parses an error reply that affects routing, and writes it to `redirect`.
  *
- * The client of a cluster as a machine: commands in, sends and refreshes out, replies in, answers out.
- *     quorate_cluster_router_new - Makes a router that knows nothing but its seeds.
- *     quorate_cluster_router_poll - The next thing to do.
- *     quorate_cluster_router_submit - Takes a command of `count` arguments at `args`.
- *     quorate_cluster_router_submit_to_slot - Takes a command that goes to whoever serves `slot`, whatever it is: one
- *         of a module, or of a later version than the table of commands, which quorate_cluster_router_submit refuses.
- *     quorate_cluster_router_submit_transaction - Takes the `count` commands of a transaction, without MULTI and
- *         EXEC, whose keys must be of one slot.
- *     quorate_cluster_router_deadline - Gives a request a deadline, in place of any that it had.
- *     quorate_cluster_router_cancel - Nobody waits for a request any more.
- *     quorate_cluster_router_reply - Takes a reply to the send `id`: a value that `decoder` gave out.
- *     quorate_cluster_router_reply_bytes - The same for a reply as the `len` bytes of its wire form.
- *     quorate_cluster_router_lost - The connection of the send `id` could not be made, or was lost before all replies
- *         came.
- *     quorate_cluster_router_topology - Takes a new map, which is copied.
- *     quorate_cluster_router_topology_failed - Nobody gave a map.
- *     quorate_cluster_router_tick - The clock reads `now`.
- *     quorate_cluster_router_set_answer_timeout - How many milliseconds a node that owes replies may be silent.
- *     quorate_cluster_router_learn - Has it ask nodes what neither the table of commands nor the map says: what the
- *         commands of modules are, before they are sent, and which zones nodes are in, if reads go by them.
- *     quorate_cluster_router_measured - Takes in how long a node took to answer, for
- *         QUORATE_CLUSTER_READ_LOWEST_LATENCY.
- *     quorate_cluster_router_is_blocking - Whether the send `id` waits for something that others do, as BLPOP and
- *         XREAD BLOCK may, and so wants a connection of its own.
- *     quorate_cluster_router_next_tick - When quorate_cluster_router_tick has something to do, if nothing else comes
- *         before.
- *     quorate_cluster_router_map - A copy of the map, as far as it is known.
- *     quorate_cluster_router_pending - How many requests are not over.
+ * The router: a cluster client without IO.
+ *     quorate_cluster_router_new - Creates a router.
+ *     quorate_cluster_router_poll - Writes the next output to `output`.
+ *     quorate_cluster_router_submit - Submits a command.
+ *     quorate_cluster_router_submit_to_slot - Submits any command to the owner of `slot`.
+ *     quorate_cluster_router_submit_transaction - Submits a transaction of `count` commands, without `MULTI` and
+ *         `EXEC`.
+ *     quorate_cluster_router_deadline - Sets or replaces a request's deadline `at`, as a time in milliseconds.
+ *     quorate_cluster_router_cancel - Cancels a request.
+ *     quorate_cluster_router_reply - Call this with each reply to the send `id`, in order.
+ *     quorate_cluster_router_reply_bytes - Processes one RESP-encoded reply to the send `id`, the `len` bytes at
+ *         `data`.
+ *     quorate_cluster_router_lost - Call this when the connection for the send `id` could not be opened, or was lost
+ *         before all replies arrived.
+ *     quorate_cluster_router_topology - Sets a new slot map, usually in response to `QUORATE_CLUSTER_ROUTER_REFRESH`,
+ *         and sends the requests that waited for it.
+ *     quorate_cluster_router_topology_failed - Call this when no node returned a slot map.
+ *     quorate_cluster_router_tick - Advances the time to `now`, in milliseconds, and handles due retries, refreshes,
+ *         timeouts and deadlines.
+ *     quorate_cluster_router_set_answer_timeout - Sets how long a node with pending replies may stay silent, in
+ *         milliseconds.
+ *     quorate_cluster_router_learn - Enables queries for information that is in neither the command table nor the
+ *         slot map: `COMMAND INFO` before an unknown command, such as a module's, is sent, and `INFO` for the nodes'
+ *         availability zones if the read policy uses them.
+ *     quorate_cluster_router_measured - Records a node's response time in microseconds, for
+ *         `QUORATE_CLUSTER_READ_LOWEST_LATENCY`.
+ *     quorate_cluster_router_is_blocking - Returns whether a send needs a dedicated connection, because it may block,
+ *         as `BLPOP` and `XREAD BLOCK` do.
+ *     quorate_cluster_router_next_tick - Writes to `at` the time in milliseconds at which to call
+ *         quorate_cluster_router_tick next.
+ *     quorate_cluster_router_map - Returns a copy of the current slot map, which is empty until the first one
+ *         arrives.
+ *     quorate_cluster_router_pending - Returns the number of pending requests.
  *
- * What a router is made with.
- *     quorate_cluster_router_config_init - Fills in the defaults, for a cluster of which `count` nodes at `seeds` are
- *         known.
+ * Router settings.
+ *     quorate_cluster_router_config_init - Fills `config` with the defaults and the `count` seed nodes at `seeds`.
  *
- * What a node does with a command that comes to it: serve it, or say where it should go.
- *     quorate_cluster_decide - What a node does with a command whose first key belongs to `slot`, as the server's
- *         getNodeByQuery decides it.
+ * A node's decision to serve, redirect or reject a command.
+ *     quorate_cluster_decide - Decides whether a node serves, redirects or rejects a command whose first key hashes
+ *         to `slot`.
  *
- * Slot hashing for C.
- *     quorate_cluster_hash_tag - The part of a key that is hashed: what stands between the first `{` and the first
- *         `}` after it, if that is not empty; else the whole key.
- *     quorate_cluster_key_slot - The slot of a key, 0 to 16,383; an error status, which is negative, on misuse.
- *     quorate_cluster_key_slots - The slots of `count` keys at once, to `slots`, which has room for as many.
- *     quorate_cluster_group_by_slot - Groups `count` keys by slot.
- *     quorate_cluster_tag_for_slot - The shortest text of digits and letters that hashes to `slot`, as a hash tag for
- *         a key that must live there; the first in the order 0-9, A-Z, a-z if there are several.
+ * Hash slots.
+ *     quorate_cluster_hash_tag - Finds the part of a key that is hashed: its hash tag if it has one, otherwise the
+ *         whole key.
+ *     quorate_cluster_key_slot - Returns the hash slot of the `len` bytes at `key`, from 0 to 16383, as `CLUSTER
+ *         KEYSLOT` does.
+ *     quorate_cluster_key_slots - Writes the hash slot of each of the `count` keys at `keys` to `slots`, which must
+ *         have room for `count` elements.
+ *     quorate_cluster_group_by_slot - Groups the `count` keys at `keys` by hash slot.
+ *     quorate_cluster_tag_for_slot - Writes to `buf` the shortest alphanumeric hash tag that hashes to `slot`,
+ *         NUL-terminated.
  *
- * From what servers say of a cluster to a map: read, patched, compared, merged.
- *     quorate_cluster_map_from_slots - Reads the `len` bytes of the answer to CLUSTER SLOTS, as they came over the
- *         wire; of a value that a decoder gave out, quorate_resp_value_wire says them.
- *     quorate_cluster_map_from_shards - The same for the answer to CLUSTER SHARDS, which Redis 7.0 has.
- *     quorate_cluster_map_from_nodes - The same for the `len` bytes of text that CLUSTER NODES is answered with, and
- *         that nodes keep in nodes.conf: the string itself, not its wire form.
- *     quorate_cluster_map_apply_moved - Takes in that `slot` is served at `address`, as a MOVED says, as far as one
- *         slot tells about the others.
- *     quorate_cluster_map_diff - Appends to `buffer` what changed since `old`, as a JSON array in one line.
- *     quorate_cluster_map_merge - Merges what several nodes say, slot by slot, as nodes themselves do: a slot belongs
- *         to whoever claims it at the highest config epoch, which only quorate_cluster_map_from_nodes tells.
- *     quorate_cluster_map_plurality - Which of several maps clients of Valkey GLIDE's kind would take: the one that
- *         came most often, if it came in a fifth of the answers.
+ * Parsing, updating, comparing and merging slot maps.
+ *     quorate_cluster_map_from_slots - Parses the reply to `CLUSTER SLOTS`.
+ *     quorate_cluster_map_from_shards - Parses the reply to `CLUSTER SHARDS` (Redis 7.0).
+ *     quorate_cluster_map_from_nodes - Parses the text of `CLUSTER NODES` or `nodes.conf`.
+ *     quorate_cluster_map_apply_moved - Applies a `MOVED` redirect of `slot` to `address`.
+ *     quorate_cluster_map_diff - Appends to `buffer` the changes from `old` to `map`, as a JSON array on one line.
+ *     quorate_cluster_map_merge - Merges the `count` maps at `maps` slot by slot, as the nodes themselves do.
+ *     quorate_cluster_map_plurality - Chooses one of the `count` maps at `maps` by plurality vote, as clients such as
+ *         Valkey GLIDE do, and writes its index to `chosen`.
  *
  * Lifecycle functions of quorate_cluster_map.
  *     quorate_cluster_map_free - Frees `handle`, which invalidates every view that it returned.
@@ -228,30 +226,30 @@
 #include "common.h"
 #include "resp.h"
 /**
- * Room for the name of every host, with its NUL.
+ * The size of a buffer that fits any host name, including its NUL.
  */
 #define QUORATE_CLUSTER_HOST_SIZE 256
 
 /**
- * How many slots a cluster has. They are numbered from 0.
+ * The number of hash slots in a cluster. Slots are numbered from 0.
  */
 #define QUORATE_CLUSTER_SLOTS 16384
 
 /**
- * Room for every tag of quorate_cluster_tag_for_slot, with its NUL.
+ * The size of a buffer that fits any tag of quorate_cluster_tag_for_slot, including its NUL.
  */
 #define QUORATE_CLUSTER_TAG_SIZE 4
 
 /**
- * Which nodes a command goes to, where its keys do not say it.
+ * The nodes that a command is sent to (the command tip `request_policy`).
  */
 typedef enum quorate_cluster_request_policy {
     /**
-     * The node of its keys; any, if it has none.
+     * The node that serves the command's keys, or any node if it has no keys.
      */
     QUORATE_CLUSTER_REQUEST_DEFAULT = 0,
     /**
-     * All nodes, replicas too.
+     * All nodes, including replicas.
      */
     QUORATE_CLUSTER_REQUEST_ALL_NODES = 1,
     /**
@@ -259,637 +257,664 @@ typedef enum quorate_cluster_request_policy {
      */
     QUORATE_CLUSTER_REQUEST_ALL_SHARDS = 2,
     /**
-     * The nodes of its keys, a command for each slot.
+     * The nodes that serve the command's keys, with one command per slot.
      */
     QUORATE_CLUSTER_REQUEST_MULTI_SHARD = 3,
     /**
-     * Its own rule, as SCAN has.
+     * A command-specific rule, as for `SCAN`.
      */
     QUORATE_CLUSTER_REQUEST_SPECIAL = 4,
 } quorate_cluster_request_policy;
 
 /**
- * What becomes of the replies to a command that went to several nodes.
+ * The rule for combining the replies to a command that was sent to several nodes (the command tip
+ * `response_policy`).
  */
 typedef enum quorate_cluster_response_policy {
     /**
-     * Arrays are joined; with keys, each reply's part goes where its key stands.
+     * Arrays are concatenated. If the command has keys, the values are put in the order of the keys.
      */
     QUORATE_CLUSTER_RESPONSE_DEFAULT = 0,
     /**
-     * The first that is no error.
+     * The first reply that is not an error.
      */
     QUORATE_CLUSTER_RESPONSE_ONE_SUCCEEDED = 1,
     /**
-     * Any of them, if none is an error.
+     * Any one reply, provided that none is an error.
      */
     QUORATE_CLUSTER_RESPONSE_ALL_SUCCEEDED = 2,
     /**
-     * Whether all say 1.
+     * The logical AND of the replies: 1 if all are 1.
      */
     QUORATE_CLUSTER_RESPONSE_AGG_LOGICAL_AND = 3,
     /**
-     * Whether one says 1.
+     * The logical OR of the replies: 1 if any is 1.
      */
     QUORATE_CLUSTER_RESPONSE_AGG_LOGICAL_OR = 4,
     /**
-     * The least.
+     * The minimum of the integer replies.
      */
     QUORATE_CLUSTER_RESPONSE_AGG_MIN = 5,
     /**
-     * The greatest.
+     * The maximum of the integer replies.
      */
     QUORATE_CLUSTER_RESPONSE_AGG_MAX = 6,
     /**
-     * The sum.
+     * The sum of the integer replies.
      */
     QUORATE_CLUSTER_RESPONSE_AGG_SUM = 7,
     /**
-     * Its own rule.
+     * A command-specific rule, as for `INFO`.
      */
     QUORATE_CLUSTER_RESPONSE_SPECIAL = 8,
 } quorate_cluster_response_policy;
 
 /**
- * What a node is for its shard.
+ * A node's role in its shard.
  */
 typedef enum quorate_cluster_role {
     /**
-     * It serves the slots of its shard.
+     * The node serves its shard's slots.
      */
     QUORATE_CLUSTER_PRIMARY = 0,
     /**
-     * It copies the primary.
+     * The node replicates its shard's primary.
      */
     QUORATE_CLUSTER_REPLICA = 1,
 } quorate_cluster_role;
 
 /**
- * How a node does, as the one that was asked sees it.
+ * A node's health, as seen by the queried node.
  */
 typedef enum quorate_cluster_health {
     /**
-     * Nothing is known against it.
+     * No failure is reported for the node.
      */
     QUORATE_CLUSTER_ONLINE = 0,
     /**
-     * It reads its data, and will be there.
+     * The node is loading its dataset and is not ready yet.
      */
     QUORATE_CLUSTER_LOADING = 1,
     /**
-     * The one that was asked cannot reach it (`fail?`).
+     * The queried node cannot reach the node (`fail?`, PFAIL).
      */
     QUORATE_CLUSTER_SUSPECTED = 2,
     /**
-     * A majority cannot reach it (`fail`).
+     * A majority of primaries cannot reach the node (`fail`, FAIL).
      */
     QUORATE_CLUSTER_FAILED = 3,
 } quorate_cluster_health;
 
 /**
- * Which way a slot goes.
+ * The direction of a slot migration, as seen by the queried node.
  */
 typedef enum quorate_cluster_way {
     /**
-     * Away from the node that was asked.
+     * The queried node is the source (`MIGRATING`).
      */
     QUORATE_CLUSTER_MIGRATING = 0,
     /**
-     * To the node that was asked.
+     * The queried node is the target (`IMPORTING`).
      */
     QUORATE_CLUSTER_IMPORTING = 1,
 } quorate_cluster_way;
 
 /**
- * What an output of a node is, and which member of `as` it is in.
+ * The kind of a cluster node's output, which selects the member of its union `as`.
  */
 typedef enum quorate_cluster_node_output_kind {
     /**
-     * What a newer core says and this header does not know.
+     * An output of a newer core that this header does not list. Ignore it.
      */
     QUORATE_CLUSTER_NODE_UNLISTED = 0,
     /**
-     * `as.connect`: open a connection to the bus of a node, then call quorate_cluster_node_connected or
-     * quorate_cluster_node_disconnected.
+     * Open a connection to another node's cluster bus. Report the result with `quorate_cluster_node_connected` or
+     * `quorate_cluster_node_disconnected`. See `as.connect`.
      */
     QUORATE_CLUSTER_NODE_CONNECT = 1,
     /**
-     * `as.close`: close this connection. Nothing needs to be said of it again.
+     * Close a cluster bus connection. There is no need to report that it closed. See `as.close`.
      */
     QUORATE_CLUSTER_NODE_CLOSE = 2,
     /**
-     * `as.send`: send a message.
+     * Send a cluster bus message. See `as.send`.
      */
     QUORATE_CLUSTER_NODE_SEND = 3,
     /**
-     * `as.persist`: write the node's file in place of what was written before: it is what quorate_cluster_node_restore takes.
+     * Replace the node's `nodes.conf` with this text. `quorate_cluster_node_restore` reads it after a restart. See
+     * `as.persist`.
      */
     QUORATE_CLUSTER_NODE_PERSIST = 4,
     /**
-     * `as.primary`: replicate that node from now on.
+     * Start replicating the given master (`replicationSetMaster`). See `as.primary`.
      */
     QUORATE_CLUSTER_NODE_BECOME_REPLICA_OF = 5,
     /**
-     * Stop replicating, and keep the data.
+     * Stop replicating, and keep the data (`replicationUnsetMaster`).
      */
     QUORATE_CLUSTER_NODE_BECOME_PRIMARY = 6,
     /**
-     * `as.state`: the cluster works from now on, or is down, to this node.
+     * The cluster went up or down, as this node sees it. See `as.state`.
      */
     QUORATE_CLUSTER_NODE_STATE_CHANGED = 7,
     /**
-     * `as.slots_lost`: other nodes own these slots now. Delete their keys.
+     * Other nodes own these slots now. Delete their keys (`delKeysInSlot`). See `as.slots_lost`.
      */
     QUORATE_CLUSTER_NODE_SLOTS_LOST = 8,
     /**
-     * Delete all keys: CLUSTER RESET of a replica.
+     * Delete all keys, because this replica executed `CLUSTER RESET`.
      */
     QUORATE_CLUSTER_NODE_DELETE_ALL_KEYS = 9,
     /**
-     * `as.pause_until`: hold the clients' writes back until that time at the most, so that a replica can catch up.
+     * Pause client writes, so that a replica can catch up for a manual failover. See `as.pause_until`.
      */
     QUORATE_CLUSTER_NODE_PAUSE_WRITES = 10,
     /**
-     * Take the clients' writes again.
+     * Resume client writes after a pause.
      */
     QUORATE_CLUSTER_NODE_RESUME_WRITES = 11,
     /**
-     * `as.published`: a message for the subscribers of a channel.
+     * A pub/sub message from another node, to deliver to local subscribers. See `as.published`.
      */
     QUORATE_CLUSTER_NODE_PUBLISHED = 12,
     /**
-     * `as.module_message`: a message for a module.
+     * A message from another node, to deliver to a Redis module. See `as.module_message`.
      */
     QUORATE_CLUSTER_NODE_MODULE_MESSAGE = 13,
     /**
-     * `as.trace`: why something happened, or did not.
+     * A diagnostic event that explains a decision. Emitted only with `quorate_cluster_node_config.trace`. See
+     * `as.trace`.
      */
     QUORATE_CLUSTER_NODE_TRACE = 14,
 } quorate_cluster_node_output_kind;
 
 /**
- * Whether a node takes the cluster to be working.
+ * The state of the cluster as one node sees it (`cluster_state`).
  */
 typedef enum quorate_cluster_state {
     /**
-     * It answers CLUSTERDOWN.
+     * The cluster is down, and the node replies with `CLUSTERDOWN`.
      */
     QUORATE_CLUSTER_FAIL = 0,
     /**
-     * It serves its slots.
+     * The cluster is up, and the node serves its slots.
      */
     QUORATE_CLUSTER_OK = 1,
 } quorate_cluster_state;
 
 /**
- * What is to be done in a step.
+ * The kind of a plan's step, which selects the fields of quorate_cluster_step that apply.
  */
 typedef enum quorate_cluster_step_kind {
     /**
-     * What a newer core knows and this header does not.
+     * A step of a newer core that this header does not list. Stop the plan, because later steps depend on it.
      */
     QUORATE_CLUSTER_STEP_UNLISTED = 0,
     /**
-     * Send `wire` to `node`. The reply must be no error.
-     * One error is harmless: "Please use SETSLOT only with ..." to SETSLOT ... NODE id, if the node is now a replica of that very id.
-     * It gave away its last slot. From any other replica it means a failover, and going on deletes keys.
+     * Send the command `wire` to `node`. The reply must not be an error.
+     *
+     * One error is harmless: `Please use SETSLOT only with ...` in reply to `SETSLOT ... NODE id`, if the node is now
+     * a replica of that same `id`. It gave away its last slot. From any other replica the error means a failover, and
+     * continuing deletes keys.
      */
     QUORATE_CLUSTER_STEP_COMMAND = 1,
     /**
-     * Move all keys of `slot` from `node` to `to`, in database 0: ask `node` for CLUSTER GETKEYSINSLOT slot 10, send it MIGRATE with them,
-     * until it has none left.
-     * BUSYKEY means that an earlier MIGRATE timed out and left a key on both nodes. Keep the copy that clients see. Ask the
-     * sender EXISTS key. On 1, migrate that key with REPLACE. On MOVED, send it ASKING and DEL key.
+     * Move all keys of a slot in database 0. Send the source `CLUSTER GETKEYSINSLOT slot 10`, then `MIGRATE` with
+     * those keys, and repeat until none are left.
+     *
+     * `BUSYKEY` means that an earlier `MIGRATE` timed out and left a key on both nodes. Keep the copy that clients
+     * see: send the source `EXISTS key`. On 1, migrate that key with `REPLACE`. On `MOVED`, send the source `ASKING`
+     * and `DEL key`.
+     *
+     * The step's `slot` moves from the source `node` to the target `to`.
      */
     QUORATE_CLUSTER_STEP_MIGRATE_KEYS = 2,
     /**
-     * Wait until all `nodes` tell the same of who serves which slot.
+     * Wait until all of the step's `nodes` report the same owner for every slot.
      */
     QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT = 3,
     /**
-     * Wait until each of `nodes`, which are primaries, has heard which config epochs the others have, and no two have the same (CLUSTER
-     * NODES, the seventh field). That takes at most about half of cluster-node-timeout. Without it a node may lose a slot that it has
-     * just been given, and the keys with it.
+     * Wait until each of these primaries knows the config epochs of the others, and no two epochs are equal (the
+     * seventh field of `CLUSTER NODES`). This takes at most about half of `cluster-node-timeout`. The primaries are
+     * the step's `nodes`. Without this wait, a node may lose a slot that it has just been given, and its keys.
      */
     QUORATE_CLUSTER_STEP_AWAIT_EPOCHS = 4,
     /**
-     * Move all keys of `slot` from `node` to `to`, in as many databases as quorate_cluster_steps_databases says: SELECT each, from 0 on, on
-     * a connection to `node`, then do there as in QUORATE_CLUSTER_STEP_MIGRATE_KEYS, with the database's number in MIGRATE. Only
-     * quorate_cluster_steps_with_databases makes it.
+     * Move all keys of `slot` from `node` to `to` in every database, starting at 0. quorate_cluster_steps_databases
+     * returns their number. `SELECT` each database on a connection to `node`, then proceed as in
+     * QUORATE_CLUSTER_STEP_MIGRATE_KEYS, passing the database number to `MIGRATE`. Only plans for several databases
+     * have this step.
      */
     QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES = 5,
     /**
-     * Send `wire` to `node` again and again, until quorate_cluster_migration_over says of the reply that it is so. Only
-     * quorate_cluster_migrate makes it.
+     * Poll `node` with the command `wire` until quorate_cluster_migration_over reports success for the reply. Only
+     * quorate_cluster_migrate produces this step.
      */
     QUORATE_CLUSTER_STEP_AWAIT_MIGRATION = 6,
 } quorate_cluster_step_kind;
 
 /**
- * What an output of subscriptions is.
+ * The kind of an output of sharded subscriptions.
  */
 typedef enum quorate_cluster_subscription_kind {
     /**
-     * What a newer core says and this header does not know.
+     * An output of a newer core that this header does not list. Ignore it.
      */
     QUORATE_CLUSTER_SUBSCRIPTION_UNLISTED = 0,
     /**
-     * Send `wire`, an SSUBSCRIBE with these channels, all of one slot, to `node`.
+     * Send `wire` to `node`. It is an `SSUBSCRIBE` for `channels`, which are all of one slot.
      */
     QUORATE_CLUSTER_SUBSCRIPTION_SUBSCRIBE = 1,
     /**
-     * Send `wire`, a SUNSUBSCRIBE with these channels, to `node`.
+     * Send `wire` to `node`. It is an `SUNSUBSCRIBE` for `channels`, which are all of one slot.
      */
     QUORATE_CLUSTER_SUBSCRIPTION_UNSUBSCRIBE = 2,
     /**
-     * Ask for a new map, and hand it to quorate_cluster_subscriptions_topology.
+     * Fetch a new slot map, and pass it to `quorate_cluster_subscriptions_topology`.
      */
     QUORATE_CLUSTER_SUBSCRIPTION_REFRESH = 3,
     /**
-     * `payload` came on the one channel.
+     * A message arrived on a subscribed channel. See `channels[0]` and `payload`.
      */
     QUORATE_CLUSTER_SUBSCRIPTION_MESSAGE = 4,
     /**
-     * From here to its next RESUBSCRIBED, messages on the one channel may be missed: its slot moved, or the connection was lost.
+     * A subscription was interrupted, because its slot moved or its connection was lost. Messages may be missed
+     * until the next `QUORATE_CLUSTER_SUBSCRIPTION_RESUBSCRIBED`. The channel is `channels[0]`.
      */
     QUORATE_CLUSTER_SUBSCRIPTION_INTERRUPTED = 5,
     /**
-     * Messages on the one channel come again, or for the first time.
+     * A node confirmed a subscription, for the first time or after an interruption. The channel is `channels[0]`.
      */
     QUORATE_CLUSTER_SUBSCRIPTION_RESUBSCRIBED = 6,
 } quorate_cluster_subscription_kind;
 
 /**
- * What an error means for the command that it answers.
+ * The kind of an error reply that affects routing.
  */
 typedef enum quorate_cluster_redirect_kind {
     /**
-     * What a newer core knows and this header does not.
+     * A redirect of a newer core that this header does not list.
      */
     QUORATE_CLUSTER_REDIRECT_UNLISTED = 0,
     /**
-     * MOVED: the slot belongs to another node, from now on. The map is out of date.
+     * `MOVED`: the slot now belongs to another node. The slot map is stale.
      */
     QUORATE_CLUSTER_REDIRECT_MOVED = 1,
     /**
-     * ASK: this command alone goes to another node, right behind ASKING. The map stays as it is.
+     * `ASK`: send only this command to another node, directly after `ASKING`. The slot map does not change.
      */
     QUORATE_CLUSTER_REDIRECT_ASK = 2,
     /**
-     * TRYAGAIN: the slot is on its way, and the keys are not all on one side. The same again, later.
+     * `TRYAGAIN`: the slot is being migrated, and the command's keys are not all on one node. Retry later.
      */
     QUORATE_CLUSTER_REDIRECT_TRY_AGAIN = 3,
     /**
-     * CLUSTERDOWN: the cluster, or the slot, is not served. The same again, later.
+     * `CLUSTERDOWN`: the cluster is down, or the slot is not served. Retry later.
      */
     QUORATE_CLUSTER_REDIRECT_CLUSTER_DOWN = 4,
     /**
-     * MASTERDOWN: a replica that has lost its primary and serves no stale data. The same again, later.
+     * `MASTERDOWN`: the node is a replica that has lost its primary and does not serve stale data. Retry later.
      */
     QUORATE_CLUSTER_REDIRECT_MASTER_DOWN = 5,
     /**
-     * LOADING: the node reads its data from the disk.
+     * `LOADING`: the node is loading its dataset from disk.
      */
     QUORATE_CLUSTER_REDIRECT_LOADING = 6,
     /**
-     * READONLY: a write came to a replica. The map is out of date.
+     * `READONLY`: a write was sent to a replica. The slot map is stale.
      */
     QUORATE_CLUSTER_REDIRECT_READ_ONLY = 7,
     /**
-     * CROSSSLOT: the keys belong to several slots. Trying again is of no use.
+     * `CROSSSLOT`: the keys hash to different slots. Retrying does not help.
      */
     QUORATE_CLUSTER_REDIRECT_CROSS_SLOT = 8,
     /**
-     * UNBLOCKED: the node became a replica while the command waited there. Nothing was taken: the same again, elsewhere.
+     * `UNBLOCKED`: the node became a replica while the command was blocked (`disconnectAllBlockedClients`). The
+     * command consumed nothing, so retry it on the new primary. The error from `CLIENT UNBLOCK` is deliberate, and
+     * is not parsed as this.
      */
     QUORATE_CLUSTER_REDIRECT_UNBLOCKED = 9,
     /**
-     * REDIRECT, of Valkey outside of clusters: a replica names its primary, in `host` and `port`.
+     * `REDIRECT`: a replica names its primary. Valkey 8 sends it outside cluster mode, to connections that sent
+     * `CLIENT CAPA redirect`.
      */
     QUORATE_CLUSTER_REDIRECT_REDIRECT = 10,
 } quorate_cluster_redirect_kind;
 
 /**
- * What an output of a router is, and which member of `as` it is in.
+ * The kind of a router's output, which selects the member of its union `as`.
  */
 typedef enum quorate_cluster_router_output_kind {
     /**
-     * What a newer core says and this header does not know.
+     * An output of a newer core that this header does not list. Ignore it.
      */
     QUORATE_CLUSTER_ROUTER_UNLISTED = 0,
     /**
-     * `as.send`: write these bytes to a node in one go, and hand each reply to quorate_cluster_router_reply; or call
-     * quorate_cluster_router_lost.
+     * Write these bytes to a node in one piece, and pass each reply to `quorate_cluster_router_reply`. If the
+     * connection fails, call `quorate_cluster_router_lost`. Use a dedicated connection if
+     * `quorate_cluster_router_is_blocking` returns true for this send. See `as.send`.
      */
     QUORATE_CLUSTER_ROUTER_SEND = 1,
     /**
-     * `as.refresh`: ask one of these nodes for CLUSTER SLOTS, SHARDS or NODES, and hand the map to
-     * quorate_cluster_router_topology; or call quorate_cluster_router_topology_failed.
+     * Query one of these nodes with `CLUSTER SLOTS`, `SHARDS` or `NODES`, and pass the slot map to
+     * `quorate_cluster_router_topology`. If none replies, call `quorate_cluster_router_topology_failed`. See
+     * `as.refresh`.
      */
     QUORATE_CLUSTER_ROUTER_REFRESH = 2,
     /**
-     * `as.done`: a request is over.
+     * A request has completed. See `as.done`.
      */
     QUORATE_CLUSTER_ROUTER_DONE = 3,
     /**
-     * `as.changed`: the map changed.
+     * The slot map changed. See `as.changed`.
      */
     QUORATE_CLUSTER_ROUTER_CHANGED = 4,
     /**
-     * `as.send.node`, and nothing else of it: the connections to that node lead to a server that is another by now, for behind a name or a
-     * proxy only a new one reaches the new server. What is sent there from now on goes over new ones. The old ones are closed once all that
-     * is under way on them is answered.
+     * A node's address now refers to a different server, as can happen with a DNS name or a proxy. Only a new
+     * connection reaches that server. Use new connections for later sends to the node, and close the old ones once
+     * all their sends are answered. Only `as.send.node` is set.
      */
     QUORATE_CLUSTER_ROUTER_RECONNECT = 5,
     /**
-     * `as.send.id`, and nothing else of it: nobody waits for that send any more, and its connection is of no use. Close it, and call
-     * quorate_cluster_router_lost for all that is under way on it.
+     * A send was abandoned, and its connection is no longer usable. Close the connection, and call
+     * `quorate_cluster_router_lost` for every send in flight on it. Only `as.send.id` is set.
      */
     QUORATE_CLUSTER_ROUTER_CLOSE = 6,
 } quorate_cluster_router_output_kind;
 
 /**
- * What a node does with a command.
+ * A node's decision to serve, redirect or reject a command.
  */
 typedef enum quorate_cluster_decision {
     /**
-     * What a newer core knows and this header does not.
+     * A decision of a newer core that this header does not list.
      */
     QUORATE_CLUSTER_DECISION_UNLISTED = 0,
     /**
-     * It serves it.
+     * The node serves the command.
      */
     QUORATE_CLUSTER_DECISION_SERVE = 1,
     /**
-     * The slot is another's: `owner_address` has it.
+     * `MOVED`: another node owns the slot. Redirect to `owner_address`.
      */
     QUORATE_CLUSTER_DECISION_MOVED = 2,
     /**
-     * The keys went to where the slot is going: to `migrating_to`.
+     * `ASK`: the slot is migrating, and this node has none of the keys. Redirect to `migrating_to`.
      */
     QUORATE_CLUSTER_DECISION_ASK = 3,
     /**
-     * Some keys are here and some are not.
+     * `TRYAGAIN`: the slot is being migrated, and this node lacks some of the keys.
      */
     QUORATE_CLUSTER_DECISION_TRY_AGAIN = 4,
     /**
-     * The keys belong to several slots.
+     * `CROSSSLOT`: the keys hash to different slots.
      */
     QUORATE_CLUSTER_DECISION_CROSS_SLOT = 5,
     /**
-     * The slot is nobody's.
+     * `CLUSTERDOWN`: the slot is unassigned.
      */
     QUORATE_CLUSTER_DECISION_SLOT_UNSERVED = 6,
     /**
-     * The cluster is down.
+     * `CLUSTERDOWN`: the cluster is down.
      */
     QUORATE_CLUSTER_DECISION_CLUSTER_DOWN = 7,
     /**
-     * The cluster is down, and takes reads alone.
+     * `CLUSTERDOWN`: the cluster is down and only accepts reads.
      */
     QUORATE_CLUSTER_DECISION_CLUSTER_DOWN_READ_ONLY = 8,
 } quorate_cluster_decision;
 
 /**
- * What a MOVED changed.
+ * The change that a `MOVED` redirect made to a slot map.
  */
 typedef enum quorate_cluster_moved {
     /**
-     * There is no such slot, or the map is full. Nothing changed.
+     * No change: the slot number is invalid, or the map is full.
      */
     QUORATE_CLUSTER_MOVED_IGNORED = 0,
     /**
-     * Nothing: the map says so already.
+     * No change: the map already had this owner.
      */
     QUORATE_CLUSTER_MOVED_KNOWN = 1,
     /**
-     * A replica of the slot's shard is its primary now: a failover, so all slots of the shard went along.
+     * A failover: a replica of the slot's shard swapped roles with the primary, and now serves all of the shard's
+     * slots.
      */
     QUORATE_CLUSTER_MOVED_FAILOVER = 2,
     /**
-     * The slot belongs to another shard that is known: a migration.
+     * A migration: the slot now belongs to another known shard.
      */
     QUORATE_CLUSTER_MOVED_MIGRATED = 3,
     /**
-     * The slot belongs to a node that was another shard's replica. It makes a shard of its own.
+     * The slot now belongs to a former replica of another shard, which becomes the primary of a new shard.
      */
     QUORATE_CLUSTER_MOVED_REPLICA_LEFT = 4,
     /**
-     * The slot belongs to a node that was not known. It makes a shard of its own.
+     * The slot now belongs to a previously unknown node, which becomes the primary of a new shard.
      */
     QUORATE_CLUSTER_MOVED_NEW_NODE = 5,
 } quorate_cluster_moved;
 
 /**
- * What a command does to a key, as bits of quorate_cluster_key. The names are the server's.
+ * A key specification flag, which describes how a command accesses a key. Named as in the reply to `COMMAND`. The
+ * values are bits in the `access` of a quorate_cluster_key.
  */
 typedef enum quorate_cluster_key_access {
     /**
-     * RO: it is read.
+     * The key is only read (`RO`).
      */
     QUORATE_CLUSTER_KEY_READ_ONLY = 1,
     /**
-     * RW: it is read and written.
+     * The key is read and written (`RW`).
      */
     QUORATE_CLUSTER_KEY_READ_WRITE = 2,
     /**
-     * OW: it is written over, whatever it was.
+     * The key is overwritten, regardless of its value (`OW`).
      */
     QUORATE_CLUSTER_KEY_OVERWRITE = 4,
     /**
-     * RM: it is removed.
+     * The key is removed (`RM`).
      */
     QUORATE_CLUSTER_KEY_REMOVE = 8,
     /**
-     * What it holds is told or copied.
+     * The key's value is returned or copied.
      */
     QUORATE_CLUSTER_KEY_ACCESS = 16,
     /**
-     * What it holds changes, or is told after it changed.
+     * The key's value is updated, and the new value may be returned.
      */
     QUORATE_CLUSTER_KEY_UPDATE = 32,
     /**
-     * Something is added to it, whatever it holds.
+     * Data is added to the key's value, regardless of its contents.
      */
     QUORATE_CLUSTER_KEY_INSERT = 64,
     /**
-     * Something is taken from it.
+     * Data is deleted from the key's value.
      */
     QUORATE_CLUSTER_KEY_DELETE = 128,
     /**
-     * It is no key, but hashed like one: the channel of sharded pub/sub.
+     * The argument is not a key but is hashed like one, such as a sharded pub/sub channel.
      */
     QUORATE_CLUSTER_KEY_NOT_KEY = 256,
     /**
-     * The rule may not find all keys.
+     * The key specification may not find all keys.
      */
     QUORATE_CLUSTER_KEY_INCOMPLETE = 512,
     /**
-     * What is done to it depends on other arguments.
+     * The kind of access depends on other arguments.
      */
     QUORATE_CLUSTER_KEY_VARIABLE_FLAGS = 1024,
 } quorate_cluster_key_access;
 
 /**
- * Which node of a shard reads go to. Whoever reads from replicas may read what is out of date, and has to say READONLY to them once
- * a connection.
+ * The policy for choosing which node of a shard serves a read. Reads from replicas may return stale data, and each
+ * connection to a replica must send `READONLY` once.
  */
 typedef enum quorate_cluster_read_policy {
     /**
-     * The primary alone.
+     * Read from the primary. A replica is only used if the shard has no primary with a known address.
      */
     QUORATE_CLUSTER_READ_PRIMARY = 0,
     /**
-     * The replicas in turn; the primary if there is none.
+     * Read from the replicas in turn, or from the primary if there are none.
      */
     QUORATE_CLUSTER_READ_ROUND_ROBIN_REPLICAS = 1,
     /**
-     * All nodes in turn.
+     * Read from the primary and the replicas in turn.
      */
     QUORATE_CLUSTER_READ_ROUND_ROBIN = 2,
     /**
-     * Any replica; the primary if there is none.
+     * Read from a random replica, or from the primary if there are none.
      */
     QUORATE_CLUSTER_READ_RANDOM_REPLICA = 3,
     /**
-     * Any node.
+     * Read from a random node, primary or replica.
      */
     QUORATE_CLUSTER_READ_RANDOM = 4,
     /**
-     * The node that answers soonest, of those that were measured; those that were not come first, so that they are.
+     * Read from the node with the lowest measured latency. Unmeasured nodes come first, so that they get measured.
      */
     QUORATE_CLUSTER_READ_LOWEST_LATENCY = 5,
     /**
-     * The replicas of a zone in turn, then those of others, then the primary.
+     * Read from the replicas in the availability zone `zone` in turn. Fall back to the other replicas, then to the
+     * primary.
      */
     QUORATE_CLUSTER_READ_ZONE = 6,
     /**
-     * The replicas of a zone in turn, then its primary, then the replicas of others, then the primary.
+     * Read from the replicas in the availability zone `zone` in turn. Fall back to the primary if it is in the zone,
+     * then to the other replicas, then to the primary.
      */
     QUORATE_CLUSTER_READ_ZONE_WITH_PRIMARY = 7,
 } quorate_cluster_read_policy;
 
 /**
- * Whose rules hold where servers differ.
+ * The server whose rules a node follows where Redis and Valkey differ.
  */
 typedef enum quorate_cluster_profile {
     /**
-     * Redis 7.0: reports of masters without slots count towards a failure (redis/redis#5376).
+     * Redis 7.0.15. Failure reports from masters without slots count towards the quorum, although those masters do
+     * not count in the cluster size (redis#5376, #7962, #10024).
      */
     QUORATE_CLUSTER_REDIS = 0,
     /**
-     * Valkey 8: only masters with slots report and count; an election that was overtaken begins anew at once.
+     * Valkey 9.1. Only failure reports from masters with slots count (valkey#634), and a master checks the quorum as
+     * soon as it suspects a node. A replica whose election was overtaken by another starts a new one at once
+     * (valkey#1009). Election delays shrink with the node timeout, failed shards hold their elections in turn, and a
+     * replica that is certain to rank first does not wait.
      */
     QUORATE_CLUSTER_VALKEY = 1,
 } quorate_cluster_profile;
 
 /**
- * Whose a slot is, to a node.
+ * The owner of a slot, from one node's point of view.
  */
 typedef enum quorate_cluster_owner {
     /**
-     * Nobody's.
+     * The slot is unassigned.
      */
     QUORATE_CLUSTER_OWNER_NOBODY = 0,
     /**
-     * The node's own.
+     * This node owns the slot.
      */
     QUORATE_CLUSTER_OWNER_ME = 1,
     /**
-     * The node's primary's: the node is a replica.
+     * This node is a replica, and its primary owns the slot.
      */
     QUORATE_CLUSTER_OWNER_MY_PRIMARY = 2,
     /**
-     * Another's.
+     * Another node owns the slot.
      */
     QUORATE_CLUSTER_OWNER_OTHER = 3,
 } quorate_cluster_owner;
 
 /**
- * Which node serves which slot, as one node told it or as several were merged. quorate_cluster_map_from_slots and its like read
- * one; a lookup is one load.
+ * A map from hash slots to nodes, as one node reported it or merged from several. Create one with
+ * quorate_cluster_map_from_slots, quorate_cluster_map_from_shards or quorate_cluster_map_from_nodes. A lookup is one
+ * array access.
  *
  *     quorate_cluster_address asked = {"10.0.0.1", 6379};
  *     quorate_cluster_map *map;
  *     const quorate_cluster_map_node *node;
- *     quorate_cluster_map_from_slots(reply, len, asked, &map, NULL, 0);       // what CLUSTER SLOTS was answered
+ *     quorate_cluster_map_from_slots(reply, len, asked, &map, NULL, 0);       // the reply to CLUSTER SLOTS
  *     node = quorate_cluster_map_node_for_key(map, key, key_len);
  *     if (node != NULL) connect_to(node->address.host, node->address.port);
  *
- * What a map hands out is valid until quorate_cluster_map_apply_moved changes it, or until it is freed.
+ * A map's views are valid until quorate_cluster_map_apply_moved is called on it, or it is freed.
  */
 typedef struct quorate_cluster_map quorate_cluster_map;
 
 /**
- * A node of a Redis Cluster: its failure detector, election, epochs and slots, which speak with those of real servers over the cluster
- * bus. It executes no commands but CLUSTER, and moves no keys.
+ * A Redis Cluster node: failure detection, elections, epochs and slot ownership. It interoperates with real servers
+ * over the cluster bus. It executes only `CLUSTER` commands, and moves no keys.
  *
- * Time comes in as milliseconds of Unix time, randomness as a seed, and storage as "persist this" followed by "it is persisted". Tell
- * it what happened; after each call, do what its outputs say, in order. What follows a change that must be durable, such as a vote, is
- * held back until quorate_cluster_node_persisted.
+ * It does no IO. Each `now` is Unix time in milliseconds, and randomness comes from a seed. Pass in each input, then
+ * carry out the outputs in order. Outputs that depend on a durable change, such as a vote, are held back until
+ * quorate_cluster_node_persisted.
  *
  *     quorate_cluster_node_config_init(&config, id, 7000, seed);
- *     quorate_cluster_node_new(&config, now, &node, NULL, 0);                   // 1. make it
- *     quorate_cluster_node_tick(node, now);                                     // 2. tell it what happened, every 100 ms at least
- *     while (quorate_cluster_node_poll(node, &output) == QUORATE_OK) {          // 3. do what it says
+ *     quorate_cluster_node_new(&config, now, &node, NULL, 0);                   // 1. create it
+ *     quorate_cluster_node_tick(node, now);                                     // 2. pass inputs; tick every 100 ms
+ *     while (quorate_cluster_node_poll(node, &output) == QUORATE_OK) {          // 3. handle outputs
  *         if (output.kind == QUORATE_CLUSTER_NODE_SEND) write_to(output.as.send.link, &output.as.send.wire);
  *     }
  *
- * Links name connections, and are never used again. Late news of one that the node closed is QUORATE_ERR_UNKNOWN_LINK, and is to be
- * ignored. A refused input changes nothing.
+ * A link is the ID of a bus connection, and is never reused. Late input for a link that the node has closed returns
+ * QUORATE_ERR_UNKNOWN_LINK, which is harmless. A rejected input changes nothing, except for undecodable bus messages.
+ * After a crash, call quorate_cluster_node_restore instead of restoring a saved state.
  */
 typedef struct quorate_cluster_node quorate_cluster_node;
 
 /**
- * Where a command goes: its keys' slots, its tips and the map decide. What it hands out is valid until it is freed, but for merged
- * replies.
+ * The routing plan of a command: its destinations, and the arguments for each. Its parts are valid until it is
+ * freed.
  *
  *     quorate_cluster_plan_new(args, count, map, NULL, &plan, NULL, 0);             // MGET of three keys
  *     quorate_cluster_plan_parts(plan, &parts, &part_count);
  *     for (i = 0; i < part_count; i++) write_to(&parts[i].node, &parts[i].wire);
- *     quorate_cluster_plan_merge(plan, replies, part_count, &reply, NULL, 0);       // one reply, in the order of the keys
+ *     quorate_cluster_plan_merge(plan, replies, part_count, &reply, NULL, 0);       // one reply, in key order
  */
 typedef struct quorate_cluster_plan quorate_cluster_plan;
 
 /**
- * Chooses nodes for reads, by one policy. The same seed and questions give the same choices.
+ * Chooses nodes for reads according to a policy. It is deterministic: the same seed and calls give the same choices.
  */
 typedef struct quorate_cluster_read_router quorate_cluster_read_router;
 
 /**
- * The client of a Redis Cluster without its sockets: it knows where commands go, follows redirects, tries again, asks for maps, and
- * never does a write twice that may have been done.
+ * A Redis Cluster client without IO. It routes commands, follows redirects, retries and refreshes the slot map. By
+ * default it never resends a write that may have been executed.
  *
- * Give it commands, do what its outputs say, and tell it what came of it. Call quorate_cluster_router_tick at
- * quorate_cluster_router_next_tick. Times are milliseconds of any clock that does not go back.
+ * Submit commands, carry out the outputs in order, and report the results. Call quorate_cluster_router_tick at the
+ * time from quorate_cluster_router_next_tick. Times are in milliseconds of a monotonic clock.
  *
  *     quorate_cluster_address seed = {"10.0.0.1", 6379};
  *     quorate_cluster_router_config_init(&config, &seed, 1);
  *     quorate_cluster_router_new(&config, &router, NULL, 0);
- *     quorate_cluster_router_submit(router, args, count, now, &request);             // 1. a command
- *     while (quorate_cluster_router_poll(router, &output) == QUORATE_OK) {           // 2. do what it says
+ *     quorate_cluster_router_submit(router, args, count, now, &request);         // 1. submit a command
+ *     while (quorate_cluster_router_poll(router, &output) == QUORATE_OK) {       // 2. handle outputs
  *         switch (output.kind) {
- *         case QUORATE_CLUSTER_ROUTER_SEND:                                          // 3. and tell it what came of it
- *             write_to(&output.as.send.node, &output.as.send.wire);                  //    quorate_cluster_router_reply
+ *         case QUORATE_CLUSTER_ROUTER_SEND:                                      // 3. report the results with
+ *             write_to(&output.as.send.node, &output.as.send.wire);              //    quorate_cluster_router_reply
  *             break;
  *         case QUORATE_CLUSTER_ROUTER_REFRESH:
- *             ask_for_map(output.as.refresh.nodes, output.as.refresh.count);         //    quorate_cluster_router_topology
+ *             ask_for_map(output.as.refresh.nodes, output.as.refresh.count);     //    quorate_cluster_router_topology
  *             break;
  *         case QUORATE_CLUSTER_ROUTER_DONE:
- *             write_answer(output.as.done.request, &output.as.done.reply);
+ *             complete(output.as.done.request, &output.as.done.reply);
  *             break;
  *         default:
  *             break;
  *         }
  *     }
  *
- * A refused input changes nothing. Inputs are copied.
+ * A rejected input changes nothing. Inputs are copied.
  */
 typedef struct quorate_cluster_router quorate_cluster_router;
 
 /**
- * Steps of a plan, to be carried out in order; each is over when its reply is there. quorate_cluster_create, _reshard, _rebalance,
- * _move_slot and _fix make them, as redis-cli --cluster would go about it.
+ * The steps of an administration plan, modelled on `redis-cli --cluster`. Run them in order, and wait for each to
+ * complete before starting the next. Plans come from quorate_cluster_create, quorate_cluster_reshard,
+ * quorate_cluster_rebalance, quorate_cluster_move_slot, quorate_cluster_migrate and quorate_cluster_fix.
  *
  *     quorate_cluster_reshard(map, 100, id, NULL, 0, &steps, NULL, 0);
  *     while (quorate_cluster_steps_next(steps, &step) == QUORATE_OK) puts(step.text);
@@ -898,119 +923,121 @@ typedef struct quorate_cluster_router quorate_cluster_router;
 typedef struct quorate_cluster_steps quorate_cluster_steps;
 
 /**
- * Keeps subscriptions to sharded channels where their slots are. It opens no connection: tell it what happened, and do what its
- * outputs say.
+ * Keeps each sharded pub/sub subscription on the node that serves its channel's slot. It does no IO: pass in each
+ * input, then carry out the outputs in order.
  */
 typedef struct quorate_cluster_subscriptions quorate_cluster_subscriptions;
 
 /**
- * Where a node of a cluster listens for clients.
+ * A cluster node's host and client port.
  */
 typedef struct quorate_cluster_address {
     /**
-     * An IP address or a name, without brackets. Ended by NUL; NULL in what comes out where no address is known.
+     * The IP address or host name, NUL-terminated and without brackets. In a result, NULL means that there is no
+     * address.
      */
     const char *host;
     /**
-     * The port.
+     * The TCP port.
      */
     uint16_t port;
 } quorate_cluster_address;
 
 /**
- * A key among the arguments of a command.
+ * The position of a key among a command's arguments, and how the key is accessed.
  */
 typedef struct quorate_cluster_key {
     /**
-     * Which argument, the command's name being 0.
+     * The argument index. The command name is 0.
      */
     uint32_t index;
     /**
-     * What is done to it: bits of quorate_cluster_key_access.
+     * How the key is accessed, as a bit set of quorate_cluster_key_access.
      */
     uint32_t access;
 } quorate_cluster_key;
 
 /**
- * What a command is, as the server's COMMAND tells it.
+ * A command's metadata, as reported by `COMMAND`.
  */
 typedef struct quorate_cluster_command {
     /**
-     * Its name in small letters; a subcommand's behind a `|`. Valid for ever.
+     * The command name in lowercase. A subcommand follows a `|`, as in `config|get`. The bytes are static.
      */
     struct quorate_bytes name;
     /**
-     * How many arguments it has, its name included; at least so many if it is negative.
+     * The number of arguments, including the command name. A negative arity `-n` means at least `n`.
      */
     int32_t arity;
     /**
-     * Which nodes it goes to.
+     * The nodes that the command is sent to.
      */
     enum quorate_cluster_request_policy request_policy;
     /**
-     * What becomes of several replies.
+     * The rule for combining replies from several nodes.
      */
     enum quorate_cluster_response_policy response_policy;
     /**
-     * Whether it only reads, so that a replica may answer it.
+     * Whether the command only reads, so that a replica may serve it.
      */
     bool readonly;
 } quorate_cluster_command;
 
 /**
- * A node, as far as the answer told. CLUSTER NODES tells most. Texts are ended by NUL, and NULL where they were not told.
+ * A cluster node, as described by `CLUSTER SLOTS`, `SHARDS` or `NODES`. `CLUSTER NODES` fills in the most fields.
+ * Strings are NUL-terminated.
  */
 typedef struct quorate_cluster_map_node {
     /**
-     * Its name of 40 hexadecimal digits; "" where a server of before 4.0 did not say it.
+     * The node ID, 40 hex digits. Empty if the reply had none, as from servers before 4.0.
      */
     const char *id;
     /**
-     * Where clients reach it. Its host is NULL where the server does not know.
+     * The address that clients connect to. Its `host` is NULL if the server does not know it (`?`, `noaddr`).
      */
     struct quorate_cluster_address address;
     /**
-     * Its IP address, where it was told apart from the address.
+     * The IP address, if the reply lists it separately from the address. Otherwise NULL.
      */
     const char *ip;
     /**
-     * Its name in the network, where it was told apart from the address.
+     * The host name, if the reply lists it separately from the address. Otherwise NULL.
      */
     const char *hostname;
     /**
-     * Its availability zone.
+     * The availability zone, if the server reports one. Otherwise NULL.
      */
     const char *zone;
     /**
-     * Its config epoch (a replica's is its primary's). 0 where it was not told: only CLUSTER NODES does.
+     * The config epoch; for a replica, that of its primary. Only `CLUSTER NODES` reports it. Otherwise 0.
      */
     uint64_t config_epoch;
     /**
-     * How far its replication is. 0 where it was not told: only CLUSTER SHARDS does.
+     * The replication offset in bytes. Only `CLUSTER SHARDS` reports it. Otherwise 0.
      */
     uint64_t replication_offset;
     /**
-     * What it is for its shard.
+     * The node's role: primary or replica.
      */
     enum quorate_cluster_role role;
     /**
-     * How it does.
+     * The node's health, as seen by the queried node.
      */
     enum quorate_cluster_health health;
     /**
-     * The port for clients over TLS, where there is one beside the plain one; else 0.
+     * The TLS client port, if the reply also lists a plaintext port. Otherwise 0.
      */
     uint16_t tls_port;
     /**
-     * The port of the cluster bus; 0 where it was not told.
+     * The cluster bus port, if the reply lists it. Otherwise 0.
      */
     uint16_t bus_port;
     /**
-     * Whether it is the node that was asked. Only CLUSTER NODES tells it.
+     * Whether this is the queried node. Only `CLUSTER NODES` reports it.
      */
     bool myself;
     /**
-     * Whether the one that was asked is known to have no link to it. Only CLUSTER NODES tells it.
+     * Whether the queried node's bus link to this node is disconnected. Only `CLUSTER NODES` reports it.
      */
     bool unlinked;
 } quorate_cluster_map_node;
@@ -1020,745 +1047,770 @@ typedef struct quorate_cluster_map_node {
  */
 typedef struct quorate_cluster_shard {
     /**
-     * Who serves its slots; NULL if nobody is known to.
+     * The primary, which serves the shard's slots, or NULL if none is known.
      */
     const struct quorate_cluster_map_node *primary;
     /**
-     * Who copies the primary.
+     * The shard's replicas.
      */
     const struct quorate_cluster_map_node *const *replicas;
     /**
-     * How many.
+     * The number of elements in `replicas`.
      */
     size_t replica_count;
 } quorate_cluster_shard;
 
 /**
- * Slots, one after the other, that one shard serves, or nobody.
+ * A range of consecutive slots that belong to one shard, or are unassigned.
  */
 typedef struct quorate_cluster_range {
     /**
-     * Whose they are; NULL for nobody's.
+     * The owning shard, or NULL if the slots are unassigned.
      */
     const struct quorate_cluster_shard *shard;
     /**
-     * The first.
+     * The first slot of the range.
      */
     uint16_t first;
     /**
-     * The last, which is among them.
+     * The last slot of the range, inclusive.
      */
     uint16_t last;
 } quorate_cluster_range;
 
 /**
- * A slot on its way from one node to another.
+ * A slot that the queried node is migrating or importing.
  */
 typedef struct quorate_cluster_open_slot {
     /**
-     * The name of the other node. Ended by NUL.
+     * The ID of the other node: the target when migrating, the source when importing. NUL-terminated.
      */
     const char *peer;
     /**
-     * Whether the node that was asked gives it away.
+     * Whether the queried node is migrating or importing the slot.
      */
     enum quorate_cluster_way way;
     /**
-     * Which slot.
+     * The hash slot, from 0 to 16383.
      */
     uint16_t slot;
 } quorate_cluster_open_slot;
 
 /**
- * Which slots are served.
+ * A summary of which slots are assigned and served.
  */
 typedef struct quorate_cluster_coverage {
     /**
-     * Those that have no shard.
+     * The ranges of unassigned slots.
      */
     const struct quorate_cluster_range *missing;
     /**
-     * How many ranges that are; 0 if every slot has a shard.
+     * The number of elements in `missing`; 0 if every slot is assigned.
      */
     size_t missing_count;
     /**
-     * How many slots have a shard.
+     * The number of slots that are assigned to a shard.
      */
     uint16_t assigned;
     /**
-     * How many have a shard whose primary failed or is unknown.
+     * The number of assigned slots whose primary has failed or is unknown.
      */
     uint16_t unserved;
 } quorate_cluster_coverage;
 
 /**
- * Settings of a node, to be filled by quorate_cluster_node_config_init before single ones are changed. Names are those of redis.conf,
- * without `cluster-`. Texts are ended by NUL. Flags are 0 for no and anything else for yes.
+ * Settings of a cluster node. Call quorate_cluster_node_config_init first, then change individual fields. Names
+ * follow `redis.conf`, without the prefix `cluster-`. Strings are NUL-terminated, and must not be NULL. For flags, 0
+ * is false and any other value is true.
  */
 typedef struct quorate_cluster_node_config {
     /**
-     * The node's name, if no file of it is read: 40 digits and small letters, drawn at random by whoever makes the first one.
+     * The node ID: 40 digits or lowercase letters, which the caller generates at random. Ignored when the node is
+     * restored from its `nodes.conf`.
      */
     const char *id;
     /**
-     * announce-ip: where others reach it. Default "": they see where it connects from, and it learns it from them.
+     * `announce-ip`: the IP address at which other nodes reach this one. Default empty: they use the source address
+     * of its connections, and it learns its own address from theirs.
      */
     const char *announce_ip;
     /**
-     * announce-hostname. Default "": none.
+     * `announce-hostname`: the hostname that the node announces. Default empty: none.
      */
     const char *hostname;
     /**
-     * Where randomness begins.
+     * The seed of the random number generator.
      */
     uint64_t seed;
     /**
-     * node-timeout: silence in milliseconds after which a node is suspected. Default 15,000; at least 1.
+     * `node-timeout`: the milliseconds of silence after which a node is suspected (PFAIL). Default 15,000; at least
+     * 1.
      */
     uint64_t node_timeout;
     /**
-     * replica-validity-factor: how many timeouts a replica may have been without its master to take its place. 0 for any. Default 10.
+     * `replica-validity-factor`: the number of node timeouts for which a replica may be disconnected from its master
+     * and still fail over. 0 means no limit. Default 10.
      */
     uint32_t replica_validity_factor;
     /**
-     * repl-ping-replica-period in seconds. Default 10.
+     * `repl-ping-replica-period`: the seconds between a master's pings to its replicas. Default 10.
      */
     uint32_t repl_ping_period_s;
     /**
-     * migration-barrier: how many replicas a master keeps when another takes one of them. Default 1.
+     * `migration-barrier`: the number of replicas that a master must keep for another one to migrate away. Default
+     * 1.
      */
     uint32_t migration_barrier;
     /**
-     * The longest message that is read, in bytes. Default 64 MiB.
+     * The maximum size of a received message, in bytes. Default 64 MiB.
      */
     uint32_t max_message;
     /**
-     * Whose rules hold: a quorate_cluster_profile. Default QUORATE_CLUSTER_REDIS.
+     * The server whose rules apply where Redis and Valkey differ. Default `QUORATE_CLUSTER_REDIS`. The value is a
+     * quorate_cluster_profile.
      */
     uint32_t profile;
     /**
-     * The port for clients.
+     * The client port.
      */
     uint16_t port;
     /**
-     * The other port for clients: the one over TLS, if the bus is plain. Default 0: none.
+     * The secondary client port: the TLS port if the bus is plaintext. Default 0: none.
      */
     uint16_t other_port;
     /**
-     * The port of the bus. Default 10,000 above the port for clients.
+     * The cluster bus port. Default: the client port plus 10,000.
      */
     uint16_t bus_port;
     /**
-     * The most nodes known at once; those beyond are passed over. Default 4,096; from 1 to 65,534.
+     * The maximum number of known nodes; further ones are ignored. Default 4,096; from 1 to 65,534.
      */
     uint16_t max_nodes;
     /**
-     * allow-replica-migration. Default yes.
+     * `allow-replica-migration`: whether a replica moves to an orphaned master, and a master that loses its last
+     * slot becomes a replica. Default true.
      */
     uint8_t allow_replica_migration;
     /**
-     * replica-no-failover: take the master's place only if told to. Default no.
+     * `replica-no-failover`: whether the replica fails over only on `CLUSTER FAILOVER`. Default false.
      */
     uint8_t replica_no_failover;
     /**
-     * require-full-coverage: down as a whole if a slot is not served. Default yes.
+     * `require-full-coverage`: whether the whole cluster is down while any slot is not served. Default true.
      */
     uint8_t require_full_coverage;
     /**
-     * Put out traces. Default no.
+     * Whether to emit `QUORATE_CLUSTER_NODE_TRACE` events. Default false.
      */
     uint8_t trace;
 } quorate_cluster_node_config;
 
 /**
- * A connection to be opened.
+ * A request to connect to another node's cluster bus.
  */
 typedef struct quorate_cluster_node_connect {
     /**
-     * What it is called from now on.
+     * The ID of the new connection.
      */
     uint64_t link;
     /**
-     * Where to: an IP address, and the port of a bus.
+     * The IP address and the cluster bus port to connect to.
      */
     struct quorate_cluster_address address;
 } quorate_cluster_node_connect;
 
 /**
- * A message to be sent.
+ * A cluster bus message to send.
  */
 typedef struct quorate_cluster_node_send {
     /**
-     * Over which connection.
+     * The ID of the connection to send on.
      */
     uint64_t link;
     /**
-     * The message as it goes over the wire.
+     * The encoded message, ready to write.
      */
     struct quorate_bytes wire;
 } quorate_cluster_node_send;
 
 /**
- * What must survive a restart.
+ * A request to replace the node's `nodes.conf`.
  */
 typedef struct quorate_cluster_node_persist {
     /**
-     * What to answer with.
+     * The ID with which to confirm the write.
      */
     uint64_t ticket;
     /**
-     * The whole file, as nodes.conf has it. Ended by NUL.
+     * The whole file, in the format of `nodes.conf`. NUL-terminated.
      */
     const char *text;
     /**
-     * Whether it has to be on the disk: then nothing else is given out until quorate_cluster_node_persisted. If not, nothing needs to
-     * be answered.
+     * Whether the file must be synced to disk. If so, the node emits nothing more until
+     * `quorate_cluster_node_persisted` is called. Otherwise no confirmation is needed.
      */
     bool fsync;
 } quorate_cluster_node_persist;
 
 /**
- * A primary to be replicated.
+ * The master that a node must start replicating.
  */
 typedef struct quorate_cluster_node_primary {
     /**
-     * Its name. Ended by NUL.
+     * The master's node ID, NUL-terminated.
      */
     const char *id;
     /**
-     * Where it is for clients.
+     * The master's IP address and client port.
      */
     struct quorate_cluster_address address;
 } quorate_cluster_node_primary;
 
 /**
- * Slots that are another's.
+ * Slots that a node has lost to other nodes, and whose keys it must delete.
  */
 typedef struct quorate_cluster_slots {
     /**
-     * Which, in order.
+     * The lost slots that hold keys, in ascending order.
      */
     const uint16_t *slots;
     /**
-     * How many.
+     * The number of elements in `slots`.
      */
     size_t count;
 } quorate_cluster_slots;
 
 /**
- * A message for subscribers.
+ * A pub/sub message from another node, to deliver to local subscribers.
  */
 typedef struct quorate_cluster_node_published {
     /**
-     * On which channel.
+     * The channel name.
      */
     struct quorate_bytes channel;
     /**
-     * What it says.
+     * The published payload.
      */
     struct quorate_bytes message;
     /**
-     * Whether it came by SPUBLISH.
+     * Whether the message was published with `SPUBLISH`.
      */
     bool sharded;
 } quorate_cluster_node_published;
 
 /**
- * A message for a module.
+ * A message from another node, to deliver to a Redis module.
  */
 typedef struct quorate_cluster_node_module_message {
     /**
-     * The name of who sent it. Ended by NUL.
+     * The sender's node ID. NUL-terminated.
      */
     const char *from;
     /**
-     * Which module.
+     * The module ID.
      */
     uint64_t module;
     /**
-     * What it says.
+     * The payload, defined by the module.
      */
     struct quorate_bytes payload;
     /**
-     * What kind it is, as the module likes.
+     * The message type, defined by the module.
      */
     uint8_t kind;
 } quorate_cluster_node_module_message;
 
 /**
- * Why something happened, or did not. Only with `trace` of the settings.
+ * A diagnostic that explains a decision of a cluster node. Emitted only if the setting `trace` is on.
  */
 typedef struct quorate_cluster_node_trace {
     /**
-     * What happened, in snake case, such as "vote_refused". Ended by NUL.
+     * The type of the diagnostic in snake case, such as "vote_refused". NUL-terminated.
      */
     const char *kind;
     /**
-     * What goes with it, as a JSON object in one line, by name. Ended by NUL.
+     * The diagnostic's fields, as a NUL-terminated JSON object on one line.
      */
     const char *json;
 } quorate_cluster_node_trace;
 
 /**
- * What an output of a node holds. Its kind says which member.
+ * The payload of a cluster node's output. The output's `kind` selects the member.
  */
 typedef union quorate_cluster_node_output_as {
     /**
-     * QUORATE_CLUSTER_NODE_CONNECT
+     * The payload of QUORATE_CLUSTER_NODE_CONNECT.
      */
     struct quorate_cluster_node_connect connect;
     /**
-     * QUORATE_CLUSTER_NODE_CLOSE: which link
+     * For QUORATE_CLUSTER_NODE_CLOSE: the ID of the connection to close.
      */
     uint64_t close;
     /**
-     * QUORATE_CLUSTER_NODE_SEND
+     * The payload of QUORATE_CLUSTER_NODE_SEND.
      */
     struct quorate_cluster_node_send send;
     /**
-     * QUORATE_CLUSTER_NODE_PERSIST
+     * The payload of QUORATE_CLUSTER_NODE_PERSIST.
      */
     struct quorate_cluster_node_persist persist;
     /**
-     * QUORATE_CLUSTER_NODE_BECOME_REPLICA_OF
+     * The payload of QUORATE_CLUSTER_NODE_BECOME_REPLICA_OF.
      */
     struct quorate_cluster_node_primary primary;
     /**
-     * QUORATE_CLUSTER_NODE_STATE_CHANGED
+     * For QUORATE_CLUSTER_NODE_STATE_CHANGED: the new cluster state.
      */
     enum quorate_cluster_state state;
     /**
-     * QUORATE_CLUSTER_NODE_SLOTS_LOST
+     * The payload of QUORATE_CLUSTER_NODE_SLOTS_LOST.
      */
     struct quorate_cluster_slots slots_lost;
     /**
-     * QUORATE_CLUSTER_NODE_PAUSE_WRITES: in milliseconds of Unix time
+     * For QUORATE_CLUSTER_NODE_PAUSE_WRITES: the time at which the pause ends at the latest, in milliseconds of Unix
+     * time.
      */
     uint64_t pause_until;
     /**
-     * QUORATE_CLUSTER_NODE_PUBLISHED
+     * The payload of QUORATE_CLUSTER_NODE_PUBLISHED.
      */
     struct quorate_cluster_node_published published;
     /**
-     * QUORATE_CLUSTER_NODE_MODULE_MESSAGE
+     * The payload of QUORATE_CLUSTER_NODE_MODULE_MESSAGE.
      */
     struct quorate_cluster_node_module_message module_message;
     /**
-     * QUORATE_CLUSTER_NODE_TRACE
+     * The payload of QUORATE_CLUSTER_NODE_TRACE.
      */
     struct quorate_cluster_node_trace trace;
 } quorate_cluster_node_output_as;
 
 /**
- * What the caller must do, or may want to know. Its views are valid until the next poll of the node, or until it is freed.
+ * An action that the driver must carry out for a cluster node, or a notification. Its views are valid until the next
+ * poll, or until the node is freed.
  */
 typedef struct quorate_cluster_node_output {
     /**
-     * What it is.
+     * The kind of output, which selects the member of `as`.
      */
     enum quorate_cluster_node_output_kind kind;
     /**
-     * What it holds, by its kind.
+     * The payload for this `kind`.
      */
     union quorate_cluster_node_output_as as;
 } quorate_cluster_node_output;
 
 /**
- * How a node stands. What it knows of others, quorate_cluster_node_map and CLUSTER NODES tell.
+ * A cluster node's own role, epochs and state. For its view of other nodes, use quorate_cluster_node_map or
+ * `CLUSTER NODES`.
  */
 typedef struct quorate_cluster_status {
     /**
-     * Its name. Ended by NUL.
+     * The node ID, NUL-terminated.
      */
     const char *id;
     /**
-     * The name of its master. Ended by NUL; NULL if it is a master itself, or does not know it.
+     * The NUL-terminated ID of this node's master, or NULL if it is a master or does not know its master.
      */
     const char *master;
     /**
-     * The epoch that it knows of.
+     * The cluster's current epoch, as far as this node knows.
      */
     uint64_t current_epoch;
     /**
-     * Its own config epoch.
+     * This node's own config epoch.
      */
     uint64_t config_epoch;
     /**
-     * The epoch in which it last gave its vote.
+     * The epoch in which this node last voted.
      */
     uint64_t last_vote_epoch;
     /**
-     * How many masters have slots, as it was last counted.
+     * The number of masters with slots, as last counted (`cluster_size`).
      */
     uint32_t size;
     /**
-     * Whether it takes the cluster to be working.
+     * The cluster state as this node sees it (`cluster_state`).
      */
     enum quorate_cluster_state state;
     /**
-     * Whether it is a master.
+     * Whether this node is a master.
      */
     bool is_master;
 } quorate_cluster_status;
 
 /**
- * What one node gets of a command.
+ * The part of a command that is sent to one node.
  */
 typedef struct quorate_cluster_part {
     /**
-     * Which node.
+     * The address of the node to send to.
      */
     struct quorate_cluster_address node;
     /**
-     * The command as it goes over the wire, with the arguments of this part alone. In memory, that of the next part follows.
+     * This part as a RESP-encoded command. The next part's bytes follow it directly in memory.
      */
     struct quorate_bytes wire;
     /**
-     * Which arguments, by their places in the whole command, in order; its name is the first.
+     * This part's arguments in order, as indices into the original command. The first is the command name.
      */
     const uint32_t *arguments;
     /**
-     * How many.
+     * The number of elements in `arguments`.
      */
     size_t argument_count;
     /**
-     * Which of the command's keys these are, counted from 0.
+     * This part's keys, as indices into the original command's list of keys.
      */
     const uint32_t *keys;
     /**
-     * How many.
+     * The number of elements in `keys`.
      */
     size_t key_count;
     /**
-     * The slot of its keys; -1 if it has none.
+     * The hash slot of this part's keys, or -1 if it has none.
      */
     int32_t slot;
 } quorate_cluster_part;
 
 /**
- * One step. Its views are valid until the next one is asked for, or until the steps are freed.
+ * One step of a plan. Its views are valid until the next call of quorate_cluster_steps_next, or until the steps are
+ * freed.
  */
 typedef struct quorate_cluster_step {
     /**
-     * What is to be done, and which of the others say something.
+     * The kind of step, which selects the fields that apply.
      */
     enum quorate_cluster_step_kind kind;
     /**
-     * Who gets the command, or has the keys.
+     * The node to send the command to, or the source of the keys.
      */
     struct quorate_cluster_address node;
     /**
-     * Who gets the keys.
+     * The target node, which receives the keys.
      */
     struct quorate_cluster_address to;
     /**
-     * The command as it goes over the wire.
+     * The RESP-encoded command to send.
      */
     struct quorate_bytes wire;
     /**
-     * The nodes that are waited for.
+     * The nodes to wait for.
      */
     const struct quorate_cluster_address *nodes;
     /**
-     * How many.
+     * The number of elements in `nodes`.
      */
     size_t node_count;
     /**
-     * The step in words, such as "10.0.0.1:6379 CLUSTER SETSLOT 5 STABLE". Ended by NUL.
+     * A NUL-terminated description of the step, such as "10.0.0.1:6379 CLUSTER SETSLOT 5 STABLE".
      */
     const char *text;
     /**
-     * Whose keys move.
+     * The hash slot whose keys move.
      */
     uint16_t slot;
 } quorate_cluster_step;
 
 /**
- * How much a primary should have, beside others.
+ * The weight of one primary in a rebalance.
  */
 typedef struct quorate_cluster_weight {
     /**
-     * Its id. Ended by NUL.
+     * The primary's node ID, NUL-terminated.
      */
     const char *id;
     /**
-     * Its weight; 1 is that of nodes that are not named. One of weight 0 gives all that it has.
+     * The relative share of slots. An unlisted primary has weight 1. A primary with weight 0 gives up all its slots.
      */
     float weight;
 } quorate_cluster_weight;
 
 /**
- * What one primary says of its slots.
+ * One primary's report of its own slots, as input for a repair.
  */
 typedef struct quorate_cluster_node_slots {
     /**
-     * What it answered to CLUSTER NODES.
+     * The map parsed from this primary's `CLUSTER NODES`.
      */
     const struct quorate_cluster_map *map;
     /**
-     * What it answered to CLUSTER COUNTKEYSINSLOT, in all databases together: QUORATE_CLUSTER_SLOTS numbers, one for each slot. Those of slots
-     * that are nobody's, open, or claimed twice matter, and those of keys on another node than the slot's owner.
+     * The primary's key count for each of the QUORATE_CLUSTER_SLOTS slots (`CLUSTER COUNTKEYSINSLOT`, summed over all
+     * databases). Counts matter only for slots that are unowned, open or doubly owned, and for keys on a node that
+     * does not own their slot.
      */
     const uint64_t *keys;
 } quorate_cluster_node_slots;
 
 /**
- * What the caller must do, or may want to know. Its views are valid until the next poll of the subscriptions, or until they are freed.
+ * An action that the caller must carry out for sharded subscriptions, or a notification. Its views are valid until the
+ * next poll, or until the subscriptions are freed.
  */
 typedef struct quorate_cluster_subscription_output {
     /**
-     * What it is, and which of the others say something.
+     * The kind of output, which selects the fields that apply.
      */
     enum quorate_cluster_subscription_kind kind;
     /**
-     * Which node.
+     * The address of the node to send `wire` to.
      */
     struct quorate_cluster_address node;
     /**
-     * Which channels.
+     * The names of the channels that the output concerns.
      */
     const struct quorate_bytes *channels;
     /**
-     * How many.
+     * The number of elements in `channels`.
      */
     size_t count;
     /**
-     * A command as it goes over the wire.
+     * The RESP-encoded `SSUBSCRIBE` or `SUNSUBSCRIBE` command to send.
      */
     struct quorate_bytes wire;
     /**
-     * What a message says.
+     * The payload of a message.
      */
     struct quorate_bytes payload;
 } quorate_cluster_subscription_output;
 
 /**
- * An error that is about where a command should go, or when.
+ * An error reply that affects routing: a redirect, or a refusal that depends on the state of the node or cluster.
  */
 typedef struct quorate_cluster_redirect {
     /**
-     * What it means.
+     * The kind of error, which selects the fields that apply.
      */
     enum quorate_cluster_redirect_kind kind;
     /**
-     * Of MOVED and ASK: which slot.
+     * For `MOVED` and `ASK`, the hash slot; otherwise 0.
      */
     uint16_t slot;
     /**
-     * Of MOVED and ASK: the port of who has it.
+     * For `MOVED`, `ASK` and `REDIRECT`, the port of the node to use; otherwise 0.
      */
     uint16_t port;
     /**
-     * Of MOVED and ASK: the host of who has it. Ended by NUL.
+     * For `MOVED`, `ASK` and `REDIRECT`, the NUL-terminated host of the node to use; otherwise "".
      */
     char host[QUORATE_CLUSTER_HOST_SIZE];
 } quorate_cluster_redirect;
 
 /**
- * Settings of a router, to be filled by quorate_cluster_router_config_init before single ones are changed. Times are milliseconds. How long
- * nodes may be silent is set by quorate_cluster_router_set_answer_timeout.
+ * The settings of a `quorate_cluster_router`. The reply timeout is set separately, with
+ * `quorate_cluster_router_set_answer_timeout`. Call quorate_cluster_router_config_init first, then change individual
+ * fields.
  */
 typedef struct quorate_cluster_router_config {
     /**
-     * Where the first map is asked for. At least one.
+     * The nodes from which to fetch the first slot map. At least one is required.
      */
     const struct quorate_cluster_address *seeds;
     /**
-     * How many.
+     * The number of elements in `seeds`.
      */
     size_t seed_count;
     /**
-     * The name of a zone, where `reads` has one. Ended by NUL. Default NULL.
+     * The NUL-terminated availability zone, if `reads` is a zone policy. Default NULL.
      */
     const char *zone;
     /**
-     * The first wait before a command is tried again; each is up to twice as long as the one before. Default 8.
+     * The delay before the first retry, in milliseconds. It doubles with each retry, and jitter shortens it by up to
+     * half. Default 8.
      */
     uint64_t backoff_ms;
     /**
-     * The most that it doubles to. Default 512.
+     * The maximum delay between retries, in milliseconds. Default 512.
      */
     uint64_t max_backoff_ms;
     /**
-     * The least time between two questions for the map, unless there is none. Default 1,000.
+     * The minimum interval between refreshes of the slot map, in milliseconds. It does not apply until there is a
+     * map. Default 1,000.
      */
     uint64_t refresh_every_ms;
     /**
-     * How long a node that could not be reached is passed over where another will do. Default 15,000.
+     * The time for which an unreachable node is avoided if another node can serve the command, in milliseconds.
+     * Default 15,000.
      */
     uint64_t avoid_for_ms;
     /**
-     * What is random.
+     * The seed for random choices, such as retry jitter. Default 0.
      */
     uint64_t seed;
     /**
-     * Where reads go: a quorate_cluster_read_policy. Default QUORATE_CLUSTER_READ_PRIMARY.
+     * The policy for choosing the node that serves a read. Default `QUORATE_CLUSTER_READ_PRIMARY`. The value is a
+     * quorate_cluster_read_policy.
      */
     uint32_t reads;
     /**
-     * How often a command is sent elsewhere before it is given up. Default 16.
+     * The maximum number of redirects to follow for a command. Default 16, as in redis-py, node-redis and ioredis.
      */
     uint32_t max_redirects;
     /**
-     * How often a command is tried again for another reason before it is given up. Default 100: some 36 seconds, for a cluster replaces a
-     * primary after 15 at the earliest (cluster-node-timeout).
+     * The maximum number of retries of a command, not counting redirects. Default 100, which lasts about 36 seconds:
+     * a failover takes at least 15 (`cluster-node-timeout`).
      */
     uint32_t max_retries;
     /**
-     * Whether a write is sent again that may have been done already, because the connection was lost behind it. 0 for no, which is the
-     * default: its fate is unknown, and the caller is told so.
+     * Whether to resend a write whose connection was lost after it was sent, although it may already have been
+     * executed. Any non-zero value is true. Default 0: the request fails with QUORATE_ERR_UNKNOWN_OUTCOME.
      */
     uint8_t retry_writes;
 } quorate_cluster_router_config;
 
 /**
- * Commands to be sent. If quorate_cluster_router_is_blocking says so, over a connection of their own.
+ * Commands to write to a node. Use a dedicated connection if quorate_cluster_router_is_blocking returns true for
+ * `id`.
  */
 typedef struct quorate_cluster_send {
     /**
-     * What to answer with.
+     * The send ID, to pass back with each reply or with the loss of the connection.
      */
     uint64_t id;
     /**
-     * Who gets it.
+     * The address of the node to send to.
      */
     struct quorate_cluster_address node;
     /**
-     * The commands as they go over the wire.
+     * The RESP-encoded commands.
      */
     struct quorate_bytes wire;
     /**
-     * How many replies come.
+     * The number of replies to expect.
      */
     uint32_t replies;
     /**
-     * Whether the connection must have said READONLY: the node is a replica.
+     * Whether the connection must have sent `READONLY`, because the node is a replica.
      */
     bool readonly;
 } quorate_cluster_send;
 
 /**
- * A question for the map.
+ * A request to fetch the slot map.
  */
 typedef struct quorate_cluster_refresh {
     /**
-     * Whom to ask, best first.
+     * The nodes to try, in order of preference.
      */
     const struct quorate_cluster_address *nodes;
     /**
-     * How many.
+     * The number of elements in `nodes`.
      */
     size_t count;
 } quorate_cluster_refresh;
 
 /**
- * A request that is over.
+ * The result of a completed request.
  */
 typedef struct quorate_cluster_done {
     /**
-     * Which.
+     * The request ID that was returned when the command was submitted.
      */
     uint64_t request;
     /**
-     * What the nodes replied, errors of theirs too. If there is no reply, the error that was answered last, or a null if nobody
-     * answered.
+     * The reply, which may be a server error. If `status` is an error, this is the error reply or unexpected reply
+     * that caused it, or a RESP null if there is none.
      */
     struct quorate_resp_reply reply;
     /**
-     * Why there is no reply, in words. Ended by NUL; NULL if there is one.
+     * The NUL-terminated reason why the request failed, or NULL if there is a reply.
      */
     const char *message;
     /**
-     * QUORATE_OK if there is a reply. QUORATE_ERR_UNKNOWN_OUTCOME if the connection was lost behind a write, which may have been done;
-     * QUORATE_ERR_TIMED_OUT if its deadline came first, and nothing was done; QUORATE_ERR_TOO_MANY_REDIRECTS, QUORATE_ERR_TOO_MANY_RETRIES; else as quorate_cluster_plan_new and quorate_cluster_plan_merge.
+     * QUORATE_OK if there is a reply. QUORATE_ERR_UNKNOWN_OUTCOME if the connection was lost after a write was sent,
+     * which may have been executed. QUORATE_ERR_TIMED_OUT if the deadline passed and the request had no effect.
+     * Otherwise QUORATE_ERR_TOO_MANY_REDIRECTS, QUORATE_ERR_TOO_MANY_RETRIES, or an error of quorate_cluster_plan_new
+     * or quorate_cluster_plan_merge.
      */
     enum quorate_status status;
 } quorate_cluster_done;
 
 /**
- * A map that changed.
+ * A change of a router's slot map.
  */
 typedef struct quorate_cluster_changed {
     /**
-     * What changed, as quorate_cluster_map_diff has it. Ended by NUL.
+     * The changes, as a NUL-terminated JSON array in the format of quorate_cluster_map_diff.
      */
     const char *json;
     /**
-     * How many changes that are.
+     * The number of changes in the array.
      */
     size_t count;
 } quorate_cluster_changed;
 
 /**
- * What an output of a router holds. Its kind says which member.
+ * The payload of a router's output. The output's `kind` selects the member.
  */
 typedef union quorate_cluster_router_output_as {
     /**
-     * QUORATE_CLUSTER_ROUTER_SEND, QUORATE_CLUSTER_ROUTER_RECONNECT, QUORATE_CLUSTER_ROUTER_CLOSE
+     * The payload of QUORATE_CLUSTER_ROUTER_SEND, QUORATE_CLUSTER_ROUTER_RECONNECT and QUORATE_CLUSTER_ROUTER_CLOSE.
      */
     struct quorate_cluster_send send;
     /**
-     * QUORATE_CLUSTER_ROUTER_REFRESH
+     * The payload of QUORATE_CLUSTER_ROUTER_REFRESH.
      */
     struct quorate_cluster_refresh refresh;
     /**
-     * QUORATE_CLUSTER_ROUTER_DONE
+     * The payload of QUORATE_CLUSTER_ROUTER_DONE.
      */
     struct quorate_cluster_done done;
     /**
-     * QUORATE_CLUSTER_ROUTER_CHANGED
+     * The payload of QUORATE_CLUSTER_ROUTER_CHANGED.
      */
     struct quorate_cluster_changed changed;
 } quorate_cluster_router_output_as;
 
 /**
- * What the caller must do, or may want to know. Its views are valid until the next poll of the router, or until it is freed.
+ * An action that the caller must carry out for a router, or a notification. Its views are valid until the next poll,
+ * or until the router is freed.
  */
 typedef struct quorate_cluster_router_output {
     /**
-     * What it is.
+     * The kind of output, which selects the member of `as`.
      */
     enum quorate_cluster_router_output_kind kind;
     /**
-     * What it holds, by its kind.
+     * The payload for this `kind`.
      */
     union quorate_cluster_router_output_as as;
 } quorate_cluster_router_output;
 
 /**
- * What a node is asked, what it knows of the slot, and how it stands. What is left 0 does not hold.
+ * The properties of a command, its connection and the node that determine whether the node serves the command.
+ * Zero-initialize it, then set the fields that apply.
  */
 typedef struct quorate_cluster_asked {
     /**
-     * Whose the slot is: a quorate_cluster_owner.
+     * The owner of the slot, as a quorate_cluster_owner.
      */
     uint32_t owner;
     /**
-     * Where the primary, or the other, is. Else it is not looked at.
+     * The owner's address, for QUORATE_CLUSTER_OWNER_MY_PRIMARY and QUORATE_CLUSTER_OWNER_OTHER. Otherwise ignored.
      */
     struct quorate_cluster_address owner_address;
     /**
-     * Where the slot is going, if the node gives it away; else its host is NULL.
+     * The migration's target, if the node is migrating the slot. Also set on a replica that knows of its primary's
+     * migration, as replicas do since Valkey 8. Otherwise its `host` is NULL.
      */
     struct quorate_cluster_address migrating_to;
     /**
-     * How many keys the command has, or all commands of a transaction.
+     * The number of keys in the command, or in all commands of a transaction.
      */
     uint32_t keys;
     /**
-     * How many of them differ from each other; 0 for all.
+     * The number of distinct keys. 0 means the same as `keys`.
      */
     uint32_t distinct_keys;
     /**
-     * How many of them the node does not hold.
+     * The number of keys that the node does not hold. Ignored for sharded pub/sub, because channels are not stored.
      */
     uint32_t missing_keys;
     /**
-     * Whether the node is taking the slot over.
+     * Whether the node is importing the slot.
      */
     bool importing;
     /**
-     * Whether the keys belong to several slots.
+     * Whether the keys hash to more than one slot.
      */
     bool several_slots;
     /**
@@ -1766,49 +1818,49 @@ typedef struct quorate_cluster_asked {
      */
     bool write;
     /**
-     * Whether it is about sharded pub/sub.
+     * Whether the command is a sharded pub/sub command.
      */
     bool pubsub_shard;
     /**
-     * Whether it is MIGRATE.
+     * Whether the command is `MIGRATE`, which is allowed on an open slot.
      */
     bool migrate;
     /**
-     * Whether ASKING came right before it.
+     * Whether `ASKING` directly preceded the command, or the command implies it.
      */
     bool asking;
     /**
-     * Whether the connection said READONLY.
+     * Whether the connection has sent `READONLY`.
      */
     bool readonly;
     /**
-     * Whether the node takes the cluster to be down.
+     * Whether the node considers the cluster down.
      */
     bool cluster_down;
     /**
-     * cluster-allow-reads-when-down: a server's default is no.
+     * The setting `cluster-allow-reads-when-down`. The server's default is no.
      */
     bool allow_reads_when_down;
     /**
-     * cluster-allow-pubsubshard-when-down: a server's default is yes.
+     * The setting `cluster-allow-pubsubshard-when-down`. The server's default is yes.
      */
     bool allow_pubsub_when_down;
 } quorate_cluster_asked;
 
 /**
- * The keys of one slot, as quorate_cluster_group_by_slot finds them.
+ * The keys of one hash slot, as quorate_cluster_group_by_slot returns them.
  */
 typedef struct quorate_cluster_group {
     /**
-     * Where the group starts in `order`.
+     * The index in `order` at which the group starts.
      */
     size_t first;
     /**
-     * How many keys it has: 1 or more.
+     * The number of keys in the group, at least 1.
      */
     size_t count;
     /**
-     * The slot.
+     * The hash slot, from 0 to 16383.
      */
     uint16_t slot;
 } quorate_cluster_group;
@@ -1817,14 +1869,17 @@ typedef struct quorate_cluster_group {
 extern "C" {
 #endif
 
-/* ---- What is known of each command: which of its arguments are keys, and how a cluster takes it. ---- */
+/* ---- Command metadata: key positions and routing policies. ---- */
 
 /**
- * The keys of a command of `count` arguments at `args`, in the order in which the server finds them: what its COMMAND
- * GETKEYSANDFLAGS says, without asking it. Channels of sharded pub/sub are among them. `keys` has room for `cap` of them;
- * `key_count` becomes how many there are, also with QUORATE_ERR_BUFFER_TOO_SMALL, which writes nothing else.
+ * Finds the positions and access flags of a command's keys, like `COMMAND GETKEYSANDFLAGS` but without a server.
+ * `args` has `count` arguments, starting with the command's name. Sharded pub/sub channels count as keys.
  *
- * QUORATE_ERR_UNKNOWN_COMMAND, QUORATE_ERR_WRONG_ARITY, QUORATE_ERR_INVALID_ARGUMENTS.
+ * Writes up to `cap` keys to `keys`, in the order in which the server finds them, and their number to `key_count`. If
+ * there are more, it writes only `key_count` and returns QUORATE_ERR_BUFFER_TOO_SMALL.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_COMMAND, QUORATE_ERR_WRONG_ARITY or QUORATE_ERR_INVALID_ARGUMENTS for an unknown or
+ * invalid command.
  */
 enum quorate_status quorate_cluster_keys_of(const struct quorate_bytes *args,
                                             size_t count,
@@ -1833,86 +1888,98 @@ enum quorate_status quorate_cluster_keys_of(const struct quorate_bytes *args,
                                             size_t *key_count);
 
 /**
- * What is known of the command that begins with these `count` arguments, in any case; if it has subcommands, of the one that is
- * named. QUORATE_ERR_UNKNOWN_COMMAND if neither Redis 8.2 nor Valkey 9.1 has one of that name.
+ * Looks up a command in the built-in table, ignoring case, and writes its metadata to `command`. `args` has `count`
+ * arguments, starting with the command's name. For a command with subcommands, the second argument selects one.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_COMMAND if neither Redis 8.8 nor Valkey 9.1 has that command or subcommand.
  */
 enum quorate_status quorate_cluster_command_info(const struct quorate_bytes *args,
                                                  size_t count,
                                                  struct quorate_cluster_command *command);
 
-/* ---- Which node serves which slot. ---- */
+/* ---- Slot maps. ---- */
 
 /**
- * Makes a map of no nodes, which quorate_cluster_map_apply_moved can fill. Free it with quorate_cluster_map_free.
+ * Creates a map with no nodes, in which all slots are unassigned. quorate_cluster_map_apply_moved can fill it. Free
+ * it with quorate_cluster_map_free.
  */
 struct quorate_cluster_map *quorate_cluster_map_new(void);
 
 /**
- * The node that serves the slot of a key. NULL if nobody is known to, or on misuse.
+ * Returns the primary that serves the hash slot of a key, the `len` bytes at `key`. The result is a view of `map`.
+ * Returns NULL if no primary is known for the slot, or if an argument is invalid.
  */
 const struct quorate_cluster_map_node *quorate_cluster_map_node_for_key(const struct quorate_cluster_map *map,
                                                                         const uint8_t *key,
                                                                         size_t len);
 
 /**
- * The node that serves a slot. NULL if nobody is known to, or on misuse.
+ * Returns the primary that serves `slot`, as a view of `map`. Returns NULL if no primary is known for the slot, or if
+ * an argument is invalid.
  */
 const struct quorate_cluster_map_node *quorate_cluster_map_node_for_slot(const struct quorate_cluster_map *map,
                                                                          uint32_t slot);
 
 /**
- * The shard that serves a slot. NULL if there is none, or on misuse.
+ * Returns the shard that serves `slot`, as a view of `map`. Returns NULL if the slot is unassigned, or if an argument
+ * is invalid.
  */
 const struct quorate_cluster_shard *quorate_cluster_map_shard_for_slot(const struct quorate_cluster_map *map,
                                                                        uint32_t slot);
 
 /**
- * The nodes, in the order in which they were told: `count` of them.
+ * Lists all nodes, in the order of the reply. Writes the array, a view of `map`, to `nodes` and its length to `count`.
  */
 enum quorate_status quorate_cluster_map_nodes(const struct quorate_cluster_map *map,
                                               const struct quorate_cluster_map_node **nodes,
                                               size_t *count);
 
 /**
- * The shards, those without slots too: `count` of them.
+ * Lists all shards, including those without slots. Writes the array, a view of `map`, to `shards` and its length to
+ * `count`.
  */
 enum quorate_status quorate_cluster_map_shards(const struct quorate_cluster_map *map,
                                                const struct quorate_cluster_shard **shards,
                                                size_t *count);
 
 /**
- * The slots that have a shard, in order, in as few ranges as there are: `count` of them.
+ * Lists the assigned slots in ascending order, in as few ranges as possible. Writes the array, a view of `map`, to
+ * `ranges` and its length to `count`.
  */
 enum quorate_status quorate_cluster_map_ranges(const struct quorate_cluster_map *map,
                                                const struct quorate_cluster_range **ranges,
                                                size_t *count);
 
 /**
- * The slots on their way, as the node that was asked told of itself: `count` of them. Only CLUSTER NODES tells them.
+ * Lists the slots that the queried node is migrating or importing. Only `CLUSTER NODES` reports them. Writes the
+ * array, a view of `map`, to `slots` and its length to `count`.
  */
 enum quorate_status quorate_cluster_map_open_slots(const struct quorate_cluster_map *map,
                                                    const struct quorate_cluster_open_slot **slots,
                                                    size_t *count);
 
 /**
- * Which slots are served, and which are not.
+ * Writes a summary of the assigned, unassigned and unserved slots to `coverage`. Its `missing` is a view of `map`.
  */
 enum quorate_status quorate_cluster_map_coverage(const struct quorate_cluster_map *map,
                                                  struct quorate_cluster_coverage *coverage);
 
 /**
- * The shard of each of the QUORATE_CLUSTER_SLOTS slots, as a place in quorate_cluster_map_shards; 65,535 for nobody's. NULL on
- * misuse.
+ * Returns the shard index of each of the QUORATE_CLUSTER_SLOTS slots, as a view of `map`. Each is an index into the
+ * array of quorate_cluster_map_shards, or 65,535 for an unassigned slot. Returns NULL if the handle is NULL or
+ * invalid.
  */
 const uint16_t *quorate_cluster_map_table(const struct quorate_cluster_map *map);
 
-/* ---- A node of a cluster, and the messages that nodes send each other. ---- */
+/* ---- The cluster node and its bus messages. ---- */
 
 /**
- * Makes a node that knows nobody: a master without slots. Free it with quorate_cluster_node_free.
+ * Creates a node that knows no other nodes: a master without slots. `now` is Unix time in milliseconds. Writes the
+ * handle to `node`; free it with quorate_cluster_node_free.
  *
- * QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range; the reason is written to the `cap` bytes at `error`, ended by
- * NUL, unless that is NULL. QUORATE_ERR_INVALID_ARGUMENT for text that is not UTF-8, or a number that is none of its enum.
+ * Returns QUORATE_ERR_INVALID_CONFIG if a setting is out of range. Unless `error` is NULL, the reason is then
+ * written to its `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for a string that is not UTF-8,
+ * or an unknown enum value.
  */
 enum quorate_status quorate_cluster_node_new(const struct quorate_cluster_node_config *config,
                                              uint64_t now,
@@ -1921,8 +1988,12 @@ enum quorate_status quorate_cluster_node_new(const struct quorate_cluster_node_c
                                              size_t cap);
 
 /**
- * Makes a node of its file: the text of the last QUORATE_CLUSTER_NODE_PERSIST, ended by NUL. The name in it holds, whatever the settings
- * say. As quorate_cluster_node_new; QUORATE_ERR_INVALID_LINE.
+ * Restores a node from its `nodes.conf`, the text of the last `QUORATE_CLUSTER_NODE_PERSIST`. The node ID in the
+ * file overrides the one in `config`. `text` is NUL-terminated. `now` is Unix time in milliseconds. Writes the
+ * handle to `node`; free it with quorate_cluster_node_free.
+ *
+ * Returns QUORATE_ERR_INVALID_LINE if the file is invalid. Other errors and `error` are as in
+ * quorate_cluster_node_new.
  */
 enum quorate_status quorate_cluster_node_restore(const struct quorate_cluster_node_config *config,
                                                  const char *text,
@@ -1932,18 +2003,23 @@ enum quorate_status quorate_cluster_node_restore(const struct quorate_cluster_no
                                                  size_t cap);
 
 /**
- * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing, or when a write must be answered first.
+ * Writes the next output to `output`. Its views are valid until the next poll, or until the node is freed.
+ *
+ * Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none or a write still awaits
+ * quorate_cluster_node_persisted.
  */
 enum quorate_status quorate_cluster_node_poll(struct quorate_cluster_node *node,
                                               struct quorate_cluster_node_output *output);
 
 /**
- * The clock reads `now`. To be called every 100 milliseconds.
+ * Runs the periodic work at time `now` (`clusterCron`). Call this every 100 ms. The cost is linear in the number of
+ * known nodes. `now` is Unix time in milliseconds.
  */
 enum quorate_status quorate_cluster_node_tick(struct quorate_cluster_node *node, uint64_t now);
 
 /**
- * Somebody connected to the bus, from the IP address `peer_ip`, to `own_ip` of this machine. `link` becomes what the connection is called.
+ * Registers an inbound bus connection from the IP address `peer_ip` to the local address `own_ip`, and writes its ID
+ * to `link`. `now` is Unix time in milliseconds.
  */
 enum quorate_status quorate_cluster_node_accept(struct quorate_cluster_node *node,
                                                 const char *peer_ip,
@@ -1952,28 +2028,38 @@ enum quorate_status quorate_cluster_node_accept(struct quorate_cluster_node *nod
                                                 uint64_t *link);
 
 /**
- * cluster-announce-human-nodename: what other nodes call this one in their logs and files. QUORATE_ERR_INVALID_CONFIG for what a node's
- * file cannot hold.
+ * Sets `cluster-announce-human-nodename`: the name that other nodes use for this one in their logs and files. An
+ * empty name clears it. `now` is Unix time in milliseconds.
+ *
+ * Returns QUORATE_ERR_INVALID_CONFIG if the name exceeds 255 bytes, or has characters other than letters, digits and
+ * `-._:/`.
  */
 enum quorate_status quorate_cluster_node_set_human_name(struct quorate_cluster_node *node,
                                                         const char *name,
                                                         uint64_t now);
 
 /**
- * A connection that was asked for stands. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
+ * Call this when a connection requested by `QUORATE_CLUSTER_NODE_CONNECT` is established. `now` is Unix time in
+ * milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the link was closed in the meantime.
  */
 enum quorate_status quorate_cluster_node_connected(struct quorate_cluster_node *node, uint64_t link, uint64_t now);
 
 /**
- * A connection is gone, or did not come about. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
+ * Call this when a connection closes, or could not be established. `now` is Unix time in milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the link was closed in the meantime.
  */
 enum quorate_status quorate_cluster_node_disconnected(struct quorate_cluster_node *node, uint64_t link, uint64_t now);
 
 /**
- * `len` bytes came over a connection. Any split of them is taken alike.
+ * Processes bytes received on a link. They may be split at any point. `data` has `len` bytes. `now` is Unix time in
+ * milliseconds.
  *
- * QUORATE_ERR_UNKNOWN_LINK; the errors of bytes that are no messages, from QUORATE_ERR_BAD_SIGNATURE to QUORATE_ERR_BAD_EXTENSION. Those
- * around them were taken, unless the node closes the link.
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the link is not open. For a message that cannot be decoded, returns one of the
+ * errors from QUORATE_ERR_BAD_SIGNATURE to QUORATE_ERR_BAD_EXTENSION. The other messages are still processed, unless
+ * the node closes the link.
  */
 enum quorate_status quorate_cluster_node_received(struct quorate_cluster_node *node,
                                                   uint64_t link,
@@ -1982,8 +2068,11 @@ enum quorate_status quorate_cluster_node_received(struct quorate_cluster_node *n
                                                   uint64_t now);
 
 /**
- * A client sent a command of the family CLUSTER: `count` arguments at `args`, the first of which is CLUSTER. `answer` may be given once
- * the outputs are carried out; it is valid until the next command. Everything of Redis 7.0 is there but what is about keys themselves.
+ * Executes a `CLUSTER` command, and writes the reply to `answer`. `args` has `count` arguments, starting with
+ * "CLUSTER". `now` is Unix time in milliseconds. All subcommands of Redis 7.0 are supported, except `GETKEYSINSLOT`,
+ * which needs the keys.
+ *
+ * Send the reply only after carrying out the outputs. It is valid until the next command, or until the node is freed.
  */
 enum quorate_status quorate_cluster_node_command(struct quorate_cluster_node *node,
                                                  const struct quorate_bytes *args,
@@ -1992,8 +2081,9 @@ enum quorate_status quorate_cluster_node_command(struct quorate_cluster_node *no
                                                  struct quorate_resp_reply *answer);
 
 /**
- * How far the replication of this node is, in bytes of its history, and how its connection to the master does: whether it stands
- * (`connected` is not 0), and since when it does not, or when the master was last heard of.
+ * Sets this node's replication offset, in bytes, and the state of its replication link to the master. If `connected`
+ * is non-zero, `at` is the time when data last arrived from the master. Otherwise it is the time when the link went
+ * down. `at` and `now` are Unix time in milliseconds.
  */
 enum quorate_status quorate_cluster_node_set_replication(struct quorate_cluster_node *node,
                                                          uint64_t offset,
@@ -2002,12 +2092,13 @@ enum quorate_status quorate_cluster_node_set_replication(struct quorate_cluster_
                                                          uint64_t now);
 
 /**
- * How many keys there are in a slot. Slots from 16,384 on have none.
+ * Sets the number of keys in a slot. A slot above 16383 is ignored.
  */
 enum quorate_status quorate_cluster_node_set_keys(struct quorate_cluster_node *node, uint16_t slot, uint64_t keys);
 
 /**
- * Sends a message of PUBLISH to all nodes, or, if `sharded` is not 0, one of SPUBLISH to those of the same shard.
+ * Forwards a `PUBLISH` message to all nodes, or, if `sharded` is non-zero, an `SPUBLISH` message to the nodes of this
+ * shard. `now` is Unix time in milliseconds.
  */
 enum quorate_status quorate_cluster_node_publish(struct quorate_cluster_node *node,
                                                  struct quorate_bytes channel,
@@ -2016,27 +2107,31 @@ enum quorate_status quorate_cluster_node_publish(struct quorate_cluster_node *no
                                                  uint64_t now);
 
 /**
- * The file of that ticket is on the disk. QUORATE_ERR_UNKNOWN_TICKET if it was not given out.
+ * Call this when the file of the `QUORATE_CLUSTER_NODE_PERSIST` with this ticket is on disk.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_TICKET if the ticket was never issued.
  */
 enum quorate_status quorate_cluster_node_persisted(struct quorate_cluster_node *node, uint64_t ticket);
 
 /**
- * How the node stands. Its texts are valid until the same is asked again, or until the node is freed.
+ * Writes the node's role, epochs and cluster state to `status`. The result is valid until this function is called
+ * again on the handle, or the handle is freed.
  */
 enum quorate_status quorate_cluster_node_status(struct quorate_cluster_node *node,
                                                 struct quorate_cluster_status *status);
 
 /**
- * How the node sees the cluster, as clients would be told. Free it with quorate_cluster_map_free. NULL on misuse.
+ * Returns the slot map that a client would get from this node. Free it with quorate_cluster_map_free. Returns NULL
+ * if the handle is NULL or invalid.
  */
 struct quorate_cluster_map *quorate_cluster_node_map(const struct quorate_cluster_node *node);
 
 /**
- * Reads one whole message of the cluster bus, `len` bytes, and appends what it says to `buffer`, as a JSON object in one line: its
- * "header" and its "body". For who watches a cluster.
+ * Decodes one complete cluster bus message, the `len` bytes at `data`, for tools that observe a cluster. Appends it to
+ * `buffer` as a JSON object on one line, with the fields "header" and "body".
  *
- * The errors from QUORATE_ERR_BAD_SIGNATURE to QUORATE_ERR_BAD_EXTENSION; the reason is written to the `cap` bytes at `error`, ended by
- * NUL, unless that is NULL.
+ * For an invalid message, returns one of the errors from QUORATE_ERR_BAD_SIGNATURE to QUORATE_ERR_BAD_EXTENSION.
+ * Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
  */
 enum quorate_status quorate_cluster_decode_message(const uint8_t *data,
                                                    size_t len,
@@ -2044,22 +2139,23 @@ enum quorate_status quorate_cluster_decode_message(const uint8_t *data,
                                                    char *error,
                                                    size_t cap);
 
-/* ---- What a node of a cluster is made with. ---- */
+/* ---- Cluster node settings. ---- */
 
 /**
- * Fills in the defaults, for a node of that name, port for clients and randomness. The text is not copied before
- * quorate_cluster_node_new.
+ * Fills `config` with the defaults, the node ID `id`, the client port and the random seed. For a port above 55,535,
+ * also set `bus_port`. `id` is not copied, so it must stay valid until the node has been created.
  */
 enum quorate_status quorate_cluster_node_config_init(struct quorate_cluster_node_config *config,
                                                      const char *id,
                                                      uint16_t port,
                                                      uint64_t seed);
 
-/* ---- Which nodes a command goes to, and what becomes of their replies. ---- */
+/* ---- Routing a command to nodes, and merging their replies. ---- */
 
 /**
- * Makes one that goes by that quorate_cluster_read_policy. `zone` is the name of a zone where the policy has one, and may else be
- * NULL; `seed` decides what is random. Free it with quorate_cluster_read_router_free.
+ * Creates a read router with the given policy. `seed` determines its random choices. `policy` is a
+ * quorate_cluster_read_policy. `zone` names the availability zone for the zone policies, and may otherwise be NULL.
+ * Writes the handle to `reads`; free it with quorate_cluster_read_router_free.
  */
 enum quorate_status quorate_cluster_read_router_new(uint32_t policy,
                                                     const char *zone,
@@ -2067,28 +2163,36 @@ enum quorate_status quorate_cluster_read_router_new(uint32_t policy,
                                                     struct quorate_cluster_read_router **reads);
 
 /**
- * Takes in how long the node of that id took to answer, for QUORATE_CLUSTER_READ_LOWEST_LATENCY.
+ * Records a latency sample in microseconds for the node with this ID (or address, if it has no ID). The latency is a
+ * moving average in which the latest sample has weight 1/8, as in TCP. Only QUORATE_CLUSTER_READ_LOWEST_LATENCY uses
+ * it.
  */
 enum quorate_status quorate_cluster_read_router_measured(struct quorate_cluster_read_router *reads,
                                                          const char *id,
                                                          uint64_t microseconds);
 
 /**
- * The node that the next read of a slot goes to, a view of `map`. NULL if nobody who serves it can be reached, or on misuse.
+ * Chooses the node for the next read of `slot`, and returns it as a view of `map`. Returns NULL if the slot is
+ * unassigned, no node of its shard has a known address, or an argument is invalid.
  */
 const struct quorate_cluster_map_node *quorate_cluster_read_router_choose(struct quorate_cluster_read_router *reads,
                                                                           const struct quorate_cluster_map *map,
                                                                           uint32_t slot);
 
 /**
- * Plans where a command of `count` arguments at `args` goes. Reads go where `reads` says, to primaries if it is NULL. Free the plan
- * with quorate_cluster_plan_free.
+ * Plans the routing of a command from its keys' slots, its command tips and `map`. `reads` chooses the node for a
+ * read-only command.
  *
- * A command whose tips allow it is split by slot, even where one node serves several of them, because the server takes keys of one
- * slot only. What is split is not atomic any more.
+ * If its tips allow it, a command is split by slot, even when one node serves several of the slots, because a server
+ * only accepts keys of one slot per command. A split command is no longer atomic. `MSETNX` and `MSETEX` are never
+ * split, despite their tips, because their purpose is to set all keys or none.
  *
- * QUORATE_ERR_CROSS_SLOT if it cannot be split, QUORATE_ERR_SLOT_UNSERVED, QUORATE_ERR_NO_NODES, and as quorate_cluster_keys_of; the
- * reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+ * `args` has `count` arguments, starting with the command's name. If `reads` is NULL, reads go to primaries. Writes
+ * the handle to `plan`; free it with quorate_cluster_plan_free.
+ *
+ * Returns QUORATE_ERR_CROSS_SLOT if the command spans slots but cannot be split, QUORATE_ERR_SLOT_UNSERVED or
+ * QUORATE_ERR_NO_NODES if it has no node to go to, or an error of quorate_cluster_keys_of. Unless `error` is NULL,
+ * the reason is then written to its `cap` bytes, NUL-terminated.
  */
 enum quorate_status quorate_cluster_plan_new(const struct quorate_bytes *args,
                                              size_t count,
@@ -2099,18 +2203,21 @@ enum quorate_status quorate_cluster_plan_new(const struct quorate_bytes *args,
                                              size_t cap);
 
 /**
- * Who gets what: `count` parts. Those for one node stand together, and so do their bytes: they can leave in one write.
+ * Lists the parts of a plan. Writes the array, a view of `plan`, to `parts` and its length to `count`. Parts for the
+ * same node are adjacent, and so are their bytes, so they can be sent in one write.
  */
 enum quorate_status quorate_cluster_plan_parts(const struct quorate_cluster_plan *plan,
                                                const struct quorate_cluster_part **parts,
                                                size_t *count);
 
 /**
- * Makes one reply of those of the plan's parts, `count` of them in their order, each as the bytes of its wire form; `data` is NULL
- * of a node that did not answer. The command's tips say how. The reply is valid until the next merge of that plan.
+ * Merges the replies to a plan's parts by the command's response policy, and writes the result to `reply`. `replies`
+ * has `count` RESP-encoded replies in the order of the parts, with `data` NULL for a node that did not reply. The
+ * result is valid until the next merge with this plan, or until the plan is freed.
  *
- * QUORATE_ERR_PARTS_FAILED if some parts failed (what the others did is done), QUORATE_ERR_WRONG_REPLY_COUNT,
- * QUORATE_ERR_UNEXPECTED_REPLY; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+ * Returns QUORATE_ERR_PARTS_FAILED if some parts failed; the others took effect. Returns QUORATE_ERR_WRONG_REPLY_COUNT
+ * if `count` is not the number of parts, or QUORATE_ERR_UNEXPECTED_REPLY for a reply that the policy cannot combine.
+ * Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
  */
 enum quorate_status quorate_cluster_plan_merge(struct quorate_cluster_plan *plan,
                                                const struct quorate_bytes *replies,
@@ -2119,43 +2226,58 @@ enum quorate_status quorate_cluster_plan_merge(struct quorate_cluster_plan *plan
                                                char *error,
                                                size_t cap);
 
-/* ---- What a cluster's administrator does, as steps: create a cluster, move slots, balance them, and fix it. ---- */
+/* ---- Administration plans: creating, resharding, rebalancing and repairing a cluster. ---- */
 
 /**
- * Gives the next step. QUORATE_END, and `step` is left alone, behind the last.
+ * Writes the next step of a plan to `step`. Its views are valid until the next call, or until the steps are freed.
+ *
+ * Returns QUORATE_END, and leaves `step` unchanged, after the last step.
  */
 enum quorate_status quorate_cluster_steps_next(struct quorate_cluster_steps *steps,
                                                struct quorate_cluster_step *step);
 
 /**
- * Fits the steps that are still to come to a cluster of so many databases: what CONFIG GET cluster-databases says, and 1 where that says
- * nothing. Call it before the first quorate_cluster_steps_next.
+ * Adapts the remaining steps to the cluster's number of databases. `databases` is the value of
+ * `CONFIG GET cluster-databases`, or 1 if there is no such setting. Call this before the first
+ * quorate_cluster_steps_next.
  *
- * Without it a plan moves database 0, and the old owner refuses to give up a slot that has keys in another. Unless the number is 1, the old owner
- * is told first, so the two nodes redirect clients to each other until the next step. For a repair, use quorate_cluster_fix_with_databases.
+ * Without it, a plan moves database 0, and the old owner refuses to give up a slot that has keys in another. Unless
+ * `databases` is 1, the old owner gets `SETSLOT NODE` first, so the two nodes redirect clients to each other until the
+ * next step. For a repair, use quorate_cluster_fix_with_databases.
  */
 enum quorate_status quorate_cluster_steps_with_databases(struct quorate_cluster_steps *steps,
                                                          uint32_t databases);
 
 /**
- * Adds two steps to each move of a slot, between its keys and the target's claim: a QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT of both nodes,
- * and a command that fails unless the source still owns the slot. Without them, a failover of the source during the plan can delete the
- * slot's keys. Call it on the steps of quorate_cluster_reshard, _rebalance or _move_slot, before the first quorate_cluster_steps_next.
+ * Adds two ownership checks to each slot move, between its keys and the target's claim. They are a
+ * QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT of both nodes, and a command that fails unless the source still owns the slot.
+ * Without them, a failover of the source during the plan can delete the slot's keys.
+ *
+ * Call this on the steps of quorate_cluster_reshard, quorate_cluster_rebalance or quorate_cluster_move_slot, before
+ * the first quorate_cluster_steps_next.
  */
 enum quorate_status quorate_cluster_steps_with_owner_checks(struct quorate_cluster_steps *steps);
 
 /**
- * In how many databases the latest step moves keys; 0 if it is no QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES, and on misuse.
+ * Returns the number of databases in which the latest step moves keys. Returns 0 if that step is not a
+ * QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES, or if the handle is NULL or invalid.
  */
 uint32_t quorate_cluster_steps_databases(const struct quorate_cluster_steps *steps);
 
 /**
- * Plans a cluster of `count` new nodes, with so many replicas for each primary: hosts take turns in being given primaries, and
- * replicas go to other hosts than their primary's, as far as there are some. `ids` are the nodes' names, as CLUSTER MYID says them;
- * `seed` decides what is random. Free the steps with quorate_cluster_steps_free.
+ * Plans a cluster with `replicas` replicas per primary, as `redis-cli --cluster create` does. Primaries are picked
+ * from the hosts in turn and get consecutive slot ranges. Where possible, the nodes of a shard are on different
+ * hosts.
  *
- * QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE, QUORATE_ERR_INVALID_NODES; the reason is written to the `cap` bytes at `error`,
- * ended by NUL, unless that is NULL. If the first node has a host name or sets cluster-port, use quorate_cluster_create_meeting_at.
+ * If the first assignment does not achieve that, replicas are swapped at random, at most 500 times per node and
+ * never for the worse. `seed` determines the swaps; `redis-cli` seeds with the time.
+ *
+ * `nodes` has the addresses of `count` new nodes, and `ids` their node IDs from `CLUSTER MYID`. Writes the plan to
+ * `steps`; free it with quorate_cluster_steps_free. If the first node has a host name or sets `cluster-port`, use
+ * quorate_cluster_create_meeting_at.
+ *
+ * Returns QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE or QUORATE_ERR_INVALID_NODES if the nodes cannot
+ * form a cluster. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
  */
 enum quorate_status quorate_cluster_create(const struct quorate_cluster_address *nodes,
                                            const char *const *ids,
@@ -2167,8 +2289,9 @@ enum quorate_status quorate_cluster_create(const struct quorate_cluster_address 
                                            size_t cap);
 
 /**
- * As quorate_cluster_create. All nodes meet the first at `ip` and `bus_port`. `ip` is ended by NUL, and may be NULL if the first node's
- * host is an IP address. `bus_port` may be 0 if the first node does not set cluster-port.
+ * Plans a cluster like quorate_cluster_create, with an explicit address for `CLUSTER MEET`. All nodes meet the first
+ * one at `ip` and `bus_port`. `ip` is NUL-terminated, and may be NULL if the first node's host is an IP address.
+ * `bus_port` may be 0 if the first node does not set `cluster-port`.
  */
 enum quorate_status quorate_cluster_create_meeting_at(const struct quorate_cluster_address *nodes,
                                                       const char *const *ids,
@@ -2182,13 +2305,14 @@ enum quorate_status quorate_cluster_create_meeting_at(const struct quorate_clust
                                                       size_t cap);
 
 /**
- * Plans how `slots` slots move to the primary of that id, while clients go on: each source gives in proportion to what it has, its
- * lowest slots first. The sources are the primaries of `count` ids at `from`; all others if `count` is 0. Free the steps with
+ * Plans a live move of `slots` slots to the primary with the node ID `to`, as `redis-cli --cluster reshard` does.
+ * `from` has the IDs of `count` source primaries; if `count` is 0, all other primaries are sources. Each contributes
+ * in proportion to its slot count, lowest slots first. Writes the plan to `steps`; free it with
  * quorate_cluster_steps_free.
  *
- * QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF, QUORATE_ERR_NO_SLOTS. A cluster that needs a repair first gives
- * QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED. The reason is written to the `cap` bytes at
- * `error`, ended by NUL, unless that is NULL.
+ * Returns QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF or QUORATE_ERR_NO_SLOTS for invalid arguments. Returns
+ * QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED if the cluster needs a repair
+ * first. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
  */
 enum quorate_status quorate_cluster_reshard(const struct quorate_cluster_map *map,
                                             uint16_t slots,
@@ -2200,9 +2324,11 @@ enum quorate_status quorate_cluster_reshard(const struct quorate_cluster_map *ma
                                             size_t cap);
 
 /**
- * Plans how one slot moves to the primary of that id, while clients go on. Free the steps with quorate_cluster_steps_free.
+ * Plans a live move of `slot` to the primary with the node ID `to`. Writes the plan to `steps`; free it with
+ * quorate_cluster_steps_free.
  *
- * QUORATE_ERR_SLOT_UNASSIGNED, and as quorate_cluster_reshard.
+ * Returns QUORATE_ERR_SLOT_UNASSIGNED if the slot has no owner. Other errors and `error` are as in
+ * quorate_cluster_reshard.
  */
 enum quorate_status quorate_cluster_move_slot(const struct quorate_cluster_map *map,
                                               uint16_t slot,
@@ -2212,10 +2338,13 @@ enum quorate_status quorate_cluster_move_slot(const struct quorate_cluster_map *
                                               size_t cap);
 
 /**
- * Plans which slots move so that each primary has its share. Nothing moves if everybody is within `threshold` percent: redis-cli takes
- * 2. `use_empty` is 0 if primaries without slots get none. Free the steps with quorate_cluster_steps_free.
+ * Plans the slot moves that give each primary its weighted share, as `redis-cli --cluster rebalance` does. `weights`
+ * has `count` elements. Primaries without slots take part only if `use_empty` is non-zero. No slot moves unless some
+ * primary deviates from its share by more than `threshold` percent; redis-cli's default is 2, and with 0 nothing
+ * moves. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
  *
- * QUORATE_ERR_INVALID_WEIGHT, and as quorate_cluster_reshard.
+ * Returns QUORATE_ERR_INVALID_WEIGHT if a weight is negative or not finite, or all weights are 0. Other errors and
+ * `error` are as in quorate_cluster_reshard.
  */
 enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *map,
                                               const struct quorate_cluster_weight *weights,
@@ -2227,12 +2356,15 @@ enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *
                                               size_t cap);
 
 /**
- * Plans how the slots from `first` to `last` move to the primary of that id as a whole, with all their keys in all databases: no client meets a
- * slot that is half here and half there. `servers` says whose commands do it: QUORATE_CLUSTER_VALKEY since version 9, QUORATE_CLUSTER_REDIS since
- * 8.4. The last steps send the new owner an EXISTS, which it answers with MOVED if the slots did not arrive. Free the steps with
- * quorate_cluster_steps_free.
+ * Plans an atomic migration of the slots from `first` to `last`, inclusive, to the primary with the node ID `to`.
+ * Their keys move in all databases, and clients never see a partly moved slot. `servers` selects the commands:
+ * QUORATE_CLUSTER_VALKEY for Valkey 9 or later, or QUORATE_CLUSTER_REDIS for Redis 8.4 or later. Writes the plan to
+ * `steps`; free it with quorate_cluster_steps_free.
  *
- * QUORATE_ERR_NO_SLOTS if they are all there, and as quorate_cluster_reshard.
+ * The last steps send the new owner an `EXISTS`, which it answers with `MOVED` if the slots did not arrive.
+ *
+ * Returns QUORATE_ERR_NO_SLOTS if the target already owns all the slots. Other errors and `error` are as in
+ * quorate_cluster_reshard.
  */
 enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *map,
                                             uint16_t first,
@@ -2244,27 +2376,32 @@ enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *ma
                                             size_t cap);
 
 /**
- * Reads the answer in a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, as it came over the wire: `over` becomes whether the node's latest migration has
- * succeeded and none is in progress. Redis retries a failed import without limit, so that is not an end. QUORATE_ERR_MIGRATION_FAILED if the
- * latest migration failed or was cancelled, or if the node lists none, as after a restart.
+ * Parses the RESP-encoded reply to a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, the `len` bytes at `reply`. Sets `over` to
+ * whether the node's latest migration has succeeded and none is in progress. Redis retries a failed import without
+ * limit, which counts as in progress, so give every wait a time limit.
+ *
+ * Returns QUORATE_ERR_MIGRATION_FAILED if the latest migration failed or was cancelled, or if the node lists none, as
+ * after a restart.
  */
-enum quorate_status quorate_cluster_migration_over(const uint8_t *reply,
-                                                   size_t len,
-                                                   bool *over);
+enum quorate_status quorate_cluster_migration_over(const uint8_t *reply, size_t len, bool *over);
 
 /**
- * Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
- * from what each of `count` primaries says of itself. No step loses a key. Free the steps with quorate_cluster_steps_free.
+ * Plans a repair from each primary's report of its own slots. The plan closes open slots, assigns unowned slots, and
+ * gives each doubly owned slot to one node. No step loses a key: the chosen owner receives the keys of all other
+ * nodes.
  *
- * QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan could lose its keys.
- * QUORATE_ERR_NODE_TWICE.
+ * `nodes` has the reports of `count` primaries. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
+ *
+ * Returns QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan
+ * could lose its keys. Returns QUORATE_ERR_NODE_TWICE if two nodes have the same address or ID.
  */
 enum quorate_status quorate_cluster_fix(const struct quorate_cluster_node_slots *nodes,
                                         size_t count,
                                         struct quorate_cluster_steps **steps);
 
 /**
- * As quorate_cluster_fix, for a cluster with that many databases; see quorate_cluster_steps_with_databases.
+ * Plans a repair like quorate_cluster_fix, for a cluster with `databases` databases (0 if unknown). See
+ * quorate_cluster_steps_with_databases.
  */
 enum quorate_status quorate_cluster_fix_with_databases(const struct quorate_cluster_node_slots *nodes,
                                                        size_t count,
@@ -2272,8 +2409,11 @@ enum quorate_status quorate_cluster_fix_with_databases(const struct quorate_clus
                                                        struct quorate_cluster_steps **steps);
 
 /**
- * As quorate_cluster_fix_with_databases. With `force`, the keys of missing primaries are given up. The reason for a refusal is written to
- * the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+ * Plans a repair like quorate_cluster_fix_with_databases, with an option to force it. If `force` is non-zero, the plan
+ * gives up the keys of missing primaries.
+ *
+ * Returns the errors of quorate_cluster_fix. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+ * NUL-terminated.
  */
 enum quorate_status quorate_cluster_try_fix(const struct quorate_cluster_node_slots *nodes,
                                             size_t count,
@@ -2283,42 +2423,46 @@ enum quorate_status quorate_cluster_try_fix(const struct quorate_cluster_node_sl
                                             char *error,
                                             size_t cap);
 
-/* ---- Sharded pub/sub across a cluster that changes. ---- */
+/* ---- Sharded pub/sub subscriptions that follow their slots. ---- */
 
 /**
- * No subscriptions, and no map. Free them with quorate_cluster_subscriptions_free.
+ * Creates a tracker with no subscriptions and an empty slot map. Free it with quorate_cluster_subscriptions_free.
  */
 struct quorate_cluster_subscriptions *quorate_cluster_subscriptions_new(void);
 
 /**
- * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+ * Writes the next output to `output`. Its views are valid until the next poll, or until the subscriptions are freed.
+ *
+ * Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none.
  */
 enum quorate_status quorate_cluster_subscriptions_poll(struct quorate_cluster_subscriptions *subscriptions,
                                                        struct quorate_cluster_subscription_output *output);
 
 /**
- * Subscribes to `count` channels. Those that are subscribed to already stay so.
+ * Subscribes to the `count` channels at `channels`. Existing subscriptions are unaffected.
  */
 enum quorate_status quorate_cluster_subscriptions_subscribe(struct quorate_cluster_subscriptions *subscriptions,
                                                             const struct quorate_bytes *channels,
                                                             size_t count);
 
 /**
- * Ends the subscriptions to `count` channels.
+ * Unsubscribes from the `count` channels at `channels`.
  */
 enum quorate_status quorate_cluster_subscriptions_unsubscribe(struct quorate_cluster_subscriptions *subscriptions,
                                                               const struct quorate_bytes *channels,
                                                               size_t count);
 
 /**
- * Takes a new map, which is copied: what is subscribed to at the wrong node goes to the right one.
+ * Sets a new slot map, and moves each subscription to the node that now serves its slot. The map is copied.
  */
 enum quorate_status quorate_cluster_subscriptions_topology(struct quorate_cluster_subscriptions *subscriptions,
                                                            const struct quorate_cluster_map *map);
 
 /**
- * A push came from a node, or, in RESP2, an array: a value that `decoder` gave out. What is not about sharded channels is not looked
- * at. QUORATE_ERR_STALE for a value that is not of the decoder's latest poll.
+ * Call this with each push message from a node (an array in RESP2). Handles `ssubscribe`, `sunsubscribe` and
+ * `smessage`, and ignores the rest. `value` comes from `decoder`.
+ *
+ * Returns QUORATE_ERR_STALE if `value` is not from the decoder's latest poll.
  */
 enum quorate_status quorate_cluster_subscriptions_push(struct quorate_cluster_subscriptions *subscriptions,
                                                        struct quorate_cluster_address node,
@@ -2326,7 +2470,8 @@ enum quorate_status quorate_cluster_subscriptions_push(struct quorate_cluster_su
                                                        const struct quorate_resp_value *value);
 
 /**
- * A node refused SSUBSCRIBE for `count` channels (MOVED, CLUSTERDOWN): they are asked for again when there is a new map.
+ * Call this when a node rejects `SSUBSCRIBE` for these channels (`MOVED`, `CLUSTERDOWN`). They are retried with the
+ * next slot map. `channels` has `count` elements.
  */
 enum quorate_status quorate_cluster_subscriptions_refused(struct quorate_cluster_subscriptions *subscriptions,
                                                           struct quorate_cluster_address node,
@@ -2334,39 +2479,43 @@ enum quorate_status quorate_cluster_subscriptions_refused(struct quorate_cluster
                                                           size_t count);
 
 /**
- * The connection to a node was lost, and its subscriptions with it.
+ * Call this when the connection to a node is lost. Its subscriptions are restored with the next slot map.
  */
 enum quorate_status quorate_cluster_subscriptions_lost(struct quorate_cluster_subscriptions *subscriptions,
                                                        struct quorate_cluster_address node);
 
 /**
- * The channels that messages come from now: `count` of them. They are valid until the same is asked again, or until the subscriptions
- * are freed.
+ * Lists the channels whose subscriptions are currently confirmed. Writes the array to `channels` and its length to
+ * `count`. The result is valid until this function is called again on the handle, or the handle is freed.
  */
 enum quorate_status quorate_cluster_subscriptions_standing(struct quorate_cluster_subscriptions *subscriptions,
                                                            const struct quorate_bytes **channels,
                                                            size_t *count);
 
-/* ---- The errors by which a node sends a client elsewhere, and those by which it asks for patience. ---- */
+/* ---- Redirects, and other error replies that affect routing. ---- */
 
 /**
- * Reads the `len` bytes of an error, without the `-` and the line's end. QUORATE_NOTHING, and `redirect` is left alone, for any
- * other error, and for one whose slot or address cannot be used: a server that does not know the other's name says `?`.
+ * Parses an error reply that affects routing, and writes it to `redirect`. The `len` bytes at `error` are its text,
+ * without the leading `-` and the line ending. `asked` is the host of the node that replied, and replaces an empty
+ * host in the reply. If `asked` is NULL, such a host stays "".
  *
- * `asked` is the host of the node that gave it, which is meant where the error names none. If it is NULL, `host` is "" then.
+ * Returns QUORATE_NOTHING, and leaves `redirect` unchanged, for any other error. It does the same if the slot or
+ * address is unusable, such as the `?` that a server sends for an unknown host name.
  */
 enum quorate_status quorate_cluster_redirect_parse(const uint8_t *error,
                                                    size_t len,
                                                    const char *asked,
                                                    struct quorate_cluster_redirect *redirect);
 
-/* ---- The client of a cluster as a machine: commands in, sends and refreshes out, replies in, answers out. ---- */
+/* ---- The router: a cluster client without IO. ---- */
 
 /**
- * Makes a router that knows nothing but its seeds. Free it with quorate_cluster_router_free.
+ * Creates a router. It has no slot map yet, and will request one from the seed nodes. Writes the handle to `router`;
+ * free it with quorate_cluster_router_free.
  *
- * QUORATE_ERR_NO_SEEDS; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
- * QUORATE_ERR_INVALID_ARGUMENT for text that is not UTF-8, or a number that is none of its enum.
+ * Returns QUORATE_ERR_NO_SEEDS if `config` has no seeds. Unless `error` is NULL, the reason is then written to its
+ * `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for a string that is not UTF-8, or an unknown
+ * enum value.
  */
 enum quorate_status quorate_cluster_router_new(const struct quorate_cluster_router_config *config,
                                                struct quorate_cluster_router **router,
@@ -2374,20 +2523,23 @@ enum quorate_status quorate_cluster_router_new(const struct quorate_cluster_rout
                                                size_t cap);
 
 /**
- * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+ * Writes the next output to `output`. Its views are valid until the next poll, or until the router is freed.
+ *
+ * Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none.
  */
 enum quorate_status quorate_cluster_router_poll(struct quorate_cluster_router *router,
                                                 struct quorate_cluster_router_output *output);
 
 /**
- * Takes a command of `count` arguments at `args`. `request`, unless it is NULL, becomes the number that its
- * QUORATE_CLUSTER_ROUTER_DONE will have.
+ * Submits a command. `args` has `count` arguments, starting with the command's name. `now` is in milliseconds. Unless
+ * `request` is NULL, it receives the request ID that QUORATE_CLUSTER_ROUTER_DONE will carry.
  *
- * QUORATE_ERR_UNKNOWN_COMMAND, QUORATE_ERR_WRONG_ARITY, QUORATE_ERR_INVALID_ARGUMENTS, QUORATE_ERR_CROSS_SLOT: no map can make it
- * right. QUORATE_ERR_CHANGES_CONNECTION: it changes the connection that it goes over, as MULTI and SUBSCRIBE do, and others share that.
+ * `SCAN` covers the whole cluster, node by node. Start with cursor 0, continue with the cursor of each reply, and stop
+ * when it is 0. Keys whose slots move during the scan may be missed.
  *
- * SCAN goes through the whole cluster, node after node: begin with the cursor 0, go on with that of each reply, and end when that is 0. Keys
- * whose slots move meanwhile may be missed.
+ * Returns QUORATE_ERR_UNKNOWN_COMMAND, QUORATE_ERR_WRONG_ARITY, QUORATE_ERR_INVALID_ARGUMENTS or
+ * QUORATE_ERR_CROSS_SLOT if no slot map could make the command valid. Returns QUORATE_ERR_CHANGES_CONNECTION if it
+ * would change the state of a shared connection, as `MULTI` and `SUBSCRIBE` do.
  */
 enum quorate_status quorate_cluster_router_submit(struct quorate_cluster_router *router,
                                                   const struct quorate_bytes *args,
@@ -2396,8 +2548,12 @@ enum quorate_status quorate_cluster_router_submit(struct quorate_cluster_router 
                                                   uint64_t *request);
 
 /**
- * Takes a command that goes to whoever serves `slot`, whatever it is: one of a module, or of a later version than the table of
- * commands, which quorate_cluster_router_submit refuses. It is taken for one that writes. QUORATE_ERR_UNKNOWN_SLOT.
+ * Submits any command to the owner of `slot`. Use it for commands that quorate_cluster_router_submit rejects as
+ * unknown, such as those of modules or newer servers. The command is treated as a write. `args`, `now` and `request`
+ * are as in that function.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_SLOT if `slot` is above 16383, or QUORATE_ERR_CHANGES_CONNECTION if the command would
+ * change the state of a shared connection.
  */
 enum quorate_status quorate_cluster_router_submit_to_slot(struct quorate_cluster_router *router,
                                                           const struct quorate_bytes *args,
@@ -2407,8 +2563,10 @@ enum quorate_status quorate_cluster_router_submit_to_slot(struct quorate_cluster
                                                           uint64_t *request);
 
 /**
- * Takes the `count` commands of a transaction, without MULTI and EXEC, whose keys must be of one slot. The reply is that of EXEC: a
- * null if a key that was watched changed. If the slot moved, all of it is sent again. Errors as of quorate_cluster_router_submit.
+ * Submits a transaction of `count` commands, without `MULTI` and `EXEC`. Their keys must hash to one slot. The reply
+ * is that of `EXEC`. If the slot has moved, the whole transaction is resent.
+ *
+ * `now`, `request` and the errors are as in quorate_cluster_router_submit.
  */
 enum quorate_status quorate_cluster_router_submit_transaction(struct quorate_cluster_router *router,
                                                               const struct quorate_resp_command *commands,
@@ -2417,24 +2575,28 @@ enum quorate_status quorate_cluster_router_submit_transaction(struct quorate_clu
                                                               uint64_t *request);
 
 /**
- * Gives a request a deadline, in place of any that it had. What is not served by then ends with QUORATE_ERR_TIMED_OUT, and nothing of it was
- * done, unless `retry_writes` let it be tried again; a write that is under way then ends with QUORATE_ERR_UNKNOWN_OUTCOME.
- * QUORATE_ERR_UNKNOWN_REQUEST for one that is over.
+ * Sets or replaces a request's deadline `at`, as a time in milliseconds. A request that is not served by then fails
+ * with QUORATE_ERR_TIMED_OUT and had no effect, unless `retry_writes` allowed it to be resent. A write that is in
+ * flight at the deadline fails with QUORATE_ERR_UNKNOWN_OUTCOME.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_REQUEST if the request is unknown or already complete.
  */
 enum quorate_status quorate_cluster_router_deadline(struct quorate_cluster_router *router,
                                                     uint64_t request,
                                                     uint64_t at);
 
 /**
- * Nobody waits for a request any more. What was not sent yet never is, and there is no QUORATE_CLUSTER_ROUTER_DONE.
- * QUORATE_ERR_UNKNOWN_REQUEST for one that is over.
+ * Cancels a request. Its unsent parts are never sent, and no `QUORATE_CLUSTER_ROUTER_DONE` is emitted for it.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_REQUEST if the request is unknown or already complete.
  */
 enum quorate_status quorate_cluster_router_cancel(struct quorate_cluster_router *router, uint64_t request);
 
 /**
- * Takes a reply to the send `id`: a value that `decoder` gave out. Replies to one send come in order.
+ * Call this with each reply to the send `id`, in order. `value` comes from `decoder`. `now` is in milliseconds.
  *
- * QUORATE_ERR_UNKNOWN_SEND, QUORATE_ERR_STALE for a value that is not of the decoder's latest poll.
+ * Returns QUORATE_ERR_UNKNOWN_SEND if the send is not in flight, or QUORATE_ERR_STALE if `value` is not from the
+ * decoder's latest poll.
  */
 enum quorate_status quorate_cluster_router_reply(struct quorate_cluster_router *router,
                                                  uint64_t id,
@@ -2443,9 +2605,11 @@ enum quorate_status quorate_cluster_router_reply(struct quorate_cluster_router *
                                                  uint64_t now);
 
 /**
- * The same for a reply as the `len` bytes of its wire form.
+ * Processes one RESP-encoded reply to the send `id`, the `len` bytes at `data`. Pass a send's replies in order. `now`
+ * is in milliseconds.
  *
- * QUORATE_ERR_INVALID_ARGUMENT unless they are one whole reply, or why they cannot be read; QUORATE_ERR_UNKNOWN_SEND.
+ * Returns the decoder's error if the bytes are not RESP, QUORATE_ERR_INVALID_ARGUMENT if they are not exactly one
+ * reply, or QUORATE_ERR_UNKNOWN_SEND if the send is not in flight.
  */
 enum quorate_status quorate_cluster_router_reply_bytes(struct quorate_cluster_router *router,
                                                        uint64_t id,
@@ -2454,8 +2618,11 @@ enum quorate_status quorate_cluster_router_reply_bytes(struct quorate_cluster_ro
                                                        uint64_t now);
 
 /**
- * The connection of the send `id` could not be made, or was lost before all replies came. `sent` is 0 only if none of its bytes can
- * have reached the node. QUORATE_ERR_UNKNOWN_SEND.
+ * Call this when the connection for the send `id` could not be opened, or was lost before all replies arrived.
+ * `sent` is whether any of its bytes may have reached the node. Pass 0 only if it is certain that none did. `now` is
+ * in milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_SEND if the send is not in flight.
  */
 enum quorate_status quorate_cluster_router_lost(struct quorate_cluster_router *router,
                                                 uint64_t id,
@@ -2463,83 +2630,94 @@ enum quorate_status quorate_cluster_router_lost(struct quorate_cluster_router *r
                                                 uint64_t now);
 
 /**
- * Takes a new map, which is copied.
+ * Sets a new slot map, usually in response to `QUORATE_CLUSTER_ROUTER_REFRESH`, and sends the requests that waited
+ * for it. The map is copied. `now` is in milliseconds.
  */
 enum quorate_status quorate_cluster_router_topology(struct quorate_cluster_router *router,
                                                     const struct quorate_cluster_map *map,
                                                     uint64_t now);
 
 /**
- * Nobody gave a map. It is asked for again after a while; what waits for it is told when it has waited too often.
+ * Call this when no node returned a slot map. Requests that are not planned yet fail. Other requests that wait for
+ * the map use up one retry, and the refresh is repeated later. `now` is in milliseconds.
  */
 enum quorate_status quorate_cluster_router_topology_failed(struct quorate_cluster_router *router, uint64_t now);
 
 /**
- * The clock reads `now`.
+ * Advances the time to `now`, in milliseconds, and handles due retries, refreshes, timeouts and deadlines.
  */
 enum quorate_status quorate_cluster_router_tick(struct quorate_cluster_router *router, uint64_t now);
 
 /**
- * How many milliseconds a node that owes replies may be silent. Then it counts as hanging: its reads go elsewhere, the outcome of its writes is
- * unknown, and what comes after them waits until it answers or another takes its place. A command that waits by itself, as BLPOP does, has its
- * own time on top. 0 for as long as it likes. Default 10,000.
+ * Sets how long a node with pending replies may stay silent, in milliseconds. 0 means no limit. Default 10,000.
+ *
+ * After that time the node counts as unresponsive: its reads are retried elsewhere, the outcome of its writes is
+ * unknown, and later commands wait until it replies or is replaced. The timeout of a blocking command, such as
+ * `BLPOP`, is added to the limit.
  */
 enum quorate_status quorate_cluster_router_set_answer_timeout(struct quorate_cluster_router *router,
                                                               uint64_t milliseconds);
 
 /**
- * Has it ask nodes what neither the table of commands nor the map says: what the commands of modules are, before they are sent, and which zones nodes are
- * in, if reads go by them. Without this such commands are refused.
+ * Enables queries for information that is in neither the command table nor the slot map: `COMMAND INFO` before an
+ * unknown command, such as a module's, is sent, and `INFO` for the nodes' availability zones if the read policy uses
+ * them. Without this, `quorate_cluster_router_submit` rejects unknown commands.
  */
 enum quorate_status quorate_cluster_router_learn(struct quorate_cluster_router *router);
 
 /**
- * Takes in how long a node took to answer, for QUORATE_CLUSTER_READ_LOWEST_LATENCY.
+ * Records a node's response time in microseconds, for `QUORATE_CLUSTER_READ_LOWEST_LATENCY`.
  */
 enum quorate_status quorate_cluster_router_measured(struct quorate_cluster_router *router,
                                                     struct quorate_cluster_address node,
                                                     uint64_t microseconds);
 
 /**
- * Whether the send `id` waits for something that others do, as BLPOP and XREAD BLOCK may, and so wants a connection of its own. False on misuse.
+ * Returns whether a send needs a dedicated connection, because it may block, as `BLPOP` and `XREAD BLOCK` do. On a
+ * shared connection it would delay all other commands. Returns false for `WAIT`, which must use the connection of
+ * the preceding writes. `id` is the send ID. Returns false if the handle is NULL or invalid.
  */
-bool quorate_cluster_router_is_blocking(const struct quorate_cluster_router *router,
-                                        uint64_t id);
+bool quorate_cluster_router_is_blocking(const struct quorate_cluster_router *router, uint64_t id);
 
 /**
- * When quorate_cluster_router_tick has something to do, if nothing else comes before. QUORATE_NOTHING if it never has.
+ * Writes to `at` the time in milliseconds at which to call quorate_cluster_router_tick next. Any input may change it.
+ *
+ * Returns QUORATE_NOTHING if no timer is set.
  */
-enum quorate_status quorate_cluster_router_next_tick(const struct quorate_cluster_router *router,
-                                                     uint64_t *at);
+enum quorate_status quorate_cluster_router_next_tick(const struct quorate_cluster_router *router, uint64_t *at);
 
 /**
- * A copy of the map, as far as it is known. Free it with quorate_cluster_map_free. NULL on misuse.
+ * Returns a copy of the current slot map, which is empty until the first one arrives. Free it with
+ * quorate_cluster_map_free. Returns NULL if the handle is NULL or invalid.
  */
 struct quorate_cluster_map *quorate_cluster_router_map(const struct quorate_cluster_router *router);
 
 /**
- * How many requests are not over. 0 on misuse.
+ * Returns the number of pending requests. Returns 0 if the handle is NULL or invalid.
  */
 size_t quorate_cluster_router_pending(const struct quorate_cluster_router *router);
 
-/* ---- What a router is made with. ---- */
+/* ---- Router settings. ---- */
 
 /**
- * Fills in the defaults, for a cluster of which `count` nodes at `seeds` are known. They are not copied before
- * quorate_cluster_router_new.
+ * Fills `config` with the defaults and the `count` seed nodes at `seeds`. They are not copied, so they must stay valid
+ * until quorate_cluster_router_new has returned.
  */
 enum quorate_status quorate_cluster_router_config_init(struct quorate_cluster_router_config *config,
                                                        const struct quorate_cluster_address *seeds,
                                                        size_t count);
 
-/* ---- What a node does with a command that comes to it: serve it, or say where it should go. ---- */
+/* ---- A node's decision to serve, redirect or reject a command. ---- */
 
 /**
- * What a node does with a command whose first key belongs to `slot`, as the server's getNodeByQuery decides it. The error that it
- * answers, without the `-` and the line's end, is written to `reply`: at most `cap` bytes, ended by NUL; "OK" if it serves it. A
- * server that answers no errors hands in NULL and 0.
+ * Decides whether a node serves, redirects or rejects a command whose first key hashes to `slot`. The checks run in
+ * the server's order, which affects the result. It follows the server's `getNodeByQuery`, and writes the result to
+ * `decision`.
  *
- * QUORATE_ERR_UNKNOWN_SLOT, QUORATE_ERR_INVALID_ARGUMENT for an owner that there is not.
+ * Writes the error reply to `reply`, without the leading `-` and the line ending, or "OK" if the node serves the
+ * command. That text has at most `cap` bytes, and is NUL-terminated. Pass NULL and 0 if you do not need it.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_SLOT if `slot` is above 16383, or QUORATE_ERR_INVALID_ARGUMENT for an unknown `owner`.
  */
 enum quorate_status quorate_cluster_decide(uint32_t slot,
                                            const struct quorate_cluster_asked *asked,
@@ -2547,32 +2725,36 @@ enum quorate_status quorate_cluster_decide(uint32_t slot,
                                            char *reply,
                                            size_t cap);
 
-/* ---- Slot hashing for C. ---- */
+/* ---- Hash slots. ---- */
 
 /**
- * The part of a key that is hashed: what stands between the first `{` and the first `}` after it, if that is not empty; else
- * the whole key. `tag` becomes a view into the key.
+ * Finds the part of a key that is hashed: its hash tag if it has one, otherwise the whole key. The key is the `len`
+ * bytes at `key`, and `tag` receives a view into them.
+ *
+ * The tag is the bytes between the first `{` and the first `}` after it. If that pair is missing or empty, the whole
+ * key is hashed.
  */
-enum quorate_status quorate_cluster_hash_tag(const uint8_t *key,
-                                             size_t len,
-                                             struct quorate_bytes *tag);
+enum quorate_status quorate_cluster_hash_tag(const uint8_t *key, size_t len, struct quorate_bytes *tag);
 
 /**
- * The slot of a key, 0 to 16,383; an error status, which is negative, on misuse.
+ * Returns the hash slot of the `len` bytes at `key`, from 0 to 16383, as `CLUSTER KEYSLOT` does. Returns a negative
+ * quorate_status for an invalid argument.
  */
 int32_t quorate_cluster_key_slot(const uint8_t *key, size_t len);
 
 /**
- * The slots of `count` keys at once, to `slots`, which has room for as many.
+ * Writes the hash slot of each of the `count` keys at `keys` to `slots`, which must have room for `count` elements.
  */
 enum quorate_status quorate_cluster_key_slots(const struct quorate_bytes *keys, size_t count, uint16_t *slots);
 
 /**
- * Groups `count` keys by slot. `order` has room for `count` numbers and becomes the keys' indices, group after group: groups in
- * the order of their slots, keys of one slot in the order given. `groups` has room for `cap` groups, of which the smaller of
- * `count` and 16,384 are always enough; `group_count` becomes their number, also with QUORATE_ERR_BUFFER_TOO_SMALL, which
- * writes nothing else.
+ * Groups the `count` keys at `keys` by hash slot.
  *
+ * `order` must have room for `count` elements. It receives the keys' indices, group after group: groups in ascending
+ * slot order, and the keys of a group in their original order. `groups` has room for `cap` elements; the smaller of
+ * `count` and 16,384 is always enough. `group_count` receives the number of groups.
+ *
+ * If there are more than `cap` groups, it writes only `group_count` and returns QUORATE_ERR_BUFFER_TOO_SMALL. Returns
  * QUORATE_ERR_INVALID_ARGUMENT for 2^32 keys or more.
  */
 enum quorate_status quorate_cluster_group_by_slot(const struct quorate_bytes *keys,
@@ -2583,25 +2765,32 @@ enum quorate_status quorate_cluster_group_by_slot(const struct quorate_bytes *ke
                                                   size_t *group_count);
 
 /**
- * The shortest text of digits and letters that hashes to `slot`, as a hash tag for a key that must live there; the first in the
- * order 0-9, A-Z, a-z if there are several. Written to `buf`, ended by NUL: QUORATE_CLUSTER_TAG_SIZE bytes are always enough.
+ * Writes to `buf` the shortest alphanumeric hash tag that hashes to `slot`, NUL-terminated. Of several, it chooses the
+ * first in the order `0-9A-Za-z`. Put the tag in braces in a key to choose the key's slot. A `cap` of
+ * QUORATE_CLUSTER_TAG_SIZE bytes is always enough.
  *
- * QUORATE_ERR_UNKNOWN_SLOT from 16,384 on, QUORATE_ERR_BUFFER_TOO_SMALL if it does not fit, and then nothing is written.
+ * Returns QUORATE_ERR_UNKNOWN_SLOT if `slot` is above 16383, or QUORATE_ERR_BUFFER_TOO_SMALL if the tag does not fit.
+ * Nothing is written then.
  */
 enum quorate_status quorate_cluster_tag_for_slot(uint32_t slot,
                                                  char *buf,
                                                  size_t cap);
 
-/* ---- From what servers say of a cluster to a map: read, patched, compared, merged. ---- */
+/* ---- Parsing, updating, comparing and merging slot maps. ---- */
 
 /**
- * Reads the `len` bytes of the answer to CLUSTER SLOTS, as they came over the wire; of a value that a decoder gave out,
- * quorate_resp_value_wire says them. `asked` is the node that gave it, which it may leave out. Free the map with
- * quorate_cluster_map_free.
+ * Parses the reply to `CLUSTER SLOTS`. `asked` is the address of the queried node. It replaces empty hosts and ports
+ * of 0.
  *
- * QUORATE_ERR_REFUSED if the answer is an error, QUORATE_ERR_UNEXPECTED_ANSWER, QUORATE_ERR_SLOT_CLAIMED_TWICE,
- * QUORATE_ERR_TOO_MANY_NODES; the reason, with its place, is written to the `cap` bytes at `error`, ended by NUL, unless that is
- * NULL. QUORATE_ERR_INVALID_ARGUMENT unless the bytes are one whole reply.
+ * Ranges with the same primary become one shard. The server omits failed replicas from this reply.
+ *
+ * `reply` has the `len` bytes of the RESP-encoded reply; for a decoded value, get them with quorate_resp_value_wire.
+ * Writes the handle to `map`; free it with quorate_cluster_map_free.
+ *
+ * Returns QUORATE_ERR_REFUSED for an error reply, and QUORATE_ERR_UNEXPECTED_ANSWER, QUORATE_ERR_SLOT_CLAIMED_TWICE
+ * or QUORATE_ERR_TOO_MANY_NODES for an invalid one. Unless `error` is NULL, the reason and its location are then
+ * written to its `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT unless the bytes are exactly one
+ * reply.
  */
 enum quorate_status quorate_cluster_map_from_slots(const uint8_t *reply,
                                                    size_t len,
@@ -2611,7 +2800,14 @@ enum quorate_status quorate_cluster_map_from_slots(const uint8_t *reply,
                                                    size_t cap);
 
 /**
- * The same for the answer to CLUSTER SHARDS, which Redis 7.0 has. Failed nodes and shards without slots are in it.
+ * Parses the reply to `CLUSTER SHARDS` (Redis 7.0). `asked` is the address of the queried node. It replaces missing
+ * hosts and ports. If it has a TLS port, the TLS ports of all nodes are used.
+ *
+ * The reply includes failed nodes and shards without slots. If a shard lists two primaries, the one that has not
+ * failed is used: the other has not rejoined yet.
+ *
+ * The other arguments and the errors are as in quorate_cluster_map_from_slots. Free the map with
+ * quorate_cluster_map_free.
  */
 enum quorate_status quorate_cluster_map_from_shards(const uint8_t *reply,
                                                     size_t len,
@@ -2621,8 +2817,15 @@ enum quorate_status quorate_cluster_map_from_shards(const uint8_t *reply,
                                                     size_t cap);
 
 /**
- * The same for the `len` bytes of text that CLUSTER NODES is answered with, and that nodes keep in nodes.conf: the string itself,
- * not its wire form. It alone tells config epochs, by which maps are merged.
+ * Parses the text of `CLUSTER NODES` or `nodes.conf`. `asked` is the address of the queried node. It replaces empty
+ * hosts and ports of 0.
+ *
+ * Nodes that are still in the handshake are not members yet, and are skipped. So is the `vars ...` line of
+ * `nodes.conf`.
+ *
+ * `text` has the `len` bytes of the text itself, not RESP-encoded. Only this format has config epochs, which
+ * quorate_cluster_map_merge needs. The other arguments and the errors are as in quorate_cluster_map_from_slots. Free
+ * the map with quorate_cluster_map_free.
  */
 enum quorate_status quorate_cluster_map_from_nodes(const uint8_t *text,
                                                    size_t len,
@@ -2632,8 +2835,8 @@ enum quorate_status quorate_cluster_map_from_nodes(const uint8_t *text,
                                                    size_t cap);
 
 /**
- * Takes in that `slot` is served at `address`, as a MOVED says, as far as one slot tells about the others. `moved`, unless it is
- * NULL, becomes what that changed. What the map handed out is gone.
+ * Applies a `MOVED` redirect of `slot` to `address`. A failover also moves the shard's other slots. Unless `moved` is
+ * NULL, it receives the kind of change. This invalidates all views of the map.
  */
 enum quorate_status quorate_cluster_map_apply_moved(struct quorate_cluster_map *map,
                                                     uint32_t slot,
@@ -2641,21 +2844,27 @@ enum quorate_status quorate_cluster_map_apply_moved(struct quorate_cluster_map *
                                                     enum quorate_cluster_moved *moved);
 
 /**
- * Appends to `buffer` what changed since `old`, as a JSON array in one line. Each change has a `kind`: "slots", with the `slots` from
- * `start` to `end`, whose they were (`from`) and are (`to`), and `why` ("failover", "migration", "assigned", "unassigned"); "joined" and
- * "left", with a `node`; "role", "health" and "address", with what the node has now.
+ * Appends to `buffer` the changes from `old` to `map`, as a JSON array on one line. Each change has a `kind`:
+ *
+ * - "slots": the `slots` from `start` to `end` passed from the owner `from` to `to`. `why` is "failover", "migration",
+ *   "assigned" or "unassigned".
+ * - "joined" or "left": the `node` was added or removed.
+ * - "role" or "health": the `node` has a new `role` or `health`.
+ * - "address": the address of the `node` changed from `from` to `to`.
  */
 enum quorate_status quorate_cluster_map_diff(const struct quorate_cluster_map *map,
                                              const struct quorate_cluster_map *old,
                                              struct quorate_buffer *buffer);
 
 /**
- * Merges what several nodes say, slot by slot, as nodes themselves do: a slot belongs to whoever claims it at the highest config
- * epoch, which only quorate_cluster_map_from_nodes tells. How many nodes say something is of no account. Free the merged map with
+ * Merges the `count` maps at `maps` slot by slot, as the nodes themselves do. A slot belongs to the node that claims
+ * it with the highest config epoch; the number of maps that agree is irrelevant. Only quorate_cluster_map_from_nodes
+ * provides epochs, and a missing one counts as 0. Writes the handle to `merged`; free it with
  * quorate_cluster_map_free.
  *
- * `disputed` and `outdated`, unless they are NULL, become how many slots two nodes claim at one epoch (the cluster settles it by
- * itself), and of how many an older map said something else.
+ * Unless it is NULL, `disputed` receives the number of slots that two nodes claim with the same epoch, which the
+ * cluster resolves itself. Likewise, `outdated` receives the number for which a map names a different owner with a
+ * lower epoch.
  */
 enum quorate_status quorate_cluster_map_merge(const struct quorate_cluster_map *const *maps,
                                               size_t count,
@@ -2664,12 +2873,15 @@ enum quorate_status quorate_cluster_map_merge(const struct quorate_cluster_map *
                                               size_t *outdated);
 
 /**
- * Which of several maps clients of Valkey GLIDE's kind would take: the one that came most often, if it came in a fifth of the
- * answers. It looks at no epoch; quorate_cluster_map_merge does. `last_try` is 0 if asking again is possible, so that a tie is an
- * error. `chosen` becomes its place.
+ * Chooses one of the `count` maps at `maps` by plurality vote, as clients such as Valkey GLIDE do, and writes its
+ * index to `chosen`. The most frequent map wins if it makes up at least a fifth of them. Unlike
+ * quorate_cluster_map_merge, this ignores epochs.
  *
- * QUORATE_ERR_NO_VIEWS, QUORATE_ERR_VIEWS_TIED, QUORATE_ERR_VIEWS_TOO_RARE; the reason is written to the `cap` bytes at `error`,
- * ended by NUL, unless that is NULL.
+ * In a tie, the map that covers the most slots wins if there are fewer than three maps or `last_try` is non-zero.
+ * Otherwise a tie is an error, and the caller should query the nodes again.
+ *
+ * Returns QUORATE_ERR_NO_VIEWS, QUORATE_ERR_VIEWS_TIED or QUORATE_ERR_VIEWS_TOO_RARE if no map wins. Unless `error` is
+ * NULL, the reason is then written to its `cap` bytes, NUL-terminated.
  */
 enum quorate_status quorate_cluster_map_plurality(const struct quorate_cluster_map *const *maps,
                                                   size_t count,

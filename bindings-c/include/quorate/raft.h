@@ -1,161 +1,181 @@
 /*
- * A member of a Raft group.
+ * Raft consensus, compatible with etcd-io/raft.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
  * See <quorate/common.h> for the rules that apply to all functions.
  *
- * What a node is made with.
- *     quorate_raft_config_init - Fills in the defaults, for a node of that name and randomness.
- *     quorate_raft_stored_group - Fills in a new group of these voters, for each of its first members: it begins with
- *         a snapshot of the empty state machine at index 1 and term 1, which names the voters.
- *     quorate_raft_stored_snapshot - Fills in a snapshot, applied, and nothing behind it.
+ * Settings and stored state of a Raft node.
+ *     quorate_raft_config_init - Fills `config` with the default settings, the node ID `id` and the random seed
+ *         `seed`.
+ *     quorate_raft_stored_group - Fills `stored` with the initial state of a new group of `count` voters.
+ *     quorate_raft_stored_snapshot - Fills `stored` with a state that holds only `snapshot`, as applied, with no
+ *         entries after it.
  *
- * Who is a member, how that changes, and what a quorum of them says.
- *     quorate_raft_members_new - Makes the membership that `state` names, or that of nobody if it is NULL.
- *     quorate_raft_members_clone - The same membership once more.
- *     quorate_raft_members_change - Makes a change, or takes the first step of it.
- *     quorate_raft_members_is_joint - Whether the configuration is joint: both halves of it must agree.
- *     quorate_raft_members_is_voter - Whether `id` votes in either half.
- *     quorate_raft_members_conf_state - Who is a member.
- *     quorate_raft_members_text - Writes who is a member as etcd does, such as "voters=(1 2)&&(1) learners=(3)": at
- *         most `cap` bytes, ended by NUL.
- *     quorate_raft_members_error - Writes the latest error in words: at most `cap` bytes, ended by NUL.
- *     quorate_raft_members_committed - The largest index that a quorum has, to `index`: in a joint configuration,
- *         that both majorities have.
- *     quorate_raft_members_group_committed - As quorate_raft_members_committed, but counting an index only when
- *         voters of two groups have it (group_commit).
- *     quorate_raft_members_vote_result - How a vote stands, to `result`, when the `count` at `votes` came.
+ * Membership changes and quorum calculations.
+ *     quorate_raft_members_new - Creates the membership that `state` describes, or an empty one if `state` is NULL,
+ *         and writes it to `members`.
+ *     quorate_raft_members_clone - Returns an independent copy of `members`, or NULL if `members` is NULL or invalid.
+ *     quorate_raft_members_change - Applies `change` to the membership.
+ *     quorate_raft_members_is_joint - Returns whether the configuration is joint, so that decisions need a majority
+ *         of both halves.
+ *     quorate_raft_members_is_voter - Returns whether the node `id` is a voter, in either half of a joint
+ *         configuration.
+ *     quorate_raft_members_conf_state - Writes the voters and learners to `state`.
+ *     quorate_raft_members_text - Writes the membership to `buf` in etcd's format, such as "voters=(1 2)&&(1)
+ *         learners=(3)": at most `cap` bytes, NUL-terminated.
+ *     quorate_raft_members_error - Writes the message of the last rejected change to `buf`: at most `cap` bytes,
+ *         NUL-terminated.
+ *     quorate_raft_members_committed - Writes the highest index that a quorum has acknowledged to `index`.
+ *     quorate_raft_members_group_committed - Like quorate_raft_members_committed, but an index counts only if voters
+ *         of two commit groups have it (`group_commit`).
+ *     quorate_raft_members_vote_result - Writes the result of an election to `result`, given the `count` votes
+ *         received so far.
  *
- * What members say to each other and keep, as structs of C, which borrow in both directions.
- *     quorate_raft_message_kind_str - The name of a quorate_raft_message_kind in snake case, such as "app_resp";
- *         "unlisted" if there is none of that number.
+ * Raft messages, entries and snapshots.
+ *     quorate_raft_message_kind_str - Returns the name of a quorate_raft_message_kind in snake case, such as
+ *         "app_resp", or "unlisted" for an unknown number.
  *
- * The node.
- *     quorate_raft_node_new - Makes a node.
- *     quorate_raft_node_with_group_id - As quorate_raft_node_new, for a group with an id from 1 to 9,000,000.
- *     quorate_raft_node_clone - A node in the same state, which goes its own way from here.
- *     quorate_raft_node_state - Appends all that the node knows to `buffer`: outputs that wait to be polled and
- *         tickets that are open, too.
- *     quorate_raft_node_from_state - Makes a node that goes on where the one that quorate_raft_node_state was asked
- *         of was.
- *     quorate_raft_node_poll - The next thing to do.
- *     quorate_raft_node_poll_with_contexts - As quorate_raft_node_poll, for applications that want to know the
- *         contexts of the entries that they apply: quorate_raft_decode_entry_context takes each apart.
- *     quorate_raft_node_tick - One tick of the clock.
- *     quorate_raft_node_step - A message came from another member.
- *     quorate_raft_node_step_many - Messages came from other members.
- *     quorate_raft_node_step_bytes - A message came from another member, as the bytes that a member of that
- *         quorate_raft_dialect wrote.
- *     quorate_raft_node_persisted - What the ticket stands for is durable, and so is everything before it.
- *     quorate_raft_node_applied - The state machine has applied everything up to `index`.
- *     quorate_raft_node_propose - Proposes a command of `len` bytes.
- *     quorate_raft_node_propose_many - Proposes `count` commands that follow one another: all of them or none.
- *     quorate_raft_node_propose_entries - Proposes `count` entries that follow one another, all of them or none:
- *         commands and encoded changes of membership, with or without a context.
- *     quorate_raft_node_propose_conf_change - Proposes a change of membership.
- *     quorate_raft_node_apply_conf_change - Applies a change of membership that was handed out to be applied.
- *     quorate_raft_node_apply_entry - As quorate_raft_node_apply_conf_change, for the change that an entry holds.
+ * The Raft node.
+ *     quorate_raft_node_new - Creates a node from copies of `config` and `stored`, and writes it to `node`.
+ *     quorate_raft_node_with_group_id - Like quorate_raft_node_new, in a group with an ID from 1 to 9,000,000.
+ *     quorate_raft_node_state - Appends the node's complete state to `buffer`, including unpolled outputs and
+ *         outstanding tickets.
+ *     quorate_raft_node_from_state - Restores a node from the `len` bytes at `data`, which quorate_raft_node_state
+ *         wrote, and writes it to `node`.
+ *     quorate_raft_node_poll - Writes the next output to `output`, which invalidates the views of the previous one.
+ *     quorate_raft_node_poll_with_contexts - Like quorate_raft_node_poll, but keeps the contexts of the entries to
+ *         apply.
+ *     quorate_raft_node_tick - Advances the node's logical clock by one tick.
+ *     quorate_raft_node_step - Processes a message from another member.
+ *     quorate_raft_node_step_many - Processes `count` messages from other members.
+ *     quorate_raft_node_step_bytes - Decodes the `len` bytes at `data` and processes them as a message from another
+ *         member.
+ *     quorate_raft_node_persisted - Call this when the write with this ticket, and every earlier write, is durable.
+ *     quorate_raft_node_applied - Call this when the state machine has applied all entries up to `index`.
+ *     quorate_raft_node_propose - Proposes the `len` bytes at `data` as a command.
+ *     quorate_raft_node_propose_many - Proposes `count` commands as consecutive entries, either all or none.
+ *     quorate_raft_node_propose_entries - Proposes `count` consecutive entries, either all or none: commands and
+ *         encoded membership changes, with or without a context.
+ *     quorate_raft_node_propose_conf_change - Proposes a membership change.
+ *     quorate_raft_node_apply_conf_change - Applies a committed membership change from QUORATE_RAFT_OUTPUT_APPLY.
+ *     quorate_raft_node_apply_entry - Like quorate_raft_node_apply_conf_change, for the membership change that is
+ *         encoded in `entry`.
  *     quorate_raft_node_read_index - Starts a linearizable read.
- *     quorate_raft_node_transfer_leader - Hands leadership over to `to`.
- *     quorate_raft_node_campaign - Stands for election now.
- *     quorate_raft_node_forget_leader - Forgets who leads, so that the node may vote for another at once.
- *     quorate_raft_node_report_unreachable - The last message to `peer` did not arrive.
- *     quorate_raft_node_report_snapshot - The snapshot for `peer` was sent, or could not be.
- *     quorate_raft_node_snapshot_taken - The application took a snapshot of everything up to some applied index.
- *     quorate_raft_node_compact - Drops the entries up to `index` from the window.
- *     quorate_raft_node_entries_fetched - The entries that an output of QUORATE_RAFT_OUTPUT_FETCH asked for, for the
- *         member `to`: the one at `previous` first, and as many as there are behind it.
- *     quorate_raft_node_request_snapshot - Asks the leader for a snapshot, because this node's own state is of no
- *         use.
- *     quorate_raft_node_assign_commit_groups - Puts members into groups, for group_commit.
- *     quorate_raft_node_set_election_timeout - Sets the number of ticks without a leader after which the node stands
- *         for election, until it is drawn anew: for tests and lessons in which it matters who is first.
- *     quorate_raft_node_id - What the node is called.
- *     quorate_raft_node_term - The latest term that the node has seen.
- *     quorate_raft_node_status - What the node knows and believes.
- *     quorate_raft_node_entries - The entries from `low` to before `high`, as far as the window has them.
- *     quorate_raft_node_term_at - The term of the entry at `index`.
- *     quorate_raft_node_state_hash - A hash of everything that the node knows, the same on every platform and in
- *         every language: the last eight bytes of its state, the least first.
- *     quorate_raft_node_error_code - The status of the call that was refused last, by a rule of Raft or of the wire;
- *         QUORATE_OK if none was.
- *     quorate_raft_node_error_details - What the same error says beside its status and text.
- *     quorate_raft_node_error - Writes the same error in words, such as "ticket 7 is not open": at most `cap` bytes,
- *         ended by NUL.
+ *     quorate_raft_node_transfer_leader - Starts a leadership transfer to `to`.
+ *     quorate_raft_node_campaign - Starts an election now.
+ *     quorate_raft_node_forget_leader - Makes a follower forget its leader, so that it may vote for another candidate
+ *         immediately.
+ *     quorate_raft_node_report_unreachable - Call this when the last message to `peer` could not be delivered.
+ *     quorate_raft_node_report_snapshot - Call this when sending a snapshot to `peer` has succeeded or failed.
+ *     quorate_raft_node_snapshot_taken - Call this when the application has taken a snapshot at an applied index.
+ *     quorate_raft_node_compact - Drops the entries up to and including `index` from the in-memory log.
+ *     quorate_raft_node_entries_fetched - Passes the `count` entries that QUORATE_RAFT_OUTPUT_FETCH requested for the
+ *         member `to`: the one at `previous` first, then as many of the following ones as are available.
+ *     quorate_raft_node_request_snapshot - Requests a snapshot from the leader, for when this node's own state is
+ *         unusable.
+ *     quorate_raft_node_assign_commit_groups - Assigns `count` members to commit groups, for the setting
+ *         `group_commit`.
+ *     quorate_raft_node_set_election_timeout - Overrides the randomized election timeout, in ticks, until the node
+ *         next draws one.
+ *     quorate_raft_node_id - Returns the node ID, or 0 if `node` is NULL or invalid.
+ *     quorate_raft_node_term - Returns the current term: the latest that the node has seen.
+ *     quorate_raft_node_status - Writes the node's status to `status`, for monitoring and tests.
+ *     quorate_raft_node_entries - Writes the in-memory entries from index `low` up to but excluding `high` to
+ *         `entries`, in their stored form, with contexts.
+ *     quorate_raft_node_term_at - Writes the term of the entry at `index` to `term`.
+ *     quorate_raft_node_error_details - Writes the details of the last input that the node rejected to `error`.
  *
- * What a node says: a tagged struct, whose views stand in its handle.
- *     quorate_raft_role_str - The name of a quorate_raft_role in snake case, such as "pre_candidate"; "unlisted" if
- *         there is none of that number.
+ * The outputs of a Raft node.
+ *     quorate_raft_role_str - Returns the name of a quorate_raft_role in snake case, such as "pre_candidate", or
+ *         "unlisted" for an unknown number.
  *
- * The node as users of etcd's RawNode drive it.
- *     quorate_raft_ready_node_new - Makes a node, as quorate_raft_node_new does.
- *     quorate_raft_ready_node_clone - A node in the same state, which goes its own way from here.
- *     quorate_raft_ready_node_state - Appends all that the node knows to `buffer`: outputs that wait to be polled and
- *         tickets that are open, too.
- *     quorate_raft_ready_node_from_state - Makes a node that goes on where the one that quorate_raft_ready_node_state
- *         was asked of was.
- *     quorate_raft_ready_node_state_hash - A hash of everything that the node knows, the same on every platform and
- *         in every language.
- *     quorate_raft_ready_node_has_ready - Whether quorate_raft_ready_node_ready would have anything in it.
- *     quorate_raft_ready_node_ready - Takes out all there is to do.
- *     quorate_raft_ready_node_ready_with_contexts - As quorate_raft_ready_node_ready, for applications that want to
- *         know the contexts of the entries that they apply: see quorate_raft_node_poll_with_contexts.
- *     quorate_raft_ready_node_advance - The last ready is done with: written, sent and applied.
- *     quorate_raft_ready_node_tick - One tick of the clock.
- *     quorate_raft_ready_node_step - A message from another member, or from one of the two threads.
- *     quorate_raft_ready_node_campaign - Stands for election now.
- *     quorate_raft_ready_node_propose - Proposes a command of `len` bytes.
- *     quorate_raft_ready_node_propose_entries - Proposes entries that are encoded already: changes of membership of
- *         either kind, or commands.
- *     quorate_raft_ready_node_propose_conf_change - Proposes a change of membership.
- *     quorate_raft_ready_node_apply_conf_change - Applies a change of membership that was handed out to be applied,
- *         as quorate_raft_node_apply_conf_change does.
- *     quorate_raft_ready_node_transfer_leader - Hands leadership over to `to`.
- *     quorate_raft_ready_node_forget_leader - Forgets who leads.
- *     quorate_raft_ready_node_report_unreachable - The last message to `peer` did not arrive.
- *     quorate_raft_ready_node_report_snapshot - The snapshot for `peer` was sent, or could not be.
- *     quorate_raft_ready_node_read_index - Asks for an index from which a read is linearizable.
- *     quorate_raft_ready_node_snapshot_taken - The application took a snapshot, which members that are too far behind
- *         may be sent.
- *     quorate_raft_ready_node_compact - Drops the entries up to `index` from the window.
- *     quorate_raft_ready_node_set_election_timeout - Sets the number of ticks without a leader after which the node
- *         stands for election, until it is drawn anew.
- *     quorate_raft_ready_node_status - What the node knows and believes.
- *     quorate_raft_ready_node_traces - The traces since the last call, if `trace` of quorate_raft_config is on.
- *     quorate_raft_ready_node_error_details - What the latest error says beside its text.
- *     quorate_raft_ready_node_error - Writes the latest error in words: at most `cap` bytes, ended by NUL.
+ * A Raft node with the interface of etcd's RawNode.
+ *     quorate_raft_ready_node_new - Creates a node and writes it to `node`.
+ *     quorate_raft_ready_node_state - Appends the node's complete state to `buffer`, including work that has not been
+ *         taken yet.
+ *     quorate_raft_ready_node_from_state - Restores a node from the `len` bytes at `data`, which
+ *         quorate_raft_ready_node_state wrote, and writes it to `node`.
+ *     quorate_raft_ready_node_has_ready - Returns whether `quorate_raft_ready_node_ready` has work to return.
+ *     quorate_raft_ready_node_ready - Takes all pending work as one batch and writes it to `ready`, which invalidates
+ *         the views of the previous batch.
+ *     quorate_raft_ready_node_ready_with_contexts - Like quorate_raft_ready_node_ready, but keeps the contexts of the
+ *         entries to apply.
+ *     quorate_raft_ready_node_advance - Call this when the last `quorate_raft_ready` has been written, sent and
+ *         applied.
+ *     quorate_raft_ready_node_tick - Advances the node's logical clock by one tick.
+ *     quorate_raft_ready_node_step - Processes a message from another member, or a response from the append or apply
+ *         thread.
+ *     quorate_raft_ready_node_campaign - Starts an election now.
+ *     quorate_raft_ready_node_propose - Proposes the `len` bytes at `data` as a command.
+ *     quorate_raft_ready_node_propose_entries - Proposes entries that are already encoded: commands or membership
+ *         changes of either version, with or without a context.
+ *     quorate_raft_ready_node_propose_conf_change - Proposes a membership change.
+ *     quorate_raft_ready_node_apply_conf_change - Applies a membership change from a batch's `committed_entries`.
+ *     quorate_raft_ready_node_transfer_leader - Starts a leadership transfer to `to`.
+ *     quorate_raft_ready_node_forget_leader - Makes a follower forget its leader, so that it may vote for another
+ *         candidate immediately.
+ *     quorate_raft_ready_node_report_unreachable - Call this when the last message to `peer` could not be delivered.
+ *     quorate_raft_ready_node_report_snapshot - Call this when sending a snapshot to `peer` has succeeded or failed.
+ *     quorate_raft_ready_node_read_index - Requests the index for a linearizable read.
+ *     quorate_raft_ready_node_snapshot_taken - Call this when the application has taken a snapshot.
+ *     quorate_raft_ready_node_compact - Drops the entries up to and including `index` from the in-memory log.
+ *     quorate_raft_ready_node_set_election_timeout - Overrides the randomized election timeout, in ticks, until the
+ *         node next draws one.
+ *     quorate_raft_ready_node_status - Writes the node's status to `status`, for monitoring and tests.
+ *     quorate_raft_ready_node_traces - Takes the trace events since the last call and writes them to `traces`.
+ *     quorate_raft_ready_node_error_details - Writes the details of the last input that the node rejected to `error`.
  *
- * Messages, entries and changes as bytes of raftpb and eraftpb.
- *     quorate_raft_decoder_new - Makes a decoder.
- *     quorate_raft_decode_message - Reads a message that a member of that quorate_raft_dialect wrote.
- *     quorate_raft_decode_entry - Reads an entry, as quorate_raft_encode_entry wrote it.
- *     quorate_raft_decode_entry_as - Reads an entry that a member of that quorate_raft_dialect stored.
- *     quorate_raft_decode_entry_context - Takes an entry apart: `content` becomes what it holds beside its context,
- *         and `context` whatever its proposer gave it beside the command.
- *     quorate_raft_decode_hard_state - Reads a hard state.
- *     quorate_raft_decode_snapshot - Reads a snapshot.
- *     quorate_raft_decode_conf_change - Reads a change of membership, as quorate_raft_encode_conf_change wrote it.
- *     quorate_raft_decode_entry_conf_change - Reads the change of membership that an entry holds, of either kind.
- *     quorate_raft_decoder_error_details - What the latest error says beside its status and text.
- *     quorate_raft_decoder_error - Writes the latest error in words, such as "at byte 3: a known kind of message": at
- *         most `cap` bytes, ended by NUL.
- *     quorate_raft_encode_message - Appends a message to `buffer`, as members of that quorate_raft_dialect read it.
- *     quorate_raft_encode_entry - Appends an entry to `buffer`, as it may be stored.
- *     quorate_raft_encode_entry_as - Appends an entry to `buffer`, as members of that quorate_raft_dialect store it.
- *     quorate_raft_entry_with_context - Gives an entry a context of `len` bytes, in place of the one that it had;
- *         none if `len` is 0.
- *     quorate_raft_encode_hard_state - Appends a hard state to `buffer`, as it may be stored.
- *     quorate_raft_encode_snapshot - Appends a snapshot to `buffer`, as it may be stored.
- *     quorate_raft_encode_conf_change - Appends a change of membership to `buffer`, as an entry holds it.
+ * The Raft wire format.
+ *     quorate_raft_decoder_new - Returns a new decoder.
+ *     quorate_raft_decode_message - Decodes the `len` bytes at `data` into `message`.
+ *     quorate_raft_decode_entry - Decodes the `len` bytes at `data`, as written by quorate_raft_encode_entry, into
+ *         `entry`.
+ *     quorate_raft_decode_entry_as - Like quorate_raft_decode_entry, for an entry that was stored in the given
+ *         quorate_raft_dialect.
+ *     quorate_raft_decode_entry_context - Splits `entry` into `content`, which has its real kind and payload, and the
+ *         `context` that its proposer attached with quorate_raft_entry_with_context.
+ *     quorate_raft_decode_hard_state - Decodes the `len` bytes at `data` into the hard state `state`.
+ *     quorate_raft_decode_snapshot - Decodes the `len` bytes at `data` into `snapshot`.
+ *     quorate_raft_decode_conf_change - Decodes the `len` bytes at `data`, as written by
+ *         quorate_raft_encode_conf_change, into `change`.
+ *     quorate_raft_decode_entry_conf_change - Decodes the membership change in `entry`, of either format, into
+ *         `change`.
+ *     quorate_raft_decoder_error_details - Writes the details of the decoder's last error to `error`.
+ *     quorate_raft_decoder_error - Writes the message of the decoder's last error, such as "at byte 3: expected a
+ *         known message type", to `buf`: at most `cap` bytes, NUL-terminated.
+ *     quorate_raft_encode_message - Encodes `message` in the given quorate_raft_dialect, and appends it to `buffer`.
+ *     quorate_raft_encode_entry - Encodes `entry` for storage, in etcd's dialect, and appends it to `buffer`.
+ *     quorate_raft_encode_entry_as - Encodes `entry` for storage, in the given quorate_raft_dialect, and appends it
+ *         to `buffer`.
+ *     quorate_raft_entry_with_context - Writes a copy of `entry` to `with_context`, with its context replaced by the
+ *         `len` bytes at `context`.
+ *     quorate_raft_encode_hard_state - Encodes a hard state for storage, and appends it to `buffer`.
+ *     quorate_raft_encode_snapshot - Encodes `snapshot` for storage, and appends it to `buffer`.
+ *     quorate_raft_encode_conf_change - Encodes a membership change as the data of an entry, and appends it to
+ *         `buffer`.
  *
  * Lifecycle functions of quorate_raft_members.
  *     quorate_raft_members_free - Frees `handle`, which invalidates every view that it returned.
  *
  * Lifecycle functions of quorate_raft_node.
  *     quorate_raft_node_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_raft_node_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle` is
+ *         NULL or invalid.
+ *     quorate_raft_node_state_hash - Returns a hash of the state of `handle`, which is the same on every platform and
+ *         in every language.
+ *     quorate_raft_node_error_code - Returns the status of the last input that `handle` rejected, or QUORATE_OK if
+ *         there was none.
+ *     quorate_raft_node_error - Writes the message of the last input that `handle` rejected to `buf`: at most `cap`
+ *         bytes, NUL-terminated.
  *
  * Lifecycle functions of quorate_raft_ready_node.
  *     quorate_raft_ready_node_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_raft_ready_node_clone - Returns an independent copy of `handle` in the same state, or NULL if `handle`
+ *         is NULL or invalid.
+ *     quorate_raft_ready_node_state_hash - Returns a hash of the state of `handle`, which is the same on every
+ *         platform and in every language.
+ *     quorate_raft_ready_node_error - Writes the message of the last input that `handle` rejected to `buf`: at most
+ *         `cap` bytes, NUL-terminated.
  *
  * Lifecycle functions of quorate_raft_decoder.
  *     quorate_raft_decoder_free - Frees `handle`, which invalidates every view that it returned.
@@ -166,26 +186,28 @@
 
 #include "common.h"
 /**
- * No member.
+ * The node ID 0, which means "no node".
  */
 #define QUORATE_RAFT_NONE 0
 
 /**
- * Where messages for the storage go when it works on its own; see quorate_raft_ready_node_new.
+ * The reserved ID of the thread that writes the log with asynchronous storage (etcd's `LocalAppendThread`). See
+ * quorate_raft_ready_node_new.
  */
 #define QUORATE_RAFT_APPEND_THREAD UINT64_MAX
 
 /**
- * Where messages for the state machine go when it works on its own.
+ * The reserved ID of the thread that applies entries with asynchronous storage (etcd's `LocalApplyThread`). See
+ * quorate_raft_ready_node_new.
  */
 #define QUORATE_RAFT_APPLY_THREAD (UINT64_MAX - 1)
 
 /**
- * How a vote stands.
+ * The result of a vote so far.
  */
 typedef enum quorate_raft_vote_result {
     /**
-     * Neither won nor lost: it depends on votes that did not come yet.
+     * Undecided: the result depends on outstanding votes.
      */
     QUORATE_RAFT_VOTE_PENDING = 0,
     /**
@@ -199,281 +221,294 @@ typedef enum quorate_raft_vote_result {
 } quorate_raft_vote_result;
 
 /**
- * What an output is, and which member of `as` it is in.
+ * The kind of a quorate_raft_output, which selects the member of its union `as`.
  */
 typedef enum quorate_raft_output_kind {
     /**
-     * What a newer core says and this header does not know.
+     * An output of a newer library that this header does not know. Ignore it.
      */
     QUORATE_RAFT_OUTPUT_UNLISTED = 0,
     /**
-     * `as.send`: send this message to the member `to`. It may be lost, late, repeated or out of order.
+     * A message to send to the member `quorate_raft_message.to`. It may be lost, delayed, duplicated or reordered.
+     * See `as.send`.
      */
     QUORATE_RAFT_OUTPUT_SEND = 1,
     /**
-     * `as.persist`: make this durable, then call quorate_raft_node_persisted.
+     * A write to make durable, in ticket order; then call `quorate_raft_node_persisted`. Write the snapshot first
+     * (it replaces the whole log), then the entries (they replace all stored entries from the first one's index on),
+     * then the hard state. See `as.persist`.
      */
     QUORATE_RAFT_OUTPUT_PERSIST = 2,
     /**
-     * `as.apply`: apply these committed entries, at least one and without a gap, to the state machine, then call
-     * quorate_raft_node_applied with the index of the last. One that is not QUORATE_RAFT_ENTRY_NORMAL goes to
-     * quorate_raft_node_apply_entry before that.
+     * Committed entries to apply to the state machine, in `as.apply`: at least one, with consecutive indexes. Pass
+     * each that is not QUORATE_RAFT_ENTRY_NORMAL to quorate_raft_node_apply_entry. Then call quorate_raft_node_applied
+     * with the index of the last.
      */
     QUORATE_RAFT_OUTPUT_APPLY = 3,
     /**
-     * `as.read_ready`: serve the read of that context now, or later. It is linearizable; with a lease, that relies on clocks.
+     * A read that may be served now or at any later time. It is linearizable; with a lease, that guarantee depends
+     * on clock rates. See `as.read_ready`.
      */
     QUORATE_RAFT_OUTPUT_READ_READY = 4,
     /**
-     * `as.read_lost`: the read of that context will not be answered: the leader changed, or did not answer in time. Ask again.
+     * A read that failed because the leader changed or did not respond in time. Retry it. `as.read_lost` is its
+     * context.
      */
     QUORATE_RAFT_OUTPUT_READ_LOST = 5,
     /**
-     * `as.role_changed`: the node's role, its leader or its term changed.
+     * A change of the node's role or of its leader. See `as.role_changed`.
      */
     QUORATE_RAFT_OUTPUT_ROLE_CHANGED = 6,
     /**
-     * `as.fetch`: a member needs entries that are no longer in the window, and no snapshot is known that would do. Call
-     * quorate_raft_node_entries_fetched with them, or take a snapshot and call quorate_raft_node_snapshot_taken.
+     * A request for compacted entries: a member needs entries that are no longer in memory, and no suitable snapshot
+     * is known. Pass them to `quorate_raft_node_entries_fetched`, or take a snapshot and call
+     * `quorate_raft_node_snapshot_taken`. See `as.fetch`.
      */
     QUORATE_RAFT_OUTPUT_FETCH = 7,
     /**
-     * `as.trace`: why something happened, or did not.
+     * A diagnostic event that explains a decision of the node. Emitted only with `quorate_raft_config.trace`. See
+     * `as.trace`.
      */
     QUORATE_RAFT_OUTPUT_TRACE = 8,
 } quorate_raft_output_kind;
 
 /**
- * What a node is.
+ * The role of a Raft node.
  */
 typedef enum quorate_raft_role {
     /**
-     * It takes entries from a leader, or waits for one.
+     * A node that receives entries from a leader, or waits for one.
      */
     QUORATE_RAFT_FOLLOWER = 0,
     /**
-     * It asks whether it could win an election.
+     * A node that requests pre-votes to learn whether it could win an election.
      */
     QUORATE_RAFT_PRE_CANDIDATE = 1,
     /**
-     * It asks for votes.
+     * A node that requests votes in an election.
      */
     QUORATE_RAFT_CANDIDATE = 2,
     /**
-     * It leads.
+     * The node that accepts proposals and replicates the log.
      */
     QUORATE_RAFT_LEADER = 3,
 } quorate_raft_role;
 
 /**
- * How a leader sends entries to a member.
+ * The mode in which a leader replicates to a member.
  */
 typedef enum quorate_raft_progress_state {
     /**
-     * One message at a time, until it is known where the logs part.
+     * One append at a time, until the leader finds the last index at which the logs match.
      */
     QUORATE_RAFT_PROGRESS_PROBE = 0,
     /**
-     * As many as fit the window, each optimistically after the one before.
+     * Pipelined appends, up to the in-flight limits.
      */
     QUORATE_RAFT_PROGRESS_REPLICATE = 1,
     /**
-     * None, for a snapshot is on its way.
+     * No appends, because a snapshot is in flight.
      */
     QUORATE_RAFT_PROGRESS_SNAPSHOT = 2,
 } quorate_raft_progress_state;
 
 /**
- * How a leader confirms a read.
+ * The method that makes reads linearizable (§6.4 of the Raft dissertation).
  */
 typedef enum quorate_raft_read_only {
     /**
-     * By asking a quorum whether the leader still leads.
+     * The leader confirms its leadership with a quorum for each read (ReadIndex).
      */
     QUORATE_RAFT_READ_SAFE = 0,
     /**
-     * By the leader's lease; needs check_quorum. All members must use it, and tick on time at nearly the same rate.
+     * The leader relies on its lease, and asks a quorum only while it has none. Requires
+     * `quorate_raft_config.check_quorum`. Reads are linearizable only if all members use this mode, with the same
+     * `election_tick`, and tick at nearly the same rate.
      */
     QUORATE_RAFT_READ_LEASE_BASED = 1,
 } quorate_raft_read_only;
 
 /**
- * What an entry holds.
+ * The type of a log entry's payload.
  */
 typedef enum quorate_raft_entry_kind {
     /**
-     * A command for the state machine; empty when a leader begins its term.
+     * A command for the state machine. A leader starts its term with an empty one.
      */
     QUORATE_RAFT_ENTRY_NORMAL = 0,
     /**
-     * A change of one member, as older members write it.
+     * An encoded single-member change in the legacy format (`ConfChange` in raftpb).
      */
     QUORATE_RAFT_ENTRY_CONF_CHANGE = 1,
     /**
-     * A change of any number of members.
+     * An encoded change of any number of members (`ConfChangeV2` in raftpb).
      */
     QUORATE_RAFT_ENTRY_CONF_CHANGE_V2 = 2,
 } quorate_raft_entry_kind;
 
 /**
- * What a message says. The numbers are those of raftpb.
+ * The type of a Raft message. The numbers match etcd's `raftpb`.
  */
 typedef enum quorate_raft_message_kind {
     /**
-     * Start an election. Local.
+     * A trigger to start an election. Local only.
      */
     QUORATE_RAFT_MSG_HUP = 0,
     /**
-     * Send heartbeats. Local.
+     * A trigger for the leader to send heartbeats. Local only.
      */
     QUORATE_RAFT_MSG_BEAT = 1,
     /**
-     * Append these entries to the log.
+     * A proposal to append entries to the log.
      */
     QUORATE_RAFT_MSG_PROP = 2,
     /**
-     * The leader's entries (AppendEntries).
+     * Entries from the leader (AppendEntries, §5.3 of the Raft paper).
      */
     QUORATE_RAFT_MSG_APP = 3,
     /**
-     * The answer to it, and to a snapshot.
+     * The response to entries or to a snapshot.
      */
     QUORATE_RAFT_MSG_APP_RESP = 4,
     /**
-     * A candidate asks for a vote (RequestVote).
+     * A candidate's request for a vote (RequestVote, §5.2 of the Raft paper).
      */
     QUORATE_RAFT_MSG_VOTE = 5,
     /**
-     * The answer to it.
+     * The response to a vote request.
      */
     QUORATE_RAFT_MSG_VOTE_RESP = 6,
     /**
-     * A snapshot (InstallSnapshot). Tell with quorate_raft_node_report_snapshot how sending it ended.
+     * A snapshot from the leader (InstallSnapshot, §7 of the Raft paper). Report the result of sending it with
+     * quorate_raft_node_report_snapshot.
      */
     QUORATE_RAFT_MSG_SNAP = 7,
     /**
-     * The leader is there.
+     * A heartbeat from the leader.
      */
     QUORATE_RAFT_MSG_HEARTBEAT = 8,
     /**
-     * The answer to it.
+     * The response to a heartbeat.
      */
     QUORATE_RAFT_MSG_HEARTBEAT_RESP = 9,
     /**
-     * The last message to a member did not arrive. Local.
+     * A report that the last message to a member could not be delivered. Local only.
      */
     QUORATE_RAFT_MSG_UNREACHABLE = 10,
     /**
-     * How sending a snapshot ended. Local.
+     * A report that sending a snapshot succeeded or failed. Local only.
      */
     QUORATE_RAFT_MSG_SNAP_STATUS = 11,
     /**
-     * Does a quorum still answer? Local.
+     * A trigger for the leader to check that a quorum is still active. Local only.
      */
     QUORATE_RAFT_MSG_CHECK_QUORUM = 12,
     /**
-     * Hand leadership over to the sender.
+     * A request to transfer leadership to the node in `from`.
      */
     QUORATE_RAFT_MSG_TRANSFER_LEADER = 13,
     /**
-     * Start an election at once.
+     * The leader's instruction to start an election immediately, for a leadership transfer.
      */
     QUORATE_RAFT_MSG_TIMEOUT_NOW = 14,
     /**
-     * Ask for an index from which a read is linearizable.
+     * A request for the index of a linearizable read.
      */
     QUORATE_RAFT_MSG_READ_INDEX = 15,
     /**
-     * That index.
+     * The leader's response with the index of a linearizable read.
      */
     QUORATE_RAFT_MSG_READ_INDEX_RESP = 16,
     /**
-     * Would you vote for me?
+     * A pre-vote request: would the recipient grant its vote? (§9.6 of the Raft dissertation.)
      */
     QUORATE_RAFT_MSG_PRE_VOTE = 17,
     /**
-     * The answer to it.
+     * The response to a pre-vote request.
      */
     QUORATE_RAFT_MSG_PRE_VOTE_RESP = 18,
     /**
-     * Make this durable. Local.
+     * A write for the append thread to make durable. Local only.
      */
     QUORATE_RAFT_MSG_STORAGE_APPEND = 19,
     /**
-     * It is. Local.
+     * The append thread's report that a write is durable. Local only.
      */
     QUORATE_RAFT_MSG_STORAGE_APPEND_RESP = 20,
     /**
-     * Apply this. Local.
+     * Committed entries for the apply thread. Local only.
      */
     QUORATE_RAFT_MSG_STORAGE_APPLY = 21,
     /**
-     * It is applied. Local.
+     * The apply thread's report that entries are applied. Local only.
      */
     QUORATE_RAFT_MSG_STORAGE_APPLY_RESP = 22,
     /**
-     * Forget who leads.
+     * An instruction to a follower to forget its leader.
      */
     QUORATE_RAFT_MSG_FORGET_LEADER = 23,
 } quorate_raft_message_kind;
 
 /**
- * What happens to a member.
+ * The operation that a membership change performs on one node.
  */
 typedef enum quorate_raft_conf_change_kind {
     /**
-     * It becomes a voter.
+     * Addition of a voter, or promotion of a learner.
      */
     QUORATE_RAFT_ADD_NODE = 0,
     /**
-     * It leaves.
+     * Removal of a member.
      */
     QUORATE_RAFT_REMOVE_NODE = 1,
     /**
-     * Something that only the application knows of changes.
+     * An update of application data about a member. The membership does not change.
      */
     QUORATE_RAFT_UPDATE_NODE = 2,
     /**
-     * It becomes a learner: it receives the log and has no vote.
+     * Addition of a learner, or demotion of a voter.
      */
     QUORATE_RAFT_ADD_LEARNER_NODE = 3,
 } quorate_raft_conf_change_kind;
 
 /**
- * How a change of several members takes place.
+ * The way in which a membership change uses joint consensus.
  */
 typedef enum quorate_raft_conf_change_transition {
     /**
-     * By a joint configuration if more than one member changes; it is left by itself.
+     * Joint consensus only if there is more than one change. The joint configuration is left automatically.
      */
     QUORATE_RAFT_TRANSITION_AUTO = 0,
     /**
-     * By a joint configuration that is left by itself.
+     * Joint consensus always. The joint configuration is left automatically.
      */
     QUORATE_RAFT_TRANSITION_JOINT_IMPLICIT = 1,
     /**
-     * By a joint configuration that is left when an empty change is proposed.
+     * Joint consensus always. The application leaves the joint configuration by proposing an empty change.
      */
     QUORATE_RAFT_TRANSITION_JOINT_EXPLICIT = 2,
 } quorate_raft_conf_change_transition;
 
 /**
- * Whose messages are read and written. They differ in the last fields of a message, and in the numbers of changes of
- * membership, which are translated where a message is read and written: a quorate_raft_entry is the same in both.
+ * The variant of the Raft wire format: that of etcd or that of raft-rs.
+ *
+ * They differ in the last fields of a message, and in the encoding of membership changes. In memory, and when stored
+ * without a dialect, a membership change always uses etcd's numbers. Messages are translated when they are encoded
+ * and decoded, so no other code depends on the dialect.
  */
 typedef enum quorate_raft_dialect {
     /**
-     * Those of etcd-io/raft (raftpb).
+     * etcd-io/raft (raftpb).
      */
     QUORATE_RAFT_DIALECT_ETCD = 0,
     /**
-     * Those of raft-rs (eraftpb). It has no QUORATE_RAFT_UPDATE_NODE, and takes one for a change of nobody.
+     * raft-rs (eraftpb). It has no QUORATE_RAFT_UPDATE_NODE, which is sent as a change that raft-rs members ignore.
      */
     QUORATE_RAFT_DIALECT_RAFT_RS = 1,
 } quorate_raft_dialect;
 
 /**
- * Reads protocol buffers, and keeps what it read: a log or a peer's connection has one.
+ * A decoder of Raft's protocol buffers, which owns the decoded data. Use one per log or peer connection.
  *
  *     quorate_raft_decoder *decoder = quorate_raft_decoder_new();
  *     quorate_raft_message message;
@@ -482,13 +517,14 @@ typedef enum quorate_raft_dialect {
  *     }
  *     quorate_raft_decoder_free(decoder);
  *
- * What a function hands out is valid until the same function is called again on that decoder, or until it is freed. Bytes that
- * are not what they should be are QUORATE_ERR_INVALID_WIRE, and quorate_raft_decoder_error says where and why.
+ * A function's views are valid until the same function is called again on that decoder, or the decoder is freed.
+ * Malformed bytes give QUORATE_ERR_INVALID_WIRE, and quorate_raft_decoder_error has the offset and the reason.
  */
 typedef struct quorate_raft_decoder quorate_raft_decoder;
 
 /**
- * Who is a member, outside of any node: to find out what would become of a change, what a quorum has, or how a vote ends.
+ * The membership of a Raft group, independent of any node. Use it to preview a change, or to compute a commit index or
+ * the result of a vote.
  *
  *     const uint64_t voters[] = {1, 2, 3};
  *     quorate_raft_conf_state state = {{voters, 3}, {NULL, 0}, {NULL, 0}, {NULL, 0}, 0};
@@ -504,10 +540,10 @@ typedef struct quorate_raft_members quorate_raft_members;
 /**
  * A member of a Raft group, which follows etcd-io/raft message for message.
  *
- * It does no IO: time comes in as ticks, randomness as a seed, and storage as "persist this" followed by "it is persisted". Tell
- * it what happened; after each call, do what its outputs say, in order. What must not leave before a write is durable is held
- * back until quorate_raft_node_persisted, so it cannot be sent too early. The same config, stored state and inputs give the same
- * outputs everywhere.
+ * It does no IO: time is passed in as ticks and randomness as a seed, and the caller performs each storage write and
+ * reports its completion. After each input, poll the outputs and carry them out in order. Messages that depend on a
+ * write are held back until quorate_raft_node_persisted, so they cannot be sent too early. The same settings, stored
+ * state and inputs give the same outputs on every platform.
  *
  *     quorate_raft_config config;
  *     quorate_raft_stored stored;
@@ -516,9 +552,9 @@ typedef struct quorate_raft_members quorate_raft_members;
  *     const uint64_t voters[] = {1, 2, 3};
  *     quorate_raft_config_init(&config, 1, 42);
  *     quorate_raft_stored_group(&stored, voters, 3);
- *     quorate_raft_node_new(&config, &stored, &node, NULL, 0);     // 1. make it, of what is stored
- *     quorate_raft_node_tick(node);                                // 2. tell it what happened
- *     while (quorate_raft_node_poll(node, &output) == QUORATE_OK) { // 3. do what it says
+ *     quorate_raft_node_new(&config, &stored, &node, NULL, 0);      // 1. create it from the stored state
+ *     quorate_raft_node_tick(node);                                 // 2. pass an input
+ *     while (quorate_raft_node_poll(node, &output) == QUORATE_OK) { // 3. carry out the outputs
  *         switch (output.kind) {
  *         case QUORATE_RAFT_OUTPUT_SEND:
  *             quorate_raft_encode_message(&output.as.send, QUORATE_RAFT_DIALECT_ETCD, buffer);
@@ -537,164 +573,174 @@ typedef struct quorate_raft_members quorate_raft_members;
  *         }
  *     }
  *
- * Inputs are copied where they are kept. Any call that tells the node something may be refused with QUORATE_ERR_CORRUPT, once
- * something came in that contradicts what is committed; other reasons are said with each. A refused input changes nothing.
- * What a function hands out is valid until the same function is called again on that node, or until it is freed.
+ * Once an input has contradicted the committed log, the node is fenced, and any input may return QUORATE_ERR_CORRUPT.
+ * Each function lists its other errors. A rejected input changes nothing. A function's views are valid until the same
+ * function is called again on that node, or the node is freed.
  */
 typedef struct quorate_raft_node quorate_raft_node;
 
 /**
- * A node that is driven as etcd's RawNode is: take a quorate_raft_ready, do what it says, advance. quorate_raft_node is the safer
- * way: it holds back by itself what must not leave before a write is durable.
+ * A Raft node with the interface of etcd's RawNode: take a quorate_raft_ready, process it, and advance.
+ * quorate_raft_node is safer, because it holds back the messages that depend on a write until that write is durable.
  *
  *     quorate_raft_ready ready;
  *     quorate_raft_ready_node_tick(node);
  *     while (quorate_raft_ready_node_ready(node, &ready) == QUORATE_OK) {
- *         write_to_disk(ready.snapshot, &ready.entries, ready.hard_state);    // first
+ *         write_to_disk(ready.snapshot, &ready.entries, ready.hard_state);   // first
  *         send_all(&ready.messages);                                         // then
  *         apply(&ready.committed_entries);
  *         quorate_raft_ready_node_advance(node);
  *     }
  *
- * Inputs are copied, errors are kept, and views are valid as with quorate_raft_node; and any call that tells the node something
- * may be refused with QUORATE_ERR_CORRUPT.
+ * Once an input has contradicted the committed log, the node is fenced, and any input may return QUORATE_ERR_CORRUPT.
+ * A function's views are valid until the same function is called again on that node, or the node is freed.
  */
 typedef struct quorate_raft_ready_node quorate_raft_ready_node;
 
 /**
- * Settings of a node, to be filled by quorate_raft_config_init before single ones are changed. Flags are 0 for no and anything
- * else for yes.
+ * The settings of a Raft node. Fill them with quorate_raft_config_init, then change individual fields. A `uint8_t`
+ * flag is off if it is 0, and on otherwise.
  */
 typedef struct quorate_raft_config {
     /**
-     * What the node is called: from 1 to 2^64 - 3.
+     * The node ID. Must not be 0, or one of the two reserved thread IDs, 2^64 - 1 and 2^64 - 2.
      */
     uint64_t id;
     /**
-     * Where its randomness comes from. Nodes of one group should differ.
+     * The seed for randomized election timeouts. Should differ between the nodes of a group.
      */
     uint64_t seed;
     /**
-     * Ticks without word from a leader after which a follower stands for election: a number drawn from here to twice as many,
-     * less one. Default 10; more than heartbeat_tick.
+     * The minimum number of ticks without a message from the leader before a follower starts an election. The actual
+     * timeout is random, from `election_tick` to `2 * election_tick - 1`. Must be greater than `heartbeat_tick`.
+     * Default 10.
      */
     uint64_t election_tick;
     /**
-     * Ticks between heartbeats. Default 1.
+     * The number of ticks between heartbeats. Default 1.
      */
     uint64_t heartbeat_tick;
     /**
-     * The most bytes of entries in one message; at least one entry is sent. 0 sends one entry a message. Default 1 MiB.
+     * The maximum size of the entries in one append message, in bytes. At least one entry is always sent, so 0 means
+     * one entry per message. Default 1 MiB.
      */
     uint64_t max_size_per_msg;
     /**
-     * The most messages to a member that are not acknowledged. Default 256; at least 1.
+     * The maximum number of unacknowledged append messages per member. At least 1. Default 256.
      */
     uint64_t max_inflight_msgs;
     /**
-     * The most bytes of entries to a member that are not acknowledged; 0 for no bound, else at least max_size_per_msg.
-     * Default 0.
+     * The maximum size of the unacknowledged entries per member, in bytes: 0 for no limit, otherwise at least
+     * `max_size_per_msg`. Default 0.
      */
     uint64_t max_inflight_bytes;
     /**
-     * The most bytes of commands that a leader takes before they are committed; 0 for no bound. Default 0.
+     * The maximum size of a leader's uncommitted commands, in bytes. Further proposals are dropped. Default 0, for
+     * no limit.
      */
     uint64_t max_uncommitted_size;
     /**
-     * The most bytes of entries that are handed out to be applied and are not yet; 0 for max_size_per_msg. Default 0.
+     * The maximum size of the entries that were emitted for applying and are not yet reported as applied, in bytes.
+     * Default 0, which means `max_size_per_msg`.
      */
     uint64_t max_committed_size;
     /**
-     * How much the node should rather lead than others: a voter refuses a candidate of lower priority, unless its log is
-     * longer. Of raft-rs. Default 0.
+     * The election priority. A voter rejects a candidate whose priority is lower than its own, unless the
+     * candidate's log is longer. A raft-rs extension. Default 0.
      */
     int64_t priority;
     /**
-     * How a leader confirms reads: a quorate_raft_read_only. Default QUORATE_RAFT_READ_SAFE.
+     * The method that makes reads linearizable. Default `QUORATE_RAFT_READ_SAFE`. The value is a
+     * quorate_raft_read_only.
      */
     uint32_t read_only;
     /**
-     * Ask before standing for election, so that a node which was cut off does not disturb. Default no.
+     * Whether to run a pre-vote before each election, so that a partitioned node does not disrupt the group when it
+     * rejoins (§9.6 of the Raft dissertation). Default off.
      */
     uint8_t pre_vote;
     /**
-     * Step down when a quorum was not heard of for an election timeout, and ignore candidates while a leader is heard of.
-     * Default no.
+     * Whether a leader steps down after an election timeout without contact to a quorum, and followers ignore
+     * candidates while their leader is active (§6.2 of the Raft dissertation). Default off.
      */
     uint8_t check_quorum;
     /**
-     * Refuse proposals on followers instead of forwarding them. Default no.
+     * Whether followers reject proposals instead of forwarding them to the leader. Default off.
      */
     uint8_t disable_proposal_forwarding;
     /**
-     * Let changes of membership through unchecked: something above makes sure of them. Default no.
+     * Whether to skip the checks on proposed membership changes. The application must then validate them. Default
+     * off.
      */
     uint8_t disable_conf_change_validation;
     /**
-     * A leader that is removed or becomes a learner follows at once. Default no: it leads until another is elected.
+     * Whether a leader steps down as soon as it is removed or demoted to learner. Default off: it remains leader
+     * until another is elected.
      */
     uint8_t step_down_on_removal;
     /**
-     * Let what is appended in one go leave in one message for each member, when outputs are polled. Default yes; if no, messages
-     * are those of etcd one by one.
+     * Whether entries appended between two polls are batched into one message per member. Default on. When off, the
+     * messages match etcd's one for one.
      */
     uint8_t coalesce_appends;
     /**
-     * Let votes carry how far the log is committed, so that a new leader knows sooner. Of raft-rs. Default no.
+     * Whether vote messages carry the commit index, so that a new leader learns it sooner. A raft-rs extension.
+     * Default off.
      */
     uint8_t commit_by_vote;
     /**
-     * Commit only what voters of two groups have. Of raft-rs. Default no.
+     * Whether an entry commits only once voters of two commit groups have it. A raft-rs extension. Default off.
      */
     uint8_t group_commit;
     /**
-     * Put out traces. Default no.
+     * Whether to emit `quorate_raft_trace` events. Default off.
      */
     uint8_t trace;
 } quorate_raft_config;
 
 /**
- * What must be durable before anything that depends on it is sent.
+ * The state that must be durable before any message that depends on it is sent ("persistent state", §5.1 of the Raft
+ * paper).
  */
 typedef struct quorate_raft_hard_state {
     /**
-     * The latest term that was seen.
+     * The latest term that the node has seen.
      */
     uint64_t term;
     /**
-     * Who was voted for in it, or QUORATE_RAFT_NONE.
+     * The ID of the node that received this node's vote in that term, or 0.
      */
     uint64_t vote;
     /**
-     * How far the log is known to be committed.
+     * The highest log index known to be committed.
      */
     uint64_t commit;
 } quorate_raft_hard_state;
 
 /**
- * A view of member ids. As an argument, `data` may be NULL when `len` is 0.
+ * A view of an array of node IDs. As an argument, `data` may be NULL when `len` is 0.
  */
 typedef struct quorate_raft_ids {
     /**
-     * The first id.
+     * The first node ID.
      */
     const uint64_t *data;
     /**
-     * How many ids.
+     * The number of node IDs.
      */
     size_t len;
 } quorate_raft_ids;
 
 /**
- * Who is a member, and how.
+ * The membership of a Raft group, in the form that snapshots store.
  */
 typedef struct quorate_raft_conf_state {
     /**
-     * The voters; in a joint configuration those of the incoming half.
+     * The voters; in a joint configuration, those of the incoming half.
      */
     struct quorate_raft_ids voters;
     /**
-     * Members that receive the log and have no vote.
+     * The learners: members that receive the log but do not vote.
      */
     struct quorate_raft_ids learners;
     /**
@@ -702,62 +748,62 @@ typedef struct quorate_raft_conf_state {
      */
     struct quorate_raft_ids voters_outgoing;
     /**
-     * Voters of the outgoing half that become learners when it is left.
+     * The voters of the outgoing half that become learners when the joint configuration is left.
      */
     struct quorate_raft_ids learners_next;
     /**
-     * Whether the leader leaves the joint configuration by itself: 0 is no, anything else is yes.
+     * Nonzero if the leader leaves the joint configuration automatically.
      */
     uint8_t auto_leave;
 } quorate_raft_conf_state;
 
 /**
- * A state machine's state, in place of the entries that led to it.
+ * A copy of the state machine's state, which replaces the log entries that produced it.
  */
 typedef struct quorate_raft_snapshot {
     /**
-     * The last entry that it covers; 0 for no snapshot at all.
+     * The index of the last entry that the snapshot covers. 0 means that there is no snapshot.
      */
     uint64_t index;
     /**
-     * The term of that entry.
+     * The term of the last entry that the snapshot covers.
      */
     uint64_t term;
     /**
-     * The members at that point.
+     * The membership as of `index`.
      */
     struct quorate_raft_conf_state conf_state;
     /**
-     * The state, in whatever form the state machine reads.
+     * The serialized state, in a format that the application defines.
      */
     struct quorate_bytes data;
 } quorate_raft_snapshot;
 
 /**
- * One place in the log.
+ * An entry of the Raft log.
  */
 typedef struct quorate_raft_entry {
     /**
-     * The term of the leader that made it.
+     * The term of the leader that created the entry.
      */
     uint64_t term;
     /**
-     * Its place, from 1 on.
+     * The log index, starting at 1.
      */
     uint64_t index;
     /**
-     * The command or the encoded change, for quorate_raft_decode_entry_conf_change. One that is stored or sent may have a
-     * context in here too: see quorate_raft_entry_with_context.
+     * The command or the encoded membership change. In stored or sent entries it may also contain a context: see
+     * `quorate_raft_entry_with_context`. Decode a membership change with quorate_raft_decode_entry_conf_change.
      */
     struct quorate_bytes data;
     /**
-     * What it holds: a quorate_raft_entry_kind.
+     * The type of the payload: a quorate_raft_entry_kind.
      */
     uint32_t kind;
 } quorate_raft_entry;
 
 /**
- * A view of entries. As an argument, `data` may be NULL when `len` is 0.
+ * A view of an array of log entries. As an argument, `data` may be NULL when `len` is 0.
  */
 typedef struct quorate_raft_entries {
     /**
@@ -765,28 +811,32 @@ typedef struct quorate_raft_entries {
      */
     const struct quorate_raft_entry *data;
     /**
-     * How many entries.
+     * The number of entries.
      */
     size_t len;
 } quorate_raft_entries;
 
 /**
- * What a node finds when it starts: fill it with quorate_raft_stored_group for each first member of a new group, with
- * quorate_raft_stored_snapshot for what begins with a snapshot, or field by field with what was persisted. One that is all zero
- * is for a member that is added to a group later: it waits for a snapshot that names it.
+ * The persistent state that a Raft node starts from.
+ *
+ * - For the initial members of a new group, fill it with quorate_raft_stored_group.
+ * - To start from a snapshot alone, fill it with quorate_raft_stored_snapshot.
+ * - For a member that restarts, set each field from the persisted data.
+ * - For a member that is added later, set it to all zeros. The node then waits for a snapshot that lists it as a
+ *   member.
  */
 typedef struct quorate_raft_stored {
     /**
-     * The last hard state that was made durable. Its commit index may be below the snapshot, if a crash came between the two
-     * writes; beyond the last entry it is refused, for then entries were lost that this node said it has.
+     * The last persisted hard state. Its commit index may lag, even behind the snapshot after a crash between the two
+     * writes. A commit index beyond the last entry is rejected, because it means that acknowledged entries were lost.
      */
     struct quorate_raft_hard_state hard_state;
     /**
-     * The members as of `applied`. Leave it empty to take them from the snapshot.
+     * The membership as of `applied`. Leave it empty to use the snapshot's.
      */
     struct quorate_raft_conf_state conf_state;
     /**
-     * The last snapshot; its index is 0 if there is none.
+     * The last snapshot. Its index is 0 if there is none.
      */
     struct quorate_raft_snapshot snapshot;
     /**
@@ -794,89 +844,90 @@ typedef struct quorate_raft_stored {
      */
     struct quorate_raft_entries entries;
     /**
-     * The last entry that a durable state machine has applied; 0 if the state machine starts from the snapshot.
+     * The index of the last entry that a durable state machine has applied. Leave it 0 if the state machine starts
+     * from the snapshot.
      */
     uint64_t applied;
 } quorate_raft_stored;
 
 /**
- * One member's part in a change.
+ * The operation on one node within a membership change.
  */
 typedef struct quorate_raft_conf_change_single {
     /**
-     * To whom it happens.
+     * The ID of the affected node.
      */
     uint64_t node_id;
     /**
-     * What happens: a quorate_raft_conf_change_kind.
+     * The operation to perform: a quorate_raft_conf_change_kind.
      */
     uint32_t kind;
 } quorate_raft_conf_change_single;
 
 /**
- * A change of any number of members. One that is all zero leaves a joint configuration.
+ * A change of any number of members. One that is all zeros leaves a joint configuration.
  */
 typedef struct quorate_raft_conf_change {
     /**
-     * What happens to whom. May be NULL when `count` is 0.
+     * The operations on individual nodes. May be NULL when `count` is 0.
      */
     const struct quorate_raft_conf_change_single *changes;
     /**
-     * How many changes.
+     * The number of elements in `changes`.
      */
     size_t count;
     /**
-     * Whatever the application wants to be told when it is applied.
+     * Opaque application data, delivered with the change when it is applied.
      */
     struct quorate_bytes context;
     /**
-     * How it takes place: a quorate_raft_conf_change_transition.
+     * The way in which the change uses joint consensus: a quorate_raft_conf_change_transition.
      */
     uint32_t transition;
 } quorate_raft_conf_change;
 
 /**
- * What one voter acknowledged.
+ * The log position that one voter has acknowledged, with its commit group.
  */
 typedef struct quorate_raft_ack {
     /**
-     * Which voter.
+     * The voter's node ID.
      */
     uint64_t id;
     /**
-     * How far its log is known to match.
+     * The highest index that the voter is known to have.
      */
     uint64_t index;
     /**
-     * Which group it belongs to, for quorate_raft_members_group_committed; 0 for none.
+     * The voter's commit group for quorate_raft_members_group_committed, or 0 for none.
      */
     uint64_t group;
 } quorate_raft_ack;
 
 /**
- * A vote.
+ * One voter's response in an election.
  */
 typedef struct quorate_raft_vote {
     /**
-     * Whose.
+     * The voter's node ID.
      */
     uint64_t id;
     /**
-     * Whether it was given: 0 is no, anything else is yes.
+     * Nonzero if the vote was granted, 0 if it was rejected.
      */
     uint8_t granted;
 } quorate_raft_vote;
 
 /**
- * A message from a member to another. Fields that a kind does not use are 0, NULL or empty.
+ * A Raft message. Fields that its kind does not use are 0, NULL or empty.
  */
 typedef struct quorate_raft_message {
     /**
-     * Who it is for.
+     * The recipient's node ID.
      */
     uint64_t to;
     /**
-     * Who it is from.
+     * The sender's node ID.
      */
     uint64_t from;
     /**
@@ -884,11 +935,11 @@ typedef struct quorate_raft_message {
      */
     uint64_t term;
     /**
-     * The term of the entry at `index`; in a rejection that of the entry at `reject_hint`.
+     * The term of the entry at `index`; in a rejected append, that of the entry at `reject_hint`.
      */
     uint64_t log_term;
     /**
-     * The entry before `entries`, or the one that is acknowledged, rejected or asked about.
+     * The index of the entry before `entries`, or the index that is acknowledged, rejected or requested.
      */
     uint64_t index;
     /**
@@ -896,63 +947,64 @@ typedef struct quorate_raft_message {
      */
     struct quorate_raft_entries entries;
     /**
-     * How far the sender knows the log to be committed.
+     * The sender's commit index.
      */
     uint64_t commit;
     /**
-     * The term of the entry at `commit`. Only raft-rs sends it, with votes.
+     * The term of the entry at `commit`. Only in vote messages of raft-rs.
      */
     uint64_t commit_term;
     /**
-     * The vote to make durable. Only in QUORATE_RAFT_MSG_STORAGE_APPEND.
+     * The vote to persist. Only in `QUORATE_RAFT_MSG_STORAGE_APPEND`.
      */
     uint64_t vote;
     /**
-     * The snapshot, or NULL.
+     * The snapshot to install, or NULL.
      */
     const struct quorate_raft_snapshot *snapshot;
     /**
-     * How far the sender's log may match.
+     * In a rejected append, the highest index at which the sender's log may match the leader's.
      */
     uint64_t reject_hint;
     /**
-     * Whatever the sender wants back: a read's token, or why a vote is asked for.
+     * Opaque bytes: a read token that the response echoes, or the reason for a vote request.
      */
     struct quorate_bytes context;
     /**
-     * How much the sender should rather lead than others. Only raft-rs sends it.
+     * The sender's election priority. Only raft-rs sends it.
      */
     int64_t priority;
     /**
-     * From where the sender wants a snapshot, 0 if it wants none. Only raft-rs sends it.
+     * The minimum index of the snapshot that the sender requests, or 0 if it requests none. Only raft-rs sends it.
      */
     uint64_t request_snapshot;
     /**
-     * What to step once this is done, or send if it is for another. Only comes out, in messages to the two threads; what is
-     * handed in is not read.
+     * The messages to deliver once this one is processed. Only in messages to the append and apply threads. Step
+     * those addressed to this node, and send the others. Ignored in arguments.
      */
     const struct quorate_raft_message *responses;
     /**
-     * How many of them.
+     * The number of elements in `responses`.
      */
     size_t response_count;
     /**
-     * What it says: a quorate_raft_message_kind.
+     * The message type: a quorate_raft_message_kind.
      */
     uint32_t kind;
     /**
-     * Whether the sender refuses: 0 is no, anything else is yes.
+     * Nonzero if the sender rejects the request.
      */
     uint8_t reject;
 } quorate_raft_message;
 
 /**
- * What is to be made durable: in the order of the tickets, and in each the snapshot first (it replaces the whole log), then the
- * entries (they replace what is stored from the first one's index on), then the hard state.
+ * A write to make durable, in ticket order; then call `quorate_raft_node_persisted`. Write the snapshot first (it
+ * replaces the whole log), then the entries (they replace all stored entries from the first one's index on), then
+ * the hard state.
  */
 typedef struct quorate_raft_persist {
     /**
-     * What to answer with.
+     * The ticket to pass to quorate_raft_node_persisted when the write is durable.
      */
     uint64_t ticket;
     /**
@@ -960,394 +1012,401 @@ typedef struct quorate_raft_persist {
      */
     const struct quorate_raft_hard_state *hard_state;
     /**
-     * A snapshot from the leader, a new group's empty one, or NULL. Load it into the state machine before the write is reported.
+     * A snapshot from the leader, or the empty one of `quorate_raft_stored_group`. Load it into the state machine
+     * before `quorate_raft_node_persisted`. NULL if the write has no snapshot.
      */
     const struct quorate_raft_snapshot *snapshot;
     /**
-     * Entries, without a gap.
+     * The entries to write, with consecutive indexes.
      */
     struct quorate_raft_entries entries;
     /**
-     * Whether it must reach the disk: false where only the commit index changed, which may be lost.
+     * Whether the write must be synced to disk. False if only the commit index changed, which is safe to lose.
      */
     bool must_sync;
 } quorate_raft_persist;
 
 /**
- * A read that may take place.
+ * A confirmed read, which may be served as soon as `index` is applied.
  */
 typedef struct quorate_raft_read_state {
     /**
-     * The entry that must be applied before the read.
+     * The leader's commit index when it handled the read.
      */
     uint64_t index;
     /**
-     * What the read was asked for with.
+     * The context that was passed to quorate_raft_node_read_index or quorate_raft_ready_node_read_index.
      */
     struct quorate_bytes context;
 } quorate_raft_read_state;
 
 /**
- * What a node is now.
+ * A change of the node's role or of its leader.
  */
 typedef struct quorate_raft_role_change {
     /**
-     * Who leads, or QUORATE_RAFT_NONE.
+     * The leader's ID, or `QUORATE_RAFT_NONE` (0) if no leader is known.
      */
     uint64_t lead;
     /**
-     * The term.
+     * The current term.
      */
     uint64_t term;
     /**
-     * What the node is.
+     * The node's new role.
      */
     enum quorate_raft_role role;
 } quorate_raft_role_change;
 
 /**
- * Entries that a member needs.
+ * A request for compacted entries: a member needs entries that are no longer in memory, and no suitable snapshot is
+ * known. Pass them to `quorate_raft_node_entries_fetched`, or take a snapshot and call
+ * `quorate_raft_node_snapshot_taken`.
  */
 typedef struct quorate_raft_fetch {
     /**
-     * Who needs them.
+     * The ID of the member that needs the entries.
      */
     uint64_t to;
     /**
-     * The entry before the first that it needs, whose term is needed too.
+     * The index of the entry before the first missing one. Fetch it too, because its term is needed.
      */
     uint64_t previous;
     /**
-     * One past the last entry that is not in the window.
+     * The end of the range to fetch, exclusive: the first index that is still in memory.
      */
     uint64_t end;
 } quorate_raft_fetch;
 
 /**
- * Why something happened, or did not. Only with `trace` of quorate_raft_config.
+ * A diagnostic event that explains a decision of a Raft node. Emitted only if `trace` is on in quorate_raft_config.
  */
 typedef struct quorate_raft_trace {
     /**
-     * What happened, in snake case, such as "became_leader" or "vote_refused". Ended by NUL.
+     * The event's name in snake case, such as "became_leader" or "vote_refused". NUL-terminated.
      */
     const char *kind;
     /**
-     * What goes with it, as a JSON object in one line, such as {"term":1,"to":2}, by name. Names of variants are in snake case.
-     * Ended by NUL.
+     * The event's fields as a one-line JSON object with sorted keys, such as {"term":1,"to":2}. Enum values are in
+     * snake case. NUL-terminated.
      */
     const char *json;
 } quorate_raft_trace;
 
 /**
- * What an output holds. The output's kind says which member.
+ * The payload of a quorate_raft_output. The output's `kind` selects the member.
  */
 typedef union quorate_raft_output_as {
     /**
-     * QUORATE_RAFT_OUTPUT_SEND
+     * For QUORATE_RAFT_OUTPUT_SEND, the message to send.
      */
     struct quorate_raft_message send;
     /**
-     * QUORATE_RAFT_OUTPUT_PERSIST
+     * For QUORATE_RAFT_OUTPUT_PERSIST, the write to make durable.
      */
     struct quorate_raft_persist persist;
     /**
-     * QUORATE_RAFT_OUTPUT_APPLY
+     * For QUORATE_RAFT_OUTPUT_APPLY, the committed entries to apply.
      */
     struct quorate_raft_entries apply;
     /**
-     * QUORATE_RAFT_OUTPUT_READ_READY
+     * For QUORATE_RAFT_OUTPUT_READ_READY, the read that may be served.
      */
     struct quorate_raft_read_state read_ready;
     /**
-     * QUORATE_RAFT_OUTPUT_READ_LOST: its context
+     * For QUORATE_RAFT_OUTPUT_READ_LOST, the context of the failed read.
      */
     struct quorate_bytes read_lost;
     /**
-     * QUORATE_RAFT_OUTPUT_ROLE_CHANGED
+     * For QUORATE_RAFT_OUTPUT_ROLE_CHANGED, the new role and leader.
      */
     struct quorate_raft_role_change role_changed;
     /**
-     * QUORATE_RAFT_OUTPUT_FETCH
+     * For QUORATE_RAFT_OUTPUT_FETCH, the range of entries to fetch.
      */
     struct quorate_raft_fetch fetch;
     /**
-     * QUORATE_RAFT_OUTPUT_TRACE
+     * For QUORATE_RAFT_OUTPUT_TRACE, the trace event.
      */
     struct quorate_raft_trace trace;
 } quorate_raft_output_as;
 
 /**
- * What the caller must do, or may want to know. Its views are valid until the next poll of the node, or until it is freed.
+ * An action for the caller to carry out, or an event from a Raft node. Its views are valid until the node is polled
+ * again or freed.
  */
 typedef struct quorate_raft_output {
     /**
-     * What it is.
+     * The kind of output, which selects the member of `as`.
      */
     enum quorate_raft_output_kind kind;
     /**
-     * What it holds, by its kind.
+     * The output's payload.
      */
     union quorate_raft_output_as as;
 } quorate_raft_output;
 
 /**
- * What became of a proposal.
+ * The immediate result of a proposal: it was appended to this leader's log, or forwarded to the leader.
  */
 typedef struct quorate_raft_proposed {
     /**
-     * Its place in the log; of a batch, that of the last. It is committed if the entry applied at that index has that term, and
-     * lost if it has another. 0 if it was forwarded.
+     * The log index of the proposal, or of the last entry of a batch; 0 if it was forwarded. The proposal is committed
+     * if the entry later applied at this index has `term`, and lost otherwise.
      */
     uint64_t index;
     /**
-     * Its term. 0 if it was forwarded.
+     * The term of the proposal's entry; 0 if it was forwarded.
      */
     uint64_t term;
     /**
-     * The leader that it was sent on to; nobody says what becomes of it. QUORATE_RAFT_NONE if it stands in this node's log.
+     * The ID of the leader that the proposal was forwarded to, which does not report the outcome. QUORATE_RAFT_NONE if
+     * it was appended to this node's log.
      */
     uint64_t forwarded_to;
 } quorate_raft_proposed;
 
 /**
- * Which group a member belongs to.
+ * The assignment of one member to a commit group.
  */
 typedef struct quorate_raft_commit_group {
     /**
-     * The member.
+     * The member's node ID.
      */
     uint64_t id;
     /**
-     * Its group, or 0 for none.
+     * The commit group, or 0 for none.
      */
     uint64_t group;
 } quorate_raft_commit_group;
 
 /**
- * How far a log is durable, committed and applied.
+ * The durable, committed and applied positions of a Raft log.
  */
 typedef struct quorate_raft_log_summary {
     /**
-     * The last committed entry.
+     * The index of the last committed entry.
      */
     uint64_t committed;
     /**
-     * The last applied entry.
+     * The index of the last applied entry.
      */
     uint64_t applied;
     /**
-     * The last entry that was handed out to be applied.
+     * The index of the last entry that was emitted for applying.
      */
     uint64_t applying;
     /**
-     * One past the last durable entry.
+     * The index after the last durable entry.
      */
     uint64_t stable_end;
     /**
-     * One past the last entry that was handed out to be made durable.
+     * The index after the last entry that was emitted for persisting.
      */
     uint64_t persisting_end;
     /**
-     * How many entries are not durable.
+     * The number of entries that are not yet durable.
      */
     uint64_t unstable;
 } quorate_raft_log_summary;
 
 /**
- * Which entry: no two entries with one term and index differ.
+ * The term and index that identify a log entry.
  */
 typedef struct quorate_raft_entry_id {
     /**
-     * The term of the leader that made it.
+     * The entry's term.
      */
     uint64_t term;
     /**
-     * Its place in the log, from 1 on.
+     * The entry's log index.
      */
     uint64_t index;
 } quorate_raft_entry_id;
 
 /**
- * What a leader knows of one member.
+ * A leader's replication progress for one member.
  */
 typedef struct quorate_raft_progress {
     /**
-     * Which member.
+     * The member's node ID.
      */
     uint64_t id;
     /**
-     * The last entry that the member is known to have (matchIndex).
+     * The highest index that the member is known to have (`matchIndex`).
      */
     uint64_t matched;
     /**
-     * The next entry to send (nextIndex).
+     * The index of the next entry to send (`nextIndex`).
      */
     uint64_t next;
     /**
-     * The index of the snapshot on its way, or 0.
+     * The index of the snapshot in flight, or 0.
      */
     uint64_t pending_snapshot;
     /**
-     * How many messages were sent and not acknowledged.
+     * The number of unacknowledged append messages.
      */
     uint64_t inflight;
     /**
-     * Which group it belongs to, for group_commit; 0 for none.
+     * The member's group for group commit, or 0 for none.
      */
     uint64_t commit_group;
     /**
-     * How entries are sent.
+     * The replication mode.
      */
     enum quorate_raft_progress_state state;
     /**
-     * Whether anything came from the member since the last quorum check.
+     * Whether the member has responded since the last quorum check.
      */
     bool recent_active;
     /**
-     * Whether nothing is sent before an answer comes.
+     * Whether sending entries to the member is paused until it responds.
      */
     bool paused;
     /**
-     * Whether it has no vote.
+     * Whether the member is a learner, which does not vote.
      */
     bool is_learner;
 } quorate_raft_progress;
 
 /**
- * What a node knows and believes, for people and tests. Its views are valid until the status of the same node is asked for
- * again, or until it is freed.
+ * The status of a Raft node, for monitoring and tests. Its views are valid until the node's status is read again, or
+ * the node is freed.
  */
 typedef struct quorate_raft_status {
     /**
-     * What the node is called.
+     * The node ID.
      */
     uint64_t id;
     /**
-     * Who leads, or QUORATE_RAFT_NONE.
+     * The leader's ID, or `QUORATE_RAFT_NONE` (0) if no leader is known.
      */
     uint64_t lead;
     /**
-     * What it would find after a restart, were all written.
+     * The current term, vote and commit index, which may not be durable yet.
      */
     struct quorate_raft_hard_state hard_state;
     /**
-     * How far the log is durable, committed and applied.
+     * The log's durable, committed and applied positions.
      */
     struct quorate_raft_log_summary log;
     /**
-     * The first entry in the window.
+     * The index of the first entry that is still in memory.
      */
     uint64_t first_index;
     /**
-     * The last entry.
+     * The term and index of the last log entry.
      */
     struct quorate_raft_entry_id last;
     /**
-     * Who is a member.
+     * The current membership: voters and learners.
      */
     struct quorate_raft_conf_state conf_state;
     /**
-     * What a leader knows of each member, in the order of their ids; none of others.
+     * The replication progress of each member, in ascending order of ID. Empty unless this node is the leader.
      */
     const struct quorate_raft_progress *progress;
     /**
-     * How many members that are.
+     * The number of elements in `progress`.
      */
     size_t progress_count;
     /**
-     * The votes of this election, as far as they came.
+     * The votes received so far in the current election: each voter's ID, and whether it granted the vote.
      */
     const struct quorate_raft_vote *votes;
     /**
-     * How many votes.
+     * The number of elements in `votes`.
      */
     size_t vote_count;
     /**
-     * Who is to lead next, or QUORATE_RAFT_NONE.
+     * The target of the leadership transfer in progress, or `QUORATE_RAFT_NONE` (0).
      */
     uint64_t transferee;
     /**
-     * Ticks since the last word from a leader.
+     * The ticks since the last message from the leader or, on a leader, since the last quorum check.
      */
     uint64_t election_elapsed;
     /**
-     * After how many of them the node stands for election.
+     * The current randomized election timeout, in ticks.
      */
     uint64_t election_timeout;
     /**
-     * Why the node takes no more input, ended by NUL; NULL if it does.
+     * The NUL-terminated error message if the node is fenced and rejects all input, otherwise NULL.
      */
     const char *fenced;
     /**
-     * What it is.
+     * The node's role.
      */
     enum quorate_raft_role role;
 } quorate_raft_status;
 
 /**
- * What an error says beside its status and text. Fields that an error does not have are 0, and `reason` is "".
+ * The details of a Raft error. Fields that do not apply to the error are 0, and `reason` is then "".
  */
 typedef struct quorate_raft_error {
     /**
-     * Of QUORATE_ERR_PROPOSAL_DROPPED: "no_leader", "not_forwarded", "removed", "transferring", "uncommitted_limit" or "empty".
-     * For a membership change also "conf_change_pending", "joint" or "not_joint". Never NULL, valid for ever.
+     * For QUORATE_ERR_PROPOSAL_DROPPED, the cause: "no_leader", "not_forwarded", "removed", "transferring",
+     * "uncommitted_limit" or "empty"; for a membership change also "conf_change_pending", "joint" or "not_joint". A
+     * static string, never NULL.
      */
     const char *reason;
     /**
-     * Who leads ("not_forwarded"), is to lead ("transferring"), or is no member (QUORATE_ERR_UNKNOWN_PEER).
+     * The ID of the leader (reason "not_forwarded"), of the transfer target (reason "transferring"), or of the node
+     * that is not a member (QUORATE_ERR_UNKNOWN_PEER).
      */
     uint64_t node_id;
     /**
-     * The ticket, of QUORATE_ERR_UNKNOWN_TICKET.
+     * For QUORATE_ERR_UNKNOWN_TICKET, the rejected ticket.
      */
     uint64_t ticket;
     /**
-     * The index that cannot be.
+     * The log index that was rejected, if the error is about one.
      */
     uint64_t index;
     /**
-     * The least index that could be, of QUORATE_ERR_NOT_APPLYING.
+     * For QUORATE_ERR_NOT_APPLYING, the lowest valid index.
      */
     uint64_t first;
     /**
-     * The most that could be; of QUORATE_ERR_CORRUPT where the log ends.
+     * For QUORATE_ERR_NOT_APPLYING, the highest valid index. For QUORATE_ERR_CORRUPT, the index of the last log entry.
      */
     uint64_t last;
     /**
-     * How far the log is committed, of QUORATE_ERR_CORRUPT.
+     * For QUORATE_ERR_CORRUPT, the node's commit index.
      */
     uint64_t committed;
     /**
-     * Where the bytes are wrong, of QUORATE_ERR_INVALID_WIRE: counted from their start, or from that of the part of them that is
-     * wrong.
+     * For QUORATE_ERR_INVALID_WIRE, the byte offset of the error, from the start of the message or of the nested
+     * message that contains it.
      */
     uint64_t offset;
     /**
-     * The quorate_raft_message_kind, of QUORATE_ERR_LOCAL_MESSAGE and QUORATE_ERR_INVALID_MESSAGE.
+     * For QUORATE_ERR_LOCAL_MESSAGE and QUORATE_ERR_INVALID_MESSAGE, the message's quorate_raft_message_kind.
      */
     uint32_t message_kind;
     /**
-     * Which error, or QUORATE_OK if there was none.
+     * The error's status, or QUORATE_OK if there was no error.
      */
     enum quorate_status status;
 } quorate_raft_error;
 
 /**
- * What a node is, and who leads.
+ * A node's role and the leader that it knows of. This state is not persisted.
  */
 typedef struct quorate_raft_soft_state {
     /**
-     * Who leads, or QUORATE_RAFT_NONE.
+     * The leader's ID, or `QUORATE_RAFT_NONE` (0) if no leader is known.
      */
     uint64_t lead;
     /**
-     * What the node is.
+     * The node's role.
      */
     enum quorate_raft_role role;
 } quorate_raft_soft_state;
 
 /**
- * A view of messages.
+ * A view of an array of Raft messages.
  */
 typedef struct quorate_raft_messages {
     /**
@@ -1355,64 +1414,69 @@ typedef struct quorate_raft_messages {
      */
     const struct quorate_raft_message *data;
     /**
-     * How many messages.
+     * The number of messages.
      */
     size_t len;
 } quorate_raft_messages;
 
 /**
- * What is to be done, in this order: write the snapshot, entries and hard state; send the messages; apply the committed entries.
- * Its views are valid until the next ready of that node, or until it is freed.
+ * A batch of work for the driver, like etcd's `Ready`. Process it in this order: write the snapshot, the entries and
+ * then the hard state; send the messages; apply the committed entries.
+ *
+ * With asynchronous storage, only send the messages: those for the append and apply threads carry the writes and the
+ * entries to apply.
+ *
+ * Its views are valid until the next batch is taken from the node, or the node is freed.
  */
 typedef struct quorate_raft_ready {
     /**
-     * Who leads and what the node is, or NULL if that did not change.
+     * The node's role and leader, or NULL if neither changed.
      */
     const struct quorate_raft_soft_state *soft_state;
     /**
-     * What to write before messages are sent, or NULL if it did not change.
+     * The hard state to write before the messages are sent, or NULL if it did not change.
      */
     const struct quorate_raft_hard_state *hard_state;
     /**
-     * Reads that may take place.
+     * The confirmed reads. Each may be served once its index is applied.
      */
     const struct quorate_raft_read_state *read_states;
     /**
-     * How many reads.
+     * The number of elements in `read_states`.
      */
     size_t read_state_count;
     /**
-     * Entries to write.
+     * The entries to write to the log.
      */
     struct quorate_raft_entries entries;
     /**
-     * A snapshot to write, in place of all entries, or NULL.
+     * A snapshot to write, which replaces all stored entries, or NULL.
      */
     const struct quorate_raft_snapshot *snapshot;
     /**
-     * Entries to apply.
+     * The committed entries to apply to the state machine.
      */
     struct quorate_raft_entries committed_entries;
     /**
-     * Messages to send. With asynchronous storage some are for the two threads.
+     * The messages to send. With asynchronous storage, some are addressed to the append and apply threads.
      */
     struct quorate_raft_messages messages;
     /**
-     * Whether what is written must be durable before messages are sent.
+     * Whether the write must be synced to disk before the messages are sent.
      */
     bool must_sync;
 } quorate_raft_ready;
 
 /**
- * A view of traces.
+ * A view of an array of trace events.
  */
 typedef struct quorate_raft_traces {
     /**
-     * The first trace.
+     * The first trace event.
      */
     const struct quorate_raft_trace *data;
     /**
-     * How many traces.
+     * The number of trace events.
      */
     size_t len;
 } quorate_raft_traces;
@@ -1421,85 +1485,99 @@ typedef struct quorate_raft_traces {
 extern "C" {
 #endif
 
-/* ---- What a node is made with. ---- */
+/* ---- Settings and stored state of a Raft node. ---- */
 
 /**
- * Fills in the defaults, for a node of that name and randomness.
+ * Fills `config` with the default settings, the node ID `id` and the random seed `seed`.
  */
 enum quorate_status quorate_raft_config_init(struct quorate_raft_config *config, uint64_t id, uint64_t seed);
 
 /**
- * Fills in a new group of these voters, for each of its first members: it begins with a snapshot of the empty state machine at
- * index 1 and term 1, which names the voters. The first leader is elected in term 2, its empty entry has index 2, and the first
- * command index 3. `stored` points to `voters` from then on.
+ * Fills `stored` with the initial state of a new group of `count` voters. Pass it to each initial member. `stored`
+ * points into `voters`, which must stay valid while `stored` is used.
+ *
+ * It holds a snapshot of the empty state machine at index 1 and term 1, which lists the voters. The first leader is
+ * elected in term 2, its empty entry has index 2, and the first command has index 3.
  */
 enum quorate_status quorate_raft_stored_group(struct quorate_raft_stored *stored,
                                               const uint64_t *voters,
                                               size_t count);
 
 /**
- * Fills in a snapshot, applied, and nothing behind it. `stored` points to what `snapshot` points to from then on.
+ * Fills `stored` with a state that holds only `snapshot`, as applied, with no entries after it. `stored` shares the
+ * snapshot's data and member arrays, which must stay valid while `stored` is used.
  */
 enum quorate_status quorate_raft_stored_snapshot(struct quorate_raft_stored *stored,
                                                  const struct quorate_raft_snapshot *snapshot);
 
-/* ---- Who is a member, how that changes, and what a quorum of them says. ---- */
+/* ---- Membership changes and quorum calculations. ---- */
 
 /**
- * Makes the membership that `state` names, or that of nobody if it is NULL. Free it with quorate_raft_members_free.
+ * Creates the membership that `state` describes, or an empty one if `state` is NULL, and writes it to `members`. Free
+ * it with quorate_raft_members_free.
  *
- * QUORATE_ERR_REMOVED_ALL_VOTERS, or another error of membership, if there are members of whom none votes.
+ * Returns QUORATE_ERR_REMOVED_ALL_VOTERS or another membership error if there are members but no voters.
  */
 enum quorate_status quorate_raft_members_new(const struct quorate_raft_conf_state *state,
                                              struct quorate_raft_members **members);
 
 /**
- * The same membership once more. Free it with quorate_raft_members_free. NULL on misuse.
+ * Returns an independent copy of `members`, or NULL if `members` is NULL or invalid. Free the copy with
+ * quorate_raft_members_free.
  */
 struct quorate_raft_members *quorate_raft_members_clone(const struct quorate_raft_members *members);
 
 /**
- * Makes a change, or takes the first step of it. An error of membership, such as QUORATE_ERR_NOT_JOINT, if it cannot be; then
- * nothing changes.
+ * Applies `change` to the membership. It may be a simple change, or enter or leave a joint configuration.
+ *
+ * Returns a membership error, such as QUORATE_ERR_NOT_JOINT, if the change cannot be applied.
  */
 enum quorate_status quorate_raft_members_change(struct quorate_raft_members *members,
                                                 const struct quorate_raft_conf_change *change);
 
 /**
- * Whether the configuration is joint: both halves of it must agree. False on misuse.
+ * Returns whether the configuration is joint, so that decisions need a majority of both halves. Returns false if
+ * `members` is NULL or invalid.
  */
 bool quorate_raft_members_is_joint(const struct quorate_raft_members *members);
 
 /**
- * Whether `id` votes in either half. False on misuse.
+ * Returns whether the node `id` is a voter, in either half of a joint configuration. Returns false if `members` is
+ * NULL or invalid.
  */
 bool quorate_raft_members_is_voter(const struct quorate_raft_members *members, uint64_t id);
 
 /**
- * Who is a member. The views are valid until the same function is called again, or the membership is freed.
+ * Writes the voters and learners to `state`. Its views are valid until this function is called again on `members`, or
+ * `members` is freed.
  */
 enum quorate_status quorate_raft_members_conf_state(struct quorate_raft_members *members,
                                                     struct quorate_raft_conf_state *state);
 
 /**
- * Writes who is a member as etcd does, such as "voters=(1 2)&&(1) learners=(3)": at most `cap` bytes, ended by NUL. Returns the
- * length of the whole text without the NUL, as snprintf does. 0 on misuse.
+ * Writes the membership to `buf` in etcd's format, such as "voters=(1 2)&&(1) learners=(3)": at most `cap` bytes,
+ * NUL-terminated.
+ *
+ * Returns the length of the whole text without the NUL, as snprintf does, or 0 if `members` is NULL or invalid.
  */
-size_t quorate_raft_members_text(const struct quorate_raft_members *members,
-                                 char *buf,
-                                 size_t cap);
+size_t quorate_raft_members_text(const struct quorate_raft_members *members, char *buf, size_t cap);
 
 /**
- * Writes the latest error in words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as
- * snprintf does. 0, and nothing written, when there was none, or on misuse.
+ * Writes the message of the last rejected change to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `members` is NULL or invalid.
  */
 size_t quorate_raft_members_error(const struct quorate_raft_members *members,
                                   char *buf,
                                   size_t cap);
 
 /**
- * The largest index that a quorum has, to `index`: in a joint configuration, that both majorities have. A voter that is not
- * among the `count` at `acks` has nothing; of one that is there twice the first counts. 2^64 - 1 without any voters.
+ * Writes the highest index that a quorum has acknowledged to `index`. In a joint configuration, both halves need a
+ * majority. Without any voters, the result is 2^64 - 1.
+ *
+ * `acks` has `count` elements. A voter that is missing from it counts as index 0. If one appears twice, the first
+ * counts.
  */
 enum quorate_status quorate_raft_members_committed(const struct quorate_raft_members *members,
                                                    const struct quorate_raft_ack *acks,
@@ -1507,8 +1585,8 @@ enum quorate_status quorate_raft_members_committed(const struct quorate_raft_mem
                                                    uint64_t *index);
 
 /**
- * As quorate_raft_members_committed, but counting an index only when voters of two groups have it (group_commit). `grouped`,
- * unless it is NULL, becomes whether that was possible.
+ * Like quorate_raft_members_committed, but an index counts only if voters of two commit groups have it
+ * (`group_commit`). Unless `grouped` is NULL, it is set to whether group commit could be used.
  */
 enum quorate_status quorate_raft_members_group_committed(const struct quorate_raft_members *members,
                                                          const struct quorate_raft_ack *acks,
@@ -1517,30 +1595,30 @@ enum quorate_status quorate_raft_members_group_committed(const struct quorate_ra
                                                          bool *grouped);
 
 /**
- * How a vote stands, to `result`, when the `count` at `votes` came. Of a voter that is there twice the first counts. Won without
- * any voters.
+ * Writes the result of an election to `result`, given the `count` votes received so far. If a voter appears twice, the
+ * first counts. Without any voters, the election is won.
  */
 enum quorate_status quorate_raft_members_vote_result(const struct quorate_raft_members *members,
                                                      const struct quorate_raft_vote *votes,
                                                      size_t count,
                                                      enum quorate_raft_vote_result *result);
 
-/* ---- What members say to each other and keep, as structs of C, which borrow in both directions. ---- */
+/* ---- Raft messages, entries and snapshots. ---- */
 
 /**
- * The name of a quorate_raft_message_kind in snake case, such as "app_resp"; "unlisted" if there is none of that number. Never
- * NULL, valid for ever.
+ * Returns the name of a quorate_raft_message_kind in snake case, such as "app_resp", or "unlisted" for an unknown
+ * number. The string is static, and never NULL.
  */
 const char *quorate_raft_message_kind_str(uint32_t kind);
 
-/* ---- The node. ---- */
+/* ---- The Raft node. ---- */
 
 /**
- * Makes a node. Everything is copied. Free it with quorate_raft_node_free.
+ * Creates a node from copies of `config` and `stored`, and writes it to `node`. Free it with quorate_raft_node_free.
  *
- * QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range, QUORATE_ERR_INVALID_STORED or an error of membership for
- * what does not fit together; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
- * QUORATE_ERR_INVALID_ARGUMENT for a number that is none of its enum.
+ * Returns QUORATE_ERR_INVALID_CONFIG for a setting outside its range, and QUORATE_ERR_INVALID_STORED or a membership
+ * error for an inconsistent stored state. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+ * NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown enum value.
  */
 enum quorate_status quorate_raft_node_new(const struct quorate_raft_config *config,
                                           const struct quorate_raft_stored *stored,
@@ -1549,9 +1627,10 @@ enum quorate_status quorate_raft_node_new(const struct quorate_raft_config *conf
                                           size_t cap);
 
 /**
- * As quorate_raft_node_new, for a group with an id from 1 to 9,000,000. Give it to every member at every start.
+ * Like quorate_raft_node_new, in a group with an ID from 1 to 9,000,000. Pass the ID to every member at every start.
  *
- * The disk of another group is QUORATE_ERR_INVALID_STORED, and its messages are QUORATE_ERR_INVALID_MESSAGE.
+ * The stored state of another group is rejected with QUORATE_ERR_INVALID_STORED, and its messages with
+ * QUORATE_ERR_INVALID_MESSAGE.
  */
 enum quorate_status quorate_raft_node_with_group_id(const struct quorate_raft_config *config,
                                                     const struct quorate_raft_stored *stored,
@@ -1561,24 +1640,22 @@ enum quorate_status quorate_raft_node_with_group_id(const struct quorate_raft_co
                                                     size_t cap);
 
 /**
- * A node in the same state, which goes its own way from here. Free it with quorate_raft_node_free. NULL on misuse.
- */
-struct quorate_raft_node *quorate_raft_node_clone(const struct quorate_raft_node *node);
-
-/**
- * Appends all that the node knows to `buffer`: outputs that wait to be polled and tickets that are open, too. It is for moving,
- * showing and branching a node that runs, with this release and later ones, in any language and on any platform. One that comes
- * back after a crash starts from quorate_raft_stored, for what was promised to others is there.
- */
-enum quorate_status quorate_raft_node_state(const struct quorate_raft_node *node,
-                                            struct quorate_buffer *buffer);
-
-/**
- * Makes a node that goes on where the one that quorate_raft_node_state was asked of was. Free it with
- * quorate_raft_node_free.
+ * Appends the node's complete state to `buffer`, including unpolled outputs and outstanding tickets.
+ * quorate_raft_node_from_state restores it, in any language, on any platform and in later releases. Its last eight
+ * bytes are the quorate_raft_node_state_hash, in little-endian order.
  *
- * QUORATE_ERR_INVALID_STATE if the `len` bytes at `data` are none; the reason is written to the `cap` bytes at `error`, ended by
- * NUL, unless that is NULL. Any bytes are safe to give, but who can write what has the right hash decides what the node believes.
+ * Use it to move, inspect or branch a running node. After a crash, restart from a quorate_raft_stored instead: only
+ * that is sure to hold the votes and acknowledgements that were sent.
+ */
+enum quorate_status quorate_raft_node_state(const struct quorate_raft_node *node, struct quorate_buffer *buffer);
+
+/**
+ * Restores a node from the `len` bytes at `data`, which quorate_raft_node_state wrote, and writes it to `node`. Free
+ * it with quorate_raft_node_free.
+ *
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are not a valid state. Unless `error` is NULL, the reason is then
+ * written to its `cap` bytes, NUL-terminated. Arbitrary bytes are safe to pass, but forged bytes with a valid checksum
+ * control the node's state.
  */
 enum quorate_status quorate_raft_node_from_state(const uint8_t *data,
                                                  size_t len,
@@ -1587,52 +1664,54 @@ enum quorate_status quorate_raft_node_from_state(const uint8_t *data,
                                                  size_t cap);
 
 /**
- * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing. The views of the output before are
- * gone then.
+ * Writes the next output to `output`, which invalidates the views of the previous one. Returns QUORATE_NOTHING, and
+ * leaves `output` unchanged, if there is none.
  */
-enum quorate_status quorate_raft_node_poll(struct quorate_raft_node *node,
-                                           struct quorate_raft_output *output);
+enum quorate_status quorate_raft_node_poll(struct quorate_raft_node *node, struct quorate_raft_output *output);
 
 /**
- * As quorate_raft_node_poll, for applications that want to know the contexts of the entries that they apply:
- * quorate_raft_decode_entry_context takes each apart.
+ * Like quorate_raft_node_poll, but keeps the contexts of the entries to apply. Split each such entry with
+ * quorate_raft_decode_entry_context. A call of either poll function invalidates the previous output.
  */
 enum quorate_status quorate_raft_node_poll_with_contexts(struct quorate_raft_node *node,
                                                          struct quorate_raft_output *output);
 
 /**
- * One tick of the clock.
+ * Advances the node's logical clock by one tick.
  */
 enum quorate_status quorate_raft_node_tick(struct quorate_raft_node *node);
 
 /**
- * A message came from another member.
+ * Processes a message from another member.
  *
- * Only QUORATE_ERR_CORRUPT is about this node, which must be stopped then. All other errors are about the message, which is
- * refused, and a driver goes on:
+ * Only QUORATE_ERR_CORRUPT is fatal: the node must then be stopped. All other errors reject just the message, and
+ * the caller should continue:
  *
- * - QUORATE_ERR_UNKNOWN_PEER: an answer of somebody who was removed. It happens, and means nothing.
- * - QUORATE_ERR_PROPOSAL_DROPPED, QUORATE_ERR_READ_DROPPED: of a proposal or a read that was forwarded here. It happens while
- *   leadership changes, and whoever asked asks again.
- * - QUORATE_ERR_LOCAL_MESSAGE, QUORATE_ERR_INVALID_MESSAGE, or an error of membership: no member sends such a message, which
- *   is worth a line in a log.
- * - QUORATE_ERR_INVALID_ARGUMENT: a number is none of its enum.
+ * - QUORATE_ERR_UNKNOWN_PEER: a response from a removed member. This is normal and harmless.
+ * - QUORATE_ERR_PROPOSAL_DROPPED, QUORATE_ERR_READ_DROPPED: a forwarded proposal or read was dropped. This happens
+ *   during leader changes, and the originator retries.
+ * - QUORATE_ERR_LOCAL_MESSAGE, QUORATE_ERR_INVALID_MESSAGE or a membership error: no correct member sends such a
+ *   message, so it is worth logging.
+ * - QUORATE_ERR_INVALID_ARGUMENT: the kind of the message or of an entry is unknown.
  */
 enum quorate_status quorate_raft_node_step(struct quorate_raft_node *node,
                                            const struct quorate_raft_message *message);
 
 /**
- * Messages came from other members. All are taken in, whatever is wrong with some; then the first error is returned, as by
- * quorate_raft_node_step. QUORATE_ERR_INVALID_ARGUMENT is said before any is taken in.
+ * Processes `count` messages from other members. An error does not stop the remaining messages.
+ *
+ * Returns the first error, as listed for quorate_raft_node_step. QUORATE_ERR_INVALID_ARGUMENT is returned before any
+ * message is processed.
  */
 enum quorate_status quorate_raft_node_step_many(struct quorate_raft_node *node,
                                                 const struct quorate_raft_message *messages,
                                                 size_t count);
 
 /**
- * A message came from another member, as the bytes that a member of that quorate_raft_dialect wrote.
+ * Decodes the `len` bytes at `data` and processes them as a message from another member. `dialect` is the sender's
+ * quorate_raft_dialect.
  *
- * QUORATE_ERR_INVALID_WIRE if they are none; else as quorate_raft_node_step.
+ * Returns QUORATE_ERR_INVALID_WIRE for malformed bytes, and the errors of quorate_raft_node_step.
  */
 enum quorate_status quorate_raft_node_step_bytes(struct quorate_raft_node *node,
                                                  const uint8_t *data,
@@ -1640,23 +1719,29 @@ enum quorate_status quorate_raft_node_step_bytes(struct quorate_raft_node *node,
                                                  uint32_t dialect);
 
 /**
- * What the ticket stands for is durable, and so is everything before it. QUORATE_ERR_UNKNOWN_TICKET if it was not given out, or
- * was answered already.
+ * Call this when the write with this ticket, and every earlier write, is durable.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_TICKET if the ticket was never issued, or was already reported.
  */
-enum quorate_status quorate_raft_node_persisted(struct quorate_raft_node *node,
-                                                uint64_t ticket);
+enum quorate_status quorate_raft_node_persisted(struct quorate_raft_node *node, uint64_t ticket);
 
 /**
- * The state machine has applied everything up to `index`. QUORATE_ERR_NOT_APPLYING if that was not handed out to be applied, or
- * its turn is over.
+ * Call this when the state machine has applied all entries up to `index`. Reporting entries that a snapshot has
+ * since replaced is optional.
+ *
+ * Returns QUORATE_ERR_NOT_APPLYING if `index` was not yet emitted for applying, or is below the applied index.
+ * Returns QUORATE_ERR_CONF_CHANGE_SKIPPED if this node has proposed a membership change, and reports one as applied
+ * without ever having called quorate_raft_node_apply_entry or quorate_raft_node_apply_conf_change.
  */
 enum quorate_status quorate_raft_node_applied(struct quorate_raft_node *node,
                                               uint64_t index);
 
 /**
- * Proposes a command of `len` bytes. `proposed`, unless it is NULL, becomes its place or who it was sent on to.
+ * Proposes the `len` bytes at `data` as a command. Unless `proposed` is NULL, it receives the entry's position, or the
+ * leader that the command was forwarded to.
  *
- * QUORATE_ERR_PROPOSAL_DROPPED; quorate_raft_node_error_details says why. It may be made again, perhaps elsewhere.
+ * Returns QUORATE_ERR_PROPOSAL_DROPPED if the proposal was dropped. It may be retried, possibly on another node;
+ * quorate_raft_node_error_details has the reason.
  */
 enum quorate_status quorate_raft_node_propose(struct quorate_raft_node *node,
                                               const uint8_t *data,
@@ -1664,9 +1749,10 @@ enum quorate_status quorate_raft_node_propose(struct quorate_raft_node *node,
                                               struct quorate_raft_proposed *proposed);
 
 /**
- * Proposes `count` commands that follow one another: all of them or none. `proposed` names the last.
+ * Proposes `count` commands as consecutive entries, either all or none. Unless `proposed` is NULL, it receives the
+ * result for the last one.
  *
- * QUORATE_ERR_PROPOSAL_DROPPED, also for none at all.
+ * Returns QUORATE_ERR_PROPOSAL_DROPPED if they were dropped, or if `count` is 0.
  */
 enum quorate_status quorate_raft_node_propose_many(struct quorate_raft_node *node,
                                                    const struct quorate_bytes *commands,
@@ -1674,10 +1760,11 @@ enum quorate_status quorate_raft_node_propose_many(struct quorate_raft_node *nod
                                                    struct quorate_raft_proposed *proposed);
 
 /**
- * Proposes `count` entries that follow one another, all of them or none: commands and encoded changes of membership, with or
- * without a context. Their terms and indices are not read. `proposed` names the last.
+ * Proposes `count` consecutive entries, either all or none: commands and encoded membership changes, with or without a
+ * context. Their terms and indexes are ignored. Unless `proposed` is NULL, it receives the result for the last one.
  *
- * QUORATE_ERR_PROPOSAL_DROPPED, also for none at all. QUORATE_ERR_INVALID_MESSAGE for a change that cannot be read.
+ * Returns QUORATE_ERR_PROPOSAL_DROPPED if they were dropped, or if `count` is 0. For a membership change, returns
+ * QUORATE_ERR_INVALID_MESSAGE if it cannot be decoded, and the errors of quorate_raft_node_propose_conf_change.
  */
 enum quorate_status quorate_raft_node_propose_entries(struct quorate_raft_node *node,
                                                       const struct quorate_raft_entry *entries,
@@ -1685,90 +1772,103 @@ enum quorate_status quorate_raft_node_propose_entries(struct quorate_raft_node *
                                                       struct quorate_raft_proposed *proposed);
 
 /**
- * Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when it is
- * applied. A leader answers QUORATE_ERR_PROPOSAL_DROPPED if it cannot make it now, or an error of membership.
+ * Proposes a membership change. An empty change leaves a joint configuration. A forwarded change has succeeded only
+ * once it appears in `QUORATE_RAFT_OUTPUT_APPLY`. Unless `proposed` is NULL, it receives the immediate result.
  *
- * QUORATE_ERR_PROPOSAL_DROPPED; QUORATE_ERR_INVALID_ARGUMENT for a number that is none of its enum.
+ * Returns QUORATE_ERR_PROPOSAL_DROPPED if the proposal was dropped, or the leader cannot make the change now. A
+ * leader returns a membership error for an invalid change. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown enum
+ * value.
  */
 enum quorate_status quorate_raft_node_propose_conf_change(struct quorate_raft_node *node,
                                                           const struct quorate_raft_conf_change *change,
                                                           struct quorate_raft_proposed *proposed);
 
 /**
- * Applies a change of membership that was handed out to be applied. `members`, unless it is NULL, becomes who is a member then:
- * persist it with what is applied.
+ * Applies a committed membership change from QUORATE_RAFT_OUTPUT_APPLY. To decline a change, pass a change of node 0
+ * instead, on every member.
  *
- * An error of membership, such as QUORATE_ERR_NOT_JOINT, if it cannot be.
+ * Unless `members` is NULL, it receives the new membership: persist it with the applied state. Its views are valid
+ * until the node applies another change.
+ *
+ * Returns a membership error, such as QUORATE_ERR_NOT_JOINT, if the change cannot be applied.
  */
 enum quorate_status quorate_raft_node_apply_conf_change(struct quorate_raft_node *node,
                                                         const struct quorate_raft_conf_change *change,
                                                         struct quorate_raft_conf_state *members);
 
 /**
- * As quorate_raft_node_apply_conf_change, for the change that an entry holds. QUORATE_NOTHING, and nothing is done, if it holds a
- * command. QUORATE_ERR_INVALID_WIRE if it holds what is no change.
+ * Like quorate_raft_node_apply_conf_change, for the membership change that is encoded in `entry`.
+ *
+ * Returns QUORATE_NOTHING, and does nothing, if the entry is a command. Returns QUORATE_ERR_INVALID_WIRE if the change
+ * is malformed.
  */
 enum quorate_status quorate_raft_node_apply_entry(struct quorate_raft_node *node,
                                                   const struct quorate_raft_entry *entry,
                                                   struct quorate_raft_conf_state *members);
 
 /**
- * Starts a linearizable read. It ends with one QUORATE_RAFT_OUTPUT_READ_READY or QUORATE_RAFT_OUTPUT_READ_LOST that has the `len`
- * bytes at `context`.
+ * Starts a linearizable read. It ends with exactly one `QUORATE_RAFT_OUTPUT_READ_READY` or
+ * `QUORATE_RAFT_OUTPUT_READ_LOST` that carries `context`. A follower's read is lost if the leader changes, or does
+ * not respond within twice `election_tick`.
  *
- * QUORATE_ERR_READ_DROPPED: nobody leads.
+ * `context` must be unique among all reads of this node, including those before a restart. Otherwise the leader's
+ * response to an earlier read could be mistaken for the response to a later one, which could then be stale. A random
+ * prefix per start, followed by a counter, is enough.
+ *
+ * `context` has `len` bytes. Returns QUORATE_ERR_READ_DROPPED if no leader is known.
  */
-enum quorate_status quorate_raft_node_read_index(struct quorate_raft_node *node,
-                                                 const uint8_t *context,
-                                                 size_t len);
+enum quorate_status quorate_raft_node_read_index(struct quorate_raft_node *node, const uint8_t *context, size_t len);
 
 /**
- * Hands leadership over to `to`. Asked of a follower, it asks the leader.
+ * Starts a leadership transfer to `to`. A follower forwards the request to the leader.
  */
 enum quorate_status quorate_raft_node_transfer_leader(struct quorate_raft_node *node, uint64_t to);
 
 /**
- * Stands for election now.
+ * Starts an election now. With lease-based reads, it is delayed until the leader's lease has certainly expired.
  */
 enum quorate_status quorate_raft_node_campaign(struct quorate_raft_node *node);
 
 /**
- * Forgets who leads, so that the node may vote for another at once.
+ * Makes a follower forget its leader, so that it may vote for another candidate immediately. Has no effect with
+ * lease-based reads.
  */
 enum quorate_status quorate_raft_node_forget_leader(struct quorate_raft_node *node);
 
 /**
- * The last message to `peer` did not arrive.
+ * Call this when the last message to `peer` could not be delivered.
  */
 enum quorate_status quorate_raft_node_report_unreachable(struct quorate_raft_node *node, uint64_t peer);
 
 /**
- * The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
+ * Call this when sending a snapshot to `peer` has succeeded or failed. Without this report, the leader pauses
+ * replication to `peer` for ten times `election_tick` and then resends the snapshot. The wait doubles with each
+ * attempt.
  */
-enum quorate_status quorate_raft_node_report_snapshot(struct quorate_raft_node *node,
-                                                      uint64_t peer,
-                                                      bool ok);
+enum quorate_status quorate_raft_node_report_snapshot(struct quorate_raft_node *node, uint64_t peer, bool ok);
 
 /**
- * The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
+ * Call this when the application has taken a snapshot at an applied index. The node sends it to members that are too
+ * far behind.
  *
- * QUORATE_ERR_USELESS_SNAPSHOT if it is older than the last, is not applied yet, or has the wrong term or members.
+ * Returns QUORATE_ERR_USELESS_SNAPSHOT if the snapshot is older than the previous one, covers unapplied entries, or
+ * has the wrong term or membership for its index.
  */
 enum quorate_status quorate_raft_node_snapshot_taken(struct quorate_raft_node *node,
                                                      const struct quorate_raft_snapshot *snapshot);
 
 /**
- * Drops the entries up to `index` from the window. QUORATE_ERR_NOT_COMPACTABLE if they are not all applied and durable, or are
- * dropped already.
+ * Drops the entries up to and including `index` from the in-memory log. They must be applied and durable.
+ *
+ * Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or are already compacted.
  */
-enum quorate_status quorate_raft_node_compact(struct quorate_raft_node *node,
-                                              uint64_t index);
+enum quorate_status quorate_raft_node_compact(struct quorate_raft_node *node, uint64_t index);
 
 /**
- * The entries that an output of QUORATE_RAFT_OUTPUT_FETCH asked for, for the member `to`: the one at `previous` first, and as
- * many as there are behind it. None at all says that they are gone.
+ * Passes the `count` entries that QUORATE_RAFT_OUTPUT_FETCH requested for the member `to`: the one at `previous`
+ * first, then as many of the following ones as are available. Pass none if they no longer exist.
  *
- * QUORATE_ERR_INVALID_MESSAGE if they do not follow one another.
+ * Returns QUORATE_ERR_INVALID_MESSAGE if the entries are not consecutive.
  */
 enum quorate_status quorate_raft_node_entries_fetched(struct quorate_raft_node *node,
                                                       uint64_t to,
@@ -1776,43 +1876,45 @@ enum quorate_status quorate_raft_node_entries_fetched(struct quorate_raft_node *
                                                       size_t count);
 
 /**
- * Asks the leader for a snapshot, because this node's own state is of no use. Of raft-rs.
+ * Requests a snapshot from the leader, for when this node's own state is unusable. A raft-rs extension.
  *
- * QUORATE_ERR_PROPOSAL_DROPPED while no leader is known, or a snapshot is under way.
+ * Returns QUORATE_ERR_PROPOSAL_DROPPED on the leader, while no leader is known, or while a snapshot is being
+ * installed.
  */
 enum quorate_status quorate_raft_node_request_snapshot(struct quorate_raft_node *node);
 
 /**
- * Puts members into groups, for group_commit. Ids of no member are passed over.
+ * Assigns `count` members to commit groups, for the setting `group_commit`. IDs that are not members are ignored.
  */
 enum quorate_status quorate_raft_node_assign_commit_groups(struct quorate_raft_node *node,
                                                            const struct quorate_raft_commit_group *groups,
                                                            size_t count);
 
 /**
- * Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew: for tests and
- * lessons in which it matters who is first.
+ * Overrides the randomized election timeout, in ticks, until the node next draws one. For tests and teaching, to
+ * control which node starts an election first.
  */
-enum quorate_status quorate_raft_node_set_election_timeout(struct quorate_raft_node *node,
-                                                           uint64_t ticks);
+enum quorate_status quorate_raft_node_set_election_timeout(struct quorate_raft_node *node, uint64_t ticks);
 
 /**
- * What the node is called. 0 on misuse.
+ * Returns the node ID, or 0 if `node` is NULL or invalid.
  */
 uint64_t quorate_raft_node_id(const struct quorate_raft_node *node);
 
 /**
- * The latest term that the node has seen. 0 on misuse.
+ * Returns the current term: the latest that the node has seen. Returns 0 if `node` is NULL or invalid.
  */
 uint64_t quorate_raft_node_term(const struct quorate_raft_node *node);
 
 /**
- * What the node knows and believes.
+ * Writes the node's status to `status`, for monitoring and tests. Its views are valid until the next call of this
+ * function on `node`.
  */
 enum quorate_status quorate_raft_node_status(struct quorate_raft_node *node, struct quorate_raft_status *status);
 
 /**
- * The entries from `low` to before `high`, as far as the window has them.
+ * Writes the in-memory entries from index `low` up to but excluding `high` to `entries`, in their stored form, with
+ * contexts. The result is empty if `low` is compacted. It is valid until the next call of this function on `node`.
  */
 enum quorate_status quorate_raft_node_entries(struct quorate_raft_node *node,
                                               uint64_t low,
@@ -1820,49 +1922,35 @@ enum quorate_status quorate_raft_node_entries(struct quorate_raft_node *node,
                                               struct quorate_raft_entries *entries);
 
 /**
- * The term of the entry at `index`. QUORATE_NOTHING, and `term` is left alone, where it is not known.
+ * Writes the term of the entry at `index` to `term`. Returns QUORATE_NOTHING, and leaves `term` unchanged, if the
+ * entry is compacted or beyond the end of the log.
  */
 enum quorate_status quorate_raft_node_term_at(const struct quorate_raft_node *node, uint64_t index, uint64_t *term);
 
 /**
- * A hash of everything that the node knows, the same on every platform and in every language: the last eight bytes of its state,
- * the least first. 0 on misuse.
- */
-uint64_t quorate_raft_node_state_hash(const struct quorate_raft_node *node);
-
-/**
- * The status of the call that was refused last, by a rule of Raft or of the wire; QUORATE_OK if none was.
- */
-enum quorate_status quorate_raft_node_error_code(const struct quorate_raft_node *node);
-
-/**
- * What the same error says beside its status and text.
+ * Writes the details of the last input that the node rejected to `error`. Its `status` is QUORATE_OK if there was
+ * none.
  */
 enum quorate_status quorate_raft_node_error_details(const struct quorate_raft_node *node,
                                                     struct quorate_raft_error *error);
 
-/**
- * Writes the same error in words, such as "ticket 7 is not open": at most `cap` bytes, ended by NUL. Returns the length of the
- * whole text without the NUL, as snprintf does. 0, and nothing written, when there was none, or on misuse.
- */
-size_t quorate_raft_node_error(const struct quorate_raft_node *node,
-                               char *buf,
-                               size_t cap);
-
-/* ---- What a node says: a tagged struct, whose views stand in its handle. ---- */
+/* ---- The outputs of a Raft node. ---- */
 
 /**
- * The name of a quorate_raft_role in snake case, such as "pre_candidate"; "unlisted" if there is none of that number. Never
- * NULL, valid for ever.
+ * Returns the name of a quorate_raft_role in snake case, such as "pre_candidate", or "unlisted" for an unknown number.
+ * The string is static, and never NULL.
  */
 const char *quorate_raft_role_str(uint32_t role);
 
-/* ---- The node as users of etcd's RawNode drive it. ---- */
+/* ---- A Raft node with the interface of etcd's RawNode. ---- */
 
 /**
- * Makes a node, as quorate_raft_node_new does. With `async_storage` its writes and applications are messages to
- * QUORATE_RAFT_APPEND_THREAD and QUORATE_RAFT_APPLY_THREAD, whose `responses` are stepped or sent once they are done; without it
- * they are done when quorate_raft_ready_node_advance is called. Free it with quorate_raft_ready_node_free.
+ * Creates a node and writes it to `node`. The other arguments and the errors are those of quorate_raft_node_new. Free
+ * it with quorate_raft_ready_node_free.
+ *
+ * With `async_storage`, writes and entries to apply are messages to QUORATE_RAFT_APPEND_THREAD and
+ * QUORATE_RAFT_APPLY_THREAD. When such a message has been processed, step or send its `responses`. Otherwise,
+ * quorate_raft_ready_node_advance reports their completion.
  */
 enum quorate_status quorate_raft_ready_node_new(const struct quorate_raft_config *config,
                                                 const struct quorate_raft_stored *stored,
@@ -1872,24 +1960,22 @@ enum quorate_status quorate_raft_ready_node_new(const struct quorate_raft_config
                                                 size_t cap);
 
 /**
- * A node in the same state, which goes its own way from here. Free it with quorate_raft_ready_node_free. NULL on misuse.
- */
-struct quorate_raft_ready_node *quorate_raft_ready_node_clone(const struct quorate_raft_ready_node *node);
-
-/**
- * Appends all that the node knows to `buffer`: outputs that wait to be polled and tickets that are open, too. It is for moving,
- * showing and branching a node that runs, with this release and later ones, in any language and on any platform. One that comes
- * back after a crash starts from quorate_raft_stored, for what was promised to others is there.
+ * Appends the node's complete state to `buffer`, including work that has not been taken yet.
+ * quorate_raft_ready_node_from_state restores it, in any language, on any platform and in later releases.
+ *
+ * Use it to move, inspect or branch a running node. After a crash, restart from a quorate_raft_stored instead: only
+ * that is sure to hold the votes and acknowledgements that were sent.
  */
 enum quorate_status quorate_raft_ready_node_state(const struct quorate_raft_ready_node *node,
                                                   struct quorate_buffer *buffer);
 
 /**
- * Makes a node that goes on where the one that quorate_raft_ready_node_state was asked of was. Free it with
- * quorate_raft_ready_node_free.
+ * Restores a node from the `len` bytes at `data`, which quorate_raft_ready_node_state wrote, and writes it to `node`.
+ * Free it with quorate_raft_ready_node_free.
  *
- * QUORATE_ERR_INVALID_STATE if the `len` bytes at `data` are none; the reason is written to the `cap` bytes at `error`, ended by
- * NUL, unless that is NULL. Any bytes are safe to give, but who can write what has the right hash decides what the node believes.
+ * Returns QUORATE_ERR_INVALID_STATE if the bytes are not a valid state. Unless `error` is NULL, the reason is then
+ * written to its `cap` bytes, NUL-terminated. Arbitrary bytes are safe to pass, but forged bytes with a valid checksum
+ * control the node's state.
  */
 enum quorate_status quorate_raft_ready_node_from_state(const uint8_t *data,
                                                        size_t len,
@@ -1898,159 +1984,178 @@ enum quorate_status quorate_raft_ready_node_from_state(const uint8_t *data,
                                                        size_t cap);
 
 /**
- * A hash of everything that the node knows, the same on every platform and in every language. 0 on misuse.
- */
-uint64_t quorate_raft_ready_node_state_hash(const struct quorate_raft_ready_node *node);
-
-/**
- * Whether quorate_raft_ready_node_ready would have anything in it. False on misuse.
+ * Returns whether `quorate_raft_ready_node_ready` has work to return. Returns false if `node` is NULL or invalid.
  */
 bool quorate_raft_ready_node_has_ready(const struct quorate_raft_ready_node *node);
 
 /**
- * Takes out all there is to do. QUORATE_NOTHING, and `ready` is left alone, when there is nothing.
+ * Takes all pending work as one batch and writes it to `ready`, which invalidates the views of the previous batch.
+ * Returns QUORATE_NOTHING, and leaves `ready` unchanged, if there is no work.
  */
 enum quorate_status quorate_raft_ready_node_ready(struct quorate_raft_ready_node *node,
                                                   struct quorate_raft_ready *ready);
 
 /**
- * As quorate_raft_ready_node_ready, for applications that want to know the contexts of the entries that they apply: see
- * quorate_raft_node_poll_with_contexts.
+ * Like quorate_raft_ready_node_ready, but keeps the contexts of the entries to apply. Split each such entry with
+ * quorate_raft_decode_entry_context.
  */
 enum quorate_status quorate_raft_ready_node_ready_with_contexts(struct quorate_raft_ready_node *node,
                                                                 struct quorate_raft_ready *ready);
 
 /**
- * The last ready is done with: written, sent and applied. Not for asynchronous storage.
+ * Call this when the last `quorate_raft_ready` has been written, sent and applied. Not used with asynchronous
+ * storage.
+ *
+ * Returns QUORATE_ERR_CONF_CHANGE_SKIPPED as quorate_raft_node_applied does: apply the membership change, and call
+ * this again.
  */
 enum quorate_status quorate_raft_ready_node_advance(struct quorate_raft_ready_node *node);
 
 /**
- * One tick of the clock.
+ * Advances the node's logical clock by one tick.
  */
 enum quorate_status quorate_raft_ready_node_tick(struct quorate_raft_ready_node *node);
 
 /**
- * A message from another member, or from one of the two threads. Errors as of quorate_raft_node_step.
+ * Processes a message from another member, or a response from the append or apply thread.
+ *
+ * Returns the errors of quorate_raft_node_step, and for the apply thread's response those of
+ * quorate_raft_ready_node_advance.
  */
 enum quorate_status quorate_raft_ready_node_step(struct quorate_raft_ready_node *node,
                                                  const struct quorate_raft_message *message);
 
 /**
- * Stands for election now.
+ * Starts an election now.
  */
 enum quorate_status quorate_raft_ready_node_campaign(struct quorate_raft_ready_node *node);
 
 /**
- * Proposes a command of `len` bytes. QUORATE_ERR_PROPOSAL_DROPPED.
+ * Proposes the `len` bytes at `data` as a command.
+ *
+ * Returns QUORATE_ERR_PROPOSAL_DROPPED if the proposal was dropped; quorate_raft_ready_node_error_details has the
+ * reason.
  */
 enum quorate_status quorate_raft_ready_node_propose(struct quorate_raft_ready_node *node,
                                                     const uint8_t *data,
                                                     size_t len);
 
 /**
- * Proposes entries that are encoded already: changes of membership of either kind, or commands. Their terms and indices are not
- * read. QUORATE_ERR_PROPOSAL_DROPPED.
+ * Proposes entries that are already encoded: commands or membership changes of either version, with or without a
+ * context. As in etcd, a membership change that cannot be made now is replaced by an empty entry, without an error.
+ *
+ * The terms and indexes of the `count` entries are ignored. Returns QUORATE_ERR_PROPOSAL_DROPPED if they were
+ * dropped.
  */
 enum quorate_status quorate_raft_ready_node_propose_entries(struct quorate_raft_ready_node *node,
                                                             const struct quorate_raft_entry *entries,
                                                             size_t count);
 
 /**
- * Proposes a change of membership. QUORATE_ERR_PROPOSAL_DROPPED.
+ * Proposes a membership change. An empty change leaves a joint configuration.
+ *
+ * Returns the errors of quorate_raft_node_propose_conf_change, such as QUORATE_ERR_PROPOSAL_DROPPED.
  */
 enum quorate_status quorate_raft_ready_node_propose_conf_change(struct quorate_raft_ready_node *node,
                                                                 const struct quorate_raft_conf_change *change);
 
 /**
- * Applies a change of membership that was handed out to be applied, as quorate_raft_node_apply_conf_change does.
+ * Applies a membership change from a batch's `committed_entries`. Unless `members` is NULL, it receives the new
+ * membership, whose views are valid until the node applies another change.
+ *
+ * Returns a membership error, such as QUORATE_ERR_NOT_JOINT, if the change cannot be applied.
  */
 enum quorate_status quorate_raft_ready_node_apply_conf_change(struct quorate_raft_ready_node *node,
                                                               const struct quorate_raft_conf_change *change,
                                                               struct quorate_raft_conf_state *members);
 
 /**
- * Hands leadership over to `to`.
+ * Starts a leadership transfer to `to`.
  */
 enum quorate_status quorate_raft_ready_node_transfer_leader(struct quorate_raft_ready_node *node, uint64_t to);
 
 /**
- * Forgets who leads.
+ * Makes a follower forget its leader, so that it may vote for another candidate immediately.
  */
 enum quorate_status quorate_raft_ready_node_forget_leader(struct quorate_raft_ready_node *node);
 
 /**
- * The last message to `peer` did not arrive.
+ * Call this when the last message to `peer` could not be delivered.
  */
 enum quorate_status quorate_raft_ready_node_report_unreachable(struct quorate_raft_ready_node *node, uint64_t peer);
 
 /**
- * The snapshot for `peer` was sent, or could not be.
+ * Call this when sending a snapshot to `peer` has succeeded or failed.
  */
 enum quorate_status quorate_raft_ready_node_report_snapshot(struct quorate_raft_ready_node *node,
                                                             uint64_t peer,
                                                             bool ok);
 
 /**
- * Asks for an index from which a read is linearizable. The answer comes in `read_states`. QUORATE_ERR_READ_DROPPED.
+ * Requests the index for a linearizable read. The result arrives in `quorate_raft_ready.read_states`. `context` must
+ * be unique among all reads of this node: see `quorate_raft_node_read_index`.
+ *
+ * `context` has `len` bytes. Returns QUORATE_ERR_READ_DROPPED if no leader is known.
  */
 enum quorate_status quorate_raft_ready_node_read_index(struct quorate_raft_ready_node *node,
                                                        const uint8_t *context,
                                                        size_t len);
 
 /**
- * The application took a snapshot, which members that are too far behind may be sent. QUORATE_ERR_USELESS_SNAPSHOT.
+ * Call this when the application has taken a snapshot. The node sends it to members that are too far behind.
+ *
+ * Returns QUORATE_ERR_USELESS_SNAPSHOT if the snapshot is older than the previous one, covers unapplied entries, or
+ * has the wrong term or membership for its index.
  */
 enum quorate_status quorate_raft_ready_node_snapshot_taken(struct quorate_raft_ready_node *node,
                                                            const struct quorate_raft_snapshot *snapshot);
 
 /**
- * Drops the entries up to `index` from the window. QUORATE_ERR_NOT_COMPACTABLE.
+ * Drops the entries up to and including `index` from the in-memory log. They must be applied and durable.
+ *
+ * Returns QUORATE_ERR_NOT_COMPACTABLE if they are not, or are already compacted.
  */
 enum quorate_status quorate_raft_ready_node_compact(struct quorate_raft_ready_node *node, uint64_t index);
 
 /**
- * Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew.
+ * Overrides the randomized election timeout, in ticks, until the node next draws one.
  */
 enum quorate_status quorate_raft_ready_node_set_election_timeout(struct quorate_raft_ready_node *node,
                                                                  uint64_t ticks);
 
 /**
- * What the node knows and believes.
+ * Writes the node's status to `status`, for monitoring and tests. Its views are valid until the next call of this
+ * function on `node`.
  */
 enum quorate_status quorate_raft_ready_node_status(struct quorate_raft_ready_node *node,
                                                    struct quorate_raft_status *status);
 
 /**
- * The traces since the last call, if `trace` of quorate_raft_config is on. They are valid until the next call, or until the node
- * is freed.
+ * Takes the trace events since the last call and writes them to `traces`. There are none unless `trace` is on in
+ * quorate_raft_config. They are valid until the next call of this function on `node`.
  */
 enum quorate_status quorate_raft_ready_node_traces(struct quorate_raft_ready_node *node,
                                                    struct quorate_raft_traces *traces);
 
 /**
- * What the latest error says beside its text. The status is QUORATE_OK if there was none.
+ * Writes the details of the last input that the node rejected to `error`. Its `status` is QUORATE_OK if there was
+ * none.
  */
 enum quorate_status quorate_raft_ready_node_error_details(const struct quorate_raft_ready_node *node,
                                                           struct quorate_raft_error *error);
 
-/**
- * Writes the latest error in words: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the NUL, as
- * snprintf does. 0, and nothing written, when there was none, or on misuse.
- */
-size_t quorate_raft_ready_node_error(const struct quorate_raft_ready_node *node,
-                                     char *buf,
-                                     size_t cap);
-
-/* ---- Messages, entries and changes as bytes of raftpb and eraftpb. ---- */
+/* ---- The Raft wire format. ---- */
 
 /**
- * Makes a decoder. Free it with quorate_raft_decoder_free.
+ * Returns a new decoder. Free it with quorate_raft_decoder_free.
  */
 struct quorate_raft_decoder *quorate_raft_decoder_new(void);
 
 /**
- * Reads a message that a member of that quorate_raft_dialect wrote.
+ * Decodes the `len` bytes at `data` into `message`. `dialect` is the sender's quorate_raft_dialect. The views are
+ * valid until the next call of this function on `decoder`.
+ *
+ * Returns QUORATE_ERR_INVALID_WIRE for malformed bytes, and QUORATE_ERR_INVALID_ARGUMENT for an unknown dialect.
  */
 enum quorate_status quorate_raft_decode_message(struct quorate_raft_decoder *decoder,
                                                 const uint8_t *data,
@@ -2059,7 +2164,10 @@ enum quorate_status quorate_raft_decode_message(struct quorate_raft_decoder *dec
                                                 struct quorate_raft_message *message);
 
 /**
- * Reads an entry, as quorate_raft_encode_entry wrote it.
+ * Decodes the `len` bytes at `data`, as written by quorate_raft_encode_entry, into `entry`. Its data is valid until
+ * this function or quorate_raft_decode_entry_as is next called on `decoder`.
+ *
+ * Returns QUORATE_ERR_INVALID_WIRE for malformed bytes.
  */
 enum quorate_status quorate_raft_decode_entry(struct quorate_raft_decoder *decoder,
                                               const uint8_t *data,
@@ -2067,8 +2175,8 @@ enum quorate_status quorate_raft_decode_entry(struct quorate_raft_decoder *decod
                                               struct quorate_raft_entry *entry);
 
 /**
- * Reads an entry that a member of that quorate_raft_dialect stored. What it hands out is valid as long as that of
- * quorate_raft_decode_entry.
+ * Like quorate_raft_decode_entry, for an entry that was stored in the given quorate_raft_dialect. A call of either
+ * function invalidates the entry that the other returned.
  */
 enum quorate_status quorate_raft_decode_entry_as(struct quorate_raft_decoder *decoder,
                                                  const uint8_t *data,
@@ -2077,8 +2185,10 @@ enum quorate_status quorate_raft_decode_entry_as(struct quorate_raft_decoder *de
                                                  struct quorate_raft_entry *entry);
 
 /**
- * Takes an entry apart: `content` becomes what it holds beside its context, and `context` whatever its proposer gave it beside
- * the command. QUORATE_NOTHING, and both are left alone, if it has no context. See quorate_raft_entry_with_context.
+ * Splits `entry` into `content`, which has its real kind and payload, and the `context` that its proposer attached
+ * with quorate_raft_entry_with_context. Both are valid until the next call of this function on `decoder`.
+ *
+ * Returns QUORATE_NOTHING, and leaves both unchanged, if the entry has no context.
  */
 enum quorate_status quorate_raft_decode_entry_context(struct quorate_raft_decoder *decoder,
                                                       const struct quorate_raft_entry *entry,
@@ -2086,7 +2196,7 @@ enum quorate_status quorate_raft_decode_entry_context(struct quorate_raft_decode
                                                       struct quorate_bytes *context);
 
 /**
- * Reads a hard state.
+ * Decodes the `len` bytes at `data` into the hard state `state`. Returns QUORATE_ERR_INVALID_WIRE for malformed bytes.
  */
 enum quorate_status quorate_raft_decode_hard_state(struct quorate_raft_decoder *decoder,
                                                    const uint8_t *data,
@@ -2094,7 +2204,8 @@ enum quorate_status quorate_raft_decode_hard_state(struct quorate_raft_decoder *
                                                    struct quorate_raft_hard_state *state);
 
 /**
- * Reads a snapshot.
+ * Decodes the `len` bytes at `data` into `snapshot`. Its views are valid until the next call of this function on
+ * `decoder`. Returns QUORATE_ERR_INVALID_WIRE for malformed bytes.
  */
 enum quorate_status quorate_raft_decode_snapshot(struct quorate_raft_decoder *decoder,
                                                  const uint8_t *data,
@@ -2102,8 +2213,10 @@ enum quorate_status quorate_raft_decode_snapshot(struct quorate_raft_decoder *de
                                                  struct quorate_raft_snapshot *snapshot);
 
 /**
- * Reads a change of membership, as quorate_raft_encode_conf_change wrote it. No bytes at all are the change that leaves a joint
- * configuration.
+ * Decodes the `len` bytes at `data`, as written by quorate_raft_encode_conf_change, into `change`. Empty input is the
+ * change that leaves a joint configuration. The views are valid until the next call of this function on `decoder`.
+ *
+ * Returns QUORATE_ERR_INVALID_WIRE for malformed bytes.
  */
 enum quorate_status quorate_raft_decode_conf_change(struct quorate_raft_decoder *decoder,
                                                     const uint8_t *data,
@@ -2111,55 +2224,64 @@ enum quorate_status quorate_raft_decode_conf_change(struct quorate_raft_decoder 
                                                     struct quorate_raft_conf_change *change);
 
 /**
- * Reads the change of membership that an entry holds, of either kind. QUORATE_NOTHING, and `change` is left alone, if it holds a
- * command.
+ * Decodes the membership change in `entry`, of either format, into `change`. Its views are valid until the next call
+ * of this function on `decoder`.
+ *
+ * Returns QUORATE_NOTHING, and leaves `change` unchanged, if the entry is a command. Returns QUORATE_ERR_INVALID_WIRE
+ * for a malformed change.
  */
 enum quorate_status quorate_raft_decode_entry_conf_change(struct quorate_raft_decoder *decoder,
                                                           const struct quorate_raft_entry *entry,
                                                           struct quorate_raft_conf_change *change);
 
 /**
- * What the latest error says beside its status and text. The status is QUORATE_OK if there was none.
+ * Writes the details of the decoder's last error to `error`. Its `status` is QUORATE_OK if there was none.
  */
 enum quorate_status quorate_raft_decoder_error_details(const struct quorate_raft_decoder *decoder,
                                                        struct quorate_raft_error *error);
 
 /**
- * Writes the latest error in words, such as "at byte 3: a known kind of message": at most `cap` bytes, ended by NUL. Returns the
- * length of the whole text without the NUL, as snprintf does. 0, and nothing written, when there was none, or on misuse.
+ * Writes the message of the decoder's last error, such as "at byte 3: expected a known message type", to `buf`: at
+ * most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `decoder` is NULL or invalid.
  */
 size_t quorate_raft_decoder_error(const struct quorate_raft_decoder *decoder,
                                   char *buf,
                                   size_t cap);
 
 /**
- * Appends a message to `buffer`, as members of that quorate_raft_dialect read it. Fields that only the other has are left out,
- * and so are `responses`. QUORATE_ERR_INVALID_ARGUMENT for a number that is none of its enum.
+ * Encodes `message` in the given quorate_raft_dialect, and appends it to `buffer`. `responses` and the fields that
+ * only the other dialect has are omitted.
+ *
+ * Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown dialect, message kind or entry kind.
  */
 enum quorate_status quorate_raft_encode_message(const struct quorate_raft_message *message,
                                                 uint32_t dialect,
                                                 struct quorate_buffer *buffer);
 
 /**
- * Appends an entry to `buffer`, as it may be stored.
+ * Encodes `entry` for storage, in etcd's dialect, and appends it to `buffer`.
  */
 enum quorate_status quorate_raft_encode_entry(const struct quorate_raft_entry *entry, struct quorate_buffer *buffer);
 
 /**
- * Appends an entry to `buffer`, as members of that quorate_raft_dialect store it.
+ * Encodes `entry` for storage, in the given quorate_raft_dialect, and appends it to `buffer`.
  */
 enum quorate_status quorate_raft_encode_entry_as(const struct quorate_raft_entry *entry,
                                                  uint32_t dialect,
                                                  struct quorate_buffer *buffer);
 
 /**
- * Gives an entry a context of `len` bytes, in place of the one that it had; none if `len` is 0. `with_context`, which may be
- * `entry` itself, becomes the whole. Its data is appended to `buffer`, and valid until the next call that changes that.
+ * Writes a copy of `entry` to `with_context`, with its context replaced by the `len` bytes at `context`. An empty
+ * context removes it. `with_context` may be `entry` itself. The copy's data is appended to `buffer`, and is valid
+ * until `buffer` next changes.
  *
- * raft-rs has contexts, and hands one out beside each entry that it applies; etcd's members pass over them. Such an entry has
- * both in its `data`, and a `kind` that says nothing. So whatever is stored or sent keeps its context, and
- * quorate_raft_decode_entry_context takes them apart. What quorate_raft_node_poll says is to be applied has none;
- * quorate_raft_node_poll_with_contexts leaves them there.
+ * Contexts are a raft-rs extension: opaque bytes that are delivered with each applied entry. etcd members ignore them.
+ * An entry with a context packs both context and payload into `data`, and its `kind` is only a marker, so split it
+ * with quorate_raft_decode_entry_context. Stored and sent entries therefore keep their contexts. Entries to apply have
+ * theirs removed, unless you use quorate_raft_node_poll_with_contexts.
  */
 enum quorate_status quorate_raft_entry_with_context(const struct quorate_raft_entry *entry,
                                                     const uint8_t *context,
@@ -2168,19 +2290,20 @@ enum quorate_status quorate_raft_entry_with_context(const struct quorate_raft_en
                                                     struct quorate_raft_entry *with_context);
 
 /**
- * Appends a hard state to `buffer`, as it may be stored.
+ * Encodes a hard state for storage, and appends it to `buffer`.
  */
 enum quorate_status quorate_raft_encode_hard_state(const struct quorate_raft_hard_state *state,
                                                    struct quorate_buffer *buffer);
 
 /**
- * Appends a snapshot to `buffer`, as it may be stored.
+ * Encodes `snapshot` for storage, and appends it to `buffer`.
  */
 enum quorate_status quorate_raft_encode_snapshot(const struct quorate_raft_snapshot *snapshot,
                                                  struct quorate_buffer *buffer);
 
 /**
- * Appends a change of membership to `buffer`, as an entry holds it. The one that leaves a joint configuration has no bytes.
+ * Encodes a membership change as the data of an entry, and appends it to `buffer`. The change that leaves a joint
+ * configuration encodes to no bytes.
  */
 enum quorate_status quorate_raft_encode_conf_change(const struct quorate_raft_conf_change *change,
                                                     struct quorate_buffer *buffer);
@@ -2199,12 +2322,58 @@ void quorate_raft_members_free(struct quorate_raft_members *handle);
  */
 void quorate_raft_node_free(struct quorate_raft_node *handle);
 
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_raft_node_free.
+ */
+struct quorate_raft_node *quorate_raft_node_clone(const struct quorate_raft_node *handle);
+
+/**
+ * Returns a hash of the state of `handle`, which is the same on every platform and in every language.
+ * Returns 0 if `handle` is NULL or invalid.
+ */
+uint64_t quorate_raft_node_state_hash(const struct quorate_raft_node *handle);
+
+/**
+ * Returns the status of the last input that `handle` rejected, or QUORATE_OK if there was none.
+ * Misuse, such as a NULL argument, is not recorded.
+ */
+enum quorate_status quorate_raft_node_error_code(const struct quorate_raft_node *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_raft_node_error(const struct quorate_raft_node *handle, char *buf, size_t cap);
+
 /* ---- Lifecycle functions of quorate_raft_ready_node. ---- */
 
 /**
  * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
  */
 void quorate_raft_ready_node_free(struct quorate_raft_ready_node *handle);
+
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_raft_ready_node_free.
+ */
+struct quorate_raft_ready_node *quorate_raft_ready_node_clone(const struct quorate_raft_ready_node *handle);
+
+/**
+ * Returns a hash of the state of `handle`, which is the same on every platform and in every language.
+ * Returns 0 if `handle` is NULL or invalid.
+ */
+uint64_t quorate_raft_ready_node_state_hash(const struct quorate_raft_ready_node *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_raft_ready_node_error(const struct quorate_raft_ready_node *handle, char *buf, size_t cap);
 
 /* ---- Lifecycle functions of quorate_raft_decoder. ---- */
 

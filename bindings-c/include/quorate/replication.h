@@ -1,95 +1,91 @@
 /*
- * Replication between Redis servers, and the ledger of what is lost.
+ * Redis replication: the primary and replica roles, and a ledger that tracks lost writes.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
  * See <quorate/common.h> for the rules that apply to all functions.
  *
- * What a server is told before it starts.
- *     quorate_replication_config_init - Fills in the defaults, for a server on that port and with that randomness.
+ * Replication settings.
+ *     quorate_replication_config_init - Fills `config` with the defaults, the given listening port and the seed for
+ *         replication IDs.
  *
  * The ledger: which acknowledged writes are replicated, at risk or lost.
- *     quorate_replication_ledger_new - Makes an empty ledger.
- *     quorate_replication_ledger_acknowledged - A client was told that its write is done: by `server`, in the history
- *         `id` (40 hexadecimal digits, ended by NUL), at `offset`, which is what quorate_replication_server_write
- *         said.
- *     quorate_replication_ledger_at - A server's data is the result of that history now.
- *     quorate_replication_ledger_changed - A server's history has another name, by that
- *         quorate_replication_history_cause: what QUORATE_REPLICATION_OUTPUT_HISTORY_CHANGED says.
- *     quorate_replication_ledger_gone - A server's data is gone: it started again without any, or threw it away for
- *         its primary's (QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT).
- *     quorate_replication_ledger_status - How a write stands.
- *     quorate_replication_ledger_counts - How many writes stand how.
- *     quorate_replication_ledger_losses - What was lost, in the order in which it was: `count` losses.
- *     quorate_replication_ledger_lost - The writes that are lost, by history, in the order of their offsets: `count`
- *         of them.
- *     quorate_replication_ledger_copies - How many servers have what is at `offset` of the history `id`, to `copies`.
+ *     quorate_replication_ledger_new - Creates an empty ledger.
+ *     quorate_replication_ledger_acknowledged - Records that `server` acknowledged a write to a client, under the
+ *         replication ID `id`.
+ *     quorate_replication_ledger_at - Records a server's current replication ID and offset.
+ *     quorate_replication_ledger_changed - Records that a server's replication ID changed.
+ *     quorate_replication_ledger_gone - Records that a server lost its data: it restarted empty, or discarded the
+ *         data to load its primary's snapshot (`QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT`).
+ *     quorate_replication_ledger_status - Writes to `status` whether the write with the ID `write` is replicated, at
+ *         risk or lost.
+ *     quorate_replication_ledger_counts - Writes the number of writes in each status to `counts`.
+ *     quorate_replication_ledger_losses - Lists all losses, oldest first.
+ *     quorate_replication_ledger_lost - Lists the IDs of the lost writes, sorted by replication ID and then by
+ *         offset.
+ *     quorate_replication_ledger_copies - Writes to `copies` the number of servers that have the history of the
+ *         replication ID `id` up to `offset`.
  *
- * What can be asked of a server.
- *     quorate_replication_server_is_primary - Whether the server is a primary.
- *     quorate_replication_server_is_failing_over - Whether a FAILOVER is under way.
- *     quorate_replication_server_stream_database - Returns the database that the stream has selected, or 0 on misuse.
- *     quorate_replication_server_link_is_up - Whether the stream comes in (master_link_status:up).
- *     quorate_replication_server_next_tick - When quorate_replication_server_tick has something to do next, in
- *         milliseconds.
- *     quorate_replication_server_good_replicas - How many replicas were good when they were last counted: once a
- *         second, and whenever one comes or goes.
- *     quorate_replication_server_count_acknowledged - How many online replicas have said that they have everything up
- *         to `offset`.
- *     quorate_replication_server_link_attempt - The connection to the primary that is open or being opened, as it was
- *         called.
- *     quorate_replication_server_link_state - How far the connection to the primary is.
- *     quorate_replication_server_link_down - For how many seconds the link has been down that was up before, to
- *         `seconds`.
- *     quorate_replication_server_primary - Where the primary is, if the server is a replica: `host`, ended by NUL,
- *         and `port`.
- *     quorate_replication_server_history - What the data is the result of.
- *     quorate_replication_server_role - What ROLE answers, as it goes over the wire, the same in RESP2 and RESP3.
- *     quorate_replication_server_info - The lines of INFO replication, `name:value`, in the order and with the names
- *         of version 7.0, each ended by CR LF; the whole by NUL.
- *     quorate_replication_server_status - What a drawing needs, as a JSON object in one line, ended by NUL: `primary`
- *         ({"host","port"}, or null for a primary), `link_state`, `history`, `backlog` ({"first","next","size"}:
- *         which offsets are kept, or null), `good_replicas`, and `replicas` with their addresses, states and what
- *         they acknowledged.
+ * Queries of a replication server.
+ *     quorate_replication_server_is_primary - Returns whether the server is a primary.
+ *     quorate_replication_server_is_failing_over - Returns whether a `FAILOVER` is in progress, or false if the
+ *         handle is NULL or invalid.
+ *     quorate_replication_server_stream_database - Returns the database that the stream has selected.
+ *     quorate_replication_server_link_is_up - Returns whether the link to the primary is up
+ *         (`master_link_status:up`).
+ *     quorate_replication_server_next_tick - Returns the time when `quorate_replication_server_tick` is next due, in
+ *         milliseconds of Unix time.
+ *     quorate_replication_server_good_replicas - Returns the number of good replicas at the last count
+ *         (`min_slaves_good_slaves`).
+ *     quorate_replication_server_count_acknowledged - Returns the number of online replicas that have acknowledged at
+ *         least `offset` (`replicationCountAcksByOffset`).
+ *     quorate_replication_server_link_attempt - Returns the attempt number of the connection to the primary, if one
+ *         is open or being opened.
+ *     quorate_replication_server_link_state - Writes the state of the link to the primary to `state`.
+ *     quorate_replication_server_link_down - Writes to `seconds` the time since the link to the primary went down
+ *         (`master_link_down_since_seconds`).
+ *     quorate_replication_server_primary - Writes the address of this replica's primary to `host` and `port`.
+ *     quorate_replication_server_history - Writes the server's replication IDs and offset to `history`.
+ *     quorate_replication_server_role - Writes to `role` the encoded reply to `ROLE`, which is the same in RESP2 and
+ *         RESP3.
+ *     quorate_replication_server_info - Writes to `info` the NUL-terminated text of `INFO replication`.
+ *     quorate_replication_server_status - Writes to `status` a description of the server for display, as a
+ *         NUL-terminated JSON object on one line.
  *
- * The server.
- *     quorate_replication_server_new - Makes a primary without data, as redis-server starts.
- *     quorate_replication_server_restore - Makes a server that starts again from data on its disk, which is of the
- *         history `id` (40 hexadecimal digits, ended by NUL) up to `offset`: as a replica of the primary at `host`
- *         and `port`, which asks to go on from there, or as a primary if `host` is NULL, which begins a history of
- *         its own and remembers the stored one, so that its replicas can go on.
- *     quorate_replication_server_poll - The next thing to do.
- *     quorate_replication_server_tick - The server's clock reads `now`.
- *     quorate_replication_server_configure - Replaces the settings (CONFIG SET).
- *     quorate_replication_server_accept - A connection was opened that comes from `ip` (ended by NUL) and speaks of
- *         replication.
- *     quorate_replication_server_request - A command came on a replica's connection: `count` arguments at `args`, as
- *         quorate_resp_request_decoder_poll gives them.
- *     quorate_replication_server_failover - FAILOVER [TO host port [FORCE]] [TIMEOUT ms] or FAILOVER ABORT, its name
- *         included: the primary changes places with a replica that has everything.
- *     quorate_replication_server_replica_closed - A replica's connection closed.
- *     quorate_replication_server_snapshot_taken - The data is frozen as QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT
- *         asked, or could not be, if `ok` is 0.
- *     quorate_replication_server_snapshot_sent - The snapshot was sent to that replica, to its last byte, or could
- *         not be, if `ok` is 0.
- *     quorate_replication_server_wait - WAIT of a client whose last write ended at `offset`, as
- *         quorate_replication_server_write said (0 if it wrote nothing).
- *     quorate_replication_server_cancel_wait - The client that waited is gone.
- *     quorate_replication_server_connected - The connection to the primary is open.
- *     quorate_replication_server_closed - The connection to the primary could not be opened, or closed.
- *     quorate_replication_server_received - `len` bytes came from the primary, in whatever pieces.
- *     quorate_replication_server_snapshot_loaded - The snapshot is loaded as QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT
- *         asked, or could not be, if `ok` is 0: then there is no data, and everything begins again.
- *     quorate_replication_server_replicate_from - REPLICAOF: from now on the server replicates from the one at `host`
- *         (ended by NUL) and `port`.
- *     quorate_replication_server_promote - REPLICAOF NO ONE.
- *     quorate_replication_server_check - Asks whether a client's command of that quorate_replication_access is let
- *         through, without telling of it to anybody.
- *     quorate_replication_server_write - A client's write, `count` arguments at `args`, is to be executed in that
- *         database: sends it to the replicas.
- *     quorate_replication_server_propagate - Sends a command to the replicas that is no write, so that no rule
- *         refuses it: PUBLISH, or what expires.
- *     quorate_replication_server_set_stream_database - Sets the database in which the primary's stream goes on, from
- *         a snapshot's repl-stream-db.
+ * The replication server.
+ *     quorate_replication_server_new - Creates a primary without data, like a newly started `redis-server`.
+ *     quorate_replication_server_restore - Creates a server that restarts from a snapshot on disk.
+ *     quorate_replication_server_poll - Writes the next output to `output`.
+ *     quorate_replication_server_tick - Runs the timers that are due at `now`, in milliseconds of Unix time.
+ *     quorate_replication_server_configure - Replaces the settings (`CONFIG SET`), and recounts the good replicas at
+ *         once.
+ *     quorate_replication_server_accept - Registers a replica connection from `ip` under the ID `replica`.
+ *     quorate_replication_server_request - Handles a `PING`, `REPLCONF`, `PSYNC` or `SYNC` received on a replica's
+ *         connection.
+ *     quorate_replication_server_failover - Executes `FAILOVER [TO host port [FORCE]] [TIMEOUT ms]` or `FAILOVER
+ *         ABORT`.
+ *     quorate_replication_server_replica_closed - Call this when a replica's connection closes.
+ *     quorate_replication_server_snapshot_taken - Call this when the snapshot requested by
+ *         `QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT` is taken, or with `ok` false if that failed.
+ *     quorate_replication_server_snapshot_sent - Call this when the last byte of the snapshot is sent to `replica`,
+ *         or with `ok` false if the transfer failed.
+ *     quorate_replication_server_wait - Executes `WAIT replicas timeout` for a client.
+ *     quorate_replication_server_cancel_wait - Cancels a client's `WAIT`.
+ *     quorate_replication_server_connected - Call this when the connection to the primary, requested by
+ *         `QUORATE_REPLICATION_OUTPUT_CONNECT`, is established.
+ *     quorate_replication_server_closed - Call this when the connection to the primary closes, or could not be
+ *         established.
+ *     quorate_replication_server_received - Processes bytes received from the primary.
+ *     quorate_replication_server_snapshot_loaded - Call this when the snapshot is loaded, as
+ *         `QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT` requested, or with `ok` false if that failed.
+ *     quorate_replication_server_replicate_from - Executes `REPLICAOF host port`.
+ *     quorate_replication_server_promote - Executes `REPLICAOF NO ONE`.
+ *     quorate_replication_server_check - Checks whether replication allows a client's command.
+ *     quorate_replication_server_write - Propagates a client's write to the replicas; call this before executing it
+ *         in `database`.
+ *     quorate_replication_server_propagate - Propagates a command that the write checks do not apply to, such as
+ *         `PUBLISH` or the deletion of an expired key.
+ *     quorate_replication_server_set_stream_database - Sets the database that the primary's stream has selected, from
+ *         a snapshot's `repl-stream-db`.
  *
  * Lifecycle functions of quorate_replication_ledger.
  *     quorate_replication_ledger_free - Frees `handle`, which invalidates every view that it returned.
@@ -123,66 +119,66 @@
 
 #include "common.h"
 /**
- * How an acknowledged write stands.
+ * The durability of an acknowledged write.
  */
 typedef enum quorate_replication_write_state {
     /**
-     * More than one server has it, and none is in a history that left its own before it.
+     * More than one server has the write, and no server's history forked off before it.
      */
     QUORATE_REPLICATION_WRITE_REPLICATED = 0,
     /**
-     * At risk: one server has it.
+     * At risk: only one server has the write.
      */
     QUORATE_REPLICATION_WRITE_ONE_COPY = 1,
     /**
-     * At risk: a server is in a history that left the write's before it, as one is that was promoted without it. Who follows that
-     * one loses the write, however many have it now.
+     * At risk. A server's history forked off before the write, for example because it was promoted without it. Every
+     * server that replicates that one loses the write, however many copies exist now.
      */
     QUORATE_REPLICATION_WRITE_FORKED = 2,
     /**
-     * No server has it any more.
+     * No server has the write any more.
      */
     QUORATE_REPLICATION_WRITE_LOST = 3,
 } quorate_replication_write_state;
 
 /**
- * How far a replica's connection to its primary is (repl_state).
+ * The state of a replica's link to its primary (`repl_state`).
  */
 typedef enum quorate_replication_link_state {
     /**
-     * There is no primary.
+     * The server has no primary.
      */
     QUORATE_REPLICATION_LINK_NONE = 0,
     /**
-     * There is no connection. The next cron opens one.
+     * The replica is disconnected, and connects in the next cron run.
      */
     QUORATE_REPLICATION_LINK_CONNECT = 1,
     /**
-     * A connection is being opened.
+     * The connection to the primary is being established.
      */
     QUORATE_REPLICATION_LINK_CONNECTING = 2,
     /**
-     * PING is not answered yet.
+     * The replica is waiting for the reply to `PING`.
      */
     QUORATE_REPLICATION_LINK_PING = 3,
     /**
-     * AUTH is not answered yet.
+     * The replica is waiting for the reply to `AUTH`.
      */
     QUORATE_REPLICATION_LINK_AUTH = 4,
     /**
-     * REPLCONF listening-port is not answered yet.
+     * The replica is waiting for the reply to `REPLCONF listening-port`.
      */
     QUORATE_REPLICATION_LINK_PORT = 5,
     /**
-     * REPLCONF ip-address is not answered yet.
+     * The replica is waiting for the reply to `REPLCONF ip-address`.
      */
     QUORATE_REPLICATION_LINK_IP = 6,
     /**
-     * REPLCONF capa is not answered yet.
+     * The replica is waiting for the reply to `REPLCONF capa`.
      */
     QUORATE_REPLICATION_LINK_CAPA = 7,
     /**
-     * PSYNC is not answered yet.
+     * The replica is waiting for the reply to `PSYNC`.
      */
     QUORATE_REPLICATION_LINK_PSYNC = 8,
     /**
@@ -190,156 +186,163 @@ typedef enum quorate_replication_link_state {
      */
     QUORATE_REPLICATION_LINK_TRANSFER = 9,
     /**
-     * The stream comes in.
+     * The link is up, and the replica receives the replication stream.
      */
     QUORATE_REPLICATION_LINK_CONNECTED = 10,
 } quorate_replication_link_state;
 
 /**
- * What an output is, and which member of `as` it is in.
+ * The kind of a replication server's output, which selects the member of its union `as`.
  */
 typedef enum quorate_replication_output_kind {
     /**
-     * What a newer core says and this header does not know.
+     * An output of a newer core that this header does not list. Ignore it.
      */
     QUORATE_REPLICATION_OUTPUT_UNLISTED = 0,
     /**
-     * `as.send`: send these bytes on the replica's connection, behind what was sent before.
+     * Send these bytes on a replica's connection, after all bytes sent before. See `as.send`.
      */
     QUORATE_REPLICATION_OUTPUT_SEND = 1,
     /**
-     * `as.close`: close this replica's connection. It is forgotten already: there is no need to say that it closed.
+     * Close a replica's connection. The server has already removed it, so there is no need to report that it closed.
+     * See `as.close`.
      */
     QUORATE_REPLICATION_OUTPUT_CLOSE = 2,
     /**
-     * `as.take_snapshot`: freeze the data as it is now, then call quorate_replication_server_snapshot_taken. So many bytes of the
-     * stream are behind this data: they and the history's id belong into the snapshot.
+     * Take a snapshot of the data as it is now, then call `quorate_replication_server_snapshot_taken`. See
+     * `as.take_snapshot`.
      */
     QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT = 3,
     /**
-     * `as.send_snapshot`: send the frozen data on the replica's connection, framed so, then call
-     * quorate_replication_server_snapshot_sent. Nothing else is to be sent there meanwhile.
+     * Send the snapshot on a replica's connection with the given framing, then call
+     * `quorate_replication_server_snapshot_sent`. Send nothing else on that connection in the meantime. See
+     * `as.send_snapshot`.
      */
     QUORATE_REPLICATION_OUTPUT_SEND_SNAPSHOT = 4,
     /**
-     * `as.connect`: open a connection to the primary, then call quorate_replication_server_connected or
-     * quorate_replication_server_closed. Any earlier connection to a primary is closed already.
+     * Open a connection to the primary, then call `quorate_replication_server_connected` or
+     * `quorate_replication_server_closed`. Any earlier connection to a primary is already closed. See `as.connect`.
      */
     QUORATE_REPLICATION_OUTPUT_CONNECT = 5,
     /**
-     * `as.disconnect`: close this connection. There is no need to say that it closed.
+     * Close the connection to the primary. There is no need to report that it closed. See `as.disconnect`.
      */
     QUORATE_REPLICATION_OUTPUT_DISCONNECT = 6,
     /**
-     * `as.send_to_primary`: send these bytes on that connection.
+     * Send these bytes to the primary. See `as.send_to_primary`.
      */
     QUORATE_REPLICATION_OUTPUT_SEND_TO_PRIMARY = 7,
     /**
-     * `as.snapshot_begins`: keep the pieces that follow, apart from the data.
+     * A snapshot transfer from the primary begins. Store the chunks that follow separately from the current data.
+     * See `as.snapshot_begins`.
      */
     QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BEGINS = 8,
     /**
-     * `as.snapshot_bytes`: the next piece of the snapshot.
+     * The next chunk of the snapshot that the primary is sending. See `as.snapshot_bytes`.
      */
     QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BYTES = 9,
     /**
-     * The snapshot is whole. Throw away all data, load the snapshot in its place, then call
-     * quorate_replication_server_snapshot_loaded.
+     * The snapshot is complete. Discard all data, load the snapshot, then call
+     * `quorate_replication_server_snapshot_loaded`.
      */
     QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT = 10,
     /**
-     * The snapshot that began will not come to its end: throw its pieces away.
+     * The snapshot transfer failed. Discard the chunks received so far.
      */
     QUORATE_REPLICATION_OUTPUT_SNAPSHOT_ABORTED = 11,
     /**
-     * `as.apply`: apply this command of the primary's to the data.
+     * Apply this command from the primary to the data. See `as.apply`.
      */
     QUORATE_REPLICATION_OUTPUT_APPLY = 12,
     /**
-     * `as.waited`: WAIT is over for that client: answer it with the number.
+     * A client's `WAIT` has completed. Reply with the number of replicas. See `as.waited`.
      */
     QUORATE_REPLICATION_OUTPUT_WAITED = 13,
     /**
-     * `as.wait_broken`: the server became a replica while that client waited: answer with the error UNBLOCKED and close its
-     * connection.
+     * The server became a replica while a client was blocked in `WAIT`. Reply with the error `UNBLOCKED`, and close
+     * the client's connection. See `as.wait_broken`.
      */
     QUORATE_REPLICATION_OUTPUT_WAIT_BROKEN = 14,
     /**
-     * `as.history_changed`: the server's history has another name, or is another one.
+     * The server's replication ID changed, or it loaded a snapshot. See `as.history_changed`.
      */
     QUORATE_REPLICATION_OUTPUT_HISTORY_CHANGED = 15,
     /**
-     * `as.link_changed`: the link to the primary came up or went down (master_link_status).
+     * The link to the primary came up or went down (`master_link_status`). See `as.link_changed`.
      */
     QUORATE_REPLICATION_OUTPUT_LINK_CHANGED = 16,
     /**
-     * `as.trace`: why something happened, or did not.
+     * A diagnostic event that explains a decision. Emitted only with `quorate_replication_config.trace`. See
+     * `as.trace`.
      */
     QUORATE_REPLICATION_OUTPUT_TRACE = 17,
 } quorate_replication_output_kind;
 
 /**
- * Why a server's history has another name.
+ * The reason why a server's replication ID changed.
  */
 typedef enum quorate_replication_history_cause {
     /**
-     * It was promoted: the data stays, and the history grew out of the one before.
+     * The server was promoted. It keeps its data, and the new history forks from the old one.
      */
     QUORATE_REPLICATION_PROMOTED = 0,
     /**
-     * Its primary goes on under another name, and so does it: likewise.
+     * The replica adopted its primary's new ID. It keeps its data, and the new history forks from the old one.
      */
     QUORATE_REPLICATION_CONTINUED = 1,
     /**
-     * It is a primary that did not count what was written to it, for it had no replicas. The data stays, and nobody can go on
-     * from the name before.
+     * The primary created or freed its backlog; without one, writes do not advance the offset. It keeps its data,
+     * but no replica can continue from the old ID.
      */
     QUORATE_REPLICATION_RENEWED = 2,
     /**
-     * It loaded its primary's snapshot: the data before is gone since QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT.
+     * The replica loaded its primary's snapshot. Its previous data was discarded at
+     * `QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT`.
      */
     QUORATE_REPLICATION_LOADED = 3,
 } quorate_replication_history_cause;
 
 /**
- * What a command does, as far as replication asks.
+ * The kind of data access that a client's command needs.
  */
 typedef enum quorate_replication_access {
     /**
-     * It reads data.
+     * The command only reads data.
      */
     QUORATE_REPLICATION_READ = 0,
     /**
-     * It may change data, or is a script or transaction that may.
+     * The command may change data, or is a script or transaction that may.
      */
     QUORATE_REPLICATION_WRITE = 1,
 } quorate_replication_access;
 
 /**
- * Says of every acknowledged write whether it is replicated, at risk or lost.
+ * A record of acknowledged writes, which classifies each as replicated, at risk or lost.
  *
- * It stands outside of the servers, and is told what clients were promised (quorate_replication_ledger_acknowledged) and where
- * each server's data is (quorate_replication_ledger_at, _changed and _gone). A write is where its offset in its history is: a
- * server has it if its own history is that one, or grew out of it behind it. Writes and servers are called as the caller
- * likes; times are milliseconds of one clock, the caller's.
+ * The ledger observes the servers from outside. Report each acknowledged write
+ * (`quorate_replication_ledger_acknowledged`) and each server's position (`quorate_replication_ledger_at`,
+ * `quorate_replication_ledger_changed`, `quorate_replication_ledger_gone`). A write is located by its replication ID
+ * and offset. A server has the write if it reached that offset in the same history, or in one that forked off after
+ * the write. All times come from one clock, the caller's. They are in milliseconds. The caller chooses the IDs of
+ * writes and servers.
  */
 typedef struct quorate_replication_ledger quorate_replication_ledger;
 
 /**
- * The replication of one redis-server, be it a primary, a replica, or a replica with replicas of its own. A real redis-server can
- * be at the other end.
+ * The replication logic of one Redis server: a primary, a replica, or a replica with its own replicas. Its peers can
+ * be real Redis servers.
  *
- * It holds no data and opens no connection: the caller executes commands, freezes and loads snapshots, and carries bytes. Time
- * comes in as milliseconds of Unix time, of the server's own clock, which may jump. Tell it what happened; after each call, do
- * what its outputs say, in order.
+ * It stores no data and does no IO: the caller executes commands, takes and loads snapshots, and transfers bytes. Each
+ * `now` is Unix time in milliseconds from the server's own clock, which may jump. Pass in each input, then carry out
+ * the outputs in order.
  *
  *     quorate_replication_config config;
  *     quorate_replication_server *server;
  *     quorate_replication_output output;
  *     quorate_replication_config_init(&config, 6380, seed);
- *     quorate_replication_server_new(&config, now, &server, NULL, 0);                       // 1. make it
- *     quorate_replication_server_replicate_from(server, "10.0.0.1", 6379, now);             // 2. tell it what happened
- *     while (quorate_replication_server_poll(server, &output) == QUORATE_OK) {              // 3. do what it says
+ *     quorate_replication_server_new(&config, now, &server, NULL, 0);                       // 1. create it
+ *     quorate_replication_server_replicate_from(server, "10.0.0.1", 6379, now);             // 2. pass inputs
+ *     while (quorate_replication_server_poll(server, &output) == QUORATE_OK) {              // 3. handle outputs
  *         switch (output.kind) {
  *         case QUORATE_REPLICATION_OUTPUT_CONNECT:
  *             open_connection(output.as.connect.attempt, output.as.connect.host, output.as.connect.port);
@@ -355,256 +358,269 @@ typedef struct quorate_replication_ledger quorate_replication_ledger;
  *         }
  *     }
  *
- * A refused input changes nothing. Inputs are copied where they are kept. What a function hands out is valid until the same
- * function is called again on that server, or until it is freed.
+ * A rejected input changes nothing. For a client command that replication rejects, quorate_replication_server_error
+ * gives the server's error reply. Inputs are copied as needed. A view is valid until the function that returned it is
+ * called again on the same server, or the server is freed.
+ *
+ * After a crash, do not restore a saved state: call quorate_replication_server_restore if there is a snapshot, and
+ * otherwise quorate_replication_server_new.
  */
 typedef struct quorate_replication_server quorate_replication_server;
 
 /**
- * Settings of a server, to be filled by quorate_replication_config_init before single ones are changed. Names and defaults are
- * those of redis.conf of version 7.0. Texts are ended by NUL; those that are NULL are not set. Flags are 0 for no and anything
- * else for yes.
+ * Settings of a replication server. Call quorate_replication_config_init first, then change individual fields. Names
+ * and defaults follow `redis.conf` of Redis 7.0. Strings are NUL-terminated; NULL or an empty string counts as
+ * unset. For flags, 0 is false and any other value is true.
  */
 typedef struct quorate_replication_config {
     /**
-     * replica-announce-ip: the address by which others are to know it. Default NULL: the one that its connection comes from.
+     * `replica-announce-ip`: the address that this replica announces. Default: the source address of its connection.
      */
     const char *announce_ip;
     /**
-     * masteruser: who it is to its primary. Default NULL: the default user.
+     * `masteruser`: the user name for authenticating to the primary. Default: the default user.
      */
     const char *primary_user;
     /**
-     * masterauth: its password there. Default NULL: none is asked for.
+     * `masterauth`: the password for authenticating to the primary. Default: no authentication.
      */
     const char *primary_password;
     /**
-     * repl-backlog-size, in bytes. Default 1 MiB; at least 16 KiB.
+     * `repl-backlog-size`: the size of the replication backlog, in bytes. Default 1 MiB; at least 16 KiB.
      */
     uint64_t backlog_size;
     /**
-     * repl-backlog-ttl: seconds without a replica after which a primary forgets its backlog and its history. Default 3,600; 0 is
-     * never.
+     * `repl-backlog-ttl`: the seconds without a replica after which a primary frees its backlog and changes its
+     * replication ID. Default 3,600; 0 means never.
      */
     uint64_t backlog_ttl_s;
     /**
-     * repl-timeout: seconds of silence after which either side gives the other up. Default 60; at least 1.
+     * `repl-timeout`: the seconds of silence after which either side closes the link. Default 60; at least 1.
      */
     uint64_t timeout_s;
     /**
-     * repl-ping-replica-period: seconds between two pings in the stream. Default 10; at least 1.
+     * `repl-ping-replica-period`: the seconds between pings in the replication stream. Default 10; at least 1.
      */
     uint64_t ping_period_s;
     /**
-     * min-replicas-to-write: how many good replicas a primary must have to be written to. Default 0: none.
+     * `min-replicas-to-write`: the number of good replicas that a primary needs to accept writes. Default 0: none.
      */
     uint64_t min_replicas_to_write;
     /**
-     * min-replicas-max-lag: for how many whole seconds without a word a replica is good. Default 10; 0 switches the rule off.
+     * `min-replicas-max-lag`: the whole seconds since its last acknowledgement for which a replica counts as good.
+     * Default 10; 0 disables the check.
      */
     uint64_t min_replicas_max_lag_s;
     /**
-     * repl-diskless-sync-delay: seconds that a diskless snapshot waits for further replicas. Default 5.
+     * `repl-diskless-sync-delay`: the seconds that a diskless snapshot waits for more replicas. Default 5.
      */
     uint64_t diskless_delay_s;
     /**
-     * repl-diskless-sync-max-replicas: as soon as so many wait, it starts. Default 0: it always waits.
+     * `repl-diskless-sync-max-replicas`: the number of waiting replicas at which a diskless snapshot starts early.
+     * Default 0: always wait for the full delay.
      */
     uint64_t diskless_max_replicas;
     /**
-     * The hard limit of client-output-buffer-limit replica, in bytes: how much of the stream is held for one replica while it
-     * is sent a snapshot. Default 256 MiB.
+     * The hard limit of `client-output-buffer-limit replica`: the maximum bytes of the stream buffered for one
+     * replica while it receives a snapshot. Default 256 MiB.
      */
     uint64_t held_limit;
     /**
-     * replica-priority: the lower, the sooner it is promoted; 0 is never. Default 100.
+     * `replica-priority`: Sentinel prefers to promote replicas with a lower value, and never one with 0. Default
+     * 100.
      */
     uint64_t priority;
     /**
-     * The most connections of replicas at once. Default 10,000 (maxclients).
+     * The maximum number of replica connections. Default 10,000 (`maxclients`).
      */
     uint64_t max_replicas;
     /**
-     * From which replication ids are drawn.
+     * The seed from which replication IDs are generated.
      */
     uint64_t seed;
     /**
-     * Where the server listens, as it tells its primary. Default 6379.
+     * The port on which the server listens, which it reports to its primary. Default 6379.
      */
     uint16_t port;
     /**
-     * replica-announce-port: the port by which others are to know it; 0 for `port`. Default 0.
+     * `replica-announce-port`: the port that this replica announces. Default 0: announce `port`.
      */
     uint16_t announce_port;
     /**
-     * repl-diskless-sync: whether snapshots go to replicas without a detour over the disk. Default yes.
+     * `repl-diskless-sync`: whether snapshots are streamed to replicas without being written to disk. Default true.
      */
     uint8_t diskless;
     /**
-     * replica-announced: whether a sentinel tells of it. Default yes.
+     * `replica-announced`: whether Sentinel reports this replica to clients. Default true.
      */
     uint8_t announced;
     /**
-     * replica-read-only. Default yes.
+     * `replica-read-only`: whether a replica rejects client writes. Default true.
      */
     uint8_t read_only;
     /**
-     * replica-serve-stale-data: whether it answers while its primary is away. Default yes.
+     * `replica-serve-stale-data`: whether a replica serves clients while its link to the primary is down. Default
+     * true.
      */
     uint8_t serve_stale;
     /**
-     * Put out traces. Default no.
+     * Whether to emit `QUORATE_REPLICATION_OUTPUT_TRACE` events. Default false.
      */
     uint8_t trace;
 } quorate_replication_config;
 
 /**
- * What a server's data is the result of. Two servers of one id and offset hold the same data.
+ * A server's position in the replication history: its replication IDs and offset. Two servers with the same ID and
+ * offset hold the same data.
  */
 typedef struct quorate_replication_history {
     /**
-     * How many bytes of the stream are behind it (master_repl_offset).
+     * The replication offset, in bytes (`master_repl_offset`).
      */
     uint64_t offset;
     /**
-     * The first offset at which the two histories differ (second_repl_offset); 0 if there is no second.
+     * The first offset at which this history differs from that of `second_id` (`second_repl_offset`), or 0 if
+     * `second_id` is empty.
      */
     uint64_t second_offset;
     /**
-     * The history that the server is in (master_replid): 40 hexadecimal digits, ended by NUL.
+     * The current replication ID (`master_replid`). It has 40 hexadecimal digits and a NUL.
      */
     char id[41];
     /**
-     * The history that this one grew out of (master_replid2), or "" if it is not known.
+     * The previous replication ID, from which this history forked (`master_replid2`), or "" if it is unknown.
      */
     char second_id[41];
 } quorate_replication_history;
 
 /**
- * How an acknowledged write stands, and what goes with it.
+ * The durability of an acknowledged write, with its details.
  */
 typedef struct quorate_replication_write_status {
     /**
-     * How many servers have it, of QUORATE_REPLICATION_WRITE_REPLICATED; else 0.
+     * For QUORATE_REPLICATION_WRITE_REPLICATED, the number of servers that have the write; otherwise 0.
      */
     uint64_t servers;
     /**
-     * When the last copy went, of QUORATE_REPLICATION_WRITE_LOST; else 0.
+     * For QUORATE_REPLICATION_WRITE_LOST, the time when the last copy was lost, in milliseconds; otherwise 0.
      */
     uint64_t at;
     /**
-     * How it stands.
+     * Whether the write is replicated, at risk or lost.
      */
     enum quorate_replication_write_state state;
 } quorate_replication_write_status;
 
 /**
- * How many writes stand how.
+ * The number of acknowledged writes, by status.
  */
 typedef struct quorate_replication_counts {
     /**
-     * All that were told of.
+     * The total number of acknowledged writes.
      */
     uint64_t acknowledged;
     /**
-     * Those that are replicated.
+     * The number of writes that are safely replicated (QUORATE_REPLICATION_WRITE_REPLICATED).
      */
     uint64_t replicated;
     /**
-     * Those that are at risk.
+     * The number of writes that could still be lost (QUORATE_REPLICATION_WRITE_ONE_COPY or
+     * QUORATE_REPLICATION_WRITE_FORKED).
      */
     uint64_t at_risk;
     /**
-     * Those that are lost.
+     * The number of writes that no server has any more (`QUORATE_REPLICATION_WRITE_LOST`).
      */
     uint64_t lost;
 } quorate_replication_counts;
 
 /**
- * Writes that were lost at one moment, all of one history.
+ * A group of acknowledged writes of one history that were lost at the same moment.
  */
 typedef struct quorate_replication_loss {
     /**
-     * How many writes.
+     * The number of lost writes.
      */
     uint64_t writes;
     /**
-     * The offset of the first of them.
+     * The replication offset of the first lost write.
      */
     uint64_t first_offset;
     /**
-     * The offset of the last.
+     * The replication offset of the last lost write.
      */
     uint64_t last_offset;
     /**
-     * When the first of them was acknowledged.
+     * The time when the first lost write was acknowledged, in milliseconds.
      */
     uint64_t first_ack;
     /**
-     * When the last was.
+     * The time when the last lost write was acknowledged, in milliseconds.
      */
     uint64_t last_ack;
     /**
-     * When they were lost.
+     * The time when the writes were lost, in milliseconds.
      */
     uint64_t lost_at;
     /**
-     * For how long clients were promised what was not kept: from the first lost write's acknowledgement to the last's.
+     * The data loss window: the milliseconds between the acknowledgements of the first and the last lost write.
      */
     uint64_t window;
     /**
-     * The server that had the last copy.
+     * The server that had the last copy, or 0 if `has_server` is false.
      */
     uint64_t server;
     /**
-     * Whether one had, and was not told of late: else `server` is 0.
+     * Whether `server` is set. False if the write was already lost when its acknowledgement was recorded.
      */
     bool has_server;
     /**
-     * The history that they were in: 40 hexadecimal digits, ended by NUL.
+     * The replication ID under which the writes were made. It has 40 hexadecimal digits and a NUL.
      */
     char history[41];
 } quorate_replication_loss;
 
 /**
- * Bytes for a replica, or for the primary.
+ * Bytes to send to a replica or to the primary.
  */
 typedef struct quorate_replication_send {
     /**
-     * The replica's connection; of QUORATE_REPLICATION_OUTPUT_SEND_TO_PRIMARY the attempt.
+     * The ID of the replica's connection. For QUORATE_REPLICATION_OUTPUT_SEND_TO_PRIMARY, the attempt number of the
+     * connection to the primary.
      */
     uint64_t to;
     /**
-     * What to send.
+     * The bytes to send.
      */
     struct quorate_bytes data;
 } quorate_replication_send;
 
 /**
- * A snapshot for a replica.
+ * A request to send the snapshot to a replica.
  */
 typedef struct quorate_replication_send_snapshot {
     /**
-     * Whose connection.
+     * The ID of the replica's connection.
      */
     uint64_t replica;
     /**
-     * The mark that stands before and behind the data, ended by NUL: send "$EOF:", these 40 bytes, CR LF, the data, and these 40
-     * bytes. NULL if the length stands before: send "$", the length of the data in digits, CR LF, and the data.
+     * The NUL-terminated end marker of 40 bytes, or NULL for a length prefix. With a marker, send "$EOF:", the marker,
+     * CR LF, the snapshot and the marker again. With NULL, send "$", the snapshot's length in decimal, CR LF and the
+     * snapshot.
      */
     const char *mark;
 } quorate_replication_send_snapshot;
 
 /**
- * A connection to be opened.
+ * A request to connect to the primary.
  */
 typedef struct quorate_replication_connect {
     /**
-     * What the connection is called from now on.
+     * The attempt number, which identifies the new connection.
      */
     uint64_t attempt;
     /**
-     * The primary's address or name, ended by NUL.
+     * The primary's IP address or hostname. NUL-terminated.
      */
     const char *host;
     /**
@@ -614,159 +630,162 @@ typedef struct quorate_replication_connect {
 } quorate_replication_connect;
 
 /**
- * The beginning of a snapshot.
+ * The start of a snapshot transfer from the primary.
  */
 typedef struct quorate_replication_snapshot_begin {
     /**
-     * How long it is in bytes, if the primary says so. Nothing may be reserved by it.
+     * The snapshot's length in bytes, if the primary announced it. It is untrusted: do not allocate from it.
      */
     uint64_t size;
     /**
-     * Whether it says so.
+     * Whether the primary announced the length. If not, `size` is 0.
      */
     bool has_size;
 } quorate_replication_snapshot_begin;
 
 /**
- * A command of the primary's.
+ * A command from the primary, to apply to the data.
  */
 typedef struct quorate_replication_apply {
     /**
-     * The command's name and arguments: `count` of them.
+     * The command's name and arguments.
      */
     const struct quorate_bytes *args;
     /**
-     * How many.
+     * The number of elements in `args`.
      */
     size_t count;
     /**
-     * How many bytes of the stream are behind the data then.
+     * The replication offset after the command.
      */
     uint64_t offset;
 } quorate_replication_apply;
 
 /**
- * The end of a WAIT.
+ * The result of a client's `WAIT`.
  */
 typedef struct quorate_replication_waited {
     /**
-     * Who waited.
+     * The ID of the waiting client.
      */
     uint64_t client;
     /**
-     * How many replicas have what it wrote.
+     * The number of replicas that acknowledged the client's writes.
      */
     uint64_t replicas;
     /**
-     * Whether the time ran out.
+     * Whether the timeout expired before enough replicas acknowledged.
      */
     bool timed_out;
 } quorate_replication_waited;
 
 /**
- * Another history.
+ * A change of the server's replication ID.
  */
 typedef struct quorate_replication_history_change {
     /**
-     * What the data is the result of now.
+     * The new replication IDs and offset.
      */
     struct quorate_replication_history history;
     /**
-     * How that came to be.
+     * The reason for the change.
      */
     enum quorate_replication_history_cause cause;
 } quorate_replication_history_change;
 
 /**
- * Why something happened, or did not. Only with `trace` of the settings.
+ * A diagnostic that explains a decision of a replication server. Emitted only if the setting `trace` is on.
  */
 typedef struct quorate_replication_trace {
     /**
-     * What happened, in snake case, such as "psync_decided". Ended by NUL.
+     * The type of the diagnostic in snake case, such as "psync_decided". NUL-terminated.
      */
     const char *kind;
     /**
-     * What goes with it, as a JSON object in one line, by name. Names of variants are in snake case. Ended by NUL.
+     * The diagnostic's fields, as a NUL-terminated JSON object on one line. Enum values are in snake case.
      */
     const char *json;
 } quorate_replication_trace;
 
 /**
- * What an output holds. The output's kind says which member.
+ * The payload of a replication server's output. The output's `kind` selects the member.
  */
 typedef union quorate_replication_output_as {
     /**
-     * QUORATE_REPLICATION_OUTPUT_SEND
+     * The payload of QUORATE_REPLICATION_OUTPUT_SEND.
      */
     struct quorate_replication_send send;
     /**
-     * QUORATE_REPLICATION_OUTPUT_CLOSE: which replica
+     * For QUORATE_REPLICATION_OUTPUT_CLOSE: the ID of the replica's connection.
      */
     uint64_t close;
     /**
-     * QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT: the offset
+     * For QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT. The replication offset of the data. Store it in the snapshot,
+     * with the ID from `quorate_replication_server_history` and with `quorate_replication_server_stream_database`,
+     * so that a server that loads the snapshot can continue replicating from there.
      */
     uint64_t take_snapshot;
     /**
-     * QUORATE_REPLICATION_OUTPUT_SEND_SNAPSHOT
+     * The payload of QUORATE_REPLICATION_OUTPUT_SEND_SNAPSHOT.
      */
     struct quorate_replication_send_snapshot send_snapshot;
     /**
-     * QUORATE_REPLICATION_OUTPUT_CONNECT
+     * The payload of QUORATE_REPLICATION_OUTPUT_CONNECT.
      */
     struct quorate_replication_connect connect;
     /**
-     * QUORATE_REPLICATION_OUTPUT_DISCONNECT: which attempt
+     * For QUORATE_REPLICATION_OUTPUT_DISCONNECT: the attempt number of the connection.
      */
     uint64_t disconnect;
     /**
-     * QUORATE_REPLICATION_OUTPUT_SEND_TO_PRIMARY
+     * The payload of QUORATE_REPLICATION_OUTPUT_SEND_TO_PRIMARY.
      */
     struct quorate_replication_send send_to_primary;
     /**
-     * QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BEGINS
+     * The payload of QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BEGINS.
      */
     struct quorate_replication_snapshot_begin snapshot_begins;
     /**
-     * QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BYTES
+     * For QUORATE_REPLICATION_OUTPUT_SNAPSHOT_BYTES: the next chunk of the snapshot.
      */
     struct quorate_bytes snapshot_bytes;
     /**
-     * QUORATE_REPLICATION_OUTPUT_APPLY
+     * The payload of QUORATE_REPLICATION_OUTPUT_APPLY.
      */
     struct quorate_replication_apply apply;
     /**
-     * QUORATE_REPLICATION_OUTPUT_WAITED
+     * The payload of QUORATE_REPLICATION_OUTPUT_WAITED.
      */
     struct quorate_replication_waited waited;
     /**
-     * QUORATE_REPLICATION_OUTPUT_WAIT_BROKEN: which client
+     * For QUORATE_REPLICATION_OUTPUT_WAIT_BROKEN: the ID of the waiting client.
      */
     uint64_t wait_broken;
     /**
-     * QUORATE_REPLICATION_OUTPUT_HISTORY_CHANGED
+     * The payload of QUORATE_REPLICATION_OUTPUT_HISTORY_CHANGED.
      */
     struct quorate_replication_history_change history_changed;
     /**
-     * QUORATE_REPLICATION_OUTPUT_LINK_CHANGED: whether it is up
+     * For QUORATE_REPLICATION_OUTPUT_LINK_CHANGED: whether the link is up now.
      */
     bool link_changed;
     /**
-     * QUORATE_REPLICATION_OUTPUT_TRACE
+     * The payload of QUORATE_REPLICATION_OUTPUT_TRACE.
      */
     struct quorate_replication_trace trace;
 } quorate_replication_output_as;
 
 /**
- * What the caller must do, or may want to know. Its views are valid until the next poll of the server, or until it is freed.
+ * An action that the caller must carry out for a replication server, or a notification. Its views are valid until the
+ * next poll, or until the server is freed.
  */
 typedef struct quorate_replication_output {
     /**
-     * What it is.
+     * The kind of output, which selects the member of `as`.
      */
     enum quorate_replication_output_kind kind;
     /**
-     * What it holds, by its kind.
+     * The payload for this `kind`.
      */
     union quorate_replication_output_as as;
 } quorate_replication_output;
@@ -775,10 +794,10 @@ typedef struct quorate_replication_output {
 extern "C" {
 #endif
 
-/* ---- What a server is told before it starts. ---- */
+/* ---- Replication settings. ---- */
 
 /**
- * Fills in the defaults, for a server on that port and with that randomness.
+ * Fills `config` with the defaults, the given listening port and the seed for replication IDs.
  */
 enum quorate_status quorate_replication_config_init(struct quorate_replication_config *config,
                                                     uint16_t port,
@@ -787,14 +806,16 @@ enum quorate_status quorate_replication_config_init(struct quorate_replication_c
 /* ---- The ledger: which acknowledged writes are replicated, at risk or lost. ---- */
 
 /**
- * Makes an empty ledger. Free it with quorate_replication_ledger_free.
+ * Creates an empty ledger. Free it with quorate_replication_ledger_free.
  */
 struct quorate_replication_ledger *quorate_replication_ledger_new(void);
 
 /**
- * A client was told that its write is done: by `server`, in the history `id` (40 hexadecimal digits, ended by NUL), at
- * `offset`, which is what quorate_replication_server_write said. QUORATE_ERR_DUPLICATE_WRITE,
- * QUORATE_ERR_INVALID_REPLICATION_ID.
+ * Records that `server` acknowledged a write to a client, under the replication ID `id`. `offset` is the result of
+ * `quorate_replication_server_write`. `id` has 40 hexadecimal digits and a NUL. `now` is in milliseconds.
+ *
+ * Returns QUORATE_ERR_DUPLICATE_WRITE if `write` is already recorded, or QUORATE_ERR_INVALID_REPLICATION_ID if `id`
+ * is malformed.
  */
 enum quorate_status quorate_replication_ledger_acknowledged(struct quorate_replication_ledger *ledger,
                                                             uint64_t write,
@@ -804,8 +825,12 @@ enum quorate_status quorate_replication_ledger_acknowledged(struct quorate_repli
                                                             uint64_t now);
 
 /**
- * A server's data is the result of that history now. What it had and has no more may be lost. A server that went back, as one
- * does that starts again from an old snapshot on its disk, is told of so too. QUORATE_ERR_INVALID_REPLICATION_ID.
+ * Records a server's current replication ID and offset. Writes that it no longer has may become lost.
+ *
+ * Also call this when a server's offset goes back, as after a restart from an old snapshot. `now` is in
+ * milliseconds.
+ *
+ * Returns QUORATE_ERR_INVALID_REPLICATION_ID if an ID in `history` is malformed.
  */
 enum quorate_status quorate_replication_ledger_at(struct quorate_replication_ledger *ledger,
                                                   uint64_t server,
@@ -813,8 +838,10 @@ enum quorate_status quorate_replication_ledger_at(struct quorate_replication_led
                                                   uint64_t now);
 
 /**
- * A server's history has another name, by that quorate_replication_history_cause: what QUORATE_REPLICATION_OUTPUT_HISTORY_CHANGED
- * says. QUORATE_ERR_INVALID_REPLICATION_ID.
+ * Records that a server's replication ID changed. Call this for each `QUORATE_REPLICATION_OUTPUT_HISTORY_CHANGED`.
+ * `cause` is a quorate_replication_history_cause. `now` is in milliseconds.
+ *
+ * Returns QUORATE_ERR_INVALID_REPLICATION_ID if an ID in `history` is malformed.
  */
 enum quorate_status quorate_replication_ledger_changed(struct quorate_replication_ledger *ledger,
                                                        uint64_t server,
@@ -823,149 +850,169 @@ enum quorate_status quorate_replication_ledger_changed(struct quorate_replicatio
                                                        uint64_t now);
 
 /**
- * A server's data is gone: it started again without any, or threw it away for its primary's
- * (QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT). One that is down and comes back with its data is not gone.
+ * Records that a server lost its data: it restarted empty, or discarded the data to load its primary's snapshot
+ * (`QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT`). Do not call this for a server that is down but will return with its
+ * data. `now` is in milliseconds.
  */
 enum quorate_status quorate_replication_ledger_gone(struct quorate_replication_ledger *ledger,
                                                     uint64_t server,
                                                     uint64_t now);
 
 /**
- * How a write stands. QUORATE_NOTHING if it was never told of.
+ * Writes to `status` whether the write with the ID `write` is replicated, at risk or lost.
+ *
+ * Returns QUORATE_NOTHING if that write was never recorded.
  */
 enum quorate_status quorate_replication_ledger_status(const struct quorate_replication_ledger *ledger,
                                                       uint64_t write,
                                                       struct quorate_replication_write_status *status);
 
 /**
- * How many writes stand how. Cost: linear in the writes, times the servers.
+ * Writes the number of writes in each status to `counts`. The cost is proportional to the number of writes times the
+ * number of servers.
  */
 enum quorate_status quorate_replication_ledger_counts(const struct quorate_replication_ledger *ledger,
                                                       struct quorate_replication_counts *counts);
 
 /**
- * What was lost, in the order in which it was: `count` losses. The view is valid until the same function is called again, or the
- * ledger is freed.
+ * Lists all losses, oldest first. Writes the array to `losses` and its length to `count`. The result is valid until
+ * this function is called again on the handle, or the handle is freed.
  */
 enum quorate_status quorate_replication_ledger_losses(struct quorate_replication_ledger *ledger,
                                                       const struct quorate_replication_loss **losses,
                                                       size_t *count);
 
 /**
- * The writes that are lost, by history, in the order of their offsets: `count` of them. View as of
- * quorate_replication_ledger_losses.
+ * Lists the IDs of the lost writes, sorted by replication ID and then by offset. Writes the array to `writes` and its
+ * length to `count`. The result is valid until this function is called again on the handle, or the handle is freed.
  */
 enum quorate_status quorate_replication_ledger_lost(struct quorate_replication_ledger *ledger,
                                                     const uint64_t **writes,
                                                     size_t *count);
 
 /**
- * How many servers have what is at `offset` of the history `id`, to `copies`. QUORATE_ERR_INVALID_REPLICATION_ID.
+ * Writes to `copies` the number of servers that have the history of the replication ID `id` up to `offset`.
+ *
+ * Returns QUORATE_ERR_INVALID_REPLICATION_ID unless `id` has 40 hexadecimal digits and a NUL.
  */
 enum quorate_status quorate_replication_ledger_copies(const struct quorate_replication_ledger *ledger,
                                                       const char *id,
                                                       uint64_t offset,
                                                       uint64_t *copies);
 
-/* ---- What can be asked of a server. ---- */
+/* ---- Queries of a replication server. ---- */
 
 /**
- * Whether the server is a primary. False on misuse.
+ * Returns whether the server is a primary. Returns false if the handle is NULL or invalid.
  */
 bool quorate_replication_server_is_primary(const struct quorate_replication_server *server);
 
 /**
- * Whether a FAILOVER is under way. False on misuse.
+ * Returns whether a `FAILOVER` is in progress, or false if the handle is NULL or invalid.
  */
 bool quorate_replication_server_is_failing_over(const struct quorate_replication_server *server);
 
 /**
- * Returns the database that the stream has selected, or 0 on misuse. Store it in each snapshot, as repl-stream-db: a replica passes the
- * stream on unchanged, so its own replicas get no SELECT.
+ * Returns the database that the stream has selected. Store it in each snapshot, as `repl-stream-db`: a replica
+ * forwards the stream unchanged, so its own replicas get no `SELECT`. Returns 0 if the handle is NULL or invalid.
  */
 uint32_t quorate_replication_server_stream_database(const struct quorate_replication_server *server);
 
 /**
- * Whether the stream comes in (master_link_status:up). False on misuse.
+ * Returns whether the link to the primary is up (`master_link_status:up`). Returns false if the handle is NULL or
+ * invalid.
  */
 bool quorate_replication_server_link_is_up(const struct quorate_replication_server *server);
 
 /**
- * When quorate_replication_server_tick has something to do next, in milliseconds. 0 on misuse.
+ * Returns the time when `quorate_replication_server_tick` is next due, in milliseconds of Unix time. Returns 0 if
+ * the handle is NULL or invalid.
  */
 uint64_t quorate_replication_server_next_tick(const struct quorate_replication_server *server);
 
 /**
- * How many replicas were good when they were last counted: once a second, and whenever one comes or goes. Not counted, and 0,
- * unless both options of min-replicas are set. 0 on misuse.
+ * Returns the number of good replicas at the last count (`min_slaves_good_slaves`). They are counted once a second,
+ * and whenever one comes online or disconnects. They are not counted, and the number starts at 0, unless both
+ * `min-replicas` settings are non-zero. Returns 0 if the handle is NULL or invalid.
  */
 uint64_t quorate_replication_server_good_replicas(const struct quorate_replication_server *server);
 
 /**
- * How many online replicas have said that they have everything up to `offset`. 0 on misuse.
+ * Returns the number of online replicas that have acknowledged at least `offset` (`replicationCountAcksByOffset`).
+ * Returns 0 if the handle is NULL or invalid.
  */
 uint64_t quorate_replication_server_count_acknowledged(const struct quorate_replication_server *server,
                                                        uint64_t offset);
 
 /**
- * The connection to the primary that is open or being opened, as it was called. 0 if there is none, or on misuse.
+ * Returns the attempt number of the connection to the primary, if one is open or being opened. Returns 0 if there is
+ * none, or if the handle is NULL or invalid.
  */
 uint64_t quorate_replication_server_link_attempt(const struct quorate_replication_server *server);
 
 /**
- * How far the connection to the primary is.
+ * Writes the state of the link to the primary to `state`.
  */
 enum quorate_status quorate_replication_server_link_state(const struct quorate_replication_server *server,
                                                           enum quorate_replication_link_state *state);
 
 /**
- * For how many seconds the link has been down that was up before, to `seconds`. QUORATE_NOTHING if it is up, or never was.
+ * Writes to `seconds` the time since the link to the primary went down (`master_link_down_since_seconds`).
+ *
+ * Returns QUORATE_NOTHING if the link is up, or has never been up.
  */
 enum quorate_status quorate_replication_server_link_down(const struct quorate_replication_server *server,
                                                          int64_t *seconds);
 
 /**
- * Where the primary is, if the server is a replica: `host`, ended by NUL, and `port`. QUORATE_NOTHING for a primary.
+ * Writes the address of this replica's primary to `host` and `port`. The host is NUL-terminated. The result is valid
+ * until this function is called again on the handle, or the handle is freed.
+ *
+ * Returns QUORATE_NOTHING if this server is a primary.
  */
 enum quorate_status quorate_replication_server_primary(struct quorate_replication_server *server,
                                                        const char **host,
                                                        uint16_t *port);
 
 /**
- * What the data is the result of. Its id and offset are what goes into a snapshot on the disk, for
+ * Writes the server's replication IDs and offset to `history`. Store its `id` and `offset` in each snapshot, for
  * quorate_replication_server_restore.
  */
 enum quorate_status quorate_replication_server_history(const struct quorate_replication_server *server,
                                                        struct quorate_replication_history *history);
 
 /**
- * What ROLE answers, as it goes over the wire, the same in RESP2 and RESP3.
+ * Writes to `role` the encoded reply to `ROLE`, which is the same in RESP2 and RESP3. The result is valid until this
+ * function is called again on the handle, or the handle is freed.
  */
 enum quorate_status quorate_replication_server_role(struct quorate_replication_server *server,
                                                     struct quorate_bytes *role);
 
 /**
- * The lines of INFO replication, `name:value`, in the order and with the names of version 7.0, each ended by CR LF; the whole
- * by NUL.
+ * Writes to `info` the NUL-terminated text of `INFO replication`. Its `name:value` lines end in CR LF, and have the
+ * names and order of Redis 7.0. The result is valid until this function is called again on the handle, or the handle
+ * is freed.
  */
-enum quorate_status quorate_replication_server_info(struct quorate_replication_server *server,
-                                                    const char **info);
+enum quorate_status quorate_replication_server_info(struct quorate_replication_server *server, const char **info);
 
 /**
- * What a drawing needs, as a JSON object in one line, ended by NUL: `primary` ({"host","port"}, or null for a primary),
- * `link_state`, `history`, `backlog` ({"first","next","size"}: which offsets are kept, or null), `good_replicas`, and
- * `replicas` with their addresses, states and what they acknowledged.
- */
-enum quorate_status quorate_replication_server_status(struct quorate_replication_server *server,
-                                                      const char **status);
-
-/* ---- The server. ---- */
-
-/**
- * Makes a primary without data, as redis-server starts. Everything is copied. Free it with quorate_replication_server_free.
+ * Writes to `status` a description of the server for display, as a NUL-terminated JSON object on one line. The result
+ * is valid until this function is called again on the handle, or the handle is freed.
  *
- * QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range; the reason is written to the `cap` bytes at `error`,
- * ended by NUL, unless that is NULL. QUORATE_ERR_INVALID_ARGUMENT for text that is not UTF-8.
+ * The fields are `primary` ({"host","port"}, or null on a primary), `link_state`, `history`, `backlog`
+ * ({"first","next","size"}, or null if there is none), `good_replicas`, and `replicas` with their addresses, states
+ * and acknowledged offsets.
+ */
+enum quorate_status quorate_replication_server_status(struct quorate_replication_server *server, const char **status);
+
+/* ---- The replication server. ---- */
+
+/**
+ * Creates a primary without data, like a newly started `redis-server`. `now` is Unix time in milliseconds. The
+ * settings are copied. Writes the handle to `server`; free it with quorate_replication_server_free.
+ *
+ * Returns QUORATE_ERR_INVALID_CONFIG if a setting is out of range. Unless `error` is NULL, the reason is then written
+ * to its `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for a string that is not UTF-8.
  */
 enum quorate_status quorate_replication_server_new(const struct quorate_replication_config *config,
                                                    uint64_t now,
@@ -974,11 +1021,16 @@ enum quorate_status quorate_replication_server_new(const struct quorate_replicat
                                                    size_t cap);
 
 /**
- * Makes a server that starts again from data on its disk, which is of the history `id` (40 hexadecimal digits, ended by NUL)
- * up to `offset`: as a replica of the primary at `host` and `port`, which asks to go on from there, or as a primary if `host`
- * is NULL, which begins a history of its own and remembers the stored one, so that its replicas can go on.
+ * Creates a server that restarts from a snapshot on disk. `id` (40 hexadecimal digits and a NUL) and `offset` are
+ * the snapshot's replication ID and offset. `now` is Unix time in milliseconds. Writes the handle to `server`; free
+ * it with quorate_replication_server_free.
  *
- * As quorate_replication_server_new; QUORATE_ERR_INVALID_REPLICATION_ID, QUORATE_ERR_INVALID_STORED.
+ * The server is a replica of `host` and `port`, and requests a partial resynchronization from `offset`. If `host` is
+ * NULL, it is a primary: it generates a new replication ID and keeps `id` as its second ID, so that its replicas can
+ * resynchronize partially.
+ *
+ * Returns QUORATE_ERR_INVALID_REPLICATION_ID if `id` is malformed, or QUORATE_ERR_INVALID_STORED if `offset` is 2^63
+ * or more. Other errors and `error` are as in quorate_replication_server_new.
  */
 enum quorate_status quorate_replication_server_restore(const struct quorate_replication_config *config,
                                                        const char *id,
@@ -991,30 +1043,35 @@ enum quorate_status quorate_replication_server_restore(const struct quorate_repl
                                                        size_t cap);
 
 /**
- * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+ * Writes the next output to `output`. Its views are valid until the next poll, or until the server is freed.
+ *
+ * Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none.
  */
 enum quorate_status quorate_replication_server_poll(struct quorate_replication_server *server,
                                                     struct quorate_replication_output *output);
 
 /**
- * The server's clock reads `now`. Call it at quorate_replication_server_next_tick, or every 100 ms. However late it comes, the
- * cron runs once.
+ * Runs the timers that are due at `now`, in milliseconds of Unix time. Call this at the time from
+ * quorate_replication_server_next_tick, or every 100 ms. However late the call is, the cron runs only once.
  */
-enum quorate_status quorate_replication_server_tick(struct quorate_replication_server *server,
-                                                    uint64_t now);
+enum quorate_status quorate_replication_server_tick(struct quorate_replication_server *server, uint64_t now);
 
 /**
- * Replaces the settings (CONFIG SET). The replicas are counted anew at once. QUORATE_ERR_INVALID_CONFIG.
+ * Replaces the settings (`CONFIG SET`), and recounts the good replicas at once. `now` is Unix time in milliseconds.
+ *
+ * Returns QUORATE_ERR_INVALID_CONFIG if a setting is out of range.
  */
 enum quorate_status quorate_replication_server_configure(struct quorate_replication_server *server,
                                                          const struct quorate_replication_config *config,
                                                          uint64_t now);
 
 /**
- * A connection was opened that comes from `ip` (ended by NUL) and speaks of replication. It may be told of as soon as it is
- * open, or with its first REPLCONF, PSYNC or SYNC. Connections of replicas are called as the caller likes.
+ * Registers a replica connection from `ip` under the ID `replica`. Call this when the connection opens, or at the
+ * latest before passing on its first `REPLCONF`, `PSYNC` or `SYNC`. The caller chooses the ID. `ip` is
+ * NUL-terminated. `now` is Unix time in milliseconds.
  *
- * QUORATE_ERR_DUPLICATE_REPLICA, QUORATE_ERR_TOO_MANY_REPLICAS.
+ * Returns QUORATE_ERR_DUPLICATE_REPLICA if the ID is in use, or QUORATE_ERR_TOO_MANY_REPLICAS at the connection
+ * limit.
  */
 enum quorate_status quorate_replication_server_accept(struct quorate_replication_server *server,
                                                       uint64_t replica,
@@ -1022,12 +1079,17 @@ enum quorate_status quorate_replication_server_accept(struct quorate_replication
                                                       uint64_t now);
 
 /**
- * A command came on a replica's connection: `count` arguments at `args`, as quorate_resp_request_decoder_poll gives them. PING,
- * REPLCONF, PSYNC and SYNC are answered here; who may use them, and every other command, is the server's matter.
+ * Handles a `PING`, `REPLCONF`, `PSYNC` or `SYNC` received on a replica's connection. Authorization and all other
+ * commands are up to the caller.
  *
- * Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
+ * Pass empty `args` when bytes arrive that contain no command. A replica sends empty lines while it loads a
+ * snapshot, and would otherwise time out.
  *
- * QUORATE_ERR_UNKNOWN_REPLICA, QUORATE_ERR_NOT_REPLICATION.
+ * `args` has `count` arguments, as quorate_resp_request_decoder_poll returns them. `now` is Unix time in
+ * milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_REPLICA if the connection is not registered, or QUORATE_ERR_NOT_REPLICATION for
+ * another command.
  */
 enum quorate_status quorate_replication_server_request(struct quorate_replication_server *server,
                                                        uint64_t replica,
@@ -1036,8 +1098,15 @@ enum quorate_status quorate_replication_server_request(struct quorate_replicatio
                                                        uint64_t now);
 
 /**
- * FAILOVER [TO host port [FORCE]] [TIMEOUT ms] or FAILOVER ABORT, its name included: the primary changes places with a replica that has
- * everything. Hold writes back while quorate_replication_server_is_failing_over says so. QUORATE_ERR_FAILOVER_REFUSED.
+ * Executes `FAILOVER [TO host port [FORCE]] [TIMEOUT ms]` or `FAILOVER ABORT`. `args` includes the command name.
+ *
+ * While `quorate_replication_server_is_failing_over` is true, the caller must hold back commands that would be
+ * replicated, as `CLIENT PAUSE WRITE` does, and reject `REPLICAOF`. Afterwards this server is a replica. It stays a
+ * primary if the failover timed out or the target refused.
+ *
+ * `count` is the number of elements in `args`. `now` is Unix time in milliseconds.
+ *
+ * Returns QUORATE_ERR_FAILOVER_REFUSED if the arguments are invalid or a failover is not possible now.
  */
 enum quorate_status quorate_replication_server_failover(struct quorate_replication_server *server,
                                                         const struct quorate_bytes *args,
@@ -1045,23 +1114,30 @@ enum quorate_status quorate_replication_server_failover(struct quorate_replicati
                                                         uint64_t now);
 
 /**
- * A replica's connection closed. QUORATE_ERR_UNKNOWN_REPLICA.
+ * Call this when a replica's connection closes. `now` is Unix time in milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_REPLICA if the connection is not registered.
  */
 enum quorate_status quorate_replication_server_replica_closed(struct quorate_replication_server *server,
                                                               uint64_t replica,
                                                               uint64_t now);
 
 /**
- * The data is frozen as QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT asked, or could not be, if `ok` is 0.
- * QUORATE_ERR_NO_SNAPSHOT_WANTED.
+ * Call this when the snapshot requested by `QUORATE_REPLICATION_OUTPUT_TAKE_SNAPSHOT` is taken, or with `ok` false
+ * if that failed. `now` is Unix time in milliseconds.
+ *
+ * Returns QUORATE_ERR_NO_SNAPSHOT_WANTED if no request is pending.
  */
 enum quorate_status quorate_replication_server_snapshot_taken(struct quorate_replication_server *server,
                                                               uint8_t ok,
                                                               uint64_t now);
 
 /**
- * The snapshot was sent to that replica, to its last byte, or could not be, if `ok` is 0. QUORATE_ERR_UNKNOWN_REPLICA,
- * QUORATE_ERR_NOT_SENDING.
+ * Call this when the last byte of the snapshot is sent to `replica`, or with `ok` false if the transfer failed.
+ * `now` is Unix time in milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_REPLICA if the connection is not registered, or QUORATE_ERR_NOT_SENDING if it has no
+ * transfer.
  */
 enum quorate_status quorate_replication_server_snapshot_sent(struct quorate_replication_server *server,
                                                              uint64_t replica,
@@ -1069,11 +1145,13 @@ enum quorate_status quorate_replication_server_snapshot_sent(struct quorate_repl
                                                              uint64_t now);
 
 /**
- * WAIT of a client whose last write ended at `offset`, as quorate_replication_server_write said (0 if it wrote nothing).
- * QUORATE_REPLICATION_OUTPUT_WAITED answers: at once if enough replicas have it, or when they do, or after `timeout`
- * milliseconds (0 is never). A replica that has the write need not be the one that is promoted: the answer is no promise.
+ * Executes `WAIT replicas timeout` for a client. `offset` comes from its last quorate_replication_server_write, or is
+ * 0 if it wrote nothing. QUORATE_REPLICATION_OUTPUT_WAITED follows as soon as enough replicas have acknowledged the
+ * offset, or after `timeout` milliseconds (0 means no timeout). `now` is Unix time in milliseconds.
  *
- * QUORATE_ERR_WAIT_ON_REPLICA, QUORATE_ERR_DUPLICATE_WAIT.
+ * Success does not guarantee durability: a replica without the write may still be promoted.
+ *
+ * Returns QUORATE_ERR_WAIT_ON_REPLICA on a replica, or QUORATE_ERR_DUPLICATE_WAIT if the client is already waiting.
  */
 enum quorate_status quorate_replication_server_wait(struct quorate_replication_server *server,
                                                     uint64_t client,
@@ -1083,29 +1161,42 @@ enum quorate_status quorate_replication_server_wait(struct quorate_replication_s
                                                     uint64_t now);
 
 /**
- * The client that waited is gone. QUORATE_ERR_UNKNOWN_WAIT.
+ * Cancels a client's `WAIT`. Call this when a waiting client disconnects.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_WAIT if the client is not waiting.
  */
 enum quorate_status quorate_replication_server_cancel_wait(struct quorate_replication_server *server,
                                                            uint64_t client);
 
 /**
- * The connection to the primary is open. QUORATE_ERR_STALE_ATTEMPT for one that is over, which is to be ignored.
+ * Call this when the connection to the primary, requested by `QUORATE_REPLICATION_OUTPUT_CONNECT`, is established.
+ * `now` is Unix time in milliseconds.
+ *
+ * Returns QUORATE_ERR_STALE_ATTEMPT if `attempt` is not the current attempt, or is already connected. That error can
+ * be ignored.
  */
 enum quorate_status quorate_replication_server_connected(struct quorate_replication_server *server,
                                                          uint64_t attempt,
                                                          uint64_t now);
 
 /**
- * The connection to the primary could not be opened, or closed. QUORATE_ERR_STALE_ATTEMPT.
+ * Call this when the connection to the primary closes, or could not be established. `now` is Unix time in
+ * milliseconds.
+ *
+ * Returns QUORATE_ERR_STALE_ATTEMPT if `attempt` is not the current attempt.
  */
 enum quorate_status quorate_replication_server_closed(struct quorate_replication_server *server,
                                                       uint64_t attempt,
                                                       uint64_t now);
 
 /**
- * `len` bytes came from the primary, in whatever pieces. What cannot be read ends the connection
- * (QUORATE_REPLICATION_OUTPUT_DISCONNECT), and another attempt follows: that is no error of the caller's.
- * QUORATE_ERR_STALE_ATTEMPT.
+ * Processes bytes received from the primary. They may be split at any point.
+ *
+ * Invalid input is not returned as an error: the server emits `QUORATE_REPLICATION_OUTPUT_DISCONNECT` and connects
+ * again.
+ *
+ * `data` has `len` bytes. `now` is Unix time in milliseconds. Returns QUORATE_ERR_STALE_ATTEMPT if `attempt` is not
+ * the current attempt.
  */
 enum quorate_status quorate_replication_server_received(struct quorate_replication_server *server,
                                                         uint64_t attempt,
@@ -1114,16 +1205,23 @@ enum quorate_status quorate_replication_server_received(struct quorate_replicati
                                                         uint64_t now);
 
 /**
- * The snapshot is loaded as QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT asked, or could not be, if `ok` is 0: then there is no
- * data, and everything begins again. QUORATE_ERR_NOT_LOADING.
+ * Call this when the snapshot is loaded, as `QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT` requested, or with `ok` false
+ * if that failed. After a failure the replica has no data, and starts a new full resynchronization. `now` is Unix
+ * time in milliseconds.
+ *
+ * Returns QUORATE_ERR_NOT_LOADING if no load is pending.
  */
 enum quorate_status quorate_replication_server_snapshot_loaded(struct quorate_replication_server *server,
                                                                uint8_t ok,
                                                                uint64_t now);
 
 /**
- * REPLICAOF: from now on the server replicates from the one at `host` (ended by NUL) and `port`. QUORATE_NOTHING if it does
- * already.
+ * Executes `REPLICAOF host port`. `host` is NUL-terminated. `now` is Unix time in milliseconds.
+ *
+ * A demoted primary requests a partial resynchronization from its own ID and offset, so it keeps its data if the new
+ * primary has all of it. The server's own replicas stay connected.
+ *
+ * Returns QUORATE_NOTHING, and does nothing, if that is already the primary.
  */
 enum quorate_status quorate_replication_server_replicate_from(struct quorate_replication_server *server,
                                                               const char *host,
@@ -1131,28 +1229,34 @@ enum quorate_status quorate_replication_server_replicate_from(struct quorate_rep
                                                               uint64_t now);
 
 /**
- * REPLICAOF NO ONE. The history gets another name, and remembers the old one up to here. Replicas are disconnected, so that they
- * come back and learn of it. QUORATE_NOTHING for a primary.
+ * Executes `REPLICAOF NO ONE`. `now` is Unix time in milliseconds.
+ *
+ * The server generates a new replication ID, and keeps the old one as its second ID up to the current offset. It
+ * disconnects its replicas, so that they reconnect and learn the new ID.
+ *
+ * Returns QUORATE_NOTHING, and does nothing, if the server is already a primary.
  */
-enum quorate_status quorate_replication_server_promote(struct quorate_replication_server *server,
-                                                       uint64_t now);
+enum quorate_status quorate_replication_server_promote(struct quorate_replication_server *server, uint64_t now);
 
 /**
- * Asks whether a client's command of that quorate_replication_access is let through, without telling of it to anybody.
+ * Checks whether replication allows a client's command. Changes nothing and emits no output. `access` is a
+ * quorate_replication_access.
  *
- * QUORATE_ERR_NO_REPLICAS, QUORATE_ERR_READ_ONLY or QUORATE_ERR_MASTER_DOWN if not; quorate_replication_server_error has what the
- * server answers then.
+ * Returns QUORATE_ERR_NO_REPLICAS, QUORATE_ERR_READ_ONLY or QUORATE_ERR_MASTER_DOWN if the command is not allowed.
+ * quorate_replication_server_error then gives the server's error reply.
  */
-enum quorate_status quorate_replication_server_check(struct quorate_replication_server *server,
-                                                     uint32_t access);
+enum quorate_status quorate_replication_server_check(struct quorate_replication_server *server, uint32_t access);
 
 /**
- * A client's write, `count` arguments at `args`, is to be executed in that database: sends it to the replicas. `offset`,
- * unless it is NULL, becomes the offset behind it, which is what the client waits for with quorate_replication_server_wait. Of
- * a replica that is not read-only the write stays its own. While no replica ever came, no offset is counted.
+ * Propagates a client's write to the replicas; call this before executing it in `database`. `args` has `count`
+ * arguments, starting with the command's name. `now` is Unix time in milliseconds. Unless `offset` is NULL, it
+ * receives the replication offset after the write, to pass to quorate_replication_server_wait.
  *
- * QUORATE_ERR_NO_REPLICAS, QUORATE_ERR_READ_ONLY or QUORATE_ERR_MASTER_DOWN: the write must not be executed then;
- * quorate_replication_server_error has what the server answers, such as "NOREPLICAS Not enough good replicas to write.".
+ * A write to a writable replica stays local. The offset does not advance until the first replica has attached.
+ *
+ * Returns QUORATE_ERR_NO_REPLICAS, QUORATE_ERR_READ_ONLY or QUORATE_ERR_MASTER_DOWN if the write must not be executed.
+ * quorate_replication_server_error then gives the server's error reply, such as "NOREPLICAS Not enough good replicas
+ * to write.".
  */
 enum quorate_status quorate_replication_server_write(struct quorate_replication_server *server,
                                                      uint32_t database,
@@ -1162,8 +1266,9 @@ enum quorate_status quorate_replication_server_write(struct quorate_replication_
                                                      uint64_t *offset);
 
 /**
- * Sends a command to the replicas that is no write, so that no rule refuses it: PUBLISH, or what expires. `offset`, unless it is
- * NULL, becomes the offset behind it.
+ * Propagates a command that the write checks do not apply to, such as `PUBLISH` or the deletion of an expired key.
+ * `args` has `count` arguments, starting with the command's name. `now` is Unix time in milliseconds. Unless `offset`
+ * is NULL, it receives the replication offset after the command.
  */
 enum quorate_status quorate_replication_server_propagate(struct quorate_replication_server *server,
                                                          uint32_t database,
@@ -1173,8 +1278,8 @@ enum quorate_status quorate_replication_server_propagate(struct quorate_replicat
                                                          uint64_t *offset);
 
 /**
- * Sets the database in which the primary's stream goes on, from a snapshot's repl-stream-db. Call it before
- * quorate_replication_server_snapshot_loaded, or after quorate_replication_server_restore.
+ * Sets the database that the primary's stream has selected, from a snapshot's `repl-stream-db`. Call this before
+ * `quorate_replication_server_snapshot_loaded`, or after `quorate_replication_server_restore`.
  */
 enum quorate_status quorate_replication_server_set_stream_database(struct quorate_replication_server *server,
                                                                    uint32_t database);

@@ -1,146 +1,141 @@
 /*
- * The wire of Redis: replies read and written, commands, requests.
+ * RESP, the Redis protocol: decoding and encoding of replies, commands and requests.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
  * See <quorate/common.h> for the rules that apply to all functions.
  *
- * Commands, as clients send them.
- *     quorate_resp_encode_command - Appends one command to `buffer`: `count` arguments at `args`, the first of which
- *         is the command's name.
- *     quorate_resp_encode_pipeline - Appends `count` commands to `buffer`, or none of them on an error.
- *     quorate_resp_prefix_new - Encodes the first `count` words at `fixed` of a command that will be given `more`
- *         further arguments each time.
- *     quorate_resp_prefix_encode - Appends the command to `buffer`: the prefix's words, then the `count` arguments at
- *         `rest`.
+ * Encoding commands, for clients.
+ *     quorate_resp_encode_command - Appends one encoded command to `buffer`, given as `count` arguments that start
+ *         with its name.
+ *     quorate_resp_encode_pipeline - Appends `count` encoded commands to `buffer`.
+ *     quorate_resp_prefix_new - Creates a prefix for commands that start with the `count` arguments at `fixed`,
+ *         followed by `more` others.
+ *     quorate_resp_prefix_encode - Appends one encoded command to `buffer`: the prefix, followed by the `count`
+ *         arguments at `rest`.
  *
- * The decoder: bytes in, values out.
- *     quorate_resp_decoder_new - Makes a decoder with these limits, or with the defaults if `limits` is NULL.
- *     quorate_resp_decoder_feed - Takes in `len` bytes, which are copied.
- *     quorate_resp_decoder_reserve - Hands out room for at least `len` bytes, to be read into and then committed: it
- *         saves the copy that feed makes.
- *     quorate_resp_decoder_commit - The first `len` bytes of what reserve handed out are input now.
- *     quorate_resp_decoder_poll - Gives the next reply or push; its kind tells which.
- *     quorate_resp_decoder_poll_all - Gives the complete replies and pushes at once, in order: at most `cap` of them
- *         to `values`, their number to `count`.
- *     quorate_resp_decoder_reset - Makes the decoder as new: no bytes, no error, offset 0; the limits stay.
- *     quorate_resp_decoder_needed - The least number of further bytes that could finish the next token: 1 or more, 0
- *         in error or on misuse.
- *     quorate_resp_decoder_buffered - How many bytes were fed and are not yet given out as replies.
- *     quorate_resp_decoder_unread - Hands out these bytes: what a protocol begins with that follows this one on a
- *         connection.
- *     quorate_resp_decoder_offset - The absolute offset of the first byte not yet given out as a reply, counted from
- *         the first byte fed.
- *     quorate_resp_decoder_state_hash - A number that is equal for decoders in equal states, in every language and on
- *         every platform.
- *     quorate_resp_decoder_error_code - The error that the decoder is in, or QUORATE_OK.
- *     quorate_resp_decoder_error_offset - The absolute offset of the byte that is wrong, counted from the first byte
- *         fed.
- *     quorate_resp_decoder_error - Writes the error as a sentence, such as `at byte 12: expected a digit, found "a"`:
- *         at most `cap` bytes, ended by NUL.
- *     quorate_resp_decoder_error_expected - Writes what would have been right at the error's offset, such as `a
- *         digit`.
- *     quorate_resp_decoder_error_found - Writes what stands at the error's offset instead, quoted and escaped.
- *     quorate_resp_decoder_tokens - Writes the finished tokens of the reply that is not complete yet: at most `cap`
- *         of them to `out`.
+ * Decoding replies, for clients.
+ *     quorate_resp_decoder_new - Creates a decoder with a copy of `limits`, or with the default limits if that is
+ *         NULL.
+ *     quorate_resp_decoder_feed - Appends a copy of the `len` bytes at `data` to the input.
+ *     quorate_resp_decoder_reserve - Reserves at least `len` bytes to read into, which avoids the copy that feeding
+ *         makes.
+ *     quorate_resp_decoder_commit - Appends the first `len` bytes of the reserved buffer to the input.
+ *     quorate_resp_decoder_poll - Writes the next reply or push to `value`.
+ *     quorate_resp_decoder_poll_all - Writes up to `cap` complete replies and pushes to `values`, in order, and their
+ *         number to `count`.
+ *     quorate_resp_decoder_reset - Discards all state except the limits, as for a new connection.
+ *     quorate_resp_decoder_needed - Returns the minimum number of further bytes that a poll needs to make progress:
+ *         at least 1, or 0 after an error.
+ *     quorate_resp_decoder_buffered - Returns the number of bytes that were fed and not yet returned as replies.
+ *     quorate_resp_decoder_unread - Sets `out` to the bytes that were fed and not yet returned as replies.
+ *     quorate_resp_decoder_offset - Returns the stream offset of the first byte that was not yet returned as a reply.
+ *     quorate_resp_decoder_state_hash - Returns a hash of the decoder's state, which is the same on every platform
+ *         and in every language.
+ *     quorate_resp_decoder_error_code - Returns the error that stopped the decoder, or QUORATE_OK if there is none.
+ *     quorate_resp_decoder_error_offset - Returns the stream offset of the invalid byte that stopped the decoder, or
+ *         0 if there is no error.
+ *     quorate_resp_decoder_error - Writes the message of the decoder's error to `buf`: at most `cap` bytes,
+ *         NUL-terminated.
+ *     quorate_resp_decoder_error_expected - Writes a description of the input that was expected at the error's
+ *         offset, such as `a digit`.
+ *     quorate_resp_decoder_error_found - Writes the input that was found at the error's offset, quoted and escaped.
+ *     quorate_resp_decoder_tokens - Writes up to `cap` tokens of the incomplete reply to `out`, as far as the last
+ *         poll read it.
  *
- * The encoder: replies and pushes, for servers, proxies and visualizers.
- *     quorate_resp_encoder_new - Makes an encoder for protocol 2 or 3; NULL for other numbers.
- *     quorate_resp_encoder_protocol - The protocol that is written, 2 or 3.
- *     quorate_resp_encoder_set_protocol - Writes protocol 2 or 3 from now on, as a server does after HELLO.
- *     quorate_resp_encoder_is_complete - Whether no value is begun and unfinished.
- *     quorate_resp_encoder_bytes - The complete values that were not yet taken; of an unfinished one nothing.
- *     quorate_resp_encoder_take - Moves the complete values to the end of `buffer`, or drops them if `buffer` is
- *         NULL; an unfinished value stays and goes on.
- *     quorate_resp_encoder_clear - Drops everything that was written, complete or not.
- *     quorate_resp_encoder_simple_string - Writes `+...`.
- *     quorate_resp_encoder_simple_error - Writes `-...`; by convention the first word is the code.
- *     quorate_resp_encoder_integer - Writes `:...`.
- *     quorate_resp_encoder_bulk_string - Writes `$...`, any bytes.
- *     quorate_resp_encoder_null - Writes `_`; in RESP2 `$-1`.
- *     quorate_resp_encoder_null_array - Writes the null of an array, `*-1`; in RESP3, which has one null, `_`.
- *     quorate_resp_encoder_boolean - Writes `#t` or `#f`; in RESP2 `:1` or `:0`.
- *     quorate_resp_encoder_double - Writes `,...`, the shortest text that reads as the same double; in RESP2 as a
- *         bulk string.
- *     quorate_resp_encoder_big_number - Writes `(...`: decimal digits, with a sign or without.
- *     quorate_resp_encoder_bulk_error - Writes `!...`, any bytes; in RESP2 a simple error, with spaces for line
- *         breaks.
- *     quorate_resp_encoder_verbatim - Writes `=...`.
- *     quorate_resp_encoder_array - Begins an array: the next `count` values are its elements.
- *     quorate_resp_encoder_map - Begins a map: the next `pairs` times two values are its keys and values in turn.
- *     quorate_resp_encoder_set - Begins a set: the next `count` values are its elements.
- *     quorate_resp_encoder_push - Begins a push: the next `count` values are its elements.
- *     quorate_resp_encoder_attributes - Begins the attributes of the value that follows them: the next `pairs` times
- *         two values are keys and values in turn.
- *     quorate_resp_encoder_stream_string - Begins a string whose length is not known yet: chunks follow, then
- *         end_string.
- *     quorate_resp_encoder_chunk - Writes a part of a streamed string.
+ * Encoding replies and pushes, for servers, proxies and visualizers.
+ *     quorate_resp_encoder_new - Creates an encoder for RESP version `protocol`.
+ *     quorate_resp_encoder_protocol - Returns the RESP version that the encoder writes, 2 or 3.
+ *     quorate_resp_encoder_set_protocol - Switches to `protocol`, as a server does after `HELLO`.
+ *     quorate_resp_encoder_is_complete - Returns whether every value that was started is complete.
+ *     quorate_resp_encoder_bytes - Sets `out` to the bytes of the complete values that were not yet taken.
+ *     quorate_resp_encoder_take - Moves the bytes of the complete values to the end of `buffer`, or discards them if
+ *         `buffer` is NULL.
+ *     quorate_resp_encoder_clear - Discards everything that was written, including an incomplete value.
+ *     quorate_resp_encoder_simple_string - Writes a simple string, such as `OK`.
+ *     quorate_resp_encoder_simple_error - Writes a simple error, which must not contain line breaks.
+ *     quorate_resp_encoder_integer - Writes an integer.
+ *     quorate_resp_encoder_bulk_string - Writes a bulk string, which may contain any bytes.
+ *     quorate_resp_encoder_null - Writes a null: `_`, or `$-1` in RESP2.
+ *     quorate_resp_encoder_null_array - Writes a null array: `_`, or `*-1` in RESP2.
+ *     quorate_resp_encoder_boolean - Writes a boolean; in RESP2, the integer 1 or 0.
+ *     quorate_resp_encoder_double - Writes a double as the shortest text that parses back to the same value; in
+ *         RESP2, as a bulk string.
+ *     quorate_resp_encoder_big_number - Writes an integer of any size, given as decimal digits with an optional sign;
+ *         in RESP2, as a bulk string.
+ *     quorate_resp_encoder_bulk_error - Writes a bulk error, which may contain any bytes; in RESP2, a simple error
+ *         with spaces for line breaks.
+ *     quorate_resp_encoder_verbatim - Writes a verbatim string with a format tag, such as `txt` or `mkd`; in RESP2, a
+ *         bulk string without the tag.
+ *     quorate_resp_encoder_array - Writes an array header.
+ *     quorate_resp_encoder_map - Writes a map header.
+ *     quorate_resp_encoder_set - Writes a set header.
+ *     quorate_resp_encoder_push - Writes a push header.
+ *     quorate_resp_encoder_attributes - Writes an attribute header.
+ *     quorate_resp_encoder_stream_string - Starts a string of unknown length.
+ *     quorate_resp_encoder_chunk - Writes one chunk of a streamed string.
  *     quorate_resp_encoder_end_string - Ends a streamed string.
- *     quorate_resp_encoder_stream_array - Begins an array whose length is not known yet: values follow, then end.
- *     quorate_resp_encoder_stream_set - Begins a set whose length is not known yet: values follow, then end.
- *     quorate_resp_encoder_stream_map - Begins a map whose length is not known yet: keys and values follow in turn,
- *         then end.
+ *     quorate_resp_encoder_stream_array - Starts an array of unknown length.
+ *     quorate_resp_encoder_stream_set - Starts a set of unknown length.
+ *     quorate_resp_encoder_stream_map - Starts a map of unknown length.
  *     quorate_resp_encoder_end - Ends a streamed array, set or map.
- *     quorate_resp_encoder_value - Writes a decoded value with its attributes, as a proxy does; in RESP2 as the other
- *         functions write its parts.
+ *     quorate_resp_encoder_value - Writes a decoded value, for example in a proxy that speaks the other protocol to
+ *         its client.
  *
- * What a peer may make a decoder hold.
- *     quorate_resp_limits_init - Fills in the defaults.
- *     quorate_resp_request_limits_init - Fills in the defaults.
+ * Limits on the input that a decoder accepts.
+ *     quorate_resp_limits_init - Writes the default limits on replies to `limits`.
+ *     quorate_resp_request_limits_init - Writes the default limits on requests to `limits`.
  *
- * Whole replies that go into machines, and come out of them.
- *     quorate_resp_reply_keep - Keeps a value that `decoder` gave out: `reply` is a copy of it with all that is in
- *         it, and stays as it is, whatever becomes of the decoder.
- *     quorate_resp_reply_free - Frees what quorate_resp_reply_keep made, and forgets it, so that doing so twice is
- *         harmless.
+ * Complete replies that outlive a decoder's poll.
+ *     quorate_resp_reply_keep - Writes a deep copy of `value` to `reply`, which stays valid when `decoder` changes or
+ *         is freed.
+ *     quorate_resp_reply_free - Frees a reply from quorate_resp_reply_keep.
  *
- * Requests, as servers read them.
- *     quorate_resp_request_decoder_new - Makes a request decoder with these limits, or with the defaults if `limits`
- *         is NULL.
- *     quorate_resp_request_decoder_set_authenticated - Whether the client is authenticated from now on: until it is,
- *         a server takes at most 10 arguments of at most 16,384 bytes.
- *     quorate_resp_request_decoder_feed - Takes in `len` bytes, which are copied.
- *     quorate_resp_request_decoder_reserve - Hands out room for at least `len` bytes, to be read into and then
- *         committed: it saves the copy that feed makes.
- *     quorate_resp_request_decoder_commit - The first `len` bytes of what reserve handed out are input now.
- *     quorate_resp_request_decoder_poll - Gives the next request.
- *     quorate_resp_request_decoder_reset - Makes the decoder as new: no bytes, no error, offset 0; the limits stay.
- *     quorate_resp_request_decoder_needed - The least number of further bytes that could finish what is read next: 1
- *         or more, 0 in error or on misuse.
- *     quorate_resp_request_decoder_buffered - How many bytes were fed and are not yet given out as requests.
- *     quorate_resp_request_decoder_offset - The absolute offset of the first byte not yet given out as a request,
- *         counted from the first byte fed.
- *     quorate_resp_request_decoder_state_hash - A number that is equal for decoders in equal states, in every
- *         language and on every platform.
- *     quorate_resp_request_decoder_error_code - The error that the decoder is in, or QUORATE_OK.
- *     quorate_resp_request_decoder_error_offset - The absolute offset of what is wrong, counted from the first byte
- *         fed.
- *     quorate_resp_request_decoder_error - Writes the error as redis-server says it, such as `Protocol error:
- *         expected '$', got 'x'`: at most `cap` bytes, ended by NUL.
- *     quorate_resp_split_inline - Splits a line into words by the quoting rules of inline commands: "..." with \n \r
- *         \t \b \a \xHH escapes, '...' with \'.
+ * Decoding requests, for servers.
+ *     quorate_resp_request_decoder_new - Creates a request decoder with a copy of `limits`, or with the default
+ *         limits if that is NULL.
+ *     quorate_resp_request_decoder_set_authenticated - Sets whether the client is authenticated.
+ *     quorate_resp_request_decoder_feed - Appends a copy of the `len` bytes at `data` to the input.
+ *     quorate_resp_request_decoder_reserve - Reserves at least `len` bytes to read into, which avoids the copy that
+ *         feeding makes.
+ *     quorate_resp_request_decoder_commit - Appends the first `len` bytes of the reserved buffer to the input.
+ *     quorate_resp_request_decoder_poll - Writes the next request to `request`.
+ *     quorate_resp_request_decoder_reset - Discards all state except the limits, as for a new connection.
+ *     quorate_resp_request_decoder_needed - Returns the minimum number of further bytes that a poll needs to make
+ *         progress: at least 1, or 0 after an error.
+ *     quorate_resp_request_decoder_buffered - Returns the number of bytes that were fed and not yet returned as
+ *         requests.
+ *     quorate_resp_request_decoder_offset - Returns the stream offset of the first byte that was not yet returned as
+ *         a request.
+ *     quorate_resp_request_decoder_state_hash - Returns a hash of the decoder's state, which is the same on every
+ *         platform and in every language.
+ *     quorate_resp_request_decoder_error_code - Returns the error that stopped the decoder, or QUORATE_OK if there is
+ *         none.
+ *     quorate_resp_request_decoder_error_offset - Returns the stream offset of the invalid input that stopped the
+ *         decoder, or 0 if there is no error.
+ *     quorate_resp_request_decoder_error - Writes the message of the decoder's error to `buf`: at most `cap` bytes,
+ *         NUL-terminated.
+ *     quorate_resp_split_inline - Splits the `len` bytes at `line` into words, by the quoting rules of inline
+ *         commands.
  *
- * Kinds, and tokens for byte inspectors.
- *     quorate_resp_kind_str - The stable name of a kind in snake case, such as "bulk_string"; "unlisted" for other
- *         numbers.
+ * RESP types, and tokens for protocol inspectors.
+ *     quorate_resp_kind_str - Returns the stable name of a quorate_resp_kind in snake case, such as "bulk_string".
  *
- * Values: a tagged struct each, read by a cursor over the tape that the decoder owns.
- *     quorate_resp_is_null - Whether the value is a null of either protocol.
- *     quorate_resp_is_error - Whether the value is an error that the server answered, simple or bulk.
- *     quorate_resp_is_confirmation - Whether the value is a push that answers a command: SUBSCRIBE, UNSUBSCRIBE, or
- *         one of their like for patterns and shards.
- *     quorate_resp_children - Sets `cursor` before the values in `value`: the elements of an array, set or push; the
- *         keys and values of a map in turn; the chunks of a streamed string.
- *     quorate_resp_attributes - Sets `cursor` before the attributes that decorate `value`, keys and values in turn;
- *         it is at its end at once if there are none.
- *     quorate_resp_next - Gives the value at `cursor` and moves it on.
- *     quorate_resp_value_copy - Copies the bytes of a string of any kind, errors and big numbers included; of a
- *         streamed string all chunks, joined.
- *     quorate_resp_value_text - Writes the value as text for people and tests, the same in every language, such as
- *         `{"a": [1, null]}`: at most `cap` bytes, ended by NUL.
- *     quorate_resp_value_wire - The bytes of the value on the wire, its attributes included, and the absolute offset
- *         of the first of them, counted from the first byte that the decoder was ever fed.
- *     quorate_resp_value_tokens - Writes the tokens of the value, its attributes included, in the order of the wire:
- *         at most `cap` of them to `out`.
+ * Reading decoded values.
+ *     quorate_resp_is_null - Returns whether `value` is a RESP3 null, a null bulk string or a null array.
+ *     quorate_resp_is_error - Returns whether `value` is a simple error or a bulk error.
+ *     quorate_resp_is_confirmation - Returns whether this is a push that replies to `SUBSCRIBE`, `UNSUBSCRIBE`,
+ *         `PSUBSCRIBE`, `PUNSUBSCRIBE`, `SSUBSCRIBE` or `SUNSUBSCRIBE`.
+ *     quorate_resp_children - Initializes `cursor` to iterate over the children of `value` with quorate_resp_next.
+ *     quorate_resp_attributes - Initializes `cursor` to iterate over the attributes of `value`, as alternating keys
+ *         and values.
+ *     quorate_resp_next - Writes the next value of `cursor` to `value`, and advances the cursor.
+ *     quorate_resp_value_copy - Copies the bytes of a string, error or big number to the `cap` bytes at `buf`, and
+ *         writes their number to `len`.
+ *     quorate_resp_value_text - Formats `value` as readable text, such as `{"a": [1, null]}`, which is the same in
+ *         every language.
+ *     quorate_resp_value_wire - Writes a view of the value's encoded bytes, including its attributes, to `bytes`.
+ *     quorate_resp_value_tokens - Writes up to `cap` of the value's tokens to `out`, in wire order and including its
+ *         attributes.
  *
  * Lifecycle functions of quorate_resp_prefix.
  *     quorate_resp_prefix_free - Frees `handle`, which invalidates every view that it returned.
@@ -160,161 +155,169 @@
 
 #include "common.h"
 /**
- * Switches a bound off.
+ * The value that disables a limit in quorate_resp_limits or quorate_resp_request_limits.
  */
 #define QUORATE_RESP_NO_LIMIT UINT64_MAX
 
 /**
- * The value of quorate_resp_limits.max_line that means "not set". It is a marker, not a length. Headers and numbers may then have 64 KiB. Simple
- * strings and errors may be as long as max_bulk, because servers write whole values in them (MONITOR, the status reply of a script).
+ * The value of quorate_resp_limits.max_line that means "not set". It is a marker, not a length.
+ *
+ * Headers and numbers are then limited to 64 KiB. Simple strings and errors may be as long as max_bulk, because
+ * servers write whole values in them (MONITOR, the status reply of a script).
  */
 #define QUORATE_RESP_DEFAULT_LINE (UINT64_MAX - 1)
 
 /**
- * What a value or token is. The numbers are stable and the same in every language.
+ * The RESP type of a value or a token. The numbers are stable and the same in every language.
  */
 typedef enum quorate_resp_kind {
     /**
-     * No kind: what a newer core knows and this header does not.
+     * A type that this version of the header does not know.
      */
     QUORATE_RESP_UNLISTED = 0,
     /**
-     * `+OK`
+     * A simple string: `+OK\r\n`.
      */
     QUORATE_RESP_SIMPLE_STRING = 1,
     /**
-     * `-ERR message`
+     * A simple error: `-ERR message\r\n`.
      */
     QUORATE_RESP_SIMPLE_ERROR = 2,
     /**
-     * `:1`
+     * An integer: `:1\r\n`.
      */
     QUORATE_RESP_INTEGER = 3,
     /**
-     * `$5 hello`
+     * A bulk string: `$5\r\nhello\r\n`.
      */
     QUORATE_RESP_BULK_STRING = 4,
     /**
-     * `_`
+     * The null of RESP3: `_\r\n`.
      */
     QUORATE_RESP_NULL = 5,
     /**
-     * `$-1`, the null of a string in RESP2
+     * The null bulk string of RESP2: `$-1\r\n`.
      */
     QUORATE_RESP_NULL_BULK = 6,
     /**
-     * `*-1`, the null of an array in RESP2
+     * The null array of RESP2: `*-1\r\n`.
      */
     QUORATE_RESP_NULL_ARRAY = 7,
     /**
-     * `#t`
+     * A boolean: `#t\r\n`.
      */
     QUORATE_RESP_BOOLEAN = 8,
     /**
-     * `,1.5`
+     * A double: `,1.5\r\n`.
      */
     QUORATE_RESP_DOUBLE = 9,
     /**
-     * `(12345678901234567890`
+     * A big number: `(12345678901234567890\r\n`.
      */
     QUORATE_RESP_BIG_NUMBER = 10,
     /**
-     * `!9 ERR a..b`
+     * A bulk error: `!8\r\nERR a\r\nb\r\n`.
      */
     QUORATE_RESP_BULK_ERROR = 11,
     /**
-     * `=7 txt:abc`
+     * A verbatim string: `=7\r\ntxt:abc\r\n`.
      */
     QUORATE_RESP_VERBATIM = 12,
     /**
-     * `*1` and its elements
+     * An array: `*1\r\n`, followed by its elements.
      */
     QUORATE_RESP_ARRAY = 13,
     /**
-     * `%1` and its keys and values
+     * A map: `%1\r\n`, followed by its keys and values.
      */
     QUORATE_RESP_MAP = 14,
     /**
-     * `~1` and its elements
+     * A set: `~1\r\n`, followed by its elements.
      */
     QUORATE_RESP_SET = 15,
     /**
-     * `>1` and its elements, at top level only
+     * A push: `>1\r\n`, followed by its elements. It appears only at the top level.
      */
     QUORATE_RESP_PUSH = 16,
     /**
-     * `|1` and its keys and values. Only of tokens.
+     * An attribute: `|1\r\n`, followed by its keys and values, and then by the value that it describes. Only tokens
+     * have this kind.
      */
     QUORATE_RESP_ATTRIBUTE = 17,
     /**
-     * `$?` and its chunks
+     * A streamed string: `$?\r\n`, followed by its chunks.
      */
     QUORATE_RESP_STREAMED_STRING = 18,
     /**
-     * `;3 abc`, a part of a streamed string. The last one, of length 0, is only a token.
+     * A chunk of a streamed string: `;3\r\nabc\r\n`. A chunk of length 0 ends the string. That last chunk appears
+     * only as a token.
      */
     QUORATE_RESP_CHUNK = 19,
     /**
-     * `.`, the end of a streamed aggregate. Only of tokens.
+     * The end of a streamed aggregate: `.\r\n`. Only tokens have this kind.
      */
     QUORATE_RESP_END = 20,
 } quorate_resp_kind;
 
 /**
- * Decodes replies and pushes, of RESP2 and RESP3 alike, from bytes as they come.
+ * An incremental decoder for RESP2 and RESP3 replies and pushes.
  *
- * Feed it what was read, then poll until it says QUORATE_NEED_MORE. Any split of the input gives the same values, errors and
- * offsets. After an error it stays in error, and says the same one, until quorate_resp_decoder_reset.
+ * Feed it the bytes that were read, then poll until it returns QUORATE_NEED_MORE. Values, errors and offsets do not
+ * depend on how the input is split. After an error, every poll returns that error until quorate_resp_decoder_reset.
  */
 typedef struct quorate_resp_decoder quorate_resp_decoder;
 
 /**
- * Writes replies and pushes in RESP2 or RESP3. What it gives out is always well formed.
+ * An encoder for RESP2 or RESP3 replies and pushes. Its output is always well-formed.
  *
- * In RESP2 it writes what redis-server writes there: a map as an array of twice the pairs, a set or push as an array, a double,
- * big number or verbatim string as a bulk string, a boolean as 1 or 0, a null as `$-1`; attributes are dropped.
+ * In RESP2, values are downgraded as by redis-server: maps to arrays of keys and values; sets and pushes to arrays;
+ * doubles, big numbers and verbatim strings to bulk strings; booleans to 1 and 0; nulls to `$-1`. Attributes are
+ * omitted.
  *
- * A call that is refused writes nothing and leaves the encoder as it was. Any call may be refused with
- * QUORATE_ERR_CHUNK_EXPECTED (inside a streamed string) or QUORATE_ERR_NULL; other reasons are said with each.
+ * A call that fails writes nothing and leaves the encoder unchanged. Writing a value inside a streamed string returns
+ * QUORATE_ERR_CHUNK_EXPECTED, and a header for more than INT64_MAX values returns QUORATE_ERR_TOO_MANY_ELEMENTS. Each
+ * function lists its other errors.
  */
 typedef struct quorate_resp_encoder quorate_resp_encoder;
 
 /**
- * The first words of a command that is sent often, encoded once.
+ * The leading arguments of a frequently sent command, encoded once.
  */
 typedef struct quorate_resp_prefix quorate_resp_prefix;
 
 /**
- * Decodes the requests of a client as redis-server does: arrays of bulk strings, and inline commands with their quoting.
+ * An incremental decoder for client requests. Like redis-server, it accepts arrays of bulk strings and inline commands
+ * with quoting, and skips empty requests.
  *
- * Feed it what was read, then poll until it says QUORATE_NEED_MORE. Empty requests are skipped. After an error it stays in
- * error, and says the same one, until quorate_resp_request_decoder_reset.
+ * Feed it the bytes that were read, then poll until it returns QUORATE_NEED_MORE. After an error, every poll returns
+ * that error until quorate_resp_request_decoder_reset.
  */
 typedef struct quorate_resp_request_decoder quorate_resp_request_decoder;
 
 /**
- * A value: a reply, a push, or what is in one.
+ * A decoded RESP value: a reply, a push, or an element of one.
  *
- * Which fields hold something follows from `kind`; the others are 0, NULL or false. The struct may be copied freely. It and
- * what its `data` points to are valid until the next call that changes its decoder (feed, reserve, commit, poll, poll_all,
- * reset, free); used after that in a call, it is QUORATE_ERR_STALE. Nothing of it is freed.
+ * `kind` determines which fields are set; the others are 0, NULL or false. The struct may be copied, and is never
+ * freed. It and the bytes at `data` are valid until the next call that changes its decoder (feed, reserve, commit,
+ * poll, poll_all, reset or free). After that the value is stale, and functions reject it with QUORATE_ERR_STALE.
  */
 typedef struct quorate_resp_value {
     /**
-     * What it is. Never QUORATE_RESP_ATTRIBUTE or QUORATE_RESP_END: attributes are read by quorate_resp_attributes.
+     * The value's RESP type. It is never QUORATE_RESP_END or QUORATE_RESP_ATTRIBUTE; read attributes with
+     * quorate_resp_attributes.
      */
     enum quorate_resp_kind kind;
     /**
-     * A verbatim string's format, such as "txt", ended by NUL.
+     * The format tag of a verbatim string, such as "txt", NUL-terminated.
      */
     char format[4];
     /**
-     * The bytes of a simple string, simple error, bulk string, big number, bulk error, verbatim string or chunk; not ended by
-     * NUL. Bytes as the server sent them: they may hold NUL and need not be UTF-8. NULL in other kinds.
+     * The bytes of a simple string, simple error, bulk string, big number, bulk error, verbatim string or chunk; NULL
+     * for other kinds. They are not NUL-terminated, may contain NUL, and need not be UTF-8.
      */
     const uint8_t *data;
     /**
-     * How many bytes `data` points to.
+     * The number of bytes at `data`.
      */
     size_t len;
     /**
@@ -326,12 +329,13 @@ typedef struct quorate_resp_value {
      */
     double number;
     /**
-     * How many values quorate_resp_children gives: of an array, set or push its elements, of a map twice its pairs, of a
-     * streamed string its chunks.
+     * The number of values that quorate_resp_children iterates over: the elements of an array, set or push, twice the
+     * pairs of a map, or the chunks of a streamed string.
      */
     size_t elements;
     /**
-     * How many pairs of attributes decorate the value: quorate_resp_attributes gives twice as many values.
+     * The number of the value's attributes, as key-value pairs. quorate_resp_attributes iterates over twice as many
+     * values.
      */
     size_t attributes;
     /**
@@ -339,186 +343,198 @@ typedef struct quorate_resp_value {
      */
     bool boolean;
     /**
-     * Whether it is an aggregate whose length was not announced.
+     * Whether this is a streamed aggregate or string, without a declared length.
      */
     bool streamed;
     /**
-     * Whether attributes decorate the value, be it an empty set of them.
+     * Whether the value has an attribute header, even one without pairs.
      */
     bool has_attributes;
     /**
-     * Private: where the value is on the tape, its attributes included.
+     * Private: the decoder's index of the value's first attribute, or of the value if it has none.
      */
     uint32_t first;
     /**
-     * Private: where the value is on the tape.
+     * Private: the decoder's index of the value.
      */
     uint32_t index;
     /**
-     * Private: the decoder and the poll that it came from.
+     * Private: identifies the decoder and the poll that returned the value.
      */
     uint64_t generation;
 } quorate_resp_value;
 
 /**
- * A reply that a machine hands out, or that quorate_resp_reply_keep made. What is in it is read like what any decoder gave out, with
- * `decoder` in the calls. Only what was kept is the caller's to free.
+ * A complete reply, from a handle's output or from quorate_resp_reply_keep. Read it like any decoded value, passing
+ * its `decoder` to the functions. Free it only if it came from quorate_resp_reply_keep.
  */
 typedef struct quorate_resp_reply {
     /**
-     * What it is, with its bytes.
+     * The reply's top-level value.
      */
     struct quorate_resp_value value;
     /**
-     * Whose it is: for quorate_resp_children, quorate_resp_value_text and the like.
+     * The decoder that holds the reply, to pass to quorate_resp_children, quorate_resp_value_text and similar
+     * functions.
      */
     const struct quorate_resp_decoder *decoder;
 } quorate_resp_reply;
 
 /**
- * One command of a pipeline: its name and arguments, in that order.
+ * One command of a pipeline or a transaction.
  */
 typedef struct quorate_resp_command {
     /**
-     * `count` arguments; the first is the command's name.
+     * The arguments, starting with the command name.
      */
     const struct quorate_bytes *args;
     /**
-     * How many.
+     * The number of elements in `args`.
      */
     size_t count;
 } quorate_resp_command;
 
 /**
- * Bounds on one reply, to be filled by quorate_resp_limits_init before single ones are changed. QUORATE_RESP_NO_LIMIT switches
- * one off. Nothing is ever reserved by an announced number, so memory follows the bytes that really came.
+ * The limits on one reply. Call quorate_resp_limits_init first, then change single fields. QUORATE_RESP_NO_LIMIT
+ * disables a limit. No memory is allocated for a declared length, so memory use follows the bytes actually received.
  */
 typedef struct quorate_resp_limits {
     /**
-     * The most aggregates (attributes included) that may be open at once. Default 1,024.
+     * The maximum nesting depth of aggregates, including attributes. Default 1,024, as in hiredis.
      */
     uint64_t max_depth;
     /**
-     * The longest bulk string, bulk error, verbatim string or streamed string, in bytes. Default 512 MiB.
+     * The maximum length of a bulk string, bulk error, verbatim string or streamed string, in bytes. Default 512
+     * MiB, like the server's `proto-max-bulk-len`.
      */
     uint64_t max_bulk;
     /**
-     * The longest line, in bytes between the type byte and the CR LF. Default QUORATE_RESP_DEFAULT_LINE. Any other value bounds every line.
+     * The maximum length of a line, in bytes between the type byte and the CR LF: headers, numbers, simple strings
+     * and simple errors. The default, `QUORATE_RESP_DEFAULT_LINE`, allows 64 KiB for headers and numbers, and
+     * `max_bulk` for simple strings and errors. Any other value applies to every line.
      */
     uint64_t max_line;
     /**
-     * The most values in one reply at all depths; a map of n pairs counts 2n. Default 2^27.
+     * The maximum number of values in one reply, at all depths. Default 2^27. Even when disabled the limit is 2^30,
+     * because token indexes have 32 bits.
+     *
+     * Values count when their aggregate declares them or, in streamed aggregates, as they arrive. A map or attribute
+     * of `n` pairs counts `2n`, and an empty attribute counts 1. The values of pushes inside the reply count too.
      */
     uint64_t max_elements;
     /**
-     * The most bytes in one reply, its attributes included. Default 1 GiB.
+     * The maximum size of one reply in bytes, including its attributes. Default 1 GiB.
      */
     uint64_t max_reply;
 } quorate_resp_limits;
 
 /**
- * One token of the wire, with all that a byte inspector shows of it: a header, a leaf, a chunk or an end.
+ * A RESP token with its position and size on the wire, for protocol inspectors. It is an aggregate's header, a
+ * scalar value, a chunk or an end marker.
  */
 typedef struct quorate_resp_token {
     /**
-     * What it is.
+     * The token's RESP type.
      */
     enum quorate_resp_kind kind;
     /**
-     * Whether it is an aggregate whose length was not announced.
+     * Whether this is a streamed aggregate or string, without a declared length.
      */
     bool streamed;
     /**
-     * How many aggregates and attributes it stands in.
+     * The nesting depth: the number of enclosing aggregates, attributes and streamed strings.
      */
     uint32_t depth;
     /**
-     * Bytes from the type byte to the payload.
+     * The number of bytes from the type byte to the payload.
      */
     uint32_t header;
     /**
-     * The absolute offset of its type byte, counted from the first byte that the decoder was ever fed.
+     * The stream offset of the token's type byte. Offsets count from the first byte fed to the decoder.
      */
     uint64_t offset;
     /**
-     * Bytes of the payload, without its CR LF. 0 for what has values or chunks below it.
+     * The payload's length in bytes, without its CR LF. 0 for a token with children.
      */
     uint64_t length;
     /**
-     * How many values (twice the pairs of maps and attributes) or chunks are below it; in an unfinished stream, so far.
+     * The number of child values (`2n` in maps and attributes) or chunks: as declared or, if streamed, as counted so
+     * far.
      */
     uint64_t elements;
     /**
-     * All its own bytes on the wire, without what is below it.
+     * The token's own size on the wire in bytes, without its children.
      */
     uint64_t size;
 } quorate_resp_token;
 
 /**
- * Bounds on one request, to be filled by quorate_resp_request_limits_init before single ones are changed.
- * QUORATE_RESP_NO_LIMIT switches one off.
+ * The limits on one request. Call quorate_resp_request_limits_init first, then change single fields.
+ * QUORATE_RESP_NO_LIMIT disables a limit.
  */
 typedef struct quorate_resp_request_limits {
     /**
-     * The most arguments of one request. Default 2^31 - 1.
+     * The maximum number of arguments. Default 2^31 - 1, the server's own limit, which also caps any higher value.
      */
     uint64_t max_args;
     /**
-     * The longest argument, in bytes. Default 512 MiB.
+     * The maximum length of an argument in bytes. Default 512 MiB, like the server's `proto-max-bulk-len`.
      */
     uint64_t max_bulk;
     /**
-     * The longest line: an inline request, a count or a length. Default 64 KiB.
+     * The maximum length of a header or inline command in bytes. Default 64 KiB, the server's own limit.
      */
     uint64_t max_line;
     /**
-     * Whether the client is authenticated: 0 is no, anything else is yes. Until it is, a server takes at most 10 arguments of
-     * at most 16,384 bytes. Default 1. See quorate_resp_request_decoder_set_authenticated.
+     * Whether the client is authenticated, or needs no authentication. Otherwise it may send at most 10 arguments of
+     * at most 16,384 bytes each (CVE-2021-32675). Default true. 0 is false, and any other value is true.
+     * quorate_resp_request_decoder_set_authenticated changes it later.
      */
     uint8_t authenticated;
 } quorate_resp_request_limits;
 
 /**
- * One request. It and what it points to are valid until the next call that changes its decoder. Nothing of it is freed.
+ * A decoded request. Its arguments are valid until the next call that changes its decoder, and are never freed by the
+ * caller.
  */
 typedef struct quorate_resp_request {
     /**
-     * `count` arguments; the first is the command's name. Not ended by NUL; they may hold any bytes.
+     * The arguments, starting with the command name. They may contain any bytes, and are not NUL-terminated.
      */
     const struct quorate_bytes *args;
     /**
-     * How many: 1 or more.
+     * The number of elements in `args`, at least 1.
      */
     size_t count;
     /**
-     * The absolute offset of its first byte, counted from the first byte fed.
+     * The stream offset of the request's first byte, counted from the first byte fed to the decoder.
      */
     uint64_t offset;
     /**
-     * Whether it came as an inline command.
+     * Whether this was an inline request: a line of space-separated words.
      */
     bool is_inline;
 } quorate_resp_request;
 
 /**
- * A place among values of one decoder, for quorate_resp_next. May be copied, to go over the same values twice. All of it is
- * private.
+ * An iterator over the children or attributes of a value, for quorate_resp_next. Copy it to iterate over the same
+ * values twice. All its fields are private.
  */
 typedef struct quorate_resp_cursor {
     /**
-     * Private: where the next value is on the tape, its attributes included.
+     * Private: the decoder's index of the next value, or of that value's first attribute.
      */
     uint32_t next;
     /**
-     * Private: where the present run of values ends.
+     * Private: the index after the current run of values.
      */
     uint32_t run_end;
     /**
-     * Private: where the last run of values ends; stacked attributes have several.
+     * Private: the index after the last run of values. Consecutive attribute headers have one run each.
      */
     uint32_t end;
     /**
-     * Private: the decoder and the poll that it came from.
+     * Private: identifies the decoder and the poll that the cursor belongs to.
      */
     uint64_t generation;
 } quorate_resp_cursor;
@@ -527,63 +543,66 @@ typedef struct quorate_resp_cursor {
 extern "C" {
 #endif
 
-/* ---- Commands, as clients send them. ---- */
+/* ---- Encoding commands, for clients. ---- */
 
 /**
- * Appends one command to `buffer`: `count` arguments at `args`, the first of which is the command's name.
+ * Appends one encoded command to `buffer`, given as `count` arguments that start with its name.
  *
- * QUORATE_ERR_INVALID_ARGUMENT if there is none.
+ * Returns QUORATE_ERR_INVALID_ARGUMENT if `count` is 0, or if an argument points into `buffer`.
  */
 enum quorate_status quorate_resp_encode_command(const struct quorate_bytes *args,
                                                 size_t count,
                                                 struct quorate_buffer *buffer);
 
 /**
- * Appends `count` commands to `buffer`, or none of them on an error.
+ * Appends `count` encoded commands to `buffer`. On an error, nothing is appended.
+ *
+ * Returns QUORATE_ERR_INVALID_ARGUMENT if a command is empty, or if an argument points into `buffer`.
  */
 enum quorate_status quorate_resp_encode_pipeline(const struct quorate_resp_command *commands,
                                                  size_t count,
                                                  struct quorate_buffer *buffer);
 
 /**
- * Encodes the first `count` words at `fixed` of a command that will be given `more` further arguments each time. The words are
- * copied. Free it with quorate_resp_prefix_free. NULL if `fixed` is not usable, and if both numbers are 0.
+ * Creates a prefix for commands that start with the `count` arguments at `fixed`, followed by `more` others. The
+ * arguments are copied. Free the prefix with quorate_resp_prefix_free.
+ *
+ * Returns NULL if `fixed` is invalid, or if `count` and `more` are both 0.
  */
-struct quorate_resp_prefix *quorate_resp_prefix_new(const struct quorate_bytes *fixed,
-                                                    size_t count,
-                                                    size_t more);
+struct quorate_resp_prefix *quorate_resp_prefix_new(const struct quorate_bytes *fixed, size_t count, size_t more);
 
 /**
- * Appends the command to `buffer`: the prefix's words, then the `count` arguments at `rest`.
+ * Appends one encoded command to `buffer`: the prefix, followed by the `count` arguments at `rest`.
  *
- * QUORATE_ERR_WRONG_ARGUMENT_COUNT if `count` is not what the prefix was made for.
+ * Returns QUORATE_ERR_WRONG_ARGUMENT_COUNT if `count` differs from the `more` that the prefix was created with.
  */
 enum quorate_status quorate_resp_prefix_encode(const struct quorate_resp_prefix *prefix,
                                                const struct quorate_bytes *rest,
                                                size_t count,
                                                struct quorate_buffer *buffer);
 
-/* ---- The decoder: bytes in, values out. ---- */
+/* ---- Decoding replies, for clients. ---- */
 
 /**
- * Makes a decoder with these limits, or with the defaults if `limits` is NULL. The limits are copied. Free it with
- * quorate_resp_decoder_free. NULL only on QUORATE_ERR_PANIC.
+ * Creates a decoder with a copy of `limits`, or with the default limits if that is NULL. Free it with
+ * quorate_resp_decoder_free. Returns NULL only after an internal panic.
  */
 struct quorate_resp_decoder *quorate_resp_decoder_new(const struct quorate_resp_limits *limits);
 
 /**
- * Takes in `len` bytes, which are copied. Values handed out so far become stale.
+ * Appends a copy of the `len` bytes at `data` to the input. Earlier values become stale.
  *
- * In error, the bytes are ignored and the error's status is returned.
+ * If the decoder has stopped with an error, ignores the bytes and returns that error.
  */
 enum quorate_status quorate_resp_decoder_feed(struct quorate_resp_decoder *decoder, const uint8_t *data, size_t len);
 
 /**
- * Hands out room for at least `len` bytes, to be read into and then committed: it saves the copy that feed makes. `data` points
- * to `cap` writable bytes, valid until the next call that changes the decoder. Values handed out so far become stale.
+ * Reserves at least `len` bytes to read into, which avoids the copy that feeding makes. `data` and `cap` receive the
+ * buffer's address and size. Fill it, then call quorate_resp_decoder_commit. The buffer is valid until the next call
+ * that changes the decoder. Earlier values become stale.
  *
- * Ask for what one read may give, such as 16 KiB: what is asked for is reserved. quorate_resp_decoder_needed is a number that
- * the peer may have chosen, so it is no size to reserve unbounded.
+ * All `len` bytes are allocated, so request the size of one read, such as 16 KiB. Do not pass the result of
+ * quorate_resp_decoder_needed without an upper bound, because the peer controls it.
  */
 enum quorate_status quorate_resp_decoder_reserve(struct quorate_resp_decoder *decoder,
                                                  size_t len,
@@ -591,26 +610,27 @@ enum quorate_status quorate_resp_decoder_reserve(struct quorate_resp_decoder *de
                                                  size_t *cap);
 
 /**
- * The first `len` bytes of what reserve handed out are input now. Values handed out so far become stale.
+ * Appends the first `len` bytes of the reserved buffer to the input. Earlier values become stale.
  *
- * QUORATE_ERR_COMMIT_TOO_LONG if reserve handed out fewer.
+ * Returns QUORATE_ERR_COMMIT_TOO_LONG if `len` exceeds the size from quorate_resp_decoder_reserve.
  */
 enum quorate_status quorate_resp_decoder_commit(struct quorate_resp_decoder *decoder, size_t len);
 
 /**
- * Gives the next reply or push; its kind tells which. QUORATE_NEED_MORE, and `value` is left alone, when none is complete yet.
- * Values handed out before become stale.
+ * Writes the next reply or push to `value`. Its `kind` tells them apart. Earlier values become stale.
  *
- * An error status if the input is not RESP or exceeds a limit, from then on until reset; replies before the error come first.
+ * Returns QUORATE_NEED_MORE and leaves `value` unchanged if none is complete yet. Returns an error if the input is not
+ * valid RESP or exceeds a limit, and repeats it until a reset. Replies that precede the error are returned first.
  */
 enum quorate_status quorate_resp_decoder_poll(struct quorate_resp_decoder *decoder,
                                               struct quorate_resp_value *value);
 
 /**
- * Gives the complete replies and pushes at once, in order: at most `cap` of them to `values`, their number to `count`. All of
- * them are valid together. There may be more: once these are done with, call again, until QUORATE_NEED_MORE.
+ * Writes up to `cap` complete replies and pushes to `values`, in order, and their number to `count`. They are all
+ * valid at the same time, and earlier values become stale. Process them and call this again, until it returns
+ * QUORATE_NEED_MORE, which sets `count` to 0.
  *
- * QUORATE_NEED_MORE, with `count` 0, when none is complete yet. An error status only when no reply precedes the error.
+ * Returns QUORATE_ERR_INVALID_ARGUMENT if `cap` is 0. Returns a decoding error only if no reply precedes it.
  */
 enum quorate_status quorate_resp_decoder_poll_all(struct quorate_resp_decoder *decoder,
                                                   struct quorate_resp_value *values,
@@ -618,182 +638,190 @@ enum quorate_status quorate_resp_decoder_poll_all(struct quorate_resp_decoder *d
                                                   size_t *count);
 
 /**
- * Makes the decoder as new: no bytes, no error, offset 0; the limits stay. Values handed out so far become stale.
+ * Discards all state except the limits, as for a new connection. Offsets restart at 0. This clears an error, and
+ * earlier values become stale.
  */
 enum quorate_status quorate_resp_decoder_reset(struct quorate_resp_decoder *decoder);
 
 /**
- * The least number of further bytes that could finish the next token: 1 or more, 0 in error or on misuse. A hint for how much
- * to read; a peer may have chosen it.
+ * Returns the minimum number of further bytes that a poll needs to make progress: at least 1, or 0 after an error.
+ * It is exact inside a bulk string, so that a driver can read the rest at once. The peer controls this number, so
+ * treat it as a hint.
  */
 size_t quorate_resp_decoder_needed(const struct quorate_resp_decoder *decoder);
 
 /**
- * How many bytes were fed and are not yet given out as replies. 0 on misuse.
+ * Returns the number of bytes that were fed and not yet returned as replies.
  */
 size_t quorate_resp_decoder_buffered(const struct quorate_resp_decoder *decoder);
 
 /**
- * Hands out these bytes: what a protocol begins with that follows this one on a connection. They are valid until the next call that changes the
- * decoder.
+ * Sets `out` to the bytes that were fed and not yet returned as replies. Use it to switch the connection to another
+ * protocol. The view is valid until the next call that changes the decoder.
  */
 enum quorate_status quorate_resp_decoder_unread(const struct quorate_resp_decoder *decoder,
                                                 struct quorate_bytes *out);
 
 /**
- * The absolute offset of the first byte not yet given out as a reply, counted from the first byte fed. 0 on misuse.
+ * Returns the stream offset of the first byte that was not yet returned as a reply. Offsets count from the first
+ * byte fed.
  */
 uint64_t quorate_resp_decoder_offset(const struct quorate_resp_decoder *decoder);
 
 /**
- * A number that is equal for decoders in equal states, in every language and on every platform. 0 on misuse.
+ * Returns a hash of the decoder's state, which is the same on every platform and in every language.
  */
 uint64_t quorate_resp_decoder_state_hash(const struct quorate_resp_decoder *decoder);
 
 /**
- * The error that the decoder is in, or QUORATE_OK. quorate_status_str gives its code.
+ * Returns the error that stopped the decoder, or QUORATE_OK if there is none.
  */
 enum quorate_status quorate_resp_decoder_error_code(const struct quorate_resp_decoder *decoder);
 
 /**
- * The absolute offset of the byte that is wrong, counted from the first byte fed. 0 when there is no error.
+ * Returns the stream offset of the invalid byte that stopped the decoder, or 0 if there is no error.
  */
 uint64_t quorate_resp_decoder_error_offset(const struct quorate_resp_decoder *decoder);
 
 /**
- * Writes the error as a sentence, such as `at byte 12: expected a digit, found "a"`: at most `cap` bytes, ended by NUL. Returns
- * the length of the whole sentence without the NUL, as snprintf does: `buf` may be NULL with `cap` 0 to ask. 0, and nothing
- * written, when there is no error, or on misuse.
+ * Writes the message of the decoder's error to `buf`: at most `cap` bytes, NUL-terminated. An example is
+ * `at byte 12: expected a digit, found "a"`.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does; pass NULL and a `cap` of 0 to get the
+ * size. Returns 0 and writes nothing if there is no error.
  */
-size_t quorate_resp_decoder_error(const struct quorate_resp_decoder *decoder,
-                                  char *buf,
-                                  size_t cap);
+size_t quorate_resp_decoder_error(const struct quorate_resp_decoder *decoder, char *buf, size_t cap);
 
 /**
- * Writes what would have been right at the error's offset, such as `a digit`. Otherwise as quorate_resp_decoder_error.
+ * Writes a description of the input that was expected at the error's offset, such as `a digit`. `buf`, `cap` and the
+ * result are as for quorate_resp_decoder_error.
  */
-size_t quorate_resp_decoder_error_expected(const struct quorate_resp_decoder *decoder,
-                                           char *buf,
-                                           size_t cap);
+size_t quorate_resp_decoder_error_expected(const struct quorate_resp_decoder *decoder, char *buf, size_t cap);
 
 /**
- * Writes what stands at the error's offset instead, quoted and escaped. Otherwise as quorate_resp_decoder_error.
+ * Writes the input that was found at the error's offset, quoted and escaped. `buf`, `cap` and the result are as for
+ * quorate_resp_decoder_error.
  */
 size_t quorate_resp_decoder_error_found(const struct quorate_resp_decoder *decoder, char *buf, size_t cap);
 
 /**
- * Writes the finished tokens of the reply that is not complete yet: at most `cap` of them to `out`. `count` becomes the number
- * of all, whether they were written or not; `out` may be NULL with `cap` 0 to ask. Cost: linear in the tokens.
+ * Writes up to `cap` tokens of the incomplete reply to `out`, as far as the last poll read it. `count` receives the
+ * total number of tokens, even if that exceeds `cap`; pass NULL and a `cap` of 0 to get it. Takes time linear in the
+ * number of tokens.
  */
 enum quorate_status quorate_resp_decoder_tokens(const struct quorate_resp_decoder *decoder,
                                                 struct quorate_resp_token *out,
                                                 size_t cap,
                                                 size_t *count);
 
-/* ---- The encoder: replies and pushes, for servers, proxies and visualizers. ---- */
+/* ---- Encoding replies and pushes, for servers, proxies and visualizers. ---- */
 
 /**
- * Makes an encoder for protocol 2 or 3; NULL for other numbers. Free it with quorate_resp_encoder_free.
+ * Creates an encoder for RESP version `protocol`. Free it with quorate_resp_encoder_free. Returns NULL unless
+ * `protocol` is 2 or 3.
  */
 struct quorate_resp_encoder *quorate_resp_encoder_new(int32_t protocol);
 
 /**
- * The protocol that is written, 2 or 3. 0 on misuse.
+ * Returns the RESP version that the encoder writes, 2 or 3.
  */
 uint32_t quorate_resp_encoder_protocol(const struct quorate_resp_encoder *encoder);
 
 /**
- * Writes protocol 2 or 3 from now on, as a server does after HELLO.
+ * Switches to `protocol`, as a server does after `HELLO`.
  *
- * QUORATE_ERR_INVALID_ARGUMENT for other numbers, QUORATE_ERR_INCOMPLETE inside a value.
+ * Returns QUORATE_ERR_INVALID_ARGUMENT unless `protocol` is 2 or 3, or QUORATE_ERR_INCOMPLETE inside a value.
  */
 enum quorate_status quorate_resp_encoder_set_protocol(struct quorate_resp_encoder *encoder, int32_t protocol);
 
 /**
- * Whether no value is begun and unfinished. False on misuse.
+ * Returns whether every value that was started is complete.
  */
 bool quorate_resp_encoder_is_complete(const struct quorate_resp_encoder *encoder);
 
 /**
- * The complete values that were not yet taken; of an unfinished one nothing. The view is valid until the next call that changes
- * the encoder.
+ * Sets `out` to the bytes of the complete values that were not yet taken. The view excludes an incomplete value, and
+ * is valid until the next call that changes the encoder.
  */
-enum quorate_status quorate_resp_encoder_bytes(const struct quorate_resp_encoder *encoder,
-                                               struct quorate_bytes *out);
+enum quorate_status quorate_resp_encoder_bytes(const struct quorate_resp_encoder *encoder, struct quorate_bytes *out);
 
 /**
- * Moves the complete values to the end of `buffer`, or drops them if `buffer` is NULL; an unfinished value stays and goes on.
+ * Moves the bytes of the complete values to the end of `buffer`, or discards them if `buffer` is NULL. An incomplete
+ * value stays, and can still be finished.
  */
-enum quorate_status quorate_resp_encoder_take(struct quorate_resp_encoder *encoder,
-                                              struct quorate_buffer *buffer);
+enum quorate_status quorate_resp_encoder_take(struct quorate_resp_encoder *encoder, struct quorate_buffer *buffer);
 
 /**
- * Drops everything that was written, complete or not.
+ * Discards everything that was written, including an incomplete value.
  */
 enum quorate_status quorate_resp_encoder_clear(struct quorate_resp_encoder *encoder);
 
 /**
- * Writes `+...`. QUORATE_ERR_LINE_BREAK if the bytes hold CR or LF.
+ * Writes a simple string, such as `OK`. It must not contain line breaks. Returns QUORATE_ERR_LINE_BREAK if it has a
+ * CR or LF.
  */
 enum quorate_status quorate_resp_encoder_simple_string(struct quorate_resp_encoder *encoder,
                                                        const uint8_t *data,
                                                        size_t len);
 
 /**
- * Writes `-...`; by convention the first word is the code. QUORATE_ERR_LINE_BREAK if the bytes hold CR or LF.
+ * Writes a simple error, which must not contain line breaks. By convention its first word is an uppercase code, such
+ * as `ERR`. Returns QUORATE_ERR_LINE_BREAK if it has a CR or LF.
  */
 enum quorate_status quorate_resp_encoder_simple_error(struct quorate_resp_encoder *encoder,
                                                       const uint8_t *data,
                                                       size_t len);
 
 /**
- * Writes `:...`.
+ * Writes an integer.
  */
 enum quorate_status quorate_resp_encoder_integer(struct quorate_resp_encoder *encoder, int64_t value);
 
 /**
- * Writes `$...`, any bytes.
+ * Writes a bulk string, which may contain any bytes.
  */
 enum quorate_status quorate_resp_encoder_bulk_string(struct quorate_resp_encoder *encoder,
                                                      const uint8_t *data,
                                                      size_t len);
 
 /**
- * Writes `_`; in RESP2 `$-1`.
+ * Writes a null: `_`, or `$-1` in RESP2.
  */
 enum quorate_status quorate_resp_encoder_null(struct quorate_resp_encoder *encoder);
 
 /**
- * Writes the null of an array, `*-1`; in RESP3, which has one null, `_`.
+ * Writes a null array: `_`, or `*-1` in RESP2.
  */
 enum quorate_status quorate_resp_encoder_null_array(struct quorate_resp_encoder *encoder);
 
 /**
- * Writes `#t` or `#f`; in RESP2 `:1` or `:0`.
+ * Writes a boolean; in RESP2, the integer 1 or 0.
  */
 enum quorate_status quorate_resp_encoder_boolean(struct quorate_resp_encoder *encoder, bool value);
 
 /**
- * Writes `,...`, the shortest text that reads as the same double; in RESP2 as a bulk string.
+ * Writes a double as the shortest text that parses back to the same value; in RESP2, as a bulk string.
  */
 enum quorate_status quorate_resp_encoder_double(struct quorate_resp_encoder *encoder, double value);
 
 /**
- * Writes `(...`: decimal digits, with a sign or without. QUORATE_ERR_INVALID_BIG_NUMBER for other bytes.
+ * Writes an integer of any size, given as decimal digits with an optional sign; in RESP2, as a bulk string. Returns
+ * QUORATE_ERR_INVALID_BIG_NUMBER for any other bytes.
  */
 enum quorate_status quorate_resp_encoder_big_number(struct quorate_resp_encoder *encoder,
                                                     const uint8_t *data,
                                                     size_t len);
 
 /**
- * Writes `!...`, any bytes; in RESP2 a simple error, with spaces for line breaks.
+ * Writes a bulk error, which may contain any bytes; in RESP2, a simple error with spaces for line breaks.
  */
 enum quorate_status quorate_resp_encoder_bulk_error(struct quorate_resp_encoder *encoder,
                                                     const uint8_t *data,
                                                     size_t len);
 
 /**
- * Writes `=...`. `format` points to three bytes, such as "txt".
+ * Writes a verbatim string with a format tag, such as `txt` or `mkd`; in RESP2, a bulk string without the tag.
+ * `format` points to the tag's three bytes.
  */
 enum quorate_status quorate_resp_encoder_verbatim(struct quorate_resp_encoder *encoder,
                                                   const char *format,
@@ -801,131 +829,148 @@ enum quorate_status quorate_resp_encoder_verbatim(struct quorate_resp_encoder *e
                                                   size_t len);
 
 /**
- * Begins an array: the next `count` values are its elements.
+ * Writes an array header. The next `count` values are its elements.
  */
 enum quorate_status quorate_resp_encoder_array(struct quorate_resp_encoder *encoder, uint64_t count);
 
 /**
- * Begins a map: the next `pairs` times two values are its keys and values in turn.
+ * Writes a map header. The next `2 * pairs` values are its alternating keys and values.
  */
 enum quorate_status quorate_resp_encoder_map(struct quorate_resp_encoder *encoder, uint64_t pairs);
 
 /**
- * Begins a set: the next `count` values are its elements. They are not compared.
+ * Writes a set header. The next `count` values are its elements. They are not checked for duplicates.
  */
 enum quorate_status quorate_resp_encoder_set(struct quorate_resp_encoder *encoder, uint64_t count);
 
 /**
- * Begins a push: the next `count` values are its elements. QUORATE_ERR_NESTED_PUSH inside another value.
+ * Writes a push header. The next `count` values are its elements, and the first names the kind of push. Returns
+ * QUORATE_ERR_NESTED_PUSH inside another value.
  */
 enum quorate_status quorate_resp_encoder_push(struct quorate_resp_encoder *encoder, uint64_t count);
 
 /**
- * Begins the attributes of the value that follows them: the next `pairs` times two values are keys and values in turn.
+ * Writes an attribute header. The next `2 * pairs` values are its alternating keys and values, and the value after
+ * those is the one that they describe. RESP2 omits attributes.
  */
-enum quorate_status quorate_resp_encoder_attributes(struct quorate_resp_encoder *encoder,
-                                                    uint64_t pairs);
+enum quorate_status quorate_resp_encoder_attributes(struct quorate_resp_encoder *encoder, uint64_t pairs);
 
 /**
- * Begins a string whose length is not known yet: chunks follow, then end_string. QUORATE_ERR_NOT_IN_RESP2 in RESP2.
+ * Starts a string of unknown length. Write each `quorate_resp_encoder_chunk`, then call
+ * `quorate_resp_encoder_end_string`. Returns QUORATE_ERR_NOT_IN_RESP2 in RESP2.
  */
 enum quorate_status quorate_resp_encoder_stream_string(struct quorate_resp_encoder *encoder);
 
 /**
- * Writes a part of a streamed string. QUORATE_ERR_EMPTY_CHUNK for an empty one, which on the wire would be the end;
- * QUORATE_ERR_CHUNK_EXPECTED outside of a streamed string.
+ * Writes one chunk of a streamed string.
+ *
+ * Returns QUORATE_ERR_EMPTY_CHUNK if `len` is 0, which on the wire would end the string, or
+ * QUORATE_ERR_CHUNK_EXPECTED outside a streamed string.
  */
-enum quorate_status quorate_resp_encoder_chunk(struct quorate_resp_encoder *encoder, const uint8_t *data, size_t len);
+enum quorate_status quorate_resp_encoder_chunk(struct quorate_resp_encoder *encoder,
+                                               const uint8_t *data,
+                                               size_t len);
 
 /**
- * Ends a streamed string.
+ * Ends a streamed string. Returns QUORATE_ERR_UNEXPECTED_END if none is open.
  */
 enum quorate_status quorate_resp_encoder_end_string(struct quorate_resp_encoder *encoder);
 
 /**
- * Begins an array whose length is not known yet: values follow, then end. QUORATE_ERR_NOT_IN_RESP2 in RESP2.
+ * Starts an array of unknown length. Write its elements, then call `quorate_resp_encoder_end`. Returns
+ * QUORATE_ERR_NOT_IN_RESP2 in RESP2.
  */
 enum quorate_status quorate_resp_encoder_stream_array(struct quorate_resp_encoder *encoder);
 
 /**
- * Begins a set whose length is not known yet: values follow, then end. QUORATE_ERR_NOT_IN_RESP2 in RESP2.
+ * Starts a set of unknown length. Write its elements, then call `quorate_resp_encoder_end`. Returns
+ * QUORATE_ERR_NOT_IN_RESP2 in RESP2.
  */
 enum quorate_status quorate_resp_encoder_stream_set(struct quorate_resp_encoder *encoder);
 
 /**
- * Begins a map whose length is not known yet: keys and values follow in turn, then end. QUORATE_ERR_NOT_IN_RESP2 in RESP2.
+ * Starts a map of unknown length. Write alternating keys and values, then call `quorate_resp_encoder_end`. Returns
+ * QUORATE_ERR_NOT_IN_RESP2 in RESP2.
  */
 enum quorate_status quorate_resp_encoder_stream_map(struct quorate_resp_encoder *encoder);
 
 /**
- * Ends a streamed array, set or map. QUORATE_ERR_ODD_MAP after a key without its value, QUORATE_ERR_UNEXPECTED_END where no
- * stream is open.
+ * Ends a streamed array, set or map.
+ *
+ * Returns QUORATE_ERR_UNEXPECTED_END if none is open, QUORATE_ERR_ODD_MAP after a key without a value, or
+ * QUORATE_ERR_DANGLING_ATTRIBUTE after attributes without a value.
  */
 enum quorate_status quorate_resp_encoder_end(struct quorate_resp_encoder *encoder);
 
 /**
- * Writes a decoded value with its attributes, as a proxy does; in RESP2 as the other functions write its parts.
+ * Writes a decoded value, for example in a proxy that speaks the other protocol to its client. Its elements and
+ * attributes are included, and are downgraded in RESP2 like any others.
  *
- * QUORATE_ERR_STALE for a value that is not of the decoder's latest poll.
+ * Returns QUORATE_ERR_STALE if the value is stale, or any error from writing one of its parts.
  */
 enum quorate_status quorate_resp_encoder_value(struct quorate_resp_encoder *encoder,
                                                const struct quorate_resp_decoder *decoder,
                                                const struct quorate_resp_value *value);
 
-/* ---- What a peer may make a decoder hold. ---- */
+/* ---- Limits on the input that a decoder accepts. ---- */
 
 /**
- * Fills in the defaults.
+ * Writes the default limits on replies to `limits`.
  */
 enum quorate_status quorate_resp_limits_init(struct quorate_resp_limits *limits);
 
 /**
- * Fills in the defaults.
+ * Writes the default limits on requests to `limits`.
  */
 enum quorate_status quorate_resp_request_limits_init(struct quorate_resp_request_limits *limits);
 
-/* ---- Whole replies that go into machines, and come out of them. ---- */
+/* ---- Complete replies that outlive a decoder's poll. ---- */
 
 /**
- * Keeps a value that `decoder` gave out: `reply` is a copy of it with all that is in it, and stays as it is, whatever becomes of the decoder.
- * It is read like any other value, with `reply->decoder` in the calls, and freed by quorate_resp_reply_free.
+ * Writes a deep copy of `value` to `reply`, which stays valid when `decoder` changes or is freed. Read the copy like
+ * any other value, passing `reply->decoder` to the functions. Free it with quorate_resp_reply_free.
+ *
+ * Returns QUORATE_ERR_STALE if the value is stale.
  */
 enum quorate_status quorate_resp_reply_keep(const struct quorate_resp_decoder *decoder,
                                             const struct quorate_resp_value *value,
                                             struct quorate_resp_reply *reply);
 
 /**
- * Frees what quorate_resp_reply_keep made, and forgets it, so that doing so twice is harmless. NULL is ignored. A reply that a machine handed
- * out is the machine's: it is not to be freed.
+ * Frees a reply from quorate_resp_reply_keep. Its `decoder` is set to NULL, so freeing the same struct twice is
+ * harmless. NULL is ignored. Do not free a reply from a handle's output: that handle owns it.
  */
 void quorate_resp_reply_free(struct quorate_resp_reply *reply);
 
-/* ---- Requests, as servers read them. ---- */
+/* ---- Decoding requests, for servers. ---- */
 
 /**
- * Makes a request decoder with these limits, or with the defaults if `limits` is NULL. The limits are copied. Free it with
+ * Creates a request decoder with a copy of `limits`, or with the default limits if that is NULL. Free it with
  * quorate_resp_request_decoder_free.
  */
 struct quorate_resp_request_decoder *quorate_resp_request_decoder_new(const struct quorate_resp_request_limits *limits);
 
 /**
- * Whether the client is authenticated from now on: until it is, a server takes at most 10 arguments of at most 16,384 bytes.
+ * Sets whether the client is authenticated. It takes effect from the next request header or argument. An
+ * unauthenticated client may send at most 10 arguments of at most 16,384 bytes each. This call invalidates the last
+ * polled request.
  */
 enum quorate_status quorate_resp_request_decoder_set_authenticated(struct quorate_resp_request_decoder *decoder,
                                                                    bool authenticated);
 
 /**
- * Takes in `len` bytes, which are copied.
+ * Appends a copy of the `len` bytes at `data` to the input.
  *
- * In error, the bytes are ignored and the error's status is returned.
+ * If the decoder has stopped with an error, ignores the bytes and returns that error.
  */
 enum quorate_status quorate_resp_request_decoder_feed(struct quorate_resp_request_decoder *decoder,
                                                       const uint8_t *data,
                                                       size_t len);
 
 /**
- * Hands out room for at least `len` bytes, to be read into and then committed: it saves the copy that feed makes. `data` points
- * to `cap` writable bytes, valid until the next call that changes the decoder.
+ * Reserves at least `len` bytes to read into, which avoids the copy that feeding makes. `data` and `cap` receive the
+ * buffer's address and size. Fill it, then call quorate_resp_request_decoder_commit. The buffer is valid until the
+ * next call that changes the decoder.
  */
 enum quorate_status quorate_resp_request_decoder_reserve(struct quorate_resp_request_decoder *decoder,
                                                          size_t len,
@@ -933,71 +978,76 @@ enum quorate_status quorate_resp_request_decoder_reserve(struct quorate_resp_req
                                                          size_t *cap);
 
 /**
- * The first `len` bytes of what reserve handed out are input now.
+ * Appends the first `len` bytes of the reserved buffer to the input.
  *
- * QUORATE_ERR_COMMIT_TOO_LONG if reserve handed out fewer.
+ * Returns QUORATE_ERR_COMMIT_TOO_LONG if `len` exceeds the size from quorate_resp_request_decoder_reserve.
  */
 enum quorate_status quorate_resp_request_decoder_commit(struct quorate_resp_request_decoder *decoder, size_t len);
 
 /**
- * Gives the next request. QUORATE_NEED_MORE, and `request` is left alone, when none is complete yet.
+ * Writes the next request to `request`.
  *
- * An error status if the input is no request or exceeds a limit, from then on until reset.
+ * Returns QUORATE_NEED_MORE and leaves `request` unchanged if none is complete yet. Returns an error if the input is
+ * not a valid request or exceeds a limit, and repeats it until a reset.
  */
 enum quorate_status quorate_resp_request_decoder_poll(struct quorate_resp_request_decoder *decoder,
                                                       struct quorate_resp_request *request);
 
 /**
- * Makes the decoder as new: no bytes, no error, offset 0; the limits stay.
+ * Discards all state except the limits, as for a new connection. Offsets restart at 0. This clears an error.
  */
 enum quorate_status quorate_resp_request_decoder_reset(struct quorate_resp_request_decoder *decoder);
 
 /**
- * The least number of further bytes that could finish what is read next: 1 or more, 0 in error or on misuse. A hint for how
- * much to read; a client may have chosen it.
+ * Returns the minimum number of further bytes that a poll needs to make progress: at least 1, or 0 after an error.
+ * The client controls this number, so treat it as a hint.
  */
 size_t quorate_resp_request_decoder_needed(const struct quorate_resp_request_decoder *decoder);
 
 /**
- * How many bytes were fed and are not yet given out as requests. 0 on misuse.
+ * Returns the number of bytes that were fed and not yet returned as requests.
  */
 size_t quorate_resp_request_decoder_buffered(const struct quorate_resp_request_decoder *decoder);
 
 /**
- * The absolute offset of the first byte not yet given out as a request, counted from the first byte fed. 0 on misuse.
+ * Returns the stream offset of the first byte that was not yet returned as a request. Offsets count from the first
+ * byte fed.
  */
 uint64_t quorate_resp_request_decoder_offset(const struct quorate_resp_request_decoder *decoder);
 
 /**
- * A number that is equal for decoders in equal states, in every language and on every platform. 0 on misuse.
+ * Returns a hash of the decoder's state, which is the same on every platform and in every language.
  */
 uint64_t quorate_resp_request_decoder_state_hash(const struct quorate_resp_request_decoder *decoder);
 
 /**
- * The error that the decoder is in, or QUORATE_OK. quorate_status_str gives its code.
+ * Returns the error that stopped the decoder, or QUORATE_OK if there is none.
  */
 enum quorate_status quorate_resp_request_decoder_error_code(const struct quorate_resp_request_decoder *decoder);
 
 /**
- * The absolute offset of what is wrong, counted from the first byte fed. 0 when there is no error.
+ * Returns the stream offset of the invalid input that stopped the decoder, or 0 if there is no error.
  */
 uint64_t quorate_resp_request_decoder_error_offset(const struct quorate_resp_request_decoder *decoder);
 
 /**
- * Writes the error as redis-server says it, such as `Protocol error: expected '$', got 'x'`: at most `cap` bytes, ended by NUL.
- * Returns the length of the whole text without the NUL, as snprintf does: `buf` may be NULL with `cap` 0 to ask. 0, and nothing
- * written, when there is no error, or on misuse.
+ * Writes the message of the decoder's error to `buf`: at most `cap` bytes, NUL-terminated. It is the text of
+ * redis-server, such as `Protocol error: expected '$', got 'x'`.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does; pass NULL and a `cap` of 0 to get the
+ * size. Returns 0 and writes nothing if there is no error.
  */
-size_t quorate_resp_request_decoder_error(const struct quorate_resp_request_decoder *decoder,
-                                          char *buf,
-                                          size_t cap);
+size_t quorate_resp_request_decoder_error(const struct quorate_resp_request_decoder *decoder, char *buf, size_t cap);
 
 /**
- * Splits a line into words by the quoting rules of inline commands: "..." with \n \r \t \b \a \xHH escapes, '...' with \'.
+ * Splits the `len` bytes at `line` into words, by the quoting rules of inline commands. Double quotes allow the
+ * escapes \n, \r, \t, \b, \a and \xHH, and single quotes allow \'.
  *
- * The words are written to the `cap` bytes at `buf`, of which `len` are always enough, and views of them to `words`, of which
- * `len / 2 + 1` are always enough. `count` becomes the number of words, also with QUORATE_ERR_BUFFER_TOO_SMALL, which writes
- * nothing else. QUORATE_ERR_UNBALANCED_QUOTES if a quote does not end, or text follows it at once.
+ * The unquoted bytes are written to the `cap` bytes at `buf`, a view of each word to the `words_cap` elements at
+ * `words`, and the number of words to `count`. A `cap` of `len` and a `words_cap` of `len / 2 + 1` always suffice.
+ *
+ * Returns QUORATE_ERR_BUFFER_TOO_SMALL if either is too small, and then sets only `count`. Returns
+ * QUORATE_ERR_UNBALANCED_QUOTES if a quote is not closed, or a closing quote is directly followed by text.
  */
 enum quorate_status quorate_resp_split_inline(const uint8_t *line,
                                               size_t len,
@@ -1007,70 +1057,75 @@ enum quorate_status quorate_resp_split_inline(const uint8_t *line,
                                               size_t words_cap,
                                               size_t *count);
 
-/* ---- Kinds, and tokens for byte inspectors. ---- */
+/* ---- RESP types, and tokens for protocol inspectors. ---- */
 
 /**
- * The stable name of a kind in snake case, such as "bulk_string"; "unlisted" for other numbers. Never NULL, valid for ever.
+ * Returns the stable name of a quorate_resp_kind in snake case, such as "bulk_string". An unknown number gives
+ * "unlisted". The string is static and never NULL.
  */
 const char *quorate_resp_kind_str(int32_t kind);
 
-/* ---- Values: a tagged struct each, read by a cursor over the tape that the decoder owns. ---- */
+/* ---- Reading decoded values. ---- */
 
 /**
- * Whether the value is a null of either protocol. False for NULL.
+ * Returns whether `value` is a RESP3 null, a null bulk string or a null array. Returns false if the pointer is NULL.
  */
 bool quorate_resp_is_null(const struct quorate_resp_value *value);
 
 /**
- * Whether the value is an error that the server answered, simple or bulk. False for NULL.
+ * Returns whether `value` is a simple error or a bulk error. Returns false if the pointer is NULL.
  */
 bool quorate_resp_is_error(const struct quorate_resp_value *value);
 
 /**
- * Whether the value is a push that answers a command: SUBSCRIBE, UNSUBSCRIBE, or one of their like for patterns and shards. Such a command
- * has no other answer but an error. False for all else, and on misuse: NULL, or a value that is not of the latest poll.
+ * Returns whether this is a push that replies to `SUBSCRIBE`, `UNSUBSCRIBE`, `PSUBSCRIBE`, `PUNSUBSCRIBE`,
+ * `SSUBSCRIBE` or `SUNSUBSCRIBE`. These commands have no other reply, except for an error.
  *
- * There is one for each channel that the command names. To a command that ends subscriptions and names none, there is one for each that
- * there was, and one if there was none. In RESP2 the same comes as an array.
+ * The server sends one confirmation per channel in the command. An unsubscribe command without channels gets one per
+ * existing subscription, or a single one if there was none. In RESP2, confirmations are arrays.
+ *
+ * Returns false if `value` is NULL or stale.
  */
-bool quorate_resp_is_confirmation(const struct quorate_resp_decoder *decoder,
-                                  const struct quorate_resp_value *value);
+bool quorate_resp_is_confirmation(const struct quorate_resp_decoder *decoder, const struct quorate_resp_value *value);
 
 /**
- * Sets `cursor` before the values in `value`: the elements of an array, set or push; the keys and values of a map in turn; the
- * chunks of a streamed string. Cost: constant.
+ * Initializes `cursor` to iterate over the children of `value` with quorate_resp_next. These are the elements of an
+ * array, set or push, the alternating keys and values of a map, or the chunks of a streamed string. Takes constant
+ * time.
  *
- * QUORATE_ERR_WRONG_KIND for other kinds, QUORATE_ERR_STALE for a value that is not of the latest poll.
+ * Returns QUORATE_ERR_WRONG_KIND for other kinds, or QUORATE_ERR_STALE if the value is stale.
  */
 enum quorate_status quorate_resp_children(const struct quorate_resp_decoder *decoder,
                                           const struct quorate_resp_value *value,
                                           struct quorate_resp_cursor *cursor);
 
 /**
- * Sets `cursor` before the attributes that decorate `value`, keys and values in turn; it is at its end at once if there are
- * none. Cost: constant.
+ * Initializes `cursor` to iterate over the attributes of `value`, as alternating keys and values. If there are none,
+ * the first quorate_resp_next returns QUORATE_END. Takes constant time.
  *
- * QUORATE_ERR_STALE for a value that is not of the latest poll.
+ * Returns QUORATE_ERR_STALE if the value is stale.
  */
 enum quorate_status quorate_resp_attributes(const struct quorate_resp_decoder *decoder,
                                             const struct quorate_resp_value *value,
                                             struct quorate_resp_cursor *cursor);
 
 /**
- * Gives the value at `cursor` and moves it on. QUORATE_END, and `value` is left alone, behind the last. Cost: constant, but for
- * the attributes of the value, which are passed over.
+ * Writes the next value of `cursor` to `value`, and advances the cursor. Takes constant time, apart from skipping the
+ * value's attributes.
  *
- * QUORATE_ERR_STALE for a cursor that is not of the latest poll.
+ * After the last value, returns QUORATE_END and leaves `value` unchanged. Returns QUORATE_ERR_STALE if the decoder has
+ * changed since the cursor was initialized.
  */
 enum quorate_status quorate_resp_next(const struct quorate_resp_decoder *decoder,
                                       struct quorate_resp_cursor *cursor,
                                       struct quorate_resp_value *value);
 
 /**
- * Copies the bytes of a string of any kind, errors and big numbers included; of a streamed string all chunks, joined. `len`
- * becomes their number, also with QUORATE_ERR_BUFFER_TOO_SMALL, which copies nothing: `buf` may be NULL with `cap` 0 to ask.
+ * Copies the bytes of a string, error or big number to the `cap` bytes at `buf`, and writes their number to `len`. The
+ * chunks of a streamed string are joined. No NUL is appended.
  *
- * QUORATE_ERR_WRONG_KIND for other kinds, QUORATE_ERR_STALE for a value that is not of the latest poll.
+ * If the bytes do not fit, sets `len`, copies nothing and returns QUORATE_ERR_BUFFER_TOO_SMALL; pass NULL and a `cap`
+ * of 0 to get the size. Returns QUORATE_ERR_WRONG_KIND for other kinds, or QUORATE_ERR_STALE if the value is stale.
  */
 enum quorate_status quorate_resp_value_copy(const struct quorate_resp_decoder *decoder,
                                             const struct quorate_resp_value *value,
@@ -1079,9 +1134,11 @@ enum quorate_status quorate_resp_value_copy(const struct quorate_resp_decoder *d
                                             size_t *len);
 
 /**
- * Writes the value as text for people and tests, the same in every language, such as `{"a": [1, null]}`: at most `cap` bytes,
- * ended by NUL. Returns the length of the whole text without the NUL, as snprintf does: `buf` may be NULL with `cap` 0 to ask.
- * 0, and nothing written, on misuse: NULL, or a value that is not of the latest poll.
+ * Formats `value` as readable text, such as `{"a": [1, null]}`, which is the same in every language. Writes at most
+ * `cap` bytes to `buf`, NUL-terminated.
+ *
+ * Returns the length of the whole text without the NUL, as snprintf does; pass NULL and a `cap` of 0 to get the size.
+ * Returns 0 and writes nothing if the value is NULL or stale.
  */
 size_t quorate_resp_value_text(const struct quorate_resp_decoder *decoder,
                                const struct quorate_resp_value *value,
@@ -1089,10 +1146,11 @@ size_t quorate_resp_value_text(const struct quorate_resp_decoder *decoder,
                                size_t cap);
 
 /**
- * The bytes of the value on the wire, its attributes included, and the absolute offset of the first of them, counted from the
- * first byte that the decoder was ever fed. Either out-parameter may be NULL. The view is valid as long as the value.
+ * Writes a view of the value's encoded bytes, including its attributes, to `bytes`. `offset` receives their position
+ * in the stream, counted from the first byte fed to the decoder. Either pointer may be NULL. The view is valid as long
+ * as the value.
  *
- * QUORATE_ERR_STALE for a value that is not of the latest poll.
+ * Returns QUORATE_ERR_STALE if the value is stale.
  */
 enum quorate_status quorate_resp_value_wire(const struct quorate_resp_decoder *decoder,
                                             const struct quorate_resp_value *value,
@@ -1100,11 +1158,11 @@ enum quorate_status quorate_resp_value_wire(const struct quorate_resp_decoder *d
                                             uint64_t *offset);
 
 /**
- * Writes the tokens of the value, its attributes included, in the order of the wire: at most `cap` of them to `out`. `count`
- * becomes the number of all, whether they were written or not; `out` may be NULL with `cap` 0 to ask. Cost: linear in the
- * tokens.
+ * Writes up to `cap` of the value's tokens to `out`, in wire order and including its attributes. `count` receives the
+ * total number of tokens, even if that exceeds `cap`; pass NULL and a `cap` of 0 to get it. Takes time linear in the
+ * number of tokens.
  *
- * QUORATE_ERR_STALE for a value that is not of the latest poll.
+ * Returns QUORATE_ERR_STALE if the value is stale.
  */
 enum quorate_status quorate_resp_value_tokens(const struct quorate_resp_decoder *decoder,
                                               const struct quorate_resp_value *value,

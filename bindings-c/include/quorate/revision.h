@@ -1,162 +1,169 @@
 /*
- * etcd's history of every key, and what its clients do.
+ * etcd's multi-version key-value store and its client recipes.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
  * See <quorate/common.h> for the rules that apply to all functions.
  *
- * A copy of a range of keys that follows etcd.
- *     quorate_revision_cache_new - A copy of a key or a range, with its last `window` revisions (2048 is usual).
- *     quorate_revision_cache_refresh - Has it catch up with etcd.
- *     quorate_revision_cache_range - Reads the copy, as quorate_revision_range does a store.
- *     quorate_revision_cache_as_of - Up to which revision the copy goes, and when that was heard.
- *     quorate_revision_cache_watch - Makes a watch on the copy, on a stream that the caller numbers.
- *     quorate_revision_cache_close_stream - Ends the watches of a stream.
- *     quorate_revision_cache_poll_watches - What the watches on the copy are told, or QUORATE_NOTHING.
+ * A local cache of a range of etcd's keys.
+ *     quorate_revision_cache_new - Creates a watch cache, and writes it to `client`: a local copy of `key`, or of the
+ *         keys up to but excluding `range_end` if `range_end_len` is not 0.
+ *     quorate_revision_cache_refresh - Catches up with etcd's current revision, even if the cached keys have not
+ *         changed.
+ *     quorate_revision_cache_range - Reads a range from the cache's local copy.
+ *     quorate_revision_cache_as_of - Writes the revision of the cache's copy to `revision`, and the time in
+ *         milliseconds at which it was last known to be current to `heard_ms`.
+ *     quorate_revision_cache_watch - Creates a local watch on the cache's copy, like quorate_revision_watch.
+ *     quorate_revision_cache_close_stream - Closes a local watch stream of the cache, and removes its watches.
+ *     quorate_revision_cache_poll_watches - Writes the next response for the cache's local watches to `output`, or
+ *         returns QUORATE_NOTHING if there is none.
  *
- * What clients of etcd do: a lease, a lock, an election, a transaction, a watch that misses nothing.
- *     quorate_revision_client_answer - The answer to QUORATE_REVISION_CALL: the JSON that etcd's gateway answered
- *         with, whatever the HTTP status was.
- *     quorate_revision_client_watched - A line of the stream of the watch that was asked for last.
- *     quorate_revision_client_watch_lost - The stream of the watch is lost, or could not be made.
- *     quorate_revision_client_session_ended - The session that a lock or a candidate rests on has ended, or must be
- *         thought to have.
- *     quorate_revision_client_tick - The clock reads `now`.
- *     quorate_revision_client_next_tick - When quorate_revision_client_tick has something to do next.
- *     quorate_revision_client_poll - The next thing to do, put to `output`.
- *     quorate_revision_session_new - Makes a session: a lease of one's own, which is kept alive three times in its
- *         life.
- *     quorate_revision_session_start - Asks for the lease: QUORATE_REVISION_STARTED.
- *     quorate_revision_session_close - Ends the lease, and with it all keys that live by it: QUORATE_REVISION_CLOSED.
- *     quorate_revision_session_valid_until_ms - Up to when the holder of a session may act on what rests on its
- *         lease.
- *     quorate_revision_mutex_new - Makes a lock over a name, which is held by a lease: that of a session that has
- *         started.
- *     quorate_revision_mutex_of_session - Makes a lock over a name of a session: the handle is that of the lock from
- *         now on, and functions of sessions still take it.
- *     quorate_revision_client_set_patience - Sets after how many milliseconds without news a lock, a candidate or an
- *         observer looks for itself, because its watch may be dead: 30,000 if nobody does.
- *     quorate_revision_client_needs_token - Whether requests wait for a new token: the last one was refused because
- *         its own is not valid any more.
- *     quorate_revision_mutex_lock - Takes the lock, and waits for it if somebody has it: QUORATE_REVISION_HELD.
- *     quorate_revision_mutex_try_lock - Takes the lock if nobody has it; else QUORATE_REVISION_FAILED with
- *         QUORATE_ERR_LOCKED.
- *     quorate_revision_mutex_unlock - Gives the lock back, or stops to wait for it: QUORATE_REVISION_RELEASED.
- *     quorate_revision_election_new - Makes a candidate for a name, by a lease: that of a session that has started.
- *     quorate_revision_election_of_session - Makes a candidate for a name of a session, as
- *         quorate_revision_mutex_of_session makes a lock.
- *     quorate_revision_election_campaign - Becomes a candidate with a value, and waits until it is elected:
- *         QUORATE_REVISION_ELECTED.
- *     quorate_revision_election_proclaim - Puts another value in place of the leader's: QUORATE_REVISION_PROCLAIMED
- *         or QUORATE_REVISION_NOT_LEADER.
- *     quorate_revision_election_resign - Stops to lead, or to be a candidate: QUORATE_REVISION_RESIGNED.
- *     quorate_revision_client_guard - The condition for transactions that the client holds its lock or leads: as JSON
- *         that goes into their `compare`.
- *     quorate_revision_observer_new - Makes somebody who wants to know who leads, without being a candidate:
- *         QUORATE_REVISION_LEADER.
- *     quorate_revision_stm_new - Makes a transaction that reads first and writes later.
- *     quorate_revision_stm_read - Reads a key: as this transaction wrote it, or as it is in the store.
- *     quorate_revision_stm_write - Writes a key, once the transaction is committed.
- *     quorate_revision_stm_delete - Deletes a key, once the transaction is committed.
- *     quorate_revision_stm_commit - Does it, if what it read still holds: QUORATE_REVISION_COMMITTED,
- *         QUORATE_REVISION_CONFLICT or QUORATE_REVISION_UNKNOWN.
- *     quorate_revision_tracker_new - Makes a watch that misses nothing, repeats nothing and splits nothing, whatever
- *         becomes of its connection.
- *     quorate_revision_tracker_revision - Up to which revision everything was told; -1 before anything was, and for
- *         other clients.
- *     quorate_revision_election_resume - A leader that goes on where it was, by the `token` and the `lease` that
- *         QUORATE_REVISION_ELECTED had.
- *     quorate_revision_fence_admit - Lets a holder's token pass unless a greater one came before:
- *         QUORATE_ERR_STALE_TOKEN.
- *     quorate_revision_stm_read_range - Reads a range, as quorate_revision_stm_read does a key: `kvs` has keys and
- *         values alone, until the next call.
- *     quorate_revision_stm_delete_range - Deletes a range, once the transaction is committed.
+ * etcd client recipes: sessions, locks, elections, transactions and resumable watches.
+ *     quorate_revision_client_answer - Passes the response to the QUORATE_REVISION_CALL with this `id`: the `len`
+ *         bytes of JSON at `data`, whatever the HTTP status was.
+ *     quorate_revision_client_watched - Passes one JSON line, of `len` bytes, from the stream of the latest
+ *         QUORATE_REVISION_WATCH.
+ *     quorate_revision_client_watch_lost - Call this when the watch stream breaks or cannot be opened.
+ *     quorate_revision_client_session_ended - Call this when the session of a lock or a candidate has ended, or may
+ *         have.
+ *     quorate_revision_client_tick - Advances the clock to `now`, in milliseconds, and handles the timers that are
+ *         due.
+ *     quorate_revision_client_next_tick - Writes the time in milliseconds at which quorate_revision_client_tick is
+ *         next due to `now`.
+ *     quorate_revision_client_poll - Writes the next output to `output`, which invalidates the views of the previous
+ *         one.
+ *     quorate_revision_session_new - Creates a session, and writes it to `client`: a lease that is kept alive, with
+ *         three keep-alives per TTL.
+ *     quorate_revision_session_start - Requests a lease, unless the session has one or is requesting one.
+ *     quorate_revision_session_close - Closes the session: revokes its lease, which deletes all keys attached to it.
+ *     quorate_revision_session_valid_until_ms - Returns the time in milliseconds until which the holder may rely on
+ *         the lease.
+ *     quorate_revision_mutex_new - Creates a lock whose name is the `len` bytes at `name`, and writes it to `client`.
+ *     quorate_revision_mutex_of_session - Converts the session `client` into a lock whose name is the `len` bytes at
+ *         `name`.
+ *     quorate_revision_client_set_patience - Sets the watch idle timeout of a lock, candidate or observer, in
+ *         milliseconds.
+ *     quorate_revision_client_needs_token - Returns whether the last request was rejected for a missing or invalid
+ *         auth token.
+ *     quorate_revision_mutex_lock - Acquires the lock, waiting if another session holds it.
+ *     quorate_revision_mutex_try_lock - Acquires the lock if it is free.
+ *     quorate_revision_mutex_unlock - Releases the lock, or stops waiting for it.
+ *     quorate_revision_election_new - Creates a candidate in the election whose name is the `len` bytes at `name`,
+ *         and writes it to `client`.
+ *     quorate_revision_election_of_session - Converts the session `client` into a candidate in the election whose
+ *         name is the `len` bytes at `name`.
+ *     quorate_revision_election_campaign - Joins the election with a value.
+ *     quorate_revision_election_proclaim - Updates the leader's value without a new election.
+ *     quorate_revision_election_resign - Gives up leadership, or withdraws the candidacy.
+ *     quorate_revision_client_guard - Writes to `guard` a transaction comparison that holds only while this client
+ *         holds its lock or is the leader.
+ *     quorate_revision_observer_new - Creates an observer of the election whose name is the `len` bytes at `name`,
+ *         and writes it to `client`.
+ *     quorate_revision_stm_new - Creates an optimistic transaction (software transactional memory), and writes it to
+ *         `client`.
+ *     quorate_revision_stm_read - Reads a key into `value`: this transaction's own write if there is one, and
+ *         otherwise the value from the store.
+ *     quorate_revision_stm_write - Buffers a put until the commit.
+ *     quorate_revision_stm_delete - Buffers the deletion of a key until the commit.
+ *     quorate_revision_stm_commit - Commits the buffered writes, unless the isolation level detects a conflict.
+ *     quorate_revision_tracker_new - Creates a watch tracker, and writes it to `client`: a watch that survives lost
+ *         connections without missing, repeating or splitting a revision.
+ *     quorate_revision_tracker_revision - Returns the revision up to which all changes have been reported, or -1
+ *         before the first listing.
+ *     quorate_revision_election_resume - Creates a candidate that resumes its leadership of the election `name` after
+ *         a restart, and writes it to `client`.
+ *     quorate_revision_fence_admit - Checks a lock holder's fencing token against `greatest`, the highest token
+ *         admitted so far, and updates `greatest`.
+ *     quorate_revision_stm_read_range - Reads the keys from `key` up to but excluding `range_end`, including this
+ *         transaction's own writes.
+ *     quorate_revision_stm_delete_range - Buffers the deletion of a range until the commit.
  *
- * A server of etcd's JSON gateway, before a store or as a proxy.
- *     quorate_revision_gateway_of_store - One that answers from a copy of a store, as a cluster of one member that
- *         clients find at `url`.
- *     quorate_revision_gateway_of_proxy - One that asks so many members, each of which may take `timeout_ms` (5000 is
- *         usual).
- *     quorate_revision_gateway_accept - A client has connected.
- *     quorate_revision_gateway_connected - A connection to a member stands.
- *     quorate_revision_gateway_received - Bytes came, in whatever pieces.
- *     quorate_revision_gateway_closed - A connection is gone, or did not come about.
- *     quorate_revision_gateway_tick - The clock reads `now`: milliseconds of any clock that does not go back.
- *     quorate_revision_gateway_next_tick - When quorate_revision_gateway_tick has something to do, or
- *         QUORATE_NOTHING.
- *     quorate_revision_gateway_poll - The next thing to do, or QUORATE_NOTHING.
+ * A server for etcd's JSON gateway, which serves a store or proxies a cluster.
+ *     quorate_revision_gateway_of_store - Creates a gateway that serves a copy of `store` as a single-member cluster,
+ *         and writes it to `gateway`.
+ *     quorate_revision_gateway_of_proxy - Creates a gateway that forwards requests to a cluster of `members` members,
+ *         and writes it to `gateway`.
+ *     quorate_revision_gateway_accept - Call this when a client connects.
+ *     quorate_revision_gateway_connected - Call this when a connection to a member is established.
+ *     quorate_revision_gateway_received - Handles bytes read from a connection, split at any point.
+ *     quorate_revision_gateway_closed - Call this when a connection closes or cannot be established.
+ *     quorate_revision_gateway_tick - Advances the clock to `now`, in milliseconds of any monotonic clock, and
+ *         handles the timers that are due.
+ *     quorate_revision_gateway_next_tick - Writes the time in milliseconds at which quorate_revision_gateway_tick is
+ *         next due to `now`.
+ *     quorate_revision_gateway_poll - Writes the next output to `output`, which invalidates the data of the previous
+ *         one.
  *
- * Snowflake ids, and numbers for the workers that make them.
- *     quorate_revision_snowflake_new - `after_ms` is the quorate_revision_snowflake_last_ms of the worker's last
- *         life, or 0.
- *     quorate_revision_snowflake_next_id - The next id, when the wall clock reads `unix_ms`.
- *     quorate_revision_snowflake_last_ms - The Unix time in the last id.
- *     quorate_revision_worker_new - A client that holds the least free number under a name, by a lease of its own,
- *         and makes ids with it: none comes twice, whatever clocks and pauses do.
- *     quorate_revision_worker_claim - Claims a number.
- *     quorate_revision_worker_release - Gives the number back, so that the next holder need not wait.
- *     quorate_revision_worker_number - Its number, or QUORATE_ERR_NO_NUMBER.
- *     quorate_revision_worker_next_id - As quorate_revision_snowflake_next_id; QUORATE_ERR_NO_NUMBER if it has none,
- *         or its lease may have ended.
+ * Snowflake IDs, and worker numbers leased from etcd.
+ *     quorate_revision_snowflake_new - Creates an ID generator for the worker number `worker`, and writes it to
+ *         `ids`.
+ *     quorate_revision_snowflake_next_id - Writes the next ID to `id`.
+ *     quorate_revision_snowflake_last_ms - Returns the timestamp of the last ID, as Unix time in milliseconds.
+ *     quorate_revision_worker_new - Creates a Snowflake ID generator that leases the lowest free worker number from
+ *         etcd, and writes it to `client`.
+ *     quorate_revision_worker_claim - Claims a worker number, unless the worker has one or is claiming one.
+ *     quorate_revision_worker_release - Releases the worker number and its unused timestamps, so that the next holder
+ *         need not wait.
+ *     quorate_revision_worker_number - Writes the worker number to `number`.
+ *     quorate_revision_worker_next_id - Writes the worker's next ID to `id`, like quorate_revision_snowflake_next_id.
  *
- * Namespaces, users and roles, for requests as the gateway's text.
- *     quorate_revision_namespace_request - Appends to `buffer` what is sent to `path` in place of `body`, so that the
- *         keys under `prefix` look like all keys.
- *     quorate_revision_namespace_response - The same for an answer from `path`, or a line of /v3/watch: the prefix is
- *         taken off.
- *     quorate_revision_auth_new - Makes one without users.
+ * Namespaces, users and roles for JSON gateway requests.
+ *     quorate_revision_namespace_request - Adds `prefix` to the keys in the JSON `body` of a gateway request to the
+ *         NUL-terminated `path`, and appends the new body to `buffer`.
+ *     quorate_revision_namespace_response - Removes `prefix` from the keys in the JSON `body` of a gateway response
+ *         from the NUL-terminated `path`, and appends the new body to `buffer`.
+ *     quorate_revision_auth_new - Creates an instance with no users and the role "root", and writes it to `auth`.
  *     quorate_revision_auth_add_user - Adds a user without roles.
  *     quorate_revision_auth_delete_user - Removes a user.
- *     quorate_revision_auth_add_role - Adds a role that may do nothing.
- *     quorate_revision_auth_delete_role - Removes a role, from its users too.
- *     quorate_revision_auth_grant_role - Gives a user a role.
- *     quorate_revision_auth_revoke_role - Takes a role from a user.
- *     quorate_revision_auth_grant_permission - Gives a role a quorate_revision_permission for a key or a range.
- *     quorate_revision_auth_revoke_permission - Takes that back.
- *     quorate_revision_auth_check - Whether the user may send that JSON to that path: QUORATE_ERR_PERMISSION_DENIED,
- *         QUORATE_ERR_INVALID_MESSAGE.
+ *     quorate_revision_auth_add_role - Adds a role without permissions.
+ *     quorate_revision_auth_delete_role - Removes a role, and revokes it from all users.
+ *     quorate_revision_auth_grant_role - Grants a role to a user.
+ *     quorate_revision_auth_revoke_role - Revokes a role from a user.
+ *     quorate_revision_auth_grant_permission - Grants a role access to `key`, or to the keys up to but excluding
+ *         `range_end` if `range_end_len` is not 0.
+ *     quorate_revision_auth_revoke_permission - Revokes a role's permission for exactly this range of keys.
+ *     quorate_revision_auth_check - Checks that `user` may send the JSON `body` to the NUL-terminated gateway `path`.
  *
- * The store.
- *     quorate_revision_config_init - Fills in the defaults.
- *     quorate_revision_store_new - Makes an empty store, at revision 1.
- *     quorate_revision_store_snapshot - Appends everything that members of a group have in common to `buffer`: keys
- *         with their history, revisions, leases.
- *     quorate_revision_store_restore - Takes over what a snapshot has, in place of what is here.
- *     quorate_revision_put - Writes a key.
- *     quorate_revision_get - Reads a key as it is, or as it was at `revision` if that is not 0.
- *     quorate_revision_range - Reads a range of keys as they are, or as they were at `revision` if that is not 0:
- *         `count` of them, in order.
- *     quorate_revision_delete - Deletes a key, or a range of them if `range_end_len` is not 0.
- *     quorate_revision_compact - Forgets what was superseded before a revision.
+ * The key-value store.
+ *     quorate_revision_config_init - Fills `config` with the default settings.
+ *     quorate_revision_store_new - Creates an empty store at revision 1, and writes it to `store`.
+ *     quorate_revision_store_snapshot - Serializes the replicated state: keys with their history, revisions and
+ *         leases.
+ *     quorate_revision_store_restore - Replaces the store's contents with a snapshot.
+ *     quorate_revision_put - Writes a key, and attaches it to the lease with the ID `lease`, or to none if that is 0.
+ *     quorate_revision_get - Reads a key at `revision`, or at the current revision if that is 0, into `kv`.
+ *     quorate_revision_range - Reads the keys from `key` up to but excluding `range_end` at `revision`, or at the
+ *         current revision if that is 0.
+ *     quorate_revision_delete - Deletes `key`, or the keys from `key` up to but excluding `range_end` if
+ *         `range_end_len` is not 0.
+ *     quorate_revision_compact - Compacts the history, so that revisions before `revision` can no longer be read or
+ *         watched.
  *     quorate_revision_lease_grant - Grants a lease for `ttl` seconds.
- *     quorate_revision_lease_revoke - Ends a lease, and deletes its keys in one revision.
- *     quorate_revision_lease_keep_alive - Keeps a lease alive.
- *     quorate_revision_serve - Answers as etcd's JSON gateway does to a POST of the `len` bytes at `data` at `path`,
- *         which is ended by NUL: any request, transactions too.
- *     quorate_revision_serve_watch - Takes what a client sends over a stream of watches (/v3/watch): JSON with a
- *         create_request, a cancel_request or a progress_request.
- *     quorate_revision_watch - Makes a watch of a key, or of a range of them, on a stream: from now on,
- *         quorate_revision_store_poll gives what changes.
- *     quorate_revision_pause_stream - A stream takes nothing for a while.
- *     quorate_revision_resume_stream - A stream takes news again: what it missed comes first, or word that it is
- *         forgotten.
- *     quorate_revision_close_stream - A stream has ended, and its watches with it.
- *     quorate_revision_store_poll - The next thing to do.
- *     quorate_revision_store_tick - The clock reads `now`: leases end, watches hear how far they are, and what is
- *         forgotten is dropped.
- *     quorate_revision_store_next_tick - When quorate_revision_store_tick has something to do next, to `at`.
- *     quorate_revision_set_primary - Makes this store the one that looks at the clock for leases (not 0), or has it
- *         stop (0): in a group the leader's does.
- *     quorate_revision_set_term - The term of the Raft group that the store applies to, which answers carry beside
- *         the revision.
- *     quorate_revision_of - The present revision, to `revision`, and up to which history is forgotten, to
- *         `compacted`: -1 if it never was.
- *     quorate_revision_prefix_end - Appends the range end for all keys that begin with the `len` bytes at `data` to
- *         `buffer`.
- *     quorate_revision_store_of_version - As quorate_revision_store_new, with the rules of etcd 3.`minor`, from 4 to
- *         7.
- *     quorate_revision_next_lease_checkpoint - The next checkpoint for the primary of a group to propose: a lease,
- *         and the seconds that it has left; or QUORATE_NOTHING.
- *     quorate_revision_checkpoint_lease - Applies a checkpoint of the group's log.
+ *     quorate_revision_lease_revoke - Revokes a lease, and deletes its keys in one revision.
+ *     quorate_revision_lease_keep_alive - Renews the lease `id` at the time `now`, in milliseconds.
+ *     quorate_revision_serve - Handles a POST of the `len` bytes at `data` to the NUL-terminated `path`, as etcd's
+ *         JSON gateway does.
+ *     quorate_revision_serve_watch - Handles a client's JSON message on the /v3/watch stream with the ID `stream`: a
+ *         create_request, cancel_request or progress_request.
+ *     quorate_revision_watch - Creates a watch on a stream.
+ *     quorate_revision_pause_stream - Pauses a stream, for backpressure.
+ *     quorate_revision_resume_stream - Resumes a paused stream.
+ *     quorate_revision_close_stream - Closes a stream: removes its watches and drops its pending outputs.
+ *     quorate_revision_store_poll - Writes the next output to `output`, which invalidates the views of the previous
+ *         one.
+ *     quorate_revision_store_tick - Advances the clock to `now`, in milliseconds.
+ *     quorate_revision_store_next_tick - Writes the time in milliseconds at which quorate_revision_store_tick is next
+ *         due to `at`.
+ *     quorate_revision_set_primary - Sets whether this store is the primary, which tracks lease expiry.
+ *     quorate_revision_set_term - Sets the Raft term that response headers report.
+ *     quorate_revision_of - Writes the store's current revision to `revision`, and the revision of its last
+ *         compaction to `compacted`, or -1 if there was none.
+ *     quorate_revision_prefix_end - Appends to `buffer` the range end that selects all keys starting with the `len`
+ *         bytes at `data`.
+ *     quorate_revision_store_of_version - Like quorate_revision_store_new, for a store that follows the behaviour of
+ *         etcd 3.`minor`.
+ *     quorate_revision_next_lease_checkpoint - Takes the next lease checkpoint for the primary to propose: writes a
+ *         lease ID to `lease`, and its remaining TTL in seconds to `remaining_s`.
+ *     quorate_revision_checkpoint_lease - Applies a lease checkpoint from the Raft log.
  *
  * Lifecycle functions of quorate_revision_client.
  *     quorate_revision_client_free - Frees `handle`, which invalidates every view that it returned.
@@ -207,254 +214,288 @@
 
 #include "common.h"
 /**
- * What a store says.
+ * The kind of a quorate_revision_store_output.
  */
 typedef enum quorate_revision_store_output_kind {
     /**
-     * What a newer core says and this header does not know.
+     * An output of a newer library that this header does not know. Ignore it.
      */
     QUORATE_REVISION_STORE_UNLISTED = 0,
     /**
-     * Send this over a stream of watches.
+     * Send a watch response on the stream `stream`.
      */
     QUORATE_REVISION_NEWS = 1,
     /**
-     * The time of `lease` is over. Have it revoked: by the group, if the store is one of several. Comes again if it is not.
+     * A lease has expired. Revoke it, through the Raft log if the store is replicated. This output repeats until the
+     * lease is revoked. `lease` is its ID.
      */
     QUORATE_REVISION_LEASE_ENDED = 2,
 } quorate_revision_store_output_kind;
 
 /**
- * What a client wants done, or says. The first five are for the driver, and alike for all; of the others each client says its own.
+ * The kind of a quorate_revision_client_output. QUORATE_REVISION_CALL, QUORATE_REVISION_WATCH,
+ * QUORATE_REVISION_REQUEST_PROGRESS and QUORATE_REVISION_END_WATCH are IO for the caller. They and
+ * QUORATE_REVISION_FAILED are common to all recipes. The others are events of specific recipes.
  */
 typedef enum quorate_revision_client_output_kind {
     /**
-     * What a newer core says and this header does not know.
+     * An output of a newer library that this header does not know. Ignore it.
      */
     QUORATE_REVISION_CLIENT_UNLISTED = 0,
     /**
-     * Send `body` to etcd's gateway by POST at `path`, and hand over the body of the answer with quorate_revision_client_answer and `id`.
+     * POST `body` to `path` on etcd's gateway, and pass the response body and `id` to quorate_revision_client_answer.
      */
     QUORATE_REVISION_CALL = 1,
     /**
-     * Make a watch on a new stream, in place of the last one: send `body` by POST at `path`, and hand over each line that comes with
-     * quorate_revision_client_watched; or call quorate_revision_client_watch_lost. `message` is a line of the HTTP header, without its end, that belongs to
-     * it: else a server that has lost its leader says nothing, and keeps the stream open.
+     * Create a watch on a new stream, replacing the previous stream: POST `body` to `path`. Pass each response line to
+     * quorate_revision_client_watched, and call quorate_revision_client_watch_lost if the stream breaks.
+     *
+     * `message` is an HTTP header line, without its line break, to send with the request. Without it, a member that
+     * has lost its leader keeps the stream open and sends nothing.
      */
     QUORATE_REVISION_WATCH = 2,
     /**
-     * Ask on that stream how far the watch is. Where one cannot, leave it: the watch is made anew when no answer comes.
+     * Send a progress request on the watch stream. If that is not possible, skip it: the watch is created again when
+     * no response arrives.
      */
     QUORATE_REVISION_REQUEST_PROGRESS = 3,
     /**
-     * Close that stream.
+     * Close the watch stream.
      */
     QUORATE_REVISION_END_WATCH = 4,
     /**
-     * The client gave up: `status` and `message` say why. It holds nothing, waits for nothing, and may be begun again.
+     * The client has failed. It holds nothing, waits for nothing, and may be started again. `status` and `message`
+     * give the reason.
      */
     QUORATE_REVISION_FAILED = 5,
     /**
-     * The `lease` of a session is there.
+     * A session has obtained its lease, whose ID is `lease`.
      */
     QUORATE_REVISION_STARTED = 6,
     /**
-     * A session was closed. Nothing that rests on the lease holds any more, as in the next two.
+     * A session has ended because the application closed it. Immediately stop all work that depends on its lease.
      */
     QUORATE_REVISION_CLOSED = 7,
     /**
-     * A session is over: the server has no such lease any more. Stop at once.
+     * A session has ended because the server reported that its lease no longer exists. Immediately stop all work that
+     * depends on the lease.
      */
     QUORATE_REVISION_EXPIRED = 8,
     /**
-     * A session is over: it was not heard in time that the lease lives on. Stop at once.
+     * A session has ended because no keep-alive was acknowledged in time, so its lease may have expired. Immediately
+     * stop all work that depends on the lease.
      */
     QUORATE_REVISION_UNSURE = 9,
     /**
-     * A lock is held. `token` is greater than that of everybody who held it before: what the lock protects must refuse a lesser one. Without that a
-     * lock excludes nobody, for who held it may not know yet that it lost it.
+     * A lock has been acquired, or a worker has obtained its number, as of `revision`. `token` is the fencing token,
+     * which is greater than that of every earlier holder. The protected resource must reject lower tokens
+     * (quorate_revision_fence_admit, quorate_revision_client_guard). Without that check there is no mutual exclusion,
+     * because an earlier holder may not know yet that it lost the lock.
      */
     QUORATE_REVISION_HELD = 10,
     /**
-     * A lock is given back.
+     * A lock has been released, or a worker has released its number.
      */
     QUORATE_REVISION_RELEASED = 11,
     /**
-     * An election is won; `token` is as that of a lock.
+     * The candidate has won its election, which it joined at `revision`. `token` is a fencing token, as for a lock,
+     * and `lease` is the leader's lease ID.
      */
     QUORATE_REVISION_ELECTED = 12,
     /**
-     * The new value of a leader is there, since `revision`.
+     * The leader's new value has been stored, in `revision`.
      */
     QUORATE_REVISION_PROCLAIMED = 13,
     /**
-     * It is no leader and no candidate any more, because it wanted so.
+     * The candidate has resigned, and is now neither the leader nor a candidate.
      */
     QUORATE_REVISION_RESIGNED = 14,
     /**
-     * It does not lead: it wanted to say something, and somebody else does.
+     * A proclamation failed, because the candidate is not the leader. etcd's clients report this as `election: not
+     * leader`.
      */
     QUORATE_REVISION_NOT_LEADER = 15,
     /**
-     * An observer sees that somebody leads, or says something else: `kv`. Nobody leads if its `mod_revision` is 0.
+     * An observer has seen a change of the leader or of its value. `kv` has the leader's key and value; its
+     * `mod_revision` is 0 if there is no leader.
      */
     QUORATE_REVISION_LEADER = 16,
     /**
-     * What a transaction read last is known now: read it again.
+     * The pending read of a transaction has completed, so repeat the read to get its result. From a watch cache, the
+     * refresh has completed.
      */
     QUORATE_REVISION_ANSWERED = 17,
     /**
-     * A transaction is done, in `revision` if it wrote something.
+     * A transaction has committed. `revision` is the revision of the commit, or the current revision if it wrote
+     * nothing.
      */
     QUORATE_REVISION_COMMITTED = 18,
     /**
-     * What a transaction read has changed: run it again from its first read. Its writes are forgotten.
+     * A transaction conflicted with another write. Its writes were discarded; run it again from its first read.
      */
     QUORATE_REVISION_CONFLICT = 19,
     /**
-     * The commit of a transaction has no answer: it may be done, and may not. Look before it is run again.
+     * The outcome of a transaction's commit is unknown. Check whether it was applied before running it again.
      */
     QUORATE_REVISION_UNKNOWN = 20,
     /**
-     * A tracker asks what there is, instead of going on: `message` says why ("start", "compacted", "behind", "other_cluster").
+     * A watch tracker is listing all its keys, because it has no revision to resume from. `message` is the reason:
+     * "start", "compacted", "behind" or "other_cluster".
      */
     QUORATE_REVISION_RELISTING = 21,
     /**
-     * All that changed in one revision: `events`. If `relisted`, all that changed since the last one: then several changes of a key are one.
+     * All events of one revision. If `relisted` is set, the net changes since the last reported revision instead:
+     * several changes to a key are merged, and keys that were created and deleted in between are missing. See
+     * `events` and `revision`.
      */
     QUORATE_REVISION_CHANGED = 22,
     /**
-     * Nothing else happened up to `revision`.
+     * The watched keys had no further changes up to `revision`.
      */
     QUORATE_REVISION_PROGRESS = 23,
     /**
-     * Revisions begin anew at `revision`: the store was restored, or is another. The next changes are the difference.
+     * The history was reset: the store was restored from a backup, or is a different cluster. The next changes are
+     * the diff to the new state. `revision` is the current revision of the new history.
      */
     QUORATE_REVISION_RESTARTED = 24,
 } quorate_revision_client_output_kind;
 
 /**
- * What a gateway can want.
+ * The kind of a quorate_revision_gateway_output.
  */
 typedef enum quorate_revision_gateway_output_kind {
     /**
-     * Connect to `member`, and say quorate_revision_gateway_connected or quorate_revision_gateway_closed.
+     * Connect to a member, then call `quorate_revision_gateway_connected` or `quorate_revision_gateway_closed`. Only
+     * a proxy emits this.
      */
     QUORATE_REVISION_GATEWAY_CONNECT = 1,
     /**
-     * Write `data`.
+     * Write bytes to a connection. If a client's send buffer grows too large, close the connection: the client can
+     * resume its watch after reconnecting.
      */
     QUORATE_REVISION_GATEWAY_SEND = 2,
     /**
-     * Close the connection once all is written.
+     * Close a connection after writing all its pending bytes.
      */
     QUORATE_REVISION_GATEWAY_CLOSE = 3,
 } quorate_revision_gateway_output_kind;
 
 /**
- * What a transaction may see of others.
+ * The isolation level of an STM transaction.
  */
 typedef enum quorate_revision_isolation {
     /**
-     * All that it reads is of one revision, and neither that nor what it writes has changed since.
+     * All reads see one revision. The commit conflicts if any key read or written has changed since.
      */
     QUORATE_REVISION_SERIALIZABLE_SNAPSHOT = 0,
     /**
-     * All that it reads is of one revision, and has not changed since.
+     * All reads see one revision. The commit conflicts if any key read has changed since.
      */
     QUORATE_REVISION_SERIALIZABLE = 1,
     /**
-     * What it reads has not changed since it was read.
+     * Reads may see different revisions. The commit conflicts if any key has changed since it was read.
      */
     QUORATE_REVISION_REPEATABLE_READS = 2,
     /**
-     * What it reads was there.
+     * Reads see committed values. The commit does not check for conflicts.
      */
     QUORATE_REVISION_READ_COMMITTED = 3,
 } quorate_revision_isolation;
 
 /**
- * What a role may do with a range of keys.
+ * The access that a role has to a range of keys.
  */
 typedef enum quorate_revision_permission {
     /**
-     * Read.
+     * Read-only access.
      */
     QUORATE_REVISION_READ = 0,
     /**
-     * Write.
+     * Write-only access.
      */
     QUORATE_REVISION_WRITE = 1,
     /**
-     * Both.
+     * Read and write access.
      */
     QUORATE_REVISION_READWRITE = 2,
 } quorate_revision_permission;
 
 /**
- * What is done when the clock is behind the last id.
+ * The policy of a Snowflake generator for when the clock is behind the last ID.
  */
 typedef enum quorate_revision_when_behind {
     /**
-     * QUORATE_ERR_ID_NOT_DUE, until it has caught up.
+     * Fail with QUORATE_ERR_ID_NOT_DUE until the clock has caught up.
      */
     QUORATE_REVISION_WAIT = 0,
     /**
-     * Ids go on with times that are yet to come.
+     * Continue from the last ID with future timestamps. This also applies when a millisecond's sequence numbers run
+     * out.
      */
     QUORATE_REVISION_BORROW = 1,
     /**
-     * QUORATE_ERR_CLOCK_WENT_BACK.
+     * Fail with QUORATE_ERR_CLOCK_WENT_BACK.
      */
     QUORATE_REVISION_REFUSE = 2,
 } quorate_revision_when_behind;
 
 /**
- * Users, their roles, and what these may do. The role "root" may do everything. Names are ended by NUL.
+ * Users, roles and permissions. A request is allowed if the user's roles together cover each of its key ranges
+ * completely. The role "root" has every permission. User and role names are NUL-terminated.
  */
 typedef struct quorate_revision_auth quorate_revision_auth;
 
 /**
- * A client of etcd. All are driven alike, whatever they do; the functions of one kind are QUORATE_ERR_WRONG_KIND for the others.
+ * An etcd client recipe: a session, lock, election candidate, observer, transaction, watch tracker, watch cache or ID
+ * worker. All are driven by the quorate_revision_client functions, and freed with quorate_revision_client_free. A
+ * function for one kind of recipe returns QUORATE_ERR_WRONG_KIND for the others.
  *
  *     quorate_revision_client *mutex;
- *     quorate_revision_mutex_new((const uint8_t *)"queue", 5, lease, &mutex);                   // 1. make it
- *     quorate_revision_mutex_lock(mutex);                                                       // 2. want something of it
- *     while (quorate_revision_client_poll(mutex, &output) == QUORATE_OK) { ... }                // 3. do what it says, and
- *     quorate_revision_client_answer(mutex, id, body, length, now);                             //    hand over what comes
+ *     quorate_revision_mutex_new((const uint8_t *)"queue", 5, lease, &mutex);           // 1. create it
+ *     quorate_revision_mutex_lock(mutex);                                               // 2. start an operation
+ *     while (quorate_revision_client_poll(mutex, &output) == QUORATE_OK) { ... }        // 3. carry out the outputs
+ *     quorate_revision_client_answer(mutex, id, body, length, now);                     // 4. pass in the responses
  *
- * Calls are those of etcd's JSON gateway, so the driver needs HTTP and no more; quorate_revision_serve answers them as well. Times are milliseconds of
- * any clock that does not go back.
+ * Requests use etcd's JSON gateway, so the caller needs only HTTP; quorate_revision_serve handles them too. Times are
+ * in milliseconds of any monotonic clock.
  */
 typedef struct quorate_revision_client quorate_revision_client;
 
 /**
- * A server of etcd's JSON gateway without its sockets. Tell it of each connection of a client and of what is read, tick it when it wants that, and do
- * what it says.
+ * An HTTP server for etcd's JSON gateway, without sockets. It serves a local store or proxies a cluster.
+ *
+ * Call quorate_revision_gateway_accept for each client connection, pass incoming bytes to
+ * quorate_revision_gateway_received, call quorate_revision_gateway_tick when it is due, and carry out the outputs of
+ * quorate_revision_gateway_poll.
  */
 typedef struct quorate_revision_gateway quorate_revision_gateway;
 
 /**
- * Makes ids that only grow, for a worker whose number is given.
+ * A generator of strictly increasing Snowflake IDs for a fixed worker number. To get the number from etcd instead, use
+ * quorate_revision_worker_new.
  */
 typedef struct quorate_revision_snowflake quorate_revision_snowflake;
 
 /**
- * etcd's history of every key: a store that remembers each version, tells what changes, and forgets when told to. Times are milliseconds of any
- * clock that does not go back; they matter to leases and to progress alone.
+ * etcd's multi-version key-value store, with watches, leases and compaction. Times are in milliseconds of any
+ * monotonic clock, and matter only for leases and progress notifications.
  *
  *     quorate_revision_store *store;
- *     quorate_revision_store_new(NULL, &store);                                                        // 1. make it
- *     quorate_revision_put(store, (const uint8_t *)"a", 1, (const uint8_t *)"1", 1, 0, &revision);     // 2. ask it for things
- *     while (quorate_revision_store_poll(store, &output) == QUORATE_OK) { ... }                        // 3. do what it says
+ *     quorate_revision_store_new(NULL, &store);                                                    // 1. create it
+ *     quorate_revision_put(store, (const uint8_t *)"a", 1, (const uint8_t *)"1", 1, 0, &revision); // 2. make requests
+ *     while (quorate_revision_store_poll(store, &output) == QUORATE_OK) { ... }                    // 3. poll outputs
  *
- * What is not a function here is a request of etcd's JSON gateway: quorate_revision_serve. A refused request changes nothing. What a function
- * hands out is valid until the same function is called again on that store, or until it is freed.
+ * For requests that have no function here, such as transactions, use quorate_revision_serve. A rejected request
+ * changes nothing, and its error message is etcd's. A function's views are valid until the same function is called
+ * again on that store, or the store is freed.
+ *
+ * The saved state has a snapshot, the settings, the clock and the store's role in its group. It omits the watches,
+ * which belong to connections; a clone keeps them. The state hash covers only the contents of a snapshot.
  */
 typedef struct quorate_revision_store quorate_revision_store;
 
 /**
- * A key as it was at one revision.
+ * A key with its value and metadata at one revision.
  */
 typedef struct quorate_revision_key_value {
     /**
@@ -462,244 +503,256 @@ typedef struct quorate_revision_key_value {
      */
     struct quorate_bytes key;
     /**
-     * Its value.
+     * The value.
      */
     struct quorate_bytes value;
     /**
-     * The revision in which it was created last. 0 in the event of its deletion.
+     * The revision in which the key was last created. 0 in a delete event.
      */
     int64_t create_revision;
     /**
-     * The revision in which it was changed last.
+     * The revision in which the key was last modified.
      */
     int64_t mod_revision;
     /**
-     * How often it was put since it was created. 0 in the event of its deletion.
+     * The number of puts since the key was created. 0 in a delete event.
      */
     int64_t version;
     /**
-     * The lease that it lives by; 0 for none.
+     * The ID of the lease attached to the key; 0 for none.
      */
     int64_t lease;
 } quorate_revision_key_value;
 
 /**
- * A change.
+ * A change to a key, as reported by a watch.
  */
 typedef struct quorate_revision_event {
     /**
-     * Whether the key was deleted, or its lease ended; else it was put.
+     * True if the key was deleted, also by the end of its lease; false if it was put.
      */
     bool deleted;
     /**
-     * The key as it is now; of a deleted one only its name and the revision.
+     * The key-value pair after the change. For a deletion, only the key and `mod_revision` are set.
      */
     struct quorate_revision_key_value kv;
     /**
-     * What it was before, if that was asked for and is known; its `mod_revision` is 0 if not.
+     * The previous key-value pair, if it was requested and has not been compacted. Otherwise its `mod_revision` is
+     * 0.
      */
     struct quorate_revision_key_value prev_kv;
 } quorate_revision_event;
 
 /**
- * What the caller must do. Its views are valid until the next poll of the store, or until it is freed.
+ * An action that a store asks the caller to perform. All fields except `kind` and `lease` describe a watch response
+ * (QUORATE_REVISION_NEWS). Its views are valid until the store is polled again or freed.
  */
 typedef struct quorate_revision_store_output {
     /**
-     * What it is. All that follows but `lease` is of news.
+     * The action to perform.
      */
     enum quorate_revision_store_output_kind kind;
     /**
-     * QUORATE_REVISION_LEASE_ENDED: which.
+     * For QUORATE_REVISION_LEASE_ENDED, the ID of the expired lease.
      */
     int64_t lease;
     /**
-     * Over which stream.
+     * The ID of the watch stream to send the response on.
      */
     uint64_t stream;
     /**
-     * Of which watch; -1 for all of the stream.
+     * The watch ID; -1 for all watches of the stream.
      */
     int64_t watch_id;
     /**
-     * The store's revision. If there are no events, and it is not 0, all up to there were told.
+     * The store's revision. In a progress notification, which has no events, a nonzero revision means that all events
+     * up to it have been sent.
      */
     int64_t revision;
     /**
-     * Not 0 if the watch ended because what it wanted is forgotten: up to there.
+     * The compacted revision, if the watch was canceled because its next revision has been compacted; otherwise 0.
      */
     int64_t compact_revision;
     /**
-     * What changed, in order.
+     * The events, in order.
      */
     const struct quorate_revision_event *events;
     /**
-     * How many.
+     * The number of elements in `events`.
      */
     size_t event_count;
     /**
-     * The same as a line of the stream that etcd's gateway has, without an end of line. Ended by NUL.
+     * The whole response as one JSON line of a gateway watch stream, without a line break. NUL-terminated.
      */
     const char *json;
     /**
-     * The watch was made.
+     * Whether this is the response to a request to create the watch.
      */
     bool created;
     /**
-     * The watch has ended.
+     * Whether the watch was canceled. No more events follow for it.
      */
     bool canceled;
 } quorate_revision_store_output;
 
 /**
- * What the caller must do, or may want to know. What its kind does not name is 0 or NULL. Its views are valid until the next poll of the client, or until
- * it is freed. Texts are ended by NUL.
+ * An action or an event from a client recipe. Fields that its kind does not use are 0 or NULL. Strings are
+ * NUL-terminated. Its views are valid until the client is polled again or freed.
  */
 typedef struct quorate_revision_client_output {
     /**
-     * What it is.
+     * The kind of output, which determines the fields that are set.
      */
     enum quorate_revision_client_output_kind kind;
     /**
-     * Why the client gave up: QUORATE_ERR_SESSION_EXPIRED, QUORATE_ERR_LOCKED, QUORATE_ERR_WATCH_ENDED, or what etcd refused.
+     * For QUORATE_REVISION_FAILED, the reason, such as QUORATE_ERR_SESSION_EXPIRED, QUORATE_ERR_LOCKED,
+     * QUORATE_ERR_WATCH_ENDED or the error with which etcd rejected a request.
      */
     enum quorate_status status;
     /**
-     * What to answer a call with.
+     * For QUORATE_REVISION_CALL, the ID to pass to quorate_revision_client_answer.
      */
     uint64_t id;
     /**
-     * Where the gateway takes a call or a watch.
+     * For a call or a watch, the gateway path to POST to.
      */
     const char *path;
     /**
-     * The JSON of a call or a watch.
+     * For a call or a watch, the JSON request body.
      */
     const char *body;
     /**
-     * Words for people; of a watch a line of the header.
+     * For QUORATE_REVISION_FAILED, the error message. For QUORATE_REVISION_WATCH, an HTTP header line. For
+     * QUORATE_REVISION_RELISTING, the reason.
      */
     const char *message;
     /**
-     * The number of a lease.
+     * For QUORATE_REVISION_STARTED and QUORATE_REVISION_ELECTED, the lease ID.
      */
     int64_t lease;
     /**
-     * The token of a lock, or of a leader.
+     * For QUORATE_REVISION_HELD and QUORATE_REVISION_ELECTED, the fencing token.
      */
     int64_t token;
     /**
-     * A revision of the store.
+     * The store revision that the event refers to; see each kind.
      */
     int64_t revision;
     /**
-     * A leader's key.
+     * For QUORATE_REVISION_LEADER, the leader's key and value.
      */
     struct quorate_revision_key_value kv;
     /**
-     * What changed, in order.
+     * For QUORATE_REVISION_CHANGED, the events, in order.
      */
     const struct quorate_revision_event *events;
     /**
-     * How many.
+     * The number of elements in `events`.
      */
     size_t event_count;
     /**
-     * Whether the events are a difference between then and now.
+     * For QUORATE_REVISION_CHANGED, whether the events are a diff computed from a listing.
      */
     bool relisted;
 } quorate_revision_client_output;
 
 /**
- * What a gateway wants done. It is valid until the next poll.
+ * An action that a gateway asks the caller to perform. Its `data` is valid until the gateway is polled again or freed.
  */
 typedef struct quorate_revision_gateway_output {
     /**
-     * What.
+     * The action to perform.
      */
     enum quorate_revision_gateway_output_kind kind;
     /**
-     * With which connection.
+     * The ID of the connection.
      */
     uint32_t link;
     /**
-     * Which member, from 0 on.
+     * For QUORATE_REVISION_GATEWAY_CONNECT, the index of the cluster member, from 0.
      */
     uint32_t member;
     /**
-     * What is written.
+     * For QUORATE_REVISION_GATEWAY_SEND, the bytes to write.
      */
     struct quorate_bytes data;
 } quorate_revision_gateway_output;
 
 /**
- * How ids are made; NULL in its place is the defaults. All who make ids of one kind have the same epoch and bits, at most 64 in all.
+ * Settings of a `quorate_revision_snowflake`. All generators of one kind of ID must use the same epoch and bit
+ * widths. Pass NULL instead for the defaults.
  */
 typedef struct quorate_revision_snowflake_config {
     /**
-     * The Unix time from which milliseconds are counted. Default 1577836800000, the beginning of 2020.
+     * The Unix time in milliseconds from which timestamps count. Default 1577836800000, the start of 2020.
      */
     uint64_t epoch_ms;
     /**
-     * Default 41.
+     * The width of the timestamp in bits. Default 41, which lasts 69 years. The three widths may total at most 64;
+     * 63 bits fit a signed integer, and 53 a JavaScript number.
      */
     uint32_t time_bits;
     /**
-     * Default 10; at most 16.
+     * The width of the worker number in bits, at most 16. Default 10.
      */
     uint32_t worker_bits;
     /**
-     * Default 12.
+     * The width of the per-millisecond sequence number in bits. Default 12.
      */
     uint32_t sequence_bits;
     /**
-     * A quorate_revision_when_behind. Default QUORATE_REVISION_WAIT.
+     * The policy for when the clock is behind the last ID: a quorate_revision_when_behind. Default
+     * QUORATE_REVISION_WAIT.
      */
     uint32_t when_behind;
     /**
-     * How far the clock may go back before that is refused in any case, and how much time is borrowed. Default 10000.
+     * The limit in milliseconds on how far the clock may go back under any policy, and on how far IDs may run ahead
+     * of it. Default 10,000.
      */
     uint64_t tolerance_ms;
 } quorate_revision_snowflake_config;
 
 /**
- * Settings of a store, to be filled by quorate_revision_config_init before single ones are changed.
+ * The settings of a quorate_revision_store. Fill them with quorate_revision_config_init, then change individual
+ * fields.
  */
 typedef struct quorate_revision_config {
     /**
-     * What answers say which cluster it is. Default 0.
+     * The cluster ID in response headers. Default 0.
      */
     uint64_t cluster_id;
     /**
-     * What answers say which member it is. Default 0.
+     * The member ID in response headers. Default 0.
      */
     uint64_t member_id;
     /**
-     * The most requests, or conditions, of a transaction; those of one within count too. Default 128.
+     * The maximum number of operations, or of comparisons, in a transaction, including nested ones. Default 128.
      */
     uint64_t max_txn_ops;
     /**
-     * What a lease lasts at least, in seconds: longer than an election. Default 2.
+     * The minimum lease TTL in seconds. It should be longer than an election takes. Default 2.
      */
     int64_t min_lease_ttl_s;
     /**
-     * After how long without news a watch that wants it is told how far it is. Default 600,000.
+     * The idle time in milliseconds after which a watch with `progress_notify` gets a progress notification. Default
+     * 600,000.
      */
     uint64_t progress_notify_ms;
     /**
-     * The most bytes of events in an answer that may be cut in parts. Default 2 MiB.
+     * The maximum bytes of events in one response to a watch that allows fragments. Default 2 MiB.
      */
     uint64_t max_response_bytes;
     /**
-     * The most revisions in an answer to a watch that is behind. Default 1,000.
+     * The maximum number of revisions in one response to a watch that is catching up. Default 1,000.
      */
     uint64_t max_batch_revisions;
     /**
-     * How many superseded changes are dropped with each write, after history is forgotten. Default 16.
+     * The number of compacted changes that each write removes from memory. Default 16.
      */
     uint64_t sweep_per_write;
     /**
-     * Whether the rules of etcd 3.4 hold where they differ from the latest ones: 0 for no and anything else for yes. Default no.
+     * Nonzero to follow etcd 3.4 where it differs from the latest versions. Default 0. For other versions, see
+     * quorate_revision_store_of_version.
      */
     uint8_t as_v3_4;
 } quorate_revision_config;
@@ -708,10 +761,14 @@ typedef struct quorate_revision_config {
 extern "C" {
 #endif
 
-/* ---- A copy of a range of keys that follows etcd. ---- */
+/* ---- A local cache of a range of etcd's keys. ---- */
 
 /**
- * A copy of a key or a range, with its last `window` revisions (2048 is usual). It is driven as a tracker is, and says the same.
+ * Creates a watch cache, and writes it to `client`: a local copy of `key`, or of the keys up to but excluding
+ * `range_end` if `range_end_len` is not 0. Free it with quorate_revision_client_free.
+ *
+ * It keeps the last `window` revisions (typically 2,048), for historical reads and lagging watches. It is driven like
+ * a tracker (quorate_revision_tracker_new), and has the same outputs.
  */
 enum quorate_status quorate_revision_cache_new(const uint8_t *key,
                                                size_t key_len,
@@ -721,12 +778,15 @@ enum quorate_status quorate_revision_cache_new(const uint8_t *key,
                                                struct quorate_revision_client **client);
 
 /**
- * Has it catch up with etcd. After QUORATE_REVISION_ANSWERED, a read sees every write that was done before.
+ * Catches up with etcd's current revision, even if the cached keys have not changed. After
+ * `QUORATE_REVISION_ANSWERED`, reads see every write that completed before the last call to this method. The driver
+ * must handle `QUORATE_REVISION_REQUEST_PROGRESS`.
  */
 enum quorate_status quorate_revision_cache_refresh(struct quorate_revision_client *client);
 
 /**
- * Reads the copy, as quorate_revision_range does a store.
+ * Reads a range from the cache's local copy. The arguments and errors are those of quorate_revision_range. The array
+ * is valid until the next call of this function on `client`.
  */
 enum quorate_status quorate_revision_cache_range(struct quorate_revision_client *client,
                                                  const uint8_t *key,
@@ -739,14 +799,16 @@ enum quorate_status quorate_revision_cache_range(struct quorate_revision_client 
                                                  size_t *count);
 
 /**
- * Up to which revision the copy goes, and when that was heard.
+ * Writes the revision of the cache's copy to `revision`, and the time in milliseconds at which it was last known to be
+ * current to `heard_ms`. The revision is above 0 once the cache has loaded.
  */
 enum quorate_status quorate_revision_cache_as_of(struct quorate_revision_client *client,
                                                  int64_t *revision,
                                                  uint64_t *heard_ms);
 
 /**
- * Makes a watch on the copy, on a stream that the caller numbers. A `start_revision` of 0 is now.
+ * Creates a local watch on the cache's copy, like quorate_revision_watch. The caller chooses the `stream` ID. A
+ * `start_revision` of 0 watches future changes only. Responses come from quorate_revision_cache_poll_watches.
  */
 enum quorate_status quorate_revision_cache_watch(struct quorate_revision_client *client,
                                                  uint64_t stream,
@@ -757,23 +819,25 @@ enum quorate_status quorate_revision_cache_watch(struct quorate_revision_client 
                                                  int64_t start_revision);
 
 /**
- * Ends the watches of a stream.
+ * Closes a local watch stream of the cache, and removes its watches.
  */
 enum quorate_status quorate_revision_cache_close_stream(struct quorate_revision_client *client, uint64_t stream);
 
 /**
- * What the watches on the copy are told, or QUORATE_NOTHING. It is valid until the next call of this.
+ * Writes the next response for the cache's local watches to `output`, or returns QUORATE_NOTHING if there is none. Its
+ * views are valid until the next call of this function on `client`.
  */
 enum quorate_status quorate_revision_cache_poll_watches(struct quorate_revision_client *client,
                                                         struct quorate_revision_store_output *output);
 
-/* ---- What clients of etcd do: a lease, a lock, an election, a transaction, a watch that misses nothing. ---- */
+/* ---- etcd client recipes: sessions, locks, elections, transactions and resumable watches. ---- */
 
 /**
- * The answer to QUORATE_REVISION_CALL: the JSON that etcd's gateway answered with, whatever the HTTP status was. `data` is NULL if there is none, because
- * the connection failed or time ran out. An answer that came too late is passed over.
+ * Passes the response to the QUORATE_REVISION_CALL with this `id`: the `len` bytes of JSON at `data`, whatever the
+ * HTTP status was. Pass NULL as `data` if the connection failed or timed out. A response to a superseded call is
+ * ignored. `now` is in milliseconds.
  *
- * QUORATE_ERR_INVALID_MESSAGE for what is no answer of the gateway: NULL is to be said then.
+ * Returns QUORATE_ERR_INVALID_MESSAGE if the body is not a gateway response. Call this again with NULL in that case.
  */
 enum quorate_status quorate_revision_client_answer(struct quorate_revision_client *client,
                                                    uint64_t id,
@@ -782,7 +846,11 @@ enum quorate_status quorate_revision_client_answer(struct quorate_revision_clien
                                                    uint64_t now);
 
 /**
- * A line of the stream of the watch that was asked for last. QUORATE_ERR_INVALID_MESSAGE if it is no news: the watch is lost then.
+ * Passes one JSON line, of `len` bytes, from the stream of the latest QUORATE_REVISION_WATCH. `now` is in
+ * milliseconds.
+ *
+ * Returns QUORATE_ERR_INVALID_MESSAGE if the line is not a watch response. Treat the stream as lost in that case, and
+ * call quorate_revision_client_watch_lost.
  */
 enum quorate_status quorate_revision_client_watched(struct quorate_revision_client *client,
                                                     const uint8_t *line,
@@ -790,36 +858,40 @@ enum quorate_status quorate_revision_client_watched(struct quorate_revision_clie
                                                     uint64_t now);
 
 /**
- * The stream of the watch is lost, or could not be made.
+ * Call this when the watch stream breaks or cannot be opened. `now` is in milliseconds.
  */
 enum quorate_status quorate_revision_client_watch_lost(struct quorate_revision_client *client, uint64_t now);
 
 /**
- * The session that a lock or a candidate rests on has ended, or must be thought to have. It is nothing to the others.
+ * Call this when the session of a lock or a candidate has ended, or may have. Other recipes ignore it.
  */
 enum quorate_status quorate_revision_client_session_ended(struct quorate_revision_client *client);
 
 /**
- * The clock reads `now`.
+ * Advances the clock to `now`, in milliseconds, and handles the timers that are due.
  */
 enum quorate_status quorate_revision_client_tick(struct quorate_revision_client *client, uint64_t now);
 
 /**
- * When quorate_revision_client_tick has something to do next. QUORATE_NOTHING while there is nothing.
+ * Writes the time in milliseconds at which quorate_revision_client_tick is next due to `now`. Returns QUORATE_NOTHING
+ * if no timer is pending.
  */
 enum quorate_status quorate_revision_client_next_tick(const struct quorate_revision_client *client, uint64_t *now);
 
 /**
- * The next thing to do, put to `output`. QUORATE_NOTHING when there is nothing.
+ * Writes the next output to `output`, which invalidates the views of the previous one. Returns QUORATE_NOTHING if
+ * there is none.
  */
 enum quorate_status quorate_revision_client_poll(struct quorate_revision_client *client,
                                                  struct quorate_revision_client_output *output);
 
 /**
- * Makes a session: a lease of one's own, which is kept alive three times in its life. It ends for its holder before it can end for the server.
+ * Creates a session, and writes it to `client`: a lease that is kept alive, with three keep-alives per TTL. It ends
+ * for its holder before it can expire on the server. It sends nothing until quorate_revision_session_start.
  *
- * `ttl_s` is how many seconds the lease lasts when it is not kept alive (60 is usual); `lease` its number, 0 to have one chosen; `margin_ms` how long
- * before it can end its holder must think it lost (1,000 is usual): more than clocks drift in that time, and than it takes to stop what the holder does.
+ * `ttl_s` is the lease TTL in seconds (typically 60). `lease` is the lease ID, or 0 to let the server choose. The
+ * holder treats the lease as lost `margin_ms` milliseconds before it can expire (typically 1,000). That margin should
+ * exceed the clock drift over one TTL plus the time needed to stop work.
  */
 enum quorate_status quorate_revision_session_new(int64_t ttl_s,
                                                  int64_t lease,
@@ -827,25 +899,34 @@ enum quorate_status quorate_revision_session_new(int64_t ttl_s,
                                                  struct quorate_revision_client **client);
 
 /**
- * Asks for the lease: QUORATE_REVISION_STARTED.
+ * Requests a lease, unless the session has one or is requesting one. An ended session gets a new lease.
+ * QUORATE_REVISION_STARTED follows. `now` is in milliseconds.
  */
 enum quorate_status quorate_revision_session_start(struct quorate_revision_client *client, uint64_t now);
 
 /**
- * Ends the lease, and with it all keys that live by it: QUORATE_REVISION_CLOSED.
+ * Closes the session: revokes its lease, which deletes all keys attached to it. QUORATE_REVISION_CLOSED follows. `now`
+ * is in milliseconds.
  */
-enum quorate_status quorate_revision_session_close(struct quorate_revision_client *client, uint64_t now);
+enum quorate_status quorate_revision_session_close(struct quorate_revision_client *client,
+                                                   uint64_t now);
 
 /**
- * Up to when the holder of a session may act on what rests on its lease. 0 if it may not, and for other clients that have none.
+ * Returns the time in milliseconds until which the holder may rely on the lease. This is always before the lease can
+ * expire, because the TTL is counted from when the last acknowledged keep-alive was sent.
+ *
+ * Returns 0 if the session has not obtained a lease yet, or if `client` has no session. The value is not reset when
+ * the session ends, so do not rely on it after QUORATE_REVISION_CLOSED, QUORATE_REVISION_EXPIRED or
+ * QUORATE_REVISION_FAILED.
  */
 uint64_t quorate_revision_session_valid_until_ms(const struct quorate_revision_client *client);
 
 /**
- * Makes a lock over a name, which is held by a lease: that of a session that has started. Its queue is the one of etcdctl and of other clients.
- * quorate_revision_mutex_of_session needs no such care.
+ * Creates a lock whose name is the `len` bytes at `name`, and writes it to `client`. It shares its queue with etcdctl
+ * and other etcd clients. `lease` is the lease ID of a started session that is kept alive elsewhere;
+ * quorate_revision_mutex_of_session manages the lease itself.
  *
- * QUORATE_ERR_NO_LEASE for lease 0.
+ * Returns QUORATE_ERR_NO_LEASE if `lease` is 0.
  */
 enum quorate_status quorate_revision_mutex_new(const uint8_t *name,
                                                size_t len,
@@ -853,44 +934,52 @@ enum quorate_status quorate_revision_mutex_new(const uint8_t *name,
                                                struct quorate_revision_client **client);
 
 /**
- * Makes a lock over a name of a session: the handle is that of the lock from now on, and functions of sessions still take it. The session begins and ends
- * with the lock, is kept alive by the same loop, and when it ends the lock says so. Nothing else is to be told.
+ * Converts the session `client` into a lock whose name is the `len` bytes at `name`. The handle stays the same, and
+ * session functions still accept it. The session runs from locking until unlocking, and is kept alive by the same
+ * loop. The lock reports its end, so there is no need to call quorate_revision_client_session_ended.
  *
- * QUORATE_ERR_NO_SESSION for what is none.
+ * Returns QUORATE_ERR_NO_SESSION if `client` is not a session.
  */
 enum quorate_status quorate_revision_mutex_of_session(struct quorate_revision_client *client,
                                                       const uint8_t *name,
                                                       size_t len);
 
 /**
- * Sets after how many milliseconds without news a lock, a candidate or an observer looks for itself, because its watch may be dead: 30,000 if nobody does.
+ * Sets the watch idle timeout of a lock, candidate or observer, in milliseconds. After waiting this long, it reads its
+ * keys again, in case its watch is dead. Default 30,000. Other recipes ignore it.
  */
 enum quorate_status quorate_revision_client_set_patience(struct quorate_revision_client *client,
                                                          uint64_t milliseconds);
 
 /**
- * Whether requests wait for a new token: the last one was refused because its own is not valid any more. Get one from /v3/auth/authenticate; they are
- * sent again by themselves. False on misuse.
+ * Returns whether the last request was rejected for a missing or invalid auth token. Get a new token from
+ * `/v3/auth/authenticate`; the request is retried automatically. Returns false if `client` is NULL or invalid.
  */
 bool quorate_revision_client_needs_token(const struct quorate_revision_client *client);
 
 /**
- * Takes the lock, and waits for it if somebody has it: QUORATE_REVISION_HELD.
+ * Acquires the lock, waiting if another session holds it. Succeeds without waiting if the same lease already holds
+ * it. QUORATE_REVISION_HELD follows once it is held.
  */
 enum quorate_status quorate_revision_mutex_lock(struct quorate_revision_client *client);
 
 /**
- * Takes the lock if nobody has it; else QUORATE_REVISION_FAILED with QUORATE_ERR_LOCKED.
+ * Acquires the lock if it is free. Either QUORATE_REVISION_HELD follows, or QUORATE_REVISION_FAILED with the status
+ * QUORATE_ERR_LOCKED.
  */
 enum quorate_status quorate_revision_mutex_try_lock(struct quorate_revision_client *client);
 
 /**
- * Gives the lock back, or stops to wait for it: QUORATE_REVISION_RELEASED.
+ * Releases the lock, or stops waiting for it. The lock counts as not held immediately; `QUORATE_REVISION_RELEASED`
+ * follows once others can acquire it.
  */
 enum quorate_status quorate_revision_mutex_unlock(struct quorate_revision_client *client);
 
 /**
- * Makes a candidate for a name, by a lease: that of a session that has started. QUORATE_ERR_NO_LEASE for lease 0.
+ * Creates a candidate in the election whose name is the `len` bytes at `name`, and writes it to `client`. `lease` is
+ * the lease ID of a started session that is kept alive elsewhere.
+ *
+ * Returns QUORATE_ERR_NO_LEASE if `lease` is 0.
  */
 enum quorate_status quorate_revision_election_new(const uint8_t *name,
                                                   size_t len,
@@ -898,55 +987,65 @@ enum quorate_status quorate_revision_election_new(const uint8_t *name,
                                                   struct quorate_revision_client **client);
 
 /**
- * Makes a candidate for a name of a session, as quorate_revision_mutex_of_session makes a lock.
+ * Converts the session `client` into a candidate in the election whose name is the `len` bytes at `name`. The handle
+ * stays the same, and the candidate manages the session, as with quorate_revision_mutex_of_session.
+ *
+ * Returns QUORATE_ERR_NO_SESSION if `client` is not a session.
  */
 enum quorate_status quorate_revision_election_of_session(struct quorate_revision_client *client,
                                                          const uint8_t *name,
                                                          size_t len);
 
 /**
- * Becomes a candidate with a value, and waits until it is elected: QUORATE_REVISION_ELECTED.
+ * Joins the election with a value. `QUORATE_REVISION_ELECTED` follows when this candidate wins.
  */
 enum quorate_status quorate_revision_election_campaign(struct quorate_revision_client *client,
                                                        const uint8_t *value,
                                                        size_t len);
 
 /**
- * Puts another value in place of the leader's: QUORATE_REVISION_PROCLAIMED or QUORATE_REVISION_NOT_LEADER.
+ * Updates the leader's value without a new election. Emits `QUORATE_REVISION_PROCLAIMED`, or
+ * `QUORATE_REVISION_NOT_LEADER`.
  */
 enum quorate_status quorate_revision_election_proclaim(struct quorate_revision_client *client,
                                                        const uint8_t *value,
                                                        size_t len);
 
 /**
- * Stops to lead, or to be a candidate: QUORATE_REVISION_RESIGNED.
+ * Gives up leadership, or withdraws the candidacy. QUORATE_REVISION_RESIGNED follows.
  */
 enum quorate_status quorate_revision_election_resign(struct quorate_revision_client *client);
 
 /**
- * The condition for transactions that the client holds its lock or leads: as JSON that goes into their `compare`. They do nothing if it does not any
- * more. Valid until the next call of this function with the client. QUORATE_ERR_WRONG_KIND for what is neither a lock nor a candidate.
+ * Writes to `guard` a transaction comparison that holds only while this client holds its lock or is the leader. It is
+ * NUL-terminated JSON for the `compare` list of a gateway transaction, and is valid until the next call of this
+ * function on `client`.
+ *
+ * Returns QUORATE_ERR_WRONG_KIND unless `client` is a lock or a candidate.
  */
-enum quorate_status quorate_revision_client_guard(struct quorate_revision_client *client,
-                                                  const char **guard);
+enum quorate_status quorate_revision_client_guard(struct quorate_revision_client *client, const char **guard);
 
 /**
- * Makes somebody who wants to know who leads, without being a candidate: QUORATE_REVISION_LEADER.
+ * Creates an observer of the election whose name is the `len` bytes at `name`, and writes it to `client`. It starts
+ * immediately, and reports the leader with QUORATE_REVISION_LEADER without being a candidate.
  */
 enum quorate_status quorate_revision_observer_new(const uint8_t *name,
                                                   size_t len,
                                                   struct quorate_revision_client **client);
 
 /**
- * Makes a transaction that reads first and writes later. `isolation` is a quorate_revision_isolation. Read, write and commit; at
- * QUORATE_REVISION_CONFLICT, do the same again.
+ * Creates an optimistic transaction (software transactional memory), and writes it to `client`. Read, write and
+ * commit, and repeat after QUORATE_REVISION_CONFLICT.
+ *
+ * `isolation` is a quorate_revision_isolation. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown one.
  */
-enum quorate_status quorate_revision_stm_new(uint32_t isolation,
-                                             struct quorate_revision_client **client);
+enum quorate_status quorate_revision_stm_new(uint32_t isolation, struct quorate_revision_client **client);
 
 /**
- * Reads a key: as this transaction wrote it, or as it is in the store. The `data` of `value` is NULL if there is none. QUORATE_NEED_MORE says that it has
- * to be asked for first: read again when QUORATE_REVISION_ANSWERED has come. `value` is valid until the next read.
+ * Reads a key into `value`: this transaction's own write if there is one, and otherwise the value from the store. The
+ * `data` of `value` is NULL if the key does not exist. It is valid until the next call of this function on `client`.
+ *
+ * Returns QUORATE_NEED_MORE while the key is being fetched. Read it again after QUORATE_REVISION_ANSWERED.
  */
 enum quorate_status quorate_revision_stm_read(struct quorate_revision_client *client,
                                               const uint8_t *key,
@@ -954,7 +1053,7 @@ enum quorate_status quorate_revision_stm_read(struct quorate_revision_client *cl
                                               struct quorate_bytes *value);
 
 /**
- * Writes a key, once the transaction is committed. `lease` is what it lives by, 0 for none.
+ * Buffers a put until the commit. `lease` is a lease ID, or 0 for none.
  */
 enum quorate_status quorate_revision_stm_write(struct quorate_revision_client *client,
                                                const uint8_t *key,
@@ -964,22 +1063,25 @@ enum quorate_status quorate_revision_stm_write(struct quorate_revision_client *c
                                                int64_t lease);
 
 /**
- * Deletes a key, once the transaction is committed.
+ * Buffers the deletion of a key until the commit.
  */
 enum quorate_status quorate_revision_stm_delete(struct quorate_revision_client *client,
                                                 const uint8_t *key,
                                                 size_t len);
 
 /**
- * Does it, if what it read still holds: QUORATE_REVISION_COMMITTED, QUORATE_REVISION_CONFLICT or QUORATE_REVISION_UNKNOWN.
+ * Commits the buffered writes, unless the isolation level detects a conflict. QUORATE_REVISION_COMMITTED,
+ * QUORATE_REVISION_CONFLICT or QUORATE_REVISION_UNKNOWN follows.
  */
 enum quorate_status quorate_revision_stm_commit(struct quorate_revision_client *client);
 
 /**
- * Makes a watch that misses nothing, repeats nothing and splits nothing, whatever becomes of its connection. It begins with what there is.
+ * Creates a watch tracker, and writes it to `client`: a watch that survives lost connections without missing,
+ * repeating or splitting a revision. It starts by reporting the existing keys. It covers `key`, or the keys up to but
+ * excluding `range_end` if `range_end_len` is not 0.
  *
- * It is of one key, or of a range if `range_end_len` is not 0. `progress_ms` is after how long without news it is asked how far the watch is, 0 for never;
- * `patience_ms` how long an answer may take (30,000 is usual).
+ * `progress_ms` is the idle time in milliseconds after which it sends a progress request, or 0 for never.
+ * `patience_ms` is the time in milliseconds to wait for a response before reconnecting (typically 30,000).
  */
 enum quorate_status quorate_revision_tracker_new(const uint8_t *key,
                                                  size_t key_len,
@@ -990,12 +1092,16 @@ enum quorate_status quorate_revision_tracker_new(const uint8_t *key,
                                                  struct quorate_revision_client **client);
 
 /**
- * Up to which revision everything was told; -1 before anything was, and for other clients.
+ * Returns the revision up to which all changes have been reported, or -1 before the first listing. Returns -1 for
+ * other kinds of client, and 0 if `client` is NULL or invalid.
  */
 int64_t quorate_revision_tracker_revision(const struct quorate_revision_client *client);
 
 /**
- * A leader that goes on where it was, by the `token` and the `lease` that QUORATE_REVISION_ELECTED had.
+ * Creates a candidate that resumes its leadership of the election `name` after a restart, and writes it to `client`.
+ * `token` and `lease` are those of its QUORATE_REVISION_ELECTED.
+ *
+ * Returns QUORATE_ERR_NO_LEASE if `lease` is 0.
  */
 enum quorate_status quorate_revision_election_resume(const uint8_t *name,
                                                      size_t name_len,
@@ -1004,15 +1110,21 @@ enum quorate_status quorate_revision_election_resume(const uint8_t *name,
                                                      struct quorate_revision_client **client);
 
 /**
- * Lets a holder's token pass unless a greater one came before: QUORATE_ERR_STALE_TOKEN. `greatest` is the whole fence: it begins as 0, and is
- * kept with what is protected.
+ * Checks a lock holder's fencing token against `greatest`, the highest token admitted so far, and updates `greatest`.
+ * Start it at 0, and persist it with the protected data.
+ *
+ * Returns QUORATE_ERR_STALE_TOKEN if a higher token was already admitted.
  */
-enum quorate_status quorate_revision_fence_admit(int64_t *greatest,
-                                                 int64_t token);
+enum quorate_status quorate_revision_fence_admit(int64_t *greatest, int64_t token);
 
 /**
- * Reads a range, as quorate_revision_stm_read does a key: `kvs` has keys and values alone, until the next call. It is a conflict if a key of it comes,
- * goes or changes.
+ * Reads the keys from `key` up to but excluding `range_end`, including this transaction's own writes. The commit
+ * conflicts if a key in the range is created, deleted or changed.
+ *
+ * `kvs` receives an array in key order, with only `key` and `value` set, and `count` its length. It is valid until the
+ * next call of this function on `client`.
+ *
+ * Returns QUORATE_NEED_MORE while the range is being fetched. Read it again after QUORATE_REVISION_ANSWERED.
  */
 enum quorate_status quorate_revision_stm_read_range(struct quorate_revision_client *client,
                                                     const uint8_t *key,
@@ -1023,7 +1135,7 @@ enum quorate_status quorate_revision_stm_read_range(struct quorate_revision_clie
                                                     size_t *count);
 
 /**
- * Deletes a range, once the transaction is committed. What is written into it afterwards stays.
+ * Buffers the deletion of a range until the commit. Keys that the transaction writes into the range later are kept.
  */
 enum quorate_status quorate_revision_stm_delete_range(struct quorate_revision_client *client,
                                                       const uint8_t *key,
@@ -1031,17 +1143,22 @@ enum quorate_status quorate_revision_stm_delete_range(struct quorate_revision_cl
                                                       const uint8_t *range_end,
                                                       size_t range_end_len);
 
-/* ---- A server of etcd's JSON gateway, before a store or as a proxy. ---- */
+/* ---- A server for etcd's JSON gateway, which serves a store or proxies a cluster. ---- */
 
 /**
- * One that answers from a copy of a store, as a cluster of one member that clients find at `url`.
+ * Creates a gateway that serves a copy of `store` as a single-member cluster, and writes it to `gateway`. `url` is the
+ * NUL-terminated client URL that it advertises. Free it with quorate_revision_gateway_free.
  */
 enum quorate_status quorate_revision_gateway_of_store(const struct quorate_revision_store *store,
                                                       const char *url,
                                                       struct quorate_revision_gateway **gateway);
 
 /**
- * One that asks so many members, each of which may take `timeout_ms` (5000 is usual). Serializable reads are cached for `cache_ms` (1000).
+ * Creates a gateway that forwards requests to a cluster of `members` members, and writes it to `gateway`. Free it with
+ * quorate_revision_gateway_free.
+ *
+ * `timeout_ms` is the request timeout in milliseconds (typically 5,000). Serializable reads are cached for `cache_ms`
+ * milliseconds (typically 1,000); 0 disables the cache.
  */
 enum quorate_status quorate_revision_gateway_of_proxy(uint32_t members,
                                                       uint64_t timeout_ms,
@@ -1049,17 +1166,18 @@ enum quorate_status quorate_revision_gateway_of_proxy(uint32_t members,
                                                       struct quorate_revision_gateway **gateway);
 
 /**
- * A client has connected. `link` becomes what the connection is called.
+ * Call this when a client connects. Writes the ID of the connection to `link`.
  */
 enum quorate_status quorate_revision_gateway_accept(struct quorate_revision_gateway *gateway, uint32_t *link);
 
 /**
- * A connection to a member stands.
+ * Call this when a connection to a member is established.
  */
 enum quorate_status quorate_revision_gateway_connected(struct quorate_revision_gateway *gateway, uint32_t link);
 
 /**
- * Bytes came, in whatever pieces.
+ * Handles bytes read from a connection, split at any point. A malformed request gets an error response, and its
+ * connection is closed. `now` is in milliseconds.
  */
 enum quorate_status quorate_revision_gateway_received(struct quorate_revision_gateway *gateway,
                                                       uint32_t link,
@@ -1068,32 +1186,42 @@ enum quorate_status quorate_revision_gateway_received(struct quorate_revision_ga
                                                       uint64_t now);
 
 /**
- * A connection is gone, or did not come about.
+ * Call this when a connection closes or cannot be established. `now` is in milliseconds.
  */
 enum quorate_status quorate_revision_gateway_closed(struct quorate_revision_gateway *gateway,
                                                     uint32_t link,
                                                     uint64_t now);
 
 /**
- * The clock reads `now`: milliseconds of any clock that does not go back.
+ * Advances the clock to `now`, in milliseconds of any monotonic clock, and handles the timers that are due.
  */
 enum quorate_status quorate_revision_gateway_tick(struct quorate_revision_gateway *gateway, uint64_t now);
 
 /**
- * When quorate_revision_gateway_tick has something to do, or QUORATE_NOTHING.
+ * Writes the time in milliseconds at which quorate_revision_gateway_tick is next due to `now`. Returns QUORATE_NOTHING
+ * if no timer is pending.
  */
-enum quorate_status quorate_revision_gateway_next_tick(const struct quorate_revision_gateway *gateway, uint64_t *now);
+enum quorate_status quorate_revision_gateway_next_tick(const struct quorate_revision_gateway *gateway,
+                                                       uint64_t *now);
 
 /**
- * The next thing to do, or QUORATE_NOTHING.
+ * Writes the next output to `output`, which invalidates the data of the previous one. Returns QUORATE_NOTHING if there
+ * is none.
  */
 enum quorate_status quorate_revision_gateway_poll(struct quorate_revision_gateway *gateway,
                                                   struct quorate_revision_gateway_output *output);
 
-/* ---- Snowflake ids, and numbers for the workers that make them. ---- */
+/* ---- Snowflake IDs, and worker numbers leased from etcd. ---- */
 
 /**
- * `after_ms` is the quorate_revision_snowflake_last_ms of the worker's last life, or 0. QUORATE_ERR_INVALID_CONFIG.
+ * Creates an ID generator for the worker number `worker`, and writes it to `ids`. `config` may be NULL for the
+ * defaults. Free it with quorate_revision_snowflake_free.
+ *
+ * Its IDs have timestamps after the Unix time `after_ms`: pass the quorate_revision_snowflake_last_ms of the previous
+ * generator with this worker number, or 0.
+ *
+ * Returns QUORATE_ERR_INVALID_CONFIG for a setting outside its range, and QUORATE_ERR_INVALID_ARGUMENT for an unknown
+ * `when_behind`.
  */
 enum quorate_status quorate_revision_snowflake_new(const struct quorate_revision_snowflake_config *config,
                                                    uint32_t worker,
@@ -1101,8 +1229,10 @@ enum quorate_status quorate_revision_snowflake_new(const struct quorate_revision
                                                    struct quorate_revision_snowflake **ids);
 
 /**
- * The next id, when the wall clock reads `unix_ms`. With QUORATE_ERR_ID_NOT_DUE, `wait_ms`, unless it is NULL, becomes how long to wait.
- * QUORATE_ERR_CLOCK_WENT_BACK, QUORATE_ERR_TIME_OUT_OF_RANGE.
+ * Writes the next ID to `id`. `unix_ms` is the current Unix time in milliseconds.
+ *
+ * Returns QUORATE_ERR_ID_NOT_DUE if the ID is not available yet. Unless `wait_ms` is NULL, it then receives the
+ * milliseconds to wait. Other errors: QUORATE_ERR_CLOCK_WENT_BACK, QUORATE_ERR_TIME_OUT_OF_RANGE.
  */
 enum quorate_status quorate_revision_snowflake_next_id(struct quorate_revision_snowflake *ids,
                                                        uint64_t unix_ms,
@@ -1110,13 +1240,17 @@ enum quorate_status quorate_revision_snowflake_next_id(struct quorate_revision_s
                                                        uint64_t *wait_ms);
 
 /**
- * The Unix time in the last id. 0 on misuse.
+ * Returns the timestamp of the last ID, as Unix time in milliseconds. Returns 0 if `ids` is NULL or invalid.
  */
 uint64_t quorate_revision_snowflake_last_ms(const struct quorate_revision_snowflake *ids);
 
 /**
- * A client that holds the least free number under a name, by a lease of its own, and makes ids with it: none comes twice, whatever clocks and pauses
- * do. It says QUORATE_REVISION_HELD, QUORATE_REVISION_RELEASED and QUORATE_REVISION_FAILED.
+ * Creates a Snowflake ID generator that leases the lowest free worker number from etcd, and writes it to `client`. No
+ * ID is generated twice, even if clocks jump or processes pause. It emits QUORATE_REVISION_HELD,
+ * QUORATE_REVISION_RELEASED and QUORATE_REVISION_FAILED. Free it with quorate_revision_client_free.
+ *
+ * `name` is its key prefix, and `ttl_s` its lease TTL in seconds. `config` may be NULL for the defaults. Returns
+ * QUORATE_ERR_INVALID_CONFIG for a setting outside its range.
  */
 enum quorate_status quorate_revision_worker_new(const uint8_t *name,
                                                 size_t name_len,
@@ -1125,24 +1259,30 @@ enum quorate_status quorate_revision_worker_new(const uint8_t *name,
                                                 struct quorate_revision_client **client);
 
 /**
- * Claims a number. `unix_ms` is the wall clock, `now` the clock that does not go back.
+ * Claims a worker number, unless the worker has one or is claiming one. `unix_ms` is the wall clock and `now` the
+ * monotonic clock, both in milliseconds.
  */
 enum quorate_status quorate_revision_worker_claim(struct quorate_revision_client *client,
                                                   uint64_t unix_ms,
                                                   uint64_t now);
 
 /**
- * Gives the number back, so that the next holder need not wait.
+ * Releases the worker number and its unused timestamps, so that the next holder need not wait. `now` is the
+ * monotonic clock in milliseconds.
  */
 enum quorate_status quorate_revision_worker_release(struct quorate_revision_client *client, uint64_t now);
 
 /**
- * Its number, or QUORATE_ERR_NO_NUMBER.
+ * Writes the worker number to `number`. Returns QUORATE_ERR_NO_NUMBER if none is held.
  */
 enum quorate_status quorate_revision_worker_number(struct quorate_revision_client *client, uint32_t *number);
 
 /**
- * As quorate_revision_snowflake_next_id; QUORATE_ERR_NO_NUMBER if it has none, or its lease may have ended. After QUORATE_ERR_ID_NOT_DUE, poll it.
+ * Writes the worker's next ID to `id`, like quorate_revision_snowflake_next_id. `unix_ms` is the wall clock and `now`
+ * the monotonic clock, both in milliseconds.
+ *
+ * Also returns QUORATE_ERR_NO_NUMBER if the worker has no number, or its lease may have expired. After
+ * QUORATE_ERR_ID_NOT_DUE, poll the client: it may need to reserve more timestamps.
  */
 enum quorate_status quorate_revision_worker_next_id(struct quorate_revision_client *client,
                                                     uint64_t unix_ms,
@@ -1150,11 +1290,13 @@ enum quorate_status quorate_revision_worker_next_id(struct quorate_revision_clie
                                                     uint64_t *id,
                                                     uint64_t *wait_ms);
 
-/* ---- Namespaces, users and roles, for requests as the gateway's text. ---- */
+/* ---- Namespaces, users and roles for JSON gateway requests. ---- */
 
 /**
- * Appends to `buffer` what is sent to `path` in place of `body`, so that the keys under `prefix` look like all keys. QUORATE_ERR_INVALID_MESSAGE, also
- * for a path that is not about keys, leases or watches.
+ * Adds `prefix` to the keys in the JSON `body` of a gateway request to the NUL-terminated `path`, and appends the new
+ * body to `buffer`. The keys under the prefix then look like the whole key space.
+ *
+ * Returns QUORATE_ERR_INVALID_MESSAGE for a malformed body, or a path that is not about keys, leases or watches.
  */
 enum quorate_status quorate_revision_namespace_request(const uint8_t *prefix,
                                                        size_t prefix_len,
@@ -1164,7 +1306,10 @@ enum quorate_status quorate_revision_namespace_request(const uint8_t *prefix,
                                                        struct quorate_buffer *buffer);
 
 /**
- * The same for an answer from `path`, or a line of /v3/watch: the prefix is taken off.
+ * Removes `prefix` from the keys in the JSON `body` of a gateway response from the NUL-terminated `path`, and appends
+ * the new body to `buffer`. For /v3/watch, pass one line at a time.
+ *
+ * Returns QUORATE_ERR_INVALID_MESSAGE for a malformed body.
  */
 enum quorate_status quorate_revision_namespace_response(const uint8_t *prefix,
                                                         size_t prefix_len,
@@ -1174,46 +1319,52 @@ enum quorate_status quorate_revision_namespace_response(const uint8_t *prefix,
                                                         struct quorate_buffer *buffer);
 
 /**
- * Makes one without users.
+ * Creates an instance with no users and the role "root", and writes it to `auth`. Free it with
+ * quorate_revision_auth_free.
  */
 enum quorate_status quorate_revision_auth_new(struct quorate_revision_auth **auth);
 
 /**
- * Adds a user without roles. QUORATE_ERR_USER_EXISTS.
+ * Adds a user without roles. Returns QUORATE_ERR_USER_EXISTS if the name is taken.
  */
 enum quorate_status quorate_revision_auth_add_user(struct quorate_revision_auth *auth, const char *user);
 
 /**
- * Removes a user. QUORATE_ERR_USER_NOT_FOUND.
+ * Removes a user. Returns QUORATE_ERR_USER_NOT_FOUND if the user does not exist.
  */
 enum quorate_status quorate_revision_auth_delete_user(struct quorate_revision_auth *auth, const char *user);
 
 /**
- * Adds a role that may do nothing. QUORATE_ERR_ROLE_EXISTS.
+ * Adds a role without permissions. Returns QUORATE_ERR_ROLE_EXISTS if the name is taken.
  */
 enum quorate_status quorate_revision_auth_add_role(struct quorate_revision_auth *auth, const char *role);
 
 /**
- * Removes a role, from its users too. QUORATE_ERR_ROLE_NOT_FOUND.
+ * Removes a role, and revokes it from all users. Returns QUORATE_ERR_ROLE_NOT_FOUND if the role does not exist.
  */
 enum quorate_status quorate_revision_auth_delete_role(struct quorate_revision_auth *auth, const char *role);
 
 /**
- * Gives a user a role. QUORATE_ERR_USER_NOT_FOUND, QUORATE_ERR_ROLE_NOT_FOUND.
+ * Grants a role to a user. Errors: QUORATE_ERR_USER_NOT_FOUND, QUORATE_ERR_ROLE_NOT_FOUND.
  */
 enum quorate_status quorate_revision_auth_grant_role(struct quorate_revision_auth *auth,
                                                      const char *user,
                                                      const char *role);
 
 /**
- * Takes a role from a user. QUORATE_ERR_USER_NOT_FOUND, QUORATE_ERR_ROLE_NOT_GRANTED.
+ * Revokes a role from a user. Errors: QUORATE_ERR_USER_NOT_FOUND, QUORATE_ERR_ROLE_NOT_GRANTED.
  */
 enum quorate_status quorate_revision_auth_revoke_role(struct quorate_revision_auth *auth,
                                                       const char *user,
                                                       const char *role);
 
 /**
- * Gives a role a quorate_revision_permission for a key or a range. QUORATE_ERR_ROLE_NOT_FOUND, QUORATE_ERR_INVALID_AUTH_MGMT.
+ * Grants a role access to `key`, or to the keys up to but excluding `range_end` if `range_end_len` is not 0.
+ * `permission` is a quorate_revision_permission. It replaces the role's permission for exactly that range, if it has
+ * one.
+ *
+ * Errors: QUORATE_ERR_ROLE_NOT_FOUND, QUORATE_ERR_INVALID_AUTH_MGMT for an empty range, and
+ * QUORATE_ERR_INVALID_ARGUMENT for an unknown `permission`.
  */
 enum quorate_status quorate_revision_auth_grant_permission(struct quorate_revision_auth *auth,
                                                            const char *role,
@@ -1224,7 +1375,8 @@ enum quorate_status quorate_revision_auth_grant_permission(struct quorate_revisi
                                                            size_t range_end_len);
 
 /**
- * Takes that back. QUORATE_ERR_ROLE_NOT_FOUND, QUORATE_ERR_PERMISSION_NOT_GRANTED.
+ * Revokes a role's permission for exactly this range of keys. Errors: QUORATE_ERR_ROLE_NOT_FOUND,
+ * QUORATE_ERR_PERMISSION_NOT_GRANTED.
  */
 enum quorate_status quorate_revision_auth_revoke_permission(struct quorate_revision_auth *auth,
                                                             const char *role,
@@ -1234,8 +1386,11 @@ enum quorate_status quorate_revision_auth_revoke_permission(struct quorate_revis
                                                             size_t range_end_len);
 
 /**
- * Whether the user may send that JSON to that path: QUORATE_ERR_PERMISSION_DENIED, QUORATE_ERR_INVALID_MESSAGE. The store is asked which keys live by a
- * lease.
+ * Checks that `user` may send the JSON `body` to the NUL-terminated gateway `path`. `store` is used to look up the
+ * keys attached to a lease.
+ *
+ * Returns QUORATE_OK if the request is allowed, QUORATE_ERR_PERMISSION_DENIED if it is not or the user is unknown, and
+ * QUORATE_ERR_INVALID_MESSAGE if it is malformed.
  */
 enum quorate_status quorate_revision_auth_check(const struct quorate_revision_auth *auth,
                                                 const char *user,
@@ -1244,38 +1399,45 @@ enum quorate_status quorate_revision_auth_check(const struct quorate_revision_au
                                                 size_t body_len,
                                                 const struct quorate_revision_store *store);
 
-/* ---- The store. ---- */
+/* ---- The key-value store. ---- */
 
 /**
- * Fills in the defaults.
+ * Fills `config` with the default settings.
  */
 enum quorate_status quorate_revision_config_init(struct quorate_revision_config *config);
 
 /**
- * Makes an empty store, at revision 1. `config` may be NULL for the defaults. Free it with quorate_revision_store_free.
+ * Creates an empty store at revision 1, and writes it to `store`. `config` may be NULL for the defaults. Free it with
+ * quorate_revision_store_free.
  */
 enum quorate_status quorate_revision_store_new(const struct quorate_revision_config *config,
                                                struct quorate_revision_store **store);
 
 /**
- * Appends everything that members of a group have in common to `buffer`: keys with their history, revisions, leases. Stores that applied the same
- * requests give the same bytes, in every language.
+ * Serializes the replicated state: keys with their history, revisions and leases. The clock, watches and outputs are
+ * local, and are left out. Stores that applied the same commands return the same bytes. The last eight bytes are a
+ * hash of the rest.
+ *
+ * The snapshot is appended to `buffer`, and is the same in every language.
  */
 enum quorate_status quorate_revision_store_snapshot(const struct quorate_revision_store *store,
                                                     struct quorate_buffer *buffer);
 
 /**
- * Takes over what a snapshot has, in place of what is here. Watches stay, and are told what they did not hear of yet, or that it is forgotten; if it
- * is older than what is here, they end. QUORATE_ERR_INVALID_SNAPSHOT.
+ * Replaces the store's contents with a snapshot. Watches continue with the events that they missed, or are canceled
+ * if those have been compacted. If the snapshot is older than the store, all watches are canceled.
+ *
+ * Returns QUORATE_ERR_INVALID_SNAPSHOT if the `len` bytes at `data` are not a valid snapshot.
  */
 enum quorate_status quorate_revision_store_restore(struct quorate_revision_store *store,
                                                    const uint8_t *data,
                                                    size_t len);
 
 /**
- * Writes a key. `lease` is what it lives by from now on, 0 for none. `revision`, unless it is NULL, becomes that in which it was written.
+ * Writes a key, and attaches it to the lease with the ID `lease`, or to none if that is 0. Unless `revision` is NULL,
+ * it receives the revision of the write.
  *
- * QUORATE_ERR_EMPTY_KEY, QUORATE_ERR_LEASE_NOT_FOUND.
+ * Returns QUORATE_ERR_EMPTY_KEY if the key is empty, and QUORATE_ERR_LEASE_NOT_FOUND if the lease does not exist.
  */
 enum quorate_status quorate_revision_put(struct quorate_revision_store *store,
                                          const uint8_t *key,
@@ -1286,9 +1448,11 @@ enum quorate_status quorate_revision_put(struct quorate_revision_store *store,
                                          int64_t *revision);
 
 /**
- * Reads a key as it is, or as it was at `revision` if that is not 0. QUORATE_NOTHING if there is none.
+ * Reads a key at `revision`, or at the current revision if that is 0, into `kv`. Its views are valid until the next
+ * call of this function on `store`.
  *
- * QUORATE_ERR_EMPTY_KEY, QUORATE_ERR_FUTURE_REVISION, QUORATE_ERR_COMPACTED.
+ * Returns QUORATE_NOTHING if the key does not exist. Errors: QUORATE_ERR_EMPTY_KEY, QUORATE_ERR_FUTURE_REVISION,
+ * QUORATE_ERR_COMPACTED.
  */
 enum quorate_status quorate_revision_get(struct quorate_revision_store *store,
                                          const uint8_t *key,
@@ -1297,8 +1461,11 @@ enum quorate_status quorate_revision_get(struct quorate_revision_store *store,
                                          struct quorate_revision_key_value *kv);
 
 /**
- * Reads a range of keys as they are, or as they were at `revision` if that is not 0: `count` of them, in order. `range_end` is the key behind the
- * last one; one zero byte for all keys from `key` on. `limit` is the most that are wanted, 0 for all. Errors as of quorate_revision_get.
+ * Reads the keys from `key` up to but excluding `range_end` at `revision`, or at the current revision if that is 0. A
+ * `range_end` of one zero byte selects all keys from `key` on. `limit` is the maximum number of keys, or 0 for all.
+ *
+ * `kvs` receives an array in key order, and `count` its length. It is valid until the next call of this function on
+ * `store`. Errors: QUORATE_ERR_EMPTY_KEY, QUORATE_ERR_FUTURE_REVISION, QUORATE_ERR_COMPACTED.
  */
 enum quorate_status quorate_revision_range(struct quorate_revision_store *store,
                                            const uint8_t *key,
@@ -1311,9 +1478,10 @@ enum quorate_status quorate_revision_range(struct quorate_revision_store *store,
                                            size_t *count);
 
 /**
- * Deletes a key, or a range of them if `range_end_len` is not 0. `deleted`, unless it is NULL, becomes how many there were.
+ * Deletes `key`, or the keys from `key` up to but excluding `range_end` if `range_end_len` is not 0. Unless `deleted`
+ * is NULL, it receives the number of deleted keys.
  *
- * QUORATE_ERR_EMPTY_KEY.
+ * Returns QUORATE_ERR_EMPTY_KEY if the key is empty.
  */
 enum quorate_status quorate_revision_delete(struct quorate_revision_store *store,
                                             const uint8_t *key,
@@ -1323,20 +1491,23 @@ enum quorate_status quorate_revision_delete(struct quorate_revision_store *store
                                             int64_t *deleted);
 
 /**
- * Forgets what was superseded before a revision. It is so at once for all who ask; what is dropped goes bit by bit, with later writes and ticks.
+ * Compacts the history, so that revisions before `revision` can no longer be read or watched. This takes effect
+ * immediately. The memory is freed incrementally by later writes and ticks.
  *
- * QUORATE_ERR_COMPACTED, QUORATE_ERR_FUTURE_REVISION.
+ * Returns QUORATE_ERR_COMPACTED if `revision` is already compacted, and QUORATE_ERR_FUTURE_REVISION if it does not
+ * exist yet.
  */
-enum quorate_status quorate_revision_compact(struct quorate_revision_store *store,
-                                             int64_t revision);
+enum quorate_status quorate_revision_compact(struct quorate_revision_store *store, int64_t revision);
 
 /**
- * Grants a lease for `ttl` seconds. `id` 0 has a number chosen. `granted`, unless it is NULL, becomes its number.
+ * Grants a lease for `ttl` seconds. With an `id` of 0, the store chooses the lease ID. Unless `granted` is NULL, it
+ * receives the ID. `now` is in milliseconds.
  *
- * When its time is over, quorate_revision_store_poll says QUORATE_REVISION_LEASE_ENDED: have it revoked then. In a Raft group only the primary's store
- * does; its members say quorate_revision_set_term before they apply anything.
+ * When the lease expires, quorate_revision_store_poll returns QUORATE_REVISION_LEASE_ENDED, and the caller must revoke
+ * it. In a Raft group only the primary reports this, so each member must call quorate_revision_set_term before it
+ * applies anything.
  *
- * QUORATE_ERR_LEASE_EXISTS, QUORATE_ERR_LEASE_TTL_TOO_LARGE.
+ * Errors: QUORATE_ERR_LEASE_EXISTS, QUORATE_ERR_LEASE_TTL_TOO_LARGE.
  */
 enum quorate_status quorate_revision_lease_grant(struct quorate_revision_store *store,
                                                  int64_t ttl,
@@ -1345,13 +1516,14 @@ enum quorate_status quorate_revision_lease_grant(struct quorate_revision_store *
                                                  int64_t *granted);
 
 /**
- * Ends a lease, and deletes its keys in one revision. QUORATE_ERR_LEASE_NOT_FOUND.
+ * Revokes a lease, and deletes its keys in one revision. Returns QUORATE_ERR_LEASE_NOT_FOUND if no lease has this
+ * `id`.
  */
 enum quorate_status quorate_revision_lease_revoke(struct quorate_revision_store *store, int64_t id);
 
 /**
- * Keeps a lease alive. `ttl`, unless it is NULL, becomes how many seconds it lasts from now on: 0 if there is no such lease any more, or its time is
- * over.
+ * Renews the lease `id` at the time `now`, in milliseconds. Unless `ttl` is NULL, it receives the new TTL in seconds,
+ * which is 0 if the lease has expired or does not exist. In a Raft group, call this on the primary.
  */
 enum quorate_status quorate_revision_lease_keep_alive(struct quorate_revision_store *store,
                                                       int64_t id,
@@ -1359,11 +1531,12 @@ enum quorate_status quorate_revision_lease_keep_alive(struct quorate_revision_st
                                                       int64_t *ttl);
 
 /**
- * Answers as etcd's JSON gateway does to a POST of the `len` bytes at `data` at `path`, which is ended by NUL: any request, transactions too.
- * `http_status`, unless it is NULL, becomes 200 or that of an error, and `body` the JSON of the answer, ended by NUL.
+ * Handles a POST of the `len` bytes at `data` to the NUL-terminated `path`, as etcd's JSON gateway does. This includes
+ * transactions. A store can thus replace a cluster for an etcd client, with or without an HTTP server. Requests over
+ * 1.5 MiB are rejected, as in etcd. `now` is in milliseconds.
  *
- * With an HTTP server around it, or without one, a client of etcd finds a store in place of a cluster. Requests of more than 1.5 MiB are refused, as
- * there.
+ * Unless `http_status` is NULL, it receives 200 or the HTTP status of the error. `body` receives the NUL-terminated
+ * JSON response, which is valid until the next call of this function on `store`.
  */
 enum quorate_status quorate_revision_serve(struct quorate_revision_store *store,
                                            const char *path,
@@ -1374,8 +1547,10 @@ enum quorate_status quorate_revision_serve(struct quorate_revision_store *store,
                                            const char **body);
 
 /**
- * Takes what a client sends over a stream of watches (/v3/watch): JSON with a create_request, a cancel_request or a progress_request.
- * QUORATE_ERR_INVALID_MESSAGE.
+ * Handles a client's JSON message on the /v3/watch stream with the ID `stream`: a create_request, cancel_request or
+ * progress_request. Responses come from quorate_revision_store_poll.
+ *
+ * Returns QUORATE_ERR_INVALID_MESSAGE if the `len` bytes at `data` are not such a message.
  */
 enum quorate_status quorate_revision_serve_watch(struct quorate_revision_store *store,
                                                  uint64_t stream,
@@ -1383,9 +1558,12 @@ enum quorate_status quorate_revision_serve_watch(struct quorate_revision_store *
                                                  size_t len);
 
 /**
- * Makes a watch of a key, or of a range of them, on a stream: from now on, quorate_revision_store_poll gives what changes. `start_revision` is the
- * first revision whose changes are wanted, 0 for those to come. `prev_kv` is whether to tell what keys were before. The first answer says that the
- * watch was made, and its number; or that it could not be.
+ * Creates a watch on a stream. Its responses come from `quorate_revision_store_poll`. The first response either
+ * confirms the watch and has its ID, or has `canceled` set and gives the reason.
+ *
+ * The caller chooses the `stream` ID. The watch covers `key`, or the keys up to but excluding `range_end` if
+ * `range_end_len` is not 0. `start_revision` is the first revision to report, or 0 for future changes only. If
+ * `prev_kv` is nonzero, events include the previous key-value pair.
  */
 enum quorate_status quorate_revision_watch(struct quorate_revision_store *store,
                                            uint64_t stream,
@@ -1397,41 +1575,49 @@ enum quorate_status quorate_revision_watch(struct quorate_revision_store *store,
                                            uint8_t prev_kv);
 
 /**
- * A stream takes nothing for a while. Its watches keep their places, and cost nothing until quorate_revision_resume_stream.
+ * Pauses a stream, for backpressure. Its watches keep their positions, and cost nothing until
+ * `quorate_revision_resume_stream`.
  */
-enum quorate_status quorate_revision_pause_stream(struct quorate_revision_store *store,
-                                                  uint64_t stream);
+enum quorate_status quorate_revision_pause_stream(struct quorate_revision_store *store, uint64_t stream);
 
 /**
- * A stream takes news again: what it missed comes first, or word that it is forgotten.
+ * Resumes a paused stream. Each watch first gets the events that it missed, or is canceled if they have been
+ * compacted.
  */
 enum quorate_status quorate_revision_resume_stream(struct quorate_revision_store *store, uint64_t stream);
 
 /**
- * A stream has ended, and its watches with it. Nothing more comes for it.
+ * Closes a stream: removes its watches and drops its pending outputs.
  */
 enum quorate_status quorate_revision_close_stream(struct quorate_revision_store *store, uint64_t stream);
 
 /**
- * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+ * Writes the next output to `output`, which invalidates the views of the previous one. Returns QUORATE_NOTHING, and
+ * leaves `output` unchanged, if there is none.
  */
 enum quorate_status quorate_revision_store_poll(struct quorate_revision_store *store,
                                                 struct quorate_revision_store_output *output);
 
 /**
- * The clock reads `now`: leases end, watches hear how far they are, and what is forgotten is dropped.
+ * Advances the clock to `now`, in milliseconds. Reports expired leases, sends progress notifications and frees
+ * compacted history. Takes less than a millisecond.
  */
 enum quorate_status quorate_revision_store_tick(struct quorate_revision_store *store, uint64_t now);
 
 /**
- * When quorate_revision_store_tick has something to do next, to `at`. QUORATE_NOTHING while there is nothing.
+ * Writes the time in milliseconds at which quorate_revision_store_tick is next due to `at`. Returns QUORATE_NOTHING if
+ * no timer is pending.
  */
-enum quorate_status quorate_revision_store_next_tick(const struct quorate_revision_store *store, uint64_t *at);
+enum quorate_status quorate_revision_store_next_tick(const struct quorate_revision_store *store,
+                                                     uint64_t *at);
 
 /**
- * Makes this store the one that looks at the clock for leases (not 0), or has it stop (0): in a group the leader's does. One that stands alone does from
- * its first lease on, and needs to be told only after quorate_revision_store_restore. `extra_ms` is what leases last longer at first, because nobody
- * knows when they were kept alive last: an election's time.
+ * Sets whether this store is the primary, which tracks lease expiry. Make the Raft leader's store the primary, and
+ * also a standalone store that was restored from a snapshot. The last keep-alives are unknown, so every lease
+ * restarts with `extra_ms` more milliseconds; pass the election timeout.
+ *
+ * `primary` is nonzero for yes, and `now` is in milliseconds. A new standalone store becomes the primary with its
+ * first lease.
  */
 enum quorate_status quorate_revision_set_primary(struct quorate_revision_store *store,
                                                  uint8_t primary,
@@ -1439,32 +1625,39 @@ enum quorate_status quorate_revision_set_primary(struct quorate_revision_store *
                                                  uint64_t now);
 
 /**
- * The term of the Raft group that the store applies to, which answers carry beside the revision.
+ * Sets the Raft term that response headers report.
  */
 enum quorate_status quorate_revision_set_term(struct quorate_revision_store *store, uint64_t term);
 
 /**
- * The present revision, to `revision`, and up to which history is forgotten, to `compacted`: -1 if it never was. Either may be NULL.
+ * Writes the store's current revision to `revision`, and the revision of its last compaction to `compacted`, or -1 if
+ * there was none. Either pointer may be NULL.
  */
 enum quorate_status quorate_revision_of(const struct quorate_revision_store *store,
                                         int64_t *revision,
                                         int64_t *compacted);
 
 /**
- * Appends the range end for all keys that begin with the `len` bytes at `data` to `buffer`.
+ * Appends to `buffer` the range end that selects all keys starting with the `len` bytes at `data`.
+ *
+ * Returns QUORATE_ERR_INVALID_ARGUMENT if `data` points into `buffer`.
  */
 enum quorate_status quorate_revision_prefix_end(const uint8_t *data, size_t len, struct quorate_buffer *buffer);
 
 /**
- * As quorate_revision_store_new, with the rules of etcd 3.`minor`, from 4 to 7. QUORATE_ERR_INVALID_ARGUMENT for another.
+ * Like quorate_revision_store_new, for a store that follows the behaviour of etcd 3.`minor`. Returns
+ * QUORATE_ERR_INVALID_ARGUMENT unless `minor` is from 4 to 7.
  */
 enum quorate_status quorate_revision_store_of_version(const struct quorate_revision_config *config,
                                                       uint32_t minor,
                                                       struct quorate_revision_store **store);
 
 /**
- * The next checkpoint for the primary of a group to propose: a lease, and the seconds that it has left; or QUORATE_NOTHING. Ask after each tick, and
- * after each keep-alive, which is answered when its checkpoint is applied. Without them each new leader gives a lease its whole time again.
+ * Takes the next lease checkpoint for the primary to propose: writes a lease ID to `lease`, and its remaining TTL in
+ * seconds to `remaining_s`. Returns QUORATE_NOTHING if there is none. `now` is in milliseconds.
+ *
+ * Call this after each tick. Also call it after each keep-alive, and apply the checkpoint before you respond. Without
+ * checkpoints, each new leader resets leases to their full TTL.
  */
 enum quorate_status quorate_revision_next_lease_checkpoint(struct quorate_revision_store *store,
                                                            uint64_t now,
@@ -1472,7 +1665,7 @@ enum quorate_status quorate_revision_next_lease_checkpoint(struct quorate_revisi
                                                            int64_t *remaining_s);
 
 /**
- * Applies a checkpoint of the group's log.
+ * Applies a lease checkpoint from the Raft log. `remaining_s` is in seconds. Unknown leases are ignored.
  */
 enum quorate_status quorate_revision_checkpoint_lease(struct quorate_revision_store *store,
                                                       int64_t lease,

@@ -1,86 +1,87 @@
 /*
- * Sentinel: the monitor that votes masters out and replicas in, and the discovery that clients build upon.
+ * Redis Sentinel: the sentinel itself, and the discovery with which clients find the primary.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
  * See <quorate/common.h> for the rules that apply to all functions.
  *
- * What a sentinel is made with.
- *     quorate_sentinel_config_init - Fills in the defaults, for a sentinel of that run id and randomness which
- *         monitors nothing yet.
- *     quorate_sentinel_master_config_init - Fills in the defaults, for a master of that name at that place.
+ * Sentinel settings.
+ *     quorate_sentinel_config_init - Fills `config` with the defaults, the given run ID and random seed, and no
+ *         masters.
+ *     quorate_sentinel_master_config_init - Fills `config` with the defaults for the master `name` at `host` and
+ *         `port`.
  *
- * How a client finds the primary and its replicas through sentinels, and learns that they changed.
- *     quorate_sentinel_discovery_new - Makes a discovery that knows nothing yet but the settings' sentinels.
- *     quorate_sentinel_discovery_poll - The next thing to do.
- *     quorate_sentinel_discovery_request - Asks for a connection to what that quorate_sentinel_read_preference says.
- *     quorate_sentinel_discovery_cancel - Nobody waits for that request any more.
- *     quorate_sentinel_discovery_connected - The connection stands.
- *     quorate_sentinel_discovery_disconnected - The connection is gone, or did not come about: one that was asked
- *         for, or one that was handed out.
- *     quorate_sentinel_discovery_reply - A reply came, or a push: a value that `decoder` gave out.
- *     quorate_sentinel_discovery_reply_bytes - The same for a reply as the `len` bytes of its wire form.
- *     quorate_sentinel_discovery_received - Feeds the `len` bytes at `data` from a link, in pieces of any size, as an
- *         alternative to decoding replies yourself.
- *     quorate_sentinel_discovery_message - A message came over a subscription, for drivers that take them apart
- *         themselves: its channel, ended by NUL, and the `len` bytes of its payload.
- *     quorate_sentinel_discovery_refused - A command over a connection that was handed out was answered with that
- *         error, such as "READONLY You can't ...", without the `-`.
- *     quorate_sentinel_discovery_tick - The clock reads `now`.
- *     quorate_sentinel_discovery_next_tick - When quorate_sentinel_discovery_tick has something to do next, to `at`.
- *     quorate_sentinel_discovery_primary - The server that said last that it is the primary, as it is announced.
- *     quorate_sentinel_discovery_sentinels - The sentinels, in the order in which they are asked next: `count` of
- *         them.
- *     quorate_sentinel_discovery_handed_out - The connections that were handed out and not ended: `count` of them.
+ * Discovery: finding the primary and its replicas through sentinels.
+ *     quorate_sentinel_discovery_new - Creates a discovery that initially knows only the sentinels in `config`.
+ *     quorate_sentinel_discovery_poll - Writes the next output to `output`.
+ *     quorate_sentinel_discovery_request - Requests a connection to a server that matches `preference`.
+ *     quorate_sentinel_discovery_cancel - Cancels a pending request.
+ *     quorate_sentinel_discovery_connected - Call this when a connection is established and its handshake is
+ *         complete.
+ *     quorate_sentinel_discovery_disconnected - Call this when a connection is lost or could not be established,
+ *         including one that was handed to the caller.
+ *     quorate_sentinel_discovery_reply - Processes a reply or a push.
+ *     quorate_sentinel_discovery_reply_bytes - Processes one RESP-encoded reply or push, the `len` bytes at `data`,
+ *         received on `link`.
+ *     quorate_sentinel_discovery_received - Processes the `len` bytes at `data`, received on a link that has not been
+ *         handed to the caller.
+ *     quorate_sentinel_discovery_message - Processes a Pub/Sub message, for drivers that decode such messages
+ *         themselves.
+ *     quorate_sentinel_discovery_refused - Reports an error reply on a connection that was handed to the caller.
+ *     quorate_sentinel_discovery_tick - Runs the timers.
+ *     quorate_sentinel_discovery_next_tick - Writes to `at` the time at which to call quorate_sentinel_discovery_tick
+ *         next, in milliseconds.
+ *     quorate_sentinel_discovery_primary - Writes to `address` the announced address of the last server that
+ *         confirmed that it is the primary.
+ *     quorate_sentinel_discovery_sentinels - Lists the known sentinels, in the order in which they will be queried
+ *         next.
+ *     quorate_sentinel_discovery_handed_out - Lists the open connections that were handed to the caller.
  *
- * What a client is told before it looks for servers.
- *     quorate_sentinel_discovery_config_init - Fills in the defaults, for the primary of that name and `count`
- *         sentinels at `sentinels`.
+ * Discovery settings.
+ *     quorate_sentinel_discovery_config_init - Fills `config` with the defaults, the master name `name` and the
+ *         `count` initial sentinels at `sentinels`.
  *
  * Functions for a sentinel's configuration file and scripts.
- *     quorate_sentinel_driver_directives - Appends to `buffer` the directives among `count` lines that a sentinel
- *         does not apply, such as `port` and `bind`.
- *     quorate_sentinel_rewrite_config - Appends to `buffer` the text of a configuration file: its old lines, with
- *         those of a QUORATE_SENTINEL_OUTPUT_PERSIST in them.
- *     quorate_sentinel_script_paths - Appends to `buffer` the paths that a command would set as scripts, each ended
- *         by NUL.
+ *     quorate_sentinel_driver_directives - Appends to `buffer` the configuration directives that a sentinel does not
+ *         apply, such as `port` and `bind`.
+ *     quorate_sentinel_rewrite_config - Merges the lines of a QUORATE_SENTINEL_OUTPUT_PERSIST into a configuration
+ *         file, and appends the new text to `buffer`.
+ *     quorate_sentinel_script_paths - Appends to `buffer` the script paths that a `SENTINEL SET` command would set,
+ *         each NUL-terminated.
  *
  * The sentinel.
- *     quorate_sentinel_new - Makes a sentinel that monitors what the settings name and what `count` lines say: those
- *         of a configuration file, or those that were persisted last.
- *     quorate_sentinel_poll - The next thing to do.
- *     quorate_sentinel_tick - The clock reads `now`.
- *     quorate_sentinel_connected - The connection stands.
- *     quorate_sentinel_disconnected - The connection is gone, or did not come about.
- *     quorate_sentinel_reply - A reply came: a value that `decoder` gave out.
- *     quorate_sentinel_reply_bytes - The same for a reply as the `len` bytes of its wire form.
- *     quorate_sentinel_received - Feeds the `len` bytes at `data` from a link, in pieces of any size, as an
- *         alternative to decoding replies yourself.
- *     quorate_sentinel_message - A message came over a subscription, for drivers that take them apart themselves: its
- *         `len` bytes.
- *     quorate_sentinel_accepted - Reports a new client and its `host:port`, for CLIENT LIST, CLIENT KILL and
- *         maxclients.
- *     quorate_sentinel_script_missing - Reports that one of the next command's quorate_sentinel_script_paths is no
- *         executable file.
- *     quorate_sentinel_cpu_used - Reports the processor time that the process has used, in microseconds.
- *     quorate_sentinel_command - A client sent a command, be it another sentinel: `count` arguments at `args`, the
- *         first of which is its name, as quorate_resp_request_decoder_poll gives them.
- *     quorate_sentinel_client_closed - A client is gone.
- *     quorate_sentinel_resolved - A name was looked up: its IP address, or NULL if there is none.
- *     quorate_sentinel_script_finished - A script ended as that quorate_sentinel_script_exit says; `number` is its
- *         exit code or signal.
- *     quorate_sentinel_persisted - The lines of that ticket are durable.
- *     quorate_sentinel_persist_failed - Reports that the lines of a ticket could not be written.
- *     quorate_sentinel_id - The run id, ended by NUL.
- *     quorate_sentinel_current_epoch - The epoch that all masters share.
- *     quorate_sentinel_in_tilt - Whether time is not believed at present, so that nothing is done.
- *     quorate_sentinel_tick_period - How long to wait for the next tick, in milliseconds: 52 to 100, drawn anew at
- *         each.
- *     quorate_sentinel_master_address - Where the master of that name is, as SENTINEL GET-MASTER-ADDR-BY-NAME says
- *         it.
- *     quorate_sentinel_status - All that the sentinel knows and believes, as a JSON object in one line, ended by NUL:
- *         its id, epoch and TILT, and the masters with their replicas and sentinels, flags, votes, epochs, how far a
- *         failover is, and times as they came in.
- *     quorate_sentinel_lines - What would be persisted now: `count` lines, each ended by NUL.
+ *     quorate_sentinel_new - Creates a sentinel from settings and configuration lines.
+ *     quorate_sentinel_poll - Writes the next output to `output`.
+ *     quorate_sentinel_tick - Runs the timers.
+ *     quorate_sentinel_connected - Call this when an outgoing connection is established.
+ *     quorate_sentinel_disconnected - Call this when an outgoing connection is lost or could not be established.
+ *     quorate_sentinel_reply - Processes a reply received on `link`.
+ *     quorate_sentinel_reply_bytes - Processes one RESP-encoded reply or message, the `len` bytes at `data`, received
+ *         on `link`.
+ *     quorate_sentinel_received - Processes the `len` bytes at `data`, received on `link`.
+ *     quorate_sentinel_message - Processes the payload of a hello message received on a Pub/Sub link.
+ *     quorate_sentinel_accepted - Reports a new client connection and its `host:port`, for `CLIENT LIST`, `CLIENT
+ *         KILL` and `maxclients`.
+ *     quorate_sentinel_script_missing - Reports that one of the next command's `quorate_sentinel_script_paths` is not
+ *         an executable file.
+ *     quorate_sentinel_cpu_used - Reports the CPU time that the process has used, in microseconds.
+ *     quorate_sentinel_command - Processes a command from a client.
+ *     quorate_sentinel_client_closed - Call this when a client disconnects.
+ *     quorate_sentinel_resolved - Reports the result of a QUORATE_SENTINEL_OUTPUT_RESOLVE.
+ *     quorate_sentinel_script_finished - Call this when a script from `QUORATE_SENTINEL_OUTPUT_RUN_SCRIPT` has exited
+ *         or could not be started.
+ *     quorate_sentinel_persisted - Call this when the lines of a `QUORATE_SENTINEL_OUTPUT_PERSIST` are durable.
+ *     quorate_sentinel_persist_failed - Reports that the lines of a `QUORATE_SENTINEL_OUTPUT_PERSIST` could not be
+ *         written.
+ *     quorate_sentinel_id - Returns the sentinel's NUL-terminated run ID, or NULL if the handle is NULL or invalid.
+ *     quorate_sentinel_current_epoch - Returns the current epoch, which all monitored masters share.
+ *     quorate_sentinel_in_tilt - Returns whether the sentinel is in TILT mode: after a clock jump or a stall, it
+ *         monitors but takes no action.
+ *     quorate_sentinel_tick_period - Returns the delay until the next tick, from 52 to 100 ms.
+ *     quorate_sentinel_master_address - Writes the address of the master `name` to `address`, like `SENTINEL
+ *         GET-MASTER-ADDR-BY-NAME`.
+ *     quorate_sentinel_status - Writes to `status` a description of the sentinel, as a NUL-terminated JSON object on
+ *         one line.
+ *     quorate_sentinel_lines - Lists the state that must survive a restart, as NUL-terminated configuration lines.
  *
  * Lifecycle functions of quorate_sentinel_discovery.
  *     quorate_sentinel_discovery_free - Frees `handle`, which invalidates every view that it returned.
@@ -119,291 +120,302 @@
 #include "common.h"
 #include "resp.h"
 /**
- * What an output is, and which member of `as` it is in.
+ * The kind of a discovery's output, which selects the member of its union `as`.
  */
 typedef enum quorate_sentinel_discovery_output_kind {
     /**
-     * What a newer core says and this header does not know.
+     * An output of a newer core that this header does not list. Ignore it.
      */
     QUORATE_SENTINEL_DISCOVERY_UNLISTED = 0,
     /**
-     * `as.connect`: open a connection, then call quorate_sentinel_discovery_connected or quorate_sentinel_discovery_disconnected.
+     * A request to open a connection. Report the result with `quorate_sentinel_discovery_connected` or
+     * `quorate_sentinel_discovery_disconnected`. See `as.connect`.
      */
     QUORATE_SENTINEL_DISCOVERY_CONNECT = 1,
     /**
-     * `as.close`: close this connection. Nothing needs to be said of it again.
+     * A request to close a connection. Do not report it as disconnected afterwards. See `as.close`.
      */
     QUORATE_SENTINEL_DISCOVERY_CLOSE = 2,
     /**
-     * `as.send`: send a command. Replies are matched in the order of the commands of one link.
+     * A request to send a command. Replies are matched to the commands of a connection in order. See `as.send`.
      */
     QUORATE_SENTINEL_DISCOVERY_SEND = 3,
     /**
-     * `as.resolved`: the request is answered: this connection is the caller's.
+     * The successful result of a request: a connection that the caller now owns. See `as.resolved`.
      */
     QUORATE_SENTINEL_DISCOVERY_RESOLVED = 4,
     /**
-     * `as.failed`: the request failed.
+     * The failure of a request. See `as.failed`.
      */
     QUORATE_SENTINEL_DISCOVERY_FAILED = 5,
     /**
-     * `as.invalidate`: close this connection, which was handed out: the server at its end is not what it was any more. Nothing
-     * needs to be said of it again. Its place is taken by a new request.
+     * A request to close a connection that was handed to the caller, because the server no longer serves its role.
+     * Do not report it as disconnected afterwards. Make a new request to replace it. See `as.invalidate`.
      */
     QUORATE_SENTINEL_DISCOVERY_INVALIDATE = 6,
     /**
-     * `as.primary_changed`: another server is known to be the primary, for it said so.
+     * A notification that a different server has confirmed that it is the primary. See `as.primary_changed`.
      */
     QUORATE_SENTINEL_DISCOVERY_PRIMARY_CHANGED = 7,
     /**
-     * `as.trace`: why something happened, or did not.
+     * A diagnostic that explains a decision. Emitted only if `quorate_sentinel_discovery_config.trace` is set. See
+     * `as.trace`.
      */
     QUORATE_SENTINEL_DISCOVERY_TRACE = 8,
 } quorate_sentinel_discovery_output_kind;
 
 /**
- * What a connection is for, so that its driver knows how to greet who is there.
+ * The purpose of a connection, which determines the handshake that the driver must perform.
  */
 typedef enum quorate_sentinel_purpose {
     /**
-     * Questions to a sentinel.
+     * A connection to a sentinel, for queries.
      */
     QUORATE_SENTINEL_PURPOSE_ASK = 0,
     /**
-     * A subscription at a sentinel.
+     * A connection to a sentinel, for a subscription.
      */
     QUORATE_SENTINEL_PURPOSE_LISTEN = 1,
     /**
-     * A server: set it up as any connection of the caller's (AUTH, HELLO, SELECT), and only then say that it is connected.
+     * A connection to a data server. Complete the usual handshake (`AUTH`, `HELLO`, `SELECT`) before reporting it as
+     * connected.
      */
     QUORATE_SENTINEL_PURPOSE_NODE = 2,
 } quorate_sentinel_purpose;
 
 /**
- * What a server was asked for as, and has said that it is.
+ * The role of a server, as reported by a sentinel and confirmed by the server itself.
  */
 typedef enum quorate_sentinel_node_role {
     /**
-     * It takes writes.
+     * The primary, which accepts writes.
      */
     QUORATE_SENTINEL_ROLE_PRIMARY = 0,
     /**
-     * It follows the primary.
+     * A replica of the primary.
      */
     QUORATE_SENTINEL_ROLE_REPLICA = 1,
 } quorate_sentinel_node_role;
 
 /**
- * Why a connection that was handed out is to be closed.
+ * The reason why a connection that was handed to the caller must be closed.
  */
 typedef enum quorate_sentinel_invalid_reason {
     /**
-     * Another server is the primary.
+     * Another server has become the primary.
      */
     QUORATE_SENTINEL_PRIMARY_MOVED = 0,
     /**
-     * The server was a replica, and is the primary now.
+     * The server was a replica, and has been promoted to primary.
      */
     QUORATE_SENTINEL_PROMOTED = 1,
     /**
-     * The server answered with an error that it can only have as something else: READONLY, MASTERDOWN.
+     * The server sent an error that rules out its role. For a primary, that is `READONLY`, `UNBLOCKED`, `REDIRECT`
+     * or `MASTERDOWN`. For a replica, it is `LOADING` or `MASTERDOWN`, which mean that it cannot serve reads.
      */
     QUORATE_SENTINEL_REFUSED = 2,
 } quorate_sentinel_invalid_reason;
 
 /**
- * What an output is, and which member of `as` it is in.
+ * The kind of a sentinel's output, which selects the member of its union `as`.
  */
 typedef enum quorate_sentinel_output_kind {
     /**
-     * What a newer core says and this header does not know.
+     * An output of a newer core that this header does not list. Ignore it.
      */
     QUORATE_SENTINEL_OUTPUT_UNLISTED = 0,
     /**
-     * `as.connect`: open a connection. Commands for it follow at once: keep them until it stands. Say
-     * quorate_sentinel_connected or quorate_sentinel_disconnected when it is known what became of it.
+     * A request to open a connection. Commands for it follow immediately: buffer them until it is established.
+     * Report the result with `quorate_sentinel_connected` or `quorate_sentinel_disconnected`. See `as.connect`.
      */
     QUORATE_SENTINEL_OUTPUT_CONNECT = 1,
     /**
-     * `as.close`: close this connection. Nothing needs to be said of it again.
+     * A request to close a connection. Do not report it as disconnected afterwards. See `as.close`.
      */
     QUORATE_SENTINEL_OUTPUT_CLOSE = 2,
     /**
-     * `as.send`: send a command. Replies are matched in the order of the commands of one link.
+     * A request to send a command. Replies are matched to the commands of a connection in order. See `as.send`.
      */
     QUORATE_SENTINEL_OUTPUT_SEND = 3,
     /**
-     * `as.persist`: make these lines durable in place of all that were persisted before, then call quorate_sentinel_persisted
-     * or quorate_sentinel_persist_failed. Other outputs wait until then.
+     * A request to durably replace all previously persisted configuration lines with these. Afterwards, call
+     * `quorate_sentinel_persisted` or `quorate_sentinel_persist_failed`. Other outputs are held back until then. See
+     * `as.persist`.
      */
     QUORATE_SENTINEL_OUTPUT_PERSIST = 4,
     /**
-     * `as.reply`: answer a client, or tell it of a message that it has subscribed to.
+     * A reply or a Pub/Sub message to send to a client. See `as.reply`.
      */
     QUORATE_SENTINEL_OUTPUT_REPLY = 5,
     /**
-     * `as.event`: something happened that a real sentinel publishes and logs. Clients that subscribed are told with
-     * QUORATE_SENTINEL_OUTPUT_REPLY.
+     * An event that a real sentinel would publish and log, such as `+sdown`. Subscribed clients receive it through a
+     * separate `QUORATE_SENTINEL_OUTPUT_REPLY`. See `as.event`.
      */
     QUORATE_SENTINEL_OUTPUT_EVENT = 6,
     /**
-     * `as.run_script`: run a program, and call quorate_sentinel_script_finished when it ended.
+     * A request to run a script. Call `quorate_sentinel_script_finished` when it exits. See `as.run_script`.
      */
     QUORATE_SENTINEL_OUTPUT_RUN_SCRIPT = 7,
     /**
-     * `as.kill_script`: kill this program, which ran for too long. It still has to be said that it ended.
+     * A request to kill a script that has timed out. Its exit must still be reported with
+     * `quorate_sentinel_script_finished`. See `as.kill_script`.
      */
     QUORATE_SENTINEL_OUTPUT_KILL_SCRIPT = 8,
     /**
-     * `as.resolve`: look this name up and call quorate_sentinel_resolved.
+     * A request to resolve a hostname. Report the result with `quorate_sentinel_resolved`. See `as.resolve`.
      */
     QUORATE_SENTINEL_OUTPUT_RESOLVE = 9,
     /**
-     * `as.exit_code`: stop at once: SHUTDOWN, or a failure that SENTINEL SIMULATE-FAILURE asked for (99).
+     * A request to exit immediately, after `SHUTDOWN` or for a crash set up by `SENTINEL SIMULATE-FAILURE`. See
+     * `as.exit_code`.
      */
     QUORATE_SENTINEL_OUTPUT_EXIT = 10,
     /**
-     * `as.trace`: why something happened, or did not.
+     * A diagnostic that explains a decision. Emitted only if `quorate_sentinel_config.trace` is set. See `as.trace`.
      */
     QUORATE_SENTINEL_OUTPUT_TRACE = 11,
     /**
-     * `as.close_client`: close this client's connection after the replies before this: CLIENT KILL, a deleted user, or maxclients.
+     * A request to close a client's connection once the preceding replies are sent. The cause is `CLIENT KILL`, a
+     * deleted user or `maxclients`. The sentinel has already dropped the client's state. See `as.close_client`.
      */
     QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT = 12,
 } quorate_sentinel_output_kind;
 
 /**
- * What a connection is for.
+ * The purpose of a connection to a monitored instance.
  */
 typedef enum quorate_sentinel_link_kind {
     /**
-     * Commands and their replies.
+     * A connection for commands and their replies.
      */
     QUORATE_SENTINEL_LINK_COMMAND = 0,
     /**
-     * A subscription to the channel of hellos.
+     * A connection that is subscribed to the `__sentinel__:hello` channel.
      */
     QUORATE_SENTINEL_LINK_PUBSUB = 1,
 } quorate_sentinel_link_kind;
 
 /**
- * What an instance is held for.
+ * The kind of a monitored instance, according to the sentinel's configuration.
  */
 typedef enum quorate_sentinel_instance_kind {
     /**
-     * The master of a group.
+     * A monitored master.
      */
     QUORATE_SENTINEL_MASTER = 0,
     /**
-     * One of its replicas.
+     * A replica of a monitored master.
      */
     QUORATE_SENTINEL_REPLICA = 1,
     /**
-     * Another sentinel that monitors it.
+     * Another sentinel that monitors the same master.
      */
     QUORATE_SENTINEL_SENTINEL = 2,
 } quorate_sentinel_instance_kind;
 
 /**
- * How loud an event is.
+ * The log level of an event. Warnings run the master's notification script, and debug events are not published.
  */
 typedef enum quorate_sentinel_level {
     /**
-     * Logged alone.
+     * The debug level: logged, but not published.
      */
     QUORATE_SENTINEL_DEBUG = 0,
     /**
-     * Published.
+     * The verbose level: logged and published.
      */
     QUORATE_SENTINEL_VERBOSE = 1,
     /**
-     * Published.
+     * The notice level: logged and published.
      */
     QUORATE_SENTINEL_NOTICE = 2,
     /**
-     * Published, and told to the notification script of its master.
+     * The warning level: logged, published and passed to the notification script.
      */
     QUORATE_SENTINEL_WARNING = 3,
 } quorate_sentinel_level;
 
 /**
- * Whether epochs are handled as real sentinels do, or as they should be.
+ * The rules for epochs and votes: those of Redis, or stricter ones that avoid its known races.
  */
 typedef enum quorate_sentinel_profile {
     /**
-     * As real sentinels do: votes are asked for and counted by the one current epoch that all masters share. Failovers of several
-     * masters at once then disturb each other, and one outage may see two leaders (redis/redis#12865). And a leader that hears of a
-     * newer configuration may give its epoch to the replica that it promoted itself.
+     * The behaviour of Redis: votes are requested and counted in the current epoch, which all masters share.
+     * Concurrent failovers of several masters therefore interfere, and one outage may have two leaders
+     * (redis/redis#12865). Also, a leader that learns of a newer configuration may assign that epoch to the replica
+     * that it promoted itself.
      */
     QUORATE_SENTINEL_COMPAT = 0,
     /**
-     * Votes are counted by the epoch of the attempt itself, and a newer configuration is taken over whole: there is at most one
-     * leader, and one new master, for a master and an epoch. Safe among real sentinels; of use to all where everybody does it.
+     * Stricter rules: votes are requested and counted in the epoch of the failover attempt, so there is at most one
+     * leader per master and epoch. A newer configuration is adopted as a whole and ends an older failover, so there
+     * is one master per epoch. This is safe alongside real sentinels, but the guarantees need all sentinels to use
+     * it.
      */
     QUORATE_SENTINEL_STRICT = 1,
 } quorate_sentinel_profile;
 
 /**
- * How a script ended.
+ * The exit status of a script.
  */
 typedef enum quorate_sentinel_script_exit {
     /**
-     * With a code: 0 is success, 1 asks for another try, anything else gives up.
+     * A normal exit. The exit code 0 is success, 1 requests a retry, and any other code fails without a retry.
      */
     QUORATE_SENTINEL_SCRIPT_CODE = 0,
     /**
-     * By a signal. It is tried again.
+     * Termination by a signal. The script is retried.
      */
     QUORATE_SENTINEL_SCRIPT_SIGNAL = 1,
     /**
-     * It could not be started. It is not tried again.
+     * A failure to start the script. It is not retried.
      */
     QUORATE_SENTINEL_SCRIPT_NOT_STARTED = 2,
 } quorate_sentinel_script_exit;
 
 /**
- * What to do with replicas that have lost their primary, whose data grows old.
+ * The policy for reading from replicas that have lost their link to the primary, and so may have stale data.
  */
 typedef enum quorate_sentinel_stale {
     /**
-     * They are read from if there is no other: during a failover there is none.
+     * Use a stale replica only if no other replica is available, as happens during a failover.
      */
     QUORATE_SENTINEL_STALE_LAST_RESORT = 0,
     /**
-     * They are never read from.
+     * Never use a stale replica.
      */
     QUORATE_SENTINEL_STALE_NEVER = 1,
 } quorate_sentinel_stale;
 
 /**
- * What a request wants to reach.
+ * The kind of server that a request asks for.
  */
 typedef enum quorate_sentinel_read_preference {
     /**
-     * The primary.
+     * Only the primary.
      */
     QUORATE_SENTINEL_WANT_PRIMARY = 0,
     /**
-     * A replica, and nothing else.
+     * Only a replica.
      */
     QUORATE_SENTINEL_WANT_REPLICA = 1,
     /**
-     * A replica, or the primary where no replica is fit.
+     * A replica, or the primary if no replica is available.
      */
     QUORATE_SENTINEL_WANT_REPLICA_OR_PRIMARY = 2,
     /**
-     * Any server, by weight.
+     * The primary or a replica, chosen by weight.
      */
     QUORATE_SENTINEL_WANT_ANY = 3,
 } quorate_sentinel_read_preference;
 
 /**
- * A Redis Sentinel, which takes the seat of a redis-sentinel process among real ones, event for event as Redis 7.0 does.
+ * A Redis Sentinel that can replace a redis-sentinel process among real ones, with the same events as Redis 7.0.
  *
- * It does no IO: time comes in as milliseconds with each input (of any clock; one that jumps is noticed, and leads to TILT),
- * randomness as a seed, and storage as "persist this" followed by "it is persisted". Tell it what happened; after each call, do
- * what its outputs say, in order. What follows a change that must be durable, such as a vote, is held back until
- * quorate_sentinel_persisted, so it cannot be sent too early. The same inputs give the same outputs everywhere.
+ * It does no IO. Each `now` is in milliseconds of any clock; a jump is detected, and triggers TILT mode. Randomness
+ * comes from a seed. Pass in each input, then carry out the outputs in order. Outputs that depend on a durable change,
+ * such as a vote, are held back until quorate_sentinel_persisted. The same inputs give the same outputs on every
+ * platform.
  *
  *     quorate_sentinel_master_config master;
  *     quorate_sentinel_config config;
@@ -413,9 +425,9 @@ typedef enum quorate_sentinel_read_preference {
  *     quorate_sentinel_config_init(&config, "0123456789012345678901234567890123456789", 42);
  *     config.masters = &master;
  *     config.master_count = 1;
- *     quorate_sentinel_new(&config, NULL, 0, now, &sentinel, NULL, 0);      // 1. make it, of what was persisted
- *     quorate_sentinel_tick(sentinel, now);                                 // 2. tell it what happened
- *     while (quorate_sentinel_poll(sentinel, &output) == QUORATE_OK) {      // 3. do what it says
+ *     quorate_sentinel_new(&config, NULL, 0, now, &sentinel, NULL, 0);      // 1. create it, with any persisted lines
+ *     quorate_sentinel_tick(sentinel, now);                                 // 2. pass inputs
+ *     while (quorate_sentinel_poll(sentinel, &output) == QUORATE_OK) {      // 3. handle outputs
  *         switch (output.kind) {
  *         case QUORATE_SENTINEL_OUTPUT_CONNECT:
  *             open_connection(output.as.connect.link, &output.as.connect.address);
@@ -432,751 +444,778 @@ typedef enum quorate_sentinel_read_preference {
  *         }
  *     }
  *
- * Links name connections, and are never used again. Late news of a link that the sentinel closed is QUORATE_ERR_UNKNOWN_LINK, and
- * is to be ignored. A refused input changes nothing. Inputs are copied where they are kept. What a function hands out is valid
- * until the same function is called again on that sentinel, or until it is freed.
+ * A link is the ID of an outgoing connection, and is never reused. Late input for a link that the sentinel has closed
+ * returns QUORATE_ERR_UNKNOWN_LINK, which is harmless. A rejected input changes nothing. Inputs are copied as needed.
+ * A view is valid until the function that returned it is called again on the same sentinel, or the sentinel is freed.
+ *
+ * A saved state includes an unacknowledged write and partly received replies. After a crash, do not restore one: pass
+ * the persisted lines to quorate_sentinel_new.
  */
 typedef struct quorate_sentinel quorate_sentinel;
 
 /**
- * How a client of Redis finds the primary and its replicas through sentinels, and learns that they changed. It opens no
- * connection; time comes in as milliseconds of a clock that never goes back.
+ * The client side of Redis Sentinel: it finds the primary and its replicas, and detects failovers. It does no IO.
+ * Each `now` is in milliseconds of a monotonic clock.
  *
- * Ask with quorate_sentinel_discovery_request before every connection, also one that replaces a broken one: addresses are
- * never remembered. The answer, QUORATE_SENTINEL_DISCOVERY_RESOLVED, is a connection that stands, to a server that has said
- * itself that it is what was asked for. It is the caller's from then on; say quorate_sentinel_discovery_disconnected when it
- * ends, quorate_sentinel_discovery_refused when a command over it is answered with an error, and close it at
- * QUORATE_SENTINEL_DISCOVERY_INVALIDATE. Call quorate_sentinel_discovery_tick at quorate_sentinel_discovery_next_tick.
+ * Call quorate_sentinel_discovery_request for every connection, including one that replaces a broken one: addresses
+ * are never cached. The result, QUORATE_SENTINEL_DISCOVERY_RESOLVED, is an established connection to a server that
+ * has confirmed its role. The caller then owns it. Report its end with quorate_sentinel_discovery_disconnected,
+ * report error replies on it with quorate_sentinel_discovery_refused, and close it on
+ * QUORATE_SENTINEL_DISCOVERY_INVALIDATE. Call quorate_sentinel_discovery_tick at the time from
+ * quorate_sentinel_discovery_next_tick.
  *
  *     quorate_sentinel_address known = {"10.0.0.9", NULL, 26379};
  *     quorate_sentinel_discovery_config config;
  *     quorate_sentinel_discovery *discovery;
  *     quorate_sentinel_discovery_config_init(&config, "mymaster", &known, 1);
- *     quorate_sentinel_discovery_new(&config, &discovery, NULL, 0);                                       // 1. make it
- *     quorate_sentinel_discovery_request(discovery, QUORATE_SENTINEL_WANT_PRIMARY, now, NULL);            // 2. tell it
- *     while (quorate_sentinel_discovery_poll(discovery, &output) == QUORATE_OK) { ... }                   // 3. do what it says
+ *     quorate_sentinel_discovery_new(&config, &discovery, NULL, 0);                             // 1. create it
+ *     quorate_sentinel_discovery_request(discovery, QUORATE_SENTINEL_WANT_PRIMARY, now, NULL);  // 2. pass inputs
+ *     while (quorate_sentinel_discovery_poll(discovery, &output) == QUORATE_OK) { ... }         // 3. handle outputs
  *
- * A refused input changes nothing. What a function hands out is valid until the same function is called again on that discovery,
- * or until it is freed.
+ * A rejected input changes nothing. A view is valid until the function that returned it is called again on the same
+ * discovery, or the discovery is freed.
  */
 typedef struct quorate_sentinel_discovery quorate_sentinel_discovery;
 
 /**
- * A command that is called otherwise at a master and its replicas.
+ * A command that is renamed on a master and its replicas (`rename-command`).
  */
 typedef struct quorate_sentinel_rename {
     /**
-     * What it is called everywhere else.
+     * The command's original name.
      */
     const char *from;
     /**
-     * What it is called there.
+     * The command's name on these servers.
      */
     const char *to;
 } quorate_sentinel_rename;
 
 /**
- * Settings of one master, to be filled by quorate_sentinel_master_config_init before single ones are changed. Texts are ended by
- * NUL; those that are NULL are not set.
+ * Settings for one monitored master. Call quorate_sentinel_master_config_init first, then change individual fields.
+ * Strings are NUL-terminated.
  */
 typedef struct quorate_sentinel_master_config {
     /**
-     * What the group is called, by all sentinels and clients alike. No spaces or commas.
+     * The master name, by which all sentinels and clients refer to it. It must not contain spaces or commas.
      */
     const char *name;
     /**
-     * Its host: an IP address, or a name with resolve_hostnames.
+     * The master's IP address, or its hostname if `quorate_sentinel_config.resolve_hostnames` is set.
      */
     const char *host;
     /**
-     * down-after-milliseconds: silence after which an instance counts as down. Default 30,000 ms; at least 1.
+     * The time without a valid reply after which an instance is considered down (`down-after-milliseconds`). Default
+     * 30,000 ms; at least 1.
      */
     int64_t down_after;
     /**
-     * failover-timeout. Default 180,000 ms; at least 1.
+     * The time limit for each stage of a failover (`failover-timeout`). Attempts are at least twice this far apart.
+     * Default 180,000 ms; at least 1.
      */
     int64_t failover_timeout;
     /**
-     * master-reboot-down-after-period: how long a master that restarted may load before it counts as down; 0 says for ever.
-     * Default 0 ms.
+     * The time that a restarted master may spend loading before it is considered down
+     * (`master-reboot-down-after-period`). Default 0 ms, which means no limit.
      */
     int64_t master_reboot_down_after;
     /**
-     * auth-user: as whom to log in at the master and its replicas. Default NULL.
+     * The username for authenticating to the master and its replicas (`auth-user`). Default NULL: none.
      */
     const char *auth_user;
     /**
-     * auth-pass: the password there. Default NULL.
+     * The password for authenticating to the master and its replicas (`auth-pass`). Default NULL: none.
      */
     const char *auth_pass;
     /**
-     * notification-script: run for each event that is a warning. Default NULL.
+     * The path of a script to run for each warning-level event (`notification-script`). Default NULL: none.
      */
     const char *notification_script;
     /**
-     * client-reconfig-script: run when the master's address changes. Default NULL.
+     * The path of a script to run when the master's address changes (`client-reconfig-script`). Default NULL: none.
      */
     const char *client_reconfig_script;
     /**
-     * rename-command: `rename_count` commands that are called otherwise at the master and its replicas. Default none.
+     * The commands that are renamed on the master and its replicas (`rename-command`). Default: none.
      */
     const struct quorate_sentinel_rename *renames;
     /**
-     * How many.
+     * The number of elements in `renames`.
      */
     size_t rename_count;
     /**
-     * How many sentinels must hold the master for down before a failover is tried; at least 1. Electing a leader needs a majority
-     * of all sentinels besides.
+     * The number of sentinels that must consider the master down before a failover is attempted. At least 1.
+     * Electing a leader also needs a majority of all sentinels.
      */
     uint32_t quorum;
     /**
-     * parallel-syncs: how many replicas are pointed to the new master at once. Default 1; at least 1.
+     * The number of replicas that a failover reconfigures at the same time (`parallel-syncs`). Default 1; at least
+     * 1.
      */
     uint32_t parallel_syncs;
     /**
-     * Its port.
+     * The master's TCP port.
      */
     uint16_t port;
 } quorate_sentinel_master_config;
 
 /**
- * Periods and limits in milliseconds: constants of the server, which only SENTINEL DEBUG changes. Each is at least 1.
+ * Periods and timeouts in milliseconds. In Redis they are constants that only `SENTINEL DEBUG` can change. Each
+ * value must be at least 1.
  */
 typedef struct quorate_sentinel_timing {
     /**
-     * ping-period: the longest time between two PINGs. Default 1,000.
+     * The maximum interval between PINGs to an instance (`ping-period`). Default 1,000 ms.
      */
     int64_t ping;
     /**
-     * info-period: the time between two INFOs; one second while a failover may need it. Default 10,000.
+     * The interval between INFO requests (`info-period`). A replica is polled every second instead while its master
+     * is objectively down or failing over, or its replication link is down. Default 10,000 ms.
      */
     int64_t info;
     /**
-     * ask-period: the time between two questions whether a master is down. Default 1,000.
+     * The interval between requests that ask another sentinel whether a master is down (`ask-period`). Default 1,000
+     * ms.
      */
     int64_t ask;
     /**
-     * publish-period: the time between two hellos. Default 2,000.
+     * The interval between hello messages (`publish-period`). Default 2,000 ms.
      */
     int64_t publish;
     /**
-     * default-down-after: what a master that SENTINEL MONITOR adds begins with. Default 30,000.
+     * The initial `down-after-milliseconds` of a master added by `SENTINEL MONITOR` (`default-down-after`). Default
+     * 30,000 ms.
      */
     int64_t default_down_after;
     /**
-     * default-failover-timeout: likewise. Default 180,000.
+     * The initial `failover-timeout` of a master added by `SENTINEL MONITOR` (`default-failover-timeout`). Default
+     * 180,000 ms.
      */
     int64_t default_failover_timeout;
     /**
-     * tilt-trigger: the longest time between two ticks that is believed. Default 2,000.
+     * The longest gap between two ticks that does not trigger TILT mode (`tilt-trigger`). Default 2,000 ms.
      */
     int64_t tilt_trigger;
     /**
-     * tilt-period: how long nothing is done after one that was not. Default 30,000.
+     * The duration of TILT mode, in which the sentinel takes no action (`tilt-period`). Default 30,000 ms.
      */
     int64_t tilt_period;
     /**
-     * slave-reconf-timeout: how long a replica may take to follow the new master. Default 10,000.
+     * The time that a replica may take to switch to the new master (`slave-reconf-timeout`). Default 10,000 ms.
      */
     int64_t slave_reconf_timeout;
     /**
-     * min-link-reconnect-period: how old a link must be before it is closed for its silence. Default 15,000.
+     * The minimum age of a connection before it may be closed for inactivity (`min-link-reconnect-period`). Default
+     * 15,000 ms.
      */
     int64_t min_link_reconnect;
     /**
-     * election-timeout: how long an attempt waits to be elected, if failover-timeout is not less. Default 10,000.
+     * The time that a failover attempt waits to win its election, capped by `failover-timeout` (`election-timeout`).
+     * Default 10,000 ms.
      */
     int64_t election_timeout;
     /**
-     * script-max-runtime. Default 60,000.
+     * The time after which a running script is killed (`script-max-runtime`). Default 60,000 ms.
      */
     int64_t script_max_runtime;
     /**
-     * script-retry-delay: before the first retry; it doubles with each. Default 30,000.
+     * The delay before the first retry of a script, doubled for each further retry (`script-retry-delay`). Default
+     * 30,000 ms.
      */
     int64_t script_retry_delay;
 } quorate_sentinel_timing;
 
 /**
- * Settings of a sentinel, to be filled by quorate_sentinel_config_init before single ones are changed. Texts are ended by NUL;
- * those that are NULL are not set. Flags are 0 for no and anything else for yes.
+ * Settings of a sentinel. Call quorate_sentinel_config_init first, then change individual fields. Strings are
+ * NUL-terminated. For flags, 0 is false and any other value is true.
  */
 typedef struct quorate_sentinel_config {
     /**
-     * The sentinel's run id: 40 lower-case hexadecimal digits, its own for good. A line that was persisted goes before it.
+     * The sentinel's permanent run ID: 40 lower-case hexadecimal digits. A `sentinel myid` line overrides it.
      */
     const char *id;
     /**
-     * Where the random numbers begin: the jitter of the ticks, and of the start of failovers. No two sentinels should share it.
+     * The random seed for the jitter of ticks and of failover start times. Give each sentinel a different seed.
      */
     uint64_t seed;
     /**
-     * The IP address at which others reach this sentinel. Default "127.0.0.1".
+     * The IP address at which others reach this sentinel. `announce_ip` overrides it. Default 127.0.0.1.
      */
     const char *ip;
     /**
-     * sentinel announce-ip: the host that hellos name instead of `ip`. Default NULL.
+     * The host to announce in hello messages instead of `ip` (`sentinel announce-ip`). Default NULL: none.
      */
     const char *announce_ip;
     /**
-     * requirepass: what clients must say, and what other sentinels are told if no `sentinel_pass` is set. Default NULL.
+     * The password that clients must authenticate with (`requirepass`). It is also used to authenticate to other
+     * sentinels, unless `sentinel_pass` is set. Default NULL: none.
      */
     const char *requirepass;
     /**
-     * sentinel sentinel-user: as whom to log in at other sentinels. Default NULL.
+     * The username for authenticating to other sentinels (`sentinel sentinel-user`). Default NULL: none.
      */
     const char *sentinel_user;
     /**
-     * sentinel sentinel-pass: the password at other sentinels. Default NULL.
+     * The password for authenticating to other sentinels (`sentinel sentinel-pass`). Default NULL: none.
      */
     const char *sentinel_pass;
     /**
-     * The masters that are monitored from the start. More come with SENTINEL MONITOR or with the lines of the configuration.
+     * The masters to monitor from the start. `SENTINEL MONITOR` and configuration lines can add more. A master
+     * removed with `SENTINEL REMOVE` stays removed after a restart, because the persisted lines record the removal.
      */
     const struct quorate_sentinel_master_config *masters;
     /**
-     * How many.
+     * The number of elements in `masters`.
      */
     size_t master_count;
     /**
-     * The most instances that are kept, of all kinds together; more are ignored. Default 100,000.
+     * The maximum total number of masters, replicas and sentinels to track. Further ones are ignored. Default
+     * 100,000.
      */
     uint64_t max_instances;
     /**
-     * Periods and limits that are the same in every real sentinel.
+     * The periods and timeouts that are constant in a real sentinel unless `SENTINEL DEBUG` changes them.
      */
     struct quorate_sentinel_timing timing;
     /**
-     * Which epoch an election is counted by: a quorate_sentinel_profile. Default QUORATE_SENTINEL_COMPAT.
+     * The rules for epochs and votes. Default `QUORATE_SENTINEL_COMPAT`. The value is a quorate_sentinel_profile.
      */
     uint32_t profile;
     /**
-     * The port at which others reach this sentinel. Default 26379.
+     * The port at which others reach this sentinel. `announce_port` overrides it. Default 26379.
      */
     uint16_t port;
     /**
-     * sentinel announce-port: the port that hellos name instead of `port`; 0 for that. Default 0.
+     * The port to announce in hello messages instead of `port` (`sentinel announce-port`). Default 0: announce
+     * `port`.
      */
     uint16_t announce_port;
     /**
-     * sentinel resolve-hostnames: whether names may stand where addresses do. Default no.
+     * Whether hostnames are accepted as well as IP addresses (`sentinel resolve-hostnames`). Default false.
      */
     uint8_t resolve_hostnames;
     /**
-     * sentinel announce-hostnames: whether to name hosts by their names in replies, hellos and commands. Default no.
+     * Whether replies, hello messages and commands use hostnames instead of IP addresses (`sentinel
+     * announce-hostnames`). Default false.
      */
     uint8_t announce_hostnames;
     /**
-     * sentinel deny-scripts-reconfig: whether SENTINEL SET may not change scripts. Default yes.
+     * Whether `SENTINEL SET` is forbidden to change script paths (`sentinel deny-scripts-reconfig`). Default true.
      */
     uint8_t deny_scripts_reconfig;
     /**
-     * Put out traces. Default no.
+     * Whether to emit `QUORATE_SENTINEL_OUTPUT_TRACE` diagnostics. Default false.
      */
     uint8_t trace;
 } quorate_sentinel_config;
 
 /**
- * Where an instance is.
+ * The network address of a Redis server or a sentinel (`sentinelAddr`). Connect to `ip`, or to `host` if `ip` is
+ * empty.
  */
 typedef struct quorate_sentinel_address {
     /**
-     * The host as it was given: an IP address, or a name where names are resolved.
+     * The host as given: an IP address, or a hostname if hostname resolution is enabled.
      */
     const char *host;
     /**
-     * Its IP address; "" as long as a name is not resolved. It is what to connect to, unless it is "". In what goes in, NULL
-     * is for what the host says.
+     * The IP address of the host. Empty until a hostname is resolved. In an argument, NULL derives it from `host`.
      */
     const char *ip;
     /**
-     * The port.
+     * The TCP port.
      */
     uint16_t port;
 } quorate_sentinel_address;
 
 /**
- * Where a server or sentinel is really to be reached.
+ * A NAT mapping for one server or sentinel.
  */
 typedef struct quorate_sentinel_nat {
     /**
-     * What it is announced as.
+     * The address that the sentinels announce.
      */
     struct quorate_sentinel_address announced;
     /**
-     * Where it is.
+     * The address to connect to instead.
      */
     struct quorate_sentinel_address real;
 } quorate_sentinel_nat;
 
 /**
- * How often a server is chosen in proportion to others.
+ * The load-balancing weight of one server.
  */
 typedef struct quorate_sentinel_weight {
     /**
-     * What it is announced as.
+     * The server's address as the sentinels announce it.
      */
     struct quorate_sentinel_address announced;
     /**
-     * How often; 0 is never. Servers that are not named have 1.
+     * The relative weight; 0 excludes the server from load balancing. Servers that are not listed have weight 1.
      */
     uint32_t weight;
 } quorate_sentinel_weight;
 
 /**
- * Settings of a discovery, to be filled by quorate_sentinel_discovery_config_init before single ones are changed. Times are
- * milliseconds; flags are 0 for no and anything else for yes.
+ * Settings of a discovery. Call quorate_sentinel_discovery_config_init first, then change individual fields. Strings
+ * are NUL-terminated. For flags, 0 is false and any other value is true.
  */
 typedef struct quorate_sentinel_discovery_config {
     /**
-     * What the sentinels call the primary, ended by NUL.
+     * The master name under which the sentinels monitor the primary.
      */
     const char *name;
     /**
-     * The sentinels that are known from the start, in the order in which they are asked. At least one.
+     * The addresses of the initial sentinels, in query order. At least one.
      */
     const struct quorate_sentinel_address *sentinels;
     /**
-     * How many.
+     * The number of elements in `sentinels`.
      */
     size_t sentinel_count;
     /**
-     * For a sentinel to be reached and to answer, before the next is asked. Default 500; at least 1.
+     * The time to connect to a sentinel and get its replies before trying the next one. Default 500 ms; at least 1.
      */
     int64_t sentinel_timeout_ms;
     /**
-     * For a server to be reached and to say what it is. Default 1,000; at least 1.
+     * The time to connect to a server and verify its role. Default 1,000 ms; at least 1.
      */
     int64_t node_timeout_ms;
     /**
-     * How long a request is tried before it fails. 0 is one round of all sentinels; below 0 is for ever. Default 10,000.
+     * The time for which a request is retried before it fails. Default 10,000 ms. With 0, each sentinel is tried once.
+     * With a negative value, a request is retried forever.
      */
     int64_t give_up_after_ms;
     /**
-     * Between a failed round and the next. It doubles with each that fails, up to `max_backoff_ms`, and up to a quarter of it is
-     * added by chance. Default 100; at least 1.
+     * The delay after a failed round of sentinel queries. It doubles with each failed round, up to `max_backoff_ms`,
+     * plus up to 25% jitter. Default 100 ms; at least 1.
      */
     int64_t backoff_ms;
     /**
-     * Default 2,000.
+     * The maximum delay between failed rounds, before jitter. It is also the delay before a lost subscription is
+     * reopened. Default 2,000 ms.
      */
     int64_t max_backoff_ms;
     /**
-     * How often it is asked whether the primary still is one while connections to it are open: a connection that does not break
-     * tells nothing. Below 0 is never. Default 10,000.
+     * The interval between checks that the primary has not changed, while connections to it are open. A working
+     * connection does not prove that. Default 10,000 ms. A negative value disables the checks.
      */
     int64_t check_every_ms;
     /**
-     * To how many sentinels a subscription is kept, so that a change is known at once. Default 1; 0 is none. Nothing relies on
-     * it.
+     * The number of sentinels to subscribe to, in order to detect a failover immediately. Default 1; 0 disables
+     * subscriptions. Correctness does not depend on them.
      */
     uint64_t listeners;
     /**
-     * How many other sentinels a sentinel must reach to be believed. Default 0. Those that it calls down do not count.
+     * The number of other sentinels that a sentinel must be able to reach for its answer to be trusted. Those that
+     * it reports as down do not count. Default 0.
      */
     uint64_t min_other_sentinels;
     /**
-     * The most sentinels that are known at once. Default 64.
+     * The maximum number of known sentinels. Default 64.
      */
     uint64_t max_sentinels;
     /**
-     * The most requests at once. Default 1,024.
+     * The maximum number of pending requests. Default 1,024.
      */
     uint64_t max_requests;
     /**
-     * Where servers and sentinels are really to be reached. Default none.
+     * The NAT mapping: pairs of the announced address of a server or sentinel, and the address to connect to
+     * instead. Default: none.
      */
     const struct quorate_sentinel_nat *nat;
     /**
-     * How many.
+     * The number of elements in `nat`.
      */
     size_t nat_count;
     /**
-     * How often servers are chosen. Default none.
+     * The relative load-balancing weights of servers, by announced address. Default 1 for each; 0 excludes a server
+     * from load balancing.
      */
     const struct quorate_sentinel_weight *weights;
     /**
-     * How many.
+     * The number of elements in `weights`.
      */
     size_t weight_count;
     /**
-     * For the part of waiting that is left to chance, so that clients do not come back all at once.
+     * The random seed for backoff jitter, which keeps clients from retrying all at once.
      */
     uint64_t seed;
     /**
-     * What to do with replicas that have lost their primary: a quorate_sentinel_stale. Default
-     * QUORATE_SENTINEL_STALE_LAST_RESORT.
+     * The policy for replicas that have lost their link to the primary. Default
+     * `QUORATE_SENTINEL_STALE_LAST_RESORT`. The value is a quorate_sentinel_stale.
      */
     uint32_t stale;
     /**
-     * Whether sentinels that others name are asked too, after those known from the start. Default yes.
+     * Whether to also query sentinels that other sentinels report, after the initial ones. Those reported as down
+     * are not added. Default true.
      */
     uint8_t learn_sentinels;
     /**
-     * Put out traces. Default no.
+     * Whether to emit trace outputs that explain each decision. Default false.
      */
     uint8_t trace;
 } quorate_sentinel_discovery_config;
 
 /**
- * A connection to be opened.
+ * A connection that a discovery asks the caller to open.
  */
 typedef struct quorate_sentinel_discovery_connect {
     /**
-     * What it is called from now on.
+     * The ID of the new connection.
      */
     uint64_t link;
     /**
-     * Where to. `nat` of the settings is applied.
+     * The address, with the setting `nat` already applied. Connect to its `ip`, or to its `host` if `ip` is empty.
      */
     struct quorate_sentinel_address address;
     /**
-     * What for.
+     * The purpose of the connection, which determines its handshake.
      */
     enum quorate_sentinel_purpose purpose;
 } quorate_sentinel_discovery_connect;
 
 /**
- * A command to be sent.
+ * A command that a sentinel or a discovery asks the driver to send.
  */
 typedef struct quorate_sentinel_send {
     /**
-     * Over which connection.
+     * The ID of the connection to send on.
      */
     uint64_t link;
     /**
-     * The command and its arguments, as they go over the wire.
+     * The RESP-encoded command, ready to write.
      */
     struct quorate_bytes wire;
     /**
-     * The same one by one: `count` of them; the first is the command's name.
+     * The same command as separate arguments, starting with its name.
      */
     const struct quorate_bytes *args;
     /**
-     * How many.
+     * The number of elements in `args`.
      */
     size_t count;
 } quorate_sentinel_send;
 
 /**
- * An answered request.
+ * The successful result of a request: a connection that the caller now owns.
  */
 typedef struct quorate_sentinel_resolution {
     /**
-     * Which request.
+     * The ID of the request.
      */
     uint64_t request;
     /**
-     * The connection, which stands.
+     * The ID of the established connection.
      */
     uint64_t link;
     /**
-     * Where the server is, as it is announced.
+     * The server's address as announced by the sentinel, before NAT mapping.
      */
     struct quorate_sentinel_address address;
     /**
-     * What it is.
+     * The server's confirmed role.
      */
     enum quorate_sentinel_node_role role;
 } quorate_sentinel_resolution;
 
 /**
- * A failed request.
+ * A discovery request that found no server.
  */
 typedef struct quorate_sentinel_failure {
     /**
-     * Which request.
+     * The ID of the request.
      */
     uint64_t request;
     /**
-     * Why, in words. Ended by NUL.
+     * The reason for the failure, as a NUL-terminated message.
      */
     const char *message;
     /**
-     * Why: QUORATE_ERR_NO_SENTINEL_ANSWERS, QUORATE_ERR_NO_SUCH_MASTER, QUORATE_ERR_TOO_FEW_SENTINELS,
-     * QUORATE_ERR_SENTINEL_REFUSED, QUORATE_ERR_NODE_UNREACHABLE, QUORATE_ERR_WRONG_ROLE, QUORATE_ERR_NO_REPLICA or
-     * QUORATE_ERR_TIMED_OUT.
+     * The reason for the failure: QUORATE_ERR_NO_SENTINEL_ANSWERS, QUORATE_ERR_NO_SUCH_MASTER,
+     * QUORATE_ERR_TOO_FEW_SENTINELS, QUORATE_ERR_SENTINEL_REFUSED, QUORATE_ERR_NODE_UNREACHABLE,
+     * QUORATE_ERR_WRONG_ROLE, QUORATE_ERR_NO_REPLICA or QUORATE_ERR_TIMED_OUT.
      */
     enum quorate_status status;
 } quorate_sentinel_failure;
 
 /**
- * A connection that is of no use any more.
+ * A connection that the caller must close, because its server no longer serves its role.
  */
 typedef struct quorate_sentinel_invalid {
     /**
-     * What it is called.
+     * The ID of the connection to close.
      */
     uint64_t link;
     /**
-     * Why.
+     * The reason why the connection is no longer usable.
      */
     enum quorate_sentinel_invalid_reason reason;
 } quorate_sentinel_invalid;
 
 /**
- * Another primary.
+ * A notification that a different server has confirmed that it is the primary.
  */
 typedef struct quorate_sentinel_primary_change {
     /**
-     * Which it was; its `host` is NULL if none was known.
+     * The address of the previous primary, if one was known. Otherwise its `host` is NULL.
      */
     struct quorate_sentinel_address from;
     /**
-     * Which it is.
+     * The address of the new primary.
      */
     struct quorate_sentinel_address to;
 } quorate_sentinel_primary_change;
 
 /**
- * Why something happened, or did not. Only with `trace` of the settings.
+ * A diagnostic that explains a decision of a sentinel or a discovery. Emitted only if the setting `trace` is on.
  */
 typedef struct quorate_sentinel_trace {
     /**
-     * What happened, in snake case, such as "vote_kept" or "replica_passed_over". Ended by NUL.
+     * The type of the diagnostic in snake case, such as "vote_kept" or "replica_passed_over". NUL-terminated.
      */
     const char *kind;
     /**
-     * What goes with it, as a JSON object in one line, by name. Names of variants are in snake case. Ended by NUL.
+     * The diagnostic's fields, as a NUL-terminated JSON object on one line. Enum values are in snake case.
      */
     const char *json;
 } quorate_sentinel_trace;
 
 /**
- * What an output holds. The output's kind says which member.
+ * The payload of a discovery's output. The output's `kind` selects the member.
  */
 typedef union quorate_sentinel_discovery_output_as {
     /**
-     * QUORATE_SENTINEL_DISCOVERY_CONNECT
+     * The payload of QUORATE_SENTINEL_DISCOVERY_CONNECT.
      */
     struct quorate_sentinel_discovery_connect connect;
     /**
-     * QUORATE_SENTINEL_DISCOVERY_CLOSE: which link
+     * For QUORATE_SENTINEL_DISCOVERY_CLOSE: the ID of the connection to close.
      */
     uint64_t close;
     /**
-     * QUORATE_SENTINEL_DISCOVERY_SEND
+     * The payload of QUORATE_SENTINEL_DISCOVERY_SEND.
      */
     struct quorate_sentinel_send send;
     /**
-     * QUORATE_SENTINEL_DISCOVERY_RESOLVED
+     * The payload of QUORATE_SENTINEL_DISCOVERY_RESOLVED.
      */
     struct quorate_sentinel_resolution resolved;
     /**
-     * QUORATE_SENTINEL_DISCOVERY_FAILED
+     * The payload of QUORATE_SENTINEL_DISCOVERY_FAILED.
      */
     struct quorate_sentinel_failure failed;
     /**
-     * QUORATE_SENTINEL_DISCOVERY_INVALIDATE
+     * The payload of QUORATE_SENTINEL_DISCOVERY_INVALIDATE.
      */
     struct quorate_sentinel_invalid invalidate;
     /**
-     * QUORATE_SENTINEL_DISCOVERY_PRIMARY_CHANGED
+     * The payload of QUORATE_SENTINEL_DISCOVERY_PRIMARY_CHANGED.
      */
     struct quorate_sentinel_primary_change primary_changed;
     /**
-     * QUORATE_SENTINEL_DISCOVERY_TRACE
+     * The payload of QUORATE_SENTINEL_DISCOVERY_TRACE.
      */
     struct quorate_sentinel_trace trace;
 } quorate_sentinel_discovery_output_as;
 
 /**
- * What the caller must do, or may want to know. Its views are valid until the next poll of the discovery, or until it is freed.
- * Texts are ended by NUL.
+ * An action that the caller must carry out for a discovery, or a notification. Its views are valid until the next
+ * poll, or until the discovery is freed. Strings are NUL-terminated.
  */
 typedef struct quorate_sentinel_discovery_output {
     /**
-     * What it is.
+     * The kind of output, which selects the member of `as`.
      */
     enum quorate_sentinel_discovery_output_kind kind;
     /**
-     * What it holds, by its kind.
+     * The payload for this `kind`.
      */
     union quorate_sentinel_discovery_output_as as;
 } quorate_sentinel_discovery_output;
 
 /**
- * A connection that was handed out.
+ * An open connection that a discovery handed to the caller.
  */
 typedef struct quorate_sentinel_handed_out {
     /**
-     * What it is called.
+     * The ID of the connection.
      */
     uint64_t link;
     /**
-     * Where it leads.
+     * The server's address as announced by the sentinel, before NAT mapping.
      */
     struct quorate_sentinel_address address;
     /**
-     * To what.
+     * The server's confirmed role.
      */
     enum quorate_sentinel_node_role role;
 } quorate_sentinel_handed_out;
 
 /**
- * A connection to be opened.
+ * A connection that a sentinel asks the driver to open.
  */
 typedef struct quorate_sentinel_connect {
     /**
-     * What it is called from now on.
+     * The ID of the new connection.
      */
     uint64_t link;
     /**
-     * Where to.
+     * The address of the instance. Connect to its `ip`, or to its `host` if `ip` is empty.
      */
     struct quorate_sentinel_address address;
     /**
-     * What for.
+     * The purpose of the connection: commands or Pub/Sub.
      */
     enum quorate_sentinel_link_kind kind;
     /**
-     * What is there.
+     * The kind of instance at the address: a master, a replica or a sentinel.
      */
     enum quorate_sentinel_instance_kind instance;
 } quorate_sentinel_connect;
 
 /**
- * What must survive a restart.
+ * The configuration lines that a sentinel asks the driver to store durably.
  */
 typedef struct quorate_sentinel_persist {
     /**
-     * What to answer with.
+     * The ID with which to acknowledge this write.
      */
     uint64_t ticket;
     /**
-     * The `sentinel` lines of a configuration file, without line ends, each ended by NUL: what quorate_sentinel_new takes.
+     * The configuration lines, without line endings. Each is NUL-terminated. Pass them to quorate_sentinel_new after
+     * a restart.
      */
     const char *const *lines;
     /**
-     * How many.
+     * The number of elements in `lines`.
      */
     size_t count;
 } quorate_sentinel_persist;
 
 /**
- * An answer to a client.
+ * A reply or a Pub/Sub message for a client of the sentinel.
  */
 typedef struct quorate_sentinel_answer {
     /**
-     * Which client, as it was called in quorate_sentinel_command.
+     * The ID of the client to send to, as passed to quorate_sentinel_command.
      */
     uint64_t client;
     /**
-     * The answer as it goes over the wire, in the protocol that the client chose.
+     * The bytes to write, encoded in the client's RESP version.
      */
     struct quorate_bytes wire;
 } quorate_sentinel_answer;
 
 /**
- * An event, as a real sentinel publishes it.
+ * An event as a real sentinel publishes it.
  */
 typedef struct quorate_sentinel_event {
     /**
-     * What happened, which is the channel: "+sdown", "+switch-master".
+     * The event's name, which is also its Pub/Sub channel, such as "+sdown" or "+switch-master".
      */
     const char *channel;
     /**
-     * The payload, exactly as the server prints it.
+     * The payload, exactly as Redis formats it.
      */
     const char *message;
     /**
-     * The name of the group that it is about, or NULL.
+     * The name of the master that the event concerns, or NULL if there is none.
      */
     const char *master;
     /**
-     * How loud the server is about it.
+     * The log level that Redis uses for the event.
      */
     enum quorate_sentinel_level level;
 } quorate_sentinel_event;
 
 /**
- * A program to be run.
+ * A script that a sentinel asks the driver to run.
  */
 typedef struct quorate_sentinel_script {
     /**
-     * What the run is called.
+     * The ID of this run.
      */
     uint64_t script;
     /**
-     * The program.
+     * The path of the executable.
      */
     const char *path;
     /**
-     * Its arguments, without the program itself: `count` of them, and a NULL.
+     * The command-line arguments, without the path. A NULL follows the last one.
      */
     const char *const *args;
     /**
-     * How many.
+     * The number of elements in `args`, without the final NULL.
      */
     size_t count;
 } quorate_sentinel_script;
 
 /**
- * What an output holds. The output's kind says which member.
+ * The payload of a sentinel's output. The output's `kind` selects the member.
  */
 typedef union quorate_sentinel_output_as {
     /**
-     * QUORATE_SENTINEL_OUTPUT_CONNECT
+     * The payload of QUORATE_SENTINEL_OUTPUT_CONNECT.
      */
     struct quorate_sentinel_connect connect;
     /**
-     * QUORATE_SENTINEL_OUTPUT_CLOSE: which link
+     * For QUORATE_SENTINEL_OUTPUT_CLOSE: the ID of the connection to close.
      */
     uint64_t close;
     /**
-     * QUORATE_SENTINEL_OUTPUT_SEND
+     * The payload of QUORATE_SENTINEL_OUTPUT_SEND.
      */
     struct quorate_sentinel_send send;
     /**
-     * QUORATE_SENTINEL_OUTPUT_PERSIST
+     * The payload of QUORATE_SENTINEL_OUTPUT_PERSIST.
      */
     struct quorate_sentinel_persist persist;
     /**
-     * QUORATE_SENTINEL_OUTPUT_REPLY
+     * The payload of QUORATE_SENTINEL_OUTPUT_REPLY.
      */
     struct quorate_sentinel_answer reply;
     /**
-     * QUORATE_SENTINEL_OUTPUT_EVENT
+     * The payload of QUORATE_SENTINEL_OUTPUT_EVENT.
      */
     struct quorate_sentinel_event event;
     /**
-     * QUORATE_SENTINEL_OUTPUT_RUN_SCRIPT
+     * The payload of QUORATE_SENTINEL_OUTPUT_RUN_SCRIPT.
      */
     struct quorate_sentinel_script run_script;
     /**
-     * QUORATE_SENTINEL_OUTPUT_KILL_SCRIPT: which run
+     * For QUORATE_SENTINEL_OUTPUT_KILL_SCRIPT: the ID of the run to kill.
      */
     uint64_t kill_script;
     /**
-     * QUORATE_SENTINEL_OUTPUT_RESOLVE: which name
+     * For QUORATE_SENTINEL_OUTPUT_RESOLVE: the hostname to resolve.
      */
     const char *resolve;
     /**
-     * QUORATE_SENTINEL_OUTPUT_EXIT
+     * For QUORATE_SENTINEL_OUTPUT_EXIT: the exit code, which is 0 for `SHUTDOWN` and 99 for a simulated crash.
      */
     uint8_t exit_code;
     /**
-     * QUORATE_SENTINEL_OUTPUT_TRACE
+     * The payload of QUORATE_SENTINEL_OUTPUT_TRACE.
      */
     struct quorate_sentinel_trace trace;
     /**
-     * QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT: which client
+     * For QUORATE_SENTINEL_OUTPUT_CLOSE_CLIENT: the ID of the client to disconnect.
      */
     uint64_t close_client;
 } quorate_sentinel_output_as;
 
 /**
- * What the caller must do, or may want to know. Its views are valid until the next poll of the sentinel, or until it is freed.
- * Texts are ended by NUL.
+ * An action that the driver must carry out for a sentinel, or a notification. Its views are valid until the next poll,
+ * or until the sentinel is freed. Strings are NUL-terminated.
  */
 typedef struct quorate_sentinel_output {
     /**
-     * What it is.
+     * The kind of output, which selects the member of `as`.
      */
     enum quorate_sentinel_output_kind kind;
     /**
-     * What it holds, by its kind.
+     * The payload for this `kind`.
      */
     union quorate_sentinel_output_as as;
 } quorate_sentinel_output;
@@ -1185,18 +1224,19 @@ typedef struct quorate_sentinel_output {
 extern "C" {
 #endif
 
-/* ---- What a sentinel is made with. ---- */
+/* ---- Sentinel settings. ---- */
 
 /**
- * Fills in the defaults, for a sentinel of that run id and randomness which monitors nothing yet. The text is not copied before
- * quorate_sentinel_new.
+ * Fills `config` with the defaults, the given run ID and random seed, and no masters. `id` is not copied, so it must
+ * stay valid until quorate_sentinel_new has returned.
  */
 enum quorate_status quorate_sentinel_config_init(struct quorate_sentinel_config *config,
                                                  const char *id,
                                                  uint64_t seed);
 
 /**
- * Fills in the defaults, for a master of that name at that place. The texts are not copied before quorate_sentinel_new.
+ * Fills `config` with the defaults for the master `name` at `host` and `port`. The strings are not copied, so they
+ * must stay valid until quorate_sentinel_new has returned.
  */
 enum quorate_status quorate_sentinel_master_config_init(struct quorate_sentinel_master_config *config,
                                                         const char *name,
@@ -1204,15 +1244,15 @@ enum quorate_status quorate_sentinel_master_config_init(struct quorate_sentinel_
                                                         uint16_t port,
                                                         uint32_t quorum);
 
-/* ---- How a client finds the primary and its replicas through sentinels, and learns that they changed. ---- */
+/* ---- Discovery: finding the primary and its replicas through sentinels. ---- */
 
 /**
- * Makes a discovery that knows nothing yet but the settings' sentinels. Everything is copied. Free it with
- * quorate_sentinel_discovery_free.
+ * Creates a discovery that initially knows only the sentinels in `config`. The settings are copied. Writes the
+ * handle to `discovery`; free it with quorate_sentinel_discovery_free.
  *
- * QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range; the reason is written to the `cap` bytes at `error`,
- * ended by NUL, unless that is NULL. QUORATE_ERR_INVALID_ARGUMENT for text that is not UTF-8, or a number that is none of its
- * enum.
+ * Returns QUORATE_ERR_INVALID_CONFIG for an invalid setting. Unless `error` is NULL, the reason is then written to
+ * its `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for a string that is not UTF-8, or an
+ * unknown enum value.
  */
 enum quorate_status quorate_sentinel_discovery_new(const struct quorate_sentinel_discovery_config *config,
                                                    struct quorate_sentinel_discovery **discovery,
@@ -1220,16 +1260,20 @@ enum quorate_status quorate_sentinel_discovery_new(const struct quorate_sentinel
                                                    size_t cap);
 
 /**
- * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing.
+ * Writes the next output to `output`. Its views are valid until the next poll, or until the discovery is freed.
+ *
+ * Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none.
  */
 enum quorate_status quorate_sentinel_discovery_poll(struct quorate_sentinel_discovery *discovery,
                                                     struct quorate_sentinel_discovery_output *output);
 
 /**
- * Asks for a connection to what that quorate_sentinel_read_preference says. QUORATE_SENTINEL_DISCOVERY_RESOLVED or
- * QUORATE_SENTINEL_DISCOVERY_FAILED answers. `request`, unless it is NULL, becomes its name, which is never used again.
+ * Requests a connection to a server that matches `preference`. The request completes with
+ * `QUORATE_SENTINEL_DISCOVERY_RESOLVED` or `QUORATE_SENTINEL_DISCOVERY_FAILED`. `preference` is a
+ * quorate_sentinel_read_preference. `now` is in milliseconds. Unless `request` is NULL, the request's ID is written
+ * to it. IDs are never reused.
  *
- * QUORATE_ERR_TOO_MANY_REQUESTS.
+ * Returns QUORATE_ERR_TOO_MANY_REQUESTS if `max_requests` requests are already pending.
  */
 enum quorate_status quorate_sentinel_discovery_request(struct quorate_sentinel_discovery *discovery,
                                                        uint32_t preference,
@@ -1237,32 +1281,39 @@ enum quorate_status quorate_sentinel_discovery_request(struct quorate_sentinel_d
                                                        uint64_t *request);
 
 /**
- * Nobody waits for that request any more. QUORATE_ERR_UNKNOWN_REQUEST.
+ * Cancels a pending request. `now` is in milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_REQUEST if the request is unknown or already complete.
  */
 enum quorate_status quorate_sentinel_discovery_cancel(struct quorate_sentinel_discovery *discovery,
                                                       uint64_t request,
                                                       int64_t now);
 
 /**
- * The connection stands. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
+ * Call this when a connection is established and its handshake is complete. `now` is in milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the connection has been closed in the meantime.
  */
 enum quorate_status quorate_sentinel_discovery_connected(struct quorate_sentinel_discovery *discovery,
                                                          uint64_t link,
                                                          int64_t now);
 
 /**
- * The connection is gone, or did not come about: one that was asked for, or one that was handed out. QUORATE_ERR_UNKNOWN_LINK for
- * one that was closed meanwhile.
+ * Call this when a connection is lost or could not be established, including one that was handed to the caller.
+ * `now` is in milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the connection has been closed in the meantime.
  */
 enum quorate_status quorate_sentinel_discovery_disconnected(struct quorate_sentinel_discovery *discovery,
                                                             uint64_t link,
                                                             int64_t now);
 
 /**
- * A reply came, or a push: a value that `decoder` gave out. Everything that comes over a link goes in here, but for those that
- * were handed out.
+ * Processes a reply or a push. Pass in everything received on a link, unless the link was handed to the caller.
+ * `value` comes from `decoder`. `now` is in milliseconds.
  *
- * QUORATE_ERR_UNKNOWN_LINK, QUORATE_ERR_UNEXPECTED_REPLY, QUORATE_ERR_STALE for a value that is not of the decoder's latest poll.
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the link is not open, QUORATE_ERR_UNEXPECTED_REPLY if it has no pending
+ * command, or QUORATE_ERR_STALE if `value` is not from the decoder's latest poll.
  */
 enum quorate_status quorate_sentinel_discovery_reply(struct quorate_sentinel_discovery *discovery,
                                                      uint64_t link,
@@ -1271,10 +1322,10 @@ enum quorate_status quorate_sentinel_discovery_reply(struct quorate_sentinel_dis
                                                      int64_t now);
 
 /**
- * The same for a reply as the `len` bytes of its wire form.
+ * Processes one RESP-encoded reply or push, the `len` bytes at `data`, received on `link`. `now` is in milliseconds.
  *
- * QUORATE_ERR_INVALID_ARGUMENT unless they are one whole reply, or why they cannot be read; else as
- * quorate_sentinel_discovery_reply.
+ * Returns the decoder's error if the bytes are not RESP, and QUORATE_ERR_INVALID_ARGUMENT if they are not exactly one
+ * reply. Other errors are those of quorate_sentinel_discovery_reply.
  */
 enum quorate_status quorate_sentinel_discovery_reply_bytes(struct quorate_sentinel_discovery *discovery,
                                                            uint64_t link,
@@ -1283,11 +1334,12 @@ enum quorate_status quorate_sentinel_discovery_reply_bytes(struct quorate_sentin
                                                            int64_t now);
 
 /**
- * Feeds the `len` bytes at `data` from a link, in pieces of any size, as an alternative to decoding replies yourself.
- * The bytes are copied. A partly received reply is kept, and is part of the saved state.
+ * Processes the `len` bytes at `data`, received on a link that has not been handed to the caller. Use this instead of
+ * decoding replies yourself. The bytes may arrive in chunks of any size; a partial reply is kept, and is part of the
+ * saved state. `now` is in milliseconds.
  *
- * Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_discovery_reply. After any error
- * but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_discovery_disconnected.
+ * Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_discovery_reply.
+ * After any error but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_discovery_disconnected.
  */
 enum quorate_status quorate_sentinel_discovery_received(struct quorate_sentinel_discovery *discovery,
                                                         uint64_t link,
@@ -1296,8 +1348,10 @@ enum quorate_status quorate_sentinel_discovery_received(struct quorate_sentinel_
                                                         int64_t now);
 
 /**
- * A message came over a subscription, for drivers that take them apart themselves: its channel, ended by NUL, and the `len` bytes
- * of its payload. QUORATE_ERR_UNKNOWN_LINK.
+ * Processes a Pub/Sub message, for drivers that decode such messages themselves. `channel` is NUL-terminated, and
+ * the payload is the `len` bytes at `data`. `now` is in milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the link is not an open subscription.
  */
 enum quorate_status quorate_sentinel_discovery_message(struct quorate_sentinel_discovery *discovery,
                                                        uint64_t link,
@@ -1307,9 +1361,13 @@ enum quorate_status quorate_sentinel_discovery_message(struct quorate_sentinel_d
                                                        int64_t now);
 
 /**
- * A command over a connection that was handed out was answered with that error, such as "READONLY You can't ...", without the
- * `-`. `useless`, unless it is NULL, becomes whether the connection is of no use any more: then it, and all others to that
- * server, are given up with QUORATE_SENTINEL_DISCOVERY_INVALIDATE. QUORATE_ERR_UNKNOWN_LINK.
+ * Reports an error reply on a connection that was handed to the caller. The `len` bytes at `data` are its text without
+ * the leading `-`, such as "READONLY You can't ...". `now` is in milliseconds.
+ *
+ * Unless `useless` is NULL, it is set to whether the error makes the connection unusable. If so,
+ * QUORATE_SENTINEL_DISCOVERY_INVALIDATE is emitted for it and for all others to that server in the same role.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the link is not an open connection that was handed to the caller.
  */
 enum quorate_status quorate_sentinel_discovery_refused(struct quorate_sentinel_discovery *discovery,
                                                        uint64_t link,
@@ -1319,42 +1377,49 @@ enum quorate_status quorate_sentinel_discovery_refused(struct quorate_sentinel_d
                                                        bool *useless);
 
 /**
- * The clock reads `now`.
+ * Runs the timers. Call this at the time from quorate_sentinel_discovery_next_tick. `now` is in milliseconds.
  */
 enum quorate_status quorate_sentinel_discovery_tick(struct quorate_sentinel_discovery *discovery, int64_t now);
 
 /**
- * When quorate_sentinel_discovery_tick has something to do next, to `at`. QUORATE_NOTHING while nothing is under way.
+ * Writes to `at` the time at which to call quorate_sentinel_discovery_tick next, in milliseconds.
+ *
+ * Returns QUORATE_NOTHING if no timer is pending.
  */
 enum quorate_status quorate_sentinel_discovery_next_tick(const struct quorate_sentinel_discovery *discovery,
                                                          int64_t *at);
 
 /**
- * The server that said last that it is the primary, as it is announced. It is no answer to where the primary is.
- * QUORATE_NOTHING if none has said so.
+ * Writes to `address` the announced address of the last server that confirmed that it is the primary. It may be
+ * outdated: use quorate_sentinel_discovery_request to connect. The result is valid until this function is called again
+ * on the handle, or the handle is freed.
+ *
+ * Returns QUORATE_NOTHING if no primary is known yet.
  */
 enum quorate_status quorate_sentinel_discovery_primary(struct quorate_sentinel_discovery *discovery,
                                                        struct quorate_sentinel_address *address);
 
 /**
- * The sentinels, in the order in which they are asked next: `count` of them.
+ * Lists the known sentinels, in the order in which they will be queried next. Writes the array to `sentinels` and its
+ * length to `count`. The result is valid until this function is called again on the handle, or the handle is freed.
  */
 enum quorate_status quorate_sentinel_discovery_sentinels(struct quorate_sentinel_discovery *discovery,
                                                          const struct quorate_sentinel_address **sentinels,
                                                          size_t *count);
 
 /**
- * The connections that were handed out and not ended: `count` of them.
+ * Lists the open connections that were handed to the caller. Writes the array to `links` and its length to `count`.
+ * The result is valid until this function is called again on the handle, or the handle is freed.
  */
 enum quorate_status quorate_sentinel_discovery_handed_out(struct quorate_sentinel_discovery *discovery,
                                                           const struct quorate_sentinel_handed_out **links,
                                                           size_t *count);
 
-/* ---- What a client is told before it looks for servers. ---- */
+/* ---- Discovery settings. ---- */
 
 /**
- * Fills in the defaults, for the primary of that name and `count` sentinels at `sentinels`. Neither is copied before
- * quorate_sentinel_discovery_new.
+ * Fills `config` with the defaults, the master name `name` and the `count` initial sentinels at `sentinels`. Nothing
+ * is copied, so both must stay valid until quorate_sentinel_discovery_new has returned.
  */
 enum quorate_status quorate_sentinel_discovery_config_init(struct quorate_sentinel_discovery_config *config,
                                                            const char *name,
@@ -1364,12 +1429,14 @@ enum quorate_status quorate_sentinel_discovery_config_init(struct quorate_sentin
 /* ---- Functions for a sentinel's configuration file and scripts. ---- */
 
 /**
- * Appends to `buffer` the directives among `count` lines that a sentinel does not apply, such as `port` and `bind`. Each is encoded as a
- * command, with its name in lower case, for a quorate_resp_request_decoder to read.
+ * Appends to `buffer` the configuration directives that a sentinel does not apply, such as `port` and `bind`. `lines`
+ * has the `count` lines of the file. Each directive is encoded as a RESP command with its name in lower case, for a
+ * quorate_resp_request_decoder to read.
  *
- * Apply them, or tell the user that you do not. Refuse to start if you ignore one that restricts access.
+ * Apply them, or warn the user that you do not. Refuse to start rather than ignore one that restricts access.
  *
- * QUORATE_ERR_INVALID_LINE; the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
+ * Returns QUORATE_ERR_INVALID_LINE for a line that is malformed or has an unsupported directive. Unless `error` is
+ * NULL, the reason is then written to its `cap` bytes, NUL-terminated.
  */
 enum quorate_status quorate_sentinel_driver_directives(const char *const *lines,
                                                        size_t count,
@@ -1378,8 +1445,10 @@ enum quorate_status quorate_sentinel_driver_directives(const char *const *lines,
                                                        size_t cap);
 
 /**
- * Appends to `buffer` the text of a configuration file: its old lines, with those of a QUORATE_SENTINEL_OUTPUT_PERSIST in them.
- * Comments and other directives stay.
+ * Merges the lines of a QUORATE_SENTINEL_OUTPUT_PERSIST into a configuration file, and appends the new text to
+ * `buffer`. `file` has the file's current lines, and `persisted` those of the output.
+ *
+ * Each setting replaces its old line, and new settings are appended. Comments and other directives are kept.
  */
 enum quorate_status quorate_sentinel_rewrite_config(const char *const *file,
                                                     size_t file_count,
@@ -1388,8 +1457,9 @@ enum quorate_status quorate_sentinel_rewrite_config(const char *const *file,
                                                     struct quorate_buffer *buffer);
 
 /**
- * Appends to `buffer` the paths that a command would set as scripts, each ended by NUL. Report each missing one with
- * quorate_sentinel_script_missing before you pass the command on.
+ * Appends to `buffer` the script paths that a `SENTINEL SET` command would set, each NUL-terminated. `args` has the
+ * command's name and arguments. Report each missing script with quorate_sentinel_script_missing before you pass the
+ * command to the sentinel.
  */
 enum quorate_status quorate_sentinel_script_paths(const struct quorate_bytes *args,
                                                   size_t count,
@@ -1398,13 +1468,18 @@ enum quorate_status quorate_sentinel_script_paths(const struct quorate_bytes *ar
 /* ---- The sentinel. ---- */
 
 /**
- * Makes a sentinel that monitors what the settings name and what `count` lines say: those of a configuration file, or those
- * that were persisted last. Where both know a master, what the lines say holds. It applies `sentinel`, `requirepass`, `user` and
- * `maxclients`; see quorate_sentinel_driver_directives for the others. Everything is copied. Free it with quorate_sentinel_free.
+ * Creates a sentinel from settings and configuration lines. `lines` are those of a configuration file, or the most
+ * recently persisted ones. If both define the same master, the lines take precedence.
  *
- * QUORATE_ERR_INVALID_CONFIG for a setting that is outside its range, QUORATE_ERR_INVALID_LINE for a line that cannot be read;
- * the reason is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL. QUORATE_ERR_INVALID_ARGUMENT for
- * text that is not UTF-8, or a number that is none of its enum.
+ * Applies the directives `sentinel`, `requirepass`, `user` and `maxclients`, and rejects `aclfile`, `include` and
+ * `rename-command`. `quorate_sentinel_driver_directives` returns the others.
+ *
+ * `lines` has `count` NUL-terminated strings. `now` is in milliseconds. All arguments are copied. Writes the handle
+ * to `sentinel`; free it with quorate_sentinel_free.
+ *
+ * Returns QUORATE_ERR_INVALID_CONFIG for an invalid setting, or QUORATE_ERR_INVALID_LINE for an invalid line. Unless
+ * `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated. Returns
+ * QUORATE_ERR_INVALID_ARGUMENT for a string that is not UTF-8, or an unknown enum value.
  */
 enum quorate_status quorate_sentinel_new(const struct quorate_sentinel_config *config,
                                          const char *const *lines,
@@ -1415,34 +1490,40 @@ enum quorate_status quorate_sentinel_new(const struct quorate_sentinel_config *c
                                          size_t cap);
 
 /**
- * The next thing to do. QUORATE_NOTHING, and `output` is left alone, when there is nothing, or when a write must be answered
- * first; the views of the output before stay valid then.
+ * Writes the next output to `output`. Its views are valid until the next poll, or until the sentinel is freed.
+ *
+ * Returns QUORATE_NOTHING if there is none, or if a write must be acknowledged first. `output` is then unchanged, and
+ * the views of the previous output stay valid.
  */
-enum quorate_status quorate_sentinel_poll(struct quorate_sentinel *sentinel,
-                                          struct quorate_sentinel_output *output);
+enum quorate_status quorate_sentinel_poll(struct quorate_sentinel *sentinel, struct quorate_sentinel_output *output);
 
 /**
- * The clock reads `now`. To be called about every quorate_sentinel_tick_period milliseconds. Cost: linear in the instances,
- * and low for those for which nothing is due.
+ * Runs the timers. Call this about every `quorate_sentinel_tick_period` with the current time in milliseconds.
+ *
+ * The cost is linear in the number of instances, and small for instances with nothing due.
  */
-enum quorate_status quorate_sentinel_tick(struct quorate_sentinel *sentinel,
-                                          int64_t now);
+enum quorate_status quorate_sentinel_tick(struct quorate_sentinel *sentinel, int64_t now);
 
 /**
- * The connection stands. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
+ * Call this when an outgoing connection is established.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the connection has been closed in the meantime.
  */
 enum quorate_status quorate_sentinel_connected(struct quorate_sentinel *sentinel, uint64_t link);
 
 /**
- * The connection is gone, or did not come about. QUORATE_ERR_UNKNOWN_LINK for one that was closed meanwhile.
+ * Call this when an outgoing connection is lost or could not be established.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the connection has been closed in the meantime.
  */
 enum quorate_status quorate_sentinel_disconnected(struct quorate_sentinel *sentinel, uint64_t link);
 
 /**
- * A reply came: a value that `decoder` gave out. Everything that comes over a link goes in here, messages of a subscription too.
+ * Processes a reply received on `link`. On a Pub/Sub link, it also accepts messages, as arrays or pushes. `value`
+ * comes from `decoder`. `now` is in milliseconds.
  *
- * QUORATE_ERR_UNKNOWN_LINK, QUORATE_ERR_UNEXPECTED_REPLY for one that no command waits for, QUORATE_ERR_STALE for a value that is
- * not of the decoder's latest poll.
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the link is not open, QUORATE_ERR_UNEXPECTED_REPLY if it has no pending
+ * command, or QUORATE_ERR_STALE if `value` is not from the decoder's latest poll.
  */
 enum quorate_status quorate_sentinel_reply(struct quorate_sentinel *sentinel,
                                            uint64_t link,
@@ -1451,9 +1532,11 @@ enum quorate_status quorate_sentinel_reply(struct quorate_sentinel *sentinel,
                                            int64_t now);
 
 /**
- * The same for a reply as the `len` bytes of its wire form.
+ * Processes one RESP-encoded reply or message, the `len` bytes at `data`, received on `link`. `now` is in
+ * milliseconds.
  *
- * QUORATE_ERR_INVALID_ARGUMENT unless they are one whole reply, or why they cannot be read; else as quorate_sentinel_reply.
+ * Returns the decoder's error if the bytes are not RESP, and QUORATE_ERR_INVALID_ARGUMENT if they are not exactly one
+ * reply. Other errors are those of quorate_sentinel_reply.
  */
 enum quorate_status quorate_sentinel_reply_bytes(struct quorate_sentinel *sentinel,
                                                  uint64_t link,
@@ -1462,11 +1545,11 @@ enum quorate_status quorate_sentinel_reply_bytes(struct quorate_sentinel *sentin
                                                  int64_t now);
 
 /**
- * Feeds the `len` bytes at `data` from a link, in pieces of any size, as an alternative to decoding replies yourself.
- * The bytes are copied. A partly received reply is kept, and is part of the saved state.
+ * Processes the `len` bytes at `data`, received on `link`. Use this instead of decoding replies yourself. The bytes
+ * may arrive in chunks of any size; a partial reply is kept, and is part of the saved state. `now` is in milliseconds.
  *
- * Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_reply. After any error
- * but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_disconnected.
+ * Returns the decoder's error if the bytes are not RESP, and otherwise the errors of quorate_sentinel_reply. After any
+ * error but QUORATE_ERR_UNKNOWN_LINK, close the connection and call quorate_sentinel_disconnected.
  */
 enum quorate_status quorate_sentinel_received(struct quorate_sentinel *sentinel,
                                               uint64_t link,
@@ -1475,7 +1558,10 @@ enum quorate_status quorate_sentinel_received(struct quorate_sentinel *sentinel,
                                               int64_t now);
 
 /**
- * A message came over a subscription, for drivers that take them apart themselves: its `len` bytes. QUORATE_ERR_UNKNOWN_LINK.
+ * Processes the payload of a hello message received on a Pub/Sub link. This is for drivers that decode such messages
+ * themselves. The payload is the `len` bytes at `data`. `now` is in milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_LINK if the link is not open.
  */
 enum quorate_status quorate_sentinel_message(struct quorate_sentinel *sentinel,
                                              uint64_t link,
@@ -1484,8 +1570,8 @@ enum quorate_status quorate_sentinel_message(struct quorate_sentinel *sentinel,
                                              int64_t now);
 
 /**
- * Reports a new client and its `host:port`, for CLIENT LIST, CLIENT KILL and maxclients. Without this, a client is known from its
- * first command.
+ * Reports a new client connection and its `host:port`, for `CLIENT LIST`, `CLIENT KILL` and `maxclients`. Without
+ * this call, a client is registered by its first command. `address` is NUL-terminated. `now` is in milliseconds.
  */
 enum quorate_status quorate_sentinel_accepted(struct quorate_sentinel *sentinel,
                                               uint64_t client,
@@ -1493,21 +1579,22 @@ enum quorate_status quorate_sentinel_accepted(struct quorate_sentinel *sentinel,
                                               int64_t now);
 
 /**
- * Reports that one of the next command's quorate_sentinel_script_paths is no executable file. The command is then refused, as by Redis.
+ * Reports that one of the next command's `quorate_sentinel_script_paths` is not an executable file. The command is
+ * then rejected, as in Redis. `path` is NUL-terminated.
  */
-enum quorate_status quorate_sentinel_script_missing(struct quorate_sentinel *sentinel,
-                                                    const char *path);
+enum quorate_status quorate_sentinel_script_missing(struct quorate_sentinel *sentinel, const char *path);
 
 /**
- * Reports the processor time that the process has used, in microseconds. INFO has the section `cpu` only after this.
+ * Reports the CPU time that the process has used, in microseconds. `INFO` has a `cpu` section only after this call.
  */
 enum quorate_status quorate_sentinel_cpu_used(struct quorate_sentinel *sentinel,
                                               uint64_t user_us,
                                               uint64_t system_us);
 
 /**
- * A client sent a command, be it another sentinel: `count` arguments at `args`, the first of which is its name, as
- * quorate_resp_request_decoder_poll gives them. QUORATE_SENTINEL_OUTPUT_REPLY answers. Clients are called as the caller likes.
+ * Processes a command from a client. Replies are emitted as `QUORATE_SENTINEL_OUTPUT_REPLY`, in command order. The
+ * client may be another sentinel. The caller chooses the ID `client`. `args` has `count` arguments, starting with
+ * the command's name, as quorate_resp_request_decoder_poll returns them. `now` is in milliseconds.
  */
 enum quorate_status quorate_sentinel_command(struct quorate_sentinel *sentinel,
                                              uint64_t client,
@@ -1516,12 +1603,13 @@ enum quorate_status quorate_sentinel_command(struct quorate_sentinel *sentinel,
                                              int64_t now);
 
 /**
- * A client is gone.
+ * Call this when a client disconnects. Drops the client's state.
  */
 enum quorate_status quorate_sentinel_client_closed(struct quorate_sentinel *sentinel, uint64_t client);
 
 /**
- * A name was looked up: its IP address, or NULL if there is none.
+ * Reports the result of a QUORATE_SENTINEL_OUTPUT_RESOLVE. `ip` is the IP address of `host`, or NULL if the lookup
+ * failed. `now` is in milliseconds.
  */
 enum quorate_status quorate_sentinel_resolved(struct quorate_sentinel *sentinel,
                                               const char *host,
@@ -1529,8 +1617,10 @@ enum quorate_status quorate_sentinel_resolved(struct quorate_sentinel *sentinel,
                                               int64_t now);
 
 /**
- * A script ended as that quorate_sentinel_script_exit says; `number` is its exit code or signal. QUORATE_ERR_UNKNOWN_SCRIPT if it
- * does not run.
+ * Call this when a script from `QUORATE_SENTINEL_OUTPUT_RUN_SCRIPT` has exited or could not be started. `exit` is a
+ * quorate_sentinel_script_exit, and `number` is the exit code or the signal. `now` is in milliseconds.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_SCRIPT if the script is not running.
  */
 enum quorate_status quorate_sentinel_script_finished(struct quorate_sentinel *sentinel,
                                                      uint64_t script,
@@ -1539,54 +1629,69 @@ enum quorate_status quorate_sentinel_script_finished(struct quorate_sentinel *se
                                                      int64_t now);
 
 /**
- * The lines of that ticket are durable. QUORATE_ERR_UNKNOWN_TICKET if it was not given out, or was answered already.
+ * Call this when the lines of a `QUORATE_SENTINEL_OUTPUT_PERSIST` are durable. Releases the outputs that were held
+ * back.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_TICKET if `ticket` is not that of the write in flight.
  */
 enum quorate_status quorate_sentinel_persisted(struct quorate_sentinel *sentinel, uint64_t ticket);
 
 /**
- * Reports that the lines of a ticket could not be written. The next tick asks again. A command that has changed a setting gets an
- * error; votes keep waiting. QUORATE_ERR_UNKNOWN_TICKET.
+ * Reports that the lines of a `QUORATE_SENTINEL_OUTPUT_PERSIST` could not be written. The write is requested again
+ * after the next tick.
+ *
+ * A command that changed a setting gets an error reply, as in Redis. Votes and other outputs that depend on the
+ * write are still held back.
+ *
+ * Returns QUORATE_ERR_UNKNOWN_TICKET if `ticket` is not that of the write in flight.
  */
-enum quorate_status quorate_sentinel_persist_failed(struct quorate_sentinel *sentinel,
-                                                    uint64_t ticket);
+enum quorate_status quorate_sentinel_persist_failed(struct quorate_sentinel *sentinel, uint64_t ticket);
 
 /**
- * The run id, ended by NUL. NULL on misuse.
+ * Returns the sentinel's NUL-terminated run ID, or NULL if the handle is NULL or invalid. The result is valid until
+ * this function is called again on the handle, or the handle is freed.
  */
 const char *quorate_sentinel_id(struct quorate_sentinel *sentinel);
 
 /**
- * The epoch that all masters share. 0 on misuse.
+ * Returns the current epoch, which all monitored masters share. Returns 0 if the handle is NULL or invalid.
  */
 uint64_t quorate_sentinel_current_epoch(const struct quorate_sentinel *sentinel);
 
 /**
- * Whether time is not believed at present, so that nothing is done. False on misuse.
+ * Returns whether the sentinel is in TILT mode: after a clock jump or a stall, it monitors but takes no action.
+ * Returns false if the handle is NULL or invalid.
  */
 bool quorate_sentinel_in_tilt(const struct quorate_sentinel *sentinel);
 
 /**
- * How long to wait for the next tick, in milliseconds: 52 to 100, drawn anew at each. 0 on misuse.
+ * Returns the delay until the next tick, from 52 to 100 ms. It is chosen at random on every tick. Returns 0 if the
+ * handle is NULL or invalid.
  */
 uint32_t quorate_sentinel_tick_period(const struct quorate_sentinel *sentinel);
 
 /**
- * Where the master of that name is, as SENTINEL GET-MASTER-ADDR-BY-NAME says it. QUORATE_NOTHING if none of that name is
- * monitored.
+ * Writes the address of the master `name` to `address`, like `SENTINEL GET-MASTER-ADDR-BY-NAME`. The result is valid
+ * until this function is called again on the handle, or the handle is freed.
+ *
+ * Returns QUORATE_NOTHING if that master is not monitored.
  */
 enum quorate_status quorate_sentinel_master_address(struct quorate_sentinel *sentinel,
                                                     const char *name,
                                                     struct quorate_sentinel_address *address);
 
 /**
- * All that the sentinel knows and believes, as a JSON object in one line, ended by NUL: its id, epoch and TILT, and the masters
- * with their replicas and sentinels, flags, votes, epochs, how far a failover is, and times as they came in.
+ * Writes to `status` a description of the sentinel, as a NUL-terminated JSON object on one line. It has the run ID,
+ * the epoch, the TILT state and each master with its replicas and sentinels, including flags, votes, epochs and
+ * failover state. Times are on the caller's clock. The result is valid until this function is called again on the
+ * handle, or the handle is freed.
  */
-enum quorate_status quorate_sentinel_status(struct quorate_sentinel *sentinel,
-                                            const char **status);
+enum quorate_status quorate_sentinel_status(struct quorate_sentinel *sentinel, const char **status);
 
 /**
- * What would be persisted now: `count` lines, each ended by NUL.
+ * Lists the state that must survive a restart, as NUL-terminated configuration lines. Writes the array to `lines` and
+ * its length to `count`. The result is valid until this function is called again on the handle, or the handle is
+ * freed.
  */
 enum quorate_status quorate_sentinel_lines(struct quorate_sentinel *sentinel,
                                            const char *const **lines,

@@ -1,50 +1,52 @@
 /*
- * Simulated worlds: text in, text out.
+ * The deterministic simulator, which takes and returns text.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
  * See <quorate/common.h> for the rules that apply to all functions.
  *
- * Simulated worlds: text in, text out.
- *     quorate_sim_world_new - Makes a world from the `len` bytes of a script, whose machines have just started;
- *         quorate_sim_world_run carries the script out.
- *     quorate_sim_world_branch - Another world that is the same up to here and knows of no future.
- *     quorate_sim_world_run - Carries out the script to its end.
- *     quorate_sim_world_run_line - Carries out the next line of the script.
- *     quorate_sim_world_report - How the script went, as far as it was carried out.
- *     quorate_sim_world_step - Lets the next thing happen: an event, or an action that was done at this point before.
- *     quorate_sim_world_run_until - Goes on until the time `at`: everything that is due by then happens.
- *     quorate_sim_world_run_for - Goes on for so many microseconds.
- *     quorate_sim_world_until - Goes on until a predicate holds, such as "commit 1 == 3", for `within` microseconds
- *         at the most.
- *     quorate_sim_world_act - Does something to the world, now, such as "crash 3".
- *     quorate_sim_world_connect - Connects a program of yours to a machine, "1" or "10.0.0.1:6379", and says what the
- *         connection is called.
- *     quorate_sim_world_write - Writes to a connection: RESP, or HTTP to etcd.
- *     quorate_sim_world_disconnect - Closes a connection.
- *     quorate_sim_world_serve_guests - Lets `least` microseconds pass, and up to `most` more while guests wait for
- *         the world.
- *     quorate_sim_world_poll_guests - The next thing that has come to a guest, or QUORATE_NEED_MORE.
- *     quorate_sim_world_findings - The commands of guests that went wrong, as JSON: arrays of sentences named "lost",
- *         "repeated" and "redirected".
- *     quorate_sim_world_seek - Goes to a time, back or on: everything that was due by then has happened, and every
- *         action until then was done.
- *     quorate_sim_world_seek_event - Goes to where so many events were processed, back or on, and every action until
- *         then was done.
- *     quorate_sim_world_moment - This moment.
- *     quorate_sim_world_seek_moment - Goes to a moment that was, as quorate_sim_world_moment named it.
- *     quorate_sim_world_now - The time, in microseconds since the world began.
- *     quorate_sim_world_event_count - How many events were processed.
- *     quorate_sim_world_state_hash - A hash of the state: time, machines, disks, messages in flight, clients.
- *     quorate_sim_world_ask - Answers what scripts ask, such as "leader" or "commit 1".
- *     quorate_sim_world_view - All that a drawing of this moment needs, as a JSON object: the machines with their
- *         logs and timers, the messages in flight, the links that are cut, the clients, what does not hold.
- *     quorate_sim_world_events - What happened, from the event record `start` on, counted from 0, as a JSON array.
- *     quorate_sim_world_diagram - What happened between two times, as a space-time diagram in text: time runs down,
- *         each machine is a lane, an arrow is a message that arrives.
- *     quorate_sim_world_violations - The invariants that do not hold, with their witnesses, as a JSON array.
- *     quorate_sim_world_history - What clients asked and were answered, as a JSON array.
- *     quorate_sim_world_to_script - A script that makes the same run: the settings, and every action at its moment.
- *     quorate_sim_world_error - Writes why the latest call was refused: at most `cap` bytes, ended by NUL.
+ * The deterministic simulator, which takes and returns text.
+ *     quorate_sim_world_new - Creates a world from the `len` bytes of `script`, with its machines just started.
+ *     quorate_sim_world_branch - Returns an independent copy of the world at the current moment, without its future.
+ *     quorate_sim_world_run - Runs the world's script to its end, and writes the result to `report` unless that is
+ *         NULL.
+ *     quorate_sim_world_run_line - Runs the next line of the world's script, and writes its number to `line` unless
+ *         that is NULL.
+ *     quorate_sim_world_report - Writes the result of the script's lines that have run so far to `report`.
+ *     quorate_sim_world_step - Processes the next event or, after a seek backwards, replays the next action.
+ *     quorate_sim_world_run_until - Runs until the time `at`, processing everything that is due by then.
+ *     quorate_sim_world_run_for - Runs for `duration` microseconds.
+ *     quorate_sim_world_until - Runs until `predicate` holds, for at most `within` microseconds, and writes whether
+ *         it holds to `holds`.
+ *     quorate_sim_world_act - Applies an action, such as "crash 3", at the current moment.
+ *     quorate_sim_world_connect - Connects a guest (an external program) to a machine, and writes the connection's
+ *         number to `link`.
+ *     quorate_sim_world_write - Writes a guest's bytes to a connection.
+ *     quorate_sim_world_disconnect - Closes a guest's connection.
+ *     quorate_sim_world_serve_guests - Runs for `least` microseconds, and then for up to `most` more while guests are
+ *         waiting.
+ *     quorate_sim_world_poll_guests - Writes the next output for the guests to `output`.
+ *     quorate_sim_world_findings - Returns the guests' lost, repeated and redirected commands.
+ *     quorate_sim_world_seek - Seeks backwards or forwards to the time `at`.
+ *     quorate_sim_world_seek_event - Seeks backwards or forwards to the point at which `events` events have been
+ *         processed, including the actions applied there.
+ *     quorate_sim_world_moment - Writes the current moment to `moment`, for a later quorate_sim_world_seek_moment.
+ *     quorate_sim_world_seek_moment - Seeks to a moment from quorate_sim_world_moment.
+ *     quorate_sim_world_now - Returns the virtual time, in microseconds since the world began.
+ *     quorate_sim_world_event_count - Returns the number of events processed.
+ *     quorate_sim_world_state_hash - Returns a hash of the observable state.
+ *     quorate_sim_world_ask - Answers a question as written in scripts: `leader`, `commit 1`, `value 3 x`.
+ *     quorate_sim_world_view - Sets `view` to a JSON object of the current state, for drawing.
+ *     quorate_sim_world_events - Sets `events` to a JSON array of the events recorded so far, without the first
+ *         `start` of them.
+ *     quorate_sim_world_diagram - Sets `diagram` to a text space-time diagram of the events between the times `from`
+ *         and `to`.
+ *     quorate_sim_world_violations - Sets `violations` to a JSON array with the first violation of each invariant,
+ *         including its witnesses.
+ *     quorate_sim_world_history - Sets `history` to a JSON array of the clients' operations and their outcomes.
+ *     quorate_sim_world_to_script - Sets `script` to a script that reproduces this run: the settings, and every
+ *         action at its moment.
+ *     quorate_sim_world_error - Writes the message of the last call that the world rejected to `buf`: at most `cap`
+ *         bytes, NUL-terminated.
  *
  * Lifecycle functions of quorate_sim_world.
  *     quorate_sim_world_free - Frees `handle`, which invalidates every view that it returned.
@@ -55,147 +57,149 @@
 
 #include "common.h"
 /**
- * A microsecond: times of a world are whole numbers of it.
+ * One microsecond, the unit of all times and durations in a world.
  */
 #define QUORATE_SIM_MICROSECOND 1
 
 /**
- * A millisecond.
+ * One millisecond, in microseconds.
  */
 #define QUORATE_SIM_MILLISECOND 1000
 
 /**
- * A second.
+ * One second, in microseconds.
  */
 #define QUORATE_SIM_SECOND 1000000
 
 /**
- * The connection stands.
+ * The `kind` of a quorate_sim_guest_output that reports that the connection is established.
  */
 #define QUORATE_SIM_CONNECTED 1
 
 /**
- * Bytes came over it.
+ * The `kind` of a quorate_sim_guest_output that carries bytes which arrived on the connection.
  */
 #define QUORATE_SIM_DATA 2
 
 /**
- * The machine has closed or refused it.
+ * The `kind` of a quorate_sim_guest_output that reports that the machine has closed or refused the connection.
  */
 #define QUORATE_SIM_CLOSED 3
 
 /**
- * A seeded world of many machines: their disks, a network, clients and a virtual clock. Nothing in it is left to chance but what
- * its seed decides: the same script gives the same run, in every language.
+ * A simulated world: machines with their disks, a network, clients and a virtual clock. All randomness comes from its
+ * seed, so the same script gives the same run in every language.
  *
  *     static const char script[] = "raft\nnodes 3\nseed 7\n";
  *     quorate_sim_world *world;
  *     const char *leader;
  *     bool holds;
- *     quorate_sim_world_new((const uint8_t *)script, sizeof script - 1, &world, NULL, 0);    // 1. make it
+ *     quorate_sim_world_new((const uint8_t *)script, sizeof script - 1, &world, NULL, 0);     // 1. create it
  *     quorate_sim_world_until(world, "leader != none", QUORATE_SIM_SECOND, &holds);           // 2. let time pass
- *     quorate_sim_world_act(world, "partition 1 | 2 3");                                      // 3. do things to it
- *     quorate_sim_world_ask(world, "leader", &leader);                                        // 4. and ask
- *     quorate_sim_world_seek(world, 0);                                                       // or go back
+ *     quorate_sim_world_act(world, "partition 1 | 2 3");                                      // 3. inject a fault
+ *     quorate_sim_world_ask(world, "leader", &leader);                                        // 4. query it
+ *     quorate_sim_world_seek(world, 0);                                                       // 5. rewind it
  *     quorate_sim_world_free(world);
  *
- * Scripts, actions, questions and predicates are text, as docs/scripts.md has them. Texts that a world hands out are
- * ended by NUL, and valid until the same function is called again on that world, or until it is freed.
+ * docs/scripts.md describes the syntax of scripts, actions, questions and predicates. Times and durations
+ * are in microseconds. A string that a function returns is NUL-terminated, and is valid until the same function is
+ * called again on that world or the world is freed.
  */
 typedef struct quorate_sim_world quorate_sim_world;
 
 /**
- * The hash of a world's state at one line of its script.
+ * The state hash of a world at a `hash` line of its script.
  */
 typedef struct quorate_sim_hash {
     /**
-     * The line, from 1 on.
+     * The line number, starting at 1.
      */
     uint64_t line;
     /**
-     * The hash that was found. Scripts write it as 16 hexadecimal digits.
+     * The actual state hash. Scripts write it as 16 hexadecimal digits.
      */
     uint64_t hash;
 } quorate_sim_hash;
 
 /**
- * How a script went, as far as it was carried out.
+ * The result of running a script.
  */
 typedef struct quorate_sim_report {
     /**
-     * What was not as expected, as a JSON array of {"line":LINE,"text":TEXT}; line 0 is about the whole. Ended by NUL.
+     * The steps and expectations that failed, as a NUL-terminated JSON array of {"line":LINE,"text":TEXT}. Line 0
+     * means a failure of the run as a whole.
      */
     const char *failures;
     /**
-     * How many that are.
+     * The number of elements in the JSON array `failures`.
      */
     size_t failure_count;
     /**
-     * How many expectations were looked at.
+     * The number of expectations that were checked.
      */
     uint64_t expectations;
     /**
-     * The hashes that the script asks for, in its order.
+     * The line number and the actual state hash for each `hash` line.
      */
     const struct quorate_sim_hash *hashes;
     /**
-     * How many hashes.
+     * The number of elements in `hashes`.
      */
     size_t hash_count;
     /**
-     * The hash of the state at the end.
+     * The state hash at the end.
      */
     uint64_t hash;
     /**
-     * When that is, in microseconds.
+     * The time at the end, in microseconds.
      */
     uint64_t at;
     /**
-     * After how many events.
+     * The number of events processed by the end.
      */
     uint64_t events;
     /**
-     * Whether all was as expected.
+     * Whether the script ran without failures.
      */
     bool ok;
 } quorate_sim_report;
 
 /**
- * What comes to a guest.
+ * An output for a guest (an external program that is connected to a world).
  */
 typedef struct quorate_sim_guest_output {
     /**
-     * The connection.
+     * The connection's number, from quorate_sim_world_connect.
      */
     uint64_t link;
     /**
-     * The bytes, valid until the next quorate_sim_world_poll_guests.
+     * For QUORATE_SIM_DATA, the bytes that arrived. They are valid until the next quorate_sim_world_poll_guests.
      */
     const uint8_t *data;
     /**
-     * How many.
+     * The number of bytes at `data`. It is 0 for other kinds.
      */
     size_t len;
     /**
-     * QUORATE_SIM_CONNECTED, QUORATE_SIM_DATA or QUORATE_SIM_CLOSED.
+     * The kind of output: QUORATE_SIM_CONNECTED, QUORATE_SIM_DATA or QUORATE_SIM_CLOSED.
      */
     uint32_t kind;
 } quorate_sim_guest_output;
 
 /**
- * A moment of a world. Several may share a time.
+ * A point in a run: a time, a number of events and a number of actions. Several moments may have the same time.
  */
 typedef struct quorate_sim_moment {
     /**
-     * When, in microseconds.
+     * The time, in microseconds since the world began.
      */
     uint64_t at;
     /**
-     * How many events had been processed.
+     * The number of events processed.
      */
     uint64_t events;
     /**
-     * How many actions had been done.
+     * The number of actions applied.
      */
     uint64_t actions;
 } quorate_sim_moment;
@@ -204,15 +208,15 @@ typedef struct quorate_sim_moment {
 extern "C" {
 #endif
 
-/* ---- Simulated worlds: text in, text out. ---- */
+/* ---- The deterministic simulator, which takes and returns text. ---- */
 
 /**
- * Makes a world from the `len` bytes of a script, whose machines have just started; quorate_sim_world_run carries the script out.
- * Free it with quorate_sim_world_free.
+ * Creates a world from the `len` bytes of `script`, with its machines just started. Call quorate_sim_world_run to
+ * execute the script's steps. Free the world with quorate_sim_world_free.
  *
- * QUORATE_ERR_INVALID_SCRIPT, QUORATE_ERR_INVALID_CONFIG or QUORATE_ERR_BROKEN_RULES_ABSENT, for a script about rules that this
- * build keeps; the reason, with the line, is written to the `cap` bytes at `error`, ended by NUL, unless that is NULL.
- * QUORATE_ERR_INVALID_ARGUMENT if the bytes are not UTF-8.
+ * Returns QUORATE_ERR_INVALID_SCRIPT, QUORATE_ERR_INVALID_CONFIG, or QUORATE_ERR_BROKEN_RULES_ABSENT if the script
+ * breaks a rule and this build cannot. Unless `error` is NULL, the reason and its line number are then written to its
+ * `cap` bytes, NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT if the script is not UTF-8.
  */
 enum quorate_status quorate_sim_world_new(const uint8_t *script,
                                           size_t len,
@@ -221,47 +225,53 @@ enum quorate_status quorate_sim_world_new(const uint8_t *script,
                                           size_t cap);
 
 /**
- * Another world that is the same up to here and knows of no future. Free it with quorate_sim_world_free. NULL on misuse.
+ * Returns an independent copy of the world at the current moment, without its future. Free it with
+ * quorate_sim_world_free.
  */
 struct quorate_sim_world *quorate_sim_world_branch(const struct quorate_sim_world *world);
 
 /**
- * Carries out the script to its end. `report`, unless it is NULL, becomes how it went; its views are valid until the next run or
- * report of the world. What is not as expected is no error of this call.
+ * Runs the world's script to its end, and writes the result to `report` unless that is NULL. A failed expectation
+ * appears in the report, and is not an error of this call. The report's views are valid until the world's next run or
+ * report.
  */
-enum quorate_status quorate_sim_world_run(struct quorate_sim_world *world,
-                                          struct quorate_sim_report *report);
+enum quorate_status quorate_sim_world_run(struct quorate_sim_world *world, struct quorate_sim_report *report);
 
 /**
- * Carries out the next line of the script. `line`, unless it is NULL, becomes its number. QUORATE_NOTHING at the end. What is not as expected
- * stands in the report, and the script goes on.
+ * Runs the next line of the world's script, and writes its number to `line` unless that is NULL. A failure is added to
+ * the report and does not stop the script. Returns QUORATE_NOTHING at the end of the script.
  */
 enum quorate_status quorate_sim_world_run_line(struct quorate_sim_world *world,
                                                size_t *line);
 
 /**
- * How the script went, as far as it was carried out. Views as of quorate_sim_world_run.
+ * Writes the result of the script's lines that have run so far to `report`. Its views are valid until the world's next
+ * run or report.
  */
-enum quorate_status quorate_sim_world_report(struct quorate_sim_world *world, struct quorate_sim_report *report);
+enum quorate_status quorate_sim_world_report(struct quorate_sim_world *world,
+                                             struct quorate_sim_report *report);
 
 /**
- * Lets the next thing happen: an event, or an action that was done at this point before. QUORATE_NOTHING if there is none.
+ * Processes the next event or, after a seek backwards, replays the next action. Returns QUORATE_NOTHING if there is
+ * none.
  */
 enum quorate_status quorate_sim_world_step(struct quorate_sim_world *world);
 
 /**
- * Goes on until the time `at`: everything that is due by then happens.
+ * Runs until the time `at`, processing everything that is due by then.
  */
 enum quorate_status quorate_sim_world_run_until(struct quorate_sim_world *world, uint64_t at);
 
 /**
- * Goes on for so many microseconds.
+ * Runs for `duration` microseconds.
  */
 enum quorate_status quorate_sim_world_run_for(struct quorate_sim_world *world, uint64_t duration);
 
 /**
- * Goes on until a predicate holds, such as "commit 1 == 3", for `within` microseconds at the most. `holds` becomes whether it
- * does. QUORATE_ERR_INVALID_SCRIPT or QUORATE_ERR_INVALID_QUESTION for one that cannot be read.
+ * Runs until `predicate` holds, for at most `within` microseconds, and writes whether it holds to `holds`. The
+ * predicate is written as in a script, such as "commit 1 == 3".
+ *
+ * Returns QUORATE_ERR_INVALID_QUESTION if the predicate cannot be parsed.
  */
 enum quorate_status quorate_sim_world_until(struct quorate_sim_world *world,
                                             const char *predicate,
@@ -269,22 +279,28 @@ enum quorate_status quorate_sim_world_until(struct quorate_sim_world *world,
                                             bool *holds);
 
 /**
- * Does something to the world, now, such as "crash 3". If it went back in time, the future that it came from is gone; a branch
- * keeps it.
+ * Applies an action, such as "crash 3", at the current moment. After a seek backwards, this discards the old future;
+ * call quorate_sim_world_branch to try the action on a copy instead.
  *
- * The status says what the action needs and does not find, such as QUORATE_ERR_UNKNOWN_NODE; QUORATE_ERR_REFUSED is what a
- * machine said of it.
+ * Returns QUORATE_ERR_INVALID_SCRIPT if the action cannot be parsed, QUORATE_ERR_REFUSED if a machine rejects it, and
+ * an error such as QUORATE_ERR_UNKNOWN_NODE if a machine, client or message is missing or in the wrong state.
  */
-enum quorate_status quorate_sim_world_act(struct quorate_sim_world *world,
-                                          const char *action);
+enum quorate_status quorate_sim_world_act(struct quorate_sim_world *world, const char *action);
 
 /**
- * Connects a program of yours to a machine, "1" or "10.0.0.1:6379", and says what the connection is called.
+ * Connects a guest (an external program) to a machine, and writes the connection's number to `link`. `address` is the
+ * machine's number or its simulated address, such as "1" or "10.0.0.1:6379".
+ *
+ * Returns QUORATE_ERR_UNKNOWN_NODE if there is no such machine, or QUORATE_ERR_INVALID_SCRIPT if the address is
+ * invalid or this is a Raft world. `link` is then set to 0.
  */
 enum quorate_status quorate_sim_world_connect(struct quorate_sim_world *world, const char *address, uint64_t *link);
 
 /**
- * Writes to a connection: RESP, or HTTP to etcd.
+ * Writes a guest's bytes to a connection. They may be split at any point. Writes to a closed connection are ignored.
+ * Servers and sentinels expect RESP, and etcd members expect HTTP.
+ *
+ * Returns QUORATE_ERR_INVALID_SCRIPT if the connection was never opened.
  */
 enum quorate_status quorate_sim_world_write(struct quorate_sim_world *world,
                                             uint64_t link,
@@ -292,89 +308,99 @@ enum quorate_status quorate_sim_world_write(struct quorate_sim_world *world,
                                             size_t data_len);
 
 /**
- * Closes a connection.
+ * Closes a guest's connection. Returns QUORATE_ERR_INVALID_SCRIPT if it was never opened.
  */
 enum quorate_status quorate_sim_world_disconnect(struct quorate_sim_world *world, uint64_t link);
 
 /**
- * Lets `least` microseconds pass, and up to `most` more while guests wait for the world. QUORATE_NEED_MORE if they still wait.
+ * Runs for `least` microseconds, and then for up to `most` more while guests are waiting. Returns QUORATE_NEED_MORE if
+ * they still are.
+ *
+ * A guest is waiting while it expects a reply that depends on no other guest, and for half a second after it was
+ * refused.
  */
 enum quorate_status quorate_sim_world_serve_guests(struct quorate_sim_world *world,
                                                    uint64_t least,
                                                    uint64_t most);
 
 /**
- * The next thing that has come to a guest, or QUORATE_NEED_MORE.
+ * Writes the next output for the guests to `output`. Returns QUORATE_NEED_MORE if there is none.
  */
 enum quorate_status quorate_sim_world_poll_guests(struct quorate_sim_world *world,
                                                   struct quorate_sim_guest_output *output);
 
 /**
- * The commands of guests that went wrong, as JSON: arrays of sentences named "lost", "repeated" and "redirected".
+ * Returns the guests' lost, repeated and redirected commands.
+ *
+ * Lost writes show only after recovery, so this runs a copy of the world: for 30 seconds as it is, and then with all
+ * faults healed and all machines up until they converge.
+ *
+ * `findings` is set to a JSON object with three arrays of sentences: "lost", "repeated" and "redirected".
  */
 enum quorate_status quorate_sim_world_findings(struct quorate_sim_world *world, const char **findings);
 
 /**
- * Goes to a time, back or on: everything that was due by then has happened, and every action until then was done.
+ * Seeks backwards or forwards to the time `at`. All events and actions up to that time are then in effect.
  */
 enum quorate_status quorate_sim_world_seek(struct quorate_sim_world *world, uint64_t at);
 
 /**
- * Goes to where so many events were processed, back or on, and every action until then was done.
+ * Seeks backwards or forwards to the point at which `events` events have been processed, including the actions
+ * applied there.
  */
 enum quorate_status quorate_sim_world_seek_event(struct quorate_sim_world *world, uint64_t events);
 
 /**
- * This moment.
+ * Writes the current moment to `moment`, for a later quorate_sim_world_seek_moment.
  */
 enum quorate_status quorate_sim_world_moment(const struct quorate_sim_world *world,
                                              struct quorate_sim_moment *moment);
 
 /**
- * Goes to a moment that was, as quorate_sim_world_moment named it. QUORATE_ERR_NO_SUCH_MOMENT for one of another branch, in
- * which more was done than was ever done here.
+ * Seeks to a moment from quorate_sim_world_moment.
+ *
+ * Returns QUORATE_ERR_NO_SUCH_MOMENT if it is from another branch and has more actions than were ever applied here.
  */
-enum quorate_status quorate_sim_world_seek_moment(struct quorate_sim_world *world,
-                                                  struct quorate_sim_moment moment);
+enum quorate_status quorate_sim_world_seek_moment(struct quorate_sim_world *world, struct quorate_sim_moment moment);
 
 /**
- * The time, in microseconds since the world began. 0 on misuse.
+ * Returns the virtual time, in microseconds since the world began.
  */
 uint64_t quorate_sim_world_now(const struct quorate_sim_world *world);
 
 /**
- * How many events were processed. 0 on misuse.
+ * Returns the number of events processed.
  */
 uint64_t quorate_sim_world_event_count(const struct quorate_sim_world *world);
 
 /**
- * A hash of the state: time, machines, disks, messages in flight, clients. The same in every language. 0 on misuse.
+ * Returns a hash of the observable state. It is the same on every platform and in every language. It covers the
+ * time, the machines, their disks, the messages in flight and the clients.
  */
 uint64_t quorate_sim_world_state_hash(const struct quorate_sim_world *world);
 
 /**
- * Answers what scripts ask, such as "leader" or "commit 1". QUORATE_ERR_INVALID_QUESTION for one that is not known, or is about
- * what is not there.
+ * Answers a question as written in scripts: `leader`, `commit 1`, `value 3 x`. `docs/scripts.md` lists all
+ * questions.
+ *
+ * Returns QUORATE_ERR_INVALID_QUESTION if the question is unknown or refers to something that does not exist.
  */
-enum quorate_status quorate_sim_world_ask(struct quorate_sim_world *world,
-                                          const char *question,
-                                          const char **answer);
+enum quorate_status quorate_sim_world_ask(struct quorate_sim_world *world, const char *question, const char **answer);
 
 /**
- * All that a drawing of this moment needs, as a JSON object: the machines with their logs and timers, the messages in flight,
- * the links that are cut, the clients, what does not hold.
+ * Sets `view` to a JSON object of the current state, for drawing. It has the machines with their logs and timers, the
+ * messages in flight, the cut links, the clients and the violated invariants.
  */
-enum quorate_status quorate_sim_world_view(struct quorate_sim_world *world,
-                                           const char **view);
+enum quorate_status quorate_sim_world_view(struct quorate_sim_world *world, const char **view);
 
 /**
- * What happened, from the event record `start` on, counted from 0, as a JSON array.
+ * Sets `events` to a JSON array of the events recorded so far, without the first `start` of them.
  */
 enum quorate_status quorate_sim_world_events(struct quorate_sim_world *world, size_t start, const char **events);
 
 /**
- * What happened between two times, as a space-time diagram in text: time runs down, each machine is a lane, an arrow is a
- * message that arrives.
+ * Sets `diagram` to a text space-time diagram of the events between the times `from` and `to`. Time runs down, each
+ * machine is a lane, and each arrow is a delivered message.
  */
 enum quorate_status quorate_sim_world_diagram(struct quorate_sim_world *world,
                                               uint64_t from,
@@ -382,23 +408,26 @@ enum quorate_status quorate_sim_world_diagram(struct quorate_sim_world *world,
                                               const char **diagram);
 
 /**
- * The invariants that do not hold, with their witnesses, as a JSON array.
+ * Sets `violations` to a JSON array with the first violation of each invariant, including its witnesses.
  */
 enum quorate_status quorate_sim_world_violations(struct quorate_sim_world *world, const char **violations);
 
 /**
- * What clients asked and were answered, as a JSON array.
+ * Sets `history` to a JSON array of the clients' operations and their outcomes.
  */
 enum quorate_status quorate_sim_world_history(struct quorate_sim_world *world, const char **history);
 
 /**
- * A script that makes the same run: the settings, and every action at its moment.
+ * Sets `script` to a script that reproduces this run: the settings, and every action at its moment. A world that has
+ * not advanced since it was created gives its original script.
  */
 enum quorate_status quorate_sim_world_to_script(struct quorate_sim_world *world, const char **script);
 
 /**
- * Writes why the latest call was refused: at most `cap` bytes, ended by NUL. Returns the length of the whole text without the
- * NUL, as snprintf does. 0, and nothing written, when none was, or on misuse.
+ * Writes the message of the last call that the world rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error.
  */
 size_t quorate_sim_world_error(const struct quorate_sim_world *world,
                                char *buf,

@@ -69,9 +69,10 @@ impl quorate_resp_decoder {
         let _ = decoder.poll();
     }
 
-    /// Returns whether `bytes` overlap the last batch or the reserved buffer, which feeding may reallocate.
+    /// Returns whether `bytes` overlap the last batch, the unread input or the reserved buffer, which feeding may move.
     fn owns(&self, bytes: quorate_bytes) -> bool {
-        bytes.overlaps(quorate_bytes::of(self.last().bytes())) || bytes.overlaps(self.tail)
+        let input = [self.last().bytes(), self.inner.unread()].map(quorate_bytes::of);
+        input.into_iter().any(|view| bytes.overlaps(view)) || bytes.overlaps(self.tail)
     }
 }
 

@@ -466,8 +466,8 @@ fn one_reply<'a>(decoder: &'a mut Decoder, wire: &Data<'_>) -> PyResult<View<'a>
     reply.ok_or_else(|| {
         error::topology(cluster::TopologyError::Unexpected {
             place: "reply".into(),
-            expected: "a whole one",
-            found: "its beginning".into(),
+            expected: "a complete reply",
+            found: "only part of one".into(),
         })
     })
 }
