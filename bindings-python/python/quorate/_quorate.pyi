@@ -1,5 +1,5 @@
 """
-What `quorate` is built on. Import `quorate.resp`, `quorate.cluster`, `quorate.raft` and so on in its place.
+The native part of `quorate`. Import `quorate.resp`, `quorate.cluster`, `quorate.raft` and so on instead.
 """
 
 from _typeshed import SupportsGetItem
@@ -25,7 +25,7 @@ __all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode"
 
 SLOTS: Final[int]
 """
-How many slots a cluster has.
+The number of hash slots in a cluster: 16384.
 """
 
 __version__: Final[str]
@@ -33,61 +33,77 @@ __version__: Final[str]
 @final
 class Auth:
     """
-    Users, their roles, and what these may do. The role ``root`` may do everything. What is refused raises `RevisionError`: ``permission_denied``,
-    ``user_exists``, ``user_not_found``, ``role_exists``, ``role_not_found``, ``role_not_granted``, ``permission_not_granted``, ``invalid_auth_mgmt``.
+    etcd's users, roles and permissions. It starts with no users and the role ``root``, which has every permission.
+
+    A request is allowed if the user's roles together cover each of its key ranges completely.
     """
     def __new__(cls, /) -> Auth: ...
     def __reduce__(self, /) -> tuple[Any, tuple[type, bytes]]: ...
     def add_role(self, /, role: str) -> None:
         """
-        Adds a role that may do nothing.
+        Adds a role without permissions. Raises `RevisionError` (code ``role_exists``).
         """
     def add_user(self, /, user: str) -> None:
         """
-        Adds a user without roles.
+        Adds a user without roles. Raises `RevisionError` (code ``user_exists``).
         """
     def check(self, /, user: str, path: str, body: Buffer | str, store: Store) -> None:
         """
-        Raises unless the user may send that JSON to that path. The store is asked which keys live by a lease.
+        Checks that a user may send the JSON `body` to the gateway's `path`. `store` is used to look up the keys of
+        leases.
+
+        Raises `RevisionError` with code ``permission_denied`` if not, or with ``invalid_message`` if the body is
+        invalid.
         """
     def delete_role(self, /, role: str) -> None:
         """
-        Removes a role, from its users too.
+        Removes a role, and revokes it from all users. Raises `RevisionError` (code ``role_not_found``).
         """
     def delete_user(self, /, user: str) -> None:
         """
-        Removes a user.
+        Removes a user. Raises `RevisionError` (code ``user_not_found``).
         """
     @staticmethod
     def from_state(state: Buffer) -> Auth:
         """
-        What `state` wrote.
+        Restores an object from the bytes that `state` returned, in any language and on any platform.
+
+        The bytes may come from this release or an earlier one. Their checksum detects damage, not forgery.
+        Raises `RevisionError` (code ``invalid_state``) if they are not a valid state.
         """
     def grant_permission(self, /, role: str, permission: str, key: Buffer | str, range_end: Buffer | str | None = None) -> None:
         """
-        Lets a role ``"READ"``, ``"WRITE"`` or ``"READWRITE"`` a key or a range.
+        Grants a role access to a key or a range. `permission` is ``"READ"``, ``"WRITE"`` or ``"READWRITE"``.
+
+        Raises `RevisionError` (code ``role_not_found`` or ``invalid_auth_mgmt``).
         """
     def grant_role(self, /, user: str, role: str) -> None:
         """
-        Gives a user a role.
+        Grants a role to a user. Raises `RevisionError` (code ``user_not_found`` or ``role_not_found``).
         """
     def revoke_permission(self, /, role: str, key: Buffer | str, range_end: Buffer | str | None = None) -> None:
         """
-        Takes that back.
+        Revokes a role's permission for exactly this key or range.
+
+        Raises `RevisionError` (code ``role_not_found`` or ``permission_not_granted``).
         """
     def revoke_role(self, /, user: str, role: str) -> None:
         """
-        Takes a role from a user.
+        Revokes a role from a user. Raises `RevisionError` (code ``user_not_found`` or ``role_not_granted``).
         """
     def state(self, /) -> bytes:
         """
-        All users and roles as bytes, which `from_state` takes in any language.
+        Returns the object's state as bytes, for `from_state`. Pickling uses the same bytes.
+
+        The state holds all users and roles.
         """
 
 @final
 class BusDecoder:
     """
-    Cuts the bytes of one connection into messages. `limit` is the length of the longest that is read; default 64 MiB.
+    An incremental decoder for the bytes of one cluster bus connection.
+
+    `limit` is the maximum length of a message in bytes; 64 MiB by default.
 
     >>> from quorate.cluster.node import BusDecoder
     >>> decoder = BusDecoder()
@@ -99,24 +115,24 @@ class BusDecoder:
     @property
     def buffered(self, /) -> int:
         """
-        How many bytes wait for the rest of their message.
+        The number of buffered bytes that are not decoded yet.
         """
     def feed(self, /, data: Buffer) -> None:
         """
-        These bytes came. Ignored after an error that is fatal.
+        Appends received bytes to the input. Does nothing after a fatal error.
         """
     def poll(self, /) -> BusMessage | None:
         """
-        The next message, or `None` if more bytes are needed.
+        Returns the next message, or `None` if more bytes are needed.
 
-        Raises `BusError`. If it is fatal, every further call does; otherwise the message is passed over, and the next call gives the one
-        behind it.
+        Raises `BusError` for a malformed message. If the error is fatal, every later call raises it again. Otherwise
+        the message is skipped, and the next call continues after it.
         """
 
 @final
 class BusMessage:
     """
-    A message of the cluster bus: what nodes of a cluster send each other.
+    A message of the cluster bus, the binary protocol between the nodes of a Redis Cluster.
 
     >>> from quorate.cluster.node import Config, Connect, Message, Node, Persist, Send
     >>> node = Node(Config(id="a" * 40, port=7000, seed=1), now=0)
@@ -142,76 +158,83 @@ class BusMessage:
     @property
     def body(self, /) -> Body:
         """
-        What it says, by name. Pings, pongs and meets: ``gossip``, a list of `Gossip`, and ``hostname``; ``fail``: ``node``; ``publish`` and
-        ``publish_shard``: ``channel`` and ``message``; ``update``: ``config_epoch``, ``node`` and ``slots``; ``module``: ``module``,
-        ``kind`` and ``payload``. Others: nothing.
+        The message's content as a dict. Its keys depend on `kind`, and it is empty for kinds that are not listed:
+
+        - ``ping``, ``pong``, ``meet``: ``gossip``, a list of `Gossip`, and ``hostname``.
+        - ``fail``: ``node``.
+        - ``publish``, ``publish_shard``: ``channel`` and ``message``.
+        - ``update``: ``config_epoch``, ``node`` and ``slots``.
+        - ``module``: ``module``, ``kind`` and ``payload``.
         """
     @property
     def cluster_down(self, /) -> bool:
         """
-        Whether the sender takes the cluster to be down.
+        Whether the sender considers the cluster down.
         """
     @property
     def config_epoch(self, /) -> int:
         """
-        The config epoch of the sender; of its primary, if it is a replica.
+        The sender's config epoch, or its primary's if it is a replica.
         """
     @property
     def current_epoch(self, /) -> int:
         """
-        The epoch that the sender knows of.
+        The sender's current epoch.
         """
     @staticmethod
     def decode(data: Buffer) -> BusMessage:
         """
-        Reads a whole message. Raises `BusError`.
+        Decodes exactly one complete message. Raises `BusError` if it is malformed.
         """
     def encode(self, /) -> bytes:
         """
-        The message as it stands on the wire.
+        Returns the message in its wire format.
         """
     @property
     def flags(self, /) -> frozenset[str]:
         """
-        What the sender is: see `Node.flags`.
+        The sender's flags as in ``CLUSTER NODES``, such as ``master`` or ``slave``.
         """
     @property
     def kind(self, /) -> str:
         """
-        What kind it is: ``ping``, ``pong``, ``meet``, ``fail``, ``publish``, ``auth_request``, ``auth_ack``, ``update``,
-        ``manual_failover_start``, ``module`` or ``publish_shard``.
+        The message type.
+
+        One of ``ping``, ``pong``, ``meet``, ``fail``, ``publish``, ``auth_request``, ``auth_ack``, ``update``,
+        ``manual_failover_start``, ``module`` and ``publish_shard``.
         """
     @property
     def offset(self, /) -> int:
         """
-        How far the sender's replication is, in bytes.
+        The sender's replication offset, in bytes.
         """
     @property
     def replica_of(self, /) -> str | None:
         """
-        The sender's primary, if it is a replica.
+        The node ID of the sender's primary, or `None` if the sender is not a replica.
         """
     @property
     def sender(self, /) -> str:
         """
-        The name of the node that sends it.
+        The sender's node ID.
         """
     @property
     def slots(self, /) -> list[range]:
         """
-        The sender's slots; its primary's, if it is a replica.
+        The sender's hash slots as ranges, or its primary's if it is a replica.
         """
 
 @final
 class BusNode:
     """
-    A node of a cluster: see the module for how to drive it. It begins as a master without slots that knows nobody.
+    A Redis Cluster node's side of the cluster bus, without IO. It starts as a master with no slots and no known peers.
 
-    Raises `NodeError` (code ``invalid_config``).
+    The documentation of `quorate.cluster.node` explains how to drive it. All times, such as `now`, are in milliseconds.
+    Raises `NodeError` (code ``invalid_config``) if a setting is out of range.
     """
     def __copy__(self, /) -> BusNode:
         """
-        A node in the same state, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> BusNode: ...
     def __new__(cls, /, config: Config2, now: SupportsIndex) -> BusNode: ...
@@ -219,250 +242,285 @@ class BusNode:
     def __repr__(self, /) -> str: ...
     def accept(self, /, peer_ip: str, own_ip: str, now: SupportsIndex) -> int:
         """
-        Somebody connected to the bus, from `peer_ip`, to `own_ip` of this machine. Says what the connection is called.
+        Registers an inbound bus connection from `peer_ip` to the local address `own_ip`. Returns its link ID.
         """
     @property
     def cluster_state(self, /) -> Literal["ok", "fail"]:
         """
-        Whether it takes the cluster to be working: ``ok`` or ``fail``.
+        The cluster's state as this node sees it: ``ok`` or ``fail``.
         """
     def command(self, /, argv: Iterable[Any], now: SupportsIndex) -> Any:
         """
-        A client sent a command of the family ``CLUSTER``, its name included. Returns the answer, as `quorate.resp.Decoder` gives it: an
-        error is a `ReplyError`. It may be sent once the outputs are carried out.
+        Executes a client's ``CLUSTER`` command, and returns the reply. `argv` includes the command name.
+
+        The reply has the types of `quorate.resp.Decoder`, so an error is a returned `ReplyError`. Send it only after
+        you have carried out the outputs.
         """
     @property
     def config_epoch(self, /) -> int:
         """
-        Its own config epoch.
+        This node's own config epoch.
         """
     def config_epoch_of(self, /, node: str) -> int | None:
         """
-        The config epoch that it knows of a node; `None` if it does not know it.
+        Returns the config epoch of the node with the ID `node` as this node sees it, or `None` if it is unknown.
         """
     def connected(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
         """
-        A connection that was asked for stands. Raises `NodeError` (code ``unknown_link``) for one that was closed meanwhile.
+        Call this when the connection that a `Connect` requested is established.
+
+        Raises `NodeError` (code ``unknown_link``) if it was closed in the meantime.
         """
     @property
     def current_epoch(self, /) -> int:
         """
-        The epoch that it knows of.
+        The cluster's current epoch, as far as this node knows.
         """
     def disconnected(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
         """
-        A connection is gone, or did not come about. Raises `NodeError` (code ``unknown_link``) for one that was closed meanwhile.
+        Call this when a connection closes, or could not be established.
+
+        Raises `NodeError` (code ``unknown_link``) if it was closed in the meantime.
         """
     def drain(self, /) -> list[Output2]:
         """
-        All that there is to do, in order: one call for a loop of them. After a `Persist` that must be on the disk comes nothing before it
-        is answered, so drain until nothing comes.
+        Returns all available outputs in order, like calling `poll` until it returns `None`.
+
+        Outputs after a `Persist` that must be durable are held back until you call `persisted`, so drain again until
+        the list is empty.
         """
     def flags(self, /, node: str) -> frozenset[str] | None:
         """
-        What it takes a node for, in the words of ``CLUSTER NODES``: ``myself``, ``master``, ``slave``, ``fail?``, ``fail``, ``handshake``,
-        ``noaddr``, ``nofailover``. `None` if it does not know it.
+        Returns the flags of the node with the ID `node` as this node sees them, or `None` if it is unknown.
+
+        They are those of ``CLUSTER NODES``: ``myself``, ``master``, ``slave``, ``fail?``, ``fail``, ``handshake``,
+        ``noaddr`` and ``nofailover``.
         """
     @staticmethod
     def from_state(state: Buffer) -> BusNode:
         """
-        Makes a node that goes on where the one that gave `state` was. Raises `ClusterError` (code ``invalid_state``).
+        Restores an object from the bytes that `state` returned, in any language and on any platform.
+
+        The bytes may come from this release or an earlier one. Their checksum detects damage, not forgery.
+        Raises `ClusterError` (code ``invalid_state``) if they are not a valid state.
         """
     @property
     def id(self, /) -> str:
         """
-        The node's name.
+        The node ID.
         """
     def info_text(self, /) -> str:
         """
-        The text of ``CLUSTER INFO``.
+        Returns the text of ``CLUSTER INFO``.
         """
     @property
     def is_master(self, /) -> bool:
         """
-        Whether it is a master.
+        Whether this node is a master.
         """
     @property
     def known_nodes(self, /) -> list[str]:
         """
-        The names of all that are known, itself included, in order.
+        The IDs of all known nodes, including this one, in ascending order.
         """
     @property
     def last_vote_epoch(self, /) -> int:
         """
-        The epoch in which it last gave its vote.
+        The epoch in which this node last voted.
         """
     @property
     def master(self, /) -> str | None:
         """
-        Its master, if it is a replica that knows it.
+        The ID of this node's master, or `None` if it is a master or does not know its master.
         """
     def message(self, /, link: SupportsIndex, message: BusMessage, now: SupportsIndex) -> None:
         """
-        A message came over a connection, for those who read the bytes themselves or have none. Raises `NodeError` (code
-        ``unknown_link``).
+        Processes a decoded message received on a connection. An alternative to `received`.
+
+        Raises `NodeError` (code ``unknown_link``) if the connection is not open.
         """
     def nodes_text(self, /) -> str:
         """
-        The text of ``CLUSTER NODES``.
+        Returns the text of ``CLUSTER NODES``.
         """
     def owner(self, /, slot: int) -> str | None:
         """
-        Who serves a slot, as far as it knows.
+        Returns the ID of a slot's owner as this node sees it, or `None` if the slot is unassigned.
         """
     def owner_of_key(self, /, key: Buffer | str) -> str | None:
         """
-        Who serves the slot of a key, as far as it knows.
+        Returns the ID of the owner of a key's slot as this node sees it, or `None` if the slot is unassigned.
         """
     def persisted(self, /, ticket: SupportsIndex) -> None:
         """
-        The file of that ticket is on the disk. Raises `NodeError` (code ``unknown_ticket``).
+        Call this when the file of the `Persist` with this ticket is on disk. Raises `NodeError` (code
+        ``unknown_ticket``).
         """
     def poll(self, /) -> Output2 | None:
         """
-        The next thing to do, or `None` when there is nothing, or when a `Persist` must be answered first.
+        Returns the next output, or `None` if there is none or a `Persist` must be acknowledged first.
         """
     def publish(self, /, channel: Buffer | str, message: Buffer | str, sharded: bool, now: SupportsIndex) -> None:
         """
-        Sends a message of ``PUBLISH`` to all nodes, or one of ``SPUBLISH`` to those of the same shard.
+        Forwards a ``PUBLISH`` message to all nodes or, if `sharded`, an ``SPUBLISH`` message to the nodes of this
+        shard.
         """
     def received(self, /, link: SupportsIndex, data: Buffer, now: SupportsIndex) -> None:
         """
-        Bytes came over a connection, in pieces of any size.
+        Processes bytes received on a bus connection. They may arrive in chunks of any size.
 
-        Raises `NodeError` (code ``unknown_link``), and `BusError` for bytes that are no message; what can be read was taken.
+        Raises `NodeError` (code ``unknown_link``) if the connection is not open. Raises `BusError` for the first
+        message that cannot be decoded; the readable ones are still processed.
         """
     @staticmethod
     def restore(config: Config2, text: str, now: SupportsIndex) -> BusNode:
         """
-        Makes a node of its file, the text of the last `Persist`. The name in it holds, whatever the settings say. Raises `NodeError` (codes
-        ``invalid_config``, ``invalid_line``).
+        Restores a node from its ``nodes.conf``, the text of the last `Persist`. The node ID in it overrides that of
+        `config`.
+
+        Raises `NodeError` (code ``invalid_config`` or ``invalid_line``).
         """
     def set_human_name(self, /, name: str, now: SupportsIndex) -> None:
         """
-        ``cluster-announce-human-nodename``: what other nodes call this one in their logs and files. Raises `NodeError` for what a
-        node's file cannot hold.
+        Sets ``cluster-announce-human-nodename``: the name that other nodes use for this one in their logs and files.
+
+        Raises `NodeError` if it exceeds 255 bytes, or has characters other than letters, digits and ``-._:/``.
         """
     def set_keys(self, /, slot: int, keys: SupportsIndex) -> None:
         """
-        How many keys there are in a slot. What is no slot has none.
+        Sets the number of keys in a slot. A slot outside 0 to 16383 is ignored.
         """
     def set_replication(self, /, offset: SupportsIndex, link: Linked | Unlinked, now: SupportsIndex) -> None:
         """
-        How far the replication of this node is, in bytes of its history, and how its connection to the master does: a `Linked` or an
-        `Unlinked`. Of a master the latter is of no account.
+        Sets this node's replication offset, in bytes, and the state of its link to the master: `Linked` or `Unlinked`.
+
+        A master ignores `link`.
         """
     @property
     def size(self, /) -> int:
         """
-        How many masters have slots, as it was last counted.
+        The number of masters with slots, as last counted (``cluster_size``).
         """
     def slot_map(self, /) -> SlotMap:
         """
-        How it sees the cluster, as clients would be told.
+        Returns the slot map that a client would get from this node.
         """
     def slots_of(self, /, node: str) -> list[range] | None:
         """
-        The slots that it takes to be a node's; `None` if it does not know the node.
+        Returns the slot ranges of the node with the ID `node` as this node sees them, or `None` if it is unknown.
         """
     def state(self, /) -> bytes:
         """
-        All that the node knows, as bytes: outputs that wait to be polled and messages that are not whole yet, too. It is for moving,
-        showing and branching a node that runs, within this release and later ones, and what a pickled one is; one that comes back after a
-        crash starts with `restore`.
+        Returns the object's state as bytes, for `from_state`. Pickling uses the same bytes.
+
+        The state includes unpolled outputs and partly received messages. Use it to move, inspect or branch a running
+        node. After a crash, restart with `restore` instead.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of everything that the node knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the object's state, which is the same on every platform and in every language.
         """
     def tick(self, /, now: SupportsIndex) -> None:
         """
-        The clock reads `now`. To be called every 100 ms.
+        Runs the periodic work at the time `now`, in milliseconds. Call this every 100 ms.
         """
 
 @disjoint_base
 class Client:
     """
-    A client of etcd, whichever it is: all are driven alike. See the module.
+    The base class of the etcd client recipes, such as `Session` and `Mutex`. They do no IO, and are all driven alike.
 
-    A session that was given to a lock or a candidate is a part of it: then two objects drive one machine.
+    The documentation of `quorate.revision.client` explains how. All times, such as `now`, are milliseconds of a
+    monotonic clock. A `Session` that is passed to a `Mutex` or an `Election` becomes part of it: both objects then
+    drive the same state machine.
     """
     def __copy__(self, /) -> Any:
         """
-        One in the same state, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Any: ...
     def __reduce__(self, /) -> tuple[Any, tuple[type, bytes]]: ...
     def answer(self, /, id: SupportsIndex, body: Buffer | str | None, *, now: SupportsIndex) -> None:
         """
-        The answer to a `Call`: the JSON that etcd's gateway answered with, whatever the HTTP status was; `None` if there is none, because the
-        connection failed or time ran out. An answer that came too late is passed over. Raises `RevisionError` (``invalid_message``) for what is
-        no answer of the gateway: `None` is to be said then.
+        Handles the response to the `Call` with this `id`. The response to a superseded call is ignored.
+
+        `body` is the JSON from etcd's gateway, whatever the HTTP status, or `None` if the connection failed or timed
+        out. Raises `RevisionError` (code ``invalid_message``) if it is not a gateway response; call this again with
+        `None` then.
         """
     def drain(self, /) -> list[ClientOutput2]:
         """
-        All that there is to do, in order: one call for a loop of them.
+        Returns all pending outputs in order, like calling `poll` until it returns `None`.
         """
     @staticmethod
     def from_state(state: Buffer) -> Any:
         """
-        Makes one that goes on where the one that gave ``state`` was, of the same class. Raises `RevisionError` (``invalid_state``).
+        Restores a client from the bytes that `state` returned, as an instance of its original class.
+
+        The bytes may come from this release or an earlier one. Raises `RevisionError` (code ``invalid_state``) if they
+        are not a valid state.
         """
     @property
     def needs_token(self, /) -> bool:
         """
-        Whether requests wait for a new token: the last one was refused because its own is not valid any more. Get one from
-        ``/v3/auth/authenticate``; they are sent again by themselves.
+        Whether the last request was rejected for a missing or invalid auth token.
+
+        Get a new token from ``/v3/auth/authenticate``. The request is retried automatically.
         """
     @property
     def next_tick_ms(self, /) -> int | None:
         """
-        When `tick` has something to do next, or `None` while there is nothing.
+        The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
         """
     def poll(self, /) -> ClientOutput2 | None:
         """
-        The next thing to do, or `None` when there is nothing.
+        Returns the next output, or `None` if there is none.
         """
     def state(self, /) -> bytes:
         """
-        All that it knows, as bytes: for moving, showing and branching it. It is what a pickled one is, and later versions read it.
+        Returns the client's state as bytes, for `from_state`. Pickling uses the same bytes.
+
+        Use it to move, inspect or branch a running client.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of everything that it knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the client's state, which is the same on every platform and in every language.
         """
     def tick(self, /, now: SupportsIndex) -> None:
         """
-        The clock reads ``now``: milliseconds of any clock that does not go back.
+        Runs the timers that are due at `now`, in milliseconds of a monotonic clock. Call this at `next_tick_ms`.
         """
     def watch_lost(self, /, *, now: SupportsIndex) -> None:
         """
-        The stream of the watch is lost, or could not be made.
+        Call this when the watch stream breaks or cannot be opened.
         """
     def watched(self, /, news: WatchResponse | Buffer | str, *, now: SupportsIndex) -> None:
         """
-        News of the watch that was asked for last: a line of the gateway's stream, or a `WatchResponse`. Raises `RevisionError`
-        (``invalid_message``) for what is none: the watch is lost then.
+        Handles a response on the stream of the latest `Watch`: a JSON line from the gateway, or a `WatchResponse`.
+
+        Raises `RevisionError` (code ``invalid_message``) if the line is not a watch response; call `watch_lost` then.
         """
 
 @final
 class Decoder:
     """
-    Decodes RESP2 and RESP3, whatever pieces it comes in.
+    An incremental decoder of RESP2 and RESP3 replies. Input may arrive in chunks of any size.
 
-    Both protocols are read at all times. Work is linear in the bytes fed, however they are fed; memory is a small multiple of
-    the bytes of the unfinished reply, whatever its headers announce.
+    It always accepts both protocols. Time is linear in the bytes fed, however they are split. Memory is a small
+    multiple of the size of the unfinished reply, whatever lengths its headers declare.
 
-    - `limits`: how much one reply may be, a `Limits`. Default: its defaults.
-    - `encoding`: a codec that makes strings `str`. Default `None`: strings are `bytes`.
-    - `errors`: what to do with bytes that the codec refuses, as in `bytes.decode`. Default ``"strict"``: the poll that would
-      return the reply raises `UnicodeDecodeError`; the reply is passed over, and the next poll returns the one after it.
-    - `maps`: ``"dict"`` (default: a `dict`, or a `Pairs` where that would lose something) or ``"pairs"`` (always a `Pairs`).
-    - `sets`: ``"list"`` (default) or ``"set"`` (a `set`, or a `list` where that would lose something).
-    - `reply_error`: what makes the object for an error that the server sent, called with the message as a `str` (in which bytes
-      that are not UTF-8 stand as lone surrogates). Default: `ReplyError`. What it raises, the poll raises; the reply is passed
-      over then. It must not call the decoder.
-    - `attributes`: whether to return an `Attributed` for a value with attributes, and not the value alone. Default false.
+    - `limits`: the size limits for one reply, or `None` for the default `Limits`.
+    - `encoding`: the codec with which strings are decoded to `str`. By default they stay `bytes`.
+    - `errors`: the codec's error handler, as in `bytes.decode`. With the default, ``"strict"``, polling an undecodable
+      reply raises `UnicodeDecodeError` and skips it; the next poll returns the following reply.
+    - `maps`: ``"dict"`` (the default) returns a map as a `dict`, or as `Pairs` if it has duplicate or unhashable keys.
+      ``"pairs"`` always returns `Pairs`.
+    - `sets`: ``"list"`` (the default) returns a set as a `list`. ``"set"`` returns a `set`, or a `list` if it has
+      duplicate or unhashable elements.
+    - `reply_error`: a callable that creates the object for an error reply; `ReplyError` by default. It gets the message
+      as a `str`, with invalid UTF-8 as lone surrogates, and must not call the decoder. If it raises, the poll raises
+      and the reply is skipped.
+    - `attributes`: whether to return a value with attributes as an `Attributed`. By default, attributes are dropped.
 
     Raises `LookupError` for an unknown encoding or error handler.
 
@@ -474,7 +532,7 @@ class Decoder:
     """
     def __iter__(self, /) -> Decoder:
         """
-        The decoder itself: iterating it yields the replies that are complete.
+        Returns the decoder itself. Iterating over it yields the complete replies.
         """
     def __new__(cls, /, *, limits: Limits | None = None, encoding: str | None = None, errors: str = "strict", maps: Literal["dict", "pairs"] = ..., sets: Literal["list", "set"] = ..., reply_error: Callable[[str], object] | None = None, attributes: bool = False) -> Decoder: ...
     def __next__(self, /) -> Any: ...
@@ -482,73 +540,76 @@ class Decoder:
     @property
     def buffered(self, /) -> int:
         """
-        How many bytes were fed and are not yet given out as replies.
+        The number of bytes that were fed and not yet returned as replies.
         """
     def commit(self, /, n: SupportsIndex) -> None:
         """
-        Takes in the first `n` bytes of the buffer that `reserve` lent, and releases it.
+        Adds the first `n` bytes of the buffer from `reserve` to the input, and releases the buffer.
 
-        Raises `CommitError` if `n` is more than was lent, and `BufferError` if another view of the buffer is in use; nothing
-        is taken in then.
+        Raises `CommitError` if `n` exceeds the buffer's size, and `BufferError` if another view of the buffer is in
+        use. Nothing is added then.
         """
     @property
     def error(self, /) -> ProtocolError | None:
         """
-        The `ProtocolError` that every poll raises, or `None` while there is none.
+        The `ProtocolError` that every poll raises until `reset`, or `None` if there is none.
         """
     def feed(self, /, data: Buffer | str) -> None:
         """
-        Takes in a copy of `data`: what arrived, in pieces of any size. A `str` counts as its UTF-8.
+        Appends a copy of `data` to the input. It may be a chunk of any size. A `str` is encoded as UTF-8.
 
-        After a `ProtocolError` it is dropped, until `reset`. Raises `BufferError` while a buffer from `reserve` is in use.
+        After a `ProtocolError`, input is discarded until `reset`. Raises `BufferError` while a buffer from `reserve` is
+        in use.
         """
     def last_tokens(self, /) -> list[Token]:
         """
-        The tokens of the replies that the latest poll gave out, one reply after the other: for byte inspectors. Empty once
-        something was fed or reserved, and after `reset`.
+        Returns the tokens of the replies that the latest poll returned, in order. For protocol inspectors.
+
+        The list is empty after `feed`, `reserve` or `reset`.
         """
     @property
     def limits(self, /) -> Limits:
         """
-        What the decoder was made with.
+        The decoder's `Limits`.
         """
     @property
     def needed(self, /) -> int:
         """
-        The least number of further bytes that could finish the next token: at least 1, and 0 after an error. Inside a bulk
-        string it is known exactly, so that the rest can be read in one go.
+        The minimum number of further bytes needed to finish the next token: at least 1, or 0 after an error.
+
+        Inside a bulk string it is exact, so the rest can be read at once.
         """
     @property
     def offset(self, /) -> int:
         """
-        How many bytes were given out as replies since the decoder was made or reset.
+        The number of bytes that were returned as replies since the decoder was created or reset.
         """
     def poll(self, /, *, decode: bool = True) -> Any:
         """
-        The next reply or push, or `NEED_MORE`, which is false, when none is complete.
+        Returns the next reply or push, or the falsy `NEED_MORE` if none is complete.
 
-        With ``decode=False`` its strings are `bytes` even if the decoder has an encoding.
+        With ``decode=False``, its strings are `bytes` even if the decoder has an encoding.
 
-        Raises `ProtocolError` where the input stops being RESP or goes past a limit, at every call until `reset`.
+        Raises `ProtocolError` if the input is not RESP or exceeds a limit, and again at every call until `reset`.
         """
     def poll_all(self, /, *, decode: bool = True) -> list[Any]:
         """
-        Every reply and push that is complete, in order, in a list that may be empty.
+        Returns a list of all complete replies and pushes, in order. This is faster than calling `poll` for each.
 
-        One call for all that a read brought costs less than one for each. `decode` is as in `poll`.
+        With ``decode=False``, strings are `bytes` even if the decoder has an encoding.
 
-        Raises as `poll` does, but only when nothing precedes what is wrong; else the next call does.
+        Raises the exceptions of `poll`. If valid replies precede the error, it returns those, and the next call raises.
         """
     def poll_up_to(self, /, max: SupportsIndex, *, decode: bool = True) -> list[Any]:
         """
-        As `poll_all`, but at most `max` replies.
+        Returns a list of at most `max` complete replies and pushes. Otherwise it behaves like `poll_all`.
         """
     def reserve(self, /, n: SupportsIndex) -> memoryview:
         """
-        Lends a writable buffer of `n` bytes or more, so that a socket can be read without a copy in between.
+        Returns a writable buffer of at least `n` bytes, so that a socket can be read without an intermediate copy.
 
-        Nothing counts as input until `commit`, which also releases the buffer. While it is in use, everything else that reads
-        or moves input raises `BufferError`; to give it up, `release` it or let go of it.
+        Its bytes become input only with `commit`, which also releases it. While it is in use, other methods that read
+        or move input raise `BufferError`. To abandon it, call its `release` or drop all references to it.
 
         >>> import socket
         >>> from quorate.resp import Decoder
@@ -564,17 +625,18 @@ class Decoder:
         """
     def reset(self, /) -> None:
         """
-        Forgets all input and any error, as for a new connection. Offsets count from 0 again.
+        Discards all input and any error, as for a new connection. Offsets start at 0 again.
 
         Raises `BufferError` while a buffer from `reserve` is in use.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of all that the decoder knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the decoder's state, which is the same on every platform and in every language.
         """
     def tokens(self, /) -> list[Token]:
         """
-        The finished tokens of the reply that is not complete, as far as the latest poll read it: for byte inspectors.
+        Returns the finished tokens of the incomplete reply, as far as the latest poll has read it. For protocol
+        inspectors.
 
         >>> from quorate.resp import Decoder
         >>> decoder = Decoder()
@@ -586,7 +648,8 @@ class Decoder:
         """
     def unread(self, /) -> bytes:
         """
-        These bytes: what a protocol begins with that follows this one on a connection.
+        Returns the bytes that were fed and not yet returned as replies, as when a connection switches to another
+        protocol.
 
         >>> from quorate.resp import Decoder
         >>> decoder = Decoder()
@@ -598,13 +661,14 @@ class Decoder:
 @final
 class Discovery:
     """
-    Finds the primary of a group, and its replicas, through sentinels. See the module for how to drive it.
+    Finds a primary and its replicas through sentinels, on behalf of a client. It does no IO.
 
-    Raises `SettingError`.
+    The documentation of `quorate.sentinel.discovery` explains how to drive it. All times, such as `now`, are
+    milliseconds of a monotonic clock. Raises `SettingError` for an invalid setting.
     """
     def __copy__(self, /) -> Discovery:
         """
-        One in the same state, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Discovery: ...
     def __new__(cls, /, config: Config) -> Discovery: ...
@@ -612,143 +676,164 @@ class Discovery:
     def __repr__(self, /) -> str: ...
     def cancel(self, /, request: SupportsIndex, now: SupportsIndex) -> None:
         """
-        Nobody waits for that request any more. Raises `SentinelError` (code ``unknown_request``).
+        Cancels a pending request.
+
+        Raises `SentinelError` (code ``unknown_request``) if it is unknown or already complete.
         """
     def connected(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
         """
-        The connection stands, and is set up. Raises `UnknownLink` for one that was closed meanwhile.
+        Call this when a connection is established and its handshake is complete.
+
+        Raises `UnknownLink` if it was closed in the meantime.
         """
     def disconnected(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
         """
-        The connection is gone, or did not come about: one of this machine's, or one that was handed out. Raises `UnknownLink` for one
-        that was closed meanwhile.
+        Call this when a connection is lost or could not be established, including one that a `Resolved` handed to you.
+
+        Raises `UnknownLink` if it was closed in the meantime.
         """
     def drain(self, /) -> list[Output]:
         """
-        All that there is to do, in order: one call for a loop of them.
+        Returns all pending outputs in order, like calling `poll` until it returns `None`.
         """
     @staticmethod
     def from_state(state: Buffer) -> Discovery:
         """
-        Makes one that goes on where the one that gave `state` was. Raises `SentinelError` (code ``invalid_state``).
+        Restores an object from the bytes that `state` returned, in any language and on any platform.
+
+        The bytes may come from this release or an earlier one. Their checksum detects damage, not forgery.
+        Raises `SentinelError` (code ``invalid_state``) if they are not a valid state.
         """
     @property
     def handed_out(self, /) -> list[HandedOut]:
         """
-        The connections that were handed out and still stand.
+        The open connections that `Resolved` outputs have handed to you.
         """
     @property
     def next_tick_ms(self, /) -> int | None:
         """
-        When `tick` has something to do next, or `None` while nothing is under way.
+        The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
         """
     def poll(self, /) -> Output | None:
         """
-        The next thing to do, or `None` when there is nothing.
+        Returns the next output, or `None` if there is none.
         """
     @property
     def primary(self, /) -> Address | None:
         """
-        The server that said last that it is the primary, if one did. It is no answer to where the primary is.
+        The address of the last server that confirmed that it is the primary, or `None`.
+
+        It may be outdated: use `request` to connect.
         """
     def received(self, /, link: SupportsIndex, data: Buffer | str, now: SupportsIndex) -> None:
         """
-        These bytes came over the connection, in pieces of any size. Not for those that were handed out.
+        Processes bytes received on a connection, in chunks of any size. Stop calling it once a `Resolved` hands it to
+        you.
 
-        Raises `UnknownLink` for a connection that was closed meanwhile, `ProtocolError` for bytes that are no replies, and
-        `SentinelError` (code ``unexpected_reply``) for more replies than commands. After the last two, close the connection and say
-        `disconnected`.
+        Raises `UnknownLink` if the connection was closed in the meantime, `ProtocolError` if the bytes are not RESP,
+        and `SentinelError` (code ``unexpected_reply``) if no command is pending. After the last two, close the
+        connection and call `disconnected`.
         """
     def refused(self, /, link: SupportsIndex, error: Buffer | str, now: SupportsIndex) -> bool:
         """
-        A command over a connection that was handed out was answered with that error (`ReplyError.raw`). Says whether the connection is
-        of no use any more: then it, and all others to that server, are given up with `Invalidate`. Raises `UnknownLink`.
+        Reports an error reply (`ReplyError.raw`) on a connection that a `Resolved` handed to you.
+
+        Returns whether the error makes the connection unusable. If so, `Invalidate` is emitted for it and for all
+        others to that server in the same role. Raises `UnknownLink` if `link` is not such an open connection.
         """
     def reply(self, /, link: SupportsIndex, value: Any, now: SupportsIndex) -> None:
         """
-        A whole reply or push came over the connection: as `quorate.resp.Decoder` makes it, where it was decoded already. Raises as
-        `received`.
+        Processes a reply or push that a `quorate.resp.Decoder` has already decoded. An alternative to `received`.
+
+        Raises `UnknownLink` if the connection was closed in the meantime, and `SentinelError` (code
+        ``unexpected_reply``) if no command is pending.
         """
     def request(self, /, preference: str, now: SupportsIndex) -> int:
         """
-        Asks for a connection to such a server, and says what the request is called. `Resolved` or `Failed` answers.
+        Requests a connection to a server that matches `preference`, a `ReadPreference`. Returns the request ID.
 
-        Ask before every connection, also one that replaces a broken one. Raises `SentinelError` (code ``too_many_requests``).
+        The request completes with a `Resolved` or `Failed` output. Call this for every connection, including one that
+        replaces a broken one. Raises `SentinelError` (code ``too_many_requests``) if `Config.max_requests` are pending.
         """
     @property
     def sentinels(self, /) -> list[Address]:
         """
-        The sentinels, in the order in which they are asked next.
+        The known sentinels, in the order in which they will be queried next.
         """
     def state(self, /) -> bytes:
         """
-        All that it knows, as bytes: for moving, showing and branching it, within this release and later ones. It is what a pickled one
-        is.
+        Returns the object's state as bytes, for `from_state`. Pickling uses the same bytes.
+
+        The state includes unpolled outputs and partly received replies. Use it to move, inspect or branch a discovery.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of everything that it knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the object's state, which is the same on every platform and in every language.
         """
     def tick(self, /, now: SupportsIndex) -> None:
         """
-        The clock reads `now`: milliseconds of a clock that never goes back.
+        Runs the timers that are due at `now`, in milliseconds of a monotonic clock. Call this at `next_tick_ms`.
         """
 
 @final
 class Election(Client):
     """
-    A candidate for a name, by a lease or a session of its own, as a `Mutex`. It says `Elected`, `Proclaimed`, `Resigned`, `NotLeader` or `Failed`.
+    A candidate in a named leader election. It emits `Elected`, `Proclaimed`, `Resigned`, `NotLeader` or `Failed`.
+
+    - `name`: the election's name, which is the prefix of its keys.
+    - `lease`: a `Session`, which the candidate then manages, or the ID of a lease that is kept alive elsewhere.
+    - `patience_ms`: after waiting this many milliseconds, it reads the queue again, in case its watch is dead.
     """
     def __new__(cls, /, name: Buffer | str, lease: int | Session2, *, patience_ms: SupportsIndex = 30000) -> Election:
         """
-        As `Mutex`.
+        Raises `RevisionError` (code ``no_lease``) for lease ID 0, which a session has before it starts.
         """
     def campaign(self, /, value: Buffer | str) -> None:
         """
-        Becomes a candidate with a value, and waits until it is elected.
+        Joins the election with a value. `Elected` follows when this candidate wins.
         """
     def guard(self, /) -> Compare:
         """
-        A condition for transactions: they do nothing if it does not lead any more.
+        Returns a transaction comparison that holds only while this candidate is the leader.
         """
     @property
     def is_leader(self, /) -> bool:
         """
-        Whether it leads, as far as is known.
+        Whether this candidate is the leader, as far as it knows.
         """
     @property
     def leader_key(self, /) -> LeaderKey:
         """
-        The key by which it leads, or will.
+        The key that identifies this candidate as the leader, now or once it is elected.
         """
     def proclaim(self, /, value: Buffer | str) -> None:
         """
-        Puts another value in place of the leader's.
+        Updates the leader's value without a new election. Emits `Proclaimed`, or `NotLeader`.
         """
     def resign(self, /) -> None:
         """
-        Stops to lead, or to be a candidate.
+        Gives up leadership, or withdraws the candidacy.
         """
     @staticmethod
     def resume(leader: LeaderKey) -> Election:
         """
-        Goes on as the leader that `leader_key` named: for a program that was started anew.
+        Creates a candidate that resumes its leadership after a restart, from a saved `leader_key`.
         """
     def session_ended(self, /) -> None:
         """
-        The session has ended, or must be thought to have: it leads no more.
+        Call this when the lease's session has ended, or may have. Leadership or candidacy is lost.
         """
 
 @final
 class Encoder:
     """
-    Writes replies, value by value, in RESP3 or as a server writes them for a client that speaks RESP2.
+    An incremental encoder of replies in RESP3 or RESP2. Write values with its methods, then call `take`.
 
-    What it writes is always well formed: a call that would make it otherwise raises `EncodeError` and writes nothing. After the
-    header of an aggregate the next values are its elements. In RESP2 maps become flat arrays, sets and pushes arrays, doubles,
-    big numbers and verbatim strings bulk strings, booleans 1 and 0; attributes are left out.
+    Its output is always well formed: a call that would break that raises `EncodeError` and writes nothing. The values
+    after an aggregate's header are its elements. In RESP2, maps become flat arrays; sets and pushes become arrays;
+    doubles, big numbers and verbatim strings become bulk strings; booleans become 1 and 0; and attributes are left out.
 
-    - `protocol`: 3 (default) or 2. Raises `ValueError` for any other.
+    - `protocol`: 3 (the default) or 2. Raises `ValueError` for any other value.
 
     >>> from quorate.resp import Encoder
     >>> encoder = Encoder()
@@ -762,40 +847,42 @@ class Encoder:
     def __repr__(self, /) -> str: ...
     def array(self, /, count: SupportsIndex) -> None:
         """
-        The header of an array: the next `count` values are its elements.
+        Writes the header of an array. The next `count` values are its elements.
         """
     def attributes(self, /, pairs: SupportsIndex) -> None:
         """
-        The header of attributes: the next ``2 * pairs`` values are their keys and values in turn, and the value after those is
-        the one that they decorate.
+        Writes the header of attributes.
+
+        The next ``2 * pairs`` values are their keys and values, alternating. The value after those is the one that they
+        decorate.
         """
     def big_number(self, /, value: Buffer | str | int) -> None:
         """
-        An integer of any size, as an `int` or as its decimal digits.
+        Writes an integer of any size, given as an `int` or as decimal digits. In RESP2 it is a bulk string.
         """
     def boolean(self, /, value: bool) -> None:
         """
-        True or false.
+        Writes a boolean. In RESP2 it is the integer 1 or 0.
         """
     def bulk_error(self, /, message: Buffer | str) -> None:
         """
-        An error of any bytes. In RESP2 line breaks become spaces.
+        Writes a bulk error, which may contain any bytes. In RESP2 it is a simple error, with spaces for line breaks.
         """
     def bulk_string(self, /, data: Buffer | str) -> None:
         """
-        Any bytes.
+        Writes a bulk string, which may contain any bytes.
         """
     def chunk(self, /, data: Buffer | str) -> None:
         """
-        A piece of a streamed string.
+        Writes a chunk of the string that `stream_string` began.
         """
     def clear(self, /) -> None:
         """
-        Drops everything that was written, finished or not.
+        Discards everything that was written, including an unfinished value.
         """
     def double(self, /, value: SupportsFloat | SupportsIndex) -> None:
         """
-        A double, in the shortest text that reads back the same.
+        Writes a double, in the shortest form that parses back to the same value. In RESP2 it is a bulk string.
         """
     def end(self, /) -> None:
         """
@@ -807,87 +894,97 @@ class Encoder:
         """
     def integer(self, /, value: SupportsIndex) -> None:
         """
-        An integer of 64 bits. Raises `OverflowError` for a larger one: see `big_number`.
+        Writes a signed 64-bit integer. Raises `OverflowError` for a larger one; use `big_number` for that.
         """
     @property
     def is_complete(self, /) -> bool:
         """
-        Whether every value that was begun is finished.
+        Whether all aggregates and streams that were begun are finished.
         """
     def map(self, /, pairs: SupportsIndex) -> None:
         """
-        The header of a map: the next ``2 * pairs`` values are its keys and values in turn.
+        Writes the header of a map. The next ``2 * pairs`` values are its keys and values, alternating.
         """
     def null(self, /) -> None:
         """
-        Nothing: ``_``; in RESP2 the null of a string, ``$-1``.
+        Writes a null: ``_`` in RESP3, and the null bulk string ``$-1`` in RESP2.
         """
     def null_array(self, /) -> None:
         """
-        Nothing in the place of an array: ``_``; in RESP2 ``*-1``.
+        Writes a null: ``_`` in RESP3, and the null array ``*-1`` in RESP2.
         """
     @property
     def protocol(self, /) -> int:
         """
-        Which protocol is written, 2 or 3. It may be set between values, as a server does after ``HELLO``; inside one that raises `EncodeError`.
+        The protocol version, 2 or 3.
+
+        It may be set between values, as a server does after ``HELLO``. Setting it inside a value raises `EncodeError`.
         """
     @protocol.setter
     def protocol(self, /, protocol: SupportsIndex) -> None: ...
     def push(self, /, count: SupportsIndex) -> None:
         """
-        The header of a push: the next `count` values are its elements, the first of which names its kind.
+        Writes the header of a push. The next `count` values are its elements, the first of which names its kind.
         """
     def set(self, /, count: SupportsIndex) -> None:
         """
-        The header of a set: the next `count` values are its elements.
+        Writes the header of a set. The next `count` values are its elements.
         """
     def simple_error(self, /, message: Buffer | str) -> None:
         """
-        An error without line breaks. By convention its first word is a code in capitals, such as ``ERR``.
+        Writes a simple error. Raises `EncodeError` if it contains a line break.
+
+        By convention, its first word is an upper-case code, such as ``ERR``.
         """
     def simple_string(self, /, text: Buffer | str) -> None:
         """
-        A short text without line breaks, such as ``OK``.
+        Writes a simple string, such as ``OK``. Raises `EncodeError` if it contains a line break.
         """
     def stream_array(self, /) -> None:
         """
-        Begins an array whose length is not known: values follow, then `end`. RESP3 only.
+        Begins an array of unknown length. Write its elements, then call `end`. RESP3 only.
         """
     def stream_map(self, /) -> None:
         """
-        Begins a map whose length is not known: keys and values follow in turn, then `end`. RESP3 only.
+        Begins a map of unknown length. Write its keys and values alternately, then call `end`. RESP3 only.
         """
     def stream_set(self, /) -> None:
         """
-        Begins a set whose length is not known: values follow, then `end`. RESP3 only.
+        Begins a set of unknown length. Write its elements, then call `end`. RESP3 only.
         """
     def stream_string(self, /) -> None:
         """
-        Begins a string whose length is not known: `chunk` follows, any number of times, then `end_string`. RESP3 only.
+        Begins a string of unknown length. Call `chunk` any number of times, then `end_string`. RESP3 only.
         """
     def take(self, /) -> bytes:
         """
-        Takes out the bytes of the values that are complete. What was begun stays, and can be finished.
+        Removes and returns the bytes of the complete values. An unfinished value stays, and can still be finished.
         """
     def value(self, /, value: Any) -> None:
         """
-        A whole Python value, as `encode` takes it. If it is refused, none of it is written.
+        Writes a complete Python value of any type that `encode` accepts.
+
+        Raises `TypeError` for an unsupported type, and `EncodeError` for a value that is invalid here. Nothing is
+        written then.
         """
     def verbatim(self, /, format: str, text: Buffer | str) -> None:
         """
-        A text and the three characters that say what it is, such as ``txt`` or ``mkd``.
+        Writes a verbatim string. In RESP2 it is a bulk string.
+
+        `format` is three Latin-1 characters, such as ``txt`` or ``mkd``; anything else raises `ValueError`.
         """
 
 @final
 class Entry:
     """
-    One place in the log.
+    An entry of the Raft log.
 
-    - `term`: the term of the leader that made it.
-    - `index`: its place, from 1 on.
-    - `kind`: what it holds, an `EntryKind`. Default `EntryKind.NORMAL`, a command.
-    - `data`: the command or the encoded change. Default empty.
-    - `context`: whatever goes with it. raft-rs has it, and hands it out with the entry; etcd's members pass over it. Default empty.
+    - `term`: the term of the leader that created it.
+    - `index`: its position in the log, starting at 1.
+    - `kind`: an `EntryKind`. The default, `EntryKind.NORMAL`, is a command.
+    - `data`: the command or the encoded membership change. Empty by default.
+    - `context`: opaque bytes that accompany the entry. A raft-rs extension, which etcd's members ignore. Empty by
+      default.
 
     >>> from quorate.raft import Entry
     >>> entry = Entry(2, 7, data=b"x = 1")
@@ -905,7 +1002,7 @@ class Entry:
     def __repr__(self, /) -> str: ...
     def conf_change(self, /) -> ConfChange | None:
         """
-        The change of membership that the entry holds; `None` if it is a command. Raises `WireError` if it is not one.
+        Returns the entry's membership change, or `None` if it is a command. Raises `WireError` if it cannot be decoded.
 
         >>> from quorate.raft import ConfChange, Entry
         >>> Entry(1, 2, "conf_change_v2", ConfChange().add_node(4).encode()).conf_change().changes[0].node_id
@@ -914,42 +1011,43 @@ class Entry:
     @property
     def context(self, /) -> bytes:
         """
-        Whatever its proposer gave it beside the command.
+        Opaque bytes that the proposer attached to the entry. A raft-rs extension.
         """
     @property
     def data(self, /) -> bytes:
         """
-        The command, or the encoded change of membership. Empty when a leader begins its term.
+        The command or the encoded membership change. Empty in the entry that a leader appends at the start of its term.
         """
     @staticmethod
     def decode(data: Buffer, dialect: str = ...) -> Entry:
         """
-        Reads what `encode` wrote, or what a member of that `Dialect` stored. Raises `WireError`.
+        Decodes an entry that `encode` or a member of the given `Dialect` wrote. Raises `WireError` if it is malformed.
         """
     def encode(self, /, dialect: str = ...) -> bytes:
         """
-        Its bytes, as they may be stored. Only who shares the storage with members of another `Dialect` needs to name one.
+        Returns the entry as ``raftpb`` bytes, for storage. Pass `dialect` only if you share the storage with raft-rs.
         """
     @property
     def index(self, /) -> int:
         """
-        Its place in the log, from 1 on.
+        The entry's position in the log, starting at 1.
         """
     @property
     def kind(self, /) -> EntryKind:
         """
-        What it holds.
+        Whether the entry holds a command or a membership change.
         """
     @property
     def term(self, /) -> int:
         """
-        The term of the leader that made it.
+        The term of the leader that created the entry.
         """
 
 @final
 class Fence:
     """
-    What a resource that a lock protects has to do, if it is not etcd itself: remember the greatest token, and refuse lesser ones.
+    The fencing check for a lock-protected resource outside etcd. It remembers the highest token, and rejects lower
+    ones.
 
     >>> from quorate.revision.client import Fence
     >>> fence = Fence()
@@ -961,87 +1059,95 @@ class Fence:
     def __new__(cls, /) -> Fence: ...
     def admit(self, /, token: SupportsIndex) -> None:
         """
-        Lets a holder in, and keeps out all who held the lock before it. Raises `StaleToken`.
+        Admits a lock holder's token. From then on, the tokens of earlier holders are rejected.
+
+        Raises `StaleToken` if a higher token was already admitted.
         """
     @property
     def greatest(self, /) -> int:
         """
-        The greatest token so far. Keep it with what is protected; after a restart, `admit` it to a new fence.
+        The highest token admitted so far. Persist it with the protected data, and `admit` it to a new fence after a
+        restart.
         """
 
 @final
 class Gateway:
     """
-    A server of etcd's JSON gateway without its sockets. Say `accept` for each connection of a client, hand over what is read, `tick` at
-    `next_tick_ms`, and do what `drain` says.
+    An HTTP server for etcd's JSON gateway, without sockets. Create one with `of_store` or `of_proxy`.
+
+    Call `accept` for each client connection, pass incoming bytes to `received`, call `tick` at `next_tick_ms`, and
+    carry out the outputs of `drain`. All times, such as `now`, are milliseconds of a monotonic clock.
     """
     def accept(self, /) -> int:
         """
-        A client has connected. Says what the connection is called.
+        Call this when a client connects. Returns the ID of the connection.
         """
     def closed(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
         """
-        A connection is gone, or did not come about.
+        Call this when a connection closes or cannot be established.
         """
     def connected(self, /, link: SupportsIndex) -> None:
         """
-        A connection to a member stands.
+        Call this when the connection to a member that a `Connect` requested is established.
         """
     def drain(self, /) -> list[GatewayOutput]:
         """
-        All that is to be done, in order.
+        Returns all pending outputs in order.
         """
     @property
     def next_tick_ms(self, /) -> int | None:
         """
-        When `tick` has something to do.
+        The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
         """
     @staticmethod
     def of_proxy(members: SupportsIndex, *, timeout_ms: SupportsIndex = 5000, cache_ms: SupportsIndex = 1000) -> Gateway:
         """
-        Answers by asking so many members, each of which may take `timeout_ms`. Serializable reads are cached for `cache_ms`.
+        Creates a gateway that forwards requests to a cluster. `members` is the number of its members.
+
+        A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms` milliseconds.
         """
     @staticmethod
     def of_store(store: Store, url: str) -> Gateway:
         """
-        Answers from a copy of a store, as a cluster of one member that clients find at `url`.
+        Creates a gateway that serves a copy of `store` as a single-member cluster. `url` is the client URL that it
+        advertises.
         """
     def received(self, /, link: SupportsIndex, data: Buffer, now: SupportsIndex) -> None:
         """
-        Bytes came, in whatever pieces.
+        Processes bytes read from a connection. They may arrive in chunks of any size.
         """
     def tick(self, /, now: SupportsIndex) -> None:
         """
-        The clock reads `now`: milliseconds of any clock that does not go back.
+        Runs the timers that are due at `now`, in milliseconds of a monotonic clock. Call this at `next_tick_ms`.
         """
 
 @final
 class Ledger:
     """
-    Says of every acknowledged write whether it is replicated, at risk or lost.
+    A record of acknowledged writes, which classifies each as replicated, at risk or lost.
 
-    It stands outside of the servers, and is told what clients were promised (`acknowledged`) and where each server's data is (`at`,
-    `changed`, `gone`). A server has a write if its own history is the write's, or grew out of it behind the write. Times are of one
-    clock, the teller's.
+    The ledger observes the servers from outside. Report each acknowledged write (`acknowledged`) and each server's
+    position (`at`, `changed`, `gone`). A server has a write if it reached the write's offset in the same history, or in
+    one that forked off after the write. All times are milliseconds of one clock, the caller's.
 
     >>> from quorate.replication import History, Ledger
     >>> old, new = "a" * 40, "b" * 40
     >>> ledger = Ledger()
     >>> ledger.at(1, History(old, 100), now_ms=0)
     >>> ledger.at(2, History(old, 100), now_ms=0)
-    >>> ledger.acknowledged(7, server=1, id=old, offset=142, now_ms=10)    # 42 bytes that the replica does not have yet
+    >>> ledger.acknowledged(7, server=1, id=old, offset=142, now_ms=10)    # the replica lacks these 42 bytes
     >>> ledger.status(7)
     AtRisk(risk='one_copy')
     >>> ledger.at(2, History(old, 100).fork(new), now_ms=3000)             # it is promoted without them
     >>> ledger.status(7)
     AtRisk(risk='forked')
-    >>> ledger.gone(1, now_ms=13000)                                       # and the old primary throws its data away
+    >>> ledger.gone(1, now_ms=13000)                                       # the old primary discards its data
     >>> ledger.status(7)
     Lost(at_ms=13000)
     """
     def __copy__(self, /) -> Ledger:
         """
-        A ledger in the same state, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Ledger: ...
     def __new__(cls, /) -> Ledger: ...
@@ -1049,67 +1155,76 @@ class Ledger:
     def __repr__(self, /) -> str: ...
     def acknowledged(self, /, write: SupportsIndex, *, server: SupportsIndex, id: str, offset: SupportsIndex, now_ms: SupportsIndex) -> None:
         """
-        A client was told that its write is done: by `server`, in the history `id`, at `offset`, which is what `Server.write` answered.
+        Records that `server` acknowledged the write with the ID `write` to a client.
 
-        Raises `ReplicationError` (codes ``duplicate_write``, ``invalid_replication_id``).
+        `id` is the server's replication ID, and `offset` is the result of `Server.write`. Raises `ReplicationError`
+        (code ``duplicate_write`` or ``invalid_replication_id``).
         """
     def at(self, /, server: SupportsIndex, history: History, now_ms: SupportsIndex) -> None:
         """
-        A server's data is the result of that history now. What it had and has no more may be lost.
+        Records a server's current replication ID and offset. Writes that it no longer has may become lost.
         """
     def changed(self, /, server: SupportsIndex, history: History, cause: str, now_ms: SupportsIndex) -> None:
         """
-        A server's history has another name, for that reason: what `HistoryChanged` says.
+        Records that a server's replication ID changed. Call this with the fields of each `HistoryChanged` output.
         """
     def copies(self, /, id: str, offset: SupportsIndex) -> int:
         """
-        How many servers have what is at that offset of that history. Raises `ReplicationError` (code ``invalid_replication_id``).
+        Returns the number of servers that have the history with the replication ID `id` up to `offset`.
+
+        Raises `ReplicationError` (code ``invalid_replication_id``) unless `id` is 40 hexadecimal digits.
         """
     def counts(self, /) -> Counts:
         """
-        How many writes stand how. Linear in the writes, times the servers.
+        Returns the number of writes in each status. The cost is proportional to the writes times the servers.
         """
     @staticmethod
     def from_state(state: Buffer) -> Ledger:
         """
-        Makes a ledger that goes on where the one that gave `state` was. Raises `ReplicationError` (code ``invalid_state``).
+        Restores an object from the bytes that `state` returned, in any language and on any platform.
+
+        The bytes may come from this release or an earlier one. Their checksum detects damage, not forgery.
+        Raises `ReplicationError` (code ``invalid_state``) if they are not a valid state.
         """
     def gone(self, /, server: SupportsIndex, now_ms: SupportsIndex) -> None:
         """
-        A server's data is gone: it started again without any, or threw it away for its primary's (`LoadSnapshot`). One that is down
-        and comes back with its data is not gone.
+        Records that a server lost its data: it restarted empty, or discarded the data for a `LoadSnapshot`.
+
+        Do not call this for a server that is down but will return with its data.
         """
     def losses(self, /) -> list[Loss]:
         """
-        What was lost, in the order in which it was.
+        Returns the groups of writes that were lost together, oldest first.
         """
     def lost(self, /) -> list[int]:
         """
-        The writes that are lost, by history, in the order of their offsets.
+        Returns the IDs of the lost writes, sorted by replication ID and then by offset.
         """
     def state(self, /) -> bytes:
         """
-        All that the ledger knows, as bytes, within this release and later ones. It is what a pickled one is.
+        Returns the object's state as bytes, for `from_state`. Pickling uses the same bytes.
+
+        Use it to move, inspect or branch the ledger.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of everything that the ledger knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the object's state, which is the same on every platform and in every language.
         """
     def status(self, /, write: SupportsIndex) -> WriteStatus | None:
         """
-        How a write stands, or `None` if it was never told of.
+        Returns whether a write is replicated, at risk or lost, or `None` if it was never recorded.
         """
 
 @final
 class Members:
     """
-    Who is a member, and how a quorum of them agrees. A value: a change makes a new one.
+    The immutable membership of a Raft group, with its quorum calculations.
 
-    A `Node` has its own; this is for those who want to know what would become of a change, or how a vote would end.
+    A `Node` manages its own. Use this class to preview the effect of a change, or the result of a vote.
 
-    - `conf_state`: the members. Default nobody.
+    - `conf_state`: the voters and learners. Empty by default.
 
-    Raises `MembershipError` if nobody among them votes.
+    Raises `MembershipError` if there are members but no voters.
 
     >>> from quorate.raft import ConfChange, ConfState, Members
     >>> members = Members(ConfState([1, 2, 3]))
@@ -1133,53 +1248,59 @@ class Members:
     def __repr__(self, /) -> str: ...
     def __str__(self, /) -> str:
         """
-        As etcd prints it.
+        Returns the membership in etcd's format.
         """
     def changed(self, /, change: ConfChange) -> Members:
         """
-        Who is a member after that change, or in the midst of it. Raises `MembershipError` where it cannot be.
+        Returns the membership after `change`, which may be a joint configuration. Raises `MembershipError` if it is
+        invalid.
         """
     def committed(self, /, matched: Mapping[int, SupportsIndex]) -> int:
         """
-        The largest index that a quorum has, where `matched` says which each voter has; who is not in it has none.
+        Returns the highest log index that a quorum has acknowledged.
 
-        Where nobody votes it is 2**64 - 1.
+        `matched` maps voter IDs to their match indexes; a missing voter counts as 0. Without voters, the result is
+        ``2**64 - 1``.
         """
     @property
     def conf_state(self, /) -> ConfState:
         """
-        The members, as snapshots have them.
+        The voters and learners, in the form that snapshots store.
         """
     def group_committed(self, /, matched: Mapping[int, SupportsIndex], groups: Mapping[int, SupportsIndex]) -> tuple[int, bool]:
         """
-        As `committed`, but an index counts only once voters of two `groups` have it (see `Config.group_commit`); 0 and who is not
-        in it belong to none. Says also whether there were two.
+        Returns the commit index under group commit (`Config.group_commit`), and whether two commit groups were found.
+
+        Like `committed`, but an index counts only once voters of two groups have it. `groups` maps voter IDs to groups;
+        a voter that is missing or in group 0 belongs to none.
         """
     @property
     def is_joint(self, /) -> bool:
         """
-        Whether the configuration is joint: both halves of it must agree.
+        Whether the configuration is joint, so that decisions need a majority of both the old and the new voters.
         """
     def is_voter(self, /, id: SupportsIndex) -> bool:
         """
-        Whether `id` votes in either half.
+        Returns whether the node `id` is a voter, in either half of a joint configuration.
         """
     def vote_result(self, /, votes: Mapping[int, bool]) -> VoteResult:
         """
-        How a vote stands, where `votes` says who granted it and who refused; who is not in it did not vote yet.
+        Returns whether a vote is won, lost or pending.
+
+        `votes` maps voter IDs to whether they granted it; a missing voter has not responded yet.
         """
     @property
     def voters(self, /) -> list[int]:
         """
-        Everyone who votes in either half, in order.
+        The IDs of the voters in ascending order. In a joint configuration, those of both halves.
         """
 
 @final
 class Message:
     """
-    A message from a member to another. Fields that a kind does not use are 0, false or empty.
+    A Raft message from one member to another. Fields that its kind does not use are 0, false or empty.
 
-    All but the kind are given by name; `to` and `from_` are ids.
+    All arguments except `kind` are keyword-only. `to` and `from_` are node IDs.
 
     >>> from quorate.raft import Message
     >>> message = Message("heartbeat", to=2, from_=1, term=5, commit=3)
@@ -1200,27 +1321,28 @@ class Message:
     @property
     def commit(self, /) -> int:
         """
-        How far the sender knows the log to be committed.
+        The sender's commit index.
         """
     @property
     def commit_term(self, /) -> int:
         """
-        The term of the entry at `commit`. Only raft-rs sends it, with votes.
+        The term of the entry at `commit`. Only in vote messages of raft-rs.
         """
     @property
     def context(self, /) -> bytes:
         """
-        Whatever the sender wants back: a read's token, or why a vote is asked for.
+        Opaque bytes: a read token that the response echoes, or the reason for a vote request.
         """
     @staticmethod
     def decode(data: Buffer, dialect: str = ...) -> Message:
         """
-        Reads a message that a member of that `Dialect` wrote. Raises `WireError`.
+        Decodes a message from a member of the given `Dialect`. Raises `WireError` if it is malformed.
         """
     def encode(self, /, dialect: str = ...) -> bytes:
         """
-        Its bytes on the wire, as members of that `Dialect` read them. Fields that only the other has are left out, and so are
-        `responses`, which stay in the process.
+        Returns the message as ``raftpb`` bytes in the given `Dialect`.
+
+        Fields that only the other dialect has are left out, and so are `responses`, which never leave the process.
         """
     @property
     def entries(self, /) -> list[Entry]:
@@ -1230,52 +1352,52 @@ class Message:
     @property
     def from_(self, /) -> int:
         """
-        Who it is from. The name ends in ``_`` because ``from`` is a keyword.
+        The sender's node ID. The name ends in ``_`` because ``from`` is a keyword.
         """
     @property
     def index(self, /) -> int:
         """
-        The entry before `entries`, or the one that is acknowledged, rejected or asked about.
+        The index of the entry before `entries`, or the index that is acknowledged, rejected or requested.
         """
     @property
     def kind(self, /) -> MessageKind:
         """
-        What it says.
+        The message type.
         """
     @property
     def log_term(self, /) -> int:
         """
-        The term of the entry at `index`; in a rejection that of the entry at `reject_hint`.
+        The term of the entry at `index`; in a rejected append, that of the entry at `reject_hint`.
         """
     @property
     def priority(self, /) -> int:
         """
-        How much the sender should rather lead than others. Only raft-rs sends it.
+        The sender's election priority. Only raft-rs sends it.
         """
     @property
     def reject(self, /) -> bool:
         """
-        Whether the sender refuses.
+        Whether the sender rejects the request.
         """
     @property
     def reject_hint(self, /) -> int:
         """
-        How far the sender's log may match.
+        In a rejected append, the highest index at which the sender's log may match the leader's.
         """
     @property
     def request_snapshot(self, /) -> int:
         """
-        From where the sender wants a snapshot, 0 if it wants none. Only raft-rs sends it.
+        The minimum index of the snapshot that the sender requests, or 0 if it requests none. Only raft-rs sends it.
         """
     @property
     def responses(self, /) -> list[Message]:
         """
-        What to send, or to tell the node, once this is done. Only in messages to `APPEND_THREAD` and `APPLY_THREAD`.
+        The messages to deliver once this one is processed. Only in messages to `APPEND_THREAD` and `APPLY_THREAD`.
         """
     @property
     def snapshot(self, /) -> Snapshot | None:
         """
-        The snapshot, if there is one. Each access copies its data.
+        The snapshot to install, or `None`. Each access copies its data.
         """
     @property
     def term(self, /) -> int:
@@ -1285,27 +1407,29 @@ class Message:
     @property
     def to(self, /) -> int:
         """
-        Who it is for.
+        The recipient's node ID.
         """
     @property
     def vote(self, /) -> int:
         """
-        The vote to make durable. Only in messages of kind ``storage_append``, which a `ReadyNode` with asynchronous storage sends.
+        The vote to persist. Only in ``storage_append`` messages, which a `ReadyNode` with asynchronous storage sends.
         """
 
 @final
 class Mutex(Client):
     """
-    A lock over a name, held by a lease. It says `Held`, `Released` or `Failed`.
+    A named distributed lock, which is held through a lease. It emits `Held`, `Released` or `Failed`.
 
-    Give it a `Session`, and that is a part of the lock: it is begun and ended with it, kept alive by the same loop, and when it ends the lock says
-    so. Several locks can share a lease by its number, as soon as the session has said `Started`; tell them when it ends (`session_ended`).
-
-    ``patience_ms`` is after how long without news it looks whether it is its turn: its watch may be dead.
+    - `name`: the lock's name, which is the prefix of its keys.
+    - `lease`: a `Session` or a lease ID. The lock starts a `Session`, keeps it alive, ends it on unlock, and fails
+      if it expires. To share one lease among several locks, pass its ID once the session has emitted `Started`, and
+      call `session_ended` on each lock when the session ends.
+    - `patience_ms`: after waiting this many milliseconds, the lock reads the queue again, in case its watch is
+      dead.
 
     >>> from quorate.revision import Store
     >>> from quorate.revision.client import Call, Held, Mutex, Session
-    >>> store = Store()                                                    # here in place of etcd
+    >>> store = Store()                                                    # instead of a real etcd
     >>> mutex = Mutex("queue", Session(ttl_s=10))
     >>> mutex.lock()
     >>> while output := mutex.poll():
@@ -1319,67 +1443,79 @@ class Mutex(Client):
     """
     def __new__(cls, /, name: Buffer | str, lease: int | Session2, *, patience_ms: SupportsIndex = 30000) -> Mutex:
         """
-        Raises `RevisionError` (``no_lease``) for lease 0, which a session has that has not started.
+        Raises `RevisionError` (code ``no_lease``) for lease ID 0, which a session has before it starts.
         """
     def guard(self, /) -> Compare:
         """
-        A condition for transactions: they do nothing if the lock is not held any more.
+        Returns a transaction comparison that holds only while this client holds the lock.
         """
     @property
     def is_held(self, /) -> bool:
         """
-        Whether the lock is held, as far as is known.
+        Whether the lock is held, as far as this client knows.
         """
     @property
     def key(self, /) -> bytes:
         """
-        The key that stands for this holder; empty as long as there is no lease.
+        This client's key in the lock's queue. It is empty until there is a lease.
         """
     def lock(self, /) -> None:
         """
-        Takes the lock, and waits for it if somebody has it. Who has it already by the same lease has it again.
+        Starts acquiring the lock. `Held` follows once no other session holds it.
+
+        There is no wait if the same lease already holds it.
         """
     def session_ended(self, /) -> None:
         """
-        The session has ended, or must be thought to have: the lock is lost.
+        Call this when the lease's session has ended, or may have. The lock is lost.
         """
     def try_lock(self, /) -> None:
         """
-        Takes the lock if nobody has it; else says `Failed` (code ``locked``).
+        Starts acquiring the lock without waiting. Emits `Held` if it is free, and otherwise `Failed` (code ``locked``).
         """
     def unlock(self, /) -> None:
         """
-        Gives the lock back, or stops to wait for it. It is not held from now on; `Released` says that others can have it.
+        Releases the lock, or stops waiting for it.
+
+        The lock counts as not held immediately; `Released` follows once others can acquire it.
         """
 
 @final
 class Namespace:
     """
-    The keys under a prefix, as if they were all keys. It rewrites the gateway's JSON, so it fits between any client and etcd or `Store.serve`.
+    A key prefix that is added to all keys in requests, and removed from all keys in responses.
+
+    It rewrites the gateway's JSON, so it fits between any client and etcd or `Store.serve`.
     """
     def __new__(cls, /, prefix: Buffer | str) -> Namespace: ...
     def request(self, /, path: str, body: Buffer | str) -> str:
         """
-        What is sent to `path` in place of `body`. Raises `RevisionError` (code ``invalid_message``), also for a path that is not about keys,
-        leases or watches.
+        Adds the prefix to the keys in the JSON body of a request to `path`, and returns the new body.
+
+        Raises `RevisionError` (code ``invalid_message``) if the body is invalid, or `path` is not for keys, leases or
+        watches.
         """
     def response(self, /, path: str, body: Buffer | str) -> str:
         """
-        An answer from `path`, or a line of ``/v3/watch``, without the prefix.
+        Removes the prefix from the keys in a JSON response from `path`, or in a line of ``/v3/watch``, and returns the
+        result.
+
+        Raises `RevisionError` (code ``invalid_message``) if the body is invalid.
         """
 
 @final
 class Node:
     """
-    A member of a Raft group. See the module for how to drive it.
+    A member of a Raft group. The documentation of `quorate.raft` explains how to drive it.
 
-    - `config`: its settings.
-    - `stored`: what it finds. `Stored.group` for the first members of a new group, and what was persisted for one that starts
-      again; see `Stored` for one that is added later.
-    - `group_id`: from 1 to 9,000,000, the same for every member at every start. The disks and messages of other groups are refused.
+    - `config`: the node's settings.
+    - `stored`: the state to start from: `Stored.group` for the initial members of a new group, an empty `Stored` for a
+      node that joins later, and the persisted state for one that restarts.
+    - `group_id`: an optional ID from 1 to 9,000,000. Pass the same one to every member at every start. Stored state and
+      messages of other groups are then rejected.
 
-    Raises `ConfigError`, `StoredError` or `MembershipError`. Every method that tells it something raises `Corrupt` once something
-    came in that contradicts what is committed.
+    Raises `ConfigError`, `StoredError` or `MembershipError`. Once an input has contradicted the committed log, every
+    input method raises `Corrupt`.
 
     >>> from quorate.raft import Config, Node, Stored
     >>> node = Node(Config(id=1, seed=42), Stored.group([1, 2, 3]))
@@ -1399,7 +1535,7 @@ class Node:
     """
     def __copy__(self, /) -> Node:
         """
-        A node in the same state, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Node: ...
     def __new__(cls, /, config: Config3, stored: Stored, *, group_id: SupportsIndex | None = None) -> Node: ...
@@ -1407,98 +1543,126 @@ class Node:
     def __repr__(self, /) -> str: ...
     def applied(self, /, index: SupportsIndex) -> None:
         """
-        The state machine has applied everything up to `index`. Raises `NotApplying` or `ConfChangeSkipped`.
+        Call this when the state machine has applied all entries up to and including `index`.
+
+        Raises `NotApplying` if `index` is outside the range of entries being applied, or `ConfChangeSkipped` if a
+        membership change among them was not passed to `apply_conf_change`.
         """
     def apply_conf_change(self, /, change: ConfChange) -> ConfState:
         """
-        Applies a change of membership that was handed out to be applied, and says who is a member then. Raises `MembershipError`.
+        Applies a committed membership change, and returns the new membership.
+
+        Call this for each membership change among the entries to apply. Raises `MembershipError` if it is
+        invalid.
         """
     def assign_commit_groups(self, /, groups: Mapping[int, SupportsIndex]) -> None:
         """
-        Puts members into groups, each id with its group, for `Config.group_commit`. Ids of no member are passed over.
+        Assigns members to commit groups for `Config.group_commit`.
+
+        `groups` maps node IDs to groups; group 0 means none. IDs that are not members are ignored.
         """
     def campaign(self, /) -> None:
         """
-        Stands for election now.
+        Starts an election now. With lease-based reads, it is delayed until the leader's lease has expired.
         """
     def compact(self, /, index: SupportsIndex) -> None:
         """
-        Drops the entries up to `index` from the window. They must be applied and durable. Raises `NotCompactable`.
+        Drops the entries up to and including `index` from the in-memory log.
+
+        Raises `NotCompactable` unless they are applied and durable.
         """
     @property
     def conf_state(self, /) -> ConfState:
         """
-        Who is a member.
+        The current membership: voters and learners.
         """
     def drain(self, /) -> list[Output3]:
         """
-        All that there is to do, in order: one call for a loop of them.
+        Returns all pending outputs in order, like calling `poll` until it returns `None`.
         """
     def entries(self, /, low: SupportsIndex, high: SupportsIndex) -> list[Entry]:
         """
-        The entries from `low` to before `high`, as far as the window has them.
+        Returns the in-memory log entries from `low` up to but excluding `high`. The list is empty if `low` is
+        compacted.
         """
     def entries_fetched(self, /, to: SupportsIndex, entries: Iterable[Entry]) -> None:
         """
-        The entries that a `Fetch` asked for: the one at `previous` first, and as many as there are behind it. None at all says
-        that they are gone. Raises `InvalidMessage` if they do not follow one another.
+        Passes the entries that a `Fetch` output requested for the node `to`.
+
+        Pass the entry at `Fetch.previous` first, then as many of the following ones as are available, or an empty list
+        if they no longer exist. Raises `InvalidMessage` if they are not consecutive.
         """
     def forget_leader(self, /) -> None:
         """
-        Forgets who leads, so that the node may vote for another at once.
+        Makes a follower forget its leader, so that it may vote for another candidate immediately.
+
+        Has no effect with lease-based reads.
         """
     @staticmethod
     def from_state(state: Buffer) -> Node:
         """
-        Makes a node that goes on where the one that gave `state` was.
+        Restores an object from the bytes that `state` returned, in any language and on any platform.
 
-        Any bytes are safe to give, but who can write what has the right hash decides what the node believes. Raises `StateError`.
+        The bytes may come from this release or an earlier one. Their checksum detects damage, not forgery.
+        Raises `StateError` (code ``invalid_state``) if they are not a valid state.
         """
     @property
     def hard_state(self, /) -> HardState:
         """
-        The term, the vote and how far the log is committed, durable or not.
+        The current term, vote and commit index, which may not be durable yet.
         """
     @property
     def id(self, /) -> int:
         """
-        What the node is called.
+        The node ID.
         """
     @property
     def last(self, /) -> EntryId:
         """
-        The last entry of the log.
+        The term and index of the last log entry.
         """
     @property
     def lead(self, /) -> int:
         """
-        Who leads, as far as the node knows, or `NONE`.
+        The ID of the leader that this node knows of, or `NONE`.
         """
     def persisted(self, /, ticket: SupportsIndex) -> None:
         """
-        What the ticket stands for is durable, and so is everything before it. Raises `UnknownTicket`.
+        Call this when the `Persist` with this ticket, and every earlier one, is durable.
+
+        Raises `UnknownTicket` if the ticket is unknown or already persisted.
         """
     def poll(self, /) -> Output3 | None:
         """
-        The next thing to do, or `None` when there is nothing.
+        Returns the next output, or `None` if there is none.
         """
     def propose(self, /, data: Buffer | str) -> ProposalResult:
         """
-        Proposes a command. Raises `ProposalDropped`.
+        Proposes a command. Returns its log position on a leader, or `Forwarded` on a follower.
+
+        The command is committed only once it appears in an `Apply`. Raises `ProposalDropped`, for example without a
+        leader.
         """
     def propose_batch(self, /, commands: Iterable[Buffer | str]) -> ProposalResult:
         """
-        Proposes commands that follow one another: all of them or none. The answer names the last. Raises `ProposalDropped`.
+        Proposes several commands as consecutive entries, either all or none. The result refers to the last entry.
+
+        Raises `ProposalDropped`, for example without a leader.
         """
     def propose_conf_change(self, /, change: ConfChange) -> ProposalResult:
         """
-        Proposes a change of membership. An empty one leaves a joint configuration. If it is forwarded, it has succeeded only when
-        it is applied. Raises `ProposalDropped`, also on a leader that cannot make it now, or `MembershipError`.
+        Proposes a membership change. An empty change leaves a joint configuration.
+
+        A forwarded change has succeeded only once it appears in an `Apply`. Raises `ProposalDropped`, also on a leader
+        that cannot make the change now, or `MembershipError` for an invalid change.
         """
     def propose_entries(self, /, entries: Iterable[Entry]) -> ProposalResult:
         """
-        Proposes entries that follow one another, all of them or none: commands and encoded changes of membership, with or
-        without a context. Their terms and indices are of no account. The answer names the last. Raises `ProposalDropped`.
+        Proposes consecutive entries, either all or none: commands and encoded membership changes, with or without a
+        context.
+
+        Their terms and indexes are ignored. The result refers to the last entry. Raises the exceptions of
+        `propose_conf_change`, or `InvalidMessage` for a membership change that cannot be decoded.
 
         >>> from quorate.raft import Config, Entry, Node, Stored
         >>> node = Node(Config(id=1, seed=42), Stored.group([1]))
@@ -1509,181 +1673,191 @@ class Node:
         """
     def read_index(self, /, context: Buffer | str) -> None:
         """
-        Starts a linearizable read. It ends with one `ReadReady` or `ReadLost` that has `context`.
+        Starts a linearizable read. It ends with exactly one `ReadReady` or `ReadLost` output that carries `context`.
 
-        No two reads of a node may have the same context, in whichever of its lives: the answer to an earlier one, perhaps from
-        before a restart, would be taken for that to a later. A counter behind something that each start draws anew will do.
-        Raises `ReadDropped`.
+        `context` must be unique among all reads of this node, including those before a restart. Otherwise the response
+        to an earlier read could be mistaken for the response to a later one. A random prefix per start, followed by a
+        counter, is enough. Raises `ReadDropped` if the read cannot be started.
         """
     def report_snapshot(self, /, peer: SupportsIndex, *, ok: bool) -> None:
         """
-        The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
+        Call this when sending a snapshot to `peer` has succeeded (`ok` is true) or failed.
+
+        Without this report, the leader resends the snapshot after ten times `Config.election_tick`.
         """
     def report_unreachable(self, /, peer: SupportsIndex) -> None:
         """
-        The last message to `peer` did not arrive.
+        Call this when the last message to `peer` could not be delivered.
         """
     def request_snapshot(self, /) -> None:
         """
-        Asks the leader for a snapshot, because this node's own state is of no use. Of raft-rs.
+        Requests a snapshot from the leader, for when this node's own state is unusable. A raft-rs extension.
 
-        Raises `ProposalDropped` while no leader is known, or a snapshot is under way.
+        Raises `ProposalDropped` on the leader, while no leader is known, or while a snapshot is being installed.
         """
     @property
     def role(self, /) -> Role:
         """
-        What the node is.
+        The node's current role, such as follower or leader.
         """
     def set_election_timeout(self, /, ticks: SupportsIndex) -> None:
         """
-        Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew: for tests
-        and lessons in which it matters who is first.
+        Overrides the randomized election timeout, in ticks, until the node next draws one.
+
+        For tests and teaching, to control which node starts an election first.
         """
     def snapshot_taken(self, /, snapshot: Snapshot) -> None:
         """
-        The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
+        Call this when the application has taken a snapshot. The node sends it to members that are too far
+        behind.
 
-        Its term is `term_at` its index, and its members are those as of that index. Raises `UselessSnapshot`.
+        Its index must be applied, and its term and membership must be those at that index (see `Node.term_at`).
+        Raises `UselessSnapshot` if they are not, or if the snapshot is outdated.
         """
     def state(self, /) -> bytes:
         """
-        All that the node knows, as bytes: outputs that wait to be polled and tickets that are open, too.
+        Returns the object's state as bytes, for `from_state`. Pickling uses the same bytes.
 
-        What `from_state` makes of them goes on as this node does, in any language and on any platform of this version of the
-        package. It is for moving, showing and branching a node that runs, and what a pickled node is; a node that comes back
-        after a crash starts from `Stored`, for what was promised to others is there.
+        The state includes pending outputs and writes. Use it to move, inspect or branch a running node. After a
+        crash, restart from `Stored` instead: only that is sure to hold the votes and acknowledgements that were
+        sent.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of everything that the node knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the object's state, which is the same on every platform and in every language.
         """
     def status(self, /) -> Status:
         """
-        What the node knows and believes.
+        Returns a copy of the node's status, for monitoring and tests.
         """
     def step(self, /, message: Message) -> None:
         """
-        A message came from another member.
+        Processes a message from another member. A `ReadyNode` also takes the responses of its storage threads.
 
-        Only `Corrupt` is about this node, which must be stopped then. All else that is raised is about the message, which is
-        refused, and a driver goes on:
+        Only `Corrupt` is fatal: stop the node. These exceptions reject just the message, so continue after
+        them:
 
-        - `UnknownPeer`: an answer of somebody who was removed. It happens, and means nothing.
-        - `ProposalDropped`, `ReadDropped`: of a proposal or a read that was forwarded here. It happens while leadership
-          changes, and whoever asked asks again.
-        - `LocalMessage`, `InvalidMessage`, `MembershipError`: no member sends such a message, which is worth a line in a log.
+        - `UnknownPeer`: a response from a removed member. This is normal and harmless.
+        - `ProposalDropped`, `ReadDropped`: a forwarded proposal or read was dropped. This happens during leader
+          changes, and the originator retries.
+        - `LocalMessage`, `InvalidMessage`, `MembershipError`: no correct member sends such a message, so log
+          it.
         """
     def step_many(self, /, messages: Iterable[Message]) -> None:
         """
-        Messages came from other members. All are taken in, whatever is wrong with some; then the first error is raised, as by
-        `step`.
+        Processes several messages from other members, like `step`.
+
+        An error does not stop the remaining messages. The first one is raised at the end.
         """
     @property
     def term(self, /) -> int:
         """
-        The latest term that the node has seen.
+        The current term: the latest that the node has seen.
         """
     def term_at(self, /, index: SupportsIndex) -> int | None:
         """
-        The term of the entry at `index`, or `None` where it is not known.
+        Returns the term of the entry at `index`, or `None` if it is compacted or beyond the end of the log.
         """
     def tick(self, /) -> None:
         """
-        One tick of the clock.
+        Advances the node's logical clock by one tick.
         """
     def transfer_leader(self, /, to: SupportsIndex) -> None:
         """
-        Hands leadership over to `to`. Asked of a follower, it asks the leader.
+        Starts a leadership transfer to the node `to`. A follower forwards the request to the leader.
         """
 
 @final
 class Observer(Client):
     """
-    Somebody who wants to know who leads, without being a candidate. It says `Leader`.
+    A client that follows the leader of the election `name` without being a candidate. It emits `Leader`.
     """
     def __new__(cls, /, name: Buffer | str) -> Observer: ...
 
 @final
 class Part:
     """
-    What one node gets of a command.
+    The part of a command that is sent to one node.
     """
     __match_args__: Final[tuple[Literal["node"], Literal["slot"], Literal["arguments"], Literal["keys"]]]
     def __repr__(self, /) -> str: ...
     @property
     def arguments(self, /) -> list[int]:
         """
-        Which arguments, by their places in the whole command, in order; its name is the first.
+        The indexes of this part's arguments in the original command, in order. The first is that of the command name.
         """
     def argv(self, /, argv: "list[Any] | tuple[Any, ...]") -> "list[Any]":
         """
-        The arguments themselves, of the command that was planned.
+        Returns this part's arguments, selected from the original command `argv`.
 
-        Raises `IndexError` if `argv` is shorter than that was.
+        Raises `IndexError` if `argv` is shorter than the planned command.
         """
     @property
     def keys(self, /) -> list[int]:
         """
-        Which of the command's keys these are, counted from 0.
+        The indexes of this part's keys among the original command's keys, starting at 0.
         """
     @property
     def node(self, /) -> ClusterNode:
         """
-        Which node.
+        The node that this part is sent to.
         """
     @property
     def slot(self, /) -> int | None:
         """
-        The slot of its keys; `None` if it has none.
+        The hash slot of this part's keys, or `None` if it has no keys.
         """
 
 @final
 class Plan:
     """
-    Where a command goes. `plan` makes it.
+    The routing plan of a command: its destinations, and the arguments for each. `plan` creates it.
     """
     def __repr__(self, /) -> str: ...
     @property
     def command(self, /) -> CommandInfo:
         """
-        The command.
+        The command's metadata, such as its name and flags.
         """
     def commands(self, /, argv: Iterable[Any]) -> list[tuple[ClusterNode, list[list[Any]]]]:
         """
-        Each node with the commands that it gets, of the command that was planned: what `quorate.resp.encode_pipeline` takes. One call for
-        all parts, in their order.
+        Returns each destination node with its list of commands, in the order of the parts.
 
-        Raises `IndexError` if `argv` is shorter than that was.
+        `argv` is the command that was planned. Each list can be passed to `quorate.resp.encode_pipeline`. Raises
+        `IndexError` if `argv` is shorter than the planned command.
         """
     @property
     def keys(self, /) -> int:
         """
-        How many keys the command has.
+        The number of keys in the command.
         """
     @property
     def parts(self, /) -> tuple[Part, ...]:
         """
-        Who gets what. Parts for one node stand together, so that they leave in one write.
+        The parts of the command, each for one node. Parts for the same node are adjacent, so they can be sent in one
+        write.
         """
     @property
     def response_policy(self, /) -> str:
         """
-        What becomes of the replies: see `CommandInfo.response_policy`.
+        The rule by which `merge` combines the parts' replies. See `CommandInfo.response_policy`.
         """
     @property
     def scope(self, /) -> Literal["any_node", "slot", "slots", "all_shards", "all_nodes"]:
         """
-        What it is about: keys of one slot (``slot``), of several (``slots``), no keys, so that any node will do (``any_node``), or all
-        primaries (``all_shards``) or nodes (``all_nodes``).
+        The command's targets.
+
+        One of ``slot`` (keys in one slot), ``slots`` (keys in several), ``any_node`` (no keys), ``all_shards`` (every
+        primary) and ``all_nodes``.
         """
 
 @final
 class Prefix:
     """
-    A command whose first arguments are always the same, with their bytes made ahead: `Prefix("SET", more=2).encode(key, value)`.
+    A command whose leading arguments are fixed and encoded in advance: ``Prefix("SET", more=2).encode(key, value)``.
 
-    `more` is how many arguments `encode` is going to be given, 0 by default.
-    Raises `TypeError` as `encode_command` does.
+    `more` is the number of arguments that `encode` takes, 0 by default. Raises `TypeError` for an unsupported argument,
+    like `encode_command`.
 
     >>> from quorate.resp import Prefix
     >>> get = Prefix("GET", more=1)
@@ -1697,99 +1871,115 @@ class Prefix:
     def __repr__(self, /) -> str: ...
     def encode(self, /, *rest: "Buffer | str | int | float") -> bytes:
         """
-        The bytes of the command with these last arguments.
+        Encodes the command with the fixed arguments followed by these.
 
-        Raises `PrefixError` if they are not as many as `more` says, and `TypeError` as `encode_command` does.
+        Raises `PrefixError` unless there are exactly `more` of them, and `TypeError` for an unsupported argument.
         """
     @property
     def fixed(self, /) -> tuple[bytes, ...]:
         """
-        The arguments that are always the same.
+        The fixed leading arguments, including the command name.
         """
     @property
     def more(self, /) -> int:
         """
-        How many arguments `encode` takes.
+        The number of arguments that `encode` takes.
         """
 
 @final
 class ReadRouter:
     """
-    Chooses nodes for reads, by one policy. It is a plain value: the same seed and questions give the same choices.
+    Chooses nodes for reads according to a policy. The same seed and calls always give the same choices.
 
-    - `policy`: a `ReadPolicy`, or its word.
-    - `seed`: what is random.
-    - `zone`: the availability zone of the client, for the policies that look at it.
+    - `policy`: a `ReadPolicy` or its string value. By default, reads go to primaries.
+    - `seed`: the seed for random choices.
+    - `zone`: the client's availability zone. The zone policies raise `ValueError` without it.
     """
     def __new__(cls, /, policy: "str | None" = None, seed: SupportsIndex = 0, zone: str | None = None) -> ReadRouter: ...
     def choose(self, /, map: SlotMap, slot: int) -> ClusterNode | None:
         """
-        The node that the next read of a slot goes to. Nodes that failed or load their data are passed over as long as there is another;
-        `None` if the slot has no node that can be reached.
+        Returns the node for the next read of a slot, or `None` if the slot has no node with a known address.
+
+        Replicas that have failed or are loading are skipped, unless there is no other node.
         """
     def measured(self, /, node: str, microseconds: SupportsIndex) -> None:
         """
-        Takes in how long a node took to answer, in microseconds, by its name. What is kept is a moving average in which the latest counts
-        for an eighth.
+        Records a latency sample in microseconds for the node with this ID (or address, if it has no ID).
+
+        The latency is a moving average in which the latest sample has weight 1/8.
         """
 
 @disjoint_base
 class Reader:
     """
-    Reads replies as hiredis-py does.
+    A reply parser with the interface and behavior of hiredis-py's ``Reader``.
 
-    `protocolError` and `replyError` are called with a message: what the first makes is raised where the input stops being RESP, what the second makes
-    stands for an error of the server's. With `encoding` strings are `str`, and `errors` is as in `bytes.decode`. `notEnoughData` is what `gets` returns
-    while no reply is complete. With ``convertSetsToLists=False`` a set is a `set`, as with libvalkey-py.
+    - `protocolError`: a callable that gets a message, and returns the exception to raise if the input is not RESP.
+    - `replyError`: a callable that gets a message, and returns the object that represents an error reply.
+    - `encoding`, `errors`: how strings are decoded to `str`, as in `bytes.decode`. By default they stay `bytes`.
+    - `notEnoughData`: the value that `gets` returns while no reply is complete; `False` by default.
+    - `convertSetsToLists`: if false, a set is returned as a `set`, as in libvalkey-py.
     """
     def __init__(self, /, protocolError: Any | None = None, replyError: Any | None = None, encoding: str | None = None, errors: str | None = None, notEnoughData: Any = ..., *, convertSetsToLists: bool = True) -> None: ...
     def __new__(cls, /, *_args: "Any", **_kwargs: "Any") -> Reader:
         """
-        What it is made with is told to `__init__`, so that subclasses may take arguments of their own.
+        Ignores its arguments and leaves them to `__init__`, so that subclasses may take their own.
         """
     def feed(self, /, buf: Buffer | str, off: SupportsIndex = 0, len: SupportsIndex = ...) -> None:
         """
-        Takes in `len` bytes of `buf` from `off` on, by default all that is left.
+        Appends `len` bytes of `buf`, starting at the offset `off`, to the input. By default, it appends all of them.
+
+        Raises `ValueError` if the range is outside `buf`.
         """
     def getmaxbuf(self, /) -> int:
         """
-        What `setmaxbuf` was told. Memory for large replies is given back by itself.
+        Returns the value set with `setmaxbuf`, or 16384. It has no effect: memory for large replies is freed
+        automatically.
         """
     def gets(self, /, shouldDecode: bool = True) -> Any:
         """
-        The next reply, or what `notEnoughData` was. With ``gets(False)`` its strings are `bytes`.
+        Returns the next reply, or `notEnoughData` if none is complete. With ``gets(False)``, its strings are `bytes`.
+
+        Raises the result of `protocolError` if the input is not RESP.
         """
     def has_data(self, /) -> bool:
         """
-        Whether something was fed that is in no reply yet.
+        Returns whether any bytes were fed and not yet returned as replies.
         """
     def len(self, /) -> int:
         """
-        How many bytes were fed that are in no reply yet.
+        Returns the number of bytes that were fed and not yet returned as replies.
         """
     def set_encoding(self, /, encoding: str | None = None, errors: str | None = None) -> None:
         """
-        Strings are made so from now on.
+        Sets the codec and the error handler for the strings of later replies. Without `encoding`, they are `bytes`.
+
+        Raises `LookupError` if either is unknown.
         """
     def setmaxbuf(self, /, maxbuf: SupportsIndex | None) -> None:
         """
-        Takes what hiredis takes: a number, or `None` for its default.
+        Sets the value that `getmaxbuf` returns, or resets it with `None`. For compatibility only; it has no other
+        effect.
+
+        Raises `ValueError` if it is negative.
         """
 
 @final
 class ReadyNode:
     """
-    A member of a Raft group as users of etcd's ``RawNode`` drive it: take a `Ready`, do what it says, advance.
+    A member of a Raft group with the interface of etcd's ``RawNode``: take a `Ready`, process it, then call `advance`.
 
-    `Node` is the safer way: it holds back by itself what must not leave before a write is durable. This one is for those who port
-    code, and for comparing with etcd message by message.
+    `Node` is safer, because it holds back messages until the writes that they depend on are durable. Use this class to
+    port code from etcd, or to compare with it message by message.
 
-    - `config`, `stored`: as for a `Node`.
-    - `async_storage`: writes and applications are messages to `APPEND_THREAD` and `APPLY_THREAD`, whose `Message.responses` are
-      sent, or told to the node with `step`, when they are done. Default false: they are done when `advance` is called.
+    - `config`: the node's settings.
+    - `stored`: the state to start from: `Stored.group` for a new group, or the persisted state after a restart.
+    - `async_storage`: if true, writes and entries to apply are messages to `APPEND_THREAD` and `APPLY_THREAD`. When one
+      is complete, send its `Message.responses`, or pass those for this node to `step`. By default, `advance` reports
+      completion.
 
-    Raises `ConfigError`, `StoredError` or `MembershipError`. Every method that tells it something raises `Corrupt` once something
-    came in that contradicts what is committed.
+    Raises `ConfigError`, `StoredError` or `MembershipError`. Once an input has contradicted the committed log, every
+    input method raises `Corrupt`.
 
     >>> from quorate.raft import Config, ReadyNode, Stored
     >>> node = ReadyNode(Config(id=1, seed=42), Stored.group([1]))
@@ -1800,7 +1990,7 @@ class ReadyNode:
     >>> def work():
     ...     while node.has_ready:
     ...         ready = node.ready()
-    ...         # 1. Write ready.hard_state, ready.entries and ready.snapshot. 2. Send ready.messages. 3. Apply:
+    ...         # 1. Write ready.snapshot, ready.entries and ready.hard_state. 2. Send ready.messages. 3. Apply:
     ...         for entry in ready.committed_entries:
     ...             print(entry.index, entry.data)
     ...         node.advance()
@@ -1812,7 +2002,7 @@ class ReadyNode:
     """
     def __copy__(self, /) -> ReadyNode:
         """
-        A node in the same state, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> ReadyNode: ...
     def __new__(cls, /, config: Config3, stored: Stored, *, async_storage: bool = False) -> ReadyNode: ...
@@ -1820,119 +2010,163 @@ class ReadyNode:
     def __repr__(self, /) -> str: ...
     def advance(self, /) -> None:
         """
-        The last `Ready` is done with: written, sent and applied. Not for asynchronous storage.
+        Call this when the last `Ready` has been written, sent and applied. Not used with asynchronous storage.
+
+        Raises `ConfChangeSkipped` if a membership change was not passed to `apply_conf_change`. Apply it, then call
+        this again.
         """
     def apply_conf_change(self, /, change: ConfChange) -> ConfState:
         """
-        Applies a change of membership that was handed out to be applied, and says who is a member then. Raises `MembershipError`.
+        Applies a committed membership change, and returns the new membership.
+
+        Call this for each membership change among the entries to apply. Raises `MembershipError` if it is
+        invalid.
         """
     def campaign(self, /) -> None:
         """
-        Stands for election now.
+        Starts an election now. With lease-based reads, it is delayed until the leader's lease has expired.
         """
     def compact(self, /, index: SupportsIndex) -> None:
         """
-        Drops the entries up to `index` from the window. They must be applied and durable. Raises `NotCompactable`.
+        Drops the entries up to and including `index` from the in-memory log.
+
+        Raises `NotCompactable` unless they are applied and durable.
         """
     def forget_leader(self, /) -> None:
         """
-        Forgets who leads, so that the node may vote for another at once.
+        Makes a follower forget its leader, so that it may vote for another candidate immediately.
+
+        Has no effect with lease-based reads.
         """
     @staticmethod
     def from_state(state: Buffer) -> ReadyNode:
         """
-        Makes a node that goes on where the one that gave `state` was. Raises `StateError`.
+        Restores an object from the bytes that `state` returned, in any language and on any platform.
+
+        The bytes may come from this release or an earlier one. Their checksum detects damage, not forgery.
+        Raises `StateError` (code ``invalid_state``) if they are not a valid state.
         """
     @property
     def has_ready(self, /) -> bool:
         """
-        Whether `ready` would have anything in it.
+        Whether `ready` has work to return.
         """
     def propose(self, /, data: Buffer | str) -> None:
         """
-        Proposes a command. Raises `ProposalDropped`.
+        Proposes a command. Raises `ProposalDropped`, for example without a leader.
         """
     def propose_conf_change(self, /, change: ConfChange) -> None:
         """
-        Proposes a change of membership. Raises `ProposalDropped`.
+        Proposes a membership change. An empty change leaves a joint configuration.
+
+        Raises `ProposalDropped`, also on a leader that cannot make the change now, or `MembershipError` for an invalid
+        change.
         """
     def propose_entries(self, /, entries: Iterable[Entry]) -> None:
         """
-        Proposes entries that are encoded already: changes of membership of either version, or commands, with or without a context.
-        Their terms and indices are of no account. Raises `ProposalDropped`.
+        Proposes entries that are already encoded: commands or membership changes of either version, with or without a
+        context.
+
+        Their terms and indexes are ignored. As in etcd, a membership change that cannot be made now is replaced by an
+        empty entry. Raises `ProposalDropped`, for example without a leader.
         """
     def read_index(self, /, context: Buffer | str) -> None:
         """
-        Asks for an index from which a read is linearizable. The answer comes in `Ready.read_states`. No two reads of a node may
-        have the same context: see `Node.read_index`. Raises `ReadDropped`.
+        Requests the index for a linearizable read. The result arrives in `Ready.read_states`.
+
+        `context` must be unique among all reads of this node: see `Node.read_index`. Raises `ReadDropped` if the read
+        cannot be started.
         """
     def ready(self, /) -> Ready:
         """
-        Takes out all that there is to do.
+        Takes all pending work as one batch.
         """
     def report_snapshot(self, /, peer: SupportsIndex, *, ok: bool) -> None:
         """
-        The snapshot for `peer` was sent, or could not be. Without this report, it is sent again after ten election timeouts.
+        Call this when sending a snapshot to `peer` has succeeded (`ok` is true) or failed.
+
+        Without this report, the leader resends the snapshot after ten times `Config.election_tick`.
         """
     def report_unreachable(self, /, peer: SupportsIndex) -> None:
         """
-        The last message to `peer` did not arrive.
+        Call this when the last message to `peer` could not be delivered.
         """
     def set_election_timeout(self, /, ticks: SupportsIndex) -> None:
         """
-        Sets the number of ticks without a leader after which the node stands for election, until it is drawn anew.
+        Overrides the randomized election timeout, in ticks, until the node next draws one.
+
+        For tests and teaching, to control which node starts an election first.
         """
     def snapshot_taken(self, /, snapshot: Snapshot) -> None:
         """
-        The application took a snapshot of everything up to some applied index. Members that are too far behind are sent it.
+        Call this when the application has taken a snapshot. The node sends it to members that are too far
+        behind.
 
-        Raises `UselessSnapshot`.
+        Its index must be applied, and its term and membership must be those at that index (see `Node.term_at`).
+        Raises `UselessSnapshot` if they are not, or if the snapshot is outdated.
         """
     def state(self, /) -> bytes:
         """
-        All that the node knows, as `Node.state` says.
+        Returns the object's state as bytes, for `from_state`. Pickling uses the same bytes.
+
+        The state includes pending outputs and writes. Use it to move, inspect or branch a running node. After a
+        crash, restart from `Stored` instead: only that is sure to hold the votes and acknowledgements that were
+        sent.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of everything that the node knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the object's state, which is the same on every platform and in every language.
         """
     def status(self, /) -> Status:
         """
-        What the node knows and believes.
+        Returns a copy of the node's status, for monitoring and tests.
         """
     def step(self, /, message: Message) -> None:
         """
-        A message came from another member, or from one of the two threads.
+        Processes a message from another member. A `ReadyNode` also takes the responses of its storage threads.
 
-        Only `Corrupt` is about this node. `Node.step` says what else is raised.
+        Only `Corrupt` is fatal: stop the node. These exceptions reject just the message, so continue after
+        them:
+
+        - `UnknownPeer`: a response from a removed member. This is normal and harmless.
+        - `ProposalDropped`, `ReadDropped`: a forwarded proposal or read was dropped. This happens during leader
+          changes, and the originator retries.
+        - `LocalMessage`, `InvalidMessage`, `MembershipError`: no correct member sends such a message, so log
+          it.
         """
     def tick(self, /) -> None:
         """
-        One tick of the clock.
+        Advances the node's logical clock by one tick.
         """
     def traces(self, /) -> list[Trace]:
         """
-        What happened since the last call, and why. Empty unless `Config.trace` is set.
+        Takes the trace events since the last call. There are none unless `Config.trace` is set.
         """
     def transfer_leader(self, /, to: SupportsIndex) -> None:
         """
-        Hands leadership over to `to`. Asked of a follower, it asks the leader.
+        Starts a leadership transfer to the node `to`. A follower forwards the request to the leader.
         """
 
 @final
 class RedisClient:
     """
-    A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster.
+    A Redis or Valkey client that does no IO, for a standalone server, Sentinel or a cluster.
 
-    1. Give it commands (`submit`); 2. do what `drain` says: connect, write, close; 3. tell it what connections do (`connected`, `received`, `closed`).
-    Call `tick` at `next_tick_ms`. Times are milliseconds of any clock that does not go back. `quorate.aio` does all this.
+    1. Pass commands to `submit`.
+    2. Carry out the outputs of `drain`: connect, write and close.
+    3. Report what happens on each connection with `connected`, `received` and `closed`.
 
-    - `url`: ``redis://user:password@host:port/database``, ``redis-sentinel://host,host?master=name`` or ``redis-cluster://host,host``; with ``rediss`` it is
-      TLS. More options stand behind the ``?``: ``client_name``, ``timeout_ms``, ``connect_timeout_ms``, ``cache_mb``, ``sentinel_username``,
-      ``sentinel_password``, ``reads`` (``primary``, ``replica``, ``any`` or ``zone:NAME``). Raises `ClientError` (code ``invalid_url``).
-      The manual lists the others.
-    - `tls`: whether connections are encrypted even if the URL's scheme does not say so.
-    - `encoding`, `errors`, `maps`, `sets`, `attributes`: what replies are given out as, as in `quorate.resp.Decoder`.
+    Call `tick` at `next_tick_ms`. All times, such as `now`, are milliseconds of a monotonic clock. `quorate.aio` and
+    `quorate.blocking` do all this for you.
+
+    - `url`: ``redis://user:password@host:port/database``, ``redis-sentinel://host,host?master=name`` or
+      ``redis-cluster://host,host``. ``rediss`` selects TLS. Options follow the ``?``: ``client_name``, ``timeout_ms``,
+      ``connect_timeout_ms``, ``cache_mb``, ``sentinel_username``, ``sentinel_password`` and ``reads`` (``primary``,
+      ``replica``, ``any`` or ``zone:NAME``). The manual lists the others.
+    - `tls`: whether to use TLS even if the URL's scheme does not ask for it.
+    - `encoding`, `errors`, `maps`, `sets`, `attributes`: how replies are decoded, as in `quorate.resp.Decoder`.
+
+    Raises `ClientError` (code ``invalid_url``) if the URL is malformed.
 
     >>> from quorate.client import Client, Connect, Done, Send
     >>> client = Client("redis://10.0.0.1", encoding="utf-8")
@@ -1954,105 +2188,136 @@ class RedisClient:
     def __repr__(self, /) -> str: ...
     def cancel(self, /, request: SupportsIndex, now: SupportsIndex) -> None:
         """
-        Nobody waits for a request any more: it has neither a `Done` nor a `Failed`. Raises `ClientError` (code ``unknown_request``).
+        Cancels a request, so that it gets neither a `Done` nor a `Failed`. If it is still unsent, it never will be
+        sent.
+
+        Raises `ClientError` (code ``unknown_request``) if the request is unknown or already complete.
         """
     def closed(self, /, link: SupportsIndex, now: SupportsIndex, cause: str | None = None) -> None:
         """
-        Call this when a connection could not be made, or has closed. Errors repeat `cause`, the message of the system or of TLS.
+        Call this when a connection attempt fails or a connection closes.
 
-        Raises `ClientError` (code ``unknown_link``).
+        `cause` is the operating system's or TLS library's message, which the resulting errors include. Raises
+        `ClientError` (code ``unknown_link``) if the connection is unknown or already closed.
         """
     def connected(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
         """
-        A connection stands. Raises `ClientError` (code ``unknown_link``).
+        Call this when the connection that a `Connect` requested is established.
+
+        Raises `ClientError` (code ``unknown_link``) if the connection is unknown or closed.
         """
     def drain(self, /) -> list[ClientOutput]:
         """
-        All that there is to do, in order. A reply that cannot be decoded makes its command's `Failed`.
+        Returns all pending outputs in order. A reply that cannot be decoded becomes its command's `Failed`.
         """
     def end_session(self, /, session: SupportsIndex, now: SupportsIndex) -> None:
         """
-        Ends a session. What was watched is forgotten, and what has no reply yet gets none. Raises `ClientError` (code ``unknown_session``).
+        Ends a session. Its keys are unwatched, and its pending requests get no reply.
+
+        Raises `ClientError` (code ``unknown_session``) if the session is unknown or has already ended.
         """
     def inherit(self, /, previous: RedisClient, now: SupportsIndex) -> None:
         """
-        Call this on a new client that replaces `previous`. It takes over the cursors of unfinished scans, the slot map, and whether
-        requests wait for a server that is down.
+        Takes over state from `previous`, the client that this new one replaces.
+
+        It copies the cursors of unfinished scans, the slot map, and whether requests wait for a server that is down.
         """
     def login(self, /, password: str, now: SupportsIndex, *, username: str | None = None) -> None:
         """
-        Changes the credentials of open and future connections, except for open sessions. Without `username`, the user stays the same.
+        Updates the credentials of open and future connections, except for open sessions and sentinels.
+
+        Without `username`, the user stays the same.
         """
     @property
     def next_tick_ms(self, /) -> int | None:
         """
-        When `tick` has something to do next, or `None` while nothing waits.
+        The time in milliseconds at which `tick` is next due, or `None` if no timer is set. Any input may change it.
         """
     def plan_attempts(self, /, is_ipv6: SupportsGetItem[int, bool]) -> tuple[list[int], int]:
         """
-        Plans the attempts at a host name's addresses, given in the resolver's order (RFC 8305). Returns their indexes in the order
-        in which they are tried, and the milliseconds between two attempts.
+        Plans the connection attempts to the addresses of a host name (RFC 8305).
+
+        `is_ipv6` has one item per address, in the resolver's order. Returns the indexes of the addresses in the order
+        in which to try them, and the delay between attempts in milliseconds.
         """
     def received(self, /, link: SupportsIndex, data: Buffer | str, now: SupportsIndex) -> None:
         """
-        Bytes came over a connection. Raises `ClientError` (code ``unknown_link``).
+        Call this with the bytes that were read from a connection.
+
+        Raises `ClientError` (code ``unknown_link``) if the connection is unknown or closed.
         """
     def session(self, /) -> int:
         """
-        Begins a session, and gives its number: what is given to `submit_in` goes over a connection that nobody shares. If that is
-        lost, so is what was watched: the session takes nothing more, and the caller begins another.
+        Starts a session, and returns its ID. Commands passed to `submit_in` use a dedicated connection.
+
+        If that connection is lost, so are the watched keys: the session accepts no more commands, and you must start a
+        new one.
         """
     def submit(self, /, argv: Iterable[Any], now: SupportsIndex) -> int:
         """
-        Takes a command, its name and arguments, and gives the number that its `Done` or `Failed` will have.
+        Submits a command, given as its name and arguments. Returns the request ID that its `Done` or `Failed` will
+        carry.
 
-        Raises `ClientError` (code ``changes_connection``) for one that changes the connection that it goes over, for others share it.
+        Raises `ClientError` if the command is rejected: for example, with code ``changes_connection`` if it would
+        change the state of the shared connection.
         """
     def submit_all(self, /, commands: SupportsGetItem[int, Iterable[Any]], now: SupportsIndex) -> list[int]:
         """
-        Takes commands that are wanted together, and gives their numbers. Either all are taken or none. Raises as `submit`.
+        Submits a pipeline, and returns the request IDs of its commands. Either all are accepted or none.
+
+        Raises `ClientError`, like `submit`.
         """
     def submit_in(self, /, session: SupportsIndex, argv: Iterable[Any], now: SupportsIndex) -> int:
         """
-        Takes a command of a session. ``WATCH``, ``UNWATCH``, ``MULTI``, ``EXEC`` and ``DISCARD`` are taken, too, and so is ``MONITOR``, behind whose `Done` come
-        `Monitored`. Raises `ClientError` (codes
-        ``unknown_session``, ``session_lost``, and as `submit`).
+        Submits a command in a session, and returns its request ID.
+
+        ``WATCH``, ``UNWATCH``, ``MULTI``, ``EXEC`` and ``DISCARD`` are allowed here. So is ``MONITOR``, whose `Done` is
+        followed by `Monitored` outputs. Raises `ClientError` like `submit`, or with code ``unknown_session`` or
+        ``session_lost``.
         """
     def submit_transaction(self, /, commands: SupportsGetItem[int, Iterable[Any]], now: SupportsIndex) -> int:
         """
-        Takes the commands of a transaction, without ``MULTI`` and ``EXEC``. The reply is that of ``EXEC``. Raises as `submit`.
+        Submits a transaction, and returns its request ID. The reply is that of ``EXEC``.
+
+        Pass the commands without ``MULTI`` and ``EXEC``. Raises `ClientError`, like `submit`.
         """
     def subscribe(self, /, name: Buffer | str, now: SupportsIndex, *, pattern: bool = False, sharded: bool = False) -> int:
         """
-        Subscribes to a channel, or with `pattern` to those that it matches, or with `sharded` to one that a cluster keeps apart by its slot. Its `Done` says that it has begun; what is published comes as
-        `Message`. It goes on over the next connection when one is lost.
+        Subscribes to a channel, and returns the ID of the request whose `Done` confirms it.
+
+        With `pattern`, `name` is a glob pattern (``PSUBSCRIBE``); with `sharded`, it is a shard channel
+        (``SSUBSCRIBE``). Messages arrive as `Message` outputs. The client resubscribes after a reconnect.
         """
     def subscription_error(self, /, name: Buffer | str, *, pattern: bool = False, sharded: bool = False) -> ClientError | None:
         """
-        Returns why a subscription cannot resume, or `None`. The client keeps trying, and emits `Interrupted` for each new error.
+        Returns the error that prevents resubscribing to `name`, or `None`.
+
+        The client keeps retrying, and emits `Interrupted` for each new error.
         """
     def tick(self, /, now: SupportsIndex) -> None:
         """
-        The clock reads `now`.
+        Runs the timers that are due at `now`, in milliseconds. Call this at `next_tick_ms`.
         """
     def unsubscribe(self, /, name: Buffer | str, now: SupportsIndex, *, pattern: bool = False, sharded: bool = False) -> int:
         """
-        Ends a subscription. Its `Done` says that it has ended.
+        Unsubscribes from a channel or pattern, and returns the ID of the request whose `Done` confirms it.
+
+        Pass the same `pattern` and `sharded` as to `subscribe`.
         """
     @property
     def waiting(self, /) -> int:
         """
-        How many bytes of commands wait for their replies.
+        The total size in bytes of the commands awaiting replies. Use it for backpressure.
         """
 
 @final
 class RequestDecoder:
     """
-    Decodes what clients send, as a Redis server does: arrays of strings, and lines of text with Redis's quoting rules.
+    An incremental decoder of clients' requests, as in a Redis server: arrays of bulk strings, and inline commands.
 
-    Empty requests are skipped. Iterating it yields the requests that are complete.
+    Inline commands follow Redis's quoting rules. Empty requests are skipped. Iterating yields the complete requests.
 
-    - `limits`: how much one request may be, a `RequestLimits`. Default: its defaults.
+    - `limits`: the size limits for one request, or `None` for the default `RequestLimits`.
 
     >>> from quorate.resp import RequestDecoder
     >>> decoder = RequestDecoder()
@@ -2062,7 +2327,7 @@ class RequestDecoder:
     """
     def __iter__(self, /) -> RequestDecoder:
         """
-        The decoder itself: iterating it yields the requests that are complete.
+        Returns the decoder itself. Iterating over it yields the complete requests.
         """
     def __new__(cls, /, *, limits: RequestLimits | None = None) -> RequestDecoder: ...
     def __next__(self, /) -> Request2: ...
@@ -2070,82 +2335,96 @@ class RequestDecoder:
     @property
     def authenticated(self, /) -> bool:
         """
-        Whether the client may send what it likes; before that, little. Set it when the client has authenticated.
+        Whether the client has authenticated. Until you set this, much smaller limits apply to its requests, as in
+        Redis.
         """
     @authenticated.setter
     def authenticated(self, /, authenticated: bool) -> None: ...
     @property
     def buffered(self, /) -> int:
         """
-        How many bytes were fed and are not yet given out as requests.
+        The number of bytes that were fed and not yet returned as requests.
         """
     def commit(self, /, n: SupportsIndex) -> None:
         """
-        Takes in the first `n` bytes of the buffer that `reserve` lent, and releases it, as `Decoder.commit` does.
+        Adds the first `n` bytes of the buffer from `reserve` to the input, and releases the buffer.
+
+        Raises `CommitError` if `n` exceeds the buffer's size, and `BufferError` if another view of the buffer is in
+        use.
         """
     @property
     def error(self, /) -> RequestError | None:
         """
-        The `RequestError` that every poll raises, or `None` while there is none.
+        The `RequestError` that every poll raises until `reset`, or `None` if there is none.
         """
     def feed(self, /, data: Buffer | str) -> None:
         """
-        Takes in a copy of `data`: what arrived, in pieces of any size. A `str` counts as its UTF-8.
+        Appends a copy of `data` to the input. It may be a chunk of any size. A `str` is encoded as UTF-8.
 
-        After a `RequestError` it is dropped, until `reset`. Raises `BufferError` while a buffer from `reserve` is in use.
+        After a `RequestError`, input is discarded until `reset`. Raises `BufferError` while a buffer from `reserve` is
+        in use.
         """
     @property
     def limits(self, /) -> RequestLimits:
         """
-        What the decoder was made with.
+        The `RequestLimits` that the decoder was created with.
         """
     @property
     def needed(self, /) -> int:
         """
-        The least number of further bytes that could finish the next part of a request: at least 1, and 0 after an error.
+        The minimum number of further bytes needed to finish the next part of a request: at least 1, or 0 after an
+        error.
         """
     @property
     def offset(self, /) -> int:
         """
-        How many bytes were given out as requests since the decoder was made or reset.
+        The number of bytes that were returned as requests since the decoder was created or reset.
         """
     def poll(self, /) -> Any:
         """
-        The next `Request`, or `NEED_MORE`, which is false, when none is complete.
+        Returns the next `Request`, or the falsy `NEED_MORE` if none is complete.
 
-        Raises `RequestError` where the input is not a request or goes past a limit, at every call until `reset`.
+        Raises `RequestError` if the input is not a request or exceeds a limit, and again at every call until `reset`.
         """
     def poll_all(self, /) -> list[Request2]:
         """
-        Every request that is complete, in order, in a list that may be empty.
+        Returns a list of all complete requests, in order.
 
-        Raises as `poll` does, but only when no request precedes what is wrong; else the next call does.
+        Raises `RequestError` like `poll`. If valid requests precede the error, it returns those, and the next call
+        raises.
         """
     def reserve(self, /, n: SupportsIndex) -> memoryview:
         """
-        Lends a writable buffer of `n` bytes or more, as `Decoder.reserve` does.
+        Returns a writable buffer of at least `n` bytes, so that a socket can be read without an intermediate copy.
+
+        Call `commit` afterwards. `Decoder.reserve` has the details.
         """
     def reset(self, /) -> None:
         """
-        Forgets all input and any error, as for a new connection. Offsets count from 0 again.
+        Discards all input and any error, as for a new connection. Offsets start at 0 again.
 
         Raises `BufferError` while a buffer from `reserve` is in use.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of all that the decoder knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the decoder's state, which is the same on every platform and in every language.
         """
 
 @final
 class Router:
     """
-    The client of a cluster, without its sockets: it knows where commands go, follows redirects, tries again and asks for maps.
+    The routing logic of a cluster client, without IO. It routes commands, follows redirects, retries, and refreshes the
+    slot map.
 
-    1. Give it commands (`submit`); 2. do what `drain` says; 3. tell it what came of it (`reply`, `lost`, `topology`). Call `tick` at
-    `next_tick_ms`. Times are milliseconds of any clock that does not go back. Raises `RouteError` (code ``no_seeds``).
+    1. Pass commands to `submit`.
+    2. Carry out the outputs of `drain`.
+    3. Report the results with `reply`, `lost` and `topology`.
 
-    - `encoding`, `errors`, `maps`, `sets`, `attributes`: what replies are given out as, as a `quorate.resp.Decoder` with these settings
-      gives them. What cannot be decoded makes the command's `Failed`.
+    Call `tick` at `next_tick_ms`. All times, such as `now`, are milliseconds of a monotonic clock.
+
+    - `config`: the router's settings. Raises `RouteError` (code ``no_seeds``) if it has no seed nodes.
+    - `encoding`, `errors`, `maps`, `sets`, `attributes`: how replies are decoded, as in `quorate.resp.Decoder`. A reply
+      that cannot be decoded becomes its command's `Failed`.
 
     >>> from quorate.cluster import Done, Refresh, Router, RouterConfig, Send, SlotMap
     >>> router = Router(RouterConfig([("10.0.0.1", 6379)]))
@@ -2155,7 +2434,7 @@ class Router:
     ...     for output in outputs:
     ...         match output:
     ...             case Refresh([node, *_]):
-    ...                 slots = [[0, 16383, [node.host, node.port]]]                  # what it answers to CLUSTER SLOTS
+    ...                 slots = [[0, 16383, [node.host, node.port]]]                  # its reply to CLUSTER SLOTS
     ...                 router.topology(SlotMap.from_slots(slots, node), now=1)       # 3
     ...             case Send(id, node, data):
     ...                 print(node, data)
@@ -2167,7 +2446,7 @@ class Router:
     """
     def __copy__(self, /) -> Router:
         """
-        One in the same state, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Router: ...
     def __new__(cls, /, config: RouterConfig, *, encoding: str | None = None, errors: str = "strict", maps: Literal["dict", "pairs"] = ..., sets: Literal["list", "set"] = ..., attributes: bool = False) -> Router: ...
@@ -2175,109 +2454,130 @@ class Router:
     def __repr__(self, /) -> str: ...
     def cancel(self, /, request: SupportsIndex) -> None:
         """
-        Nobody waits for a request any more. What was not sent yet never is, and there is neither a `Done` nor a `Failed`. Raises `RouteError`
-        (code ``unknown_request``) for one that is over.
+        Cancels a request, so that it gets neither a `Done` nor a `Failed`. Its unsent parts are never sent.
+
+        Raises `RouteError` (code ``unknown_request``) if the request is unknown or already complete.
         """
     def deadline(self, /, request: SupportsIndex, at: SupportsIndex) -> None:
         """
-        Gives a request a deadline, in place of any that it had. What is not served by then ends with a `RouteError` (code ``timed_out``), and
-        nothing of it was done, unless `RouterConfig.retry_writes` let it be tried again; a write that is under way then ends with
-        `UnknownOutcome`. Raises `RouteError` (code ``unknown_request``) for one that is over.
+        Sets or replaces a request's deadline. `at` is a time in milliseconds.
+
+        A request that is not served by then fails with a `RouteError` (code ``timed_out``). It has not run, unless
+        `RouterConfig.retry_writes` allowed a retry. A write that is in flight fails with `UnknownOutcome` instead.
+        Raises `RouteError` (code ``unknown_request``) if the request is unknown or already complete.
         """
     def drain(self, /) -> list[RouterOutput]:
         """
-        All that there is to do, in order: one call for a loop of them.
+        Returns all pending outputs in order, like calling `poll` until it returns `None`.
         """
     @staticmethod
     def from_state(state: Buffer, *, encoding: str | None = None, errors: str = "strict", maps: Literal["dict", "pairs"] = ..., sets: Literal["list", "set"] = ..., attributes: bool = False) -> Router:
         """
-        Makes one that goes on where the one that gave `state` was. What replies are given out as is said anew. Raises `ClusterError` (code
-        ``invalid_state``).
+        Restores a router from the bytes that `state` returned, in this release or an earlier one.
+
+        The state does not include how replies are decoded, so pass those keywords again. Raises `ClusterError` (code
+        ``invalid_state``) if the bytes are not a valid state.
         """
     def lost(self, /, id: SupportsIndex, sent: bool, now: SupportsIndex) -> None:
         """
-        The connection for a `Send` could not be made, or was lost before all replies came. `sent` says whether any of its bytes may have
-        reached the node. Raises `RouteError` (code ``unknown_send``).
+        Call this when the connection for a `Send` could not be established, or was lost before all replies arrived.
+
+        `sent` is whether any of its bytes may have reached the node. Raises `RouteError` (code ``unknown_send``) if
+        that `Send` is not in flight.
         """
     def map(self, /) -> SlotMap:
         """
-        A copy of the map, as far as it is known.
+        Returns a copy of the router's current slot map.
         """
     def measured(self, /, node: tuple[str, int], microseconds: SupportsIndex) -> None:
         """
-        Takes in how long a node took to answer, for `ReadPolicy.LOWEST_LATENCY`.
+        Records a node's latency in microseconds, for `ReadPolicy.LOWEST_LATENCY`.
         """
     @property
     def next_tick_ms(self, /) -> int | None:
         """
-        When `tick` has something to do next, or `None` while nothing waits.
+        The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
         """
     @property
     def pending(self, /) -> int:
         """
-        How many requests are not over.
+        The number of requests that are not complete.
         """
     def poll(self, /) -> RouterOutput | None:
         """
-        The next thing to do, or `None` when there is nothing.
+        Returns the next output, or `None` if there is none.
         """
     def reply(self, /, id: SupportsIndex, reply: Any, now: SupportsIndex) -> None:
         """
-        Takes a reply to a `Send`, as `quorate.resp.Decoder` or another client library made it; text as its UTF-8. Replies to one come in
-        order. Raises `RouteError` (code ``unknown_send``).
+        Call this with each reply to the `Send` with this `id`, in order.
+
+        `reply` is a value from `quorate.resp.Decoder` or another client library; a `str` is encoded as UTF-8. Raises
+        `RouteError` (code ``unknown_send``) if that `Send` is not in flight.
         """
     def state(self, /) -> bytes:
         """
-        All that it knows, as bytes: for moving, showing and branching it, within this release and later ones. It is what a pickled one
-        is.
+        Returns the router's state as bytes, for `from_state`. Pickling uses the same bytes.
+
+        Use it to move, inspect or branch a running router.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of everything that it knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the router's state, which is the same on every platform and in every language.
         """
     def submit(self, /, argv: Iterable[Any], now: SupportsIndex) -> int:
         """
-        Takes a command, its name and arguments, and gives the number that its `Done` or `Failed` will have.
+        Submits a command, given as its name and arguments. Returns the request ID that its `Done` or `Failed` will
+        carry.
 
-        Raises `PlanError` for one that no map can make right: unknown, of a wrong number of arguments, or of several slots; `RouteError` (code
-        ``changes_connection``) for one that changes the connection that it goes over, as ``MULTI`` and ``SUBSCRIBE`` do, for others share it.
+        ``SCAN`` covers the whole cluster, node by node: start with cursor 0, and continue with each reply's cursor
+        until it is 0 again. Keys whose slots move during the scan may be missed.
 
-        ``SCAN`` goes through the whole cluster, node after node: begin with the cursor 0, go on with that of each reply, and end when that
-        is 0. Keys whose slots move meanwhile may be missed.
+        Raises `PlanError` if the command is unknown, has the wrong number of arguments, or spans slots and cannot be
+        split. Raises `RouteError` (code ``changes_connection``) if it would change the state of a shared connection, as
+        ``MULTI`` and ``SUBSCRIBE`` do.
         """
     def submit_to_slot(self, /, argv: Iterable[Any], slot: int, now: SupportsIndex) -> int:
         """
-        Takes a command that goes to whoever serves `slot`, whatever it is: one of a module, or of a later version than the table of
-        commands, which `submit` refuses. It is taken for one that writes.
+        Submits any command to the primary that serves `slot`, and returns its request ID. It is treated as a write.
+
+        Use this for commands that `submit` does not know, such as those of modules or of later server versions.
         """
     def submit_transaction(self, /, commands: SupportsGetItem[int, Iterable[Any]], now: SupportsIndex) -> int:
         """
-        Takes the commands of a transaction, without ``MULTI`` and ``EXEC``, whose keys must be of one slot. The reply is that of ``EXEC``.
-        If the slot moved, all of it is sent again. Raises as `submit`.
+        Submits a transaction, and returns its request ID. The reply is that of ``EXEC``.
+
+        Pass the commands without ``MULTI`` and ``EXEC``. All keys must be in one slot. If the slot has moved, the whole
+        transaction is resent. Raises `PlanError` or `RouteError`, like `submit`.
         """
     def tick(self, /, now: SupportsIndex) -> None:
         """
-        The clock reads `now`.
+        Runs the timers that are due at `now`, in milliseconds. Call this at `next_tick_ms`.
         """
     def topology(self, /, map: SlotMap, now: SupportsIndex) -> None:
         """
-        Takes a new map, of which it keeps a copy.
+        Sets a new slot map, usually in response to a `Refresh`. The router keeps a copy.
         """
     def topology_failed(self, /, now: SupportsIndex) -> None:
         """
-        Nobody gave a map. It is asked for again after a while; what waits for it is told when it has waited too often.
+        Call this when none of a `Refresh`'s nodes returned a slot map.
+
+        Requests that are not planned yet fail. Others that wait for the map use up one retry, and the refresh is
+        repeated later.
         """
 
 @final
 class Sentinel:
     """
-    A Redis Sentinel: one that real ones count, ask, vote for and follow. See the module for how to drive it.
+    A Redis Sentinel that does no IO, and can join a group of real ones.
 
-    - `config`: its settings.
-    - `lines`: those of the last `Persist`, or of a ``sentinel.conf``; none at first. Where both know a master, they hold.
-    - `now`: the time in milliseconds, of any clock.
+    The documentation of `quorate.sentinel` explains how to drive it.
 
-    Raises `SettingError`.
+    - `config`: the sentinel's settings.
+    - `lines`: the lines of the last `Persist`, or of a ``sentinel.conf``. If they and `config` define the same master,
+      the lines take precedence.
+    - `now`: the current time in milliseconds, on any clock.
+
+    Raises `SettingError` for an invalid setting or line.
 
     >>> from quorate.sentinel import Config, Connect, MasterConfig, Persist, Sentinel
     >>> sentinel = Sentinel(Config(id="0" * 40, seed=42, masters=[MasterConfig("mymaster", "127.0.0.1", 6379, quorum=2)]))
@@ -2295,7 +2595,7 @@ class Sentinel:
     """
     def __copy__(self, /) -> Sentinel:
         """
-        A sentinel in the same state, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Sentinel: ...
     def __new__(cls, /, config: Config6, lines: SupportsGetItem[int, str] = ..., now: SupportsIndex = 0) -> Sentinel: ...
@@ -2303,142 +2603,172 @@ class Sentinel:
     def __repr__(self, /) -> str: ...
     def accepted(self, /, client: SupportsIndex, address: str, now: SupportsIndex) -> None:
         """
-        Reports a new client and its ``host:port``, for ``CLIENT LIST``, ``CLIENT KILL`` and ``maxclients``. Without this, a client is
-        known from its first command.
+        Reports a new client connection and its ``host:port``, for ``CLIENT LIST``, ``CLIENT KILL`` and ``maxclients``.
+
+        Without this call, a client is registered by its first command.
         """
     def client_closed(self, /, client: SupportsIndex) -> None:
         """
-        A client is gone.
+        Call this when a client disconnects. Drops the client's state.
         """
     def command(self, /, client: SupportsIndex, argv: Iterable[Buffer | str], now: SupportsIndex) -> None:
         """
-        A client, or another sentinel, sent this command: its name and arguments, as `quorate.resp.RequestDecoder` gives them. A
-        `Reply` answers. Clients are called what you like.
+        Processes a command from a client or another sentinel. The response is a `Reply` output.
+
+        `client` is an ID of your choice for the connection. `argv` is the command's name and arguments, as
+        `quorate.resp.RequestDecoder` returns them.
         """
     def connected(self, /, link: SupportsIndex) -> None:
         """
-        The connection stands. Raises `UnknownLink` for one that was closed meanwhile.
+        Call this when an outgoing connection is established. Raises `UnknownLink` if it was closed in the meantime.
         """
     def cpu_used(self, /, user_us: SupportsIndex, system_us: SupportsIndex) -> None:
         """
-        Reports the processor time that the process has used, in microseconds. ``INFO`` has the section ``cpu`` only after this.
+        Reports the CPU time that the process has used, in microseconds. ``INFO`` has a ``cpu`` section only after this
+        call.
         """
     @property
     def current_epoch(self, /) -> int:
         """
-        The epoch that all masters share.
+        The current epoch, which all monitored masters share.
         """
     def disconnected(self, /, link: SupportsIndex) -> None:
         """
-        The connection is gone, or did not come about. Raises `UnknownLink` for one that was closed meanwhile.
+        Call this when an outgoing connection is lost or could not be established.
+
+        Raises `UnknownLink` if it was closed in the meantime.
         """
     def drain(self, /) -> list[Output5]:
         """
-        All that there is to do, in order: one call for a loop of them. After a `Persist` comes nothing before it is answered, so
-        drain until nothing comes.
+        Returns all available outputs in order, like calling `poll` until it returns `None`.
+
+        Outputs after a `Persist` are held back until you call `persisted`, so drain again until the list is empty.
         """
     @staticmethod
     def from_state(state: Buffer) -> Sentinel:
         """
-        Makes a sentinel that goes on where the one that gave `state` was. Raises `SentinelError` (code ``invalid_state``).
+        Restores an object from the bytes that `state` returned, in any language and on any platform.
+
+        The bytes may come from this release or an earlier one. Their checksum detects damage, not forgery.
+        Raises `SentinelError` (code ``invalid_state``) if they are not a valid state.
         """
     @property
     def id(self, /) -> str:
         """
-        The run id: 40 hexadecimal digits.
+        The sentinel's run ID: 40 hexadecimal digits.
         """
     @property
     def in_tilt(self, /) -> bool:
         """
-        Whether time is not believed at present, so that nothing is done.
+        Whether the sentinel is in TILT mode: after a clock jump or a stall, it monitors but takes no action.
         """
     def lines(self, /) -> list[str]:
         """
-        What would be persisted now: lines of a configuration file.
+        Returns the state that must survive a restart, as the configuration file lines that a `Persist` would have now.
         """
     def master_address(self, /, name: str) -> Address | None:
         """
-        Where the master of that name is, or `None`. During a failover it is the promoted replica as soon as that serves.
+        Returns the address of the named master, or `None` if it is not monitored.
+
+        During a failover, this is the new master as soon as it has been promoted.
         """
     def persist_failed(self, /, ticket: SupportsIndex) -> None:
         """
-        Reports that the lines of a ticket could not be written. The next tick asks again. A command that has changed a setting gets an
-        error; votes keep waiting. Raises `SentinelError` (code ``unknown_ticket``).
+        Reports that the lines of a `Persist` could not be written. The write is requested again after the next tick.
+
+        A command that changed a setting gets an error reply. Votes are still held back. Raises `SentinelError` (code
+        ``unknown_ticket``) if `ticket` is not that of the write in flight.
         """
     def persisted(self, /, ticket: SupportsIndex) -> None:
         """
-        The lines of that ticket are durable. Raises `SentinelError` (code ``unknown_ticket``).
+        Call this when the lines of a `Persist` are durable. Releases the outputs that were held back.
+
+        Raises `SentinelError` (code ``unknown_ticket``) if `ticket` is not that of the write in flight.
         """
     def poll(self, /) -> Output5 | None:
         """
-        The next thing to do, or `None` when there is nothing, or when a `Persist` must be answered first.
+        Returns the next output, or `None` if there is none or a `Persist` must be acknowledged first.
         """
     def received(self, /, link: SupportsIndex, data: Buffer | str, now: SupportsIndex) -> None:
         """
-        These bytes came over the connection, in pieces of any size.
+        Processes bytes received on an outgoing connection. They may arrive in chunks of any size.
 
-        Raises `UnknownLink` for a connection that was closed meanwhile, `ProtocolError` for bytes that are no replies, and
-        `SentinelError` (code ``unexpected_reply``) for more replies than commands. After the last two, close the connection and say
-        `disconnected`.
+        Raises `UnknownLink` if the connection was closed in the meantime, `ProtocolError` if the bytes are not RESP,
+        and `SentinelError` (code ``unexpected_reply``) if no command is pending. After the last two, close the
+        connection and call `disconnected`.
         """
     def reply(self, /, link: SupportsIndex, value: Any, now: SupportsIndex) -> None:
         """
-        A whole reply came over the connection, or a message of a subscription: as `quorate.resp.Decoder` makes it, where it was
-        decoded already. Raises as `received`.
+        Processes a reply or Pub/Sub message that a `quorate.resp.Decoder` has already decoded. An alternative to
+        `received`.
+
+        Raises `UnknownLink` if the connection was closed in the meantime, and `SentinelError` (code
+        ``unexpected_reply``) if no command is pending.
         """
     def resolved(self, /, host: str, ip: str | None, now: SupportsIndex) -> None:
         """
-        A name was looked up: an IP address, or `None` if there is none.
+        Reports the result of a `Resolve` output: the IP address of `host`, or `None` if the lookup failed.
         """
     def script_finished(self, /, script: SupportsIndex, returncode: SupportsIndex | None, now: SupportsIndex) -> None:
         """
-        A script ended, with what `subprocess` calls a return code: below zero it is a signal. `None` says that it could not be
-        started. Raises `SentinelError` (code ``unknown_script``).
+        Call this when a script from a `RunScript` output has exited or could not be started.
+
+        `returncode` is as in `subprocess`, so a negative one is a signal. Pass `None` if the script could not be
+        started. Raises `SentinelError` (code ``unknown_script``) if the script is not running.
         """
     def script_missing(self, /, path: str) -> None:
         """
-        Reports that one of the next command's `script_paths` is no executable file. The command is then refused, as by Redis.
+        Reports that one of the next command's `script_paths` is not an executable file.
+
+        The command is then rejected, as in Redis.
         """
     def state(self, /) -> bytes:
         """
-        All that the sentinel knows, as bytes: outputs that wait to be polled and replies that are not whole yet, too.
+        Returns the object's state as bytes, for `from_state`. Pickling uses the same bytes.
 
-        It is for moving, showing and branching a sentinel that runs, within this release and later ones, and what a pickled one is;
-        one that comes back after a crash starts from its persisted lines, for what was promised to others is there.
+        The state includes unpolled outputs and partly received replies. Use it to move, inspect or branch a running
+        sentinel. After a crash, restart from the persisted lines instead: only they are sure to hold the votes that it
+        sent.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of everything that the sentinel knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the object's state, which is the same on every platform and in every language.
         """
     def status(self, /) -> Status2:
         """
-        What the sentinel knows and believes, as plain dicts and lists: see `Status`.
+        Returns the sentinel's view of all masters, replicas and other sentinels, as plain dicts and lists. See
+        `Status`.
         """
     def tick(self, /, now: SupportsIndex) -> None:
         """
-        The clock reads `now`. To be called about every `tick_period` milliseconds. A clock that goes back, or a pause of more than
-        two seconds, is noticed: then nothing is done for half a minute (TILT).
+        Runs the timers. Call this about every `tick_period`, with the current time in milliseconds.
+
+        If the clock goes back, or more than two seconds pass between calls, the sentinel enters TILT mode and takes no
+        action for 30 seconds.
         """
     @property
     def tick_period(self, /) -> int:
         """
-        How long to wait for the next tick, in milliseconds: drawn anew at each, so that sentinels do not stand for election together.
+        The delay until the next `tick`, from 52 to 100 milliseconds.
+
+        It is chosen at random on every tick, so that sentinels do not start elections at the same time.
         """
 
 @final
 class Server:
     """
-    The replication of one Redis server: a primary, a replica, or a replica with replicas of its own. See the module for how to drive
-    it.
+    The replication logic of one Redis server, without IO: a primary, a replica, or a replica with its own replicas.
 
-    - `config`: its settings.
-    - `now_ms`: the time in milliseconds of Unix time, of the server's own clock, which may jump.
+    It starts as a primary without data. The documentation of `quorate.replication` explains how to drive it.
 
-    It begins as a primary without data. Raises `ReplicationError`.
+    - `config`: the server's settings.
+    - `now_ms`: the Unix time in milliseconds on the server's own clock, which may jump.
+
+    Raises `ReplicationError` (code ``invalid_config``) if a setting is out of range.
     """
     def __copy__(self, /) -> Server:
         """
-        A server in the same state, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Server: ...
     def __new__(cls, /, config: Config4, now_ms: SupportsIndex) -> Server: ...
@@ -2446,71 +2776,90 @@ class Server:
     def __repr__(self, /) -> str: ...
     def accept(self, /, replica: SupportsIndex, ip: str, now_ms: SupportsIndex) -> None:
         """
-        A connection came from a host, that may become a replica. It is called `replica` from now on. Raises `ReplicationError` (codes
-        ``duplicate_replica``, ``too_many_replicas``).
+        Registers a replica's connection from `ip` under the ID `replica`, which you choose.
+
+        Raises `ReplicationError` (code ``duplicate_replica`` or ``too_many_replicas``).
         """
     @property
     def backlog(self, /) -> tuple[int, int] | None:
         """
-        The first and the one past the last offset of the stream that are kept, or `None` while no replica ever came.
+        The offsets of the backlog's oldest byte and of its next byte.
+
+        `None` if there is no backlog, as before the first replica attaches.
         """
     def cancel_wait(self, /, client: SupportsIndex) -> None:
         """
-        That client is gone, and waits no more. Raises `ReplicationError` (code ``unknown_wait``).
+        Cancels a client's ``WAIT``. Call this when a waiting client disconnects.
+
+        Raises `ReplicationError` (code ``unknown_wait``) if the client is not waiting.
         """
     def check(self, /, access: Any) -> None:
         """
-        Whether a client's command is let through: ``"read"`` or ``"write"``, which a script or transaction is that may write. Raises
-        `Refused`, with the server's own answer.
+        Checks whether replication allows a client's command. Raises `Refused`, with Redis's error reply, if it does
+        not.
+
+        `access` is ``"read"`` or ``"write"``. A script or transaction that may write counts as a write.
         """
     def closed(self, /, attempt: SupportsIndex, now_ms: SupportsIndex) -> None:
         """
-        The connection to the primary is gone, or did not come about. Raises `StaleAttempt` for one that was given up.
+        Call this when the connection to the primary closes, or could not be established.
+
+        Raises `StaleAttempt` if `attempt` is not the current attempt.
         """
     def configure(self, /, config: Config4, now_ms: SupportsIndex) -> None:
         """
-        ``CONFIG SET``: replaces the settings. Raises `ReplicationError` (code ``invalid_config``).
+        Replaces the settings, like ``CONFIG SET``. Raises `ReplicationError` (code ``invalid_config``) if one is out of
+        range.
         """
     def connected(self, /, attempt: SupportsIndex, now_ms: SupportsIndex) -> None:
         """
-        The connection to the primary stands. Raises `StaleAttempt` for one that was given up.
+        Call this when the connection to the primary that `Connect` requested is established.
+
+        Raises `StaleAttempt` if `attempt` is not the current attempt, or is already connected.
         """
     def count_acknowledged(self, /, offset: SupportsIndex) -> int:
         """
-        How many replicas have said that they have what is at that offset.
+        Returns the number of online replicas that have acknowledged at least `offset`.
         """
     def drain(self, /) -> list[Output4]:
         """
-        All that there is to do, in order: one call for a loop of them.
+        Returns all pending outputs in order, like calling `poll` until it returns `None`.
         """
     def failover(self, /, args: Iterable[Buffer | str], now_ms: SupportsIndex) -> None:
         """
-        ``FAILOVER [TO host port [FORCE]] [TIMEOUT ms]`` or ``FAILOVER ABORT``, its name included: the primary changes places with a replica
-        that has everything. Hold writes back while `is_failing_over`. Raises `ReplicationError` (code ``failover_refused``).
+        Executes ``FAILOVER [TO host port [FORCE]] [TIMEOUT ms]`` or ``FAILOVER ABORT``. `args` includes the command
+        name.
+
+        The primary swaps roles with a replica that has caught up. Hold back writes while `is_failing_over` is true.
+        Raises `ReplicationError` (code ``failover_refused``) if the arguments are invalid or a failover is not possible
+        now.
         """
     @staticmethod
     def from_state(state: Buffer) -> Server:
         """
-        Makes a server that goes on where the one that gave `state` was. Raises `ReplicationError` (code ``invalid_state``).
+        Restores an object from the bytes that `state` returned, in any language and on any platform.
+
+        The bytes may come from this release or an earlier one. Their checksum detects damage, not forgery.
+        Raises `ReplicationError` (code ``invalid_state``) if they are not a valid state.
         """
     @property
     def good_replicas(self, /) -> int:
         """
-        How many replicas are good for `Config.min_replicas_to_write`, as it was counted last: that number decides.
+        The number of good replicas at the last count, which `Config.min_replicas_to_write` is compared with.
         """
     @property
     def history(self, /) -> History:
         """
-        What the data is the result of.
+        The server's replication IDs and offset.
         """
     def info(self, /) -> str:
         """
-        The section ``Replication`` of ``INFO``, as Redis 7.0 writes it.
+        Returns the text of ``INFO replication``, with the fields of Redis 7.0.
         """
     @property
     def is_failing_over(self, /) -> bool:
         """
-        Whether a `failover` is under way.
+        Whether a `failover` is in progress.
         """
     @property
     def is_primary(self, /) -> bool:
@@ -2520,172 +2869,207 @@ class Server:
     @property
     def link_down_s(self, /) -> int | None:
         """
-        For how many seconds it does not, or `None`.
+        The seconds since the link to the primary went down, or `None` if it is up or has never been up.
         """
     @property
     def link_is_up(self, /) -> bool:
         """
-        Whether the stream comes in from the primary.
+        Whether the link to the primary is up (``master_link_status:up``).
         """
     @property
     def link_state(self, /) -> str:
         """
-        How far the connection to the primary is: ``none``, ``connect``, ``connecting``, ``ping``, ``auth``, ``port``, ``ip``, ``capa``,
-        ``psync``, ``transfer`` or ``connected``.
+        The state of the link to the primary.
+
+        One of ``none``, ``connect``, ``connecting``, ``ping``, ``auth``, ``port``, ``ip``, ``capa``, ``psync``,
+        ``transfer`` and ``connected``.
         """
     @property
     def next_tick_ms(self, /) -> int:
         """
-        When `tick` has something to do next, in milliseconds.
+        The time at which `tick` is next due, in milliseconds of Unix time.
         """
     def poll(self, /) -> Output4 | None:
         """
-        The next thing to do, or `None` when there is nothing.
+        Returns the next output, or `None` if there is none.
         """
     @property
     def primary(self, /) -> tuple[str, int] | None:
         """
-        The primary's host and port, or `None` for a primary.
+        The primary's host and port, or `None` if this server is a primary.
         """
     def promote(self, /, now_ms: SupportsIndex) -> bool:
         """
-        ``REPLICAOF NO ONE``. Says whether anything changed. The history gets another name, and remembers the old one up to here.
+        Executes ``REPLICAOF NO ONE``. Returns false, and does nothing, if the server is already a primary.
+
+        The server generates a new replication ID, and keeps the old one as its second ID up to the current offset.
         """
     def propagate(self, /, database: SupportsIndex, args: Iterable[Buffer | str], now_ms: SupportsIndex) -> int:
         """
-        Sends a command to the replicas that is no client's write, so that no rule refuses it: ``PUBLISH``, or what expires.
+        Propagates a command that the write checks do not apply to, such as ``PUBLISH`` or the deletion of an expired
+        key.
+
+        Returns the replication offset after it.
         """
     def received(self, /, attempt: SupportsIndex, data: Buffer | str, now_ms: SupportsIndex) -> None:
         """
-        These bytes came from the primary, in pieces of any size. Raises `StaleAttempt` for a connection that was given up.
+        Processes bytes received from the primary. They may arrive in chunks of any size.
+
+        Raises `StaleAttempt` if `attempt` is not the current attempt.
         """
     def replica_closed(self, /, replica: SupportsIndex, now_ms: SupportsIndex) -> None:
         """
-        That connection is gone. Raises `ReplicationError` (code ``unknown_replica``).
+        Call this when a replica's connection closes. Raises `ReplicationError` (code ``unknown_replica``).
         """
     @property
     def replicas(self, /) -> list[Replica]:
         """
-        The replicas, in the order in which they were attached.
+        The replicas that have sent ``PSYNC`` or ``SYNC``, in the order in which they did.
         """
     def replicate_from(self, /, host: str, port: SupportsIndex, now_ms: SupportsIndex) -> bool:
         """
-        ``REPLICAOF host port``. Says whether anything changed.
+        Executes ``REPLICAOF host port``. Returns false, and does nothing, if that is already the primary.
 
-        What was a primary asks to go on in its own history where it is, so that nothing need be thrown away if the other has it all.
+        A demoted primary requests a partial resynchronization from its own ID and offset, so it keeps its data if the
+        new primary has all of it.
         """
     def request(self, /, replica: SupportsIndex, args: Iterable[Buffer | str], now_ms: SupportsIndex) -> None:
         """
-        A command came over that connection: ``PING``, ``REPLCONF``, ``PSYNC`` or ``SYNC``, with its arguments. Raises
-        `ReplicationError`: ``not_replication`` for any other, which the server itself answers.
+        Handles a ``PING``, ``REPLCONF``, ``PSYNC`` or ``SYNC`` from a replica. `args` includes the command name.
 
-        Pass no arguments when bytes came that hold no command. A replica sends empty lines while it loads a snapshot, and would time out.
+        Pass empty `args` when bytes arrive that contain no command. A replica sends empty lines while it loads a
+        snapshot, and would otherwise time out.
+
+        Raises `ReplicationError` with code ``unknown_replica``, or with ``not_replication`` for any other command,
+        which you must answer yourself.
         """
     @staticmethod
     def restore(config: Config4, stored: Stored2, now_ms: SupportsIndex, primary: tuple[str, SupportsIndex] | None = None) -> Server:
         """
-        Makes a server that starts again from data on its disk: as a primary, or as a replica of `primary`, a host and a port.
+        Creates a server that restarts from a snapshot on disk, as a primary or as a replica of `primary`, a host and
+        port.
 
-        A replica asks to go on from there. A primary begins a history of its own, and remembers the stored one as its second, so that
-        its replicas can go on. Raises `ReplicationError`.
+        A replica requests a partial resynchronization from the stored offset. A primary generates a new replication ID
+        and keeps the stored one as its second ID, so that its replicas can resynchronize partially. Raises
+        `ReplicationError` if a setting or the offset is out of range.
         """
     def role(self, /) -> bytes:
         """
-        What ``ROLE`` answers, as bytes of RESP2 and RESP3 alike.
+        Returns the encoded reply to ``ROLE``, which is the same in RESP2 and RESP3.
         """
     def set_stream_database(self, /, database: SupportsIndex) -> None:
         """
-        Sets the database in which the primary's stream goes on, from a snapshot's ``repl-stream-db``. Call it before `snapshot_loaded`,
-        or after `restore`.
+        Sets the database that the primary's stream has selected, from a snapshot's ``repl-stream-db``.
+
+        Call this before `snapshot_loaded`, or after `restore`.
         """
     def snapshot_loaded(self, /, *, ok: bool, now_ms: SupportsIndex) -> None:
         """
-        The snapshot is loaded, in place of all data, or could not be. Raises `ReplicationError` (code ``not_loading``).
+        Call this when the snapshot has replaced all data, as `LoadSnapshot` requested, or with `ok` false if that
+        failed.
+
+        Raises `ReplicationError` (code ``not_loading``) if no load is pending.
         """
     def snapshot_sent(self, /, replica: SupportsIndex, *, ok: bool, now_ms: SupportsIndex) -> None:
         """
-        The snapshot that `SendSnapshot` asked for is sent, or could not be. Raises `ReplicationError` (codes ``unknown_replica``,
-        ``not_sending``).
+        Call this when the snapshot that `SendSnapshot` requested is sent, or with `ok` false if the transfer failed.
+
+        Raises `ReplicationError` (code ``unknown_replica`` or ``not_sending``).
         """
     def snapshot_taken(self, /, *, ok: bool, now_ms: SupportsIndex) -> None:
         """
-        The snapshot that `TakeSnapshot` asked for is taken, or could not be. Raises `ReplicationError` (code ``no_snapshot_wanted``).
+        Call this when the snapshot that `TakeSnapshot` requested is taken, or with `ok` false if that failed.
+
+        Raises `ReplicationError` (code ``no_snapshot_wanted``) if no request is pending.
         """
     def state(self, /) -> bytes:
         """
-        All that the server knows, as bytes: for moving, showing and branching one that runs, within this release and later ones. It is
-        what a pickled one is.
+        Returns the object's state as bytes, for `from_state`. Pickling uses the same bytes.
+
+        The state includes unpolled outputs. Use it to move, inspect or branch a running server.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of everything that the server knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the object's state, which is the same on every platform and in every language.
         """
     @property
     def stored(self, /) -> Stored2:
         """
-        What goes into a snapshot on the disk, so that `restore` can go on from it.
+        The replication ID and offset to store in a snapshot, for `restore`.
         """
     @property
     def stream_database(self, /) -> int:
         """
-        The database that the stream has selected. Store it in each snapshot, as ``repl-stream-db``: a replica passes the stream on
-        unchanged, so its own replicas get no ``SELECT``.
+        The database that the replication stream has selected.
+
+        Store it in each snapshot, as ``repl-stream-db``: a replica forwards the stream unchanged, so its own replicas
+        get no ``SELECT``.
         """
     def tick(self, /, now_ms: SupportsIndex) -> None:
         """
-        The clock reads `now_ms`. To be called at `next_tick_ms`, or every 100 ms: what the server does once a second is done.
+        Runs the timers that are due at `now_ms`, in milliseconds of Unix time. Call this at `next_tick_ms`, or every
+        100 ms.
         """
     def wait(self, /, client: SupportsIndex, offset: SupportsIndex, replicas: SupportsIndex, timeout_ms: SupportsIndex, now_ms: SupportsIndex) -> None:
         """
-        ``WAIT replicas timeout`` of a client whose last write is at `offset`. A `Waited` answers; a timeout of 0 is none. Raises
-        `ReplicationError` (codes ``wait_on_replica``, ``duplicate_wait``).
+        Executes ``WAIT replicas timeout`` for a client. `offset` is the result of its last `write`.
+
+        A `Waited` output follows once enough replicas have acknowledged the offset, or after `timeout_ms` (0 means no
+        timeout). Raises `ReplicationError` (code ``wait_on_replica`` or ``duplicate_wait``).
         """
     def write(self, /, database: SupportsIndex, args: Iterable[Buffer | str], now_ms: SupportsIndex) -> int:
         """
-        A client's write is to be executed: sends it to the replicas. Answers with the offset behind it, which is what the client waits
-        for, and what a `Ledger` is told. Raises `Refused`: it must not be executed then.
+        Propagates a client's write to the replicas. Call this before executing it.
+
+        Returns the replication offset after the write, to pass to `wait` or to a `Ledger`. Raises `Refused` if the
+        server does not accept writes; do not execute the write then.
         """
 
 @final
 class Session(Client):
     """
-    A lease of one's own, which is kept alive three times in its life. It says `Started`, and in the end `Ended`, or `Failed` if the server refused
-    it. It ends for its holder before it can end for the server.
+    An etcd lease that is kept alive, with three keep-alives per TTL.
 
-    ``ttl_s`` is how many seconds the lease lasts when it is not kept alive; ``lease`` its number, 0 to have one chosen; ``margin_ms`` how long before
-    it can end its holder must think it lost: more than clocks drift in that time, and than it takes to stop what the holder does.
+    It emits `Started` when it has the lease, and finishes with `Ended`, or with `Failed` if the server rejects it.
+    It always ends for its holder before the lease can expire on the server.
+
+    - `ttl_s`: the lease's TTL in seconds.
+    - `lease`: the lease ID to request, or 0 to let the server choose.
+    - `margin_ms`: how many milliseconds before its possible expiry the lease counts as lost. It must cover clock
+      drift and the time that the holder needs to stop.
     """
     def __new__(cls, /, ttl_s: SupportsIndex = 60, *, lease: SupportsIndex = 0, margin_ms: SupportsIndex = 1000) -> Session: ...
     def close(self, /, *, now: SupportsIndex) -> None:
         """
-        Ends the lease, and with it all keys that live by it.
+        Revokes the lease, which deletes all keys attached to it.
         """
     def is_valid(self, /, *, now: SupportsIndex) -> bool:
         """
-        Whether its holder may act now.
+        Returns whether the holder may rely on the lease at `now`, in milliseconds.
         """
     @property
     def lease(self, /) -> int:
         """
-        The lease's number; 0 if there is none yet.
+        The lease ID. Before the first grant, this is the configured ID, which is 0 by default.
         """
     def start(self, /, *, now: SupportsIndex) -> None:
         """
-        Asks for the lease.
+        Requests a lease, unless the session has one or is requesting one. An ended session gets a new lease.
         """
     @property
     def valid_until_ms(self, /) -> int:
         """
-        Up to when its holder may act on what rests on the lease.
+        The time in milliseconds until which the holder may rely on the lease. It is always before the lease can expire.
         """
 
 @final
 class ShardSubscriptions:
     """
-    Keeps subscriptions to sharded channels where their slots are.
+    Keeps each sharded pub/sub subscription on the node that serves its channel's slot. It does no IO.
 
-    A server whose slot leaves sends ``sunsubscribe`` unasked, which looks like the answer to a question; what tells them apart is whether
-    there was one. Channels of several slots are never named in one command, for the server would refuse it.
+    When a slot moves away, the server sends an unsolicited ``sunsubscribe``, which looks like the reply to
+    ``SUNSUBSCRIBE``. The two are distinguished by whether such a command is pending. A command never mixes channels of
+    different slots, because the server would reject it.
 
     >>> from quorate.cluster import ShardSubscriptions, SlotMap
     >>> map, subscriptions = SlotMap(), ShardSubscriptions()
@@ -2703,7 +3087,7 @@ class ShardSubscriptions:
     """
     def __copy__(self, /) -> ShardSubscriptions:
         """
-        One in the same state, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> ShardSubscriptions: ...
     def __new__(cls, /) -> ShardSubscriptions: ...
@@ -2711,66 +3095,74 @@ class ShardSubscriptions:
     def __repr__(self, /) -> str: ...
     def drain(self, /) -> list[SubscriptionOutput]:
         """
-        All that there is to do, in order: one call for a loop of them.
+        Returns all pending outputs in order, like calling `poll` until it returns `None`.
         """
     @staticmethod
     def from_state(state: Buffer) -> ShardSubscriptions:
         """
-        Makes one that goes on where the one that gave `state` was. Raises `ClusterError` (code ``invalid_state``).
+        Restores an object from the bytes that `state` returned, in any language and on any platform.
+
+        The bytes may come from this release or an earlier one. Their checksum detects damage, not forgery.
+        Raises `ClusterError` (code ``invalid_state``) if they are not a valid state.
         """
     def lost(self, /, node: tuple[str, int]) -> None:
         """
-        The connection to a node was lost, and its subscriptions with it.
+        Call this when the connection to a node is lost. Its subscriptions are restored with the next slot map.
         """
     def poll(self, /) -> SubscriptionOutput | None:
         """
-        The next thing to do, or `None` when there is nothing.
+        Returns the next output, or `None` if there is none.
         """
     def push(self, /, node: tuple[str, int], push: Any) -> None:
         """
-        Takes a push of a node: ``ssubscribe``, ``sunsubscribe`` or ``smessage``. Others are not looked at. In RESP2 it is a list.
+        Call this with each push message from a node (a list in RESP2).
+
+        It handles ``ssubscribe``, ``sunsubscribe`` and ``smessage``, and ignores the rest.
         """
     def refused(self, /, node: tuple[str, int], channels: Iterable[Buffer | str]) -> None:
         """
-        A node refused ``SSUBSCRIBE`` for channels (``MOVED``, ``CLUSTERDOWN``): it is asked again when there is a new map.
+        Call this when a node rejects ``SSUBSCRIBE`` for these channels, as with ``MOVED`` or ``CLUSTERDOWN``.
+
+        They are retried with the next slot map.
         """
     @property
     def standing(self, /) -> list[bytes]:
         """
-        The channels that messages come from now.
+        The channels whose subscriptions are currently confirmed.
         """
     def state(self, /) -> bytes:
         """
-        All that it knows, as bytes: for moving, showing and branching it, within this release and later ones. It is what a pickled one
-        is.
+        Returns the object's state as bytes, for `from_state`. Pickling uses the same bytes.
+
+        Use it to move, inspect or branch the subscriptions.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of everything that it knows, the same on every platform and in every language.
+        Returns a 64-bit hash of the object's state, which is the same on every platform and in every language.
         """
     def subscribe(self, /, channels: Iterable[Buffer | str]) -> None:
         """
-        Subscribes to channels. Those that are subscribed to already stay so.
+        Subscribes to channels. Existing subscriptions are unaffected.
         """
     def topology(self, /, map: SlotMap) -> None:
         """
-        Takes a new map, of which it keeps a copy: what is subscribed to at the wrong node goes to the right one.
+        Sets a copy of a new slot map, and moves each subscription to the node that now serves its slot.
         """
     def unsubscribe(self, /, channels: Iterable[Buffer | str]) -> None:
         """
-        Ends subscriptions.
+        Unsubscribes from channels.
         """
 
 @final
 class SlotMap:
     """
-    Which node serves which slot, as one node told it or as several were merged. A lookup is one load.
+    A cluster's slot map: the node that serves each hash slot, as one node reported it or merged from several.
 
-    It is a value that can be changed, copied, compared and pickled. An empty one knows no nodes.
+    A lookup is one table access. The map can be modified, copied, compared and pickled. A new one has no nodes.
 
     >>> from quorate.cluster import SlotMap
     >>> reply = [[0, 8191, [b"10.0.0.1", 6379, b"a" * 40]], [8192, 16383, [b"10.0.0.2", 6379, b"b" * 40]]]
-    >>> map = SlotMap.from_slots(reply, asked=("10.0.0.1", 6379))          # the answer to CLUSTER SLOTS
+    >>> map = SlotMap.from_slots(reply, asked=("10.0.0.1", 6379))          # the reply to CLUSTER SLOTS
     >>> map.node_for_key("foo").address
     Address(host='10.0.0.2', port=6379)
     >>> map.coverage().is_full
@@ -2787,14 +3179,18 @@ class SlotMap:
     @staticmethod
     def _from_state(state: Buffer) -> SlotMap:
         """
-        What a pickled map is made of again.
+        Restores a pickled map.
         """
     def apply_moved(self, /, slot: int, address: tuple[str, int]) -> Literal["known", "failover", "migrated", "replica_left", "new_node", "ignored"]:
         """
-        Takes in that `slot` is served at `address`, as ``MOVED`` says, as far as one slot tells about the others.
+        Applies a ``MOVED`` redirect of `slot` to `address`, and returns the kind of change:
 
-        Says what changed: nothing (``known``); a replica leads its whole shard (``failover``); the slot went to another shard (``migrated``),
-        to another shard's replica (``replica_left``) or to a node that was not known (``new_node``); or there is no such slot (``ignored``).
+        - ``known``: nothing changed.
+        - ``failover``: a replica became the primary of its shard, so all the shard's slots moved.
+        - ``migrated``: the slot moved to another shard.
+        - ``replica_left``: the slot moved to a replica of another shard.
+        - ``new_node``: the slot moved to a node that was not known.
+        - ``ignored``: there is no such slot.
 
         >>> from quorate.cluster import SlotMap
         >>> map = SlotMap()
@@ -2803,37 +3199,43 @@ class SlotMap:
         """
     def coverage(self, /) -> Coverage:
         """
-        Which slots are served, and which are not.
+        Returns a summary of the assigned, unassigned and unserved slots.
         """
     def diff(self, /, old: SlotMap) -> list[Change]:
         """
-        What changed since `old`: slots in order, then nodes.
+        Returns the changes since the map `old`: slot changes in ascending order, then node changes.
         """
     def find_address(self, /, address: tuple[str, int]) -> ClusterNode | None:
         """
-        The node that clients reach at that address, or `None`.
+        Returns the node with this client address, or `None`.
         """
     def find_id(self, /, id: str) -> ClusterNode | None:
         """
-        The node of that id, or `None`.
+        Returns the node with this ID, or `None`.
         """
     @staticmethod
     def from_nodes(text: Buffer | str | ReplyError, asked: tuple[str, int]) -> SlotMap:
         """
-        Reads the text of ``CLUSTER NODES``, which tells most: epochs, links, slots on their way. Otherwise as `from_slots`.
+        Parses the text of ``CLUSTER NODES``, which has the most detail: epochs, link states and migrating slots.
+
+        `asked` is the address of the queried node. Raises `TopologyError` if the text is an error or is malformed.
         """
     @staticmethod
     def from_shards(reply: Any, asked: tuple[str, int]) -> SlotMap:
         """
-        Reads the answer to ``CLUSTER SHARDS`` (Redis 7.0), in either protocol. Failed nodes and shards without slots are in it. Otherwise
-        as `from_slots`.
+        Parses the reply to ``CLUSTER SHARDS`` (Redis 7.0), which includes failed nodes and shards without slots.
+
+        `reply` is its raw bytes or its decoded value, in either protocol. `asked` is the address of the queried node.
+        Raises `TopologyError` if the reply is an error or is malformed, and `ProtocolError` if the bytes are not RESP.
         """
     @staticmethod
     def from_slots(reply: Any, asked: tuple[str, int]) -> SlotMap:
         """
-        Reads the answer to ``CLUSTER SLOTS``: what `quorate.resp` or another client library made of it, or its bytes as they came, which is
-        fastest. `asked` is the address of the node that gave it, which it may leave out. Raises `TopologyError`, and `ProtocolError` where
-        bytes are no reply.
+        Parses the reply to ``CLUSTER SLOTS``.
+
+        `reply` is its raw bytes, which is fastest, or the value from `quorate.resp` or another client library. `asked`
+        is the address of the queried node, which replaces empty hosts. Raises `TopologyError` if the reply is an error
+        or is malformed, and `ProtocolError` if the bytes are not RESP.
 
         >>> from quorate.cluster import SlotMap
         >>> SlotMap.from_slots(b"*1\\r\\n*3\\r\\n:0\\r\\n:99\\r\\n*2\\r\\n+10.0.0.2\\r\\n:6379\\r\\n", ("10.0.0.1", 6379)).node_for_slot(7).address
@@ -2841,130 +3243,150 @@ class SlotMap:
         """
     def group_by_node(self, /, keys: Iterable[Buffer | str]) -> dict[ClusterNode, list[int]]:
         """
-        Which keys go to which node: for each primary, the indices of its keys, in their order. A pipeline's keys cost one call.
+        Groups keys by the primary that serves them. Returns a dict from each primary to the indexes of its keys, in
+        order.
 
-        Raises `PlanError` (code ``slot_unserved``) if nobody is known to serve one of them.
+        Raises `PlanError` (code ``slot_unserved``) if no known node serves one of the keys.
         """
     @staticmethod
     def merge(views: SupportsGetItem[int, SlotMap]) -> Merged:
         """
-        Merges what several nodes say, slot by slot, as nodes themselves do: a slot belongs to whoever claims it at the highest config
-        epoch. Views are those of ``CLUSTER NODES``, which tells epochs; without one, 0 is assumed.
+        Merges several nodes' views as the nodes do: a slot belongs to the node that claims it with the highest config
+        epoch.
+
+        Use views from ``CLUSTER NODES``, which includes epochs. A missing epoch counts as 0.
         """
     def node_for_key(self, /, key: Buffer | str) -> ClusterNode | None:
         """
-        The node that serves the slot of a key, or `None`.
+        Returns the primary that serves a key's slot, or `None` if there is none.
         """
     def node_for_slot(self, /, slot: int) -> ClusterNode | None:
         """
-        The node that serves a slot, or `None`.
+        Returns the primary that serves a slot, or `None` if there is none.
         """
     @property
     def nodes(self, /) -> list[ClusterNode]:
         """
-        The nodes, in the order in which they were told.
+        All nodes, in the order of the reply.
         """
     def nodes_for_keys(self, /, keys: Iterable[Buffer | str]) -> list[ClusterNode | None]:
         """
-        The node that serves each key, or `None` in its place. One call for a pipeline's keys costs less than one for each.
+        Returns the primary that serves each key, with `None` where there is none. Faster than `node_for_key` in a loop.
         """
     @property
     def open_slots(self, /) -> list[OpenSlot]:
         """
-        The slots on their way, as the node that was asked told of itself. Only ``CLUSTER NODES`` tells them.
+        The slots that the queried node is migrating or importing. Only ``CLUSTER NODES`` reports them.
         """
     @staticmethod
     def plurality(views: SupportsGetItem[int, SlotMap], last_try: bool = False) -> int:
         """
-        Which of several views other clients would take: the one that came most often, by its place. It looks at no epoch; `merge` does.
+        Returns the index of the most frequent view, as other clients choose one. Unlike `merge`, this ignores epochs.
 
-        Of several that came equally often, the one that covers most slots is taken where there are fewer than three views or asking again
-        is over (`last_try`). Otherwise raises `NoPlurality`: ask again.
+        In a tie, the view that covers the most slots wins if there are fewer than three views or `last_try` is true.
+        Raises `NoPlurality` for any other tie, or if no view is frequent enough; query the nodes again then.
         """
     def ranges(self, /) -> list[SlotRange]:
         """
-        The slots in order, in as few ranges as there are.
+        Returns the assigned slots with their shards, in ascending order and in as few ranges as possible.
         """
     def shard_for_slot(self, /, slot: int) -> Shard | None:
         """
-        The shard that serves a slot, or `None`.
+        Returns the shard that serves a slot, or `None` if the slot is unassigned.
         """
     @property
     def shards(self, /) -> list[Shard]:
         """
-        The shards, those without slots too.
+        All shards, including those without slots.
         """
     def table(self, /) -> memoryview:
         """
-        A copy of the table: for each slot the place of its shard in `shards`, 65,535 for nobody's. For those who look slots up by
-        themselves, such as NumPy: its format is ``H``.
+        Returns a copy of the lookup table: each slot's index in `shards`, or 65535 if the slot is unassigned.
+
+        Use it for your own lookups, as with NumPy. The view's format is ``H``, unsigned 16-bit integers.
         """
 
 @final
 class Snowflake:
     """
-    Makes ids that only grow, for a worker whose number is given. `after_ms` is the `last_ms` of its last life.
+    A generator of strictly increasing IDs for a fixed worker number. A `Worker` gets the number from etcd instead.
+
+    - `worker`: the worker number.
+    - `config`: the layout of the IDs, or `None` for the default `SnowflakeConfig`.
+    - `after_ms`: the `last_ms` of the previous generator with this number, or 0. All IDs have later timestamps.
+
+    Raises `RevisionError` if the layout is invalid or the number does not fit into it.
     """
     def __new__(cls, /, worker: SupportsIndex, config: SnowflakeConfig | None = None, *, after_ms: SupportsIndex = 0) -> Snowflake: ...
     @property
     def last_ms(self, /) -> int:
         """
-        The Unix time in the last id.
+        The timestamp of the last ID, as Unix time in milliseconds.
         """
     def next_id(self, /, unix_ms: SupportsIndex) -> int:
         """
-        The next id, when the wall clock reads `unix_ms`. Raises `IdNotDue`, and `RevisionError` (``clock_went_back``, ``time_out_of_range``).
+        Returns the next ID. `unix_ms` is the current Unix time in milliseconds.
+
+        Raises `IdNotDue` if you must wait and retry, or `RevisionError` (code ``clock_went_back`` or
+        ``time_out_of_range``).
         """
     def parts(self, /, id: SupportsIndex) -> tuple[int, int, int]:
         """
-        The Unix time, the worker and the sequence of an id.
+        Splits an ID into its Unix time in milliseconds, its worker number and its sequence number.
         """
 
 @final
 class Stm(Client):
     """
-    A transaction that reads first and writes later. Read, write and commit; at `Conflict`, do the same again. It says `Answered`, `Committed`,
-    `Conflict`, `Unknown` or `Failed`.
+    An optimistic transaction (software transactional memory). Read, write and commit, and repeat after a
+    `Conflict`.
 
-    ``isolation`` is what it may see of others: ``"serializable_snapshot"``, ``"serializable"``, ``"repeatable_reads"`` or ``"read_committed"``.
+    It emits `Answered`, `Committed`, `Conflict`, `Unknown` or `Failed`. `isolation` is the isolation level:
+    ``"serializable_snapshot"``, ``"serializable"``, ``"repeatable_reads"`` or ``"read_committed"``.
     """
     def __new__(cls, /, isolation: str = "serializable_snapshot") -> Stm: ...
     def commit(self, /) -> None:
         """
-        Does it, if what it read still holds.
+        Commits the buffered writes. Emits `Committed`, or `Conflict` if the isolation level detects one.
         """
     def delete(self, /, key: Buffer | str) -> None:
         """
-        Deletes a key, once the transaction is committed.
+        Buffers the deletion of a key until the commit.
         """
     def delete_range(self, /, key: Buffer | str, range_end: Buffer | str) -> None:
         """
-        Deletes a range, once the transaction is committed. What is written into it afterwards stays.
+        Buffers the deletion of a range until the commit. Keys that the transaction writes into the range later are
+        kept.
         """
     def read(self, /, key: Buffer | str) -> bytes | Asked2 | None:
         """
-        Reads a key: as this transaction wrote it, or as it is in the store; `None` if there is none. `ASKED`, which is false, says that it has to be
-        asked for first: read again when `Answered` has come.
+        Returns a key's value, or `None` if it does not exist. The transaction sees its own writes.
+
+        Returns `ASKED`, which is falsy, while the key is being fetched. Read it again after `Answered`.
         """
     def read_range(self, /, key: Buffer | str, range_end: Buffer | str) -> dict[bytes, bytes] | None:
         """
-        The keys of a range with their values, in order; `None` if it has to be asked for first. It is a conflict if one comes, goes or changes.
+        Returns the keys and values from `key` up to but excluding `range_end`, in key order.
+
+        Returns `None` while the range is being fetched; read it again after `Answered`. The commit conflicts if a key
+        in the range is created, deleted or changed.
         """
     def write(self, /, key: Buffer | str, value: Buffer | str, *, lease: SupportsIndex = 0) -> None:
         """
-        Writes a key, once the transaction is committed.
+        Buffers a put until the commit. `lease` is a lease ID, or 0 for none.
         """
 
 @final
 class Store:
     """
-    etcd's history of every key, as a plain value. See the module for how to use it.
+    etcd's multi-version key-value store, with watches and leases, in memory and without IO.
 
-    Times are milliseconds of any clock that does not go back. They matter to leases and to progress alone.
+    The documentation of `quorate.revision` explains how to use it. All times, such as `now`, are milliseconds of a
+    monotonic clock. They only affect leases and progress notifications.
     """
     def __copy__(self, /) -> Store:
         """
-        One in the same state, watches too, which goes its own way from here.
+        Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Store: ...
     def __new__(cls, /, config: Config5 | None = None) -> Store: ...
@@ -2972,130 +3394,157 @@ class Store:
     def __repr__(self, /) -> str: ...
     def apply(self, /, request: Request, *, now: SupportsIndex = 0) -> Response:
         """
-        Carries out any request: what a member of a Raft group does with an entry of its log. Raises what the request's own method does.
-        Leases that are granted so end only where `set_primary` said so.
+        Applies any request, as a member of a Raft group does with a committed entry, and returns its response.
+
+        Leases granted this way expire only on a store that `set_primary` made the primary. Raises `RevisionError`, like
+        the request's own method.
         """
     def cancel_watch(self, /, stream: SupportsIndex, watch_id: SupportsIndex) -> bool:
         """
-        Ends a watch. Says whether there was one; then an answer comes.
+        Cancels a watch. Returns whether it existed; if so, a response with ``canceled`` set follows.
         """
     def checkpoint_lease(self, /, id: SupportsIndex, remaining_s: SupportsIndex) -> None:
         """
-        Applies a checkpoint of the group's log.
+        Applies a lease checkpoint from the Raft log. `remaining_s` is in seconds. Unknown leases are ignored.
         """
     def close_stream(self, /, stream: SupportsIndex) -> None:
         """
-        A stream has ended, and its watches with it. Nothing more comes for it.
+        Closes a stream: removes its watches and drops its pending outputs.
         """
     def compact(self, /, revision: SupportsIndex, *, physical: bool = False) -> CompactionResponse:
         """
-        Forgets what was superseded before a revision. It is so at once for all who ask; what is dropped goes bit by bit, with later
-        writes and ticks, unless it is wanted at once (``physical``). Raises `RevisionError` (``compacted``, ``future_revision``).
+        Compacts the history, so that revisions before `revision` can no longer be read or watched.
+
+        This takes effect immediately. The memory is freed incrementally by later writes and ticks, or at once if
+        `physical` is true. Raises `RevisionError` (code ``compacted`` or ``future_revision``).
         """
     @property
     def compact_revision(self, /) -> int:
         """
-        Up to which revision history is forgotten; -1 if it never was.
+        The revision of the last compaction, or -1 if there was none.
         """
     def delete_range(self, /, key: Buffer | str, range_end: Buffer | str | None = None, *, prev_kv: bool = False) -> DeleteRangeResponse:
         """
-        Deletes a key, or a range of them. Raises `RevisionError` (``empty_key``).
+        Deletes a key, or the keys from `key` up to but excluding `range_end`. Raises `RevisionError` (code
+        ``empty_key``).
         """
     def drain(self, /) -> list[StoreOutput]:
         """
-        All that there is to do, in order: one call for a loop of them.
+        Returns all pending outputs in order, like calling `poll` until it returns `None`.
         """
     @staticmethod
     def from_state(state: Buffer) -> Store:
         """
-        Makes one that goes on where the one that gave ``state`` was. Raises `RevisionError` (``invalid_state``).
+        Restores an object from the bytes that `state` returned, in any language and on any platform.
+
+        The bytes may come from this release or an earlier one. Their checksum detects damage, not forgery.
+        Raises `RevisionError` (code ``invalid_state``) if they are not a valid state.
         """
     def get(self, /, key: Buffer | str, *, revision: SupportsIndex = 0) -> bytes | None:
         """
-        The value of a key as it is or as it was; `None` if there is none. Raises as `range`.
+        Returns a key's value at `revision` (0 for the current one), or `None` if the key does not exist.
+
+        Raises `RevisionError` (code ``empty_key``, ``future_revision`` or ``compacted``).
         """
     def hash_kv(self, /, revision: SupportsIndex = 0) -> HashKvResponse:
         """
-        The hash of all that is stored up to a revision, as etcd has it: members that have forgotten the same have the same. Raises
-        `RevisionError` (``compacted``, ``future_revision``).
+        Returns etcd's hash of the stored keys and their history up to `revision` (0 for the current one).
+
+        Members that have compacted to the same revision return the same hash. Raises `RevisionError` (code
+        ``compacted`` or ``future_revision``).
         """
     def lease_grant(self, /, ttl: SupportsIndex, id: SupportsIndex = 0, *, now: SupportsIndex) -> LeaseGrantResponse:
         """
-        Grants a lease for so many seconds; ``id`` 0 has a number chosen. Raises `RevisionError` (``lease_exists``,
-        ``lease_ttl_too_large``).
+        Grants a lease with a TTL of `ttl` seconds. If `id` is 0, the store chooses the lease ID.
 
-        When its time is over, `drain` gives `LeaseEnded`: have it revoked then. Only members of a Raft group, who `apply` what their log
-        says, leave that to the primary.
+        When the lease expires, the store emits `LeaseEnded`; call `lease_revoke` then. Members of a Raft group use
+        `apply` instead, and leave expiry to the primary. Raises `RevisionError` (code ``lease_exists`` or
+        ``lease_ttl_too_large``).
         """
     def lease_keep_alive(self, /, id: SupportsIndex, *, now: SupportsIndex) -> LeaseKeepAliveResponse:
         """
-        Keeps a lease alive. Its ``TTL`` is 0 if there is no such lease any more, or its time is over.
+        Renews a lease. The response's ``TTL`` is 0 if the lease is unknown or has expired.
         """
     def lease_leases(self, /) -> LeaseLeasesResponse:
         """
-        All leases.
+        Lists all leases, sorted by ID.
         """
     def lease_revoke(self, /, id: SupportsIndex) -> LeaseRevokeResponse:
         """
-        Ends a lease, and deletes its keys in one revision. Raises `RevisionError` (``lease_not_found``).
+        Revokes a lease, and deletes its keys in one revision. Raises `RevisionError` (code ``lease_not_found``).
         """
     def lease_time_to_live(self, /, id: SupportsIndex, *, keys: bool = False, now: SupportsIndex) -> LeaseTimeToLiveResponse:
         """
-        Says how a lease stands, and if wanted which keys live by it. Its ``TTL`` is -1 if there is no such lease.
+        Returns a lease's remaining and granted TTL in seconds, and its keys if `keys` is true.
+
+        The response's ``TTL`` is -1 for an unknown lease.
         """
     def next_lease_checkpoint(self, /, *, now: SupportsIndex) -> tuple[int, int] | None:
         """
-        The next checkpoint for the primary of a group to propose: a lease, and the seconds that it has left. Ask after each tick, and after each
-        keep-alive, which is answered when its checkpoint is applied. Without them each new leader gives a lease its whole time again.
+        Returns the next lease checkpoint for the primary to propose, or `None`: a lease ID and its remaining seconds.
+
+        Without checkpoints, each new leader resets leases to their full TTL. Call this after each tick. Also call it
+        after each keep-alive, and apply the checkpoint before you respond.
         """
     @property
     def next_tick_ms(self, /) -> int | None:
         """
-        When `tick` has something to do, or `None` while there is nothing.
+        The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
         """
     def pause_stream(self, /, stream: SupportsIndex) -> None:
         """
-        A stream takes nothing for a while. Its watches keep their places, and cost nothing until `resume_stream`.
+        Pauses a stream, for backpressure. Its watches keep their positions, and cost nothing until `resume_stream`.
         """
     def poll(self, /) -> StoreOutput | None:
         """
-        The next thing to do, or `None` when there is nothing.
+        Returns the next output, or `None` if there is none.
         """
     def put(self, /, key: Buffer | str, value: Buffer | str | None = None, *, lease: SupportsIndex = 0, prev_kv: bool = False, ignore_value: bool = False, ignore_lease: bool = False) -> PutResponse:
         """
-        Writes a key. Raises `RevisionError` (``empty_key``, ``value_provided``, ``lease_provided``, ``lease_not_found``,
+        Writes a key. The keyword arguments are the fields of `PutRequest`.
+
+        Raises `RevisionError` (code ``empty_key``, ``value_provided``, ``lease_provided``, ``lease_not_found`` or
         ``key_not_found``).
         """
     def range(self, /, key: Buffer | str, range_end: Buffer | str | None = None, *, revision: SupportsIndex = 0, limit: SupportsIndex = 0, sort_order: str = "NONE", sort_target: str = "KEY", keys_only: bool = False, count_only: bool = False, min_mod_revision: SupportsIndex = 0, max_mod_revision: SupportsIndex = 0, min_create_revision: SupportsIndex = 0, max_create_revision: SupportsIndex = 0) -> RangeResponse:
         """
-        Reads a key, or a range of them, as they are or as they were. Raises `RevisionError` (``empty_key``, ``future_revision``,
-        ``compacted``, ``invalid_sort_option``).
+        Reads a key or a range of keys, at the current or a past revision.
 
-        ``range_end`` is the key behind the last one: empty for a single key, one zero byte for all keys from ``key`` on; see
-        `prefix_end`. ``revision`` is the one that is asked about, 0 for the present one.
+        `range_end` is the exclusive end of the range: `None` or empty for a single key, a single zero byte for all keys
+        from `key` on, or the result of `prefix_end`. `revision` is the revision to read, or 0 for the current one. The
+        other arguments are the fields of `RangeRequest`.
+
+        Raises `RevisionError` (code ``empty_key``, ``future_revision``, ``compacted`` or ``invalid_sort_option``).
         """
     def request_progress(self, /, stream: SupportsIndex) -> None:
         """
-        Asks how far the watches of a stream are. If one of them is behind, no answer comes: ask again.
+        Requests a progress notification for a stream. If one of its watches is behind, there is no response: request
+        again.
         """
     def restore(self, /, snapshot: Buffer) -> None:
         """
-        Takes over what a snapshot has, in place of what is here. Watches stay, and are told what they did not hear of yet, or that it is
-        forgotten; if it is older than what is here, they end. Raises `RevisionError` (``invalid_snapshot``).
+        Replaces the store's contents with bytes that `snapshot` returned.
+
+        Watches continue with the events that they missed, or are canceled if those have been compacted. If the snapshot
+        is older than the store, all watches are canceled. Raises `RevisionError` (code ``invalid_snapshot``).
         """
     def resume_stream(self, /, stream: SupportsIndex) -> None:
         """
-        A stream takes news again: what it missed comes first, or word that it is forgotten.
+        Resumes a paused stream. Each watch first gets the events that it missed, or is canceled if they have been
+        compacted.
         """
     @property
     def revision(self, /) -> int:
         """
-        The present revision.
+        The current revision.
         """
     def serve(self, /, path: str, body: Buffer | str, *, now: SupportsIndex = 0) -> tuple[int, str]:
         """
-        Answers as etcd's JSON gateway does to a ``POST`` of ``body`` at ``path``: the HTTP status, and the JSON. With an HTTP server
-        around it, or without one, a client of etcd finds a store in place of a cluster. Requests of more than 1.5 MiB are refused, as there.
+        Handles a ``POST`` of `body` to `path` as etcd's JSON gateway does. Returns the HTTP status and the JSON
+        response.
+
+        This lets a store replace a cluster for an etcd client, with or without an HTTP server. Requests over 1.5 MiB
+        are rejected, as in etcd.
 
         >>> from quorate.revision import Store
         >>> Store().serve("/v3/kv/put", '{"key": "Zm9v", "value": "YmFy"}')
@@ -3103,145 +3552,179 @@ class Store:
         """
     def serve_watch(self, /, stream: SupportsIndex, body: Buffer | str) -> None:
         """
-        Takes what a client sends over a stream of watches (``/v3/watch``): JSON with a ``create_request``, a ``cancel_request`` or a
-        ``progress_request``. Raises `RevisionError` (``invalid_message``).
+        Handles a client's JSON on a ``/v3/watch`` stream: a ``create_request``, ``cancel_request`` or
+        ``progress_request``.
+
+        Responses come from `drain`. Raises `RevisionError` (code ``invalid_message``) for other JSON.
         """
     def set_primary(self, /, primary: bool, *, extra_ms: SupportsIndex = 0, now: SupportsIndex) -> None:
         """
-        Makes this store the one that looks at the clock for leases, or has it stop: in a group the leader's does. One that stands alone does
-        from its first `lease_grant` on, and needs to be told only after `restore`. ``extra_ms`` is what leases last longer at first, because
-        nobody knows when they were kept alive last: an election's time.
+        Sets whether this store is the primary, which tracks lease expiry. In a Raft group, that is the leader's store.
+
+        A standalone store is the primary from its first `lease_grant` on, and needs this call only after `restore`. The
+        last keep-alives are unknown, so every lease restarts with `extra_ms` more milliseconds; pass the election
+        timeout.
         """
     def set_term(self, /, term: SupportsIndex) -> None:
         """
-        The term of the Raft group that the store applies to, which answers carry beside the revision.
+        Sets the Raft term that response headers report.
         """
     @property
     def size(self, /) -> tuple[int, int]:
         """
-        How many versions are kept, and how many keys have any.
+        The number of stored versions, and the number of keys that have at least one.
         """
     def snapshot(self, /) -> bytes:
         """
-        Everything that members of a group have in common, as bytes: keys with their history, revisions, leases. Stores that applied the
-        same requests give the same bytes, in every language.
+        Returns the replicated state as bytes: keys with their history, revisions and leases.
+
+        Stores that applied the same requests return the same bytes, in every language.
         """
     def state(self, /) -> bytes:
         """
-        A snapshot, the settings, the clock and what it is to others, as bytes: it is what a pickled store is. Its watches are left out, for
-        they belong to connections.
+        Returns the object's state as bytes, for `from_state`. Pickling uses the same bytes.
+
+        The state holds a snapshot, the settings, the clock, the term and whether the store is the primary. It leaves
+        out watches, which belong to connections; `copy.copy` keeps them.
         """
     def state_hash(self, /) -> int:
         """
-        A hash of all that a snapshot has, the same on every platform and in every language.
+        Returns a 64-bit hash of the store's `snapshot`, which is the same on every platform and in every language.
         """
     def tick(self, /, now: SupportsIndex) -> None:
         """
-        The clock reads ``now``: leases end, watches hear how far they are, and what is forgotten is dropped.
+        Advances the clock to `now`, in milliseconds. Call this at `next_tick_ms`.
+
+        It reports expired leases, sends progress notifications and frees compacted history.
         """
     def txn(self, /, compare: Sequence[Compare], success: Sequence[RequestOp], failure: Sequence[RequestOp] | None = None) -> TxnResponse:
         """
-        Carries out several requests as one, in one revision: those of ``success`` if all conditions hold, else those of ``failure``.
-        Raises `RevisionError`: what its requests can raise, ``too_many_ops``, ``duplicate_key``. Nothing of it is done then.
+        Runs a transaction atomically: the requests of `success` if all comparisons hold, and otherwise those of
+        `failure`.
+
+        All its writes share one revision. Raises `RevisionError` with the code of a failing request, ``too_many_ops``
+        or ``duplicate_key``. Nothing is applied then.
         """
     def watch(self, /, stream: SupportsIndex, key: Buffer | str, range_end: Buffer | str | None = None, *, start_revision: SupportsIndex = 0, prev_kv: bool = False, progress_notify: bool = False, filters: Sequence[str] | None = None, watch_id: SupportsIndex = 0, fragment: bool = False) -> None:
         """
-        Makes a watch on a stream: from now on, `drain` gives what changes. ``start_revision`` is the first revision whose changes are
-        wanted, 0 for those to come. The first answer says that it was made, and its number; or why not.
+        Creates a watch on a key or range. `stream` is an ID of your choice. The responses come from `drain`.
+
+        `start_revision` is the first revision to report, or 0 for future changes only. The first response either
+        confirms the watch and has its ID, or has ``canceled`` set and gives the reason.
         """
 
 @final
 class WatchCache(Client):
     """
-    A copy of a range of keys that follows etcd: reads and watches of one's own, without asking. Drive it as a `WatchTracker`; what it says changed is in
-    the copy already.
+    A local copy of a range of etcd's keys, kept current by a watch. It serves reads and watches without a request.
 
-    ``window`` is how many revisions are kept, for reads of the past and for watches that are behind.
+    Create and drive it like a `WatchTracker`. The changes that it reports are already in the copy. `window` is the
+    number of revisions to keep, for reads of past revisions and for local watches that fall behind.
     """
     def __new__(cls, /, key: Buffer | str, range_end: Buffer | str | None = None, *, window: SupportsIndex = 2048, progress_ms: SupportsIndex | None = 60000, patience_ms: SupportsIndex = 30000) -> WatchCache: ...
     @property
     def as_of(self, /) -> tuple[int, int]:
         """
-        Up to which revision of etcd's the copy goes, and when that was heard: how old what is read can be.
+        The copy's revision, and the time in milliseconds at which it was last known to be current.
         """
     def close_stream(self, /, stream: SupportsIndex) -> None:
         """
-        A stream of watches on the copy has ended.
+        Closes a local watch stream, and removes its watches.
         """
     def drain_watches(self, /) -> list[StoreOutput]:
         """
-        What the watches on the copy are told.
+        Returns all pending responses for the local watches, in order.
         """
     def range(self, /, key: Buffer | str, range_end: Buffer | str | None = None, *, revision: SupportsIndex = 0, limit: SupportsIndex = 0) -> RangeResponse:
         """
-        Reads the copy, as `Store.range`.
+        Reads a key or a range from the local copy, like `quorate.revision.Store.range`.
+
+        Raises `RevisionError`, for example with code ``compacted`` for a revision before the window.
         """
     def refresh(self, /) -> None:
         """
-        Has it catch up with etcd. After `Answered`, a read sees every write that was done before. The driver has to carry out `RequestProgress`.
+        Catches up with etcd's current revision. After `Answered`, reads see every write that completed before this
+        call.
+
+        The driver must handle the `RequestProgress` output.
         """
     def watch(self, /, stream: SupportsIndex, key: Buffer | str, range_end: Buffer | str | None = None, *, start_revision: SupportsIndex = 0) -> None:
         """
-        Makes a watch on the copy, as `Store.watch`. What it is told comes from `drain_watches`.
+        Creates a local watch on the copy, like `quorate.revision.Store.watch`. Its responses come from `drain_watches`.
         """
 
 @final
 class WatchTracker(Client):
     """
-    A watch that misses nothing, repeats nothing and splits nothing, whatever becomes of its connection. It begins with what there is. It says
-    `Changed`, `Progress`, `Relisting`, `Restarted` or `Failed`.
+    A watch on a key or range that survives reconnects. It never misses or repeats a change, or splits a revision.
+
+    It starts by listing the existing keys, and emits `Changed`, `Progress`, `Relisting`, `Restarted` or `Failed`.
+
+    - `key`, `range_end`: the keys to watch, as in `quorate.revision.Store.range`.
+    - `prev_kv`: whether events include the previous value.
+    - `progress_ms`: the idle time in milliseconds after which it requests a progress notification, or `None` for
+      never.
+    - `patience_ms`: how many milliseconds it waits for a response before it gives up on the watch.
     """
-    def __new__(cls, /, key: Buffer | str, range_end: Buffer | str | None = None, *, prev_kv: bool = False, progress_ms: SupportsIndex | None = 60000, patience_ms: SupportsIndex = 30000) -> WatchTracker:
-        """
-        `progress_ms` is after how long without news it is asked how far the watch is, `None` for never; `patience_ms` how long an answer may take.
-        """
+    def __new__(cls, /, key: Buffer | str, range_end: Buffer | str | None = None, *, prev_kv: bool = False, progress_ms: SupportsIndex | None = 60000, patience_ms: SupportsIndex = 30000) -> WatchTracker: ...
     @property
     def is_live(self, /) -> bool:
         """
-        Whether the watch stands, so that what is told is new.
+        Whether the watch is established, so that changes are reported as they happen.
         """
     @property
     def revision(self, /) -> int:
         """
-        Up to which revision everything was told; -1 before anything was.
+        The revision up to which all changes have been reported, or -1 before the first listing.
         """
 
 @final
 class Worker(Client):
     """
-    The least free number under a name, for as long as its own lease lives, and ids that are made with it. It says `Held`, `Released` and
-    `Failed`. No id comes twice, whatever clocks and pauses do.
+    A Snowflake ID generator that leases its worker number from etcd. IDs stay unique despite clock jumps and
+    pauses.
+
+    After `claim`, it takes the lowest free number and emits `Held`. It generates IDs until it emits `Released` or
+    `Failed`.
+
+    - `name`: the key prefix that all workers share.
+    - `config`: the layout of the IDs, or `None` for the default `SnowflakeConfig`.
+    - `ttl_s`: the TTL of its lease, in seconds.
     """
     def __new__(cls, /, name: Buffer | str, config: SnowflakeConfig | None = None, *, ttl_s: SupportsIndex = 60) -> Worker: ...
     def claim(self, /, unix_ms: SupportsIndex, *, now: SupportsIndex) -> None:
         """
-        Claims a number. `unix_ms` is the wall clock, `now` the clock that does not go back.
+        Claims a worker number. `unix_ms` is the wall clock and `now` the monotonic clock, both in milliseconds.
         """
     def next_id(self, /, unix_ms: SupportsIndex, *, now: SupportsIndex) -> int:
         """
-        As `Snowflake.next_id`; raises with the code ``no_number`` if it has none, or its lease may have ended. After `IdNotDue`, drain it.
+        Returns the next ID. `unix_ms` is the wall clock and `now` the monotonic clock, both in milliseconds.
+
+        Raises `RevisionError` (code ``no_number``) if the worker has no number or its lease may have expired, and the
+        exceptions of `Snowflake.next_id`. After `IdNotDue`, call `drain`: the worker may need to reserve more
+        timestamps.
         """
     @property
     def number(self, /) -> int | None:
         """
-        Its number, while it holds one.
+        The worker number, or `None` if none is held.
         """
     def release(self, /, *, now: SupportsIndex) -> None:
         """
-        Gives the number back, so that the next holder need not wait.
+        Releases the worker number and its unused timestamps, so that the next holder need not wait.
         """
 
 @final
 class World:
     """
-    A seeded world of machines, clients and a network.
+    A deterministic simulation of machines, clients and a network. All times are simulated microseconds.
 
-    - `kind`: what its machines are. ``"raft"``, the default: members of one Raft group. ``"sentinel"``: Redis servers that
-      replicate, and sentinels. ``"cluster"``: Redis servers that share the slots of a cluster.
-      ``"revision"``: members of etcd, and clients that write, queue for a lock, or watch.
-    - `settings`: see `Settings`. Durations are microseconds or text as ``"10ms"``, shares are 0 to 1 or text as ``"2%"``.
+    - `kind`: ``"raft"`` (the default) for one Raft group, ``"sentinel"`` for replicating Redis servers and sentinels,
+      ``"cluster"`` for a Redis Cluster, or ``"revision"`` for etcd members with clients that write, lock and watch.
+    - `settings`: see `Settings`. A duration is in microseconds, or text such as ``"10ms"``. A probability is from 0 to
+      1, or text such as ``"2%"``.
 
-    Raises `SimError`.
+    Raises `SimError` for an unknown kind or an invalid setting.
 
     >>> from quorate.sim import MILLISECOND, SECOND, World
     >>> world = World("raft", nodes=5, seed=7, latency=10 * MILLISECOND)
@@ -3254,11 +3737,14 @@ class World:
     False
     >>> world.violations()
     []
-    >>> world.seek_moment(then)                            # back, as it was
+    >>> world.seek_moment(then)                            # back to before the crash
     >>> world.ask("leader") == leader
     True
     """
-    def __copy__(self, /) -> World: ...
+    def __copy__(self, /) -> World:
+        """
+        Returns an independent copy in the same state.
+        """
     def __deepcopy__(self, memo: Any, /) -> World: ...
     def __new__(cls, /, kind: str = "raft", **settings: "bool | int | float | str") -> World: ...
     def __reduce__(self, /) -> tuple[Any, tuple[str], tuple[str, int] | None]: ...
@@ -3266,159 +3752,179 @@ class World:
     def __setstate__(self, /, state: tuple[str, SupportsIndex]) -> None: ...
     def act(self, /, action: str) -> None:
         """
-        Does something to the world, now: ``"crash 3"``, ``"partition 1 2 | 3 4 5"``, ``"ask c1 x=1"``. See `docs/simulator.md`.
+        Applies an action now, such as ``"crash 3"``, ``"partition 1 2 | 3 4 5"`` or ``"ask c1 x=1"``.
 
-        If the world went back in time, the future that it came from is gone; a `branch` keeps it. Raises `SimError`; its code is
-        ``refused`` where a machine refused, which is part of the run.
+        ``docs/simulator.md`` lists the actions. After a seek backwards, this discards the old future; use `branch` to
+        keep it. Raises `SimError` if the action is invalid or impossible. The code ``refused`` means that a machine
+        rejected it, which still counts as part of the run.
         """
     def announce(self, /, ports: SupportsGetItem[int, SupportsIndex]) -> None:
         """
-        From now on guests are told that the machines are at these ports of 127.0.0.1.
+        Sets the machines' ports on 127.0.0.1, in the order of their numbers.
+
+        Later replies to guests contain these instead of the simulated addresses.
         """
     def ask(self, /, question: str) -> str:
         """
-        Answers what scripts ask: ``"leader"``, ``"commit 1"``, ``"value 3 x"``. Raises `SimError` (code ``invalid_question``).
+        Answers a question as written in scripts, such as ``"leader"``, ``"commit 1"`` or ``"value 3 x"``.
+
+        Raises `SimError` (code ``invalid_question``) if it is unknown or refers to something that does not exist.
         """
     def branch(self, /) -> World:
         """
-        Another world that is the same up to here and knows of no future.
+        Returns an independent copy of the world at the current moment, without its future.
         """
     def connect(self, /, address: str) -> int:
         """
-        Connects a program of yours to a machine, ``"1"`` or ``"10.0.0.1:6379"``, and returns the number of the connection.
-        `quorate.testing` does this for sockets. Raises `SimError`.
+        Connects a guest (your own program) to a machine, such as ``"1"`` or ``"10.0.0.1:6379"``. Returns the connection
+        ID.
+
+        `quorate.testing` does this for real sockets. Raises `SimError` if the address is invalid or this is a Raft
+        world.
         """
     def diagram(self, /, start: SupportsIndex = 0, end: SupportsIndex | None = None) -> str:
         """
-        What happened between two times, as a space-time diagram in text; by default all of it.
+        Returns a text space-time diagram of the events between two times in microseconds; by default, of all events.
 
-        Time runs down, each machine is a lane, an arrow is a message that arrives. Heartbeats are counted, not drawn.
+        Time runs down, each machine is a lane, and each arrow is a delivered message. Heartbeats are counted, not
+        drawn.
         """
     def disconnect(self, /, link: SupportsIndex) -> None:
         """
-        Closes a connection.
+        Closes a guest's connection. Raises `SimError` if it was never opened.
         """
     @property
     def event_count(self, /) -> int:
         """
-        How many events were processed.
+        The number of events processed.
         """
     def events(self, /, start: SupportsIndex = 0) -> list[Event]:
         """
-        What happened, from that many events of the list on; see `Event`. Going back in time makes the list shorter.
+        Returns the recorded events from index `start` on, each an `Event`. Seeking backwards shortens the list.
         """
     def faults(self, /, seed: SupportsIndex) -> list[list[tuple[int, str]]]:
         """
-        The faults of a storm, each as arguments for `plan`.
+        Generates one to four random faults from a seed. Each is a list of ``(after, action)`` arguments for `plan`.
         """
     def findings(self, /) -> dict[str, list[str]]:
         """
-        The commands of guests that were ``"lost"``, ``"repeated"`` and ``"redirected"``, as sentences.
+        Returns descriptions of the guests' commands that were ``"lost"``, ``"repeated"`` or ``"redirected"``, under
+        those keys.
         """
     @staticmethod
     def from_script(text: str) -> World:
         """
-        Makes a world from a script, whose steps `run` carries out. See `docs/simulator.md` for what a script may say.
+        Creates a world from a script. Call `run` to execute its steps. ``docs/simulator.md`` describes the syntax.
 
-        Raises `SimError`: ``invalid_script``, with the line; ``broken_rules_absent`` for a script about rules that this build keeps.
+        Raises `SimError` with code ``invalid_script`` and the line number, or with ``broken_rules_absent`` if the
+        script breaks a safety rule and this build does not support that.
         """
     def history(self, /) -> list[Operation]:
         """
-        What clients asked, and how it ended; see `Operation`.
+        Returns the clients' operations and their outcomes, each an `Operation`.
         """
     def moment(self, /) -> Moment:
         """
-        This moment, for `seek_moment`. Several may share a time.
+        Returns the current point in the run, for `seek_moment`. Several moments may have the same time.
         """
     @property
     def now(self, /) -> int:
         """
-        Microseconds since the world began.
+        The simulated time, in microseconds since the world began.
         """
     def plan(self, /, after: SupportsIndex, action: str) -> None:
         """
-        Has `serve_guests` do an action after so many microseconds. Raises `SimError`.
+        Schedules an action for `serve_guests` to apply `after` microseconds from now. Raises `SimError` if it is
+        invalid.
         """
     def poll_guests(self, /) -> tuple[str, int, bytes] | None:
         """
-        The next thing for a guest: ``"connected"``, ``"data"`` or ``"closed"``, the connection, and the bytes.
+        Returns the next output for the guests, or `None` if there is none.
+
+        It is a tuple of the kind (``"connected"``, ``"data"`` or ``"closed"``), the connection ID and the bytes.
         """
     def report(self, /) -> Report:
         """
-        How the script went, as far as it was carried out.
+        Returns the report for the script's lines that have run so far.
         """
     def run(self, /) -> Report:
         """
-        Carries out the script that the world was made from, to its end.
+        Runs the world's script to its end, and returns the report.
         """
     def run_for(self, /, duration: SupportsIndex) -> None:
         """
-        Goes on for so many microseconds.
+        Runs for `duration` microseconds.
         """
     def run_line(self, /) -> int | None:
         """
-        Carries out the next line of the script that the world was made from, and returns its number; `None` at the end.
+        Runs the next line of the world's script and returns its number, or `None` at the end.
 
-        What is not as expected stands in the `report`, and the script goes on.
+        A failed expectation is added to the `report`, and does not stop the script.
         """
     def run_until(self, /, at: SupportsIndex) -> None:
         """
-        Goes on until that time: everything that is due by then happens. Does nothing if it is past.
+        Runs until the time `at`, in microseconds, processing everything that is due by then. Does nothing if `at` has
+        passed.
         """
     def seek(self, /, at: SupportsIndex) -> None:
         """
-        Goes to a time, back or on: everything that was due by then has happened, and every action until then was done.
+        Seeks backwards or forwards to the time `at`, in microseconds. All events and actions up to then are in effect.
         """
     def seek_event(self, /, events: SupportsIndex) -> None:
         """
-        Goes to where so many events were processed, back or on, and every action until then was done.
+        Seeks backwards or forwards to the point at which `events` events have been processed, including its actions.
         """
     def seek_moment(self, /, moment: Moment) -> None:
         """
-        Goes to a moment that was, as `moment` named it. Raises `SimError` (code ``no_such_moment``) for one of another branch.
+        Seeks to a moment that `moment` returned. Raises `SimError` (code ``no_such_moment``) for one of another branch.
         """
     def serve_guests(self, /, least: SupportsIndex = 0, most: SupportsIndex = ...) -> bool:
         """
-        Lets `least` microseconds pass, and up to `most` more while guests wait for the world. Says whether they still wait.
+        Runs for `least` microseconds, and then for up to `most` more while guests are waiting. Returns whether they
+        still are.
         """
     def state_hash(self, /) -> str:
         """
-        A hash of all that can be seen of the world, as 16 hexadecimal digits, the same on every platform and in every language.
+        Returns a hash of the observable state, as 16 hexadecimal digits. It is the same on every platform and in every
+        language.
         """
     def step(self, /) -> bool:
         """
-        Lets the next thing happen. Says whether there was one.
+        Processes the next event. Returns whether there was one.
         """
     def to_script(self, /) -> str:
         """
-        The script that leads to this moment in any world of this version.
+        Returns a script that reproduces this moment in this version of the simulator.
 
-        A world that was made from a script and has not moved since returns that script.
+        A world that was created from a script and has not advanced since returns that script.
         """
     def until(self, /, predicate: str, within: SupportsIndex = ...) -> bool:
         """
-        Goes on until something holds, for so many microseconds at the most; default 10 seconds. Says whether it holds.
+        Runs until `predicate` holds, for at most `within` microseconds (10 seconds by default). Returns whether it
+        holds.
 
-        `predicate` is what a script would expect: ``"leader != none"``, ``"commit 1 >= 3"``. Raises `SimError` (code
-        ``invalid_question``).
+        `predicate` is written as in a script: ``"leader != none"``, ``"commit 1 >= 3"``. Raises `SimError` (code
+        ``invalid_question``) if it cannot be parsed.
         """
     def view(self, /) -> View:
         """
-        All that a drawing of this moment needs: machines, logs, timers, messages in flight, clients. See `View`.
+        Returns the current state as a `View`: machines, logs, timers, messages in flight and clients.
         """
     def violations(self, /) -> list[Violation]:
         """
-        What does not hold: the first `Violation` of each invariant.
+        Returns the first `Violation` of each invariant. The list is empty if all invariants hold.
         """
     def write(self, /, link: SupportsIndex, data: Buffer | str) -> None:
         """
-        Writes to a connection: RESP, or HTTP to etcd.
+        Writes a guest's bytes to a connection: RESP for Redis, or HTTP for etcd. Raises `SimError` if it was never
+        opened.
         """
 
 def command_info(argv: Iterable[Any]) -> CommandInfo | None:
     """
-    What is known of the command that begins so, in any case; if it has subcommands, of the one that is named. `None` if neither
-    Redis 8.2 nor Valkey 9.1 has such a command or subcommand.
+    Returns the metadata of the command or subcommand that `argv` begins with, ignoring case.
+
+    Returns `None` if neither Redis 8.2 nor Valkey 9.1 has it.
 
     >>> from quorate.cluster import command_info
     >>> info = command_info(["mget", "a", "b"])
@@ -3428,21 +3934,24 @@ def command_info(argv: Iterable[Any]) -> CommandInfo | None:
 
 def create(nodes: SupportsGetItem[int, tuple[str, int]], replicas: SupportsIndex = 0, seed: SupportsIndex = 0) -> Creation:
     """
-    Plans a cluster of these nodes, as ``redis-cli --cluster create`` would: hosts take turns in being given primaries, slots are dealt
-    out in order, and replicas go to other hosts than their primary's and each other's, as far as there are some.
+    Plans a cluster of these nodes with `replicas` replicas per primary, as ``redis-cli --cluster create`` does.
 
-    `replicas` is how many each primary has; default none. Where that is not had at once, replicas are exchanged at random; `seed` decides those.
-    Raises `PlanningError`.
+    Primaries are picked from the hosts in turn, and get consecutive slot ranges. Where possible, the nodes of a shard
+    are on different hosts. If the first assignment does not achieve that, replicas are swapped at random, as determined
+    by `seed`. Raises `PlanningError` if there are too few nodes, or one is listed twice.
     """
 
 def creation_steps(creation: Creation, nodes: SupportsGetItem[int, tuple[str, int]], names: SupportsGetItem[int, str], ip: str | None = None, bus_port: SupportsIndex | None = None) -> list[Step]:
     """
-    What `Creation.steps` does.
+    Implements `Creation.steps`.
     """
 
 def decide(slot: int, serving: SlotServing, asked: Asked) -> Decision:
     """
-    What a node does with a command whose (first) key belongs to `slot`. The order of the questions is the server's, and it matters.
+    Decides whether a node serves, redirects or rejects a command whose first key hashes to `slot`.
+
+    `serving` is the node's state for that slot, and `asked` describes the command. The checks run in the server's
+    order.
 
     >>> from quorate.cluster import Asked, SlotServing, decide
     >>> str(decide(3999, SlotServing("other", ("10.0.0.2", 6379)), Asked(keys=1)))
@@ -3451,29 +3960,30 @@ def decide(slot: int, serving: SlotServing, asked: Asked) -> Decision:
 
 def decode_conf_change(data: Buffer) -> ConfChange:
     """
-    What `ConfChange.decode` does.
+    Implements `ConfChange.decode`.
     """
 
 def decode_conf_change_v1(data: Buffer) -> ConfChangeV1:
     """
-    What `ConfChangeV1.decode` does.
+    Implements `ConfChangeV1.decode`.
     """
 
 def decode_hard_state(data: Buffer) -> HardState:
     """
-    What `HardState.decode` does.
+    Implements `HardState.decode`.
     """
 
 def decode_snapshot(data: Buffer) -> Snapshot:
     """
-    What `Snapshot.decode` does.
+    Implements `Snapshot.decode`.
     """
 
 def driver_directives(lines: SupportsGetItem[int, str]) -> list[list[str]]:
     """
-    Returns the directives of a configuration file that a `Sentinel` does not apply, each as its words with the name in lower case.
+    Returns the directives of a configuration file that a `Sentinel` does not apply, such as ``port`` and ``bind``.
 
-    Apply them, or tell the user that you do not. Refuse to start if you ignore one that restricts access. Raises `SettingError`.
+    Each is a list of words, with its name in lower case. Apply them, or warn the user that you do not. Refuse to start
+    rather than ignore one that restricts access. Raises `SettingError` for a malformed or unsupported line.
 
     >>> from quorate.sentinel import driver_directives
     >>> driver_directives(["PORT 26380", "requirepass secret", 'dir "/my data"'])
@@ -3482,13 +3992,16 @@ def driver_directives(lines: SupportsGetItem[int, str]) -> list[list[str]]:
 
 def encode(value: Any, protocol: SupportsIndex = 3) -> bytes:
     """
-    The bytes of one Python value: `None`, `bool`, `int` (a big number beyond 64 bits), `float`, bytes-like and `str` (bulk
-    strings), `list` and `tuple` (arrays), `set` and `frozenset`, `dict` and `Pairs` (maps), `Push`, `Verbatim`, `ReplyError` and
-    `Attributed`, in each other as deep as they come.
+    Encodes a Python value as a RESP reply. Containers may be nested to any depth.
 
-    - `protocol`: 3 (default) or 2, with RESP2's forms of what it lacks. Raises `ValueError` for any other.
+    It accepts `None`, `bool`, `int` (a big number beyond 64 bits), `float`, bytes-like and `str` (bulk strings), `list`
+    and `tuple` (arrays), `set` and `frozenset`, `dict` and `Pairs` (maps), `Push`, `Verbatim`, `ReplyError` and
+    `Attributed`.
 
-    Raises `TypeError` for a value of any other type, and `EncodeError` for one that cannot be written, such as a `Push` in a list.
+    - `protocol`: 3 (the default) or 2, which converts the RESP3 types as `Encoder` does. Raises `ValueError` for any
+      other value.
+
+    Raises `TypeError` for any other type, and `EncodeError` for an invalid value, such as a `Push` inside a list.
 
     >>> from quorate.resp import encode
     >>> encode({"a": [1, None]})
@@ -3499,13 +4012,13 @@ def encode(value: Any, protocol: SupportsIndex = 3) -> bytes:
 
 def encode_command(*args: "Buffer | str | int | float | list[Any] | tuple[Any, ...]") -> bytes:
     """
-    The bytes of one command, its name first: `encode_command("SET", key, value)`, or with one list or tuple of all.
+    Encodes a command, given as its name and arguments, or as one list or tuple of them.
 
-    Arguments are bytes-like, `str` (as UTF-8), `int` and `float` (as their `repr`). A name that is no text, as `os.fsdecode` or a
-    decoder with ``errors="surrogateescape"`` gives it, goes out as the bytes that it came from. The command's own name is sent as it is:
-    of one of two words, such as ``CONFIG GET``, each is an argument.
+    Arguments may be bytes-like, `str` (as UTF-8), `int` or `float` (as their `repr`). Surrogate escapes in a `str`, as
+    from `os.fsdecode` or ``errors="surrogateescape"``, become their original bytes. The name is not split, so pass
+    ``CONFIG GET`` as two arguments.
 
-    Raises `TypeError` for anything else, `bool` and `None` included, and if there is no argument at all.
+    Raises `TypeError` for any other type, including `bool` and `None`, and for an empty command.
 
     >>> from quorate.resp import encode_command
     >>> encode_command("GET", "key")
@@ -3516,24 +4029,24 @@ def encode_command(*args: "Buffer | str | int | float | list[Any] | tuple[Any, .
 
 def encode_conf_change(change: ConfChange) -> bytes:
     """
-    What `ConfChange.encode` does.
+    Implements `ConfChange.encode`.
     """
 
 def encode_conf_change_v1(change: ConfChangeV1) -> bytes:
     """
-    What `ConfChangeV1.encode` does.
+    Implements `ConfChangeV1.encode`.
     """
 
 def encode_hard_state(state: HardState) -> bytes:
     """
-    What `HardState.encode` does.
+    Implements `HardState.encode`.
     """
 
 def encode_pipeline(commands: Iterable[list[Any] | tuple[Any, ...]]) -> bytes:
     """
-    The bytes of many commands, one after the other. Each is a list or tuple of its arguments, as `encode_command` takes them.
+    Encodes several commands, one after the other. Each is a list or tuple of arguments, as for `encode_command`.
 
-    Raises `TypeError` if one is not, or has an argument that cannot be sent.
+    Raises `TypeError` if a command has another type, is empty, or has an unsupported argument.
 
     >>> from quorate.resp import encode_pipeline
     >>> encode_pipeline([("INCR", "a"), ["GET", "b"]])
@@ -3542,23 +4055,26 @@ def encode_pipeline(commands: Iterable[list[Any] | tuple[Any, ...]]) -> bytes:
 
 def encode_snapshot(snapshot: Snapshot) -> bytes:
     """
-    What `Snapshot.encode` does.
+    Implements `Snapshot.encode`.
     """
 
 def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex = 0, *, maps: SupportsGetItem[int, SlotMap] = ..., force: bool = False) -> list[Step]:
     """
-    Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them,
-    from what each primary says of itself. No step loses a key: whose a slot is to be gets the keys of all others. `databases` is as in
-    `move_slot`. A migration that both sides know of is always completed.
+    Plans a repair from each primary's report of its own slots, as ``redis-cli --cluster fix`` does.
 
-    **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan could lose their
-    keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up. Without `maps`, a primary that is down
-    keeps its slots only if it has more than 64, or an open slot names it: the plan then stops with ``Slot … is already busy``.
+    The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. No step loses a
+    key: the chosen owner receives the keys of all other nodes. A migration that both sides know of is always completed.
+    `databases` is the number of databases, as in `move_slot`.
+
+    **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan
+    could lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up.
+    Without `maps`, a primary that is down keeps its slots only if it has more than 64, or an open slot names it: the
+    plan then stops with ``Slot … is already busy``.
     """
 
 def group_by_slot(keys: Iterable[Buffer | str]) -> dict[int, list[int]]:
     """
-    Which keys live together: for each slot, in slot order, the indices of its keys, in the order of the keys.
+    Groups keys by hash slot. Returns a dict from each slot, in ascending order, to the indexes of its keys.
 
     Raises `TypeError` if a key is neither bytes-like nor `str`.
 
@@ -3569,7 +4085,9 @@ def group_by_slot(keys: Iterable[Buffer | str]) -> dict[int, list[int]]:
 
 def hash_tag(key: Buffer | str) -> bytes:
     """
-    The bytes of a key that are hashed: what stands between the first `{` and the next `}` if that is not empty, else all.
+    Returns the part of a key that is hashed: its hash tag if it has one, and otherwise the whole key.
+
+    The tag is the bytes between the first ``{`` and the next ``}``, unless there are none.
 
     >>> from quorate.cluster import hash_tag
     >>> hash_tag("{user:1000}.following"), hash_tag("foo{}bar")
@@ -3578,7 +4096,7 @@ def hash_tag(key: Buffer | str) -> bytes:
 
 def key_slot(key: Buffer | str) -> int:
     """
-    The slot of a key, 0 to 16,383: the CRC16 of its hash tag, modulo 16,384. Linear in the bytes hashed.
+    Returns a key's hash slot, from 0 to 16383, like ``CLUSTER KEYSLOT``: the CRC16 of its `hash_tag`, modulo 16384.
 
     >>> from quorate.cluster import key_slot
     >>> key_slot("somekey"), key_slot(b"foo{hash_tag}")
@@ -3587,7 +4105,7 @@ def key_slot(key: Buffer | str) -> int:
 
 def key_slots(keys: Iterable[Buffer | str]) -> list[int]:
     """
-    The slots of many keys, in their order. One call for a pipeline's keys costs less than one for each.
+    Returns the hash slot of each key, in order. This is faster than calling `key_slot` for each.
 
     Raises `TypeError` if a key is neither bytes-like nor `str`.
 
@@ -3598,10 +4116,11 @@ def key_slots(keys: Iterable[Buffer | str]) -> list[int]:
 
 def keys_of(argv: Iterable[Any]) -> list[KeyPosition]:
     """
-    The keys of a command, in the order in which the server finds them, and what is done to each. A command without keys has none;
-    channels of sharded pub/sub are among them, as ``not_key``, for they are hashed like keys.
+    Returns the positions and access flags of a command's keys, like ``COMMAND GETKEYSANDFLAGS`` but without a server.
 
-    What ``COMMAND GETKEYSANDFLAGS`` says, without asking a server: it knows the commands of Redis 8.2 and Valkey 9.1. Raises `KeysError`.
+    The keys are in the order in which the server finds them. Sharded pub/sub channels are included as ``not_key``,
+    because they are hashed like keys. It knows the commands of Redis 8.2 and Valkey 9.1. Raises `KeysError` if the
+    command is unknown or its arguments are invalid.
 
     >>> from quorate.cluster import keys_of
     >>> argv = ["ZUNIONSTORE", "sum", 2, "a", "b", "WEIGHTS", 1, 2]
@@ -3611,19 +4130,24 @@ def keys_of(argv: Iterable[Any]) -> list[KeyPosition]:
 
 def merge(plan: Plan, replies: SupportsGetItem[int, Any]) -> Any:
     """
-    Makes one reply of those to a plan's parts, in their order. An exception in the place of one, as `asyncio.gather` gives it, stands for
-    a node that did not answer; a `ReplyError` is a reply.
+    Merges the replies to a plan's parts into one. Pass them in the order of the parts.
 
-    The command's tips say how: values of keys go where their keys stand, numbers are added up, lists of whole nodes are joined. Where only
-    the command itself knows (``INFO``), the replies come as a list. Raises `MergeError`, which says which parts failed, and with what.
+    An exception instead of a reply, as `asyncio.gather` returns it, means that the node did not reply. A `ReplyError`
+    counts as a reply.
+
+    The command's response policy determines the result: per-key values are put in the order of the keys, counts are
+    summed, and lists from whole nodes are concatenated. For a command-specific policy (``INFO``), the result is the
+    list of replies. Raises `MergeError`, which lists the failed parts with their errors.
     """
 
 def migrate(map: SlotMap, moves: SupportsGetItem[int, SlotMove], servers: Literal["valkey", "redis"]) -> list[Step]:
     """
-    The steps by which slots move as a whole, with all their keys in all databases: no client meets a slot that is half here and half there.
+    Returns the steps that migrate slots atomically, with their keys in all databases. Clients never see a partly moved
+    slot.
 
-    Servers do it by themselves: ``"valkey"`` since version 9, ``"redis"`` since 8.4. The last steps send each new owner an ``EXISTS``,
-    which it answers with ``MOVED`` if the slots did not arrive. Raises `PlanningError`.
+    `servers` is ``"valkey"`` (version 9 or later) or ``"redis"`` (8.4 or later). The last steps send each new owner an
+    ``EXISTS``, which it answers with ``MOVED`` if the slots did not arrive. Raises `PlanningError` if there are no
+    moves, a move is invalid or a slot is open.
 
     >>> from quorate.cluster import SlotMap, planning
     >>> text = "a 10.0.0.1:6379@16379 master - 0 0 1 connected 0-9999\\nb 10.0.0.2:6379@16379 master - 0 0 2 connected 10000-16383"
@@ -3635,52 +4159,59 @@ def migrate(map: SlotMap, moves: SupportsGetItem[int, SlotMove], servers: Litera
 
 def migration_over(reply: Any) -> bool:
     """
-    Reads what a node answered in an `AwaitMigration`: whether its latest migration has succeeded and none is in progress.
+    Parses the reply in an `AwaitMigration`. Returns whether the node's latest migration has succeeded and none is in
+    progress.
 
-    Redis retries a failed import without limit, so that is not an end. Raises `PlanningError` (code ``migration_failed``) if the latest
-    migration failed or was cancelled, or if the node lists none, as after a restart.
+    Redis retries a failed import without limit, so that counts as in progress. Raises `PlanningError` (code
+    ``migration_failed``) if the latest migration failed or was cancelled, or if the node lists none, as after a
+    restart.
     """
 
 def move_slot(slot: SupportsIndex, from_: tuple[tuple[str, int], str], to: tuple[tuple[str, int], str], others: SupportsGetItem[int, tuple[str, int]], databases: SupportsIndex = 0) -> list[Step]:
     """
-    Returns the steps that move a slot while clients go on. `from_` and `to` are the address and the name of the two nodes, `others` the
-    remaining primaries.
+    Returns the steps that move a slot while it keeps serving clients.
 
-    `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the steps move database 0, and the
-    old owner refuses to give up a slot that has keys in another. Unless it is 1, the old owner is told first, so the two nodes redirect clients
-    to each other until the next step.
+    `from_` and `to` are each an address and a node ID. `others` are the addresses of the remaining primaries.
+
+    `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the
+    steps move database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old
+    owner gives up the slot first, so the two nodes redirect clients to each other until the next step.
 
     Prefer `move_slots`, which checks the move against the map and handles a primary's last slot.
     """
 
 def move_slots(map: SlotMap, moves: SupportsGetItem[int, SlotMove], databases: SupportsIndex = 0) -> list[Step]:
     """
-    Returns the steps for `moves`, one slot after the other. `databases` is as in `move_slot`.
+    Returns the steps for `moves`, one slot after the other. `databases` is the number of databases, as in `move_slot`.
 
-    Dead primaries are not told of the moves. A primary that gives away its last slot becomes a replica, and gets no later commands.
-    Before each claim, the plan checks that the source has not failed over.
+    Dead primaries get no commands. A primary that gives up its last slot becomes a replica, and gets no later commands.
+    Before a target claims a slot, the plan checks that the source has not failed over.
 
-    Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between other nodes.
+    Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between
+    other nodes.
     """
 
 def pack_command(cmd: "tuple[Any, ...]") -> bytes:
     """
-    The bytes of a command: a `tuple` of its name and arguments.
+    Encodes a command, given as a `tuple` of its name and arguments. Raises `TypeError` for an unsupported argument.
     """
 
 def parse_redirect(error: Buffer | str | ReplyError) -> Redirect | None:
     """
-    What `Redirect.parse` does.
+    Implements `Redirect.parse`.
     """
 
 def plan(argv: Iterable[Any], map: SlotMap, reads: ReadRouter | None = None) -> Plan:
     """
-    Plans where a command goes: its keys' slots, its tips and the map decide. Reads go where `reads` says; without it, to primaries.
+    Plans the routing of a command from its keys' slots, its command tips and the slot map.
 
-    A command whose tips allow it is split by slot, even where one node serves several of them, because the server takes keys of one slot
-    only. What is split is not atomic any more. ``MSETNX`` is not split, although its tips say so: all or nothing is what it is for.
+    `reads` chooses the node for a read-only command. Without it, reads go to primaries.
 
-    Raises `PlanError`.
+    If its tips allow it, a command is split by slot, even when one node serves several of the slots, because a server
+    only accepts keys of one slot per command. A split command is no longer atomic. ``MSETNX`` and ``MSETEX`` are never
+    split, because their purpose is to set all keys or none.
+
+    Raises `PlanError` if the command is unknown or invalid, spans slots but cannot be split, or has no node to go to.
 
     >>> from quorate.cluster import SlotMap, merge, plan
     >>> map = SlotMap.from_slots([[0, 8191, ["10.0.0.1", 6379]], [8192, 16383, ["10.0.0.2", 6379]]], ("10.0.0.1", 6379))
@@ -3696,7 +4227,9 @@ def plan(argv: Iterable[Any], map: SlotMap, reads: ReadRouter | None = None) -> 
 
 def prefix_end(prefix: Buffer | str) -> bytes:
     """
-    The range end for all keys that begin with ``prefix``: for the empty prefix together with a key of one zero byte.
+    Returns the `range_end` that selects all keys starting with `prefix`.
+
+    For the empty prefix, use a single zero byte as the start key.
 
     >>> from quorate.revision import prefix_end
     >>> prefix_end("queue/")
@@ -3705,28 +4238,32 @@ def prefix_end(prefix: Buffer | str) -> bytes:
 
 def rebalance(map: SlotMap, weights: dict[str, SupportsFloat | SupportsIndex] = ..., *, use_empty: bool = False, threshold: SupportsFloat | SupportsIndex = 2.0) -> list[SlotMove]:
     """
-    Plans which slots move so that each primary has its share, as ``redis-cli --cluster rebalance`` would. Nothing moves if everybody is
-    within the threshold.
+    Chooses the slot moves that give each primary its weighted share, as ``redis-cli --cluster rebalance`` does.
 
-    - `weights`: by the names of nodes; 1 where nothing is said. A node of weight 0 gives all that it has.
-    - `use_empty`: whether primaries without slots get some, whatever their weight. Dead ones never do.
-    - `threshold`: by more than how many percent a node must be off for anything to be done.
+    - `weights`: the weight of each node by its ID; 1 by default. A node of weight 0 gives up all its slots.
+    - `use_empty`: whether primaries without slots take part. Dead ones never do.
+    - `threshold`: the deviation from a node's share, in percent, that is tolerated. There are no moves if every primary
+      is within it.
 
-    Raises `PlanningError`, also if a slot is open, has no owner, or has a dead one.
+    Raises `PlanningError` if a weight is invalid, or if a slot is open, is unassigned or has a dead owner.
     """
 
 def reshard(map: SlotMap, slots: SupportsIndex, to: str, from_: SupportsGetItem[int, str] = ...) -> list[SlotMove]:
     """
-    Plans which slots move to a primary, as ``redis-cli --cluster reshard`` would: each source gives in proportion to what it has, its
-    lowest slots first. Exactly `slots` slots move if the sources have that many. `move_slots` returns the steps.
+    Chooses `slots` slots to move to the primary `to`, as ``redis-cli --cluster reshard`` does.
 
-    Nodes go by name; without sources, all other primaries are meant. Raises `PlanningError`, also if a slot is open, has no owner, or has
-    a dead one.
+    Each source in `from_` contributes in proportion to its slot count, lowest slots first. Exactly `slots` slots move
+    if the sources have that many. Nodes are given by ID; if `from_` is empty, all other primaries are sources. Pass the
+    result to `move_slots` for the steps.
+
+    Raises `PlanningError` if the arguments are invalid, or if a slot is open, is unassigned or has a dead owner.
     """
 
 def rewrite_config(file: SupportsGetItem[int, str], persisted: SupportsGetItem[int, str]) -> list[str]:
     """
-    Returns a configuration file with the lines of a `Persist` in it. Comments and other directives stay.
+    Merges the lines of a `Persist` into the lines of a configuration file, and returns the result.
+
+    Comments and other directives are kept.
 
     >>> from quorate.sentinel import rewrite_config
     >>> rewrite_config(["SENTINEL current-epoch 1", "port 26380"], ["sentinel current-epoch 2"])
@@ -3735,7 +4272,9 @@ def rewrite_config(file: SupportsGetItem[int, str], persisted: SupportsGetItem[i
 
 def script_paths(argv: Iterable[Buffer | str]) -> list[str]:
     """
-    Returns the paths that a command would set as scripts. Report each missing one with `Sentinel.script_missing` first.
+    Returns the script paths that a ``SENTINEL SET`` command would set.
+
+    Report each missing one with `Sentinel.script_missing` before you pass the command to the sentinel.
 
     >>> from quorate.sentinel import script_paths
     >>> script_paths(["SENTINEL", "SET", "mymaster", "notification-script", "/etc/notify.sh"])
@@ -3744,10 +4283,10 @@ def script_paths(argv: Iterable[Buffer | str]) -> list[str]:
 
 def split_inline(line: Buffer | str) -> list[bytes]:
     """
-    The arguments of a line of text, split as a Redis server and redis-cli split it: at white space, with ``"\\x00\\n"`` and
-    ``'...'`` quoted.
+    Splits a line into arguments as a Redis server and redis-cli do: at white space, except inside quotes.
 
-    Raises `UnbalancedQuotes` if a quote is not closed, or if something follows a closing one.
+    Double quotes support escapes, as in ``"\\x00\\n"``; single quotes only escape a quote. Raises `UnbalancedQuotes` if a
+    quote is not closed, or if a closing quote is not followed by white space.
 
     >>> from quorate.resp import split_inline
     >>> split_inline(r'set "a\\x62c" hello')
@@ -3756,10 +4295,10 @@ def split_inline(line: Buffer | str) -> list[bytes]:
 
 def tag_for_slot(slot: int) -> str:
     """
-    A hash tag for a slot: a short text such that `"{" + tag + "}"` anywhere in a key puts the key there.
+    Returns a short hash tag for a slot. A key whose first braces contain it hashes to that slot.
 
-    It is the shortest of letters and digits, the first in the order of `0-9A-Za-z` among those.
-    Raises `UnknownSlot` if `slot` is not from 0 to 16,383.
+    It is the shortest alphanumeric tag, and of those the first in the order ``0-9A-Za-z``. Raises `UnknownSlot` unless
+    `slot` is from 0 to 16383.
 
     >>> from quorate.cluster import key_slot, tag_for_slot
     >>> key_slot("{%s}:config" % tag_for_slot(9000))
@@ -3768,5 +4307,7 @@ def tag_for_slot(slot: int) -> str:
 
 def to_json(request: Request) -> tuple[str, str]:
     """
-    The path and the body with which a request is sent to etcd's gateway: ``to_json(TxnRequest([mutex.guard()], [PutRequest("k", "v")]))``.
+    Returns the path and the JSON body with which to send a request to etcd's gateway.
+
+    For example: ``to_json(TxnRequest([mutex.guard()], [PutRequest("k", "v")]))``.
     """
