@@ -49,7 +49,10 @@ fn reply<T>(bytes: &[u8], read: impl FnOnce(View<'_>) -> T) -> Option<T> {
     match decoder.poll() {
         Ok(Some(view)) => Some(read(view)),
         Ok(None) => {
-            error::report_plain("unexpected_answer", &"reply: expected a complete reply, found only part of one");
+            error::report_plain(
+                "unexpected_answer",
+                &"reply: expected a complete reply, found only part of one",
+            );
             None
         }
         Err(error) => {
