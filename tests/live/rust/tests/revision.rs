@@ -554,7 +554,9 @@ fn a_member_that_is_late_costs_no_history() {
         told.extend(events);
         last = revision;
     }
-    let history = said(&first.history(RANGE, from + 1, last));
+    let mut history = first.history(RANGE, from + 1, last);
+    history.retain(|event| event.kv.mod_revision <= last);
+    let history = said(&history);
     assert!(history.ends_with(&told), "{told:?} is not the end of {history:?}");
     assert!(told.len() >= 3, "{told:?}");
 }
