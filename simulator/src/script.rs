@@ -291,7 +291,7 @@ impl fmt::Display for Report {
         let at = print_time(self.at);
         write!(
             f,
-            "{passed} passed, {failed} failed; {} events in {at}; hash {:016x}",
+            "{passed} as expected, {failed} not; {} events in {at}; hash {:016x}",
             self.events, self.hash
         )
     }
