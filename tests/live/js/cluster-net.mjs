@@ -1,6 +1,7 @@
 // A real Redis Cluster on loopback, made and changed by our own plans.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
@@ -58,20 +59,29 @@ function owners(map) {
   }).join("\n");
 }
 
-/** A port that is free, with that of its bus. */
+/** Resolves to whether a socket could bind its port. */
+const binds = (socket) => once(socket, "listening").then(() => true, () => false);
+
+async function isFree(port) {
+  const server = createServer().listen(port, "127.0.0.1");
+  if (!(await binds(server))) return false;
+  await once(server.close(), "close");
+  return true;
+}
+
+/**
+ * Returns a port that stays free, as does its cluster bus port. Both are below the range of outgoing connections, and a
+ * UDP socket reserves the port against other test processes, as in `free_port` of the Python tests.
+ */
 export async function freePort() {
-  for (;;) {
-    const server = createServer().listen(0, "127.0.0.1");
-    await once(server, "listening");
-    const { port } = server.address();
-    server.close();
-    await once(server, "close");
-    if (port > 55_535) continue;
-    const bus = createServer().listen(port + 10_000, "127.0.0.1");
-    const free = await Promise.race([once(bus, "listening").then(() => true), once(bus, "error").then(() => false)]);
-    bus.close();
-    if (free) return port;
+  for (let port = 19_400; port < 22_700; port += 1) {
+    const mark = createSocket("udp4").unref();
+    const isMarked = binds(mark);
+    mark.bind(port, "127.0.0.1");
+    if ((await isMarked) && (await isFree(port)) && (await isFree(port + 10_000))) return port;
+    mark.close();
   }
+  throw new Error("no port is free");
 }
 
 /** Six nodes of redis-server, three of them replicas. */
