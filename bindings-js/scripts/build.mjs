@@ -51,8 +51,10 @@ function sources(folder) {
 /** The comments stand in the declarations, where editors show them. */
 function script(source, loader) {
   const { code } = transformSync(source, { loader, format: "esm", target: "es2022", treeShaking: true, legalComments: "none" });
+  // esbuild keeps the comments of class members, whose tags are expanded only in the declarations.
+  const bare = code.replace(/^ *\/\*\*[^]*?\*\/\n/gm, "");
   // dist/ has the glue in it, and pkg/ is beside ts/.
-  return code.replace(/"\.\.\/((?:\.\.\/)*)pkg\/(\w+)\.js"/, (_, up, name) => `"${up || "./"}raw/${name}.js"`);
+  return bare.replace(/"\.\.\/((?:\.\.\/)*)pkg\/(\w+)\.js"/, (_, up, name) => `"${up || "./"}raw/${name}.js"`);
 }
 
 /** Keeps the declarations that can be reached from the entries: the others speak of files that are not here. */
