@@ -3,6 +3,7 @@
 
 mod lifecycle;
 mod pages;
+mod sources;
 
 use std::error::Error;
 use std::path::Path;
@@ -44,13 +45,14 @@ fn header(source: &Path, folder: &Path) -> Result<(), Box<dyn Error>> {
     let mut text = Vec::new();
     bindings.write(&mut text);
     let templates = std::fs::read_to_string(source.join("lifecycle.h.in"))?;
-    text.extend(lifecycle::declarations(&source.join("src"), &templates)?.bytes());
+    let sources = sources::read(&source.join("src"))?;
+    text.extend(lifecycle::declarations(&sources, &templates)?.bytes());
     let file = File {
         name: "quorate.h".into(),
         text: String::from_utf8(text)?,
     };
     let header = quorate_docs::expand(&Api::load(Path::new("."))?, Language::C, &[file])?.concat();
-    for (path, text) in pages::pages(&header, source)? {
+    for (path, text) in pages::pages(&header, &sources)? {
         let path = folder.join(path);
         std::fs::create_dir_all(path.parent().unwrap_or(folder))?;
         std::fs::write(path, text)?;

@@ -5,10 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
-use std::fs;
-use std::path::Path;
 
 use crate::lifecycle;
+use crate::sources::Source;
 
 /// The pages, in dependency order.
 const PAGES: [&str; 9] = [
@@ -37,19 +36,17 @@ struct Item<'a> {
     is_function: bool,
 }
 
-/// Splits the header of the crate at `source` into pages.
+/// Splits the header of the crate with these `sources` into pages.
 ///
 /// # Errors
-/// The header is not in cbindgen's format, or the crate's sources cannot be read.
-pub(crate) fn pages(header: &str, source: &Path) -> Result<Vec<Page>, Box<dyn Error>> {
+/// The header is not in cbindgen's format.
+pub(crate) fn pages(header: &str, sources: &[Source]) -> Result<Vec<Page>, Box<dyn Error>> {
     let (head, items) = split(header)?;
     let (rules, versions) = head
         .split_once("#ifndef QUORATE_H")
         .ok_or("the header has no include guard")?;
     let versions = versions.trim_start().trim_start_matches("#define QUORATE_H").trim();
-    let mut locations = Locations::new();
-    let mut titles = BTreeMap::new();
-    scan(&source.join("src"), None, &mut locations, &mut titles)?;
+    let (locations, titles) = scan(sources);
 
     let mut pages = Vec::new();
     let mut umbrella = format!("{}\n\n#ifndef QUORATE_H\n#define QUORATE_H\n", rules.trim_end());
@@ -138,33 +135,24 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
         .filter(|word| !word.is_empty())
 }
 
-/// Scans the sources below `folder` for the location of each exported name and the title of each page.
-fn scan(
-    folder: &Path,
-    page: Option<&'static str>,
-    locations: &mut Locations,
-    titles: &mut BTreeMap<&'static str, String>,
-) -> Result<(), Box<dyn Error>> {
-    let mut paths: Vec<_> = fs::read_dir(folder)?.flatten().map(|entry| entry.path()).collect();
-    paths.sort();
-    for path in paths {
-        let stem = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
-        let page = page.or_else(|| PAGES.into_iter().find(|page| *page == stem));
-        if path.is_dir() {
-            scan(&path, page, locations, titles)?;
-            continue;
-        }
-        let text = fs::read_to_string(&path)?;
+/// Returns the location of each exported name, and the title of each page.
+fn scan(sources: &[Source]) -> (Locations, BTreeMap<&'static str, String>) {
+    let (mut locations, mut titles) = (Locations::new(), BTreeMap::new());
+    for Source { path, text } in sources {
+        let module = path.with_extension("");
+        let page = module
+            .iter()
+            .find_map(|part| PAGES.into_iter().find(|page| part == *page));
         let about: Vec<&str> = text
             .lines()
             .map_while(|line| line.strip_prefix("//!"))
             .map(str::trim)
             .collect();
         let title = sentence(&about.join(" "));
-        if let Some(page) = page.filter(|page| stem == "mod" || stem == *page) {
+        if let Some(page) = page.filter(|page| module.ends_with("mod") || module.ends_with(page)) {
             titles.insert(page, title.clone());
         }
-        for (handle, function) in lifecycle::functions(&text) {
+        for (handle, function) in lifecycle::functions(text) {
             let title = format!("Lifecycle functions of {handle}.");
             locations.insert(format!("{handle}_{function}"), (page.unwrap_or("common"), title));
         }
@@ -177,7 +165,7 @@ fn scan(
     titles
         .entry("common")
         .or_insert_with(|| "Status codes, byte buffers and version numbers.".into());
-    Ok(())
+    (locations, titles)
 }
 
 /// Returns the first sentence of `text`.
