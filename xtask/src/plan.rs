@@ -361,7 +361,7 @@ fn perform(step: &Step, board: &Board) -> Done {
             Work::Act(description, act) => {
                 last_command = format!("# {description}");
                 board.command(step.name, &last_command);
-                let result = act(&done.output);
+                let result = act();
                 Ran {
                     success: result.is_ok(),
                     output: result.unwrap_or_else(|error| error),

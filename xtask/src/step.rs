@@ -32,8 +32,8 @@ pub(crate) enum Work {
     Act(String, Act),
 }
 
-/// Takes the step's output so far. Returns further output, or an error message.
-pub(crate) type Act = Box<dyn Fn(&str) -> Result<String, String> + Send + Sync>;
+/// Returns output for the step, or an error message.
+pub(crate) type Act = Box<dyn Fn() -> Result<String, String> + Send + Sync>;
 
 /// Lets an up-to-date step be skipped: `file`, next to the step's products, holds the hash of `inputs`.
 pub(crate) struct Stamp {
@@ -174,7 +174,7 @@ impl Step {
     pub(crate) fn act(
         mut self,
         description: impl Into<String>,
-        act: impl Fn(&str) -> Result<String, String> + Send + Sync + 'static,
+        act: impl Fn() -> Result<String, String> + Send + Sync + 'static,
     ) -> Self {
         self.work.push(Work::Act(description.into(), Box::new(act)));
         self

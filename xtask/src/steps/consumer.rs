@@ -38,7 +38,7 @@ pub(crate) fn node(purpose: Purpose) -> Step {
         .after(&[NPM_PACKAGE])
         .run(cmd(format!("rm -rf {folder}")))
         .run(cmd(format!("mkdir -p {folder}")))
-        .act(format!("write {manifest}"), move |_| {
+        .act(format!("write {manifest}"), move || {
             let text = "{ \"private\": true, \"type\": \"module\" }\n";
             fs::write(&manifest, text).map_err(|error| format!("cannot write {manifest}: {error}"))?;
             Ok(String::new())

@@ -22,7 +22,7 @@ impl LabServer {
         let line = cmd("node visualizer/serve.mjs").arg(absolute(&Purpose::Demo.site()));
         Step::build(Language::JavaScript, SERVE)
             .after(&[DEMO_PAGE])
-            .act(format!("start {line}"), move |_| server.start(&line))
+            .act(format!("start {line}"), move || server.start(&line))
             .summary(|address| format!("\nQuorum Lab is up: {address}\nThe packages for the four languages follow."))
     }
 

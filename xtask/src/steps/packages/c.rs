@@ -26,6 +26,7 @@ pub(crate) fn c(purpose: Purpose) -> Step {
     let header = format!("{prefix}/include/quorate.h");
     let major = VERSION.split('.').next().unwrap_or(VERSION);
     let built = format!("{}/libquorate_c", purpose.built());
+    let system_libs = format!("{built}-system-libs.txt");
     // The symbol table is a sixth of the library, and no program needs it.
     let strip = if purpose == Purpose::Release { "-s " } else { "" };
     let step = Step::build(Language::C, C_LIBRARY)
@@ -35,12 +36,12 @@ pub(crate) fn c(purpose: Purpose) -> Step {
         .run(purpose.cargo("build --lib --package quorate-c"))
         // The static library needs the same system libraries as Rust's standard library, so query an empty crate.
         .run(cmd("sh -c").arg(format!(
-            "echo | rustc --crate-type staticlib --print native-static-libs -o {built}-nothing.a -"
+            "echo | rustc --crate-type staticlib --print native-static-libs={system_libs} -o {built}-nothing.a -"
         )))
         .run(cmd(format!("rm -rf {prefix}")))
         .run(cmd(format!("mkdir -p {prefix}")))
         .run(cmd(format!("cp -r bindings-c/include {prefix}/include")))
-        .act(format!("make {header} a single file"), move |_| {
+        .act(format!("make {header} a single file"), move || {
             inline_includes(&header)
         })
         // The headers that imitate other libraries are handwritten.
@@ -53,7 +54,7 @@ pub(crate) fn c(purpose: Purpose) -> Step {
         .run(cmd(format!("objcopy {LOCALIZE_SYMBOLS} {built}.o")))
         .run(cmd(format!("ar rcs {lib}/libquorate.a {built}.o")))
         .run(cmd(format!(
-            "cc -shared {strip}{CLIENT_ONLY} -Wl,-soname,libquorate-client.so.{major} -o {lib}/libquorate-client.so.{VERSION} {built}.o -lpthread -lm -ldl"
+            "cc -shared {strip}{CLIENT_ONLY} -Wl,-soname,libquorate-client.so.{major} -o {lib}/libquorate-client.so.{VERSION} {built}.o @{system_libs}"
         )));
     let link_names = |step: Step, name: &str| {
         step.run(cmd(format!("ln -s {name}.so.{VERSION} {lib}/{name}.so.{major}")))
@@ -64,7 +65,7 @@ pub(crate) fn c(purpose: Purpose) -> Step {
         .fold(step, link_names)
         .act(
             format!("fill in bindings-c/quorate.pc.in and bindings-c/cmake, into {lib}"),
-            move |output| fill_templates(output, &lib),
+            move || fill_templates(&system_libs, &lib),
         )
 }
 
@@ -90,14 +91,9 @@ fn inline_includes(header: &str) -> Result<String, String> {
 }
 
 /// Writes the pkg-config and CMake files. Their prefix is relative to their own location, so the tree can be moved.
-fn fill_templates(output: &str, lib: &str) -> Result<String, String> {
-    let marker = "native-static-libs: ";
-    let libs = output
-        .lines()
-        .rev()
-        .find_map(|line| line.split_once(marker))
-        .map(|(_, libs)| libs.split_whitespace())
-        .ok_or("rustc did not report which libraries the static library needs")?;
+fn fill_templates(system_libs: &str, lib: &str) -> Result<String, String> {
+    let libs = fs::read_to_string(system_libs).map_err(|error| format!("cannot read {system_libs}: {error}"))?;
+    let libs = libs.split_whitespace();
     // The compiler adds the unwinding library itself, and decides whether to link it statically.
     let libs = libs.filter(|lib| *lib != "-lgcc_s").collect::<Vec<_>>().join(" ");
     let fill = |text: String| {
