@@ -714,8 +714,8 @@ impl Node {
     // ---- saving and restoring
 
     /// Serializes the node's complete state, including unpolled outputs and outstanding tickets.
-    /// [`from_state`](Self::from_state) restores a node that behaves identically, in any language and on any platform
-    /// with this version of the library.
+    /// [`from_state`](Self::from_state) restores a node that behaves identically, in any language, on any platform,
+    /// and in later releases.
     ///
     /// Use it to move, inspect or branch a running node. After a crash, restart from [`Stored`] instead: only that is
     /// sure to hold the votes and acknowledgements that were sent.

@@ -1,5 +1,6 @@
 //! Repairs open, unowned and doubly owned slots (`redis-cli --cluster fix`).
 
+use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
@@ -93,15 +94,14 @@ enum Databases {
 fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> Vec<Step> {
     let is_checked = options.force || !options.maps.is_empty();
     let (table, holders) = (owners_by_slot(nodes), holders_by_slot(nodes));
-    let names_missing_peer = |slot: Option<u16>| {
-        let open = nodes
-            .iter()
-            .flat_map(|node| node.migrating.iter().chain(&node.importing));
-        open.filter(|(open, _)| slot.is_none_or(|slot| slot == *open))
-            .any(|(_, peer)| nodes.iter().all(|node| node.name != *peer))
-    };
+    let open_to_missing_peer: BTreeSet<u16> = nodes
+        .iter()
+        .flat_map(|node| node.migrating.iter().chain(&node.importing))
+        .filter(|(_, peer)| nodes.iter().all(|node| node.name != *peer))
+        .map(|(slot, _)| *slot)
+        .collect();
     let unowned = table.iter().filter(|owners| owners.is_empty()).count();
-    let is_suspect = !is_checked && (unowned > FEW_SLOTS || names_missing_peer(None));
+    let is_suspect = !is_checked && (unowned > FEW_SLOTS || !open_to_missing_peer.is_empty());
     let may_empty: Vec<bool> = nodes.iter().map(may_lose_all_slots).collect();
     let closing = Closing {
         nodes,
@@ -167,7 +167,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
         };
         let Some(target) = target else { continue };
         counts[target] += usize::from(!owners.contains(&target));
-        let is_probed = is_suspect && owners.is_empty() && (!open || names_missing_peer(Some(slot)));
+        let is_probed = is_suspect && owners.is_empty() && (!open || open_to_missing_peer.contains(&slot));
         claimed
             .get_or_insert(target, Vec::new())
             .extend(claim(slot, owners, target, nodes, is_probed));
