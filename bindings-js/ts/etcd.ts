@@ -30,6 +30,8 @@ export interface EtcdOptions {
 
 /** How many milliseconds a member may take to answer. */
 const PATIENCE = 10_000;
+/** The gRPC status with which etcd rejects a user name or password. That response stands in for the request's. */
+const WRONG_LOGIN = 3;
 
 /** etcd, by the addresses of members. The next is asked when one does not answer. */
 export class Etcd {
@@ -52,7 +54,7 @@ export class Etcd {
     for (const _ of this.#endpoints) {
       const answer = await this.post(path, JSON.stringify(body));
       if (answer === undefined) continue;
-      const told = JSON.parse(answer);
+      const told = parseResponse(answer);
       if ((told.error ?? told.code) !== undefined) throw new RevisionError("server", String(told.message ?? told.error));
       return told;
     }
@@ -147,7 +149,10 @@ export class Etcd {
   /** @internal */
   async open(path: string, body: string, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<Response> {
     if (this.#login !== undefined && this.#token === undefined && path !== "/v3/auth/authenticate") {
-      this.#token = JSON.parse((await this.post("/v3/auth/authenticate", this.#login)) ?? "{}").token;
+      const answer = (await this.post("/v3/auth/authenticate", this.#login)) ?? "{}";
+      const { token, code } = JSON.parse(answer);
+      if (code === WRONG_LOGIN) return new Response(answer);
+      this.#token = token;
     }
     const login = this.#token === undefined ? {} : { Authorization: this.#token };
     return fetch(this.#endpoints[0]!.replace(/\/$/u, "") + path, { method: "POST", body, headers: { ...headers, ...login }, signal });
@@ -325,10 +330,20 @@ function now(): number {
   return Math.trunc(performance.now());
 }
 
+function parseResponse(body: string): ReturnType<typeof JSON.parse> {
+  try {
+    return JSON.parse(body);
+  } catch {
+    throw new RevisionError("server", `the response is not JSON: ${body.slice(0, 200).trim()}`);
+  }
+}
+
 function packed(text: string): string {
-  return btoa(String.fromCharCode(...new TextEncoder().encode(text)));
+  // An object would be stored as its string form, such as "1,2" for bytes.
+  if (typeof text === "object") checkText(text, "a key or value");
+  return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
 }
 
 function unpacked(text: string): string {
-  return new TextDecoder().decode(Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0)));
+  return new TextDecoder("utf-8", { ignoreBOM: true }).decode(Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0)));
 }

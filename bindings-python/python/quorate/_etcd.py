@@ -13,7 +13,8 @@ import ssl
 import threading
 from collections.abc import AsyncIterator, Callable, Mapping
 from contextlib import AbstractAsyncContextManager, asynccontextmanager, closing, suppress
-from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
+from http.client import HTTPConnection, HTTPException, HTTPSConnection
+from io import BufferedIOBase, BytesIO
 from socket import SHUT_RDWR
 from time import monotonic
 from typing import Any
@@ -42,6 +43,8 @@ from ._revision import (
 
 _TIMEOUT_SECONDS = 10.0
 """The timeout for a member's response, in seconds."""
+_WRONG_LOGIN = 3
+"""The gRPC status with which etcd rejects a user name or password."""
 
 
 class Etcd:
@@ -59,9 +62,9 @@ class Etcd:
     ) -> None:
         """Pass `user` and `password` if etcd has authentication enabled. `tls` replaces the default context for ``https``."""
         self._endpoints = [urlsplit(endpoint, "http") for endpoint in endpoints or ("http://localhost:2379",)]
-        for endpoint in self._endpoints:
+        for text, endpoint in zip(endpoints, self._endpoints, strict=False):
             if endpoint.scheme not in ("http", "https") or endpoint.hostname is None:
-                raise ValueError(f"an etcd endpoint must begin with http:// or https://, found {endpoint.geturl()!r}")
+                raise ValueError(f"an etcd endpoint must begin with http:// or https://, found {text!r}")
         self._user, self._password, self._tls = user, password, tls
         self._token: str | None = None
 
@@ -75,7 +78,10 @@ class Etcd:
             answer = await asyncio.to_thread(self._post, path, json.dumps(body))
             if answer is None:
                 continue
-            response: dict[str, Any] = json.loads(answer)
+            try:
+                response: dict[str, Any] = json.loads(answer)
+            except ValueError:
+                raise RevisionError(f"the response is not JSON: {answer[:200].strip()!r}", "server") from None
             if "error" in response or "code" in response:
                 raise RevisionError(str(response.get("message") or response["error"]), "server")
             return response
@@ -152,10 +158,14 @@ class Etcd:
             return HTTPSConnection(endpoint.hostname, endpoint.port or 2379, timeout=_TIMEOUT_SECONDS, context=self._tls)
         return HTTPConnection(endpoint.hostname, endpoint.port or 2379, timeout=_TIMEOUT_SECONDS)
 
-    def _request(self, connection: HTTPConnection, path: str, body: str, headers: Mapping[str, str] = {}) -> HTTPResponse:
+    def _request(self, connection: HTTPConnection, path: str, body: str, headers: Mapping[str, str] = {}) -> BufferedIOBase:
+        """Logs in if needed, and returns the response body. If the login is rejected, returns that response instead."""
         if self._user and not self._token and path != "/v3/auth/authenticate":
             login = json.dumps({"name": self._user, "password": self._password})
-            answer = json.loads(self._post("/v3/auth/authenticate", login) or b"{}")
+            response = self._post("/v3/auth/authenticate", login) or b"{}"
+            answer = json.loads(response)
+            if answer.get("code") == _WRONG_LOGIN:
+                return BytesIO(response)
             self._token = answer.get("token")
         login_headers = {"Authorization": self._token} if self._token else {}
         connection.request("POST", path, body, {**headers, **login_headers})

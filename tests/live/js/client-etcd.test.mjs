@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { after, before, describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { Etcd, RevisionError } from "quorate/etcd";
+import { ArgumentError, Etcd, RevisionError } from "quorate/etcd";
 import { Etcd as Server, isMissing } from "./etcd.mjs";
 
 describe("a client of etcd", { skip: isMissing(), timeout: 60_000 }, () => {
@@ -24,6 +24,33 @@ describe("a client of etcd", { skip: isMissing(), timeout: 60_000 }, () => {
     assert.equal(await etcd.get("a"), null);
     await assert.rejects(etcd.call("/v3/lease/revoke", { ID: 5 }), /not found/u);
     await assert.rejects(new Etcd("http://127.0.0.1:1").get("a"), { code: "unreachable" });
+  });
+
+  test("text is stored whole, and other objects are refused", async () => {
+    for (const value of ["é".repeat(500_000), "\ufeffwith a byte order mark"]) {
+      await etcd.put("text", value);
+      assert.ok((await etcd.get("text")) === value);
+    }
+    for (const value of [new Uint8Array([1, 2]), {}]) await assert.rejects(etcd.put("text", value), ArgumentError);
+  });
+
+  test("a response that is not JSON is a RevisionError", async () => {
+    await assert.rejects(etcd.call("/v3/nope", {}), { name: "RevisionError", code: "server", message: /Not Found/u });
+  });
+
+  test("a wrong password fails at once with its cause", async (context) => {
+    const secured = await Server.start();
+    context.after(() => secured.stop());
+    const client = (password) => new Etcd(secured.url, { user: "root", password });
+    // Until authentication is enabled, any password works.
+    await client("wrong").call("/v3/auth/user/add", { name: "root", password: "right" });
+    await secured.ask("/v3/auth/user/grant", { user: "root", role: "root" });
+    await secured.ask("/v3/auth/enable", {});
+    assert.equal(await client("right").get("a"), null);
+    const cause = /invalid user ID or password/u;
+    await assert.rejects(client("wrong").get("a"), cause);
+    await assert.rejects(client("wrong").lock("jobs", { signal: AbortSignal.timeout(20_000) }), cause);
+    await assert.rejects(client("wrong").watch("a").next(), cause);
   });
 
   test("one at a time holds a lock, beside etcd's own client", async () => {

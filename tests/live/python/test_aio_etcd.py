@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 import subprocess
 from collections.abc import Awaitable, Callable, Iterator
+from contextlib import closing
+from pathlib import Path
 
 import pytest
 from etcd import Etcd as Server
@@ -27,6 +29,30 @@ def run(server: Server, story: Callable[[aio.Etcd], Awaitable[None]]) -> None:
             await story(aio.Etcd("http://127.0.0.1:1", f"http://127.0.0.1:{server.port}"))
 
     asyncio.run(main())
+
+
+def test_a_response_that_is_not_json_is_a_revision_error(etcd: Server) -> None:
+    async def story(client: aio.Etcd) -> None:
+        with pytest.raises(RevisionError, match="Not Found"):
+            await client.call("/v3/nope", {})
+
+    run(etcd, story)
+
+
+def test_a_wrong_password_fails_at_once_with_its_cause(tmp_path: Path) -> None:
+    async def story(admin: aio.Etcd) -> None:
+        right, wrong = (aio.Etcd(f"http://127.0.0.1:{server.port}", user="root", password=word) for word in ("right", "wrong"))
+        # Until authentication is enabled, any password works.
+        await wrong.call("/v3/auth/user/add", {"name": "root", "password": "right"})
+        await admin.call("/v3/auth/user/grant", {"user": "root", "role": "root"})
+        await admin.call("/v3/auth/enable", {})
+        assert await right.get("a") is None
+        for attempt in (lambda: wrong.get("a"), wrong.lock("jobs").__aenter__, wrong.watch("a").__anext__):
+            with pytest.raises(RevisionError, match="invalid user ID or password"):
+                await attempt()
+
+    with closing(Server(tmp_path)) as server:
+        run(server, story)
 
 
 def test_first_lines(etcd: Server) -> None:
