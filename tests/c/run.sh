@@ -129,6 +129,7 @@ if have pkg-config; then
     shared="$(pkg-config --libs quorate) -Wl,-rpath,$prefix/lib"
     private=$(pkg-config --static --libs quorate | sed 's/-lquorate//')
     static="$prefix/lib/libquorate.a $private"
+    check pkg-config-files bash -c "! ls '$prefix/lib/pkgconfig' | grep -v '[.]pc\$'"
     check pkg-config-version bash -c "test \"\$(pkg-config --modversion quorate)\" = \
         \"\$(sed -n 's/^#define QUORATE_VERSION \"\(.*\)\"/\1/p' '$prefix/include/quorate.h')\""
 

@@ -102,13 +102,16 @@ fn fill_templates(system_libs: &str, lib: &str) -> Result<String, String> {
             .replace("@LIBS_PRIVATE@", &libs)
     };
     let mut made = String::new();
-    for (from, to) in [("bindings-c", "pkgconfig"), ("bindings-c/cmake", "cmake/quorate")] {
+    for (from, extension, to) in [
+        ("bindings-c", ".pc", "pkgconfig"),
+        ("bindings-c/cmake", ".cmake", "cmake/quorate"),
+    ] {
         let to = format!("{lib}/{to}");
         fs::create_dir_all(&to).map_err(|error| format!("cannot create {to}: {error}"))?;
         let entries = fs::read_dir(from).map_err(|error| format!("cannot read {from}: {error}"))?;
         for entry in entries.flatten() {
             let name = entry.file_name().to_string_lossy().into_owned();
-            if let Some(name) = name.strip_suffix(".in") {
+            if let Some(name) = name.strip_suffix(".in").filter(|name| name.ends_with(extension)) {
                 let text = fs::read_to_string(entry.path()).map_err(|error| format!("{name}: {error}"))?;
                 let path = format!("{to}/{name}");
                 fs::write(&path, fill(text)).map_err(|error| format!("cannot write {path}: {error}"))?;
