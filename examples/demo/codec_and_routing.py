@@ -173,4 +173,6 @@ def read_commands(text: str) -> list[list[bytes]]:
 
 
 if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
     main()

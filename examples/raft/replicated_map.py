@@ -53,6 +53,7 @@ class Disk:
 
 class Member:
     def __init__(self, id: int, folder: Path, ports: list[int]) -> None:
+        folder.mkdir(parents=True, exist_ok=True)
         self.disk = Disk(folder / f"{id}.log", range(1, len(ports) + 1))
         self.node = raft.Node(
             raft.Config(id=id, seed=id, pre_vote=True, check_quorum=True, disable_proposal_forwarding=True), self.disk.stored
@@ -152,4 +153,6 @@ class Member:
 
 
 if __name__ == "__main__":
+    if len(sys.argv) < 4:
+        sys.exit(__doc__)
     asyncio.run(Member(int(sys.argv[1]), Path(sys.argv[2]), [int(port) for port in sys.argv[3:]]).run())

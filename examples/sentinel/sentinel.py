@@ -217,4 +217,6 @@ class Driver:
 
 
 if __name__ == "__main__":
+    if len(sys.argv) < 2:
+        sys.exit(__doc__)
     asyncio.run(Driver(Path(sys.argv[1])).run())
