@@ -91,8 +91,10 @@ pub(crate) fn unbalanced_quotes(error: resp::UnbalancedQuotes) -> PyErr {
 }
 
 #[cold]
-pub(crate) fn unknown_slot(error: cluster::UnknownSlot) -> PyErr {
-    UnknownSlot::new_err((error.to_string(), error.code()))
+pub(crate) fn unknown_slot(error: cluster::UnknownSlot, given: impl std::fmt::Display) -> PyErr {
+    // The core's error holds 16 bits, and the caller may have given a larger or a negative number.
+    let message = format!("slots are numbered 0 to 16383, found {given}");
+    UnknownSlot::new_err((message, error.code()))
 }
 
 #[cold]

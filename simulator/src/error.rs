@@ -12,8 +12,8 @@ pub enum Error {
     /// No kind of world has this name.
     #[error("there is no kind of world {0:?}, only {names}", names = Kind::names())]
     UnknownKind(String),
-    /// No setting has this name.
-    #[error("there is no setting {0}")]
+    /// No setting has this name, or a `set` action names one that cannot change during a run.
+    #[error("setting {0} does not exist, or cannot be changed here")]
     UnknownSetting(String),
     /// A setting was given an invalid value.
     #[error("{name} cannot be {value}")]

@@ -85,7 +85,7 @@ def test_tags() -> None:
     for slot in range(SLOTS):
         assert key_slot("{" + tag_for_slot(slot) + "}x") == slot
     for slot in (-1, SLOTS, 65536, 2**70):
-        with pytest.raises(UnknownSlot) as caught:
+        with pytest.raises(UnknownSlot, match=f"found {slot}$") as caught:
             tag_for_slot(slot)
         assert caught.value.code == "unknown_slot"
         assert isinstance(caught.value, ValueError)

@@ -229,3 +229,10 @@ fn a_replica_that_was_master_a_moment_ago_does_not_win_with_its_old_votes() {
     );
     assert_eq!(found, BTreeSet::new());
 }
+
+#[test]
+fn a_move_of_a_slot_that_does_not_exist_is_refused() {
+    let error = World::from_script("cluster\nmove-slot 16384 1").err();
+    assert!(error.is_some_and(|error| error.to_string().contains("a slot from 0 to 16383")));
+    assert!(World::from_script("cluster\nmove-slot 16383 1\nreshard 16384 1").is_ok());
+}

@@ -78,7 +78,7 @@ const SENTENCES: readonly Phrase[] = [
   ["node {} refused: {*}", undefined, "@1 拒绝：~2"],
   ["node {} cannot start: {*}", undefined, "@1 无法启动：~2"],
   ["line {}: {*}", undefined, "第 $1 行：~2"],
-  ["there is no setting {}", undefined, "没有设置 $1"],
+  ["setting {} does not exist, or cannot be changed here", undefined, "设置 $1 不存在，或不能在此修改"],
   ["{} cannot be {*}", undefined, "$1 不能是 $2"],
   ["there is no such moment: {*}", undefined, "没有这个时刻：$1"],
   ["{} never had a lease", undefined, "$1 从未有过租约"],

@@ -107,10 +107,9 @@ fn with_slices<R>(keys: &Keys<'_>, callback: impl FnOnce(&[&[u8]]) -> R) -> PyRe
 #[pyfunction]
 pub(crate) fn tag_for_slot(slot: &Bound<'_, PyInt>) -> PyResult<String> {
     // A number that does not fit in 16 bits gets the same error as any other invalid slot.
-    let slot = slot.extract::<u16>().unwrap_or(cluster::SLOTS);
-    match cluster::tag_for_slot(slot) {
+    match cluster::tag_for_slot(slot.extract().unwrap_or(cluster::SLOTS)) {
         Ok(tag) => Ok(tag.to_string()),
-        Err(unknown) => Err(error::unknown_slot(unknown)),
+        Err(unknown) => Err(error::unknown_slot(unknown, slot)),
     }
 }
 

@@ -22,7 +22,7 @@ pub enum UrlError {
     #[error("invalid database {0:?}; expected a number")]
     Database(String),
     /// A `%` is not followed by two hexadecimal digits, or the decoded bytes are not UTF-8.
-    #[error("invalid percent-encoding in the URL; write a literal % as %25")]
+    #[error("invalid percent-encoding in the URL; it must decode to UTF-8, and a literal % is %25")]
     Percent,
     /// The query has an unknown option.
     #[error(

@@ -3,6 +3,8 @@
 use alloc::string::String;
 use core::fmt;
 
+use quorate::cluster::SLOTS;
+
 use crate::action::{Action, Deed, node};
 use crate::sentinel::action::SentinelAction;
 
@@ -39,14 +41,23 @@ pub enum Order {
 impl ClusterAction {
     /// Parses an action. Returns `None` if the words are not a cluster action.
     pub(crate) fn parse(words: &[&str]) -> Option<Result<Self, String>> {
-        let slots = |word: &str| {
-            let slots = word.parse().ok().filter(|slots| *slots <= quorate::cluster::SLOTS);
-            slots.ok_or_else(|| alloc::format!("expected slots up to 16384, found {word:?}"))
+        let slots = |word: &str, max: u16, what: &str| {
+            let slots = word.parse().ok().filter(|slots| *slots <= max);
+            slots.ok_or_else(|| alloc::format!("expected {what} from 0 to {max}, found {word:?}"))
         };
-        let order = |make: fn(u16, u64) -> Order, word, to| Ok(Self::Order(make(slots(word)?, node(to)?)));
+        let order =
+            |make: fn(u16, u64) -> Order, slots: Result<u16, String>, to| Ok(Self::Order(make(slots?, node(to)?)));
         Some(match words {
-            ["move-slot", slot, to] => order(|slot, to| Order::MoveSlot { slot, to }, slot, to),
-            ["reshard", count, to] => order(|slots, to| Order::Reshard { slots, to }, count, to),
+            ["move-slot", slot, to] => order(
+                |slot, to| Order::MoveSlot { slot, to },
+                slots(slot, SLOTS - 1, "a slot"),
+                to,
+            ),
+            ["reshard", count, to] => order(
+                |slots, to| Order::Reshard { slots, to },
+                slots(count, SLOTS, "a number of slots"),
+                to,
+            ),
             ["fix"] => Ok(Self::Order(Order::Fix)),
             ["repair"] => Ok(Self::Order(Order::Repair)),
             words => SentinelAction::parse(words)?.map(Self::Machine),
