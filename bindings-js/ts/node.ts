@@ -183,7 +183,7 @@ export class Redis {
     });
   }
 
-  /** The value of a key, or `null`. */
+  /** The value of a key, or `null`. A value that is not UTF-8 comes as a `Uint8Array`, despite the declared type. */
   get(key: CommandArgument): Promise<string | null>;
   get(key: CommandArgument, ...extra: unknown[]): Promise<string | null> {
     return this.#ask((now) => {

@@ -395,7 +395,7 @@ enum quorate_status quorate_client_unsubscribe(struct quorate_client *client,
 /**
  * Cancels a request. It gets neither `QUORATE_CLIENT_DONE` nor `QUORATE_CLIENT_FAILED`, and if it is still unsent,
  * it never will be sent. Cancelling a blocked command closes its connection; otherwise it could pop an element that
- * no caller receives.
+ * no caller receives. `now` is in milliseconds.
  *
  * Returns QUORATE_ERR_UNKNOWN_REQUEST if the request is unknown or already complete.
  */
@@ -404,7 +404,7 @@ enum quorate_status quorate_client_cancel(struct quorate_client *client, uint64_
 /**
  * Updates the credentials of open and future connections, except for open sessions and sentinels. Without
  * `username`, the user stays the same. A connection that rejects them is replaced, so later commands report the
- * error.
+ * error. `now` is in milliseconds.
  *
  * `username` may be NULL. Call this to renew a token before it expires.
  */
@@ -436,20 +436,21 @@ enum quorate_status quorate_client_submit_in(struct quorate_client *client,
 
 /**
  * Ends a session. Its keys are unwatched, its queued commands do not run, and its pending requests get no reply.
+ * `now` is in milliseconds.
  *
  * Returns QUORATE_ERR_UNKNOWN_SESSION if the session is unknown or has already ended.
  */
 enum quorate_status quorate_client_end_session(struct quorate_client *client, uint64_t session, uint64_t now);
 
 /**
- * Call this when a connection is established.
+ * Call this when a connection is established. `now` is in milliseconds.
  *
  * Returns QUORATE_ERR_UNKNOWN_LINK if `link` is unknown, or the client has closed it in the meantime.
  */
 enum quorate_status quorate_client_connected(struct quorate_client *client, uint64_t link, uint64_t now);
 
 /**
- * Call this with the bytes that were read from a connection.
+ * Call this with the bytes that were read from a connection. `now` is in milliseconds.
  *
  * Returns QUORATE_ERR_UNKNOWN_LINK if `link` is unknown or closed.
  */
@@ -461,7 +462,7 @@ enum quorate_status quorate_client_received(struct quorate_client *client,
 
 /**
  * Call this when a connection attempt fails or a connection closes. Replies that were already received are still
- * delivered.
+ * delivered. `now` is in milliseconds.
  *
  * Returns QUORATE_ERR_UNKNOWN_LINK if `link` is unknown or already closed.
  */

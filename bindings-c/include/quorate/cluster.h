@@ -2593,7 +2593,7 @@ enum quorate_status quorate_cluster_router_deadline(struct quorate_cluster_route
 enum quorate_status quorate_cluster_router_cancel(struct quorate_cluster_router *router, uint64_t request);
 
 /**
- * Call this with each reply to the send `id`, in order. `value` comes from `decoder`. `now` is in milliseconds.
+ * Call this with each reply to the send `id`, in order. `now` is in milliseconds. `value` comes from `decoder`.
  *
  * Returns QUORATE_ERR_UNKNOWN_SEND if the send is not in flight, or QUORATE_ERR_STALE if `value` is not from the
  * decoder's latest poll.
@@ -2619,8 +2619,8 @@ enum quorate_status quorate_cluster_router_reply_bytes(struct quorate_cluster_ro
 
 /**
  * Call this when the connection for the send `id` could not be opened, or was lost before all replies arrived.
- * `sent` is whether any of its bytes may have reached the node. Pass 0 only if it is certain that none did. `now` is
- * in milliseconds.
+ * `sent` is whether any of its bytes may have reached the node. `now` is in milliseconds. Pass 0 only if it is
+ * certain that none did.
  *
  * Returns QUORATE_ERR_UNKNOWN_SEND if the send is not in flight.
  */
@@ -2631,7 +2631,7 @@ enum quorate_status quorate_cluster_router_lost(struct quorate_cluster_router *r
 
 /**
  * Sets a new slot map, usually in response to `QUORATE_CLUSTER_ROUTER_REFRESH`, and sends the requests that waited
- * for it. The map is copied. `now` is in milliseconds.
+ * for it. `now` is in milliseconds. The map is copied.
  */
 enum quorate_status quorate_cluster_router_topology(struct quorate_cluster_router *router,
                                                     const struct quorate_cluster_map *map,

@@ -503,7 +503,7 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_CONF_CHANGE_SKIPPED = -521,
     /**
-     * Simulator: No setting has this name.
+     * Simulator: No setting has this name, or a `set` action names one that cannot change during a run.
      */
     QUORATE_ERR_UNKNOWN_SETTING = -601,
     /**

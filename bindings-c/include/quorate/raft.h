@@ -612,7 +612,7 @@ typedef struct quorate_raft_config {
     uint64_t seed;
     /**
      * The minimum number of ticks without a message from the leader before a follower starts an election. The actual
-     * timeout is random, from `election_tick` to `2 * election_tick - 1`. Must be greater than `heartbeat_tick`.
+     * timeout is random, from `election_tick` to just under twice that. Must be greater than `heartbeat_tick`.
      * Default 10.
      */
     uint64_t election_tick;
@@ -1809,7 +1809,7 @@ enum quorate_status quorate_raft_node_apply_entry(struct quorate_raft_node *node
 /**
  * Starts a linearizable read. It ends with exactly one `QUORATE_RAFT_OUTPUT_READ_READY` or
  * `QUORATE_RAFT_OUTPUT_READ_LOST` that carries `context`. A follower's read is lost if the leader changes, or does
- * not respond within twice `election_tick`.
+ * not respond within twice `quorate_raft_config.election_tick`.
  *
  * `context` must be unique among all reads of this node, including those before a restart. Otherwise the leader's
  * response to an earlier read could be mistaken for the response to a later one, which could then be stale. A random
@@ -1842,8 +1842,8 @@ enum quorate_status quorate_raft_node_report_unreachable(struct quorate_raft_nod
 
 /**
  * Call this when sending a snapshot to `peer` has succeeded or failed. Without this report, the leader pauses
- * replication to `peer` for ten times `election_tick` and then resends the snapshot. The wait doubles with each
- * attempt.
+ * replication to `peer` for ten times `quorate_raft_config.election_tick` and then resends the snapshot. The wait
+ * doubles with each attempt.
  */
 enum quorate_status quorate_raft_node_report_snapshot(struct quorate_raft_node *node, uint64_t peer, bool ok);
 

@@ -584,8 +584,8 @@ enum quorate_status quorate_resp_prefix_encode(const struct quorate_resp_prefix 
 /* ---- Decoding replies, for clients. ---- */
 
 /**
- * Creates a decoder with a copy of `limits`, or with the default limits if that is NULL. Free it with
- * quorate_resp_decoder_free. Returns NULL only after an internal panic.
+ * Creates a decoder with a copy of `limits`, or with the default limits if that is NULL.
+ * Free the decoder with quorate_resp_decoder_free. Returns NULL only after an internal panic.
  */
 struct quorate_resp_decoder *quorate_resp_decoder_new(const struct quorate_resp_limits *limits);
 
@@ -945,8 +945,8 @@ void quorate_resp_reply_free(struct quorate_resp_reply *reply);
 /* ---- Decoding requests, for servers. ---- */
 
 /**
- * Creates a request decoder with a copy of `limits`, or with the default limits if that is NULL. Free it with
- * quorate_resp_request_decoder_free.
+ * Creates a request decoder with a copy of `limits`, or with the default limits if that is NULL.
+ * Free the decoder with quorate_resp_request_decoder_free.
  */
 struct quorate_resp_request_decoder *quorate_resp_request_decoder_new(const struct quorate_resp_request_limits *limits);
 

@@ -533,7 +533,7 @@ typedef struct quorate_revision_event {
      */
     bool deleted;
     /**
-     * The key-value pair after the change. For a deletion, only the key and `mod_revision` are set.
+     * The key-value pair after the change. For a deletion, only the key and the mod revision are set.
      */
     struct quorate_revision_key_value kv;
     /**
@@ -765,7 +765,7 @@ extern "C" {
 
 /**
  * Creates a watch cache, and writes it to `client`: a local copy of `key`, or of the keys up to but excluding
- * `range_end` if `range_end_len` is not 0. Free it with quorate_revision_client_free.
+ * `range_end` if `range_end_len` is not 0. Free the cache with quorate_revision_client_free.
  *
  * It keeps the last `window` revisions (typically 2,048), for historical reads and lagging watches. It is driven like
  * a tracker (quorate_revision_tracker_new), and has the same outputs.
@@ -899,8 +899,8 @@ enum quorate_status quorate_revision_session_new(int64_t ttl_s,
                                                  struct quorate_revision_client **client);
 
 /**
- * Requests a lease, unless the session has one or is requesting one. An ended session gets a new lease.
- * QUORATE_REVISION_STARTED follows. `now` is in milliseconds.
+ * Requests a lease, unless the session has one or is requesting one. An ended session gets a new lease. `now` is in
+ * milliseconds. QUORATE_REVISION_STARTED follows.
  */
 enum quorate_status quorate_revision_session_start(struct quorate_revision_client *client, uint64_t now);
 
@@ -1147,7 +1147,7 @@ enum quorate_status quorate_revision_stm_delete_range(struct quorate_revision_cl
 
 /**
  * Creates a gateway that serves a copy of `store` as a single-member cluster, and writes it to `gateway`. `url` is the
- * NUL-terminated client URL that it advertises. Free it with quorate_revision_gateway_free.
+ * NUL-terminated client URL that it advertises. Free the gateway with quorate_revision_gateway_free.
  */
 enum quorate_status quorate_revision_gateway_of_store(const struct quorate_revision_store *store,
                                                       const char *url,
@@ -1215,7 +1215,7 @@ enum quorate_status quorate_revision_gateway_poll(struct quorate_revision_gatewa
 
 /**
  * Creates an ID generator for the worker number `worker`, and writes it to `ids`. `config` may be NULL for the
- * defaults. Free it with quorate_revision_snowflake_free.
+ * defaults. Free the generator with quorate_revision_snowflake_free.
  *
  * Its IDs have timestamps after the Unix time `after_ms`: pass the quorate_revision_snowflake_last_ms of the previous
  * generator with this worker number, or 0.
@@ -1247,7 +1247,7 @@ uint64_t quorate_revision_snowflake_last_ms(const struct quorate_revision_snowfl
 /**
  * Creates a Snowflake ID generator that leases the lowest free worker number from etcd, and writes it to `client`. No
  * ID is generated twice, even if clocks jump or processes pause. It emits QUORATE_REVISION_HELD,
- * QUORATE_REVISION_RELEASED and QUORATE_REVISION_FAILED. Free it with quorate_revision_client_free.
+ * QUORATE_REVISION_RELEASED and QUORATE_REVISION_FAILED. Free the worker with quorate_revision_client_free.
  *
  * `name` is its key prefix, and `ttl_s` its lease TTL in seconds. `config` may be NULL for the defaults. Returns
  * QUORATE_ERR_INVALID_CONFIG for a setting outside its range.
@@ -1268,7 +1268,7 @@ enum quorate_status quorate_revision_worker_claim(struct quorate_revision_client
 
 /**
  * Releases the worker number and its unused timestamps, so that the next holder need not wait. `now` is the
- * monotonic clock in milliseconds.
+ * monotonic clock, in milliseconds.
  */
 enum quorate_status quorate_revision_worker_release(struct quorate_revision_client *client, uint64_t now);
 
@@ -1407,7 +1407,8 @@ enum quorate_status quorate_revision_auth_check(const struct quorate_revision_au
 enum quorate_status quorate_revision_config_init(struct quorate_revision_config *config);
 
 /**
- * Creates an empty store at revision 1, and writes it to `store`. `config` may be NULL for the defaults. Free it with
+ * Creates an empty store at revision 1, and writes it to `store`. `config` may be NULL for the defaults.
+ * Free the store with
  * quorate_revision_store_free.
  */
 enum quorate_status quorate_revision_store_new(const struct quorate_revision_config *config,

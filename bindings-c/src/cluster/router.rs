@@ -187,7 +187,7 @@ pub unsafe extern "C" fn quorate_cluster_router_cancel(
     boundary::status(|| unsafe { try_update(router, |router| router.cancel(request)) })
 }
 
-/// {@core cluster::Router::reply} `value` comes from `decoder`. `now` is in milliseconds.
+/// {@core cluster::Router::reply} `value` comes from `decoder`.
 ///
 /// Returns QUORATE_ERR_UNKNOWN_SEND if the send is not in flight, or QUORATE_ERR_STALE if `value` is not from the
 /// decoder's latest poll.
@@ -227,7 +227,7 @@ pub unsafe extern "C" fn quorate_cluster_router_reply_bytes(
     })
 }
 
-/// {@core cluster::Router::lost} Pass 0 only if it is certain that none did. `now` is in milliseconds.
+/// {@core cluster::Router::lost} Pass 0 only if it is certain that none did.
 ///
 /// Returns QUORATE_ERR_UNKNOWN_SEND if the send is not in flight.
 #[unsafe(no_mangle)]
@@ -241,7 +241,7 @@ pub unsafe extern "C" fn quorate_cluster_router_lost(
     boundary::status(|| unsafe { try_update(router, |router| router.lost(id, sent != 0, now)) })
 }
 
-/// {@core cluster::Router::topology} The map is copied. `now` is in milliseconds.
+/// {@core cluster::Router::topology} The map is copied.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_topology(
     router: *mut quorate_cluster_router,
@@ -255,7 +255,7 @@ pub unsafe extern "C" fn quorate_cluster_router_topology(
     })
 }
 
-/// {@core cluster::Router::topology_failed} `now` is in milliseconds.
+/// {@core cluster::Router::topology_failed}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_router_topology_failed(
     router: *mut quorate_cluster_router,

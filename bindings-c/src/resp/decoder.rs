@@ -88,8 +88,8 @@ fn status_of(error: &Error) -> quorate_status {
     quorate_status::of_code(error.code())
 }
 
-/// Creates a decoder with a copy of `limits`, or with the default limits if that is NULL. Free it with
-/// quorate_resp_decoder_free. Returns NULL only after an internal panic.
+/// Creates a decoder with a copy of `limits`, or with the default limits if that is NULL.
+/// Free the decoder with quorate_resp_decoder_free. Returns NULL only after an internal panic.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_decoder_new(limits: *const quorate_resp_limits) -> *mut quorate_resp_decoder {
     boundary::guard(|| {

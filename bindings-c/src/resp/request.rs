@@ -55,8 +55,8 @@ impl quorate_resp_request_decoder {
     }
 }
 
-/// Creates a request decoder with a copy of `limits`, or with the default limits if that is NULL. Free it with
-/// quorate_resp_request_decoder_free.
+/// Creates a request decoder with a copy of `limits`, or with the default limits if that is NULL.
+/// Free the decoder with quorate_resp_request_decoder_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_resp_request_decoder_new(
     limits: *const quorate_resp_request_limits,

@@ -14,7 +14,7 @@ use crate::handle::put_list;
 use crate::machine::{call, write_handle};
 
 /// Creates a watch cache, and writes it to `client`: a local copy of `key`, or of the keys up to but excluding
-/// `range_end` if `range_end_len` is not 0. Free it with quorate_revision_client_free.
+/// `range_end` if `range_end_len` is not 0. Free the cache with quorate_revision_client_free.
 ///
 /// It keeps the last `window` revisions (typically 2,048), for historical reads and lagging watches. It is driven like
 /// a tracker (quorate_revision_tracker_new), and has the same outputs.

@@ -157,7 +157,7 @@ pub unsafe extern "C" fn quorate_revision_client_watched(
     })
 }
 
-/// {@core revision::client::Client::watch_lost} `now` is in milliseconds.
+/// {@core revision::client::Client::watch_lost}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_client_watch_lost(
     client: *mut quorate_revision_client,
@@ -236,7 +236,7 @@ pub unsafe extern "C" fn quorate_revision_session_new(
     })
 }
 
-/// {@core revision::client::Session::start} QUORATE_REVISION_STARTED follows. `now` is in milliseconds.
+/// {@core revision::client::Session::start} QUORATE_REVISION_STARTED follows.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_session_start(
     client: *mut quorate_revision_client,

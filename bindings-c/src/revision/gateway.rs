@@ -45,7 +45,7 @@ pub struct quorate_revision_gateway_output {
 }
 
 /// Creates a gateway that serves a copy of `store` as a single-member cluster, and writes it to `gateway`. `url` is the
-/// NUL-terminated client URL that it advertises. Free it with quorate_revision_gateway_free.
+/// NUL-terminated client URL that it advertises. Free the gateway with quorate_revision_gateway_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_of_store(
     store: *const quorate_revision_store,
@@ -102,7 +102,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_connected(
     boundary::status(|| unsafe { update(gateway, |gateway| gateway.connected(link)) })
 }
 
-/// {@core revision::gateway::Gateway::received} `now` is in milliseconds.
+/// {@core revision::gateway::Gateway::received}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_received(
     gateway: *mut quorate_revision_gateway,
@@ -118,7 +118,7 @@ pub unsafe extern "C" fn quorate_revision_gateway_received(
     })
 }
 
-/// {@core revision::gateway::Gateway::closed} `now` is in milliseconds.
+/// {@core revision::gateway::Gateway::closed}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_closed(
     gateway: *mut quorate_revision_gateway,

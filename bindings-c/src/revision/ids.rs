@@ -78,7 +78,7 @@ machine!(quorate_revision_snowflake(Snowflake, ()), b"Qrevids\x01");
 lifecycle!(quorate_revision_snowflake: free);
 
 /// Creates an ID generator for the worker number `worker`, and writes it to `ids`. `config` may be NULL for the
-/// defaults. Free it with quorate_revision_snowflake_free.
+/// defaults. Free the generator with quorate_revision_snowflake_free.
 ///
 /// Its IDs have timestamps after the Unix time `after_ms`: pass the quorate_revision_snowflake_last_ms of the previous
 /// generator with this worker number, or 0.
@@ -131,7 +131,7 @@ pub unsafe extern "C" fn quorate_revision_snowflake_last_ms(ids: *const quorate_
 
 /// Creates a Snowflake ID generator that leases the lowest free worker number from etcd, and writes it to `client`. No
 /// ID is generated twice, even if clocks jump or processes pause. It emits QUORATE_REVISION_HELD,
-/// QUORATE_REVISION_RELEASED and QUORATE_REVISION_FAILED. Free it with quorate_revision_client_free.
+/// QUORATE_REVISION_RELEASED and QUORATE_REVISION_FAILED. Free the worker with quorate_revision_client_free.
 ///
 /// `name` is its key prefix, and `ttl_s` its lease TTL in seconds. `config` may be NULL for the defaults. Returns
 /// QUORATE_ERR_INVALID_CONFIG for a setting outside its range.
@@ -164,7 +164,7 @@ pub unsafe extern "C" fn quorate_revision_worker_claim(
     boundary::status(|| unsafe { with(client, |worker: &mut Worker| worker.claim(unix_ms, now)) })
 }
 
-/// {@core revision::client::Worker::release} `now` is the monotonic clock in milliseconds.
+/// {@core revision::client::Worker::release}
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_worker_release(
     client: *mut quorate_revision_client,

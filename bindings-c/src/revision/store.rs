@@ -125,7 +125,8 @@ pub(super) unsafe fn range_of(
 
 // ---- creating and saving
 
-/// Creates an empty store at revision 1, and writes it to `store`. `config` may be NULL for the defaults. Free it with
+/// Creates an empty store at revision 1, and writes it to `store`. `config` may be NULL for the defaults.
+/// Free the store with
 /// quorate_revision_store_free.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_store_new(

@@ -338,7 +338,7 @@ class Config:  # {@members raft::Config}
     """The seed for randomized election timeouts. Should differ between the nodes of a group. From 0 to 2**64 - 1."""
     election_tick: int = 10  # {@core}
     """The minimum number of ticks without a message from the leader before a follower starts an election. The actual
-    timeout is random, from `election_tick` to `2 * election_tick - 1`. Must be greater than `heartbeat_tick`.
+    timeout is random, from `election_tick` to just under twice that. Must be greater than `heartbeat_tick`.
     Default 10.
     """
     heartbeat_tick: int = 1  # {@core}

@@ -78,7 +78,7 @@ class Event:  # {@core revision::Event}
     type: Literal["PUT", "DELETE"]
     """Whether the key was put or deleted. A key is also deleted when its lease expires or is revoked."""
     kv: KeyValue  # {@core}
-    """The key-value pair after the change. For a deletion, only the key and `mod_revision` are set."""
+    """The key-value pair after the change. For a deletion, only the key and the mod revision are set."""
     prev_kv: KeyValue | None  # {@core}
     """The previous key-value pair, if it was requested and has not been compacted."""
 
@@ -109,13 +109,13 @@ class RangeRequest:  # {@core revision::RangeRequest}
     count_only: bool = field(default=False, kw_only=True)  # {@core}
     """Whether to return only the number of keys."""
     min_mod_revision: int = field(default=0, kw_only=True)  # {@core}
-    """The lowest `mod_revision` to return. 0 for no bound."""
+    """The lowest mod revision to return. 0 for no bound."""
     max_mod_revision: int = field(default=0, kw_only=True)  # {@core}
-    """The highest `mod_revision` to return. 0 for no bound."""
+    """The highest mod revision to return. 0 for no bound."""
     min_create_revision: int = field(default=0, kw_only=True)  # {@core}
-    """The lowest `create_revision` to return. 0 for no bound."""
+    """The lowest create revision to return. 0 for no bound."""
     max_create_revision: int = field(default=0, kw_only=True)  # {@core}
-    """The highest `create_revision` to return. 0 for no bound."""
+    """The highest create revision to return. 0 for no bound."""
 
 
 @dataclass(frozen=True, slots=True)

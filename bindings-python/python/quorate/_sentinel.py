@@ -383,19 +383,27 @@ class InstanceStatus(TypedDict):  # {@core sentinel::InstanceStatus} Times are i
     disconnected: bool  # {@core}
     """Whether the command connection or the Pub/Sub connection to the instance is missing."""
     ping_pending_since: int | None  # {@core}
-    """The time at which the oldest unanswered PING was sent."""
+    """The time at which the oldest unanswered PING was sent, in milliseconds on the driver's clock. Absent if all
+    were answered.
+    """
     last_avail: int | None  # {@core}
-    """The time of the last valid PING reply, or the start of monitoring if there was none."""
+    """The time of the last valid PING reply, or the start of monitoring if there was none, in milliseconds on the
+    driver's clock.
+    """
     s_down_since: int | None  # {@core}
-    """The time at which the instance last became subjectively down. It is kept after the instance recovers."""
+    """The time at which the instance last became subjectively down, in milliseconds on the driver's clock. It is
+    kept after the instance recovers, and absent if it was never down.
+    """
     o_down_since: int | None  # {@core}
-    """The time at which the instance last became objectively down. It is kept after the instance recovers."""
+    """The time at which the instance last became objectively down, in milliseconds on the driver's clock. It is kept
+    after the instance recovers, and absent if it was never down.
+    """
     info_refresh: int | None  # {@core}
-    """The time of the last INFO reply."""
+    """The time of the last INFO reply, in milliseconds on the driver's clock. Absent if there was none."""
     role_reported: Literal["master", "replica", "unknown"]  # {@core}
     """The role that the instance reports in INFO."""
     role_reported_since: int  # {@core}
-    """The time at which the reported role last changed."""
+    """The time at which the reported role last changed, in milliseconds on the driver's clock."""
 
 
 class ReplicaStatus(TypedDict):  # {@core sentinel::ReplicaStatus}
@@ -425,9 +433,11 @@ class SentinelStatus(TypedDict):  # {@core sentinel::SentinelStatus}
     master_down: bool  # {@core}
     """Whether the other sentinel reports the master as down."""
     last_down_reply: int  # {@core}
-    """The time of the other sentinel's last reply to `SENTINEL IS-MASTER-DOWN-BY-ADDR`."""
+    """The time of the other sentinel's last reply to `SENTINEL IS-MASTER-DOWN-BY-ADDR`, in milliseconds on the
+    driver's clock.
+    """
     last_hello: int  # {@core}
-    """The time of the other sentinel's last hello message."""
+    """The time of the other sentinel's last hello message, in milliseconds on the driver's clock."""
     leader: str | None  # {@core}
     """The run ID that the other sentinel voted for as failover leader."""
     leader_epoch: int  # {@core}
@@ -462,11 +472,17 @@ class MasterStatus(TypedDict):  # {@core sentinel::MasterStatus}
     failover_epoch: int  # {@core}
     """The epoch of this sentinel's last failover attempt."""
     failover_start: int | None  # {@core}
-    """The start time of the last failover attempt, by this sentinel or by one that it voted for."""
+    """The start time of the last failover attempt, by this sentinel or by one that it voted for, in milliseconds on
+    the driver's clock. Absent if there was none.
+    """
     next_failover: int | None  # {@core}
-    """The earliest time at which this sentinel starts another automatic failover."""
+    """The earliest time at which this sentinel starts another automatic failover, in milliseconds on the driver's
+    clock. Absent before the first attempt.
+    """
     failover_state_change: int | None  # {@core}
-    """The time at which the failover entered its current stage."""
+    """The time at which the failover entered its current stage, in milliseconds on the driver's clock. Absent before
+    the first failover.
+    """
     promoted: str | None  # {@core}
     """The name (`host:port`) of the replica selected for promotion."""
     down_after: int  # {@core}

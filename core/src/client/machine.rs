@@ -159,7 +159,7 @@ impl Client {
 
     /// Takes over state from the client that this new one replaces, as when a driver has lost track of its sockets. It
     /// copies the cursors of unfinished scans, the slot map, and whether requests wait for a server that is down.
-    /// Requests and connections are not transferred.
+    /// Requests and connections are not transferred. `now` is in milliseconds.
     pub fn inherit(&mut self, previous: &Self, now: u64) {
         self.now = now;
         self.was_connected |= previous.was_connected;
@@ -171,7 +171,7 @@ impl Client {
         }
     }
 
-    /// Call this when a connection is established.
+    /// Call this when a connection is established. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`Error::UnknownLink`] if the connection is unknown or closed.
@@ -186,7 +186,7 @@ impl Client {
         Ok(())
     }
 
-    /// Call this with the bytes that were read from a connection.
+    /// Call this with the bytes that were read from a connection. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`Error::UnknownLink`] if the connection is unknown or closed.
@@ -201,7 +201,7 @@ impl Client {
     }
 
     /// Call this when a connection attempt fails or a connection closes. Replies that were already received are still
-    /// delivered.
+    /// delivered. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`Error::UnknownLink`] if the connection is unknown or already closed.
@@ -210,7 +210,7 @@ impl Client {
     }
 
     /// Reports a failed or closed connection like [`closed`](Self::closed), with the operating system's or TLS
-    /// library's error message. With [`Config::names_causes`], errors include `cause`.
+    /// library's error message. With [`Config::names_causes`], errors include `cause`. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`Error::UnknownLink`] if the connection is unknown or already closed.
@@ -231,7 +231,7 @@ impl Client {
     }
 
     /// Runs the timers that are due. Call this at [`next_tick_ms`](Self::next_tick_ms). Replies that were already
-    /// [received](Self::received) do not time out.
+    /// [received](Self::received) do not time out. `now` is in milliseconds.
     pub fn tick(&mut self, now: u64) {
         self.now = now;
         let has_unread = |index: &usize| self.connections[*index].socket.decoder.buffered() > 0;

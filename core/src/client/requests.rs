@@ -15,7 +15,7 @@ use crate::resp::{encode_command, with_slices};
 
 impl Client {
     /// Submits a command, and returns the request ID that its [`Done`](super::Output::Done) or
-    /// [`Failed`](super::Output::Failed) output will carry.
+    /// [`Failed`](super::Output::Failed) output will carry. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`Error::EmptyCommand`], [`Error::ChangesConnection`], [`Error::Full`], [`Error::NoServers`]; [`Error::Cluster`]
@@ -32,6 +32,7 @@ impl Client {
     }
 
     /// Submits a pipeline, and returns the request IDs of its commands. Either all are accepted or none.
+    /// `now` is in milliseconds.
     ///
     /// If the pipeline contains a write, its commands run in order or fail; in a cluster, this holds for commands that
     /// share a key. The commands have one deadline, and [`Error::may_be_done`] then applies to the whole pipeline.
@@ -174,7 +175,7 @@ impl Client {
     }
 
     /// Submits a command whose keys are not in the command table, such as a module command, and returns its request ID.
-    /// In a cluster it is routed by `key`, and treated as a write.
+    /// In a cluster it is routed by `key`, and treated as a write. `now` is in milliseconds.
     ///
     /// # Errors
     /// The same as for [`submit`](Self::submit).
@@ -201,7 +202,7 @@ impl Client {
     }
 
     /// Submits a transaction, and returns its request ID. Pass the commands without `MULTI` and `EXEC`. The reply is
-    /// that of `EXEC`; an `EXECABORT` error has the error that caused it appended.
+    /// that of `EXEC`; an `EXECABORT` error has the error that caused it appended. `now` is in milliseconds.
     ///
     /// # Errors
     /// The same as for [`submit`](Self::submit).
@@ -247,7 +248,7 @@ impl Client {
 
     /// Cancels a request. It gets neither [`Done`](super::Output::Done) nor [`Failed`](super::Output::Failed), and if
     /// it is still unsent, it never will be sent. Cancelling a blocked command closes its connection; otherwise it
-    /// could pop an element that no caller receives.
+    /// could pop an element that no caller receives. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`Error::UnknownRequest`] if the request is unknown or already complete.
@@ -275,7 +276,7 @@ impl Client {
 
     /// Updates the credentials of open and future connections, except for open sessions and sentinels. Without
     /// `username`, the user stays the same. A connection that rejects them is replaced, so later commands report the
-    /// error.
+    /// error. `now` is in milliseconds.
     pub fn login(&mut self, username: Option<&str>, password: &str, now: u64) {
         self.now = now;
         self.credentials_version += 1;

@@ -61,7 +61,7 @@ impl Client {
 
     /// Submits a command in a session, and returns its request ID. `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD`
     /// are allowed here. So is `MONITOR`, whose `Done` is followed by [`Monitored`](super::Output::Monitored) outputs
-    /// until the session ends.
+    /// until the session ends. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`Error::UnknownSession`]; [`Error::SessionLost`] if the session's connection was lost; otherwise the same as
@@ -194,6 +194,7 @@ impl Client {
     }
 
     /// Ends a session. Its keys are unwatched, its queued commands do not run, and its pending requests get no reply.
+    /// `now` is in milliseconds.
     ///
     /// # Errors
     /// [`Error::UnknownSession`] if the session is unknown or has already ended.

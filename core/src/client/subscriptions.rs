@@ -29,7 +29,7 @@ pub(super) fn end_unwanted(queue: &mut RequestQueue, (channels, name): &Subscrip
 impl Client {
     /// Subscribes to a channel or a pattern, and returns the ID of the request whose [`Done`](super::Output::Done)
     /// confirms it. Messages are emitted as [`Message`](super::Output::Message). The client resubscribes after a
-    /// reconnect.
+    /// reconnect. `now` is in milliseconds.
     pub fn subscribe(&mut self, channels: Channels, name: &[u8], now: u64) -> u64 {
         self.now = now;
         let subscription = (channels, name.to_vec());
@@ -39,7 +39,7 @@ impl Client {
     }
 
     /// Unsubscribes from a channel or a pattern, and returns the ID of the request whose [`Done`](super::Output::Done)
-    /// confirms it.
+    /// confirms it. `now` is in milliseconds.
     pub fn unsubscribe(&mut self, channels: Channels, name: &[u8], now: u64) -> u64 {
         self.now = now;
         let subscription = (channels, name.to_vec());

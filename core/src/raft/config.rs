@@ -27,7 +27,7 @@ pub struct Config {
     /// The seed for randomized election timeouts. Should differ between the nodes of a group.
     pub seed: u64,
     /// The minimum number of ticks without a message from the leader before a follower starts an election. The actual
-    /// timeout is random, from `election_tick` to `2 * election_tick - 1`. Must be greater than `heartbeat_tick`.
+    /// timeout is random, from `election_tick` to just under twice that. Must be greater than `heartbeat_tick`.
     /// Default 10.
     pub election_tick: u64,
     /// The number of ticks between heartbeats. Default 1.

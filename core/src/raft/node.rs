@@ -525,7 +525,8 @@ impl Node {
     }
 
     /// Starts a linearizable read. It ends with exactly one [`Output::ReadReady`] or [`Output::ReadLost`] that carries
-    /// `context`. A follower's read is lost if the leader changes, or does not respond within twice `election_tick`.
+    /// `context`. A follower's read is lost if the leader changes, or does not respond within twice
+    /// [`Config::election_tick`].
     ///
     /// `context` must be unique among all reads of this node, including those before a restart. Otherwise the leader's
     /// response to an earlier read could be mistaken for the response to a later one, which could then be stale. A
@@ -589,7 +590,8 @@ impl Node {
     }
 
     /// Call this when sending a snapshot to `peer` has succeeded or failed. Without this report, the leader pauses
-    /// replication to `peer` for ten times `election_tick` and then resends the snapshot. The wait doubles with each
+    /// replication to `peer` for ten times [`Config::election_tick`] and then resends the snapshot.
+    /// The wait doubles with each
     /// attempt.
     ///
     /// # Errors

@@ -292,7 +292,7 @@ fn to_base64(bytes: &[u8]) -> String {
     BASE64.encode(bytes)
 }
 
-/// Decodes base64 as leniently as the gateway: either alphabet, optional padding, and line breaks anywhere.
+/// Decodes base64 more leniently than etcd 3.4: either alphabet, optional padding, and line breaks anywhere.
 fn from_base64(text: &str) -> Option<Vec<u8>> {
     let decode = |text: &str| BASE64.decode(text.trim_end_matches('=')).ok();
     decode(text).or_else(|| {

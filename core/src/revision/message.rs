@@ -130,13 +130,13 @@ messages! {
         pub keys_only: bool as "keysOnly",
         /// Whether to return only the number of keys.
         pub count_only: bool as "countOnly",
-        /// The lowest `mod_revision` to return. 0 for no bound.
+        /// The lowest mod revision to return. 0 for no bound.
         pub min_mod_revision: i64 as "minModRevision",
-        /// The highest `mod_revision` to return. 0 for no bound.
+        /// The highest mod revision to return. 0 for no bound.
         pub max_mod_revision: i64 as "maxModRevision",
-        /// The lowest `create_revision` to return. 0 for no bound.
+        /// The lowest create revision to return. 0 for no bound.
         pub min_create_revision: i64 as "minCreateRevision",
-        /// The highest `create_revision` to return. 0 for no bound.
+        /// The highest create revision to return. 0 for no bound.
         pub max_create_revision: i64 as "maxCreateRevision",
     }
 
@@ -412,7 +412,7 @@ messages! {
     pub struct Event {
         /// Whether the key was put or deleted.
         pub kind: EventType = "type",
-        /// The key-value pair after the change. For a deletion, only the key and `mod_revision` are set.
+        /// The key-value pair after the change. For a deletion, only the key and the mod revision are set.
         pub kv: KeyValue,
         /// The previous key-value pair, if it was requested and has not been compacted.
         pub prev_kv: Option<KeyValue> as "prevKv",

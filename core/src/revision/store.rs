@@ -373,7 +373,7 @@ impl Store {
     }
 
     /// Renews a lease, unless it has expired: then the response has a TTL of 0. Call this on the primary, the only
-    /// store that tracks expiry.
+    /// store that tracks expiry. `now` is in milliseconds.
     pub fn lease_keep_alive(&mut self, id: i64, now: u64) -> LeaseKeepAliveResponse {
         self.set_clock(now);
         LeaseKeepAliveResponse {
@@ -384,6 +384,7 @@ impl Store {
     }
 
     /// Returns a lease's remaining and granted TTL, and its keys if requested. The TTL is -1 for an unknown lease.
+    /// `now` is in milliseconds.
     pub fn lease_time_to_live(&mut self, request: &LeaseTimeToLiveRequest, now: u64) -> LeaseTimeToLiveResponse {
         self.set_clock(now);
         let (header, id) = (self.header(), request.id);

@@ -16,7 +16,7 @@ pub struct Status {
     pub id: String,
     /// The current epoch, which all monitored masters share.
     pub current_epoch: u64,
-    /// The time at which TILT mode began. Absent outside TILT mode.
+    /// The time at which TILT mode began, in milliseconds on the driver's clock. Absent outside TILT mode.
     pub tilt_since: Option<Millis>,
     /// The monitored masters, sorted by name.
     pub masters: Vec<MasterStatus>,
@@ -48,11 +48,14 @@ pub struct MasterStatus {
     pub failover_state: FailoverState,
     /// The epoch of this sentinel's last failover attempt.
     pub failover_epoch: u64,
-    /// The start time of the last failover attempt, by this sentinel or by one that it voted for.
+    /// The start time of the last failover attempt, by this sentinel or by one that it voted for,
+    /// in milliseconds on the driver's clock. Absent if there was none.
     pub failover_start: Option<Millis>,
-    /// The earliest time at which this sentinel starts another automatic failover.
+    /// The earliest time at which this sentinel starts another automatic failover,
+    /// in milliseconds on the driver's clock. Absent before the first attempt.
     pub next_failover: Option<Millis>,
-    /// The time at which the failover entered its current stage.
+    /// The time at which the failover entered its current stage, in milliseconds on the driver's clock.
+    /// Absent before the first failover.
     pub failover_state_change: Option<Millis>,
     /// The name (`host:port`) of the replica selected for promotion.
     pub promoted: Option<String>,
@@ -85,19 +88,23 @@ pub struct InstanceStatus {
     pub flags: Vec<String>,
     /// Whether the command connection or the Pub/Sub connection to the instance is missing.
     pub disconnected: bool,
-    /// The time at which the oldest unanswered PING was sent.
+    /// The time at which the oldest unanswered PING was sent, in milliseconds on the driver's clock.
+    /// Absent if all were answered.
     pub ping_pending_since: Option<Millis>,
-    /// The time of the last valid PING reply, or the start of monitoring if there was none.
+    /// The time of the last valid PING reply, or the start of monitoring if there was none,
+    /// in milliseconds on the driver's clock.
     pub last_avail: Option<Millis>,
-    /// The time at which the instance last became subjectively down. It is kept after the instance recovers.
+    /// The time at which the instance last became subjectively down, in milliseconds on the driver's clock.
+    /// It is kept after the instance recovers, and absent if it was never down.
     pub s_down_since: Option<Millis>,
-    /// The time at which the instance last became objectively down. It is kept after the instance recovers.
+    /// The time at which the instance last became objectively down, in milliseconds on the driver's clock.
+    /// It is kept after the instance recovers, and absent if it was never down.
     pub o_down_since: Option<Millis>,
-    /// The time of the last INFO reply.
+    /// The time of the last INFO reply, in milliseconds on the driver's clock. Absent if there was none.
     pub info_refresh: Option<Millis>,
     /// The role that the instance reports in INFO.
     pub role_reported: Role,
-    /// The time at which the reported role last changed.
+    /// The time at which the reported role last changed, in milliseconds on the driver's clock.
     pub role_reported_since: Millis,
 }
 
@@ -129,9 +136,10 @@ pub struct SentinelStatus {
     pub instance: InstanceStatus,
     /// Whether the other sentinel reports the master as down.
     pub master_down: bool,
-    /// The time of the other sentinel's last reply to `SENTINEL IS-MASTER-DOWN-BY-ADDR`.
+    /// The time of the other sentinel's last reply to `SENTINEL IS-MASTER-DOWN-BY-ADDR`,
+    /// in milliseconds on the driver's clock.
     pub last_down_reply: Millis,
-    /// The time of the other sentinel's last hello message.
+    /// The time of the other sentinel's last hello message, in milliseconds on the driver's clock.
     pub last_hello: Millis,
     /// The run ID that the other sentinel voted for as failover leader.
     pub leader: Option<String>,

@@ -114,15 +114,16 @@ impl Exploration {
     /// Explores all states within the bounds, and stops at the first violation.
     ///
     /// # Errors
-    /// [`Error::InvalidConfig`].
+    /// [`Error::InvalidConfig`] if the settings do not describe a valid group.
     pub fn run(&self) -> Result<Explored, Error> {
         self.run_with(Pending::default())
     }
 
     /// Explores all states like [`run`](Self::run), including every order of pending writes and applies.
+    /// `pending` limits how many disk writes and unapplied entries each machine may have outstanding.
     ///
     /// # Errors
-    /// [`Error::InvalidConfig`].
+    /// [`Error::InvalidConfig`] if the settings do not describe a valid group.
     pub fn run_with(&self, pending: Pending) -> Result<Explored, Error> {
         let first = self.initial_state(pending)?;
         let mut found = Explored {

@@ -72,7 +72,7 @@ impl<'a> Names<'a> {
                     .find_map(|owner| self.declared.get(&format!("{owner}::{span}")));
                 let parameter = camel_case(span)
                     .into_iter()
-                    .find(|name| code.contains(&format!("{name}:")));
+                    .find(|name| code.replace("?:", ":").contains(&format!("{name}:")));
                 return Ok(member.cloned().or(parameter).unwrap_or_else(|| span.to_owned()));
             }
             _ => span,

@@ -60,6 +60,8 @@ const CORE: &str = r#"
                 pub fn new() {}
                 /// Returns the `announce_ip` of the file.
                 pub fn host() {}
+                /// Waits `extra_ms` longer.
+                pub fn wait() {}
             }
         }
 
@@ -119,6 +121,12 @@ export interface Other {
 }
 "#;
     assert_eq!(expanded(Language::TypeScript, source).as_deref(), Ok(expected));
+}
+
+#[test]
+fn an_optional_typescript_parameter_has_its_own_name() {
+    let source = "/** {@core sentinel::Sentinel::wait} */\nexport declare function wait(extraMs?: number): void;\n";
+    assert!(expanded(Language::TypeScript, source).is_ok_and(|text| text.contains("Waits `extraMs` longer.")));
 }
 
 #[test]

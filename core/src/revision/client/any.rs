@@ -46,6 +46,7 @@ macro_rules! each {
 
 impl Client {
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
+    /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         each!(self, client => client.answer(id, answer, now));
     }
@@ -56,6 +57,7 @@ impl Client {
     }
 
     /// Handles a response on the stream of the latest [`Output::Watch`]. Recipes that do not watch ignore it.
+    /// `now` is in milliseconds.
     pub fn watched(&mut self, response: &WatchResponse, now: u64) {
         match self {
             Self::Session(_) | Self::Stm(_) | Self::Worker(_) => {}
@@ -73,7 +75,7 @@ impl Client {
         }
     }
 
-    /// Call this when the watch stream breaks or cannot be opened.
+    /// Call this when the watch stream breaks or cannot be opened. `now` is in milliseconds.
     pub fn watch_lost(&mut self, now: u64) {
         match self {
             Self::Session(_) | Self::Stm(_) | Self::Worker(_) => {}

@@ -107,6 +107,7 @@ impl WatchCache {
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
+    /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         let Some(refresh) = self.refresh.as_mut().filter(|_| Caller::is_odd(id)) else {
             return self.tracker.answer(id, answer, now);
@@ -119,12 +120,12 @@ impl WatchCache {
         self.force_progress(now);
     }
 
-    /// Handles a response on the stream of the latest [`Output::Watch`].
+    /// Handles a response on the stream of the latest [`Output::Watch`]. `now` is in milliseconds.
     pub fn watched(&mut self, response: &WatchResponse, now: u64) {
         self.tracker.watched(response, now);
     }
 
-    /// Call this when the watch stream breaks or cannot be opened.
+    /// Call this when the watch stream breaks or cannot be opened. `now` is in milliseconds.
     pub fn watch_lost(&mut self, now: u64) {
         self.tracker.watch_lost(now);
     }

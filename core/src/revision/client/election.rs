@@ -96,6 +96,7 @@ impl Election {
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
+    /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         if !Caller::is_odd(id) {
             return self.entry.answer(id, answer, now);
@@ -261,6 +262,7 @@ impl Observer {
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
+    /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         let response = match self.caller.handle_result(id, answer, now) {
             Some(Ok(Response::Range(response))) => response,

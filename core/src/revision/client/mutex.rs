@@ -84,6 +84,7 @@ impl Mutex {
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
+    /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         self.entry.answer(id, answer, now);
     }

@@ -99,6 +99,7 @@ impl Session {
     }
 
     /// Requests a lease, unless the session has one or is requesting one. An ended session gets a new lease.
+    /// `now` is in milliseconds.
     pub fn start(&mut self, now: u64) {
         if self.is_active() {
             return;
@@ -110,7 +111,7 @@ impl Session {
         self.call(Phase::Granting, Request::LeaseGrant(request), now);
     }
 
-    /// Revokes the lease, which deletes all keys attached to it.
+    /// Revokes the lease, which deletes all keys attached to it. `now` is in milliseconds.
     pub fn close(&mut self, now: u64) {
         match self.phase {
             Phase::Alive => {
@@ -139,6 +140,7 @@ impl Session {
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
+    /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         // The Go client retries keep-alives after any error, until the lease can have expired (`lease.go`,
         // `recvKeepAliveLoop`).

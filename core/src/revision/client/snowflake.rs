@@ -115,7 +115,7 @@ pub struct Snowflake {
 }
 
 impl Snowflake {
-    /// Creates a generator whose IDs have timestamps after the Unix time `after_ms`. Pass the
+    /// Creates a generator whose IDs have timestamps after a given Unix time, in milliseconds. Pass the
     /// [`last_ms`](Self::last_ms) of the previous generator with this worker number, or 0.
     ///
     /// # Errors

@@ -261,6 +261,7 @@ impl Stm {
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
+    /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         let is_in_doubt = match &answer {
             Err(CallFailure::Lost) => true,

@@ -186,6 +186,7 @@ impl WatchTracker {
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
+    /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         match self.caller.handle_result(id, answer, now) {
             Some(Ok(Response::Range(listed))) if self.phase == Phase::Listing => {
@@ -237,7 +238,7 @@ impl WatchTracker {
         });
     }
 
-    /// Handles a response on the stream of the latest [`Output::Watch`].
+    /// Handles a response on the stream of the latest [`Output::Watch`]. `now` is in milliseconds.
     pub fn watched(&mut self, response: &WatchResponse, now: u64) {
         if !matches!(self.phase, Phase::Opening | Phase::Live) {
             return;
@@ -436,7 +437,7 @@ impl WatchTracker {
         self.fail(Failure::WatchEnded(response.cancel_reason.clone()));
     }
 
-    /// Call this when the watch stream breaks or cannot be opened.
+    /// Call this when the watch stream breaks or cannot be opened. `now` is in milliseconds.
     pub fn watch_lost(&mut self, now: u64) {
         if matches!(self.phase, Phase::Opening | Phase::Live) {
             self.backoff_ms = match self.backoff_ms {

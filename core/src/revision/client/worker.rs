@@ -121,6 +121,7 @@ impl Worker {
     }
 
     /// Releases the worker number and its unused timestamps, so that the next holder need not wait.
+    /// `now` is the monotonic clock, in milliseconds.
     pub fn release(&mut self, now: u64) {
         match self.phase {
             Phase::Idle | Phase::Leaving(_) => {}
@@ -160,6 +161,7 @@ impl Worker {
     }
 
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
+    /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         if !Caller::is_odd(id) {
             self.session.answer(id, answer, now);

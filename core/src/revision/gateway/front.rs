@@ -93,7 +93,7 @@ impl Front {
         self.advance();
     }
 
-    /// Handles a reply on a stream opened by [`FrontOutput::Ask`].
+    /// Handles a reply on a stream opened by [`FrontOutput::Ask`]. `now` is in milliseconds.
     pub fn reply(&mut self, stream: u32, reply: Reply, now: u64) {
         if self.exchange.watch == Some(stream) {
             let client = self

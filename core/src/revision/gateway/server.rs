@@ -125,7 +125,7 @@ impl Gateway {
     }
 
     /// Handles bytes read from a connection, split at any point. A malformed request gets an error response, and its
-    /// connection is closed.
+    /// connection is closed. `now` is in milliseconds.
     pub fn received(&mut self, link: LinkId, bytes: &[u8], now: u64) {
         if let Backend::Proxy(upstream) = &mut self.backend {
             upstream.received(link, bytes, now, &mut self.sockets);
@@ -134,7 +134,7 @@ impl Gateway {
         self.drain_backend(now);
     }
 
-    /// Call this when a connection closes or cannot be established.
+    /// Call this when a connection closes or cannot be established. `now` is in milliseconds.
     pub fn closed(&mut self, link: LinkId, now: u64) {
         if let Backend::Proxy(upstream) = &mut self.backend {
             upstream.closed(link, now);

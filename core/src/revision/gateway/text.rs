@@ -155,7 +155,7 @@ pub(super) fn read_watch(body: &[u8]) -> Result<Ask, InvalidMessage> {
 impl Store {
     /// Handles a `POST` of `body` to `path` as etcd's gateway does, so that a store can replace a cluster for an etcd
     /// client, with or without an HTTP server. Use [`serve_watch`](Self::serve_watch) for watches. Locks, elections and
-    /// users need a [`Gateway`](super::Gateway).
+    /// users need a [`Gateway`](super::Gateway). `now` is in milliseconds.
     ///
     /// Requests over 1.5 MiB are rejected, as in etcd by default; [`apply`](Self::apply) has no limit. Granting a lease
     /// here marks the store as standalone, as [`lease_grant`](Self::lease_grant) does.

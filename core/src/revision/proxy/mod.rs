@@ -137,7 +137,7 @@ impl Proxy {
     }
 
     /// Handles a message from a client. The caller chooses the `stream` ID. `token` is the client's auth token, or
-    /// empty.
+    /// empty. `now` is in milliseconds.
     pub fn ask(&mut self, stream: StreamId, token: &str, ask: Ask, now: u64) {
         self.now = self.now.max(now);
         match ask {
@@ -151,6 +151,7 @@ impl Proxy {
     }
 
     /// Handles a member's message on a stream opened by [`Output::Ask`]. Messages on closed streams are ignored.
+    /// `now` is in milliseconds.
     pub fn reply(&mut self, stream: StreamId, reply: Reply, now: u64) {
         self.now = self.now.max(now);
         match (self.upstreams.get(&stream).map(|upstream| upstream.feed), reply) {

@@ -160,7 +160,7 @@ impl Router {
 
     // ---- inputs
 
-    /// Submits a command. Returns the request ID that its [`RouterOutput::Done`] will carry.
+    /// Submits a command. Returns the request ID that its [`RouterOutput::Done`] will carry. `now` is in milliseconds.
     ///
     /// `SCAN` covers the whole cluster, node by node. Start with cursor 0, continue with the cursor of each reply, and
     /// stop when it is 0. Keys whose slots move during the scan may be missed.
@@ -199,7 +199,7 @@ impl Router {
 
     /// Submits any command to the owner of `slot`, and returns the request ID. Use it for commands that
     /// [`submit`](Self::submit) rejects as unknown, such as those of modules or newer servers. The command is treated
-    /// as a write.
+    /// as a write. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`RouteError::UnknownSlot`], [`RouteError::ChangesConnection`], or [`RouteError::Plan`] if `argv` is empty.
@@ -215,7 +215,7 @@ impl Router {
     }
 
     /// Submits a transaction, and returns the request ID. Pass the commands without `MULTI` and `EXEC`. Their keys must
-    /// hash to one slot. The reply is that of `EXEC`.
+    /// hash to one slot. The reply is that of `EXEC`. `now` is in milliseconds.
     ///
     /// If the slot has moved, the whole transaction is resent. During a migration (`ASK`) it is resent after a single
     /// `ASKING`, which the server keeps in effect until `EXEC`. If its keys are split between the two nodes, `EXEC`
@@ -299,7 +299,7 @@ impl Router {
         Ok(())
     }
 
-    /// Call this with each reply to the send `id`, in order.
+    /// Call this with each reply to the send `id`, in order. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`RouteError::UnknownSend`] if the send is not in flight.
@@ -330,7 +330,7 @@ impl Router {
 
     /// Reports a non-error reply to the send `id` without decoding it into a [`Value`]. If the request waits for
     /// nothing else, completes it and returns its ID; no [`RouterOutput::Done`] follows. Otherwise returns `None`, and
-    /// the reply must be passed to [`reply`](Self::reply).
+    /// the reply must be passed to [`reply`](Self::reply). `now` is in milliseconds.
     pub fn answered(&mut self, id: u64, now: u64) -> Option<u64> {
         let flight = self.flights.get(&id)?;
         if (flight.skip, flight.wanted, flight.abandoned.0) != (0, 1, false) {
@@ -353,13 +353,13 @@ impl Router {
     }
 
     /// Requests a new slot map as soon as the rate limit allows. Call this when you learn outside the router that a
-    /// slot has moved.
+    /// slot has moved. `now` is in milliseconds.
     pub fn refresh(&mut self, now: u64) {
         self.request_map(now);
     }
 
     /// Call this when the connection for the send `id` could not be opened, or was lost before all replies arrived.
-    /// `sent` is whether any of its bytes may have reached the node.
+    /// `sent` is whether any of its bytes may have reached the node. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`RouteError::UnknownSend`] if the send is not in flight.
@@ -376,7 +376,7 @@ impl Router {
     }
 
     /// Sets a new slot map, usually in response to [`RouterOutput::Refresh`], and sends the requests that waited for
-    /// it.
+    /// it. `now` is in milliseconds.
     pub fn topology(&mut self, mut map: SlotMap, now: u64) {
         self.refreshing = false;
         self.stale = false;
@@ -396,7 +396,7 @@ impl Router {
     }
 
     /// Call this when no node returned a slot map. Requests that are not planned yet fail. Other requests that wait for
-    /// the map use up one retry, and the refresh is repeated later.
+    /// the map use up one retry, and the refresh is repeated later. `now` is in milliseconds.
     pub fn topology_failed(&mut self, now: u64) {
         self.refreshing = false;
         self.stale = true;
