@@ -74,7 +74,7 @@ async fn open(Address { host, port }: Address, is_encrypted: bool, tls: Tls, tim
         true => tls::encrypt(stream, host, tls).await.map(Stream::Encrypted),
         #[cfg(not(feature = "tls"))]
         true => {
-            let () = tls;
+            let Tls {} = tls;
             let reason = "TLS requires the `tls` feature of quorate-tokio";
             Err(io::Error::new(io::ErrorKind::Unsupported, reason))
         }

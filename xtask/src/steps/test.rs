@@ -277,7 +277,10 @@ fn features() -> Step {
         .into_iter()
         .chain([("quorate-c", "resp")]);
     // Also check the default features, which most users get.
-    let step = step.run(check("clippy", "--quiet --package quorate -- -D warnings"));
+    let defaults = ["quorate", "quorate-tokio --package quorate-simulator"];
+    let step = defaults.into_iter().fold(step, |step, packages| {
+        step.run(check("clippy", &format!("--quiet --package {packages} -- -D warnings")))
+    });
     parts.fold(step, |step, (package, module)| {
         let words = format!("--quiet --package {package} --no-default-features --features {module} -- -D warnings");
         step.run(check("clippy", &words))
