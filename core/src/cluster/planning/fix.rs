@@ -1,6 +1,5 @@
 //! Repairs open, unowned and doubly owned slots (`redis-cli --cluster fix`).
 
-use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
@@ -94,14 +93,17 @@ enum Databases {
 fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> Vec<Step> {
     let is_checked = options.force || !options.maps.is_empty();
     let (table, holders) = (owners_by_slot(nodes), holders_by_slot(nodes));
-    let open_to_missing_peer: BTreeSet<u16> = nodes
+    let mut is_open_to_missing_peer = alloc::vec![false; table.len()];
+    for (slot, peer) in nodes
         .iter()
         .flat_map(|node| node.migrating.iter().chain(&node.importing))
-        .filter(|(_, peer)| nodes.iter().all(|node| node.name != *peer))
-        .map(|(slot, _)| *slot)
-        .collect();
+    {
+        if let Some(is_open) = is_open_to_missing_peer.get_mut(usize::from(*slot)) {
+            *is_open |= nodes.iter().all(|node| node.name != *peer);
+        }
+    }
     let unowned = table.iter().filter(|owners| owners.is_empty()).count();
-    let is_suspect = !is_checked && (unowned > FEW_SLOTS || !open_to_missing_peer.is_empty());
+    let is_suspect = !is_checked && (unowned > FEW_SLOTS || is_open_to_missing_peer.contains(&true));
     let may_empty: Vec<bool> = nodes.iter().map(may_lose_all_slots).collect();
     let closing = Closing {
         nodes,
@@ -167,7 +169,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
         };
         let Some(target) = target else { continue };
         counts[target] += usize::from(!owners.contains(&target));
-        let is_probed = is_suspect && owners.is_empty() && (!open || open_to_missing_peer.contains(&slot));
+        let is_probed = is_suspect && owners.is_empty() && (!open || is_open_to_missing_peer[usize::from(slot)]);
         claimed
             .get_or_insert(target, Vec::new())
             .extend(claim(slot, owners, target, nodes, is_probed));
