@@ -31,9 +31,21 @@ pub fn gateway_of_store(len: usize, url: &str) -> Option<RawGateway> {
 
 #[wasm_bindgen]
 pub fn gateway_of_proxy(members: u32, timeout_ms: f64, cache_ms: f64) -> RawGateway {
+    raw(Gateway::of_proxy(proxy(members, timeout_ms, cache_ms)))
+}
+
+/// `member_urls` has one URL on each line.
+#[wasm_bindgen]
+pub fn gateway_of_proxy_at(url: &str, member_urls: &str, timeout_ms: f64, cache_ms: f64) -> RawGateway {
+    let member_urls: Vec<String> = member_urls.lines().map(Into::into).collect();
+    let proxy = proxy(member_urls.len() as u32, timeout_ms, cache_ms);
+    raw(Gateway::of_proxy_at(proxy, url, member_urls))
+}
+
+fn proxy(members: u32, timeout_ms: f64, cache_ms: f64) -> proxy::Proxy {
     let mut config = proxy::Config::new(members);
     (config.timeout_ms, config.cache_ms) = (timeout_ms as u64, cache_ms as u64);
-    raw(Gateway::of_proxy(proxy::Proxy::new(config)))
+    proxy::Proxy::new(config)
 }
 
 #[wasm_bindgen]

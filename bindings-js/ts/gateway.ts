@@ -8,6 +8,7 @@ import module from "#gateway";
 import * as raw from "../pkg/gateway.js";
 import { callsOf } from "./call.js";
 import { checkText } from "./check.js";
+import { ArgumentError } from "./error.js";
 import { OwnedHandle, checkCount, checkData, instanceOf } from "./instance.js";
 import { revisionError } from "./revision/error.js";
 
@@ -50,6 +51,19 @@ export class Gateway {
   static ofProxy(members: number, { timeoutMs = 5_000, cacheMs = 1_000 }: { timeoutMs?: number; cacheMs?: number } = {}): Gateway {
     checkCounts({ members, timeoutMs, cacheMs });
     return new Gateway(() => raw.gateway_of_proxy(members, timeoutMs, cacheMs));
+  }
+
+  /**
+   * Creates a proxy for the members at `memberUrls`, like {@link ofProxy}. Each request has its member's host and path prefix.
+   * The member list names `url`, the gateway's own client URL.
+   */
+  static ofProxyAt(url: string, memberUrls: readonly string[], { timeoutMs = 5_000, cacheMs = 1_000 }: { timeoutMs?: number; cacheMs?: number } = {}): Gateway {
+    checkText(url, "url");
+    checkCounts({ timeoutMs, cacheMs });
+    if (!Array.isArray(memberUrls) || !memberUrls.every((member) => typeof member === "string" && /^\S+$/u.test(member))) {
+      throw new ArgumentError("memberUrls must be an array of URLs");
+    }
+    return new Gateway(() => raw.gateway_of_proxy_at(url, memberUrls.join("\n"), timeoutMs, cacheMs));
   }
 
   /** {@core} */

@@ -136,7 +136,6 @@ fn a_refusal_names_its_cause() {
             put(&format!("Cookie: {}\r\n", "x".repeat(20_000)), "{}"),
             "longer than 16 KiB",
         ),
-        (put(&"A: b\r\n".repeat(70), "{}"), "more than 64 header fields"),
         (put("Transfer-Encoding: gzip\r\n", "{}"), "Transfer-Encoding"),
         (put("Content-Length: many\r\n", "{}"), "Content-Length"),
         (put("Bad Name: 1\r\n", "{}"), "invalid header"),

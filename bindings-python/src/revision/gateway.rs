@@ -39,13 +39,25 @@ impl Gateway {
 
     /// Creates a gateway that forwards requests to a cluster. `members` is the number of its members.
     ///
-    /// A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms` milliseconds.
+    /// It knows no addresses, so it sends ``Host: localhost``, and its member list names the real members. Prefer
+    /// `of_proxy_at`. A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms`
+    /// milliseconds.
     #[staticmethod]
     #[pyo3(signature = (members, *, timeout_ms=5_000, cache_ms=1_000))]
     fn of_proxy(members: u32, timeout_ms: u64, cache_ms: u64) -> Self {
-        let mut config = Config::new(members);
-        (config.timeout_ms, config.cache_ms) = (timeout_ms, cache_ms);
-        Self(Lock::new(gateway::Gateway::of_proxy(Proxy::new(config))))
+        Self(Lock::new(gateway::Gateway::of_proxy(proxy(
+            members, timeout_ms, cache_ms,
+        ))))
+    }
+
+    /// Creates a gateway that forwards requests to the members at `member_urls`, like `of_proxy`.
+    ///
+    /// Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
+    #[staticmethod]
+    #[pyo3(signature = (url, member_urls, *, timeout_ms=5_000, cache_ms=1_000))]
+    fn of_proxy_at(url: &str, member_urls: Vec<String>, timeout_ms: u64, cache_ms: u64) -> Self {
+        let proxy = proxy(member_urls.len() as u32, timeout_ms, cache_ms);
+        Self(Lock::new(gateway::Gateway::of_proxy_at(proxy, url, member_urls)))
     }
 
     /// Call this when a client connects. Returns the ID of the connection.
@@ -91,4 +103,10 @@ impl Gateway {
         });
         outputs.map(|output| output.map(GatewayOutput)).collect()
     }
+}
+
+fn proxy(members: u32, timeout_ms: u64, cache_ms: u64) -> Proxy {
+    let mut config = Config::new(members);
+    (config.timeout_ms, config.cache_ms) = (timeout_ms, cache_ms);
+    Proxy::new(config)
 }

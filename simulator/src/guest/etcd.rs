@@ -98,7 +98,17 @@ impl EtcdConnection {
 
     fn ask(&mut self, gateway_stream: u32, ask: Ask, guest: &mut GuestContext<'_>) {
         let now = guest.context.now;
+        let requires_leader = self.front.requires_leader();
+        let is_leaderless = guest.scene.store(guest.node).is_some_and(|(_, leader)| leader == 0);
+        let opens_stream = matches!(ask, Ask::Call(_)) || matches!(ask, Ask::Watch(_)) && self.watch.is_none();
         let stream = match &ask {
+            _ if requires_leader && is_leaderless && opens_stream => {
+                guest.back_off();
+                let refusal = Reply::Answer(Err(Error::NoLeader));
+                return self.front.reply(gateway_stream, refusal, now / MILLISECOND);
+            }
+            // The front end closes a watch that was refused.
+            Ask::Close if self.watch.is_none() => return,
             Ask::Other { path, body } => {
                 return self
                     .front
@@ -127,11 +137,10 @@ impl EtcdConnection {
             (self.watch, self.cancelled) = Default::default();
             guest.shared.streams.remove(&stream);
         }
-        // Gateway clients do not require a leader, so a partitioned member keeps their watches open.
         send(
             Address::Node(guest.node),
             network_id(stream),
-            Body::from_ask(ask, false),
+            Body::from_ask(ask, requires_leader),
             guest.effects,
         );
     }

@@ -10,6 +10,7 @@ import argparse
 import asyncio
 import contextlib
 import socket
+import ssl
 import time
 from collections.abc import AsyncIterator, Coroutine, Sequence
 from urllib.parse import urlsplit
@@ -22,28 +23,42 @@ __all__ = ["Close", "Connect", "Gateway", "GatewayOutput", "Send", "serve"]
 
 _MAX_SEND_BUFFER = 64 << 20
 """The send buffer size in bytes above which a client is disconnected."""
+_Member = tuple[str, int, ssl.SSLContext | bool]
+"""A member's host, port and TLS settings."""
 
 
 def serve(
-    source: Store | Sequence[str], *, host: str = "127.0.0.1", port: int = 0
+    source: Store | Sequence[str],
+    *,
+    host: str = "127.0.0.1",
+    port: int = 0,
+    tls: ssl.SSLContext | None = None,
+    advertise_url: str | None = None,
 ) -> contextlib.AbstractAsyncContextManager[str]:
     """Serves a copy of a store, or proxies the etcd members at the given URLs.
 
-    Returns an async context manager that yields the server's URL. Port 0 selects a free port.
+    Returns an async context manager that yields the server's URL. Port 0 selects a free port. `tls` replaces the default
+    context for ``https`` members, for example to present a client certificate. `advertise_url` is the URL in the member
+    list, if clients reach the server at another than its own.
     """
-    members = [] if isinstance(source, Store) else [_member(url) for url in ([source] if isinstance(source, str) else source)]
+    urls = [] if isinstance(source, Store) else [source] if isinstance(source, str) else list(source)
+    members = [_member(url, tls) for url in urls]
     if not members and not isinstance(source, Store):
         raise ValueError("expected a store, or the URL of at least one member")
-    return _serving(source, members, host, port)
+    if tls and not any(encryption for *_, encryption in members):
+        raise ValueError("TLS settings require a member URL that begins with https://")
+    return _serving(source if isinstance(source, Store) else urls, members, (host, port), advertise_url)
 
 
 @contextlib.asynccontextmanager
 async def _serving(
-    source: Store | Sequence[str], members: list[tuple[str, int, bool]], host: str, port: int
+    source: Store | list[str], members: list[_Member], address: tuple[str, int], advertise_url: str | None
 ) -> AsyncIterator[str]:
-    listener = socket.create_server((host, port))
-    url = f"http://{host}:{listener.getsockname()[1]}"
-    driver = _Driver(Gateway.of_store(source, url) if isinstance(source, Store) else Gateway.of_proxy(len(members)), members)
+    listener = socket.create_server(address)
+    url = f"http://{address[0]}:{listener.getsockname()[1]}"
+    advertised = advertise_url or url
+    gateway = Gateway.of_store(source, advertised) if isinstance(source, Store) else Gateway.of_proxy_at(advertised, source)
+    driver = _Driver(gateway, members)
     async with await asyncio.start_server(driver.accept, sock=listener):
         try:
             yield url
@@ -51,15 +66,15 @@ async def _serving(
             await driver.close()
 
 
-def _member(url: str) -> tuple[str, int, bool]:
+def _member(url: str, tls: ssl.SSLContext | None) -> _Member:
     parts = urlsplit(url if "://" in url else f"http://{url}")
-    if parts.scheme not in ("http", "https") or not parts.hostname:
+    if parts.scheme not in ("http", "https") or not parts.hostname or any(letter <= " " for letter in url):
         raise ValueError(f"expected a member's host:port or HTTP URL, found {url!r}")
-    return parts.hostname, parts.port or 2379, parts.scheme == "https"
+    return parts.hostname, parts.port or 2379, parts.scheme == "https" and (tls or True)
 
 
 class _Driver:
-    def __init__(self, gateway: Gateway, members: list[tuple[str, int, bool]]) -> None:
+    def __init__(self, gateway: Gateway, members: list[_Member]) -> None:
         self._gateway, self._members = gateway, members
         self._tasks: dict[int, asyncio.Task[None]] = {}
         self._writers: dict[int, asyncio.StreamWriter] = {}
@@ -89,7 +104,7 @@ class _Driver:
         self._tasks[link] = asyncio.create_task(work)
         self._tasks[link].add_done_callback(ended)
 
-    async def _connect(self, link: int, host: str, port: int, tls: bool) -> None:
+    async def _connect(self, link: int, host: str, port: int, tls: ssl.SSLContext | bool) -> None:
         with contextlib.suppress(OSError):
             reader, self._writers[link] = await asyncio.open_connection(host, port, ssl=tls)
             self._gateway.connected(link)
@@ -126,6 +141,17 @@ def _now() -> int:
     return time.monotonic_ns() // 1_000_000
 
 
+def _tls(cacert: str | None, cert: str | None, key: str | None) -> ssl.SSLContext | None:
+    if key and not cert:
+        raise ValueError("--key requires --cert")
+    if not (cacert or cert):
+        return None
+    context = ssl.create_default_context(cafile=cacert)
+    if cert:
+        context.load_cert_chain(cert, key)
+    return context
+
+
 async def _main() -> None:
     parser = argparse.ArgumentParser("python -m quorate.revision.gateway", description="etcd's JSON gateway on 127.0.0.1.")
     parser.add_argument("members", nargs="*", metavar="URL", help="etcd members to proxy; by default, serve an empty store")
@@ -136,11 +162,17 @@ async def _main() -> None:
         choices=["latest", "v3_4", "v3_5", "v3_6", "v3_7"],
         help="the etcd version that the store imitates",
     )
+    parser.add_argument("--advertise-client-url", metavar="URL", help="the URL in the member list; default: the server's own")
+    parser.add_argument("--cacert", metavar="FILE", help="the authorities of the members' certificates; default: the system's")
+    parser.add_argument("--cert", metavar="FILE", help="the client certificate to present to the members")
+    parser.add_argument("--key", metavar="FILE", help="the private key of --cert, if that file does not contain it")
     options = parser.parse_args()
     store = Store(Config(profile=options.profile, cluster_id=1, member_id=1))
     store.set_term(1)
     try:
-        async with serve(options.members or store, port=options.port) as url:
+        tls = _tls(options.cacert, options.cert, options.key)
+        source = options.members or store
+        async with serve(source, port=options.port, tls=tls, advertise_url=options.advertise_client_url) as url:
             print(url, flush=True)
             await asyncio.Future()
     except (OSError, ValueError) as error:

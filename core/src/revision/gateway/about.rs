@@ -1,4 +1,5 @@
-//! The endpoints that describe a member and its cluster: `/version`, `/health`, `/v3/cluster` and `/v3/maintenance`.
+//! The endpoints that describe a member and its cluster: its version, health and metrics, `/v3/cluster` and
+//! `/v3/maintenance`.
 
 use alloc::format;
 use alloc::string::String;
@@ -7,7 +8,7 @@ use alloc::vec::Vec;
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use super::text::Served;
-use crate::revision::{HashKvRequest, Store};
+use crate::revision::{Error, HashKvRequest, Store};
 
 /// The cluster's members and leader, which a store does not know.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -52,10 +53,10 @@ impl About {
             "/version" => Fields::default()
                 .with_text("etcdserver", profile.version())
                 .with("etcdcluster", &format!("3.{}.0", profile.minor())),
-            "/health" => {
-                let has_leader = self.members.iter().any(|(id, _)| *id == self.leader);
-                Fields::default().with("health", &format!("{has_leader}"))
-            }
+            "/health" => Fields::default().with("health", &format!("{}", self.has_leader())),
+            "/readyz" if !self.has_leader() => return Err(Error::NoLeader.into()),
+            "/livez" | "/readyz" => return Ok("ok\n".into()),
+            "/metrics" => return Ok(self.metrics(store)),
             "cluster/member/list" => answer.with_all("members", self.members.iter().map(describe)),
             "cluster/member/promote" => {
                 member("ID")?;
@@ -88,6 +89,24 @@ impl About {
             _ => return Err(ErrorStatus::not_found()),
         };
         Ok(answer.text())
+    }
+
+    fn has_leader(&self) -> bool {
+        self.members.iter().any(|(id, _)| *id == self.leader)
+    }
+
+    /// Returns those of etcd's gauges that a store has, in the Prometheus text format.
+    fn metrics(&self, store: &Store) -> String {
+        let is_leader = self.has_leader() && self.leader == store.config().member_id;
+        let gauges = [
+            ("etcd_debugging_mvcc_compact_revision", store.compact_revision().max(0)),
+            ("etcd_debugging_mvcc_current_revision", store.revision()),
+            ("etcd_server_has_leader", self.has_leader().into()),
+            ("etcd_server_is_leader", is_leader.into()),
+        ];
+        gauges
+            .map(|(name, value)| format!("# TYPE {name} gauge\n{name} {value}\n"))
+            .concat()
     }
 }
 

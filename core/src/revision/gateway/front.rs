@@ -6,7 +6,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::http::{self, Body, Head, Piece, Reader};
+use super::http::{Body, Head, Method, Piece, Reader};
 use super::limits::MAX_TEXT;
 use super::service::{Service, Step};
 use super::status::ErrorStatus;
@@ -136,6 +136,12 @@ impl Front {
         self.outputs.pop_front()
     }
 
+    /// Returns whether the current request has the metadata [`HAS_LEADER`](crate::revision::client::HAS_LEADER). A member
+    /// without a leader must then reject it with [`Error::NoLeader`], and end its watch.
+    pub fn requires_leader(&self) -> bool {
+        self.exchange.head.requires_leader
+    }
+
     /// Returns whether the connection is closed and no more outputs will follow.
     pub fn is_over(&self) -> bool {
         self.is_closed && self.exchange.service.is_none() && self.outputs.is_empty()
@@ -167,7 +173,8 @@ impl Front {
         if self.exchange.is_read {
             return Ok(false);
         }
-        let is_stream = [WATCH, KEEP_ALIVE].contains(&&*self.exchange.head.path);
+        let head = &self.exchange.head;
+        let is_stream = head.method == Method::Post && [WATCH, KEEP_ALIVE].contains(&&*head.path);
         let piece = self
             .reader
             .next()
@@ -202,7 +209,9 @@ impl Front {
 
     fn dispatch(&mut self, body: Vec<u8>) -> Result<(), ErrorStatus> {
         let path = self.exchange.head.path.clone();
-        if path.starts_with("/v3/") && !self.exchange.head.is_post {
+        if self.exchange.head.method == Method::Options {
+            self.finish(Ok(String::new()));
+        } else if path.starts_with("/v3/") && self.exchange.head.method != Method::Post {
             return Err(ErrorStatus::new(12, "Method Not Allowed"));
         } else if path == WATCH {
             self.send_watch_message(read_watch(&body)?);
@@ -279,16 +288,16 @@ impl Front {
     }
 
     fn send(&mut self, bytes: Vec<u8>) {
-        if !self.is_closed {
+        if !self.is_closed && !bytes.is_empty() {
             self.outputs.push_back(FrontOutput::Send(bytes));
         }
     }
 
     fn line(&mut self, line: &str) {
         if !core::mem::replace(&mut self.exchange.is_streaming, true) {
-            self.send(http::response(200, None));
+            self.send(self.exchange.head.response(200, None));
         }
-        self.send(http::chunk(line));
+        self.send(self.exchange.head.response_line(line));
     }
 
     fn end_if_answered(&mut self) {
@@ -306,9 +315,9 @@ impl Front {
             if *status != 200 {
                 self.line(&format!("{{\"error\":{body}}}"));
             }
-            self.send(http::LAST_CHUNK.into());
+            self.send(self.exchange.head.response_end());
         } else {
-            self.send(http::response(*status, Some(body)));
+            self.send(self.exchange.head.response(*status, Some(body)));
         }
         // If the request was not read completely, the start of the next one is unknown.
         if (self.exchange.head.closes || !self.exchange.is_read) && !core::mem::replace(&mut self.is_closed, true) {

@@ -1,14 +1,19 @@
 //! The subset of HTTP/1.1 that the gateway needs (RFC 9112): fixed-length and chunked bodies, parsed incrementally.
 
+use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use httparse::Status;
 
-/// The maximum size of an HTTP head in bytes, and its maximum number of header fields.
+/// The maximum size of an HTTP head in bytes.
 const MAX_HEAD: usize = 16 << 10;
-const MAX_FIELDS: usize = 64;
+/// The number of header fields that fit without an allocation.
+const USUAL_FIELDS: usize = 32;
+/// The fields that let a web page read a response (`addCORSHeader` in etcd's `serve.go`).
+const CORS: &str = "Access-Control-Allow-Origin: *\r\nAccess-Control-Allow-Methods: POST, GET, OPTIONS, PUT, DELETE\r\n\
+    Access-Control-Allow-Headers: accept, content-type, authorization\r\n";
 
 /// The reason that input is not HTTP/1 that the gateway can parse.
 #[derive(Debug, thiserror::Error)]
@@ -17,8 +22,6 @@ pub(super) enum Malformed {
     Version,
     #[error("the HTTP head, or a line of a chunked body, is longer than 16 KiB")]
     LongHead,
-    #[error("the HTTP head has more than 64 header fields")]
-    ManyFields,
     #[error("malformed HTTP: {0}")]
     Other(&'static str),
 }
@@ -27,20 +30,34 @@ impl From<httparse::Error> for Malformed {
     fn from(error: httparse::Error) -> Self {
         match error {
             httparse::Error::Version | httparse::Error::Token => Self::Version,
-            httparse::Error::TooManyHeaders => Self::ManyFields,
+            httparse::Error::TooManyHeaders => Self::LongHead,
             httparse::Error::HeaderName | httparse::Error::HeaderValue => Self::Other("invalid header field"),
             httparse::Error::NewLine | httparse::Error::Status => Self::Other("invalid first line or line end"),
         }
     }
 }
 
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Method {
+    Post,
+    Head,
+    Options,
+    #[default]
+    Other,
+}
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct Head {
-    /// The path. This and the next three fields are for requests.
+    /// The path. This and the fields up to `status` are for requests.
     pub(super) path: String,
-    pub(super) is_post: bool,
+    pub(super) method: Method,
     pub(super) token: String,
+    pub(super) requires_leader: bool,
     pub(super) expects_continue: bool,
+    /// Whether the client speaks HTTP/1.0, which has no chunks.
+    is_http_1_0: bool,
+    /// Whether the request comes from a web page.
+    has_origin: bool,
     /// The status code, for responses.
     pub(super) status: u16,
     /// Whether the connection closes after this message.
@@ -132,57 +149,136 @@ fn after_line(expected: Expects, line: &[u8]) -> Result<Expects, Malformed> {
 }
 
 fn head(bytes: &[u8]) -> Result<Option<(usize, Head, Expects)>, Malformed> {
-    let (mut fields, mut head) = ([httparse::EMPTY_HEADER; MAX_FIELDS], Head::default());
+    match parse_head(bytes, &mut [httparse::EMPTY_HEADER; USUAL_FIELDS]) {
+        // A field takes at least three bytes.
+        Err(Malformed::LongHead) => parse_head(bytes, &mut alloc::vec![httparse::EMPTY_HEADER; bytes.len() / 3]),
+        parsed => parsed,
+    }
+}
+
+fn parse_head<'a>(
+    bytes: &'a [u8],
+    fields: &mut [httparse::Header<'a>],
+) -> Result<Option<(usize, Head, Expects)>, Malformed> {
+    let mut head = Head::default();
     let parsed = if bytes.starts_with(b"HTTP/") {
-        let mut response = httparse::Response::new(&mut fields);
+        let mut response = httparse::Response::new(fields);
         let parsed = response.parse(bytes);
         head.status = response.code.unwrap_or(0);
         parsed
     } else {
-        let mut request = httparse::Request::new(&mut fields);
+        let mut request = httparse::Request::new(fields);
         let parsed = request.parse(bytes);
-        (head.is_post, head.closes) = (request.method == Some("POST"), request.version == Some(0));
-        head.path = super::text::canonical(request.path.unwrap_or("")).into();
+        head.method = match request.method {
+            Some("POST") => Method::Post,
+            Some("HEAD") => Method::Head,
+            Some("OPTIONS") => Method::Options,
+            _ => Method::Other,
+        };
+        head.is_http_1_0 = request.version == Some(0);
+        let target = request.path.unwrap_or("");
+        let path = if target.starts_with('/') {
+            target
+        } else {
+            split_url(target).1
+        };
+        head.path = super::text::canonical(path).into();
         parsed
     };
     let Status::Complete(length) = parsed? else {
         return Ok(None);
     };
-    let field = |name: &str| {
-        let found = fields.iter().find(|field| field.name.eq_ignore_ascii_case(name));
+    let values = |name: &'static str| {
+        let found = fields.iter().filter(move |field| field.name.eq_ignore_ascii_case(name));
         found.map(|field| String::from_utf8_lossy(field.value))
     };
-    head.token = field("authorization")
-        .unwrap_or_default()
-        .trim_start_matches("Bearer ")
-        .into();
-    head.closes |= field("connection").is_some_and(|value| value.eq_ignore_ascii_case("close"));
-    head.expects_continue = field("expect").is_some();
-    let expects = match (field("transfer-encoding"), field("content-length")) {
-        (Some(coding), None) if coding.eq_ignore_ascii_case("chunked") => Expects::ChunkSize,
-        (Some(_), _) => {
-            return Err(Malformed::Other(
-                "Transfer-Encoding must be chunked, without Content-Length",
-            ));
-        }
-        (None, length) => {
-            let length = length.map_or(Ok(0), |length| length.parse());
-            Expects::Body(length.map_err(|_| Malformed::Other("Content-Length is not a number"))?)
-        }
-    };
+    let has =
+        |name, word: &str| values(name).any(|list| list.split(',').any(|item| item.trim().eq_ignore_ascii_case(word)));
+    let token = values("authorization").next().unwrap_or_default();
+    head.token = token.trim_start_matches("Bearer ").into();
+    head.requires_leader = has("grpc-metadata-hasleader", "true");
+    head.closes = head.is_http_1_0 || has("connection", "close");
+    head.expects_continue = !head.is_http_1_0 && has("expect", "100-continue");
+    head.has_origin = values("origin").next().is_some();
+    let expects = body_framing(values("transfer-encoding"), values("content-length"))?;
     Ok(Some((length, head, expects)))
 }
 
-/// Encodes a complete response or, if `body` is `None`, the head of a chunked one.
-pub(super) fn response(status: u16, body: Option<&str>) -> Vec<u8> {
-    let reason = if status == 200 { "OK" } else { "Refused" };
-    message(&format!("HTTP/1.1 {status} {reason}\r\n"), body.map(str::as_bytes))
+/// Decides where a body ends. Ambiguous framing is rejected, because another parser could read it differently (RFC 9112,
+/// section 6.3).
+fn body_framing<'a>(
+    mut codings: impl Iterator<Item = Cow<'a, str>>,
+    mut lengths: impl Iterator<Item = Cow<'a, str>>,
+) -> Result<Expects, Malformed> {
+    match (codings.next(), lengths.next()) {
+        (None, None) => Ok(Expects::Body(0)),
+        (Some(coding), None) if coding.eq_ignore_ascii_case("chunked") && codings.next().is_none() => {
+            Ok(Expects::ChunkSize)
+        }
+        (Some(_), _) => Err(Malformed::Other(
+            "Transfer-Encoding must be chunked, without Content-Length",
+        )),
+        (None, Some(length)) if lengths.any(|other| other != length) => {
+            Err(Malformed::Other("Content-Length has different values"))
+        }
+        (None, Some(length)) => {
+            let number = length.parse().ok().filter(|_| !length.starts_with('+'));
+            number
+                .map(Expects::Body)
+                .ok_or(Malformed::Other("Content-Length is not a number"))
+        }
+    }
 }
 
-/// Encodes a complete request or, if `body` is `None`, the head of a chunked one.
-pub(super) fn request(path: &str, token: &str, body: Option<&[u8]>) -> Vec<u8> {
+/// Splits a URL, with or without a scheme, into its host with the port, and its path.
+fn split_url(url: &str) -> (&str, &str) {
+    let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
+    let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
+    (authority.rsplit('@').next().unwrap_or(authority), path)
+}
+
+impl Head {
+    /// Encodes a complete response to this request or, if `body` is `None`, the head of a streamed one.
+    pub(super) fn response(&self, status: u16, body: Option<&str>) -> Vec<u8> {
+        let reason = if status == 200 { "OK" } else { "Refused" };
+        let cors = if self.has_origin { CORS } else { "" };
+        let content_type = match &*self.path {
+            "/livez" | "/readyz" | "/metrics" => "text/plain; charset=utf-8",
+            _ => "application/json",
+        };
+        let framing = match body {
+            None if self.is_http_1_0 => "Connection: close".into(),
+            _ => framing(body.map(str::len)),
+        };
+        let body = body.filter(|_| self.method != Method::Head).unwrap_or_default();
+        format!("HTTP/1.1 {status} {reason}\r\n{cors}Content-Type: {content_type}\r\n{framing}\r\n\r\n{body}").into()
+    }
+
+    /// Encodes one line of the streamed response to this request.
+    pub(super) fn response_line(&self, line: &str) -> Vec<u8> {
+        if self.is_http_1_0 {
+            format!("{line}\n").into()
+        } else {
+            chunk(line)
+        }
+    }
+
+    /// Returns the bytes that end the streamed response to this request.
+    pub(super) fn response_end(&self) -> Vec<u8> {
+        if self.is_http_1_0 {
+            Vec::new()
+        } else {
+            b"0\r\n\r\n".into()
+        }
+    }
+}
+
+/// Encodes a complete request to the member at `url` or, if `body` is `None`, the head of a chunked one.
+pub(super) fn request(url: &str, path: &str, token: &str, body: Option<&[u8]>) -> Vec<u8> {
     let method = if path.starts_with("/v3/") { "POST" } else { "GET" };
-    let mut head = format!("{method} {path} HTTP/1.1\r\nHost: localhost\r\n");
+    let (host, prefix) = split_url(url);
+    let prefix = prefix.trim_end_matches('/');
+    let mut head = format!("{method} {prefix}{path} HTTP/1.1\r\nHost: {host}\r\n");
     if !token.is_empty() {
         head += &format!("Authorization: {token}\r\n");
     }
@@ -190,26 +286,21 @@ pub(super) fn request(path: &str, token: &str, body: Option<&[u8]>) -> Vec<u8> {
         // Go's server responds before the request body ends only if the connection will not be reused.
         head += "Connection: close\r\nGrpc-Metadata-hasleader: true\r\n";
     }
-    message(&head, body)
+    let framing = framing(body.map(<[u8]>::len));
+    head += &format!("Content-Type: application/json\r\n{framing}\r\n\r\n");
+    [head.as_bytes(), body.unwrap_or_default()].concat()
 }
 
-fn message(head: &str, body: Option<&[u8]>) -> Vec<u8> {
-    let framing = body.map_or("Transfer-Encoding: chunked".into(), |body| {
-        format!("Content-Length: {}", body.len())
-    });
-    [
-        format!("{head}Content-Type: application/json\r\n{framing}\r\n\r\n").as_bytes(),
-        body.unwrap_or_default(),
-    ]
-    .concat()
+fn framing(length: Option<usize>) -> String {
+    length.map_or("Transfer-Encoding: chunked".into(), |length| {
+        format!("Content-Length: {length}")
+    })
 }
 
 /// Encodes one line of a stream as a chunk.
 pub(super) fn chunk(line: &str) -> Vec<u8> {
     format!("{:x}\r\n{line}\n\r\n", line.len() + 1).into()
 }
-
-pub(super) const LAST_CHUNK: &[u8] = b"0\r\n\r\n";
 
 /// A body buffer that can split a stream into JSON objects, with or without newlines between them.
 #[derive(Clone, Debug, Default)]

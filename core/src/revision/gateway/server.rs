@@ -2,6 +2,7 @@
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::front::{Front, FrontOutput};
@@ -93,9 +94,18 @@ impl Gateway {
         Self::with_backend(Backend::Store(Box::new(Standalone::new(store, url))))
     }
 
-    /// Creates a gateway that forwards requests to a cluster through a proxy.
+    /// Creates a gateway that forwards requests to a cluster through a proxy. It knows no addresses, so it sends
+    /// `Host: localhost`, and its member list names the real members. Prefer [`of_proxy_at`](Self::of_proxy_at).
     pub fn of_proxy(proxy: Proxy) -> Self {
         Self::with_backend(Backend::Proxy(Box::new(Upstream::new(proxy))))
+    }
+
+    /// Creates a gateway that forwards requests to the members at `member_urls`, in the order of their indices. Each
+    /// request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
+    pub fn of_proxy_at(proxy: Proxy, url: &str, member_urls: Vec<String>) -> Self {
+        let mut upstream = Upstream::new(proxy);
+        (upstream.url, upstream.member_urls) = (Some(url.into()), member_urls);
+        Self::with_backend(Backend::Proxy(Box::new(upstream)))
     }
 
     fn with_backend(backend: Backend) -> Self {

@@ -4,9 +4,11 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use serde_json::Value;
+
 use super::http::{self, Body, Head, Malformed, Piece, Reader};
 use super::server::{LinkId, Output, Sockets};
-use super::text::{KEEP_ALIVE, WATCH};
+use super::text::{KEEP_ALIVE, WATCH, write};
 use crate::revision::proxy::{self, Proxy};
 use crate::revision::{Ask, Reply, Request, StreamId, WatchResponse};
 
@@ -16,6 +18,9 @@ const MAX_IDLE: usize = 64;
 #[derive(Clone, Debug)]
 pub(super) struct Upstream {
     pub(super) proxy: Proxy,
+    /// The proxy's own client URL, if known, and the members' URLs.
+    pub(super) url: Option<String>,
+    pub(super) member_urls: Vec<String>,
     links: BTreeMap<LinkId, Link>,
     by_stream: BTreeMap<StreamId, LinkId>,
     idle: BTreeSet<(u32, LinkId)>,
@@ -37,6 +42,8 @@ impl Upstream {
     pub(super) fn new(proxy: Proxy) -> Self {
         Self {
             proxy,
+            url: None,
+            member_urls: Vec::new(),
             links: BTreeMap::new(),
             by_stream: BTreeMap::new(),
             idle: BTreeSet::new(),
@@ -70,14 +77,15 @@ impl Upstream {
 
     fn send(&mut self, member: u32, stream: StreamId, token: &str, ask: Ask, sockets: &mut Sockets) {
         let known = self.by_stream.get(&stream).copied();
+        let url = self.member_urls.get(member as usize).map_or("localhost", |url| url);
         let on_stream = |path, line: &str| match known {
             Some(_) => http::chunk(line),
-            None => [http::request(path, token, None), http::chunk(line)].concat(),
+            None => [http::request(url, path, token, None), http::chunk(line)].concat(),
         };
         let bytes = match &ask {
             Ask::Call(request @ Request::LeaseKeepAlive(_)) => on_stream(KEEP_ALIVE, &request.to_json()),
-            Ask::Call(request) => http::request(request.path(), token, Some(request.to_json().as_bytes())),
-            Ask::Other { path, body } => http::request(path, token, Some(body)),
+            Ask::Call(request) => http::request(url, request.path(), token, Some(request.to_json().as_bytes())),
+            Ask::Other { path, body } => http::request(url, path, token, Some(body)),
             Ask::Watch(request) => on_stream(WATCH, &request.to_json()),
             Ask::Progress => on_stream(WATCH, r#"{"progress_request":{}}"#),
             Ask::Cancel(_) | Ask::Close => return,
@@ -140,11 +148,13 @@ impl Upstream {
                 (Piece::Data(data), false) => link.body.bytes.extend_from_slice(data),
                 (Piece::End, true) => return Ok(false),
                 (Piece::End, false) => {
-                    self.proxy.reply(
-                        *stream,
-                        reply(ask, link.head.status, &core::mem::take(&mut link.body).bytes),
-                        now,
-                    );
+                    let mut body = core::mem::take(&mut link.body).bytes;
+                    if let (Ask::Other { path, .. }, Some(url)) = (ask, &self.url)
+                        && path == "/v3/cluster/member/list"
+                    {
+                        body = with_client_url(&body, url).unwrap_or(body);
+                    }
+                    self.proxy.reply(*stream, reply(ask, link.head.status, &body), now);
                     self.by_stream.remove(stream);
                     link.carries = None;
                     self.idle.insert((link.member, id));
@@ -175,6 +185,17 @@ impl Upstream {
         }
         Some(link)
     }
+}
+
+/// Replaces each member's client URLs in a member list, so that clients which discover members stay with the proxy.
+fn with_client_url(list: &[u8], url: &str) -> Option<Vec<u8>> {
+    let mut list: Value = serde_json::from_slice(list).ok()?;
+    for member in list.get_mut("members")?.as_array_mut()? {
+        member
+            .as_object_mut()?
+            .insert("clientURLs".into(), Value::from([url].as_slice()));
+    }
+    Some(write(&list).into())
 }
 
 fn reply(ask: &Ask, status: u16, body: &[u8]) -> Reply {
