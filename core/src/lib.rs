@@ -80,7 +80,7 @@ pub mod resp;
 pub mod revision;
 #[cfg(feature = "serde")]
 pub mod saved;
-#[cfg(any(feature = "sentinel", feature = "replication"))]
+#[cfg(any(feature = "sentinel", feature = "replication", feature = "revision"))]
 mod secrets;
 #[cfg(feature = "sentinel")]
 pub mod sentinel;

@@ -81,8 +81,10 @@ mod replication_rules;
 mod replication_stream;
 #[path = "revision_clients.rs"]
 mod revision_clients;
+mod revision_cluster;
 #[path = "revision_gateway.rs"]
 mod revision_gateway;
+mod revision_http;
 #[path = "revision_ids.rs"]
 mod revision_ids;
 #[path = "revision_layers.rs"]
@@ -93,6 +95,7 @@ mod revision_model;
 mod revision_pages;
 #[path = "revision_proxy.rs"]
 mod revision_proxy;
+mod revision_tracker;
 #[path = "revision_unkind.rs"]
 mod revision_unkind;
 #[path = "revision_versions.rs"]

@@ -181,6 +181,11 @@ impl Error {
     /// assert_eq!(Error::from_grpc(14, "connection refused").class(), ErrorClass::Transient);
     /// ```
     pub fn from_grpc(code: u32, message: &str) -> Self {
+        // A watch's cancel reason is a whole gRPC status, formatted as text.
+        let status = message.strip_prefix("rpc error: code = ");
+        let message = status
+            .and_then(|status| status.split_once(" desc = "))
+            .map_or(message, |(_, text)| text);
         if message == "raft: stopped" {
             return Self::ServerStopped;
         }

@@ -40,7 +40,8 @@
 //! # Ok::<(), quorate::revision::Error>(())
 //! ```
 //!
-//! [`client`] has the client-side recipes, such as locks, elections and watches that survive reconnects.
+//! [`client`] has the client-side recipes, such as locks, elections and watches that survive reconnects. [`cluster`]
+//! runs them, and plain requests, against the members of a real cluster.
 //!
 //! # What it does not do
 //!
@@ -49,6 +50,7 @@
 
 mod auth;
 pub mod client;
+pub mod cluster;
 mod config;
 mod error;
 #[cfg(feature = "gateway")]
@@ -68,6 +70,7 @@ pub mod proxy;
 mod range;
 mod read;
 mod request;
+mod retry;
 mod slab;
 mod snapshot;
 mod store;

@@ -107,7 +107,7 @@ impl Namespace {
     }
 
     fn strip(&self, key: &mut Arc<[u8]>) {
-        if let Some(rest) = key.strip_prefix(&*self.prefix) {
+        if let Some(rest) = key.strip_prefix(&*self.prefix).filter(|_| !self.prefix.is_empty()) {
             *key = rest.into();
         }
     }

@@ -35,6 +35,14 @@ pub(super) fn contains(key: &[u8], range_end: &[u8], wanted: &[u8]) -> bool {
     }
 }
 
+/// Replaces the empty start of a range, which etcd rejects, by the smallest key. The Go client does this for the empty
+/// prefix.
+pub(super) fn start_key(key: &mut Vec<u8>, range_end: &[u8]) {
+    if key.is_empty() && !range_end.is_empty() {
+        key.push(0);
+    }
+}
+
 /// Returns the range end that selects all keys starting with `prefix`, as etcd's clients compute it. For the empty
 /// prefix, use a single zero byte as the start key.
 ///

@@ -169,6 +169,21 @@ impl Client {
         }
     }
 
+    /// Like [`session`](Self::session), but includes a worker's session, which users must not start or close.
+    pub(in crate::revision) fn any_session(&self) -> Option<&Session> {
+        match self {
+            Self::Worker(worker) => Some(&worker.session),
+            _ => self.session(),
+        }
+    }
+
+    pub(in crate::revision) fn any_session_mut(&mut self) -> Option<&mut Session> {
+        match self {
+            Self::Worker(worker) => Some(&mut worker.session),
+            _ => self.session_mut(),
+        }
+    }
+
     /// Returns whether the last request was rejected for a missing or invalid auth token. Get a new token from
     /// `/v3/auth/authenticate`; the request is retried automatically.
     pub fn needs_token(&self) -> bool {

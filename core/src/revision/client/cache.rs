@@ -7,7 +7,7 @@ use crate::added::Added;
 use crate::hash::{StateHasher, Unicode, of_text_in, pinned, serde_names};
 use crate::revision::config::Config;
 use crate::revision::message::{WatchCreateRequest, WatchResponse};
-use crate::revision::output::Output as StoreOutput;
+use crate::revision::output::Output as News;
 use crate::revision::request::{Request, Response};
 use crate::revision::store::Store;
 use crate::revision::watch::StreamId;
@@ -238,7 +238,7 @@ impl WatchCache {
     }
 
     /// Returns the next response for the local watches, or `None` if there is none.
-    pub fn poll_watches(&mut self) -> Option<StoreOutput> {
+    pub fn poll_watches(&mut self) -> Option<News> {
         self.store.poll()
     }
 

@@ -128,6 +128,10 @@ impl Caller {
         *self.needs_token
     }
 
+    pub(super) fn set_needs_token(&mut self, needs_token: bool) {
+        self.needs_token.0 = needs_token;
+    }
+
     /// Returns the retry of the pending request, if it is due.
     pub(super) fn due(&mut self, now: u64) -> Option<Call> {
         self.retry_at.take_if(|at| *at <= now)?;

@@ -94,7 +94,7 @@ impl Session {
         !matches!(self.phase, Phase::New | Phase::Ended)
     }
 
-    pub(super) fn is_alive(&self) -> bool {
+    pub(in crate::revision) fn is_alive(&self) -> bool {
         self.phase == Phase::Alive
     }
 
@@ -127,6 +127,13 @@ impl Session {
         (self.phase, self.sent_at, self.sent_at_unknown.0) = (phase, now, false);
         let call = self.caller.call(request);
         self.outputs.push_back(Output::Call(call));
+    }
+
+    /// Records that the call with this `id` was held back, or is being retried, and is sent at `now`.
+    pub(in crate::revision) fn call_sent(&mut self, id: u64, now: u64) {
+        if self.caller.asked(id).is_some() {
+            (self.sent_at, self.sent_at_unknown.0) = (now, false);
+        }
     }
 
     fn end(&mut self, reason: EndReason) {

@@ -13,7 +13,7 @@ use crate::revision::message::{
     Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest, RequestOp,
     ResponseOp, TxnRequest,
 };
-use crate::revision::range::contains;
+use crate::revision::range::{contains, start_key};
 use crate::revision::request::{Request, Response};
 
 /// The isolation level of an STM transaction.
@@ -138,13 +138,14 @@ impl Stm {
     /// the range is being fetched; read it again after [`Output::Answered`]. The commit conflicts if a key in the range
     /// is created, deleted or changed. Each key adds a comparison, and etcd allows 128 by default.
     pub fn read_range(&mut self, key: &[u8], range_end: &[u8]) -> Option<Vec<(Vec<u8>, Vec<u8>)>> {
-        let range = (key.to_vec(), range_end.to_vec());
+        let mut range = (key.to_vec(), range_end.to_vec());
+        start_key(&mut range.0, range_end);
         if !self.ranges.read.iter().any(|(known, _)| *known == range) {
             if self.ranges.pending.as_ref() != Some(&range) {
                 // The prefetched values may be from another revision.
                 self.prefetched.clear();
+                self.fetch(&range.0, range_end);
                 (self.pending_key, self.ranges.pending) = (None, Some(range));
-                self.fetch(key, range_end);
             }
             return None;
         }
@@ -197,7 +198,9 @@ impl Stm {
             return self.delete(key);
         }
         self.writes.retain(|written, _| !contains(key, range_end, written));
-        self.ranges.deleted.push((key.into(), range_end.into()));
+        let mut key = key.to_vec();
+        start_key(&mut key, range_end);
+        self.ranges.deleted.push((key, range_end.into()));
     }
 
     /// Commits the buffered writes, unless the isolation level detects a conflict.

@@ -15,6 +15,7 @@ use crate::revision::error::{Error, ErrorClass};
 use crate::revision::message::{
     Event, EventType, KeyValue, RangeRequest, RangeResponse, ResponseHeader, WatchCreateRequest, WatchResponse,
 };
+use crate::revision::range::start_key;
 use crate::revision::request::{Request, Response};
 use crate::sort::SharedSort;
 
@@ -23,7 +24,7 @@ use crate::sort::SharedSort;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct TrackerConfig {
-    /// The key to watch, or the start of the range.
+    /// The key to watch, or the start of the range. A range with an empty start begins at the first key.
     pub key: Vec<u8>,
     /// The exclusive end of the range. Empty for a single key; one zero byte for all keys from `key` on.
     pub range_end: Vec<u8>,
@@ -57,7 +58,7 @@ enum Phase {
     /// Waiting for the server to confirm the watch.
     Opening,
     Live,
-    /// The watch's member is behind the last reported revision. Checking whether the whole cluster is.
+    /// The watch is closed. A read decides whether it can resume, or the keys must be listed.
     Checking,
     /// Disconnected. Holds the time of the next attempt.
     Down(u64),
@@ -114,7 +115,8 @@ const MAX_BACKOFF_MS: u64 = 5_000;
 impl WatchTracker {
     /// Creates a tracker, which starts by listing its range: the first [`Changed`](Output::Changed) has all existing
     /// keys.
-    pub fn new(config: TrackerConfig) -> Self {
+    pub fn new(mut config: TrackerConfig) -> Self {
+        start_key(&mut config.key, &config.range_end);
         let mut tracker = Self {
             config,
             phase: Phase::Listing,
@@ -188,7 +190,17 @@ impl WatchTracker {
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
+        let compared_from = match self.caller.asked(id) {
+            Some(Request::Range(request)) => request.min_mod_revision,
+            _ => 0,
+        };
         match self.caller.handle_result(id, answer, now) {
+            Some(Ok(Response::Range(changes))) if compared_from != 0 => {
+                self.handle_comparison(&changes, compared_from, now);
+            }
+            Some(Err(Error::Compacted | Error::FutureRevision)) if compared_from != 0 => {
+                self.relist(RelistReason::Compacted);
+            }
             Some(Ok(Response::Range(listed))) if self.phase == Phase::Listing => {
                 (self.last_activity, self.as_of) = (now, now);
                 self.handle_listing(listed);
@@ -250,6 +262,7 @@ impl WatchTracker {
         }
         if response.created {
             self.phase = Phase::Live;
+            self.caller.set_needs_token(false);
             // A proxy does not report a cluster ID.
             if response.header.cluster_id != 0 && response.header.cluster_id != self.cluster {
                 return self.close_and_relist(RelistReason::OtherCluster);
@@ -423,14 +436,62 @@ impl WatchTracker {
         self.relist(reason);
     }
 
+    /// Checks a silent watch without a progress request: if no key has changed, the watch has missed nothing. Otherwise
+    /// it must deliver something before its timeout.
+    pub(in crate::revision) fn check_by_read(&mut self) {
+        if self.is_live() {
+            self.compare(self.next, 0);
+        }
+    }
+
+    /// Asks whether the keys at `revision`, or 0 for the current one, were changed at or after the revision `from`.
+    fn compare(&mut self, from: i64, revision: i64) {
+        let call = self.caller.call(Request::Range(RangeRequest {
+            key: self.config.key.clone(),
+            range_end: self.config.range_end.clone(),
+            revision,
+            min_mod_revision: from,
+            keys_only: true,
+            limit: 1,
+            ..RangeRequest::default()
+        }));
+        self.outputs.push_back(Output::Call(call));
+    }
+
+    fn handle_comparison(&mut self, changes: &RangeResponse, from: i64, now: u64) {
+        // The count ignores the filter, so it shows deletions.
+        let is_unchanged = changes.kvs.is_empty() && changes.count == self.known.len() as i64;
+        match self.phase {
+            Phase::Listing | Phase::Failed => {}
+            _ if changes.header.cluster_id != self.cluster => self.close_and_relist(RelistReason::OtherCluster),
+            _ if changes.header.revision < from - 1 => self.close_and_relist(RelistReason::Behind),
+            Phase::Checking if is_unchanged => {
+                (self.quiet_from.0, self.last_activity) = (0, now);
+                self.open();
+            }
+            Phase::Checking => self.relist(RelistReason::Compacted),
+            Phase::Live if is_unchanged => {
+                (self.last_activity, self.as_of) = (now, now);
+                (self.progress_requested_at, self.lag.0) = (None, (0, 0));
+            }
+            Phase::Live | Phase::Opening | Phase::Down(_) => {}
+        }
+    }
+
     fn handle_cancel(&mut self, response: &WatchResponse, now: u64) {
-        let compacted = response.cancel_reason == alloc::format!("{}", Error::Compacted);
-        if response.compact_revision != 0 || compacted {
+        let error = Error::from_grpc(0, &response.cancel_reason);
+        if *self.quiet_from != 0 && (1..self.next).contains(&response.compact_revision) {
+            // Only revisions that a progress notification skipped are gone. A read can confirm the notification.
+            self.phase = Phase::Checking;
+            self.outputs.push_back(Output::EndWatch);
+            return self.compare(*self.quiet_from, self.next - 1);
+        }
+        if response.compact_revision != 0 || error == Error::Compacted {
             return self.close_and_relist(RelistReason::Compacted);
         }
         // Errors such as "no leader" are temporary, or specific to one member.
-        let is_retryable = Error::from_grpc(0, &response.cancel_reason).class() != ErrorClass::Final;
-        if response.cancel_reason.is_empty() || is_retryable {
+        if response.cancel_reason.is_empty() || error.class() != ErrorClass::Final {
+            self.caller.set_needs_token(error.class() == ErrorClass::NeedsToken);
             self.outputs.push_back(Output::EndWatch);
             return self.watch_lost(now);
         }

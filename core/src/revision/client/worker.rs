@@ -58,7 +58,7 @@ enum Phase {
 pub struct Worker {
     name: Vec<u8>,
     phase: Phase,
-    session: Session,
+    pub(super) session: Session,
     ids: Snowflake,
     /// The create revision of the number's key.
     token: i64,

@@ -1,5 +1,5 @@
 //! etcd's JSON gateway, as request and response bodies ([`Store::serve`](super::Store::serve)) and as an HTTP server
-//! without sockets ([`Gateway`]).
+//! without sockets ([`Gateway`]). [`HttpClient`] is the client's side.
 //!
 //! ```
 //! use quorate::revision::gateway::{Gateway, Output};
@@ -14,6 +14,7 @@
 
 mod about;
 mod accounts;
+mod client;
 mod fields;
 mod front;
 mod http;
@@ -27,6 +28,7 @@ mod text;
 mod upstream;
 
 pub use about::About;
+pub use client::{HttpClient, HttpFailure, HttpRequest};
 pub use front::{Front, FrontOutput};
 pub use server::{Gateway, LinkId, Output};
 pub use text::{InvalidMessage, Served};

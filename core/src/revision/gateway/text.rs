@@ -255,27 +255,28 @@ impl Request {
         if let Some(result) = value.get_mut("result") {
             value = result.take();
         }
-        // In a stream, the error is a nested object.
-        let error = value.get("error").filter(|error| error.is_object()).unwrap_or(&value);
-        let code = error
-            .get("code")
-            .or_else(|| error.get("grpc_code"))
-            .and_then(Value::as_u64);
-        let Some(code) = code else {
-            // Every response has a header. A body without one, such as an empty body, must not look like an empty
-            // result.
-            if value.get("header").is_none() {
-                let reason = format!("expected a header, found {value}");
-                return Err(InvalidMessage { reason });
-            }
-            return self.answer(value).map(Ok);
-        };
-        let text = error
-            .get("message")
-            .or_else(|| error.get("error"))
-            .and_then(Value::as_str);
-        Ok(Err(Error::from_grpc(code as u32, text.unwrap_or_default())))
+        if let Some((code, message)) = error_status(&value) {
+            return Ok(Err(Error::from_grpc(code, message)));
+        }
+        // Every response has a header. A body without one, such as an empty body, must not look like an empty result.
+        if value.get("header").is_none() {
+            let reason = format!("expected a header, found {value}");
+            return Err(InvalidMessage { reason });
+        }
+        self.answer(value).map(Ok)
     }
+}
+
+/// Returns the gRPC code and the message of an error response, or `None` for any other response.
+pub(super) fn error_status(response: &Value) -> Option<(u32, &str)> {
+    // In a stream, the error is a nested object.
+    let error = response
+        .get("error")
+        .filter(|error| error.is_object())
+        .unwrap_or(response);
+    let code = error.get("code").or_else(|| error.get("grpc_code"))?.as_u64()?;
+    let message = error.get("message").or_else(|| error.get("error"));
+    Some((code as u32, message.and_then(Value::as_str).unwrap_or_default()))
 }
 
 impl Compare {

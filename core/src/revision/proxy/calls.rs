@@ -6,7 +6,7 @@ use alloc::string::String;
 use super::Proxy;
 use super::cache::Entry;
 use crate::hash::pinned;
-use crate::revision::{Ask, Error, ErrorClass, Reply, Request, Response, StreamId};
+use crate::revision::{Ask, Error, ErrorClass, Reply, Request, Response, StreamId, retry};
 
 /// The idle timeout of a shared keep-alive stream, in milliseconds.
 const IDLE_MS: u64 = 60_000;
@@ -39,11 +39,11 @@ impl Call {
     }
 
     fn is_idempotent(&self) -> bool {
-        use Request::{HashKv, LeaseKeepAlive, LeaseLeases, LeaseTimeToLive, Range};
-        matches!(
-            self.ask,
-            Ask::Call(Range(_) | LeaseKeepAlive(_) | LeaseTimeToLive(_) | LeaseLeases(_) | HashKv(_))
-        )
+        match &self.ask {
+            Ask::Call(request) => retry::is_idempotent(request),
+            Ask::Other { path, .. } => retry::is_idempotent_path(path),
+            _ => false,
+        }
     }
 }
 
@@ -129,7 +129,7 @@ impl Proxy {
             return waiting.into_iter().for_each(|call| self.forward(&token, call));
         };
         for call in waiting {
-            match (call.is_idempotent() || reply == Reply::Unreachable) && call.tries < self.config.members {
+            match (call.is_idempotent() || !retry::may_have_run(failure)) && call.tries < self.config.members {
                 true => self.forward(&token, call),
                 false => self.finish(&token, call, Reply::Answer(Err(failure))),
             }

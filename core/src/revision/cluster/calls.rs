@@ -1,0 +1,539 @@
+//! The life of a call: it waits for a member and a token, is sent, and is retried while that is safe. A watch is a call
+//! that stays in flight.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::error::Error;
+use super::machine::{ClusterClient, Stream};
+use super::members::NO_RESPONSE;
+use super::message::{Attempt, Incoming, Message, OperationId, Outcome};
+use crate::revision::{self, ErrorClass, Namespace, Request, StreamId, WatchResponse, retry};
+
+/// The time in milliseconds after which a silent member is probed while it owes a response.
+const STALL_MS: u64 = 500;
+/// A write goes only to a member that showed a quorum at most this many milliseconds ago. On a member that is frozen or
+/// cut off, its outcome would be unknown.
+const TRUST_MS: u64 = 1_000;
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Calls {
+    all: BTreeMap<OperationId, Call>,
+    /// The calls that can be sent as soon as there is a member, a token and room.
+    waiting: BTreeSet<(Priority, OperationId)>,
+    timers: BTreeSet<(u64, OperationId)>,
+}
+
+/// The receiver of a call's result.
+#[derive(Clone, Debug)]
+pub(super) enum Owner {
+    User(Namespace),
+    Login,
+    /// The call with the ID `call` of a recipe. The recipe copes with a repeated write, and resends it itself.
+    Recipe {
+        id: OperationId,
+        call: u64,
+    },
+    /// A call of an STM transaction, which like a user's has a deadline, and whose commit is never repeated.
+    Transaction {
+        id: OperationId,
+        call: u64,
+    },
+    /// The watch of a recipe.
+    Watch(OperationId),
+    /// The revocation of a finished recipe's lease.
+    Cleanup(OperationId),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Priority {
+    Login,
+    KeepAlive,
+    Watch,
+    /// The calls that count toward `max_in_flight`.
+    Limited,
+}
+
+#[derive(Clone, Debug)]
+struct Call {
+    owner: Owner,
+    message: Message,
+    /// `u64::MAX` for none, here and in `timer`.
+    deadline: u64,
+    timer: u64,
+    flight: Option<Flight>,
+    failures: u32,
+    last_error: String,
+    has_renewed_token: bool,
+}
+
+/// The attempt in flight.
+#[derive(Clone, Copy, Debug)]
+struct Flight {
+    stream: StreamId,
+    member: usize,
+    sent_at: u64,
+    token_generation: u64,
+    /// Whether the member has created the watch.
+    is_watching: bool,
+}
+
+impl Calls {
+    pub(super) fn is_empty(&self) -> bool {
+        self.all.is_empty()
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.all.len()
+    }
+
+    pub(super) fn ids(&self) -> Vec<OperationId> {
+        self.all.keys().copied().collect()
+    }
+
+    pub(super) fn next_tick_ms(&self) -> Option<u64> {
+        self.timers.first().map(|(at, _)| *at)
+    }
+
+    /// Sets a call's timer to `at`, or to its deadline if that is earlier.
+    fn set_timer(&mut self, id: OperationId, at: u64) {
+        let Some(call) = self.all.get_mut(&id) else { return };
+        self.timers.remove(&(call.timer, id));
+        call.timer = at.min(call.deadline);
+        if call.timer != u64::MAX {
+            self.timers.insert((call.timer, id));
+        }
+    }
+
+    fn enqueue(&mut self, id: OperationId) {
+        self.waiting.extend(self.all.get(&id).map(|call| (call.priority(), id)));
+        self.set_timer(id, u64::MAX);
+    }
+}
+
+impl Call {
+    fn priority(&self) -> Priority {
+        match &self.message {
+            Message::Login { .. } => Priority::Login,
+            Message::Request(Request::LeaseKeepAlive(_)) => Priority::KeepAlive,
+            Message::Watch(_) => Priority::Watch,
+            Message::Request(_) | Message::Raw { .. } => Priority::Limited,
+        }
+    }
+
+    fn is_idempotent(&self) -> bool {
+        match &self.message {
+            _ if matches!(self.owner, Owner::Cleanup(_)) => true,
+            Message::Request(request) => retry::is_idempotent(request),
+            Message::Raw { path, .. } => retry::is_idempotent_path(path),
+            Message::Login { .. } | Message::Watch(_) => true,
+        }
+    }
+
+    /// Returns whether an attempt can be given up without leaving the user with an unknown outcome.
+    fn may_be_abandoned(&self) -> bool {
+        self.is_idempotent() || matches!(self.owner, Owner::Recipe { .. })
+    }
+
+    /// Returns whether a member answers the call from its own state, even without a leader.
+    fn is_local(&self) -> bool {
+        match &self.message {
+            Message::Request(Request::Range(range)) => range.serializable,
+            Message::Request(request) => matches!(request, Request::HashKv(_)),
+            Message::Raw { path, .. } => retry::is_local_path(path),
+            Message::Login { .. } | Message::Watch(_) => false,
+        }
+    }
+
+    /// Returns whether a successful response shows that the member has a quorum.
+    fn needs_quorum(&self) -> bool {
+        match &self.message {
+            Message::Request(Request::Range(range)) => !range.serializable,
+            Message::Request(request) => !retry::is_idempotent(request),
+            Message::Login { .. } => true,
+            Message::Raw { .. } | Message::Watch(_) => false,
+        }
+    }
+}
+
+impl ClusterClient {
+    pub(super) fn add_call(&mut self, owner: Owner, message: Message) -> OperationId {
+        let deadline = match owner {
+            Owner::User(_) | Owner::Transaction { .. } | Owner::Cleanup(_) => {
+                self.now.saturating_add(self.config.timeout_ms)
+            }
+            Owner::Login | Owner::Recipe { .. } | Owner::Watch(_) => u64::MAX,
+        };
+        let call = Call {
+            owner,
+            message,
+            deadline,
+            timer: u64::MAX,
+            flight: None,
+            failures: 0,
+            last_error: String::new(),
+            has_renewed_token: false,
+        };
+        let id = self.next_id();
+        self.calls.all.insert(id, call);
+        self.calls.enqueue(id);
+        id
+    }
+
+    /// Removes a call and aborts its stream. Returns its owner.
+    pub(super) fn remove_call(&mut self, id: OperationId) -> Option<Owner> {
+        self.end_flight(id);
+        let call = self.calls.all.remove(&id)?;
+        self.calls.waiting.remove(&(call.priority(), id));
+        self.calls.timers.remove(&(call.timer, id));
+        Some(call.owner)
+    }
+
+    /// Fails a user's call because it was cancelled.
+    pub(super) fn cancel_call(&mut self, id: OperationId) {
+        let Some(call) = self
+            .calls
+            .all
+            .get(&id)
+            .filter(|call| matches!(call.owner, Owner::User(_)))
+        else {
+            return;
+        };
+        let error = match call.flight.filter(|_| !call.is_idempotent()) {
+            Some(flight) => Error::UnknownOutcome(self.describe(flight.member, "cancelled before its response")),
+            None => Error::Closed,
+        };
+        self.fail_call(id, error);
+    }
+
+    /// Fails all calls that are not in flight, because no member or token can be had.
+    pub(super) fn fail_waiting_calls(&mut self, error: &Error) {
+        let unsent = self.calls.all.iter().filter(|(_, call)| call.flight.is_none());
+        for id in unsent.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.fail_call(id, error.clone());
+        }
+    }
+
+    fn fail_call(&mut self, id: OperationId, error: Error) {
+        match self.remove_call(id) {
+            Some(Owner::User(_)) => self.done(id, Err(error)),
+            Some(Owner::Login) => self.finish_login(Err(error)),
+            Some(Owner::Recipe { id, call }) => self.answer_recipe(id, call, Err(error)),
+            Some(Owner::Transaction { id, call }) => self.answer_transaction(id, call, error),
+            Some(Owner::Watch(id)) => self.fail_recipe(id, error),
+            Some(Owner::Cleanup(id)) => self.finish_cleanup(id),
+            None => {}
+        }
+    }
+
+    // ---- sending
+
+    pub(super) fn send_waiting_calls(&mut self) {
+        while let Some(&(priority, id)) = self.calls.waiting.first().filter(|_| !self.members.is_searching()) {
+            let is_write = self.calls.all.get(&id).is_some_and(|call| !call.is_idempotent());
+            let is_trusted = |at: u64| !is_write || self.now - at <= TRUST_MS;
+            let member = self.members.current;
+            if !self.members.confirmed_at().is_some_and(is_trusted) {
+                return self.check_member();
+            }
+            if priority != Priority::Login && self.needs_login() {
+                if self.start_login() {
+                    continue;
+                }
+                return;
+            }
+            if priority == Priority::Limited && !self.has_room(member) {
+                return;
+            }
+            self.send_call(id, member);
+        }
+    }
+
+    /// Sends the waiting calls that need no quorum to a member that is reachable but has no leader.
+    pub(super) fn send_local_calls(&mut self, member: usize) {
+        let waiting = self.calls.waiting.iter().map(|(_, id)| *id);
+        let local = waiting.filter(|id| self.calls.all.get(id).is_some_and(Call::is_local));
+        for id in local.collect::<Vec<_>>() {
+            if self.has_room(member) && !self.needs_login() {
+                self.send_call(id, member);
+            }
+        }
+    }
+
+    fn has_room(&mut self, member: usize) -> bool {
+        *self.members.in_flight(member) < self.config.max_in_flight
+    }
+
+    fn send_call(&mut self, id: OperationId, member: usize) {
+        let stream = self.next_id();
+        let Some(call) = self.calls.all.get_mut(&id) else {
+            return;
+        };
+        let priority = call.priority();
+        self.calls.waiting.remove(&(priority, id));
+        *self.members.in_flight(member) += u32::from(priority == Priority::Limited);
+        call.flight = Some(Flight {
+            stream,
+            member,
+            sent_at: self.now,
+            token_generation: self.login.generation,
+            is_watching: false,
+        });
+        let attempt = Attempt {
+            stream,
+            member: member as u32,
+            token: self.login.token(),
+            requires_leader: !call.is_local(),
+            is_urgent: priority == Priority::KeepAlive,
+            message: call.message.clone(),
+        };
+        if let Owner::Recipe { id, call } = call.owner {
+            self.recipe_call_sent(id, call);
+        }
+        self.calls.set_timer(id, self.now.saturating_add(STALL_MS));
+        self.open_stream(Stream::Call(id), attempt);
+    }
+
+    /// Ends a call's attempt, and aborts its stream if that is still open.
+    fn end_flight(&mut self, id: OperationId) {
+        let Some(call) = self.calls.all.get_mut(&id) else {
+            return;
+        };
+        if let Some(flight) = call.flight.take() {
+            *self.members.in_flight(flight.member) -= u32::from(call.priority() == Priority::Limited);
+            self.abort_stream(flight.stream);
+        }
+    }
+
+    // ---- results
+
+    pub(super) fn handle_call_result(&mut self, id: OperationId, incoming: Incoming) {
+        let Some((call, flight)) = self.in_flight(id) else {
+            return;
+        };
+        let needs_quorum = call.needs_quorum();
+        if !matches!(incoming, Incoming::Watch(_)) {
+            self.streams.remove(&flight.stream);
+        }
+        match incoming {
+            Incoming::Watch(response) => self.handle_watch_response(id, response),
+            Incoming::Status { code, message } => {
+                self.handle_error(id, revision::Error::from_grpc(code, &message), message);
+            }
+            Incoming::Invalid(cause) => {
+                self.fail_call(id, Error::InvalidResponse(self.describe(flight.member, &cause)));
+            }
+            Incoming::NotSent(cause) | Incoming::Rejected(cause) => self.attempt_failed(id, &cause, false),
+            Incoming::Lost(cause) => self.attempt_failed(id, &cause, true),
+            Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) => {
+                if needs_quorum {
+                    self.member_confirmed(flight.member);
+                }
+                self.complete_call(id, incoming);
+            }
+        }
+    }
+
+    fn in_flight(&self, id: OperationId) -> Option<(&Call, Flight)> {
+        let call = self.calls.all.get(&id)?;
+        Some((call, call.flight?))
+    }
+
+    fn complete_call(&mut self, id: OperationId, incoming: Incoming) {
+        let Some((call, _)) = self.in_flight(id) else { return };
+        match (call.owner.clone(), incoming) {
+            (Owner::User(namespace), Incoming::Response(response)) => {
+                self.remove_call(id);
+                self.done(id, Ok(Outcome::Response(namespace.response(response))));
+            }
+            (Owner::User(_), Incoming::Raw(body)) => {
+                self.remove_call(id);
+                self.done(id, Ok(Outcome::Raw(body)));
+            }
+            (Owner::Login, Incoming::Token(token)) => {
+                self.remove_call(id);
+                self.finish_login(Ok(token));
+            }
+            (
+                Owner::Recipe { id: recipe, call } | Owner::Transaction { id: recipe, call },
+                Incoming::Response(response),
+            ) => {
+                self.remove_call(id);
+                self.answer_recipe(recipe, call, Ok(response));
+            }
+            (Owner::Cleanup(recipe), _) => {
+                self.remove_call(id);
+                self.finish_cleanup(recipe);
+            }
+            _ => self.attempt_failed(id, "the response does not match the request", true),
+        }
+    }
+
+    fn handle_watch_response(&mut self, id: OperationId, response: WatchResponse) {
+        let Some((call, flight)) = self.in_flight(id) else {
+            return;
+        };
+        let Owner::Watch(recipe) = call.owner else {
+            return self.attempt_failed(id, "the response does not match the request", true);
+        };
+        if response.canceled && !flight.is_watching {
+            let error = revision::Error::from_grpc(0, &response.cancel_reason);
+            // Some versions of etcd 3.4 deny a watch whose token has expired.
+            let may_be_expired =
+                error == revision::Error::PermissionDenied && self.has_user() && !call.has_renewed_token;
+            if may_be_expired {
+                return self.renew_token(id, response.cancel_reason);
+            } else if error.class() != ErrorClass::Final || error == revision::Error::PermissionDenied {
+                return self.handle_error(id, error, response.cancel_reason);
+            }
+        }
+        if let Some(call) = self.calls.all.get_mut(&id) {
+            call.flight = Some(Flight {
+                is_watching: true,
+                ..flight
+            });
+        }
+        self.deliver_watch_response(recipe, response);
+    }
+
+    fn handle_error(&mut self, id: OperationId, error: revision::Error, message: String) {
+        let Some((call, flight)) = self.in_flight(id) else {
+            return;
+        };
+        let may_have_run = retry::may_have_run(error);
+        let is_typed_write = matches!(call.message, Message::Request(_)) && !call.is_idempotent();
+        match error.class() {
+            _ if flight.is_watching => self.attempt_failed(id, &message, true),
+            ErrorClass::NeedsToken if self.has_user() && call.priority() != Priority::Login => {
+                self.renew_token(id, message);
+            }
+            ErrorClass::Transient => self.attempt_failed(id, &message, may_have_run),
+            ErrorClass::Final if may_have_run && is_typed_write => self.attempt_failed(id, &message, true),
+            ErrorClass::Final | ErrorClass::NeedsToken => self.fail_call(id, Error::Server { error, message }),
+        }
+    }
+
+    /// Retries a call with a new token. etcd checks the token before it applies a request, so this is safe for writes.
+    fn renew_token(&mut self, id: OperationId, cause: String) {
+        let Some((call, flight)) = self.in_flight(id) else {
+            return;
+        };
+        let is_repeated = call.has_renewed_token;
+        self.login.discard(flight.token_generation);
+        self.end_flight(id);
+        if let Some(call) = self.calls.all.get_mut(&id) {
+            call.has_renewed_token = true;
+        }
+        match is_repeated {
+            true => self.back_off(id, self.describe(flight.member, &cause)),
+            false => self.calls.enqueue(id),
+        }
+    }
+
+    fn attempt_failed(&mut self, id: OperationId, cause: &str, may_have_run: bool) {
+        let Some((call, flight)) = self.in_flight(id) else {
+            return;
+        };
+        self.member_failed(flight.member, call.failures > 0);
+        self.end_attempt(id, cause, may_have_run);
+    }
+
+    /// Gives up the attempt in flight, and retries the call if that cannot apply it twice.
+    fn end_attempt(&mut self, id: OperationId, cause: &str, may_have_run: bool) {
+        let Some((call, flight)) = self.in_flight(id) else {
+            return;
+        };
+        let cause = self.describe(flight.member, cause);
+        if let (Owner::Watch(recipe), true) = (&call.owner, flight.is_watching) {
+            // Only the recipe knows the revision to resume from.
+            self.lose_watch(*recipe);
+        } else if may_have_run && !call.is_idempotent() {
+            self.fail_call(id, Error::UnknownOutcome(cause));
+        } else {
+            self.end_flight(id);
+            self.back_off(id, cause);
+        }
+    }
+
+    fn back_off(&mut self, id: OperationId, cause: String) {
+        let Some(call) = self.calls.all.get_mut(&id) else {
+            return;
+        };
+        let failures = call.failures;
+        (call.failures, call.last_error) = (failures.saturating_add(1), cause);
+        let retry_at = self.backoff_until(failures);
+        self.calls.set_timer(id, retry_at);
+    }
+
+    /// Moves the calls in flight to the new current member. A user's write stays, because its response may still come.
+    pub(super) fn move_calls(&mut self) {
+        for id in self.calls.ids() {
+            if let Some((call, flight)) = self.in_flight(id)
+                && flight.member != self.members.current
+                && call.may_be_abandoned()
+            {
+                self.end_attempt(id, NO_RESPONSE, true);
+            }
+        }
+    }
+
+    // ---- timers
+
+    pub(super) fn tick_calls(&mut self) {
+        let due = self.calls.timers.range(..=(self.now, OperationId::MAX));
+        for id in due.map(|(_, id)| *id).collect::<Vec<_>>() {
+            match self.calls.all.get(&id) {
+                Some(call) if call.deadline <= self.now => self.fail_call(id, self.timeout_error(call)),
+                Some(call) if call.timer > self.now => {}
+                Some(Call { flight: None, .. }) => self.calls.enqueue(id),
+                Some(_) => self.check_flight(id),
+                None => {}
+            }
+        }
+    }
+
+    /// Probes the member of a call that is still in flight, and resends the call if only it is stuck.
+    fn check_flight(&mut self, id: OperationId) {
+        let Some((call, flight)) = self.in_flight(id) else {
+            return;
+        };
+        let confirmed_at = self.members.confirmed_at().unwrap_or(0);
+        let is_current = flight.member == self.members.current;
+        let (silence_ms, patience_ms) = match call.priority() {
+            _ if flight.is_watching => (self.config.health_interval_ms, u64::MAX),
+            // A follower forwards a keep-alive to the leader, and keeps waiting for one that has frozen.
+            Priority::KeepAlive => (STALL_MS, STALL_MS),
+            _ => (
+                STALL_MS,
+                (self.config.timeout_ms / 2).saturating_mul(1 << call.failures.min(4)),
+            ),
+        };
+        let is_overtaken = confirmed_at >= flight.sent_at.saturating_add(patience_ms);
+        if is_overtaken && call.may_be_abandoned() {
+            // After a restore from backup, etcd waits for the log index in an older token, possibly forever.
+            if call.priority() != Priority::KeepAlive {
+                self.login.discard(flight.token_generation);
+            }
+            return self.end_attempt(id, NO_RESPONSE, true);
+        }
+        let check_at = confirmed_at.saturating_add(silence_ms);
+        if is_current && check_at <= self.now {
+            self.check_member();
+        }
+        self.calls
+            .set_timer(id, check_at.max(self.now.saturating_add(STALL_MS / 2)));
+    }
+
+    fn timeout_error(&self, call: &Call) -> Error {
+        let members = self.describe_members();
+        match call.flight {
+            Some(flight) if !call.is_idempotent() => Error::UnknownOutcome(self.describe(flight.member, NO_RESPONSE)),
+            Some(flight) => Error::Unreachable(self.describe(flight.member, NO_RESPONSE)),
+            None if self.members.is_searching() && !members.is_empty() => Error::Unreachable(members),
+            None if !call.last_error.is_empty() => Error::Unreachable(call.last_error.clone()),
+            None if self.needs_login() => Error::Unreachable("the login did not complete".into()),
+            None => Error::Unreachable("too many earlier requests were waiting".into()),
+        }
+    }
+}

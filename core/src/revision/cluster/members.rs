@@ -1,0 +1,273 @@
+//! Chooses the member. All requests go to the current one, until it fails or falls silent. Then a search probes the
+//! members in order, and the first that answers becomes the current one.
+//!
+//! A probe is a linearizable read, as in `etcdctl endpoint health`, so a member that is frozen or cut off from its peers
+//! cannot pass it. It has no auth token: etcd checks permissions only after it has reached a quorum.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::error::Error;
+use super::machine::{ClusterClient, Stream};
+use super::message::{Attempt, Incoming, Message, Secret};
+use crate::revision::{self, ErrorClass, RangeRequest, Request, StreamId};
+
+/// The head start in milliseconds that each probe of a search gets before the next member is probed too.
+const HEAD_START_MS: u64 = 250;
+/// The timeout of a probe in milliseconds. It doubles each time that it passes, so that slow links work too.
+const PROBE_TIMEOUT_MS: u64 = 2_000;
+pub(super) const NO_RESPONSE: &str = "no response";
+
+#[derive(Clone, Debug)]
+pub(super) struct Members {
+    all: Vec<Member>,
+    pub(super) current: usize,
+    /// The time at which the current member last showed that it has a quorum; `None` if it has failed since.
+    confirmed_at: Option<u64>,
+    search: Option<Search>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Member {
+    /// The stream and the deadline of the probe in flight.
+    probe: Option<(StreamId, u64)>,
+    /// The number of failed probes in this search, and the time of the next one.
+    failures: u32,
+    retry_at: u64,
+    /// The number of probes that timed out since the last prompt response.
+    timeouts: u32,
+    /// The error of the last probe; empty if it succeeded.
+    last_error: String,
+    /// Whether the last probe of this search failed in a way that a retry cannot fix.
+    is_rejected: bool,
+    /// The number of requests in flight that count toward the limit.
+    in_flight: u32,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Search {
+    /// The search covers `width` members, starting with `first`. It takes in the next one at `widen_at`.
+    first: usize,
+    width: usize,
+    widen_at: u64,
+}
+
+impl Member {
+    fn probe_timeout_ms(&self) -> u64 {
+        PROBE_TIMEOUT_MS << self.timeouts.min(2)
+    }
+}
+
+impl Members {
+    pub(super) fn new(count: usize) -> Self {
+        Self {
+            all: alloc::vec![Member::default(); count],
+            current: 0,
+            confirmed_at: None,
+            search: None,
+        }
+    }
+
+    pub(super) fn is_searching(&self) -> bool {
+        self.search.is_some()
+    }
+
+    pub(super) fn confirmed_at(&self) -> Option<u64> {
+        self.confirmed_at
+    }
+
+    pub(super) fn in_flight(&mut self, member: usize) -> &mut u32 {
+        &mut self.all[member].in_flight
+    }
+
+    pub(super) fn next_tick_ms(&self) -> Option<u64> {
+        let deadlines = self.all.iter().filter_map(|member| Some(member.probe?.1));
+        let idle = self.searched().map(|index| &self.all[index]);
+        let retries = idle.filter_map(|member| member.probe.is_none().then_some(member.retry_at));
+        let widening = self.search.filter(|search| search.width < self.all.len());
+        deadlines
+            .chain(retries)
+            .chain(widening.map(|search| search.widen_at))
+            .min()
+    }
+
+    /// Returns the indices of the members that the search covers.
+    fn searched(&self) -> impl Iterator<Item = usize> + use<> {
+        let (first, width) = self.search.map_or((0, 0), |search| (search.first, search.width));
+        let count = self.all.len();
+        (first..first + width).map(move |index| index % count)
+    }
+
+    fn widen_search(&mut self, now: u64) {
+        if let Some(search) = &mut self.search {
+            search.width = self.all.len().min(search.width + 1);
+            search.widen_at = now.saturating_add(HEAD_START_MS);
+        }
+    }
+}
+
+impl ClusterClient {
+    /// Starts a search with the current member, unless one is running.
+    pub(super) fn check_member(&mut self) {
+        self.start_search(self.members.current);
+    }
+
+    fn start_search(&mut self, first: usize) {
+        if self.members.search.is_none() {
+            for member in &mut self.members.all {
+                (member.failures, member.retry_at, member.is_rejected) = (0, 0, false);
+            }
+            self.members.search = Some(Search {
+                first,
+                width: 1,
+                widen_at: self.now.saturating_add(HEAD_START_MS),
+            });
+        }
+    }
+
+    /// Records that a request to `member` failed. After a repeated failure, the search prefers the other members,
+    /// because this one may pass its probes and still be unable to serve the request.
+    pub(super) fn member_failed(&mut self, member: usize, is_repeated: bool) {
+        if member == self.members.current {
+            self.members.confirmed_at = None;
+            self.start_search(member + usize::from(is_repeated));
+        }
+    }
+
+    /// Records that `member` has served a request that needs a quorum.
+    pub(super) fn member_confirmed(&mut self, member: usize) {
+        if member == self.members.current {
+            (self.members.confirmed_at, self.members.search) = (Some(self.now), None);
+        }
+    }
+
+    pub(super) fn send_probes(&mut self) {
+        if self.members.search.is_some_and(|search| search.widen_at <= self.now) {
+            self.members.widen_search(self.now);
+        }
+        for index in self.members.searched() {
+            let member = &self.members.all[index];
+            if member.probe.is_none() && member.retry_at <= self.now {
+                self.send_probe(index);
+            }
+        }
+    }
+
+    fn send_probe(&mut self, index: usize) {
+        let stream = self.next_id();
+        let member = &mut self.members.all[index];
+        member.probe = Some((stream, self.now.saturating_add(member.probe_timeout_ms())));
+        let request = RangeRequest {
+            key: b"health".into(),
+            count_only: true,
+            ..RangeRequest::default()
+        };
+        let attempt = Attempt {
+            stream,
+            member: index as u32,
+            token: Secret::default(),
+            requires_leader: true,
+            is_urgent: true,
+            message: Message::Request(Request::Range(request)),
+        };
+        self.open_stream(Stream::Probe(index), attempt);
+    }
+
+    /// Ends the search and aborts all probes, because no request needs a member.
+    pub(super) fn stop_probing(&mut self) {
+        self.members.search = None;
+        for index in 0..self.members.all.len() {
+            if let Some((stream, _)) = self.members.all[index].probe.take() {
+                self.abort_stream(stream);
+            }
+        }
+    }
+
+    pub(super) fn tick_probes(&mut self) {
+        for index in 0..self.members.all.len() {
+            let member = &mut self.members.all[index];
+            if let Some((stream, _)) = member.probe.take_if(|(_, deadline)| *deadline <= self.now) {
+                member.timeouts = member.timeouts.saturating_add(1);
+                self.abort_stream(stream);
+                self.probe_failed(index, NO_RESPONSE.into(), false);
+            }
+        }
+    }
+
+    pub(super) fn handle_probe_result(&mut self, index: usize, incoming: Incoming) {
+        let member = &mut self.members.all[index];
+        let sent_at = member
+            .probe
+            .take()
+            .map_or(0, |(_, deadline)| deadline - member.probe_timeout_ms());
+        if self.now - sent_at < PROBE_TIMEOUT_MS {
+            member.timeouts = 0;
+        }
+        match incoming {
+            Incoming::Status { code, message } => match revision::Error::from_grpc(code, &message) {
+                revision::Error::PermissionDenied => self.probe_succeeded(index),
+                error if error.class() == ErrorClass::NeedsToken => self.probe_succeeded(index),
+                revision::Error::NoLeader => {
+                    self.probe_failed(index, message, false);
+                    self.send_local_calls(index);
+                }
+                error => {
+                    let is_rejected = error.class() == ErrorClass::Final && !revision::retry::may_have_run(error);
+                    self.probe_failed(index, message, is_rejected);
+                }
+            },
+            Incoming::NotSent(cause) | Incoming::Lost(cause) => self.probe_failed(index, cause, false),
+            Incoming::Rejected(cause) | Incoming::Invalid(cause) => self.probe_failed(index, cause, true),
+            Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) | Incoming::Watch(_) => {
+                self.probe_succeeded(index);
+            }
+        }
+    }
+
+    fn probe_succeeded(&mut self, index: usize) {
+        self.members.all[index].last_error.clear();
+        let is_switch = self.members.is_searching() && index != self.members.current;
+        if is_switch {
+            self.members.current = index;
+        }
+        self.member_confirmed(index);
+        if is_switch {
+            self.move_calls();
+        }
+    }
+
+    fn probe_failed(&mut self, index: usize, cause: String, is_rejected: bool) {
+        let retry_at = self.backoff_until(self.members.all[index].failures);
+        let member = &mut self.members.all[index];
+        (member.last_error, member.is_rejected) = (cause, is_rejected);
+        (member.failures, member.retry_at) = (member.failures.saturating_add(1), retry_at);
+        if !self.members.is_searching() {
+            return;
+        }
+        if index == self.members.current {
+            self.members.confirmed_at = None;
+        }
+        self.members.widen_search(self.now);
+        let rejected = self.members.all.iter().filter(|member| member.is_rejected).count();
+        if is_rejected && rejected > self.members.all.len() / 2 {
+            self.fail_waiting_calls(&Error::Rejected(self.describe_members()));
+        }
+    }
+
+    /// Lists the members whose last probe failed or is unanswered, each with the cause.
+    pub(super) fn describe_members(&self) -> String {
+        let members = self.members.all.iter().enumerate();
+        let causes = members.filter_map(|(index, member)| match (&*member.last_error, member.probe) {
+            ("", None) => None,
+            ("", Some(_)) => Some(self.describe(index, NO_RESPONSE)),
+            (cause, _) => Some(self.describe(index, cause)),
+        });
+        causes.collect::<Vec<_>>().join("; ")
+    }
+
+    pub(super) fn describe(&self, member: usize, cause: &str) -> String {
+        let endpoint = self.config.endpoints.get(member);
+        endpoint.map_or_else(|| cause.to_string(), |endpoint| format!("{endpoint}: {cause}"))
+    }
+}

@@ -1,0 +1,47 @@
+//! A client of a whole etcd cluster, without IO. It chooses the member, checks its health, logs in, enforces deadlines
+//! and retries. The [recipes](super::client), such as locks and watches, run on it.
+//!
+//! # Contract
+//!
+//! After every input, call [`ClusterClient::poll`] until it returns `None`, and handle each [`Output`]. Pass what each
+//! stream receives to [`ClusterClient::received`], and call [`ClusterClient::tick`] at
+//! [`ClusterClient::next_tick_ms`]. Times are milliseconds of a clock that never goes back, and that keeps running
+//! while the machine is suspended.
+//!
+//! Messages are typed, so any encoding can carry them. `gateway::HttpClient` adds the JSON gateway's.
+//!
+//! ```
+//! use quorate::revision::cluster::{ClusterClient, Config, Incoming, Message, Outcome, Output};
+//! use quorate::revision::{Namespace, PutRequest, Request, Store};
+//!
+//! let mut store = Store::new(Default::default()); // a stand-in for etcd
+//! let mut client = ClusterClient::new(Config::new(["dead", "alive"]))?;
+//! let put = PutRequest { key: b"a".into(), ..PutRequest::default() };
+//! client.call(Request::Put(put), &Namespace::default(), 0);
+//! while let Some(output) = client.poll() {
+//!     match output {
+//!         Output::Send(send) => match (send.member, &send.message) {
+//!             (1, Message::Request(request)) => client.received(send.stream, store.apply(request, 0).into(), 0),
+//!             _ => client.received(send.stream, Incoming::NotSent("connection refused".into()), 0),
+//!         },
+//!         Output::Done { result, .. } => assert!(matches!(result, Ok(Outcome::Response(_)))),
+//!         _ => {}
+//!     }
+//! }
+//! assert_eq!((store.revision(), client.member()), (2, 1));
+//! # Ok::<(), quorate::revision::cluster::Error>(())
+//! ```
+
+mod calls;
+mod config;
+mod error;
+mod login;
+mod machine;
+mod members;
+mod message;
+mod recipes;
+
+pub use config::Config;
+pub use error::Error;
+pub use machine::ClusterClient;
+pub use message::{Attempt, Incoming, Message, OperationId, Outcome, Output, Secret};

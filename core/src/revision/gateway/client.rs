@@ -1,0 +1,268 @@
+//! A [`ClusterClient`] that speaks the JSON gateway. The driver supplies the HTTP client.
+
+use alloc::collections::{BTreeMap, VecDeque};
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt;
+
+use serde_json::Value;
+
+use super::fields::Fields;
+use super::text::{WATCH, error_status, value};
+use crate::revision::StreamId;
+use crate::revision::cluster::{Attempt, ClusterClient, Incoming, Message, Output, Secret};
+
+/// The number of characters of a foreign response that an error quotes.
+const MAX_QUOTED: usize = 200;
+
+/// A [`ClusterClient`] whose streams are HTTP requests to etcd's JSON gateway.
+///
+/// Start operations through [`client_mut`](Self::client_mut), but take outputs from this type's [`poll`](Self::poll).
+/// For each [`HttpRequest`], pass the response to [`received`](Self::received) as it arrives, and then call
+/// [`ended`](Self::ended). If the exchange fails at any point, call [`failed`](Self::failed).
+#[derive(Clone, Debug)]
+pub struct HttpClient {
+    client: ClusterClient,
+    is_browser: bool,
+    exchanges: BTreeMap<StreamId, Exchange>,
+    /// The streams to abort because a watch ended before its HTTP response did.
+    aborted: VecDeque<StreamId>,
+}
+
+/// An HTTP `POST` request for the driver to send, exactly once and without following redirects.
+#[derive(Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct HttpRequest {
+    /// The ID of the exchange.
+    pub stream: StreamId,
+    /// The member's index in the list of endpoints.
+    pub member: u32,
+    /// Whether this is a health check or a keep-alive. These must never wait behind other requests, so give them
+    /// connections of their own.
+    pub is_urgent: bool,
+    /// Whether the response is an endless stream. Any other may be passed to the client in one piece.
+    pub is_watch: bool,
+    /// The path, to append to the member's URL.
+    pub path: String,
+    /// The names and values of the header fields.
+    pub headers: Vec<(&'static str, String)>,
+    /// The JSON body.
+    pub body: Vec<u8>,
+}
+
+/// The stage at which an HTTP exchange failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
+#[non_exhaustive]
+pub enum HttpFailure {
+    /// No connection was established, so no byte of the request was sent.
+    NotSent,
+    /// One side rejected the other's certificate or protocol in the TLS handshake.
+    Rejected,
+    /// Any other failure, or one whose stage is unknown. The member may have received the request.
+    Lost,
+}
+
+#[derive(Clone, Debug)]
+struct Exchange {
+    message: Message,
+    status: u16,
+    /// The body so far; for a watch, its incomplete last line.
+    body: Vec<u8>,
+}
+
+impl HttpClient {
+    /// Wraps a client.
+    pub fn new(client: ClusterClient) -> Self {
+        Self {
+            client,
+            is_browser: false,
+            exchanges: BTreeMap::new(),
+            aborted: VecDeque::new(),
+        }
+    }
+
+    /// Wraps a client for a web page. Its requests omit the header `Grpc-Metadata-hasleader`, which etcd does not allow
+    /// from other origins. Health checks still find a member that has no leader.
+    pub fn for_browser(client: ClusterClient) -> Self {
+        Self {
+            is_browser: true,
+            ..Self::new(client)
+        }
+    }
+
+    /// Returns the wrapped client.
+    pub fn client(&self) -> &ClusterClient {
+        &self.client
+    }
+
+    /// Returns the wrapped client, to start and cancel operations and to run its timers.
+    pub fn client_mut(&mut self) -> &mut ClusterClient {
+        &mut self.client
+    }
+
+    /// Handles a piece of a response's body, split at any point. `status` is the response's HTTP status, and `now` is in
+    /// milliseconds.
+    pub fn received(&mut self, stream: StreamId, status: u16, bytes: &[u8], now: u64) {
+        let Some(exchange) = self.exchanges.get_mut(&stream) else {
+            return;
+        };
+        exchange.status = status;
+        if !matches!(exchange.message, Message::Watch(_)) || status != 200 {
+            return exchange.body.extend_from_slice(bytes);
+        }
+        for piece in bytes.split_inclusive(|byte| *byte == b'\n') {
+            exchange.body.extend_from_slice(piece);
+            if !piece.ends_with(b"\n") || exchange.body.trim_ascii().is_empty() {
+                continue;
+            }
+            let incoming = exchange.decode();
+            let is_last = !matches!(incoming, Incoming::Watch(_));
+            self.client.received(stream, incoming, now);
+            if is_last {
+                self.exchanges.remove(&stream);
+                return self.aborted.push_back(stream);
+            }
+        }
+    }
+
+    /// Call this when a response is complete. `status` is its HTTP status, and `now` is in milliseconds.
+    pub fn ended(&mut self, stream: StreamId, status: u16, now: u64) {
+        let Some(mut exchange) = self.exchanges.remove(&stream) else {
+            return;
+        };
+        exchange.status = status;
+        if !exchange.body.is_empty() || status != 200 {
+            self.client.received(stream, exchange.decode(), now);
+        }
+        // The client ignores this unless the stream is a watch, or the response was empty.
+        let cause = "the member ended the response early".into();
+        self.client.received(stream, Incoming::Lost(cause), now);
+    }
+
+    /// Call this when an exchange fails. `cause` appears in error messages, and `now` is in milliseconds.
+    pub fn failed(&mut self, stream: StreamId, failure: HttpFailure, cause: &str, now: u64) {
+        self.exchanges.remove(&stream);
+        let incoming = match failure {
+            HttpFailure::NotSent => Incoming::NotSent(cause.into()),
+            HttpFailure::Rejected => Incoming::Rejected(cause.into()),
+            HttpFailure::Lost => Incoming::Lost(cause.into()),
+        };
+        self.client.received(stream, incoming, now);
+    }
+
+    /// Returns the next output, or `None` if there is none.
+    pub fn poll(&mut self) -> Option<Output<HttpRequest>> {
+        if let Some(stream) = self.aborted.pop_front() {
+            return Some(Output::Abort { stream });
+        }
+        Some(match self.client.poll()? {
+            Output::Send(attempt) => Output::Send(self.encode(attempt)),
+            Output::Abort { stream } => {
+                self.exchanges.remove(&stream);
+                Output::Abort { stream }
+            }
+            Output::Done { id, result } => Output::Done { id, result },
+            Output::Ready { id } => Output::Ready { id },
+            Output::Closed => Output::Closed,
+        })
+    }
+
+    fn encode(&mut self, attempt: Attempt) -> HttpRequest {
+        let (path, body) = match &attempt.message {
+            Message::Request(request) => (request.path(), request.to_json().into()),
+            Message::Raw { path, body } => (&**path, body.clone()),
+            Message::Login { user, password } => {
+                let login = Fields::default().with("name", user).with("password", &password.0);
+                ("/v3/auth/authenticate", login.text().into())
+            }
+            Message::Watch(request) => (WATCH, request.to_json().into()),
+        };
+        let mut headers = Vec::new();
+        if !attempt.token.0.is_empty() {
+            headers.push(("Authorization", attempt.token.0));
+        }
+        if attempt.requires_leader && !self.is_browser {
+            headers.push(("Grpc-Metadata-hasleader", "true".into()));
+        }
+        let request = HttpRequest {
+            stream: attempt.stream,
+            member: attempt.member,
+            is_urgent: attempt.is_urgent,
+            is_watch: matches!(attempt.message, Message::Watch(_)),
+            path: path.into(),
+            headers,
+            body,
+        };
+        let exchange = Exchange {
+            message: attempt.message,
+            status: 0,
+            body: Vec::new(),
+        };
+        self.exchanges.insert(attempt.stream, exchange);
+        request
+    }
+}
+
+/// Omits the headers and the body, which can hold a token or a password.
+impl fmt::Debug for HttpRequest {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("HttpRequest")
+            .field("stream", &self.stream)
+            .field("member", &self.member)
+            .field("path", &self.path)
+            .finish_non_exhaustive()
+    }
+}
+
+impl Exchange {
+    /// Decodes and clears the buffered body.
+    fn decode(&mut self) -> Incoming {
+        let body = core::mem::take(&mut self.body);
+        self.decode_json(&body).unwrap_or_else(|| self.foreign(&body))
+    }
+
+    fn decode_json(&self, body: &[u8]) -> Option<Incoming> {
+        let mut json: Value = serde_json::from_slice(body).ok()?;
+        if let Some((code, message)) = error_status(&json) {
+            // gRPC has 16 error codes. Other numbers come from an HTTP proxy.
+            let message = message.into();
+            return (code <= 16).then_some(Incoming::Status { code, message });
+        }
+        if self.status != 200 {
+            return None;
+        }
+        if let Some(result) = json.get_mut("result") {
+            json = result.take();
+        }
+        match &self.message {
+            Message::Raw { .. } => Some(Incoming::Raw(String::from_utf8_lossy(body).into())),
+            // Every response has a header. A body without one must not look like an empty result.
+            _ if json.get("header").is_none() => None,
+            Message::Request(request) => request.answer(json).ok().map(Incoming::Response),
+            Message::Watch(_) => value(json).ok().map(Incoming::Watch),
+            Message::Login { .. } => {
+                // The token becomes a header's value.
+                let token = json.get("token")?.as_str()?;
+                let is_valid = token.bytes().all(|byte| byte.is_ascii_graphic());
+                is_valid.then(|| Incoming::Token(Secret(token.into())))
+            }
+        }
+    }
+
+    /// Classifies a response that is not from etcd's API. An HTTP proxy can report a server error or a timeout for a
+    /// request that it has forwarded.
+    fn foreign(&self, body: &[u8]) -> Incoming {
+        let text = String::from_utf8_lossy(&body[..body.len().min(4 * MAX_QUOTED)]);
+        let text: String = text.trim().chars().take(MAX_QUOTED).collect();
+        let cause = format!("unexpected response with HTTP status {}: {text:?}", self.status);
+        match self.status {
+            408 | 429 => Incoming::Lost(cause),
+            300..500 => Incoming::Invalid(cause),
+            200 if matches!(self.message, Message::Raw { .. }) => Incoming::Invalid(cause),
+            _ => Incoming::Lost(cause),
+        }
+    }
+}

@@ -1,0 +1,461 @@
+//! The etcd cluster client against scripted members. `tests/simulator/etcd_client` has its storms.
+#![cfg(feature = "gateway")]
+
+use std::collections::BTreeMap;
+
+use quorate::revision::client::{
+    Isolation, Mutex, Output as Event, Session, SessionConfig, Stm, TrackerConfig, WatchTracker,
+};
+use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output};
+use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
+use quorate::revision::{self, Namespace, PutRequest, RangeRequest, Request, Store};
+
+const NO_LEADER: Reaction = Reaction::Respond(503, r#"{"code":14,"message":"etcdserver: no leader"}"#);
+const PUT: &str = "/v3/kv/put";
+const LOGIN: &str = "/v3/auth/authenticate";
+
+#[derive(Clone, Copy)]
+enum Reaction {
+    Serve,
+    Ignore,
+    Respond(u16, &'static str),
+    Fail(HttpFailure),
+    /// Applies the request, and breaks the connection.
+    LoseResponse,
+}
+
+/// A client, and three members that share a store.
+struct Rig {
+    http: HttpClient,
+    store: Store,
+    now: u64,
+    react: Box<dyn FnMut(&HttpRequest) -> Reaction>,
+    sent: Vec<HttpRequest>,
+    open: BTreeMap<u64, HttpRequest>,
+    results: BTreeMap<u64, Result<Outcome, Error>>,
+}
+
+impl Rig {
+    fn new(react: impl FnMut(&HttpRequest) -> Reaction + 'static) -> Self {
+        Self::with(|_| {}, react)
+    }
+
+    fn with(change: impl FnOnce(&mut Config), react: impl FnMut(&HttpRequest) -> Reaction + 'static) -> Self {
+        let mut config = Config::new(["a", "b", "c"]);
+        change(&mut config);
+        let mut store = Store::new(revision::Config::default());
+        store.set_primary(true, 0, 0);
+        Self {
+            http: HttpClient::new(ClusterClient::new(config).unwrap()),
+            store,
+            now: 0,
+            react: Box::new(react),
+            sent: Vec::new(),
+            open: BTreeMap::new(),
+            results: BTreeMap::new(),
+        }
+    }
+
+    fn settle(&mut self) {
+        loop {
+            match (self.http.poll(), self.store.poll()) {
+                (None, None) => return,
+                (output, event) => {
+                    if let Some(revision::Output::News { stream, response }) = event {
+                        // Lines may be split anywhere.
+                        let line = response.to_json() + "\n";
+                        for piece in line.as_bytes().chunks(line.len() / 3 + 1) {
+                            self.http.received(stream, 200, piece, self.now);
+                        }
+                    }
+                    output.into_iter().for_each(|output| self.carry_out(output));
+                }
+            }
+        }
+    }
+
+    fn carry_out(&mut self, output: Output<HttpRequest>) {
+        match output {
+            Output::Send(request) => self.serve(request),
+            Output::Abort { stream } => {
+                self.open.remove(&stream);
+                self.store.close_stream(stream);
+            }
+            Output::Done { id, result } => assert!(self.results.insert(id, result).is_none()),
+            _ => {}
+        }
+    }
+
+    fn serve(&mut self, request: HttpRequest) {
+        let (stream, now) = (request.stream, self.now);
+        self.sent.push(request.clone());
+        let (status, body) = match (self.react)(&request) {
+            Reaction::Ignore => return drop(self.open.insert(stream, request)),
+            Reaction::Fail(failure) => return self.http.failed(stream, failure, "broken", now),
+            Reaction::Respond(status, body) => (status, body.into()),
+            Reaction::LoseResponse => {
+                self.store.serve(&request.path, &request.body, now);
+                return self.http.failed(stream, HttpFailure::Lost, "reset", now);
+            }
+            Reaction::Serve if request.is_watch => {
+                self.store.serve_watch(stream, &request.body).unwrap();
+                return drop(self.open.insert(stream, request));
+            }
+            Reaction::Serve if request.path == LOGIN => (200, r#"{"header":{},"token":"t0ken"}"#.into()),
+            Reaction::Serve => {
+                let served = self.store.serve(&request.path, &request.body, now);
+                (served.status, served.body)
+            }
+        };
+        self.http.received(stream, status, body.as_bytes(), now);
+        self.http.ended(stream, status, now);
+    }
+
+    fn run(&mut self, milliseconds: u64) {
+        let end = self.now + milliseconds;
+        self.settle();
+        while let Some(at) = self.http.client().next_tick_ms().filter(|at| *at <= end) {
+            self.now = self.now.max(at);
+            self.http.client_mut().tick(self.now);
+            self.settle();
+        }
+        self.now = end;
+    }
+
+    fn submit(&mut self, request: Request) -> u64 {
+        self.http.client_mut().call(request, &Namespace::default(), self.now)
+    }
+
+    /// Returns the result of a request, and how long it took, to the next 50 ms.
+    fn call(&mut self, request: Request) -> (Result<Outcome, Error>, u64) {
+        let (id, start) = (self.submit(request), self.now);
+        self.settle();
+        while !self.results.contains_key(&id) {
+            assert!(self.now - start <= 10_000, "a call ends by its deadline");
+            self.run(50);
+        }
+        (self.results.remove(&id).unwrap(), self.now - start)
+    }
+
+    fn start(&mut self, recipe: impl Into<revision::client::Client>) -> u64 {
+        let id = self
+            .http
+            .client_mut()
+            .start(recipe.into(), &Namespace::default(), self.now);
+        self.settle();
+        id.unwrap()
+    }
+
+    fn events(&mut self, id: u64) -> Result<Vec<Event>, Error> {
+        std::iter::from_fn(|| self.http.client_mut().next_event(id, self.now).transpose()).collect()
+    }
+
+    fn count(&self, path: &str) -> usize {
+        self.sent.iter().filter(|request| request.path == path).count()
+    }
+
+    fn write(&mut self, key: &str, value: &[u8]) {
+        let put = PutRequest {
+            key: key.into(),
+            value: value.into(),
+            ..PutRequest::default()
+        };
+        self.store.put(&put).unwrap();
+        self.settle();
+    }
+}
+
+fn put() -> Request {
+    Request::Put(PutRequest {
+        key: b"k".into(),
+        ..PutRequest::default()
+    })
+}
+
+fn get(serializable: bool) -> Request {
+    Request::Range(RangeRequest {
+        key: b"k".into(),
+        serializable,
+        ..RangeRequest::default()
+    })
+}
+
+fn lock() -> Mutex {
+    let config = SessionConfig {
+        ttl_s: 10,
+        ..SessionConfig::default()
+    };
+    let mut mutex = Mutex::with_session(b"lock", Session::new(config));
+    mutex.lock();
+    mutex
+}
+
+fn tracker() -> WatchTracker {
+    WatchTracker::new(TrackerConfig {
+        key: b"k".into(),
+        ..TrackerConfig::default()
+    })
+}
+
+fn with_login(config: &mut Config) {
+    (config.user, config.password) = (Some("app".into()), Some("s3cret".into()));
+}
+
+/// Reacts like this to the first request to `path`, and serves all others.
+fn once(path: &'static str, reaction: Reaction) -> impl FnMut(&HttpRequest) -> Reaction {
+    let mut reaction = Some(reaction);
+    move |request| reaction.take_if(|_| request.path == path).unwrap_or(Reaction::Serve)
+}
+
+#[test]
+fn a_write_is_resent_only_if_it_surely_did_not_run() {
+    let status = Reaction::Respond;
+    for (reaction, code, attempts) in [
+        (Reaction::Fail(HttpFailure::NotSent), "ok", 2),
+        (NO_LEADER, "ok", 2),
+        (
+            status(429, r#"{"code":8,"message":"etcdserver: too many requests"}"#),
+            "ok",
+            2,
+        ),
+        (Reaction::LoseResponse, "unknown_outcome", 1),
+        (Reaction::Ignore, "unknown_outcome", 1),
+        (
+            status(503, r#"{"code":14,"message":"etcdserver: request timed out"}"#),
+            "unknown_outcome",
+            1,
+        ),
+        (
+            status(500, r#"{"code":2,"message":"context canceled"}"#),
+            "unknown_outcome",
+            1,
+        ),
+        (status(502, "<h1>Bad Gateway</h1>"), "unknown_outcome", 1),
+        (
+            status(504, r#"{"code":504,"message":"upstream timed out"}"#),
+            "unknown_outcome",
+            1,
+        ),
+        (status(200, ""), "unknown_outcome", 1),
+        (status(413, "<h1>Too Large</h1>"), "server", 1),
+        (
+            status(403, r#"{"code":7,"message":"etcdserver: permission denied"}"#),
+            "permission_denied",
+            1,
+        ),
+    ] {
+        let mut rig = Rig::new(once(PUT, reaction));
+        let (result, _) = rig.call(put());
+        assert_eq!(
+            (result.map_or_else(|error| error.code(), |_| "ok"), rig.count(PUT)),
+            (code, attempts)
+        );
+    }
+}
+
+#[test]
+fn a_write_avoids_a_member_that_is_dead_frozen_or_cut_off() {
+    for reaction in [Reaction::Fail(HttpFailure::Lost), Reaction::Ignore, NO_LEADER] {
+        let mut rig = Rig::new(|_| Reaction::Serve);
+        rig.call(put()).0.unwrap();
+        rig.run(1_500);
+        rig.react = Box::new(move |request| if request.member == 0 { reaction } else { Reaction::Serve });
+        let (result, milliseconds) = rig.call(put());
+        assert!(result.is_ok() && milliseconds <= 250, "{result:?} after {milliseconds}");
+        assert_eq!((rig.count(PUT), rig.http.client().member()), (2, 1));
+        assert!(rig.open.is_empty() && rig.http.client().next_tick_ms().is_none());
+    }
+}
+
+#[test]
+fn without_a_quorum_calls_fail_with_each_cause_but_local_reads_work() {
+    let mut rig = Rig::new(|request| match (request.member, request.headers.is_empty()) {
+        (0, _) => Reaction::Fail(HttpFailure::NotSent),
+        (1, _) => Reaction::Ignore,
+        (_, true) => Reaction::Serve,
+        (_, false) => NO_LEADER,
+    });
+    let (result, milliseconds) = rig.call(put());
+    let causes = "a: broken; b: no response; c: etcdserver: no leader";
+    assert_eq!(
+        (result, milliseconds, rig.count(PUT)),
+        (Err(Error::Unreachable(causes.into())), 10_000, 0)
+    );
+    assert!(rig.sent.len() < 50, "probes back off");
+    rig.call(get(true)).0.unwrap();
+}
+
+#[test]
+fn a_wrong_password_or_certificate_fails_every_operation_at_once() {
+    const WRONG: &str = r#"{"code":3,"message":"etcdserver: authentication failed, invalid user ID or password"}"#;
+    let wrong_password: fn(&HttpRequest) -> Reaction = |request| {
+        if request.path == LOGIN {
+            Reaction::Respond(400, WRONG)
+        } else {
+            Reaction::Serve
+        }
+    };
+    for (react, code) in [
+        (wrong_password, "auth_failed"),
+        (|_| Reaction::Fail(HttpFailure::Rejected), "connection_rejected"),
+        (
+            |_| Reaction::Respond(400, "CommonName of client"),
+            "connection_rejected",
+        ),
+    ] {
+        let mut rig = Rig::with(with_login, react);
+        let (result, milliseconds) = rig.call(get(false));
+        assert_eq!((result.unwrap_err().code(), milliseconds), (code, 0));
+        for id in [rig.start(lock()), rig.start(tracker())] {
+            assert_eq!(rig.events(id).unwrap_err().code(), code);
+        }
+    }
+    let mut rig = Rig::new(|request| match request.member {
+        0 => Reaction::Fail(HttpFailure::Rejected),
+        _ => Reaction::Serve,
+    });
+    rig.call(put()).0.expect("one bad certificate of three is tolerated");
+}
+
+#[test]
+fn concurrent_requests_share_one_login_and_the_limit() {
+    let mut rig = Rig::with(with_login, |request| match &*request.path {
+        PUT => Reaction::Ignore,
+        _ => Reaction::Serve,
+    });
+    let lease = rig.start(lock());
+    let ids: Vec<u64> = (0..100).map(|_| rig.submit(put())).collect();
+    rig.run(9_500);
+    assert_eq!((rig.count(LOGIN), rig.count(PUT)), (1, 64));
+    assert!(
+        rig.http.client().is_held(lease, rig.now),
+        "keep-alives do not wait for the limit"
+    );
+    assert!(!format!("{:?} {:?}", rig.http, rig.sent).contains("s3cret"));
+    assert!(!format!("{:?} {:?}", rig.http, rig.sent).contains("t0ken"));
+    rig.http.client_mut().cancel(ids[99], rig.now);
+    rig.http.client_mut().cancel(ids[0], rig.now);
+    rig.settle();
+    assert_eq!(
+        [0, 99].map(|index| rig.results[&ids[index]].clone().unwrap_err().code()),
+        ["unknown_outcome", "closed"]
+    );
+}
+
+#[test]
+fn a_lock_is_not_held_once_its_lease_may_have_ended() {
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    let id = rig.start(lock());
+    assert!(rig.http.client().is_held(id, 8_999) && !rig.http.client().is_held(id, 9_000));
+    rig.now = 9_000;
+    assert_eq!(
+        rig.events(id).unwrap_err().code(),
+        "session_expired",
+        "an unread `Held` is withdrawn"
+    );
+    rig.settle();
+    assert!(rig.store.lease_leases().leases.is_empty());
+}
+
+#[test]
+fn a_lock_waits_out_an_outage_that_is_longer_than_its_lease() {
+    let mut rig = Rig::new(|_| Reaction::Fail(HttpFailure::NotSent));
+    let id = rig.start(lock());
+    rig.run(60_000);
+    rig.react = Box::new(|_| Reaction::Serve);
+    rig.run(2_000);
+    assert!(matches!(rig.events(id).unwrap()[..], [Event::Held { .. }]));
+}
+
+#[test]
+fn closing_revokes_leases_and_ends_streams() {
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    let ids = [rig.start(lock()), rig.start(lock()), rig.start(tracker())];
+    assert_eq!((rig.open.len(), rig.store.lease_leases().leases.len()), (2, 2));
+    rig.http.client_mut().close(0);
+    rig.settle();
+    assert!(rig.open.is_empty() && rig.store.lease_leases().leases.is_empty());
+    assert!(ids.iter().all(|id| rig.results[id] == Ok(Outcome::Stopped)));
+    assert_eq!(rig.call(put()).0, Err(Error::Closed));
+}
+
+#[test]
+fn a_commit_with_a_lost_response_is_not_repeated() {
+    let mut rig = Rig::new(once("/v3/kv/txn", Reaction::LoseResponse));
+    let mut stm = Stm::new(Isolation::default());
+    stm.write(b"k", b"v", 0);
+    stm.commit();
+    let id = rig.start(stm);
+    rig.run(20_000);
+    assert_eq!(
+        (rig.events(id).unwrap_err().code(), rig.store.revision()),
+        ("unknown_outcome", 2)
+    );
+}
+
+#[test]
+fn a_quiet_watch_stays_open_and_a_half_open_one_is_replaced() {
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    let id = rig.start(tracker());
+    rig.events(id).unwrap();
+    for _ in 0..10 {
+        rig.write("other", b"");
+        rig.run(60_000);
+    }
+    assert_eq!((rig.events(id).unwrap(), rig.count("/v3/watch")), (Vec::new(), 1));
+    rig.store.close_stream(*rig.open.keys().next().unwrap());
+    rig.write("k", b"missed");
+    rig.run(95_000);
+    assert!(matches!(
+        rig.events(id).unwrap()[..],
+        [Event::Changed {
+            relisted: false,
+            revision: 12,
+            ..
+        }]
+    ));
+}
+
+#[test]
+fn a_slow_reader_pauses_its_watch_and_misses_nothing() {
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    let id = rig.start(tracker());
+    rig.events(id).unwrap();
+    for _ in 0..20 {
+        rig.write("k", &[0; 1 << 20]);
+    }
+    rig.run(1_000);
+    assert!(rig.open.is_empty());
+    let mut events = rig.events(id).unwrap();
+    assert_eq!(events.len(), 16);
+    rig.run(1_000);
+    events.extend(rig.events(id).unwrap());
+    let revisions = events.iter().map(|event| match event {
+        Event::Changed { revision, .. } => *revision,
+        other => panic!("{other:?}"),
+    });
+    assert!(revisions.eq(2..22));
+}
+
+#[test]
+fn invalid_settings_and_recipes_are_refused() {
+    let changes: [fn(&mut Config); 3] = [
+        |config| config.endpoints.clear(),
+        |config| config.password = Some("p".into()),
+        |config| config.timeout_ms = 0,
+    ];
+    for change in changes {
+        let mut config = Config::new(["a"]);
+        change(&mut config);
+        assert_eq!(ClusterClient::new(config).unwrap_err().code(), "invalid_argument");
+    }
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    let unowned = rig
+        .http
+        .client_mut()
+        .start(Mutex::new(b"lock", 7).into(), &Namespace::default(), 0);
+    assert_eq!(unowned.unwrap_err().code(), "invalid_argument");
+    let id = rig.http.client_mut().call_raw("/v3/kv/put HTTP/1.1\r\n", Vec::new(), 0);
+    rig.settle();
+    assert!(rig.sent.is_empty() && matches!(rig.results[&id], Err(Error::InvalidArgument(_))));
+}

@@ -1,0 +1,165 @@
+//! Carries a client's HTTP exchanges to simulated members, and adds what those lack: expiring auth tokens, and
+//! connections that break or fall silent.
+
+use std::collections::BTreeMap;
+
+use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
+use quorate_simulator::{GuestOutput, MILLISECOND, World};
+
+/// The lifetime of an auth token, in milliseconds.
+const TOKEN_MS: u64 = 4_000;
+const EXPIRED: &str = r#"{"code":16,"message":"etcdserver: invalid auth token"}"#;
+const EXPIRED_WATCH: &str = r#"{"result":{"header":{},"created":true,"canceled":true,"cancel_reason":"rpc error: code = Unauthenticated desc = etcdserver: invalid auth token"}}"#;
+
+/// What happens to the response of an exchange.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Fate {
+    Delivered,
+    Reset,
+    Dropped,
+}
+
+struct Exchange {
+    stream: u64,
+    /// The request, until the connection is established.
+    unsent: Option<Vec<u8>>,
+    fate: Fate,
+    response: Vec<u8>,
+    /// The status, and the length of the body unless it is chunked.
+    head: Option<(u16, Option<usize>)>,
+}
+
+/// The exchanges of one client.
+#[derive(Default)]
+pub(super) struct Network {
+    by_link: BTreeMap<u64, Exchange>,
+    /// The responses that need no member: the stream, the status and the body.
+    immediate: Vec<(u64, u16, String)>,
+    /// What arrived since the client last ran.
+    pub(super) inbox: Vec<GuestOutput>,
+    pub(super) logins: u64,
+}
+
+impl Network {
+    pub(super) fn is_idle(&self) -> bool {
+        self.by_link.is_empty()
+    }
+
+    pub(super) fn has(&self, link: u64) -> bool {
+        self.by_link.contains_key(&link)
+    }
+
+    pub(super) fn send(&mut self, world: &mut World, request: &HttpRequest, fate: Fate) {
+        let now = world.now() / MILLISECOND;
+        let token = request.headers.iter().find(|(name, _)| *name == "Authorization");
+        let is_expired = token.is_some_and(|(_, until)| until.parse::<u64>().expect("a token") <= now);
+        if request.path == "/v3/auth/authenticate" {
+            self.logins += 1;
+            let body = format!(r#"{{"header":{{}},"token":"{}"}}"#, now + TOKEN_MS);
+            return self.immediate.push((request.stream, 200, body));
+        } else if is_expired && request.is_watch {
+            return self.immediate.push((request.stream, 200, format!("{EXPIRED_WATCH}\n")));
+        } else if is_expired {
+            return self.immediate.push((request.stream, 401, EXPIRED.into()));
+        }
+        let mut head = format!(
+            "POST {} HTTP/1.1\r\nContent-Length: {}\r\n",
+            request.path,
+            request.body.len()
+        );
+        for (name, value) in &request.headers {
+            head += &format!("{name}: {value}\r\n");
+        }
+        let exchange = Exchange {
+            stream: request.stream,
+            unsent: Some([head.as_bytes(), b"\r\n", &request.body].concat()),
+            fate,
+            response: Vec::new(),
+            head: None,
+        };
+        let link = world.connect(&(request.member + 1).to_string()).expect("a member");
+        self.by_link.insert(link, exchange);
+    }
+
+    pub(super) fn abort(&mut self, world: &mut World, stream: u64) {
+        if let Some((&link, _)) = self.by_link.iter().find(|(_, exchange)| exchange.stream == stream) {
+            self.close(world, link);
+        }
+    }
+
+    fn close(&mut self, world: &mut World, link: u64) {
+        self.by_link.remove(&link);
+        world.disconnect(link).expect("a connection");
+    }
+
+    /// Passes everything that has arrived to the client.
+    pub(super) fn deliver(&mut self, world: &mut World, http: &mut HttpClient) {
+        let now = world.now() / MILLISECOND;
+        for (stream, status, body) in self.immediate.drain(..) {
+            http.received(stream, status, body.as_bytes(), now);
+            http.ended(stream, status, now);
+        }
+        for output in std::mem::take(&mut self.inbox) {
+            let link = link_of(&output);
+            let Some(exchange) = self.by_link.get_mut(&link) else {
+                continue;
+            };
+            match (output, exchange.fate) {
+                (GuestOutput::Connected(_), _) => {
+                    let request = exchange.unsent.take().expect("one connection");
+                    world.write(link, &request).expect("a connection");
+                }
+                (GuestOutput::Data(..), Fate::Dropped) => {}
+                (GuestOutput::Data(_, bytes), Fate::Delivered) => {
+                    exchange.response.extend(bytes);
+                    if exchange.read(http, now) {
+                        self.close(world, link);
+                    }
+                }
+                _ => {
+                    let failure = if exchange.unsent.is_some() {
+                        HttpFailure::NotSent
+                    } else {
+                        HttpFailure::Lost
+                    };
+                    http.failed(exchange.stream, failure, "connection closed", now);
+                    self.close(world, link);
+                }
+            }
+        }
+    }
+}
+
+pub(super) fn link_of(output: &GuestOutput) -> u64 {
+    let (GuestOutput::Connected(link) | GuestOutput::Data(link, _) | GuestOutput::Closed(link)) = output;
+    *link
+}
+
+impl Exchange {
+    /// Passes on the body so far. Returns whether the response is complete. Members write whole heads and chunks.
+    fn read(&mut self, http: &mut HttpClient, now: u64) -> bool {
+        let text = String::from_utf8(std::mem::take(&mut self.response)).expect("text");
+        let mut rest = &*text;
+        if self.head.is_none() {
+            let (head, body) = rest.split_once("\r\n\r\n").expect("a whole head");
+            let length = head
+                .split_once("Content-Length: ")
+                .map(|(_, length)| length.parse().expect("a length"));
+            (self.head, rest) = (Some((head[9..12].parse().expect("a status"), length)), body);
+        }
+        let (status, length) = self.head.expect("a head");
+        let mut is_complete = length.is_some();
+        if is_complete {
+            http.received(self.stream, status, rest.as_bytes(), now);
+        }
+        while let Some((size, chunk)) = rest.split_once("\r\n").filter(|_| !is_complete) {
+            let size = usize::from_str_radix(size, 16).expect("a chunk size");
+            http.received(self.stream, status, &chunk.as_bytes()[..size], now);
+            (rest, is_complete) = (&chunk[size + 2..], size == 0);
+        }
+        if is_complete {
+            http.ended(self.stream, status, now);
+        }
+        is_complete
+    }
+}
