@@ -437,6 +437,8 @@ pub enum quorate_status {
     QUORATE_ERR_PERMISSION_NOT_GRANTED = -949,
     /// etcd: {@core revision::AuthError::InvalidAuthMgmt}
     QUORATE_ERR_INVALID_AUTH_MGMT = -950,
+    /// Most members of an etcd cluster cannot be used with these settings, for example because of a certificate.
+    QUORATE_ERR_CONNECTION_REJECTED = -951,
     /// The client's URL is invalid. The error message gives the reason, and never includes the password.
     QUORATE_ERR_INVALID_URL = -1001,
     /// The client's pending commands exceed its limit in bytes. Wait for some replies, then submit again.
@@ -669,6 +671,7 @@ impl quorate_status {
         (QUORATE_ERR_ROLE_NOT_GRANTED, c"role_not_granted"),
         (QUORATE_ERR_PERMISSION_NOT_GRANTED, c"permission_not_granted"),
         (QUORATE_ERR_INVALID_AUTH_MGMT, c"invalid_auth_mgmt"),
+        (QUORATE_ERR_CONNECTION_REJECTED, c"connection_rejected"),
         (QUORATE_ERR_INVALID_URL, c"invalid_url"),
         (QUORATE_ERR_FULL, c"full"),
         (QUORATE_ERR_UNREACHABLE, c"unreachable"),

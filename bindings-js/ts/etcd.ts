@@ -1,6 +1,6 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /**
- * A client of etcd, for everything that has `fetch`: locks, leaders and watches over the JSON gateway.
+ * A client of etcd for Node, browsers and other runtimes with `fetch`. It speaks etcd's JSON gateway.
  *
  * ```js
  * import { Etcd } from "quorate/etcd";
@@ -11,339 +11,316 @@
  * await lock.release(); // or `await using lock = …`
  * ```
  *
- * What there is to decide is decided by `quorate/revision`.
+ * `ClusterClient` of `quorate/revision` makes the decisions: the member, logins, deadlines and retries.
  *
  * @packageDocumentation
  */
 import "./revision/inline.js";
 import { checkText } from "./check.js";
-import { type Changed, type Client, type ClientOutput, Election, Mutex, RevisionError, Session, type Watch, WatchTracker, prefixEnd } from "./revision/index.js";
+import { checkOptions } from "./client/options.js";
+import { ArgumentError } from "./error.js";
+import { Driver, Running } from "./etcd/driver.js";
+import { IdWorker, Leader, Lease, Lock } from "./etcd/holders.js";
+import { type TlsOptions, transportFor } from "./etcd/http.js";
+import { textOf } from "./etcd/text.js";
+import { Transaction } from "./etcd/transaction.js";
+import { checkData } from "./instance.js";
+import { ClusterClient, Election, Mutex, Observer, Session, Stm, WatchTracker, Worker, prefixEnd } from "./revision/index.js";
+import type { Changed, Client, Data, Int, Isolation, KeyValue, Request, Response, SnowflakeConfig, TxnRequest, TxnResponse } from "./revision/index.js";
 
-export { ArgumentError, type Changed, QuorateError, RevisionError } from "./revision/index.js";
+export { Holder, IdWorker, Leader, Lease, Lock } from "./etcd/holders.js";
+export type { TlsOptions } from "./etcd/http.js";
+export { Transaction } from "./etcd/transaction.js";
+export { ArgumentError, type Changed, type KeyValue, QuorateError, RevisionError } from "./revision/index.js";
 
 /** Settings of an {@link Etcd}. */
 export interface EtcdOptions {
-  /** Who logs in, where etcd wants that. */
+  /** The user to log in as, if etcd has authentication enabled. */
   readonly user?: string | undefined;
+  /** The user's password. */
   readonly password?: string | undefined;
+  /** The time in milliseconds that a request may take, including its retries. Default 10,000. */
+  readonly timeoutMs?: number | undefined;
+  /** The authorities and the client certificate for `https`. Only in Node. */
+  readonly tls?: TlsOptions | undefined;
+  /** The function that sends requests. Default: `node:http` in Node, and the global `fetch` elsewhere. It must not retry. */
+  readonly fetch?: typeof fetch | undefined;
 }
 
-/** How many milliseconds a member may take to answer. */
-const PATIENCE = 10_000;
-/** The gRPC status with which etcd rejects a user name or password. That response stands in for the request's. */
-const WRONG_LOGIN = 3;
-
-/** etcd, by the addresses of members. The next is asked when one does not answer. */
-export class Etcd {
-  #endpoints: readonly string[];
-  readonly #login: string | undefined;
-  #token: string | undefined;
-
-  constructor(endpoints: string | readonly string[] = "http://localhost:2379", { user, password = "" }: EtcdOptions = {}) {
-    this.#endpoints = typeof endpoints === "string" ? [endpoints] : [...endpoints];
-    for (const endpoint of this.#endpoints) checkText(endpoint, "endpoints");
-    this.#login = user === undefined ? undefined : JSON.stringify({ name: user, password });
-  }
-
-  /**
-   * Asks for anything that the gateway has: `await etcd.call("/v3/maintenance/status", {})`. Keys and values are in base64 there.
-   *
-   * It is rejected with a {@link RevisionError} for what etcd refuses, and with the code `unreachable` if no member answers.
-   */
-  async call(path: string, body: object): Promise<any> {
-    for (const _ of this.#endpoints) {
-      const answer = await this.post(path, JSON.stringify(body));
-      if (answer === undefined) continue;
-      const told = parseResponse(answer);
-      if ((told.error ?? told.code) !== undefined) throw new RevisionError("server", String(told.message ?? told.error));
-      return told;
-    }
-    throw new RevisionError("unreachable", `no member of etcd answers at ${this.#endpoints.join(", ")}`);
-  }
-
-  /** The value of a key as text, or `null`. */
-  async get(key: string): Promise<string | null> {
-    const { kvs = [] } = await this.call("/v3/kv/range", { key: packed(key) });
-    return kvs.length === 0 ? null : unpacked(kvs[0].value ?? "");
-  }
-
-  /** Writes a key, and gives the revision. */
-  async put(key: string, value: string): Promise<number> {
-    return Number((await this.call("/v3/kv/put", { key: packed(key), value: packed(value) })).header.revision);
-  }
-
-  /** Deletes a key, and gives how many there were. */
-  async delete(key: string): Promise<number> {
-    return Number((await this.call("/v3/kv/deleterange", { key: packed(key) })).deleted ?? 0);
-  }
-
-  /**
-   * Waits for a lock, in one queue with `etcdctl lock`. If this program dies, others have it after `ttlS` seconds.
-   *
-   * `signal` ends the waiting.
-   */
-  async lock(name: string, { ttlS = 60, signal }: { readonly ttlS?: number; readonly signal?: AbortSignal } = {}): Promise<Lock> {
-    const mutex = new Mutex(name, new Session({ ttlS }));
-    const driver = new Driver(this, mutex);
-    mutex.lock();
-    const leave = async (): Promise<void> => {
-      if (!driver.failed) {
-        mutex.unlock();
-        await driver.next("released").catch(() => {});
-      }
-      driver.close();
-    };
-    try {
-      const { token } = await driver.next("held", signal);
-      return new Lock(token, driver, () => mutex.isHeld, leave);
-    } catch (error) {
-      await leave();
-      throw error;
-    }
-  }
-
-  /** Waits until this program leads. `value` is for all to see. Else as {@link lock}. */
-  async lead(name: string, value: string, { ttlS = 60, signal }: { readonly ttlS?: number; readonly signal?: AbortSignal } = {}): Promise<Lock> {
-    const election = new Election(name, new Session({ ttlS }));
-    const driver = new Driver(this, election);
-    election.campaign(value);
-    const leave = async (): Promise<void> => {
-      if (!driver.failed) {
-        election.resign();
-        await driver.next("resigned").catch(() => {});
-      }
-      driver.close();
-    };
-    try {
-      const { leader } = await driver.next("elected", signal);
-      return new Lock(Number(leader.rev), driver, () => election.isLeader, leave);
-    } catch (error) {
-      await leave();
-      throw error;
-    }
-  }
-
-  /**
-   * What changes in a key, or with `prefix` in all that begin so: first what there is, then each revision, without a gap, whatever becomes of connections. It
-   * ends with its `for await`.
-   */
-  async *watch(key: string, { prefix = false }: { readonly prefix?: boolean } = {}): AsyncGenerator<Changed, void> {
-    const driver = new Driver(this, new WatchTracker(prefix ? { key, rangeEnd: prefixEnd(key) } : { key }));
-    try {
-      for (;;) yield await driver.next("changed");
-    } finally {
-      driver.close();
-    }
-  }
-
-  /** @internal The answer, or `undefined` if there is none: then the next member is asked next. */
-  async post(path: string, body: string): Promise<string | undefined> {
-    try {
-      return await (await this.open(path, body, {}, AbortSignal.timeout(PATIENCE))).text();
-    } catch {
-      this.#endpoints = [...this.#endpoints.slice(1), this.#endpoints[0]!];
-      return undefined;
-    }
-  }
-
-  /** @internal */
-  async open(path: string, body: string, headers: Readonly<Record<string, string>>, signal: AbortSignal): Promise<Response> {
-    if (this.#login !== undefined && this.#token === undefined && path !== "/v3/auth/authenticate") {
-      const answer = (await this.post("/v3/auth/authenticate", this.#login)) ?? "{}";
-      const { token, code } = JSON.parse(answer);
-      if (code === WRONG_LOGIN) return new Response(answer);
-      this.#token = token;
-    }
-    const login = this.#token === undefined ? {} : { Authorization: this.#token };
-    return fetch(this.#endpoints[0]!.replace(/\/$/u, "") + path, { method: "POST", body, headers: { ...headers, ...login }, signal });
-  }
-
-  /** @internal The token is not valid any more. */
-  forgetToken(): void {
-    this.#token = undefined;
-  }
+/** Options of a request. */
+export interface CallOptions {
+  /** Cancels the request. If a write was already sent, it is rejected with the code `unknown_outcome` instead of the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
 }
+
+/** Options of something that is held through a lease. */
+export interface HoldOptions {
+  /** The lease's TTL in seconds, after which others take over if this process dies. Default 60. */
+  readonly ttlS?: number;
+  /** Ends the wait. It has no effect afterwards. */
+  readonly signal?: AbortSignal;
+}
+
+/** A browser opens at most six connections to a member. This leaves room for health checks, keep-alives and a few watches. */
+const MAX_IN_FLIGHT_IN_BROWSERS = 2;
 
 /**
- * What {@link Etcd.lock} and {@link Etcd.lead} give. Who held it may not know yet that it is lost: what it protects must look at the token, as `Fence` of
- * `quorate/revision` does.
+ * A client of etcd, given its members' URLs.
+ *
+ * It uses the first member that has a quorum, and changes when that one fails. It never repeats a write that may have run. Errors are
+ * {@link RevisionError}s with etcd's own codes, or `unreachable`, `connection_rejected` or `unknown_outcome` for a request without a result.
+ * Keys and values are bytes, or text in UTF-8.
  */
-export class Lock {
-  /** Greater than that of everybody who held it before. */
-  readonly token: number;
-  /** Settled with the reason when it is lost. */
-  readonly lost: Promise<RevisionError>;
-  readonly #isHeld: () => boolean;
-  readonly #leave: () => Promise<void>;
-  #left: Promise<void> | undefined;
+export class Etcd {
+  readonly #driver: Driver;
+  readonly #namespace: Uint8Array;
 
-  /** @internal */
-  constructor(token: number, driver: Driver, isHeld: () => boolean, leave: () => Promise<void>) {
-    this.token = token;
-    this.lost = driver.failing;
-    this.#isHeld = isHeld;
-    this.#leave = leave;
+  /** Creates a client. It connects when it is first used. */
+  constructor(endpoints: string | readonly string[] = "http://localhost:2379", options: EtcdOptions = {}) {
+    if (options instanceof View) {
+      [this.#driver, this.#namespace] = [options.driver, options.namespace];
+      return;
+    }
+    checkOptions(options, ["user", "password", "timeoutMs", "tls", "fetch"], "Etcd");
+    const { user, password, timeoutMs, tls } = options;
+    const texts = typeof endpoints === "string" ? [endpoints] : [...endpoints];
+    const urls = texts.map(parseEndpoint);
+    if (tls !== undefined) checkOptions(tls, ["ca", "cert", "key", "passphrase", "servername"], "tls");
+    if (tls !== undefined && !urls.some((url) => url.protocol === "https:")) throw new ArgumentError("tls requires an endpoint that begins with https://");
+    const isBrowser = pageUrl() !== undefined;
+    const maxInFlight = isBrowser ? MAX_IN_FLIGHT_IN_BROWSERS : undefined;
+    const seed = Math.floor(Math.random() * 2 ** 53);
+    const machine = new ClusterClient({ endpoints: texts, user, password, timeoutMs, maxInFlight, seed, isBrowser });
+    this.#driver = new Driver(machine, transportFor(urls, tls, options.fetch));
+    this.#namespace = new Uint8Array();
   }
 
-  /** Whether it is held, as far as is known. */
-  get isHeld(): boolean {
-    return this.#left === undefined && this.#isHeld();
+  /**
+   * Returns a view of this client whose keys, locks and elections all lie under `prefix`. The view shares the connections, so closing it closes
+   * this client. {@link call} is not affected by the prefix.
+   */
+  namespace(prefix: Data): Etcd {
+    checkData(prefix, "prefix");
+    const bytes = typeof prefix === "string" ? new TextEncoder().encode(prefix) : prefix;
+    return new Etcd([], new View(this.#driver, Uint8Array.from([...this.#namespace, ...bytes])) as EtcdOptions);
   }
 
-  /** Gives it back, so that others can have it. */
-  release(): Promise<void> {
-    this.#left ??= this.#leave();
-    return this.#left;
-  }
-}
-
-// Where the engine has no `await using` yet there is no such symbol either.
-export interface Lock extends AsyncDisposable {}
-if (Symbol.asyncDispose) Lock.prototype[Symbol.asyncDispose] = Lock.prototype.release;
-
-type Said<Kind> = Extract<ClientOutput, { kind: Kind }>;
-
-/** Does what a client says, and hands on what it has to say. */
-class Driver {
-  readonly #etcd: Etcd;
-  readonly #client: Client;
-  readonly #said: ClientOutput[] = [];
-  readonly failing: Promise<RevisionError>;
-  failed: RevisionError | undefined;
-  #fail!: (error: RevisionError) => void;
-  #wake: () => void = () => {};
-  #stream: AbortController | undefined;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  #isClosed = false;
-
-  constructor(etcd: Etcd, client: Client) {
-    this.#etcd = etcd;
-    this.#client = client;
-    this.failing = new Promise((resolve) => (this.#fail = resolve));
+  /** Fails the pending requests and watches, releases the locks and leases, and closes the connections. An idle client does not keep Node running. */
+  close(): Promise<void> {
+    return this.#driver.close();
   }
 
-  /** The next thing of that kind. */
-  async next<Kind extends ClientOutput["kind"]>(kind: Kind, signal?: AbortSignal): Promise<Said<Kind>> {
-    this.#goOn();
-    const wake = (): void => this.#wake();
-    signal?.addEventListener("abort", wake);
+  /** Calls {@link close}, for `await using`. */
+  declare [Symbol.asyncDispose]: () => Promise<void>;
+
+  /** Returns the value of a key as text, or `null` if it does not exist. It is rejected with the code `invalid_message` if the value is not UTF-8. */
+  async get(key: Data, options: CallOptions = {}): Promise<string | null> {
+    return textOf(await this.getBytes(key, options));
+  }
+
+  /** Returns the value of a key, or `null` if it does not exist. */
+  async getBytes(key: Data, options: CallOptions = {}): Promise<Uint8Array | null> {
+    return (await this.request({ range: { key: dataOf(key) } }, options)).range!.kvs[0]?.value ?? null;
+  }
+
+  /** Returns the keys that start with `prefix`, in order, with their values and revisions. */
+  async getPrefix(prefix: Data, options: CallOptions = {}): Promise<readonly KeyValue[]> {
+    return (await this.request({ range: { key: prefix, range_end: prefixEnd(prefix) } }, options)).range!.kvs;
+  }
+
+  /** Writes a key, and returns the revision. With the ID of a `lease`, the key is deleted when that ends. */
+  async put(key: Data, value: Data, options: CallOptions & { readonly lease?: Int } = {}): Promise<number> {
+    checkOptions(options, ["lease", "signal"], "put");
+    const put = { key: dataOf(key), value: dataOf(value), lease: options.lease ?? 0 };
+    return (await this.#request({ put }, options.signal)).put!.header.revision;
+  }
+
+  /** Deletes a key, or with `prefix` all keys that start with it. Returns the number of keys deleted. */
+  async delete(key: Data, options: CallOptions & { readonly prefix?: boolean } = {}): Promise<number> {
+    checkOptions(options, ["prefix", "signal"], "delete");
+    const range = { key: dataOf(key), range_end: options.prefix ? prefixEnd(key) : "" };
+    return (await this.#request({ delete_range: range }, options.signal)).delete_range!.deleted;
+  }
+
+  /** Runs a transaction atomically: the requests of `success` if all comparisons of `compare` hold, otherwise those of `failure`. */
+  async txn(txn: TxnRequest, options: CallOptions = {}): Promise<TxnResponse> {
+    return (await this.request({ txn }, options)).txn!;
+  }
+
+  /** Sends any request of `quorate/revision`, such as `{ range: { key, limit } }`, and returns its response. */
+  async request(request: Request, options: CallOptions = {}): Promise<Response> {
+    checkOptions(options, ["signal"], "request");
+    return this.#request(request, options.signal);
+  }
+
+  /** Sends a request to any gateway path, such as `/v3/maintenance/status`, and returns the JSON response. Keys and values are base64 in both. */
+  async call(path: string, body: object, options: CallOptions = {}): Promise<ReturnType<typeof JSON.parse>> {
+    checkOptions(options, ["signal"], "call");
+    const json = JSON.stringify(body ?? {});
+    return JSON.parse((await this.#driver.result((now) => this.#driver.machine.callRaw(path, json, now), options.signal)) as string);
+  }
+
+  /**
+   * Calls `apply` with a {@link Transaction}, commits its writes, and returns its result. After a conflict with another writer, `apply` is called
+   * again. If it throws, nothing is written.
+   */
+  async stm<Result>(apply: (transaction: Transaction) => Result | Promise<Result>, options: { readonly isolation?: Isolation } = {}): Promise<Result> {
+    checkOptions(options, ["isolation"], "stm");
+    const running = this.#start(new Stm(options.isolation));
     try {
-      for (;;) {
-        signal?.throwIfAborted();
-        const said = this.#said.shift();
-        if (said?.kind === kind) return said as Said<Kind>;
-        if (said) continue;
-        if (this.failed) throw this.failed;
-        await new Promise<void>((resolve) => (this.#wake = resolve));
-      }
+      return await Transaction.run(running, apply);
     } finally {
-      signal?.removeEventListener("abort", wake);
+      await running.stop();
     }
   }
 
-  close(): void {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    clearTimeout(this.#timer);
-    this.#stream?.abort();
-    this.#client.free();
+  /** Grants a lease, and keeps it alive until it is released. */
+  async lease(options: HoldOptions = {}): Promise<Lease> {
+    const session = sessionFor(options, "lease");
+    session.start(this.#driver.now());
+    return this.#acquire(session, async (running) => new Lease(running, (await running.next(["started"], options.signal)).lease));
   }
 
-  #goOn(): void {
-    if (this.#isClosed) return;
-    for (const output of this.#client.drain()) {
-      switch (output.kind) {
-        case "call":
-          void this.#call(output.id, output.path, output.body);
-          break;
-        case "watch":
-          void this.#watch(output);
-          break;
-        case "end_watch":
-          this.#stream?.abort();
-          break;
-        case "failed":
-          this.failed = new RevisionError(output.code, output.message);
-          this.#fail(this.failed);
-          break;
-        case "request_progress":
-          // Over HTTP/1 a stream takes one message, and that made the watch.
-          break;
-        default:
-          this.#said.push(output);
-      }
-    }
-    if (this.#client.needsToken) this.#etcd.forgetToken();
-    clearTimeout(this.#timer);
-    const at = this.#client.nextTickMs;
-    const tick = (): void => this.#tell(() => this.#client.tick(now()));
-    if (at !== undefined) this.#timer = setTimeout(tick, Math.max(0, at - now()));
-    this.#wake();
-  }
-
-  /** Tells the client something, if it is still there. */
-  #tell(what: () => void): void {
-    if (this.#isClosed) return;
-    what();
-    this.#goOn();
-  }
-
-  async #call(id: number, path: string, body: string): Promise<void> {
-    const answer = await this.#etcd.post(path, body);
-    this.#tell(() => {
-      try {
-        this.#client.answer(id, answer, now());
-      } catch {
-        // It is no answer of etcd's.
-        this.#client.answer(id, undefined, now());
-      }
+  /** Acquires a lock, in one queue with `etcdctl lock`. It waits without a deadline, also for a cluster that is down. */
+  async lock(name: Data, options: HoldOptions = {}): Promise<Lock> {
+    const mutex = new Mutex(name, sessionFor(options, "lock"));
+    mutex.lock();
+    return this.#acquire(mutex, async (running) => {
+      const { token } = await running.next(["held"], options.signal);
+      return new Lock(running, token, running.update((held) => held.guard()));
     });
   }
 
-  async #watch({ body, headers }: Watch): Promise<void> {
-    this.#stream?.abort();
-    const stream = (this.#stream = new AbortController());
-    const { signal } = stream;
+  /** Campaigns in an election until it wins. `value` is published to observers. It waits like {@link lock}. */
+  async lead(name: Data, value: Data, options: HoldOptions = {}): Promise<Leader> {
+    const election = new Election(name, sessionFor(options, "lead"));
+    election.campaign(value);
+    return this.#acquire(election, async (running) => {
+      const { leader } = await running.next(["elected"], options.signal);
+      return new Leader(running, Number(leader.rev), running.update((elected) => elected.guard()));
+    });
+  }
+
+  /** Claims the lowest free worker number under `name`, for Snowflake IDs. The other options are the layout of the IDs. */
+  async worker(name: Data, { signal, ...config }: HoldOptions & SnowflakeConfig = {}): Promise<IdWorker> {
+    const worker = new Worker({ ...config, name });
+    worker.claim(Date.now(), this.#driver.now());
+    return this.#acquire(worker, async (running) => {
+      await running.next(["held"], signal);
+      return new IdWorker(running, running.update((held) => held.number ?? 0));
+    });
+  }
+
+  /**
+   * Watches a key, or with `prefix` all keys that start with it. Yields the current state, then each revision's changes. With `prevKv`, events
+   * include the previous value.
+   *
+   * The stream has no gaps or repeats, even if members fail. If the missed history was compacted, the next item has the net changes, and
+   * `relisted` set. It ends with its `for await`, by `return()`, or by throwing the reason of `signal`.
+   */
+  watch(key: Data, options: { readonly prefix?: boolean; readonly prevKv?: boolean; readonly signal?: AbortSignal } = {}): AsyncGenerator<Changed, void> {
+    checkOptions(options, ["prefix", "prevKv", "signal"], "watch");
+    const { prefix, prevKv = false, signal } = options;
+    const create = (): WatchTracker => new WatchTracker({ key, rangeEnd: prefix ? prefixEnd(key) : "", prevKv });
+    return this.#follow(create, (running) => running.next(["changed"], signal), signal);
+  }
+
+  /** Follows an election. Yields the leader's key and value, or `null` without a leader, and again after each change. It ends like {@link watch}. */
+  observe(name: Data, options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<KeyValue | null, void> {
+    checkOptions(options, ["signal"], "observe");
+    const { signal } = options;
+    return this.#follow(() => new Observer(name), async (running) => (await running.next(["leader"], signal)).kv, signal);
+  }
+
+  #request(request: Request, signal: AbortSignal | undefined): Promise<Response> {
+    return this.#driver.result((now) => this.#driver.machine.call(request, now, this.#namespace), signal) as Promise<Response>;
+  }
+
+  #start<Recipe extends Client>(recipe: Recipe): Running<Recipe> {
+    return new Running(this.#driver, recipe, this.#namespace);
+  }
+
+  /** Runs a recipe, and stops it again if `wait` fails. */
+  async #acquire<Recipe extends Client, Held>(recipe: Recipe, wait: (running: Running<Recipe>) => Promise<Held>): Promise<Held> {
+    const running = this.#start(recipe);
     try {
-      const { body: lines } = await this.#etcd.open("/v3/watch", body, headers, signal);
-      const reader = lines!.pipeThrough(new TextDecoderStream()).getReader();
-      let rest = "";
-      for (;;) {
-        const { value, done } = await reader.read();
-        if (done) break;
-        const whole = (rest + value).split("\n");
-        rest = whole.pop()!;
-        for (const line of whole) if (!signal.aborted) this.#tell(() => this.#client.watched(line, now()));
-      }
-    } catch {
-      // It ends here in any case.
+      return await wait(running);
+    } catch (error) {
+      await running.stop();
+      throw error;
     }
-    if (signal.aborted) return;
-    stream.abort();
-    this.#tell(() => this.#client.watchLost(now()));
+  }
+
+  /** Yields a recipe's items. A generator queues `return()` behind a pending `next()`, so this one first stops the recipe. */
+  #follow<Recipe extends Client, Item>(create: () => Recipe, next: (running: Running<Recipe>) => Promise<Item>, signal?: AbortSignal): AsyncGenerator<Item, void> {
+    let running: Running<Recipe> | undefined;
+    let isReturning = false;
+    const stop = (): void => void running?.stop();
+    const start = (): Running<Recipe> => (running = this.#start(create()));
+    const generator = (async function* () {
+      const started = start();
+      signal?.addEventListener("abort", stop);
+      try {
+        for (;;) yield await next(started);
+      } catch (error) {
+        if (!isReturning) throw error;
+      } finally {
+        signal?.removeEventListener("abort", stop);
+        stop();
+      }
+    })();
+    const finish = generator.return.bind(generator);
+    generator.return = (value) => {
+      isReturning = true;
+      stop();
+      return finish(value);
+    };
+    return generator;
   }
 }
 
-const { performance } = globalThis;
+if (Symbol.asyncDispose) Etcd.prototype[Symbol.asyncDispose] = Etcd.prototype.close;
 
-function now(): number {
-  return Math.trunc(performance.now());
+/** The state of a client that {@link Etcd.namespace} creates. */
+class View {
+  readonly driver: Driver;
+  readonly namespace: Uint8Array;
+
+  constructor(driver: Driver, namespace: Uint8Array) {
+    this.driver = driver;
+    this.namespace = namespace;
+  }
 }
 
-function parseResponse(body: string): ReturnType<typeof JSON.parse> {
+function sessionFor(options: HoldOptions, method: string): Session {
+  checkOptions(options, ["ttlS", "signal"], method);
+  options.signal?.throwIfAborted();
+  return new Session({ ttlS: options.ttlS ?? 60 });
+}
+
+/** Numbers and booleans are stored as their text. */
+function dataOf(value: Data): Data {
+  return ["number", "bigint", "boolean"].includes(typeof value) ? String(value) : value;
+}
+
+/** Returns the URL of the page or web worker, if this runs in one. */
+function pageUrl(): string | undefined {
+  return (globalThis as { location?: { href?: string } }).location?.href;
+}
+
+function parseEndpoint(text: string): URL {
+  checkText(text, "endpoints");
+  let url: URL | undefined;
   try {
-    return JSON.parse(body);
+    url = new URL(text, pageUrl());
   } catch {
-    throw new RevisionError("server", `the response is not JSON: ${body.slice(0, 200).trim()}`);
+    // The check below reports it.
   }
-}
-
-function packed(text: string): string {
-  // An object would be stored as its string form, such as "1,2" for bytes.
-  if (typeof text === "object") checkText(text, "a key or value");
-  return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(""));
-}
-
-function unpacked(text: string): string {
-  return new TextDecoder("utf-8", { ignoreBOM: true }).decode(Uint8Array.from(atob(text), (byte) => byte.charCodeAt(0)));
+  if (text.includes("@") && (url === undefined || url.username !== "" || url.password !== "" || url.host === "")) {
+    throw new ArgumentError("an endpoint must not contain a login; pass user and password instead");
+  }
+  if (url === undefined || !/^https?:$/u.test(url.protocol) || text.includes(",")) {
+    throw new ArgumentError(`an endpoint must be one URL that begins with http:// or https://, found ${JSON.stringify(text)}`);
+  }
+  return url;
 }

@@ -30,6 +30,25 @@ declare module "node:tls" {
   export function connect(options: object): Socket;
   export function createSecureContext(options: object): unknown;
 }
+declare module "node:https" {
+  import type { Socket } from "node:net";
+  export class Agent {
+    constructor(options: object);
+    destroy(): void;
+  }
+  interface Response {
+    readonly statusCode?: number;
+    readonly socket: Socket;
+    on(event: "data", listener: (data: Uint8Array) => void): this;
+    on(event: "end" | "error", listener: (error?: Error) => void): this;
+  }
+  interface Request {
+    on(event: "error", listener: (error: Error) => void): this;
+    end(body: string): void;
+    destroy(): void;
+  }
+  export function request(options: object, respond: (response: Response) => void): Request;
+}
 declare module "node:zlib" {
   export function deflateRawSync(text: string): { toString(encoding: "base64url"): string };
 }

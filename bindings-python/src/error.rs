@@ -50,6 +50,7 @@ pyo3::import_exception!(quorate._errors, PlanError);
 pyo3::import_exception!(quorate._errors, KeysError);
 pyo3::import_exception!(quorate._errors, MergeError);
 pyo3::import_exception!(quorate._errors, RevisionError);
+pyo3::import_exception!(quorate._errors, EtcdConnectionError);
 pyo3::import_exception!(quorate._errors, StaleToken);
 pyo3::import_exception!(quorate._errors, IdNotDue);
 pyo3::import_exception!(quorate._errors, ClientError);

@@ -66,6 +66,7 @@ mod _quorate {
     #[pymodule_export]
     use super::revision::{
         client::{Client, Election, Fence, Mutex, Observer, Session, Stm, WatchCache, WatchTracker, Worker},
+        cluster::ClusterClient,
         gateway::Gateway,
         ids::Snowflake,
         layers::{Auth, Namespace, to_json},

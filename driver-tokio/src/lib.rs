@@ -6,6 +6,8 @@
 mod connect;
 mod driver;
 mod error;
+#[cfg(feature = "etcd")]
+pub mod etcd;
 mod link;
 mod messages;
 #[cfg(feature = "tls")]

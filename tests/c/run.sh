@@ -16,7 +16,7 @@ source=$here/../../bindings-c/src
 cc=${CC:-cc}
 cxx=${CXX:-c++}
 warnings="-Wall -Wextra -pedantic -Werror"
-programs="api decoder hiredis encoder request client cluster cluster_map cluster_router cluster_node raft raft_wire raft_ready sentinel sentinel_driver replication revision revision_layers sim saved_states misuse leaks corpus recordings"
+programs="api decoder hiredis encoder request client cluster cluster_map cluster_router cluster_node raft raft_wire raft_ready sentinel sentinel_driver replication revision revision_cluster revision_layers sim saved_states misuse leaks corpus recordings"
 failed=0
 
 # Runs a command as the test of this name.

@@ -77,11 +77,40 @@
  *         transaction's own writes.
  *     quorate_revision_stm_delete_range - Buffers the deletion of a range until the commit.
  *
+ * The client of an etcd cluster, over the JSON gateway.
+ *     quorate_revision_cluster_config_default - Returns the default settings, without endpoints.
+ *     quorate_revision_cluster_new - Creates a cluster client, and writes it to `cluster`.
+ *     quorate_revision_cluster_call - Starts a request to the NUL-terminated gateway `path`, with the `len` bytes of
+ *         JSON at `body`.
+ *     quorate_revision_cluster_start - Runs a copy of `recipe` until quorate_revision_cluster_cancel, and writes its
+ *         ID to `id`.
+ *     quorate_revision_cluster_recipe - Writes a copy of the running recipe `id` to `recipe`, for example to get a
+ *         lock's guard.
+ *     quorate_revision_cluster_update - Replaces the running recipe `id` by a copy of `recipe`.
+ *     quorate_revision_cluster_next_event - Writes the next event of the recipe `id` to `event`, which invalidates
+ *         the views of the previous one.
+ *     quorate_revision_cluster_is_held - Returns whether a recipe holds its lease, lock, leadership or worker number
+ *         at `now`, in milliseconds.
+ *     quorate_revision_cluster_cancel - Cancels the call or stops the recipe `id`.
+ *     quorate_revision_cluster_close - Cancels all operations, and refuses new ones.
+ *     quorate_revision_cluster_received - Passes `len` bytes of the response body of the exchange `id`, split at any
+ *         point.
+ *     quorate_revision_cluster_ended - Call this when the response of the exchange `id` is complete.
+ *     quorate_revision_cluster_failed - Call this when the exchange `id` fails.
+ *     quorate_revision_cluster_tick - Advances the clock to `now`, in milliseconds, and handles the timers that are
+ *         due.
+ *     quorate_revision_cluster_next_tick - Writes the time in milliseconds at which quorate_revision_cluster_tick is
+ *         next due to `now`.
+ *     quorate_revision_cluster_poll - Writes the next output to `output`, which invalidates the views of the previous
+ *         one.
+ *
  * A server for etcd's JSON gateway, which serves a store or proxies a cluster.
  *     quorate_revision_gateway_of_store - Creates a gateway that serves a copy of `store` as a single-member cluster,
  *         and writes it to `gateway`.
  *     quorate_revision_gateway_of_proxy - Creates a gateway that forwards requests to a cluster of `members` members,
  *         and writes it to `gateway`.
+ *     quorate_revision_gateway_of_proxy_at - Creates a gateway like quorate_revision_gateway_of_proxy, for the
+ *         `members` NUL-terminated URLs at `member_urls`.
  *     quorate_revision_gateway_accept - Call this when a client connects.
  *     quorate_revision_gateway_connected - Call this when a connection to a member is established.
  *     quorate_revision_gateway_received - Handles bytes read from a connection, split at any point.
@@ -178,6 +207,13 @@
  *     quorate_revision_client_error_code - Returns the status of the last input that `handle` rejected, or QUORATE_OK
  *         if there was none.
  *     quorate_revision_client_error - Writes the message of the last input that `handle` rejected to `buf`: at most
+ *         `cap` bytes, NUL-terminated.
+ *
+ * Lifecycle functions of quorate_revision_cluster.
+ *     quorate_revision_cluster_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_revision_cluster_error_code - Returns the status of the last input that `handle` rejected, or
+ *         QUORATE_OK if there was none.
+ *     quorate_revision_cluster_error - Writes the message of the last input that `handle` rejected to `buf`: at most
  *         `cap` bytes, NUL-terminated.
  *
  * Lifecycle functions of quorate_revision_gateway.
@@ -361,6 +397,39 @@ typedef enum quorate_revision_client_output_kind {
 } quorate_revision_client_output_kind;
 
 /**
+ * The kind of a quorate_revision_cluster_output.
+ */
+typedef enum quorate_revision_cluster_output_kind {
+    /**
+     * An output of a newer library that this header does not know. Ignore it.
+     */
+    QUORATE_REVISION_CLUSTER_UNLISTED = 0,
+    /**
+     * POST `body` with `headers` to `path` on the member, exactly once and without following redirects. Pass the
+     * response to quorate_revision_cluster_received and quorate_revision_cluster_ended, or call
+     * quorate_revision_cluster_failed.
+     */
+    QUORATE_REVISION_CLUSTER_SEND = 1,
+    /**
+     * Abort the HTTP exchange `id`. The client ignores anything that it receives later.
+     */
+    QUORATE_REVISION_CLUSTER_ABORT = 2,
+    /**
+     * The call `id` has completed, or the cancelled recipe `id` has released its lease. See `status`, and `body` or
+     * `message`.
+     */
+    QUORATE_REVISION_CLUSTER_DONE = 3,
+    /**
+     * The recipe `id` has new events or has failed. Call quorate_revision_cluster_next_event until it has none.
+     */
+    QUORATE_REVISION_CLUSTER_READY = 4,
+    /**
+     * The client is closed, and has no exchanges left.
+     */
+    QUORATE_REVISION_CLUSTER_CLOSED = 5,
+} quorate_revision_cluster_output_kind;
+
+/**
  * The kind of a quorate_revision_gateway_output.
  */
 typedef enum quorate_revision_gateway_output_kind {
@@ -460,6 +529,16 @@ typedef struct quorate_revision_auth quorate_revision_auth;
  * in milliseconds of any monotonic clock.
  */
 typedef struct quorate_revision_client quorate_revision_client;
+
+/**
+ * A client of an etcd cluster, with failover, login and retries. It speaks etcd's JSON gateway, and the caller supplies
+ * the HTTP client.
+ *
+ * After every input, carry out the outputs of quorate_revision_cluster_poll. Call quorate_revision_cluster_tick when it
+ * is due. Times are milliseconds of a clock that never goes back, and that keeps running while the machine is suspended,
+ * such as CLOCK_BOOTTIME.
+ */
+typedef struct quorate_revision_cluster quorate_revision_cluster;
 
 /**
  * An HTTP server for etcd's JSON gateway, without sockets. It serves a local store or proxies a cluster.
@@ -655,6 +734,99 @@ typedef struct quorate_revision_client_output {
      */
     bool relisted;
 } quorate_revision_client_output;
+
+/**
+ * Settings of a quorate_revision_cluster. Start from quorate_revision_cluster_config_default.
+ */
+typedef struct quorate_revision_cluster_config {
+    /**
+     * The members' NUL-terminated addresses, in order of preference. The client refers to them by index, and quotes
+     * them in errors.
+     */
+    const char *const *endpoints;
+    /**
+     * The number of elements in `endpoints`.
+     */
+    size_t endpoint_count;
+    /**
+     * The NUL-terminated user to log in as, or NULL for none.
+     */
+    const char *user;
+    /**
+     * The user's NUL-terminated password, or NULL for the empty one.
+     */
+    const char *password;
+    /**
+     * The time in milliseconds that a call may take, including all its retries. Default 10,000.
+     */
+    uint64_t timeout_ms;
+    /**
+     * The interval in milliseconds at which the member is checked while a watch is open and no other response shows
+     * that it has a quorum. Default 3,000.
+     */
+    uint64_t health_interval_ms;
+    /**
+     * The seed for the jitter of backoffs. Give each client its own. Default 0.
+     */
+    uint64_t seed;
+    /**
+     * The maximum number of requests in flight to one member. Further ones wait. Keep-alives, logins, health checks
+     * and watches are not counted. Default 64.
+     */
+    uint32_t max_in_flight;
+} quorate_revision_cluster_config;
+
+/**
+ * An action or an event from a cluster client. Fields that its kind does not use are 0 or NULL. Strings are
+ * NUL-terminated. Its views are valid until the client is polled again or freed.
+ */
+typedef struct quorate_revision_cluster_output {
+    /**
+     * The kind of output, which determines the fields that are set.
+     */
+    enum quorate_revision_cluster_output_kind kind;
+    /**
+     * For a completed call, QUORATE_OK or the error. A write that failed was not applied, unless this is
+     * QUORATE_ERR_UNKNOWN_OUTCOME.
+     */
+    enum quorate_status status;
+    /**
+     * The ID of the HTTP exchange, the call or the recipe.
+     */
+    uint64_t id;
+    /**
+     * For a request, the path to append to the member's URL.
+     */
+    const char *path;
+    /**
+     * For a request, its header lines, without line breaks.
+     */
+    const char *const *headers;
+    /**
+     * The number of elements in `headers`.
+     */
+    size_t header_count;
+    /**
+     * The JSON body of a request, or of a call's successful response.
+     */
+    struct quorate_bytes body;
+    /**
+     * For a failed call, the error message.
+     */
+    const char *message;
+    /**
+     * For a request, the member's index in the list of endpoints.
+     */
+    uint32_t member;
+    /**
+     * Whether the request is a health check or a keep-alive. These must never wait behind other requests.
+     */
+    bool is_urgent;
+    /**
+     * Whether the response is an endless stream, whose pieces must be passed on as they arrive.
+     */
+    bool is_watch;
+} quorate_revision_cluster_output;
 
 /**
  * An action that a gateway asks the caller to perform. Its `data` is valid until the gateway is polled again or freed.
@@ -1143,6 +1315,153 @@ enum quorate_status quorate_revision_stm_delete_range(struct quorate_revision_cl
                                                       const uint8_t *range_end,
                                                       size_t range_end_len);
 
+/* ---- The client of an etcd cluster, over the JSON gateway. ---- */
+
+/**
+ * Returns the default settings, without endpoints.
+ */
+struct quorate_revision_cluster_config quorate_revision_cluster_config_default(void);
+
+/**
+ * Creates a cluster client, and writes it to `cluster`. It copies the settings. Free it with
+ * quorate_revision_cluster_free.
+ *
+ * Returns QUORATE_ERR_INVALID_ARGUMENT for an invalid setting. Unless `error` is NULL, the reason is then written to
+ * its `cap` bytes, NUL-terminated.
+ */
+enum quorate_status quorate_revision_cluster_new(const struct quorate_revision_cluster_config *config,
+                                                 struct quorate_revision_cluster **cluster,
+                                                 char *error,
+                                                 size_t cap);
+
+/**
+ * Starts a request to the NUL-terminated gateway `path`, with the `len` bytes of JSON at `body`. Writes its ID to `id`,
+ * unless that is NULL. QUORATE_REVISION_CLUSTER_DONE follows within the timeout.
+ *
+ * It is treated as a write, unless the path is known to be idempotent. `now` is in milliseconds.
+ */
+enum quorate_status quorate_revision_cluster_call(struct quorate_revision_cluster *cluster,
+                                                  const char *path,
+                                                  const uint8_t *body,
+                                                  size_t len,
+                                                  uint64_t now,
+                                                  uint64_t *id);
+
+/**
+ * Runs a copy of `recipe` until quorate_revision_cluster_cancel, and writes its ID to `id`. Start the recipe first, for
+ * example with quorate_revision_mutex_lock. The caller still owns `recipe`, and may free it.
+ *
+ * Its keys are relative to the `prefix_len` bytes at `prefix`, which may be none. `now` is in milliseconds. Returns
+ * QUORATE_ERR_INVALID_ARGUMENT for a watch cache, and for a lock or a candidate that does not own its session.
+ */
+enum quorate_status quorate_revision_cluster_start(struct quorate_revision_cluster *cluster,
+                                                   const struct quorate_revision_client *recipe,
+                                                   const uint8_t *prefix,
+                                                   size_t prefix_len,
+                                                   uint64_t now,
+                                                   uint64_t *id);
+
+/**
+ * Writes a copy of the running recipe `id` to `recipe`, for example to get a lock's guard. Free the copy with
+ * quorate_revision_client_free. If the recipe no longer runs, returns the reason.
+ */
+enum quorate_status quorate_revision_cluster_recipe(struct quorate_revision_cluster *cluster,
+                                                    uint64_t id,
+                                                    struct quorate_revision_client **recipe);
+
+/**
+ * Replaces the running recipe `id` by a copy of `recipe`. To proclaim a value, or to read in a transaction, get the
+ * recipe from quorate_revision_cluster_recipe, change it, and pass it here before any other input to `cluster`.
+ *
+ * `now` is in milliseconds. If the recipe no longer runs, returns the reason.
+ */
+enum quorate_status quorate_revision_cluster_update(struct quorate_revision_cluster *cluster,
+                                                    uint64_t id,
+                                                    const struct quorate_revision_client *recipe,
+                                                    uint64_t now);
+
+/**
+ * Writes the next event of the recipe `id` to `event`, which invalidates the views of the previous one. Returns
+ * QUORATE_NOTHING until the next QUORATE_REVISION_CLUSTER_READY. If the recipe no longer runs, returns the reason.
+ * `now` is in milliseconds.
+ */
+enum quorate_status quorate_revision_cluster_next_event(struct quorate_revision_cluster *cluster,
+                                                        uint64_t id,
+                                                        uint64_t now,
+                                                        struct quorate_revision_client_output *event);
+
+/**
+ * Returns whether a recipe holds its lease, lock, leadership or worker number at `now`, in milliseconds. This is
+ * false from the moment that the lease may have expired, even if no timer has run since. Returns false if `cluster`
+ * is NULL or invalid.
+ */
+bool quorate_revision_cluster_is_held(const struct quorate_revision_cluster *cluster, uint64_t id, uint64_t now);
+
+/**
+ * Cancels the call or stops the recipe `id`. QUORATE_REVISION_CLUSTER_DONE follows, unless it was already done.
+ *
+ * A write that was not sent yet never will be. A recipe's lease is revoked first, which releases its lock or its place
+ * in a queue. `now` is in milliseconds.
+ */
+enum quorate_status quorate_revision_cluster_cancel(struct quorate_revision_cluster *cluster,
+                                                    uint64_t id,
+                                                    uint64_t now);
+
+/**
+ * Cancels all operations, and refuses new ones. QUORATE_REVISION_CLUSTER_CLOSED follows once the leases are revoked.
+ * `now` is in milliseconds.
+ */
+enum quorate_status quorate_revision_cluster_close(struct quorate_revision_cluster *cluster, uint64_t now);
+
+/**
+ * Passes `len` bytes of the response body of the exchange `id`, split at any point. `http_status` is the response's
+ * status, and `now` is in milliseconds.
+ */
+enum quorate_status quorate_revision_cluster_received(struct quorate_revision_cluster *cluster,
+                                                      uint64_t id,
+                                                      uint16_t http_status,
+                                                      const uint8_t *data,
+                                                      size_t len,
+                                                      uint64_t now);
+
+/**
+ * Call this when the response of the exchange `id` is complete. `http_status` is its status, and `now` is in
+ * milliseconds.
+ */
+enum quorate_status quorate_revision_cluster_ended(struct quorate_revision_cluster *cluster,
+                                                   uint64_t id,
+                                                   uint16_t http_status,
+                                                   uint64_t now);
+
+/**
+ * Call this when the exchange `id` fails. `failure` is a quorate_revision_http_failure; any other number gives
+ * QUORATE_ERR_INVALID_ARGUMENT. The NUL-terminated `cause` appears in error messages. `now` is in milliseconds.
+ */
+enum quorate_status quorate_revision_cluster_failed(struct quorate_revision_cluster *cluster,
+                                                    uint64_t id,
+                                                    uint32_t failure,
+                                                    const char *cause,
+                                                    uint64_t now);
+
+/**
+ * Advances the clock to `now`, in milliseconds, and handles the timers that are due.
+ */
+enum quorate_status quorate_revision_cluster_tick(struct quorate_revision_cluster *cluster, uint64_t now);
+
+/**
+ * Writes the time in milliseconds at which quorate_revision_cluster_tick is next due to `now`. Returns QUORATE_NOTHING
+ * if no timer is pending.
+ */
+enum quorate_status quorate_revision_cluster_next_tick(const struct quorate_revision_cluster *cluster,
+                                                       uint64_t *now);
+
+/**
+ * Writes the next output to `output`, which invalidates the views of the previous one. Returns QUORATE_NOTHING if there
+ * is none.
+ */
+enum quorate_status quorate_revision_cluster_poll(struct quorate_revision_cluster *cluster,
+                                                  struct quorate_revision_cluster_output *output);
+
 /* ---- A server for etcd's JSON gateway, which serves a store or proxies a cluster. ---- */
 
 /**
@@ -1159,11 +1478,25 @@ enum quorate_status quorate_revision_gateway_of_store(const struct quorate_revis
  *
  * `timeout_ms` is the request timeout in milliseconds (typically 5,000). Serializable reads are cached for `cache_ms`
  * milliseconds (typically 1,000); 0 disables the cache.
+ *
+ * It knows no addresses, so it sends `Host: localhost`, and its member list names the real members. Prefer
+ * quorate_revision_gateway_of_proxy_at.
  */
 enum quorate_status quorate_revision_gateway_of_proxy(uint32_t members,
                                                       uint64_t timeout_ms,
                                                       uint64_t cache_ms,
                                                       struct quorate_revision_gateway **gateway);
+
+/**
+ * Creates a gateway like quorate_revision_gateway_of_proxy, for the `members` NUL-terminated URLs at `member_urls`.
+ * Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
+ */
+enum quorate_status quorate_revision_gateway_of_proxy_at(const char *url,
+                                                         const char *const *member_urls,
+                                                         uint32_t members,
+                                                         uint64_t timeout_ms,
+                                                         uint64_t cache_ms,
+                                                         struct quorate_revision_gateway **gateway);
 
 /**
  * Call this when a client connects. Writes the ID of the connection to `link`.
@@ -1728,6 +2061,27 @@ enum quorate_status quorate_revision_client_error_code(const struct quorate_revi
  * no error, or if `handle` is NULL or invalid.
  */
 size_t quorate_revision_client_error(const struct quorate_revision_client *handle, char *buf, size_t cap);
+
+/* ---- Lifecycle functions of quorate_revision_cluster. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_revision_cluster_free(struct quorate_revision_cluster *handle);
+
+/**
+ * Returns the status of the last input that `handle` rejected, or QUORATE_OK if there was none.
+ * Misuse, such as a NULL argument, is not recorded.
+ */
+enum quorate_status quorate_revision_cluster_error_code(const struct quorate_revision_cluster *handle);
+
+/**
+ * Writes the message of the last input that `handle` rejected to `buf`: at most `cap` bytes, NUL-terminated.
+ *
+ * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
+ * no error, or if `handle` is NULL or invalid.
+ */
+size_t quorate_revision_cluster_error(const struct quorate_revision_cluster *handle, char *buf, size_t cap);
 
 /* ---- Lifecycle functions of quorate_revision_gateway. ---- */
 

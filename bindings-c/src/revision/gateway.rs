@@ -5,6 +5,7 @@ use core::ffi::c_char;
 use quorate::revision::gateway::{Gateway, Output};
 use quorate::revision::proxy::{Config, Proxy};
 
+use super::read_all;
 use super::store::quorate_revision_store;
 use crate::boundary;
 use crate::bytes::{quorate_bytes, slice};
@@ -67,6 +68,9 @@ pub unsafe extern "C" fn quorate_revision_gateway_of_store(
 ///
 /// `timeout_ms` is the request timeout in milliseconds (typically 5,000). Serializable reads are cached for `cache_ms`
 /// milliseconds (typically 1,000); 0 disables the cache.
+///
+/// It knows no addresses, so it sends `Host: localhost`, and its member list names the real members. Prefer
+/// quorate_revision_gateway_of_proxy_at.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_of_proxy(
     members: u32,
@@ -75,11 +79,35 @@ pub unsafe extern "C" fn quorate_revision_gateway_of_proxy(
     gateway: *mut *mut quorate_revision_gateway,
 ) -> quorate_status {
     // SAFETY: the header requires that `gateway` is NULL or writable.
+    boundary::status(|| unsafe { write_handle(gateway, Gateway::of_proxy(proxy(members, timeout_ms, cache_ms))) })
+}
+
+/// Creates a gateway like quorate_revision_gateway_of_proxy, for the `members` NUL-terminated URLs at `member_urls`.
+/// Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_revision_gateway_of_proxy_at(
+    url: *const c_char,
+    member_urls: *const *const c_char,
+    members: u32,
+    timeout_ms: u64,
+    cache_ms: u64,
+    gateway: *mut *mut quorate_revision_gateway,
+) -> quorate_status {
+    // SAFETY: the header requires that `url` is NULL or a C string, `member_urls` has `members` C strings, and `gateway`
+    // is NULL or writable.
     boundary::status(|| unsafe {
-        let mut config = Config::new(members);
-        (config.timeout_ms, config.cache_ms) = (timeout_ms, cache_ms);
-        write_handle(gateway, Gateway::of_proxy(Proxy::new(config)))
+        let (proxy, member_urls) = (
+            proxy(members, timeout_ms, cache_ms),
+            read_all(member_urls, members as usize)?,
+        );
+        write_handle(gateway, Gateway::of_proxy_at(proxy, read(url)?, member_urls))
     })
+}
+
+fn proxy(members: u32, timeout_ms: u64, cache_ms: u64) -> Proxy {
+    let mut config = Config::new(members);
+    (config.timeout_ms, config.cache_ms) = (timeout_ms, cache_ms);
+    Proxy::new(config)
 }
 
 /// Call this when a client connects. Writes the ID of the connection to `link`.

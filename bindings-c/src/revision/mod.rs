@@ -2,16 +2,21 @@
 
 pub mod cache;
 pub mod client;
+pub mod cluster;
 pub mod gateway;
 pub mod ids;
 pub mod layers;
 pub mod output;
 pub mod store;
 
+use core::ffi::c_char;
+
 use quorate::revision::{Error, InvalidMessage, InvalidSnapshot, KeyValue};
 
-use crate::bytes::quorate_bytes;
+use crate::bytes::{quorate_bytes, slice};
+use crate::error::quorate_status;
 use crate::machine::coded;
+use crate::text::read;
 
 coded!(Error, InvalidMessage, InvalidSnapshot);
 
@@ -69,5 +74,19 @@ impl quorate_revision_key_value {
             version: 0,
             lease: 0,
         }
+    }
+}
+
+/// Copies an array of strings.
+///
+/// # Safety
+/// `strings` is NULL or has `count` elements, each of which is NULL or a C string.
+unsafe fn read_all(strings: *const *const c_char, count: usize) -> Result<Vec<String>, quorate_status> {
+    // SAFETY: the caller guarantees the array and its elements.
+    unsafe {
+        slice(strings, count)?
+            .iter()
+            .map(|string| read(*string).map(Into::into))
+            .collect()
     }
 }

@@ -93,14 +93,14 @@ pub fn client_from_state(len: usize) -> Option<RawClient> {
 
 /// A client's output as the wrapper decodes it, with requests as JSON text.
 #[derive(Serialize)]
-enum JsOutput<'a> {
+pub(super) enum JsOutput<'a> {
     Call { id: u64, path: &'a str, body: String },
     Watch { body: String },
     Failed { code: &'a str, message: String },
     Else(&'a Output),
 }
 
-fn to_js(output: &Output) -> JsOutput<'_> {
+pub(super) fn to_js(output: &Output) -> JsOutput<'_> {
     match output {
         Output::Call(call) => JsOutput::Call {
             id: call.id,

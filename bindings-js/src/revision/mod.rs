@@ -1,6 +1,7 @@
 //! etcd's multi-version store and its client recipes.
 
 pub mod client;
+pub mod cluster;
 pub mod ids;
 pub mod layers;
 pub mod store;

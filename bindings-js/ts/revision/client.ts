@@ -21,7 +21,7 @@ import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
  */
 export abstract class Client {
   /** @internal */
-  protected readonly handle: Handle<raw.RawClient>;
+  readonly handle: Handle<raw.RawClient>;
 
   /** @internal */
   protected constructor(name: string, make: Handle<raw.RawClient> | (() => raw.RawClient)) {
@@ -503,7 +503,8 @@ export type AnyClient = Session | Mutex | Election | Observer | Stm | WatchTrack
 /** In the order in which the module numbers them. */
 const CLASSES = [Session, Mutex, Election, Observer, Stm, WatchTracker, WatchCache, Worker] as const;
 
-function clientOf(handle: Handle<raw.RawClient>): AnyClient {
+/** @internal */
+export function clientOf(handle: Handle<raw.RawClient>): AnyClient {
   const Class = CLASSES[handle.live.kind()]! as unknown as new (handle: Handle<raw.RawClient>) => AnyClient;
   return new Class(handle);
 }

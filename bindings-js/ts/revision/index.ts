@@ -1,5 +1,6 @@
 export { ArgumentError, FreedError, InternalError, NotInitializedError, QuorateError } from "../error.js";
 export { type AnyClient, Client, Election, Fence, type Isolation, Mutex, Observer, Session, Stm, WatchCache, WatchTracker, Worker } from "./client.js";
+export { ClusterClient, type ClusterConfig, type ClusterOutput, type HttpFailure, type HttpRequest } from "./cluster.js";
 export { Auth, Namespace, toJson } from "./layers.js";
 export { Snowflake, type SnowflakeConfig } from "./snowflake.js";
 export { RevisionError, StaleTokenError } from "./error.js";

@@ -532,15 +532,17 @@ class MergeError(RouteError):
 
 
 class RevisionError(_CodedError, ValueError):
-    """etcd or a `Store` rejected a request, or a client recipe failed. Nothing changed. The message is etcd's own.
+    """etcd or a `Store` rejected a request, or a client recipe failed. The message is etcd's own.
+
+    Nothing changed, unless this is an `EtcdConnectionError` with the code ``unknown_outcome``.
 
     Codes: ``empty_key``, ``key_not_found``, ``value_provided``, ``lease_provided``, ``too_many_ops``,
     ``duplicate_key``, ``invalid_sort_option``, ``compacted``, ``future_revision``, ``lease_not_found``,
     ``lease_exists``, ``lease_ttl_too_large``.
 
-    From clients: ``session_expired``, ``locked``, ``watch_ended``, ``no_lease``, ``no_session``.
+    From clients: ``session_expired``, ``locked``, ``watch_ended``, ``no_lease``, ``no_session``, ``closed``.
 
-    For malformed input: ``invalid_message``, ``invalid_snapshot``, ``invalid_state``.
+    For malformed input: ``invalid_argument``, ``invalid_message``, ``invalid_snapshot``, ``invalid_state``.
 
     Only from servers: ``no_space``, ``request_too_large``, ``too_many_requests``, ``permission_denied``,
     ``user_empty``, ``auth_failed``, ``auth_not_enabled``, ``invalid_auth_token``, ``auth_old_revision``,
@@ -556,6 +558,14 @@ class RevisionError(_CodedError, ValueError):
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.grpc_code)
+
+
+class EtcdConnectionError(RevisionError, ConnectionError):
+    """A request to an etcd cluster got no result. The message has each member's cause.
+
+    Codes: ``unreachable`` (no member served it in time, and it was not applied), ``connection_rejected`` (most members
+    cannot be used, for example because of a certificate), ``unknown_outcome`` (a write was sent, and may be applied).
+    """
 
 
 class IdNotDue(RevisionError):

@@ -7,7 +7,8 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from quorate._client import ClientOutput
 from quorate._cluster import Asked, Change, ClusterNode, CommandInfo, Coverage, Decision, KeyPosition, Merged, OpenSlot, Redirect, RouterConfig, RouterOutput, Shard, SlotRange, SlotServing, SubscriptionOutput
 from quorate._discovery import Config, HandedOut, Output
-from quorate._errors import ClientError, ProtocolError, ReplyError, RequestError
+from quorate._errors import ClientError, ProtocolError, ReplyError, RequestError, RevisionError
+from quorate._etcd.outputs import ClusterOutput
 from quorate._gateway import GatewayOutput
 from quorate._node import Body, Config as Config2, Linked, Output as Output2, Unlinked
 from quorate._planning import Creation, NodeSlots, SlotMove, Step
@@ -21,7 +22,7 @@ from quorate._values import Limits, Request as Request2, RequestLimits, Token
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
 from typing_extensions import Buffer, disjoint_base
 
-__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "Decoder", "Discovery", "Election", "Encoder", "Entry", "Fence", "Gateway", "Ledger", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "command_info", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "key_slot", "key_slots", "keys_of", "merge", "migrate", "migration_over", "move_slot", "move_slots", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "script_paths", "split_inline", "tag_for_slot", "to_json"]
+__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "Decoder", "Discovery", "Election", "Encoder", "Entry", "Fence", "Gateway", "Ledger", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "command_info", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "key_slot", "key_slots", "keys_of", "merge", "migrate", "migration_over", "move_slot", "move_slots", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "script_paths", "split_inline", "tag_for_slot", "to_json"]
 
 SLOTS: Final[int]
 """
@@ -499,6 +500,113 @@ class Client:
         Handles a response on the stream of the latest `Watch`: a JSON line from the gateway, or a `WatchResponse`.
 
         Raises `RevisionError` (code ``invalid_message``) if the line is not a watch response; call `watch_lost` then.
+        """
+
+@final
+class ClusterClient:
+    """
+    A client of an etcd cluster without IO, with failover, login and retries. `quorate.aio.Etcd` is a driver for it.
+
+    After every input, carry out the outputs of `drain`. Call `tick` at `next_tick_ms`. All times, such as `now`, are
+    milliseconds of a clock that never goes back, and that keeps running while the machine is suspended.
+
+    - `endpoints`: the members' addresses, in order of preference. Outputs refer to them by index, and errors quote them.
+    - `user`, `password`: the login, if etcd has authentication enabled.
+    - `timeout_ms`: the time that a call may take, including all its retries.
+    - `health_interval_ms`: how often the member is checked while a watch is open and there are no other responses.
+    - `max_in_flight`: the maximum number of calls in flight to one member. Further ones wait.
+    - `seed`: the seed for the jitter of backoffs.
+
+    Raises `RevisionError` (code ``invalid_argument``) for an invalid setting.
+    """
+    def __new__(cls, /, endpoints: SupportsGetItem[int, str], *, user: str | None = None, password: str | None = None, timeout_ms: SupportsIndex = 10000, health_interval_ms: SupportsIndex = 3000, max_in_flight: SupportsIndex = 64, seed: SupportsIndex = 0) -> ClusterClient: ...
+    def call(self, /, request: Request, namespace: Buffer | str | None = None, *, now: SupportsIndex) -> int:
+        """
+        Starts a request, whose keys are relative to the prefix `namespace`, and returns its ID. `Done` follows within
+        the timeout.
+        """
+    def call_raw(self, /, path: str, body: Buffer | str, *, now: SupportsIndex) -> int:
+        """
+        Starts a request to any gateway path, with a JSON body, and returns its ID. `Done` follows within the timeout.
+
+        It is treated as a write, unless the path is known to be idempotent.
+        """
+    def cancel(self, /, id: SupportsIndex, *, now: SupportsIndex) -> None:
+        """
+        Cancels a call or stops a recipe. `Done` follows, unless the operation was already done.
+
+        A write that was not sent yet never will be. A recipe's lease is revoked first.
+        """
+    def close(self, /, *, now: SupportsIndex) -> None:
+        """
+        Cancels all operations, and refuses new ones. `Closed` follows once the leases are revoked.
+        """
+    def drain(self, /) -> list[ClusterOutput]:
+        """
+        Returns all pending outputs in order.
+        """
+    def ended(self, /, stream: SupportsIndex, status: SupportsIndex, *, now: SupportsIndex) -> None:
+        """
+        Call this when the response to an `HttpRequest` is complete. `status` is its HTTP status.
+        """
+    def error(self, /, id: SupportsIndex) -> RevisionError | None:
+        """
+        Returns the reason that a recipe no longer runs, or `None` while it does. After `cancel`, its code is ``closed``.
+        """
+    def failed(self, /, stream: SupportsIndex, failure: str, cause: str, *, now: SupportsIndex) -> None:
+        """
+        Call this when an `HttpRequest` fails. `cause` appears in error messages.
+
+        `failure` is ``"not_sent"`` if no connection was established, ``"rejected"`` if one side rejected the other's
+        certificate or protocol in the TLS handshake, and ``"lost"`` in any other case.
+        """
+    def is_held(self, /, id: SupportsIndex, *, now: SupportsIndex) -> bool:
+        """
+        Returns whether a recipe holds its lease, lock, leadership or worker number at `now`.
+
+        This is false from the moment that the lease may have expired, even if no timer has run since.
+        """
+    @property
+    def member(self, /) -> int:
+        """
+        The index of the member that currently gets new requests.
+        """
+    def next_event(self, /, id: SupportsIndex, *, now: SupportsIndex) -> ClientOutput2 | None:
+        """
+        Returns a recipe's next event, or `None` until the next `Ready`. Raises its `error` if it no longer runs.
+
+        If 16 MiB of a watch's events are unread, its stream is closed until they are read. It then resumes.
+        """
+    @property
+    def next_tick_ms(self, /) -> int | None:
+        """
+        The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
+        """
+    def received(self, /, stream: SupportsIndex, status: SupportsIndex, data: Buffer, *, now: SupportsIndex) -> None:
+        """
+        Handles a piece of the response body of an `HttpRequest`, split at any point. `status` is the HTTP status.
+        """
+    def recipe(self, /, id: SupportsIndex) -> Any:
+        """
+        Returns a copy of a running recipe, for example to get a lock's key. Raises its `error` if it no longer runs.
+        """
+    def start(self, /, recipe: Client, namespace: Buffer | str | None = None, *, now: SupportsIndex) -> int:
+        """
+        Runs a copy of `recipe` until `cancel`, and returns its ID. Its keys are relative to the prefix `namespace`.
+
+        Start the recipe first, for example with `Mutex.lock`. Raises `RevisionError` (code ``invalid_argument``) for a
+        `WatchCache`, and for a lock or a candidate that does not own its `Session`.
+        """
+    def tick(self, /, now: SupportsIndex) -> None:
+        """
+        Runs the timers that are due at `now`. Call this at `next_tick_ms`.
+        """
+    def update(self, /, id: SupportsIndex, recipe: Client, *, now: SupportsIndex) -> None:
+        """
+        Replaces a running recipe by a copy of `recipe`. Raises its `error` if it no longer runs.
+
+        To proclaim a value, or to read in a transaction, get the recipe from `recipe`, change it, and pass it here before
+        any other input.
         """
 
 @final
@@ -1104,7 +1212,16 @@ class Gateway:
         """
         Creates a gateway that forwards requests to a cluster. `members` is the number of its members.
 
-        A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms` milliseconds.
+        It knows no addresses, so it sends ``Host: localhost``, and its member list names the real members. Prefer
+        `of_proxy_at`. A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms`
+        milliseconds.
+        """
+    @staticmethod
+    def of_proxy_at(url: str, member_urls: SupportsGetItem[int, str], *, timeout_ms: SupportsIndex = 5000, cache_ms: SupportsIndex = 1000) -> Gateway:
+        """
+        Creates a gateway that forwards requests to the members at `member_urls`, like `of_proxy`.
+
+        Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
         """
     @staticmethod
     def of_store(store: Store, url: str) -> Gateway:

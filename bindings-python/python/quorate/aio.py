@@ -30,9 +30,11 @@ from ._client import Message
 from ._drivers.base import CLEANUP_SECONDS, Driver, Operation, SessionState, Settings, closed_error, now_ms
 from ._drivers.event_loop import EventLoopDriver
 from ._drivers.messages import Item, MessageQueue, channel_list
-from ._etcd import Etcd, Leader, Lock, lock
+from ._etcd.client import Etcd, lock
+from ._etcd.holders import IdWorker, Leader, Lease, Lock
+from ._etcd.transaction import Transaction
 
-__all__ = ["Etcd", "Leader", "Lock", "Messages", "Redis", "Session", "connect", "lock"]
+__all__ = ["Etcd", "IdWorker", "Leader", "Lease", "Lock", "Messages", "Redis", "Session", "Transaction", "connect", "lock"]
 
 
 def connect(url: str = "redis://localhost", *, encoding: str | None = "utf-8", tls: ssl.SSLContext | None = None) -> Redis:

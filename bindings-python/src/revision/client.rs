@@ -31,7 +31,7 @@ typed_result!(
 /// monotonic clock. A `Session` that is passed to a `Mutex` or an `Election` becomes part of it: both objects then
 /// drive the same state machine.
 #[pyclass(frozen, subclass, module = "quorate.revision.client")]
-pub(crate) struct Client(Arc<Lock<client::Client>>);
+pub(crate) struct Client(pub(super) Arc<Lock<client::Client>>);
 
 #[pymethods]
 impl Client {
@@ -144,7 +144,7 @@ impl Client {
 }
 
 /// An instance of any subclass of `Client`.
-pub(crate) struct AnyClient<'py>(Bound<'py, PyAny>);
+pub(crate) struct AnyClient<'py>(pub(super) Bound<'py, PyAny>);
 typed_result!(AnyClient, PyAny, type_hint_identifier!("typing", "Any"));
 
 /// An argument that is a watch response, as JSON or as a `WatchResponse`.
@@ -168,7 +168,7 @@ impl FromPyObject<'_, '_> for WatchInput {
     }
 }
 
-fn output_of<'py>(py: Python<'py>, output: Output) -> PyResult<ClientOutput<'py>> {
+pub(super) fn output_of<'py>(py: Python<'py>, output: Output) -> PyResult<ClientOutput<'py>> {
     let class = |name: &str| py.import(super::message::MODULE)?.getattr(name);
     let instance = match output {
         Output::Call(call) => class("Call")?.call1((call.id, call.path(), call.body()))?,
@@ -226,7 +226,7 @@ macro_rules! clients {
         )+
 
         /// Wraps a client in an instance of the matching subclass.
-        fn object<'py>(py: Python<'py>, client: client::Client) -> PyResult<Bound<'py, PyAny>> {
+        pub(super) fn object<'py>(py: Python<'py>, client: client::Client) -> PyResult<Bound<'py, PyAny>> {
             match &client {
                 $(client::Client::$name(_) => Bound::new(py, new($name, client)).map(Bound::into_any),)+
                 other => Err(pyo3::exceptions::PyNotImplementedError::new_err(format!("{other:?}"))),

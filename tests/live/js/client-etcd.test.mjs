@@ -23,7 +23,7 @@ describe("a client of etcd", { skip: isMissing(), timeout: 60_000 }, () => {
     assert.equal(await etcd.delete("a"), 1);
     assert.equal(await etcd.get("a"), null);
     await assert.rejects(etcd.call("/v3/lease/revoke", { ID: 5 }), /not found/u);
-    await assert.rejects(new Etcd("http://127.0.0.1:1").get("a"), { code: "unreachable" });
+    await assert.rejects(new Etcd("http://127.0.0.1:1", { timeoutMs: 1_000 }).get("a"), { code: "unreachable", message: /ECONNREFUSED/u });
   });
 
   test("text is stored whole, and other objects are refused", async () => {
@@ -31,7 +31,66 @@ describe("a client of etcd", { skip: isMissing(), timeout: 60_000 }, () => {
       await etcd.put("text", value);
       assert.ok((await etcd.get("text")) === value);
     }
-    for (const value of [new Uint8Array([1, 2]), {}]) await assert.rejects(etcd.put("text", value), ArgumentError);
+    for (const value of [[1, 2], {}]) await assert.rejects(etcd.put("text", value), ArgumentError);
+    await etcd.put("text", Uint8Array.of(0xff, 0));
+    assert.deepEqual(await etcd.getBytes("text"), Uint8Array.of(0xff, 0));
+    await assert.rejects(etcd.get("text"), /getBytes/u);
+  });
+
+  test("options that would have no effect are refused", () => {
+    for (const options of [{ username: "app" }, { tls: {} }]) assert.throws(() => new Etcd(server.url, options), ArgumentError);
+    for (const url of ["localhost:2379", "http://app:secret@localhost"]) assert.throws(() => new Etcd(url), ArgumentError);
+    assert.throws(() => new Etcd("https://localhost", { tls: { cert: "client.crt", key: "client.key" } }), /PEM/u);
+  });
+
+  for (const [transport, options] of Object.entries({ "node:http": {}, fetch: { fetch } })) {
+    test(`namespaces, leases, transactions, observers and workers, on ${transport}`, async () => {
+      const team = new Etcd(["http://127.0.0.1:1", server.url], options).namespace(`${transport}/`);
+      const lease = await team.lease({ ttlS: 10 });
+      await team.put("a", "1", { lease: lease.id });
+      assert.deepEqual([await etcd.get(`${transport}/a`), (await team.getPrefix("")).map((kv) => kv.lease)], ["1", [lease.id]]);
+      await lease.release();
+      await assert.rejects(team.put("a", "2", { lease: lease.id }), { code: "lease_not_found", grpcCode: 5 });
+
+      const append = async (transaction) => {
+        const [value] = await Promise.all([transaction.get("log"), transaction.getPrefix("none/")]);
+        transaction.put("log", `${value ?? ""}x`);
+      };
+      await Promise.all(Array.from({ length: 8 }, () => team.stm(append)));
+      assert.equal(await team.get("log"), "xxxxxxxx");
+
+      const leaders = team.observe("chair");
+      assert.equal((await leaders.next()).value, null);
+      const leader = await team.lead("chair", "one");
+      await leaders.next();
+      await leader.proclaim("two");
+      assert.equal(new TextDecoder().decode((await leaders.next()).value.value), "two");
+      assert.equal((await team.txn({ compare: [leader.condition] })).succeeded, true);
+
+      const worker = await team.worker("ids");
+      assert.ok((await worker.nextId()) < (await worker.nextId()));
+      await team.close();
+      assert.deepEqual([(await leader.lost).code, leader.isLeader, await etcd.getPrefix(`${transport}/chair`)], ["closed", false, []]);
+      await assert.rejects(leaders.next(), { code: "closed" });
+    });
+  }
+
+  test("a quiet watch ends by return() or by its signal", async () => {
+    const controller = new AbortController();
+    const watches = [etcd.watch("quiet"), etcd.watch("quiet", { signal: controller.signal })];
+    for (const watch of watches) await watch.next();
+    const [returned, aborted] = watches.map((watch) => watch.next());
+    await watches[0].return();
+    assert.equal((await returned).done, true);
+    controller.abort();
+    await assert.rejects(aborted, { name: "AbortError" });
+  });
+
+  test("a blocked holder knows that its lock is gone", async () => {
+    const lock = await etcd.lock("blocked", { ttlS: 4 });
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3_000);
+    assert.equal(lock.isHeld, false);
+    await lock.release();
   });
 
   test("a response that is not JSON is a RevisionError", async () => {

@@ -3,7 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+import gc
+import ssl
 import subprocess
+import threading
+import time
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import closing
 from pathlib import Path
@@ -11,8 +15,12 @@ from pathlib import Path
 import pytest
 from etcd import Etcd as Server
 from etcd import program
+from members import certificate
 from quorate import aio
-from quorate.revision import RevisionError
+from quorate.revision import PutRequest, RevisionError, Store
+from quorate.revision.cluster import EtcdConnectionError
+from quorate.revision.gateway import serve
+from sentinels import eventually
 
 
 @pytest.fixture(scope="module")
@@ -69,7 +77,7 @@ def test_first_lines(etcd: Server) -> None:
 
     run(etcd, story)
     with pytest.raises(ConnectionError, match=r"127\.0\.0\.1:1"):
-        asyncio.run(aio.Etcd("http://127.0.0.1:1").get("a"))
+        asyncio.run(aio.Etcd("http://127.0.0.1:1", timeout=1).get("a"))
     with pytest.raises(ValueError, match="https://"):
         aio.Etcd("etcd://localhost")
 
@@ -141,3 +149,120 @@ def test_leaders_and_watches(etcd: Server) -> None:
         assert seen == [("PUT", b"ada"), ("PUT", b"bob"), ("DELETE", b""), ("PUT", b"eve")]
 
     run(etcd, story)
+
+
+def test_namespaces_leases_and_fenced_transactions(etcd: Server) -> None:
+    async def story(client: aio.Etcd) -> None:
+        team = client.namespace("team/")
+        async with team.lease(ttl=10) as lease:
+            await team.put(b"\xff", b"\x00" * 1_000_000, lease=lease.id)
+            assert [(kv.key, len(kv.value), kv.lease) for kv in await team.get_prefix("")] == [(b"\xff", 1_000_000, lease.id)]
+        assert (await client.get(b"team/\xff"), lease.is_held, (await lease.lost()).code) == (None, False, "closed")
+        async with team.lock("jobs") as lock:
+            assert (await team.txn([lock.condition], [PutRequest("work", "1")])).succeeded
+            assert (await client.call("/v3/kv/txn", {"compare": [lock.guard]}))["succeeded"]
+        assert not (await team.txn([lock.condition], [PutRequest("work", "2")])).succeeded
+        assert (await client.get("team/work"), await team.delete("", prefix=True)) == (b"1", 1)
+        with pytest.raises(RevisionError) as refused:
+            await team.put("a", "", lease=5)
+        assert (refused.value.code, refused.value.grpc_code) == ("lease_not_found", 5)
+
+    run(etcd, story)
+
+
+def test_transactions_observers_and_workers(etcd: Server) -> None:
+    async def append(transaction: aio.Transaction) -> int:
+        value, others = await asyncio.gather(transaction.get("log"), transaction.get_prefix("none/"))
+        transaction.put("log", (value or b"") + b"x")
+        return len(value or b"") + len(others)
+
+    async def story(client: aio.Etcd) -> None:
+        assert sorted(await asyncio.gather(*(client.stm(append) for _ in range(8)))) == list(range(8))
+        leaders = client.observe("chair")
+        assert await anext(leaders) is None
+        async with client.lead("chair", "one"):
+            assert (await anext(leaders)).value == b"one"
+        assert await anext(leaders) is None
+        async with client.worker("ids") as first, client.worker("ids") as second:
+            ids = [await worker.next_id() for _ in range(5_000) for worker in (first, second)]
+            assert (first.number, second.number, len(set(ids))) == (0, 1, 10_000)
+
+    run(etcd, story)
+
+
+def test_a_blocked_holder_knows_that_its_lock_is_gone(etcd: Server) -> None:
+    async def story(client: aio.Etcd) -> None:
+        async with client.lock("blocked", ttl=4) as lock:
+            time.sleep(3)
+            assert not lock.is_held
+
+    with pytest.raises(RevisionError, match="expired"):
+        run(etcd, story)
+
+
+def test_closed_watches_and_clients_leave_no_threads_or_keys(etcd: Server) -> None:
+    def threads() -> int:
+        gc.collect()
+        return sum(thread.name == "quorate-etcd" for thread in threading.enumerate())
+
+    async def story(client: aio.Etcd) -> None:
+        for _ in range(50):
+            changes = client.watch("quiet")
+            await anext(changes)
+            await changes.aclose()
+        await asyncio.to_thread(eventually, "the watches' threads end", lambda: threads() <= 2)
+        async with aio.Etcd(f"http://127.0.0.1:{etcd.port}") as other:
+            holding = other.lock("closed")
+            lock = await holding.__aenter__()
+            waiting = asyncio.ensure_future(other.lock("closed").__aenter__())
+            while len(await client.get_prefix("closed/")) < 2:
+                await asyncio.sleep(0.01)
+        assert (await client.get_prefix("closed/"), lock.is_held) == ([], False)
+        for ended in (waiting, holding.__aexit__(None, None, None), other.get("a")):
+            with pytest.raises(RevisionError, match="closed"):
+                await ended
+
+    run(etcd, story)
+    eventually("a dropped client's threads end", lambda: threads() == 0)
+
+
+def test_a_client_serves_one_event_loop_after_another(etcd: Server) -> None:
+    client = aio.Etcd(f"http://127.0.0.1:{etcd.port}")
+    asyncio.run(client.put("loops", "1"))
+    assert asyncio.run(client.get("loops")) == b"1"
+
+
+def test_certificates_are_checked_and_presented_also_by_the_proxy(tmp_path: Path) -> None:
+    for name in ("ca", "server", "client"):
+        certificate(tmp_path, name)
+    server = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=tmp_path / "ca.crt")
+    server.verify_mode = ssl.CERT_REQUIRED
+    server.load_cert_chain(tmp_path / "server.crt", tmp_path / "server.key")
+    tls = ssl.create_default_context(cafile=tmp_path / "ca.crt")
+    tls.load_cert_chain(tmp_path / "client.crt", tmp_path / "client.key")
+    paths = set()
+
+    async def copy(source: asyncio.StreamReader, sink: asyncio.StreamWriter) -> None:
+        with closing(sink):
+            while data := await source.read(1 << 16):
+                paths.update(data.split()[1:2] if data.startswith(b"POST") else [])
+                sink.write(data.replace(b"POST /prefix/", b"POST /"))
+
+    async def main() -> None:
+        async def terminate(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+            inner_reader, inner_writer = await asyncio.open_connection("127.0.0.1", int(store.rpartition(":")[2]))
+            await asyncio.gather(copy(reader, inner_writer), copy(inner_reader, writer), return_exceptions=True)
+
+        async with serve(Store()) as store, await asyncio.start_server(terminate, "127.0.0.1", 0, ssl=server) as listener:
+            url = f"https://127.0.0.1:{listener.sockets[0].getsockname()[1]}/prefix/"
+            with pytest.raises(EtcdConnectionError, match="certificate verify failed") as rejected:
+                await aio.Etcd(url).lock("jobs").__aenter__()
+            assert rejected.value.code == "connection_rejected"
+            async with aio.Etcd(url, tls=tls) as direct, serve([url], tls=tls) as proxy, aio.Etcd(proxy) as proxied:
+                await direct.put("a", "1")
+                assert await proxied.get("a") == b"1"
+            while len(asyncio.all_tasks()) > 2:
+                await asyncio.sleep(0.01)
+
+    asyncio.run(asyncio.wait_for(main(), 60))
+    assert paths == {b"/prefix/v3/kv/range", b"/prefix/v3/kv/put"}

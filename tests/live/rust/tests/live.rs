@@ -20,6 +20,7 @@ mod raft;
 mod replication;
 mod resp;
 mod revision;
+mod revision_tokio;
 #[allow(dead_code)]
 mod router_client;
 mod sentinel;

@@ -1,0 +1,214 @@
+//! The client of an etcd cluster, over the JSON gateway.
+#![allow(missing_docs, reason = "each wraps the core's method of the same name")]
+
+use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output};
+use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
+use quorate::revision::{Namespace, Request, Response};
+use serde::{Deserialize, Serialize};
+use wasm_bindgen::prelude::wasm_bindgen;
+
+use super::client::{RawClient, to_js};
+use super::{read_encoded, write_encoded};
+use crate::error::{self, Report};
+use crate::exchange;
+use crate::marshal::Arguments;
+
+#[wasm_bindgen]
+pub struct RawCluster {
+    http: HttpClient,
+}
+
+/// The settings, in the order in which the wrapper encodes them.
+#[derive(Deserialize)]
+struct Settings {
+    endpoints: Vec<String>,
+    user: Option<String>,
+    password: Option<String>,
+    timeout_ms: u64,
+    health_interval_ms: u64,
+    max_in_flight: u32,
+    seed: u64,
+    is_browser: bool,
+}
+
+/// An output as the wrapper decodes it.
+#[derive(Serialize)]
+enum JsOutput {
+    Send(u64, u32, bool, bool, String, Vec<(&'static str, String)>, String),
+    Abort(u64),
+    Responded(u64, Response),
+    RespondedRaw(u64, String),
+    Stopped(u64),
+    Failed(u64, &'static str, String, Option<u32>),
+    Ready(u64),
+    Closed,
+}
+
+/// The inbox holds the settings.
+#[wasm_bindgen]
+pub fn cluster_of(len: usize) -> Option<RawCluster> {
+    let settings: Settings = read_encoded(len)?;
+    let mut config = Config::new(settings.endpoints);
+    (config.user, config.password, config.seed) = (settings.user, settings.password, settings.seed);
+    (config.timeout_ms, config.health_interval_ms) = (settings.timeout_ms, settings.health_interval_ms);
+    config.max_in_flight = settings.max_in_flight;
+    let client = or_report(ClusterClient::new(config))?;
+    let http = match settings.is_browser {
+        true => HttpClient::for_browser(client),
+        false => HttpClient::new(client),
+    };
+    Some(RawCluster { http })
+}
+
+/// Times and IDs are exact up to 2^53.
+#[wasm_bindgen]
+impl RawCluster {
+    /// The inbox holds the namespace's prefix and the request.
+    pub fn call(&mut self, len: usize, now: f64) -> Option<f64> {
+        let (prefix, request): (Vec<u8>, Request) = read_encoded(len)?;
+        Some(
+            self.http
+                .client_mut()
+                .call(request, &Namespace::new(&prefix), now as u64) as f64,
+        )
+    }
+
+    /// The inbox holds the path and the body.
+    pub fn call_raw(&mut self, len: usize, now: f64) -> f64 {
+        Arguments::read(len, |arguments| {
+            let (path, body) = (arguments.text(), arguments.next().unwrap_or_default());
+            self.http.client_mut().call_raw(path, body.into(), now as u64) as f64
+        })
+    }
+
+    /// The inbox holds the namespace's prefix.
+    pub fn start(&mut self, recipe: &RawClient, len: usize, now: f64) -> Option<f64> {
+        let namespace = exchange::read(len, Namespace::new);
+        let started = self
+            .http
+            .client_mut()
+            .start(recipe.client.clone(), &namespace, now as u64);
+        or_report(started).map(|id| id as f64)
+    }
+
+    pub fn recipe(&self, id: f64) -> Option<RawClient> {
+        let client = or_report(self.http.client().recipe(id as u64))?.clone();
+        Some(RawClient { client })
+    }
+
+    pub fn update(&mut self, id: f64, changed: &RawClient, now: f64) -> bool {
+        let client = self.http.client_mut();
+        or_report(client.update(id as u64, now as u64, |recipe| recipe.clone_from(&changed.client))).is_some()
+    }
+
+    /// Writes a list of at most one event to the outbox.
+    pub fn next_event(&mut self, id: f64, now: f64) -> bool {
+        let event = or_report(self.http.client_mut().next_event(id as u64, now as u64));
+        event
+            .map(|event| write_encoded(&Vec::from_iter(event.iter().map(to_js))))
+            .is_some()
+    }
+
+    /// Returns whether the recipe still runs, and reports its error otherwise.
+    pub fn is_running(&self, id: f64) -> bool {
+        or_report(self.http.client().recipe(id as u64)).is_some()
+    }
+
+    pub fn is_held(&self, id: f64, now: f64) -> bool {
+        self.http.client().is_held(id as u64, now as u64)
+    }
+
+    pub fn cancel(&mut self, id: f64, now: f64) {
+        self.http.client_mut().cancel(id as u64, now as u64);
+    }
+
+    pub fn close(&mut self, now: f64) {
+        self.http.client_mut().close(now as u64);
+    }
+
+    /// The inbox holds the piece of the body.
+    pub fn received(&mut self, stream: f64, status: u16, len: usize, now: f64) {
+        exchange::read(len, |bytes| {
+            self.http.received(stream as u64, status, bytes, now as u64)
+        });
+    }
+
+    pub fn ended(&mut self, stream: f64, status: u16, now: f64) {
+        self.http.ended(stream as u64, status, now as u64);
+    }
+
+    /// `failure` is an index into the wrapper's list.
+    pub fn failed(&mut self, stream: f64, failure: u8, cause: &str, now: f64) {
+        let failure = match failure {
+            0 => HttpFailure::NotSent,
+            1 => HttpFailure::Rejected,
+            _ => HttpFailure::Lost,
+        };
+        self.http.failed(stream as u64, failure, cause, now as u64);
+    }
+
+    pub fn tick(&mut self, now: f64) {
+        self.http.client_mut().tick(now as u64);
+    }
+
+    /// Returns NaN if no tick is needed.
+    pub fn next_tick_ms(&self) -> f64 {
+        self.http.client().next_tick_ms().map_or(f64::NAN, |at| at as f64)
+    }
+
+    pub fn member(&self) -> u32 {
+        self.http.client().member()
+    }
+
+    /// Writes all outputs to the outbox. Returns whether there are any.
+    pub fn drain(&mut self) -> bool {
+        let outputs: Vec<JsOutput> = std::iter::from_fn(|| self.http.poll()).filter_map(convert).collect();
+        if !outputs.is_empty() {
+            write_encoded(&outputs);
+        }
+        !outputs.is_empty()
+    }
+}
+
+fn convert(output: Output<HttpRequest>) -> Option<JsOutput> {
+    Some(match output {
+        Output::Send(request) => {
+            let body = String::from_utf8_lossy(&request.body).into();
+            let HttpRequest { stream, member, .. } = request;
+            JsOutput::Send(
+                stream,
+                member,
+                request.is_urgent,
+                request.is_watch,
+                request.path,
+                request.headers,
+                body,
+            )
+        }
+        Output::Abort { stream } => JsOutput::Abort(stream),
+        Output::Done { id, result } => match result {
+            Ok(Outcome::Response(response)) => JsOutput::Responded(id, response),
+            Ok(Outcome::Raw(body)) => JsOutput::RespondedRaw(id, body),
+            Ok(_) => JsOutput::Stopped(id),
+            Err(error) => JsOutput::Failed(id, error.code(), error.to_string(), error.grpc_code()),
+        },
+        Output::Ready { id } => JsOutput::Ready(id),
+        Output::Closed => JsOutput::Closed,
+        _ => return None,
+    })
+}
+
+fn or_report<T>(result: Result<T, Error>) -> Option<T> {
+    let report = |error: Error| {
+        error::report(Report {
+            code: error.code(),
+            message: error.to_string(),
+            details: error
+                .grpc_code()
+                .map(|code| format!("{{\"grpcCode\":{code}}}"))
+                .unwrap_or_default(),
+            ..Report::default()
+        });
+    };
+    result.map_err(report).ok()
+}

@@ -1,0 +1,132 @@
+/** Runs HTTP requests: on `node:http` in Node, and on `fetch` elsewhere. */
+import type * as Https from "node:https";
+import type * as Tls from "node:tls";
+import { ArgumentError } from "../error.js";
+import type { HttpFailure, HttpRequest } from "../revision/index.js";
+
+/** The TLS settings of an etcd client in Node. Certificates and keys are in PEM format. */
+export interface TlsOptions {
+  /** The authorities of the members' certificates. Default: Node's. */
+  readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[];
+  /** The client certificate. */
+  readonly cert?: string | Uint8Array;
+  /** The private key of `cert`. */
+  readonly key?: string | Uint8Array;
+  /** The passphrase of `key`. */
+  readonly passphrase?: string;
+  /** The name that the members' certificates must have. Default: the host of each URL. */
+  readonly servername?: string;
+}
+
+/** @internal The receiver of a response. After `ended` or `failed`, it ignores further calls. */
+export interface Listener {
+  received(stream: number, status: number, piece: Uint8Array): void;
+  ended(stream: number, status: number): void;
+  failed(stream: number, failure: HttpFailure, cause: string): void;
+}
+
+/** @internal */
+export interface Transport {
+  /** Starts an exchange, and returns a function that aborts it. It calls the listener only later. */
+  send(request: HttpRequest, listener: Listener): () => void;
+  close(): void;
+}
+
+/** The time after which an unused connection is closed. Firewalls forget idle connections without telling either end. */
+const IDLE_MS = 25_000;
+const TCP_KEEPALIVE_MS = 15_000;
+/** Node's codes for a failed handshake. In TLS 1.3, the server's verdict on a client certificate arrives on a read. */
+const HANDSHAKE_REJECTED = /CERT|UNABLE_TO_VERIFY|UNKNOWN_CA|INVALID_PURPOSE|HANDSHAKE_FAILURE|PROTOCOL_VERSION|WRONG_VERSION_NUMBER/u;
+
+interface Runtime {
+  readonly process?: { getBuiltinModule?(name: string): unknown };
+  readonly navigator?: { readonly userAgent?: string };
+}
+
+/** @internal */
+export function transportFor(urls: readonly URL[], tls: TlsOptions | undefined, customFetch: typeof fetch | undefined): Transport {
+  // Other runtimes imitate Node's modules, but do better with their own `fetch`.
+  const { process, navigator } = globalThis as Runtime;
+  const isNode = (navigator?.userAgent ?? "Node.js").startsWith("Node.js") && process?.getBuiltinModule !== undefined;
+  if (isNode && customFetch === undefined) return nodeTransport(urls, tls, (name) => process.getBuiltinModule?.(name) as typeof Https);
+  if (tls !== undefined) throw new ArgumentError("tls works only in Node, and not together with fetch; pass a fetch that has these settings");
+  return fetchTransport(urls, customFetch);
+}
+
+function nodeTransport(urls: readonly URL[], tls: TlsOptions | undefined, load: (name: string) => typeof Https): Transport {
+  const options = { keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE_MS, timeout: IDLE_MS, ...tls };
+  if (tls !== undefined) checkCredentials(tls, load("node:tls") as unknown as typeof Tls);
+  const members = urls.map((url) => {
+    const module = load(`node:${url.protocol.slice(0, -1)}`);
+    const target = { hostname: url.hostname.replace(/^\[|\]$/gu, ""), port: url.port, method: "POST" };
+    return { module, target, prefix: prefixOf(url), usual: new module.Agent(options), urgent: new module.Agent(options) };
+  });
+  return {
+    send({ stream, member, isUrgent, isWatch, path, headers, body }, listener) {
+      const { module, target, prefix, usual, urgent } = members[member]!;
+      const fail = (error: unknown): void => listener.failed(stream, ...classify(error));
+      const request = module.request({ ...target, path: prefix + path, headers, agent: isUrgent ? urgent : usual }, (response) => {
+        const status = response.statusCode ?? 0;
+        if (isWatch) response.socket.setKeepAlive(true, TCP_KEEPALIVE_MS);
+        response.on("data", (piece: Uint8Array) => listener.received(stream, status, piece));
+        response.on("end", () => listener.ended(stream, status));
+        response.on("error", fail);
+      });
+      request.on("error", fail).end(body);
+      return () => request.destroy();
+    },
+    close() {
+      for (const { usual, urgent } of members) for (const agent of [usual, urgent]) agent.destroy();
+    },
+  };
+}
+
+/** Parses the certificate and the key now. Otherwise every request would throw. */
+function checkCredentials(tls: TlsOptions, module: typeof Tls): void {
+  try {
+    module.createSecureContext(tls);
+  } catch (cause) {
+    throw new ArgumentError(`tls needs the contents of PEM files, not their paths: ${(cause as Error).message}`);
+  }
+}
+
+function fetchTransport(urls: readonly URL[], customFetch: typeof fetch | undefined): Transport {
+  async function perform({ stream, member, path, headers, body }: HttpRequest, listener: Listener, signal: AbortSignal): Promise<void> {
+    const url = urls[member]!;
+    const response = await (customFetch ?? fetch)(url.origin + prefixOf(url) + path, { method: "POST", headers, body, signal, redirect: "manual" });
+    const reader = response.body?.getReader();
+    for (let piece = await reader?.read(); piece?.done === false; piece = await reader?.read()) listener.received(stream, response.status, piece.value);
+    listener.ended(stream, response.status);
+  }
+  return {
+    send(request, listener) {
+      const controller = new AbortController();
+      perform(request, listener, controller.signal).catch((error: unknown) => listener.failed(request.stream, ...classify(error)));
+      return () => controller.abort();
+    },
+    close() {},
+  };
+}
+
+function prefixOf(url: URL): string {
+  return url.pathname.replace(/\/$/u, "");
+}
+
+interface SystemError {
+  readonly message?: string;
+  readonly code?: unknown;
+  readonly syscall?: string;
+  readonly cause?: SystemError;
+  readonly errors?: readonly SystemError[];
+}
+
+/** Returns the stage and the cause of a failure. Browsers reveal neither, so theirs count as lost. */
+function classify(thrown: unknown): [HttpFailure, string] {
+  const error = (thrown as SystemError | undefined)?.cause ?? (thrown as SystemError | undefined) ?? {};
+  // A host name with several addresses has an error for each.
+  const attempts = error.errors ?? [error];
+  const cause = attempts.map(({ message }) => message?.trim() ?? String(thrown)).join(", ");
+  const reason = error.code === "EPROTO" ? cause.toUpperCase().replaceAll(" ", "_") : String(error.code);
+  if (HANDSHAKE_REJECTED.test(reason)) return ["rejected", cause];
+  return [attempts.every(({ syscall }) => syscall === "connect" || syscall === "getaddrinfo") ? "not_sent" : "lost", cause];
+}

@@ -1,0 +1,1 @@
+"""The asyncio client of etcd. `quorate.aio` exports it."""

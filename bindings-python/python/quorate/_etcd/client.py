@@ -1,0 +1,272 @@
+"""The asyncio client of etcd."""
+
+from __future__ import annotations
+
+import asyncio
+import copy
+import json
+import math
+import os
+import ssl
+import warnings
+import weakref
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from types import TracebackType
+from typing import Any, Literal, Self, TypeVar
+
+from .. import _revision as revision
+from .._quorate import Client, ClusterClient, Election, Mutex, Observer, Session, Stm, WatchTracker, Worker, prefix_end
+from .._revision import Changed, Compare, Data, KeyValue, Request, RequestOp, SnowflakeConfig, TxnResponse
+from .driver import Driver, Running, now_ms
+from .holders import IdWorker, Leader, Lease, Lock, unix_ms
+from .http import Endpoint
+from .transaction import Transaction, run_transaction
+
+_Recipe = TypeVar("_Recipe", bound=Client)
+_Result = TypeVar("_Result")
+
+
+class Etcd:
+    """A client of etcd, given its members' URLs: ``Etcd("http://10.0.0.1:2379", "http://10.0.0.2:2379")``.
+
+    It uses the first member that has a quorum, and changes when that one fails. It never repeats a write that may have
+    run. Errors are `RevisionError`s, with etcd's own codes; a request without a result raises the subclass
+    `quorate.revision.cluster.EtcdConnectionError`. Keys and values are bytes, or text in UTF-8.
+
+    Each event loop that uses the client gets its own connections.
+    """
+
+    def __init__(
+        self,
+        *endpoints: str,
+        user: str | None = None,
+        password: str = "",
+        tls: ssl.SSLContext | None = None,
+        timeout: float = 10.0,
+    ) -> None:
+        """Pass `user` and `password` if etcd has authentication enabled.
+
+        `tls` replaces the default context for ``https``, for example to present a client certificate. `timeout` is the
+        time in seconds that a request may take, including its retries.
+        """
+        members = [Endpoint.parse(url) for url in endpoints or ("http://localhost:2379",)]
+        if tls and not any(member.is_tls for member in members):
+            warnings.warn("`tls` has no effect, because no endpoint begins with https://", stacklevel=2)
+        if not 0 < timeout < math.inf:
+            raise ValueError(f"timeout must be a positive number of seconds, found {timeout!r}")
+        self._drivers = _Drivers(members, tls, {"user": user, "password": password, "timeout_ms": math.ceil(timeout * 1000)})
+        self._namespace = b""
+
+    def namespace(self, prefix: str | bytes) -> Etcd:
+        """Returns a view of this client whose keys, locks and elections all lie under `prefix`.
+
+        The view shares the connections, so closing it closes this client. `call` is not affected by the prefix.
+        """
+        view = copy.copy(self)
+        view._namespace += prefix.encode() if isinstance(prefix, str) else prefix
+        return view
+
+    async def close(self) -> None:
+        """Fails the pending requests and watches, releases the locks and leases, and closes the connections.
+
+        This applies to the current event loop.
+        """
+        await self._drivers.current().close()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+    ) -> None:
+        await self.close()
+
+    # ---- requests
+
+    async def get(self, key: Data) -> bytes | None:
+        """Returns the value of a key, or `None` if it does not exist."""
+        found: Sequence[KeyValue] = (await self.request(revision.RangeRequest(key))).kvs
+        return found[0].value if found else None
+
+    async def get_prefix(self, prefix: Data) -> Sequence[KeyValue]:
+        """Returns the keys that start with `prefix`, in order, with their values and revisions."""
+        found: Sequence[KeyValue] = (await self.request(revision.RangeRequest(prefix, prefix_end(prefix)))).kvs
+        return found
+
+    async def put(self, key: Data, value: Data, *, lease: int = 0) -> int:
+        """Writes a key, and returns the revision. With the ID of a `lease`, the key is deleted when that ends."""
+        return int((await self.request(revision.PutRequest(key, value, lease=lease))).header.revision)
+
+    async def delete(self, key: Data, *, prefix: bool = False) -> int:
+        """Deletes a key, or with `prefix` all keys that start with it. Returns the number of keys deleted."""
+        return int((await self.request(revision.DeleteRangeRequest(key, prefix_end(key) if prefix else b""))).deleted)
+
+    async def txn(
+        self, compare: Sequence[Compare], success: Sequence[RequestOp], failure: Sequence[RequestOp] = ()
+    ) -> TxnResponse:
+        """Runs a transaction atomically: the requests of `success` if all comparisons hold, otherwise those of `failure`."""
+        response: TxnResponse = await self.request(revision.TxnRequest(compare, success, failure))
+        return response
+
+    async def request(self, request: Request) -> Any:
+        """Sends any request of `quorate.revision`, such as a `RangeRequest` with a limit, and returns its response."""
+        driver = self._drivers.current()
+        return await driver.result(driver.machine.call(request, self._namespace, now=now_ms()))
+
+    async def call(self, path: str, body: Mapping[str, Any]) -> dict[str, Any]:
+        """Sends a request to any gateway path, such as ``/v3/maintenance/status``, and returns the JSON response.
+
+        Keys and values are base64-encoded in both.
+        """
+        driver = self._drivers.current()
+        response: dict[str, Any] = json.loads(
+            await driver.result(driver.machine.call_raw(path, json.dumps(body), now=now_ms()))
+        )
+        return response
+
+    async def stm(
+        self,
+        apply: Callable[[Transaction], Awaitable[_Result]],
+        *,
+        isolation: Literal[
+            "serializable_snapshot", "serializable", "repeatable_reads", "read_committed"
+        ] = "serializable_snapshot",
+    ) -> _Result:
+        """Calls `apply` with a `Transaction`, commits its writes, and returns its result.
+
+        After a conflict with another writer, `apply` is called again. If it raises an exception, nothing is written.
+        """
+        running = self._start(Stm(isolation))
+        try:
+            return await run_transaction(running, apply)
+        finally:
+            running.cancel()
+
+    # ---- leases, locks and elections
+
+    @asynccontextmanager
+    async def lease(self, *, ttl: int = 60) -> AsyncIterator[Lease]:
+        """Grants a `Lease` of `ttl` seconds, keeps it alive, and revokes it when the ``async with`` block ends.
+
+        If the lease was lost during the block, a `RevisionError` (code ``session_expired``) is raised at its end.
+        """
+        session = Session(ttl)
+        session.start(now=now_ms())
+        async with self._holding(session) as running:
+            yield Lease((await running.wait(revision.Started)).lease, running)
+
+    @asynccontextmanager
+    async def lock(self, name: Data, *, ttl: int = 60) -> AsyncIterator[Lock]:
+        """Acquires a `Lock`, and holds it until the ``async with`` block ends. It is compatible with ``etcdctl lock``.
+
+        It waits without a deadline, also for a cluster that is down. If this process dies, the lock is released after
+        `ttl` seconds. If the lock was lost during the block, a `RevisionError` (code ``session_expired``) is raised at its
+        end.
+        """
+        mutex = Mutex(name, Session(ttl))
+        mutex.lock()
+        async with self._holding(mutex) as running:
+            held = await running.wait(revision.Held)
+            yield Lock(running.update(lambda mutex: mutex), held.token, running)
+
+    @asynccontextmanager
+    async def lead(self, name: Data, value: Data, *, ttl: int = 60) -> AsyncIterator[Leader]:
+        """Campaigns in an election until it wins, and remains the `Leader` until the ``async with`` block ends.
+
+        `value` is published to observers. `ttl` and the loss of leadership work as for `lock`.
+        """
+        election = Election(name, Session(ttl))
+        election.campaign(value)
+        async with self._holding(election) as running:
+            elected = await running.wait(revision.Elected)
+            yield Leader(running.update(lambda election: election), elected.leader.rev, running)
+
+    @asynccontextmanager
+    async def worker(self, name: Data, config: SnowflakeConfig | None = None, *, ttl: int = 60) -> AsyncIterator[IdWorker]:
+        """Claims the lowest free worker number under `name`, and generates IDs with it until the ``async with`` block ends.
+
+        `config` is the layout of the IDs. `ttl` and the loss of the number work as for `lock`.
+        """
+        worker = Worker(name, config, ttl_s=ttl)
+        worker.claim(unix_ms(), now=now_ms())
+        async with self._holding(worker) as running:
+            await running.wait(revision.Held)
+            yield IdWorker(running.update(lambda worker: worker.number or 0), running)
+
+    # ---- watches
+
+    async def watch(self, key: Data, *, prefix: bool = False, prev_kv: bool = False) -> AsyncIterator[Changed]:
+        """Watches a key, or with `prefix` all keys that start with it. Yields the current state, then each revision's
+        changes.
+
+        The stream has no gaps or repeats, even if members fail. If the missed history was compacted, the next item has
+        the net changes, and `relisted` set. With `prev_kv`, events include the previous value.
+        """
+        running = self._start(WatchTracker(key, prefix_end(key) if prefix else b"", prev_kv=prev_kv))
+        try:
+            while True:
+                yield await running.wait(Changed)
+        finally:
+            running.cancel()
+
+    async def observe(self, name: Data) -> AsyncIterator[KeyValue | None]:
+        """Follows an election. Yields the leader's key and value, or `None` without a leader, and again after each change."""
+        running = self._start(Observer(name))
+        try:
+            while True:
+                yield (await running.wait(revision.Leader)).kv
+        finally:
+            running.cancel()
+
+    def _start(self, recipe: _Recipe) -> Running[_Recipe]:
+        return Running(self._drivers.current(), recipe, self._namespace)
+
+    @asynccontextmanager
+    async def _holding(self, recipe: _Recipe) -> AsyncIterator[Running[_Recipe]]:
+        running = self._start(recipe)
+        try:
+            yield running
+            running.check()
+        finally:
+            await running.stop()
+
+
+def lock(etcd: Etcd | str, name: str | bytes, *, ttl: int = 60) -> AbstractAsyncContextManager[Lock]:
+    """Calls `Etcd.lock` on a client or a URL: ``async with aio.lock("http://localhost:2379", "jobs") as lock:``."""
+    return (Etcd(etcd) if isinstance(etcd, str) else etcd).lock(name, ttl=ttl)
+
+
+class _Drivers:
+    """A client's settings, and its driver for each event loop of this process."""
+
+    def __init__(self, endpoints: Sequence[Endpoint], tls: ssl.SSLContext | None, settings: dict[str, Any]) -> None:
+        self._endpoints, self._tls, self._settings = endpoints, tls, settings
+        self._drivers: dict[tuple[int, asyncio.AbstractEventLoop], Driver] = {}
+        self._new_machine()  # Refuses invalid settings now.
+        # A client that is dropped without `close` must not keep its threads until they time out.
+        weakref.finalize(self, _close_pools, self._drivers, lambda _: True).atexit = False
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Copies and pickles have the settings, but no connections."""
+        return _Drivers, (self._endpoints, self._tls, self._settings)
+
+    def current(self) -> Driver:
+        key = os.getpid(), asyncio.get_running_loop()
+        if key not in self._drivers:
+            _close_pools(self._drivers, lambda loop: loop.is_closed())
+            self._drivers[key] = Driver(self._new_machine(), self._endpoints, self._tls)
+        return self._drivers[key]
+
+    def _new_machine(self) -> ClusterClient:
+        urls = [endpoint.url for endpoint in self._endpoints]
+        return ClusterClient(urls, seed=int.from_bytes(os.urandom(8)), **self._settings)
+
+
+def _close_pools(
+    drivers: dict[tuple[int, asyncio.AbstractEventLoop], Driver], is_unused: Callable[[asyncio.AbstractEventLoop], bool]
+) -> None:
+    # The threads of another process do not exist here, and one of them may have held a pool's lock at the fork.
+    for pid, loop in list(drivers):
+        if pid == os.getpid() and is_unused(loop) and (driver := drivers.pop((pid, loop), None)):
+            driver.pool.close()

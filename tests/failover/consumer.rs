@@ -1,0 +1,148 @@
+//! A consumer on the tokio driver. `etcd_checker.py` describes its output.
+
+use std::sync::Arc;
+use std::time::{Duration, SystemTime};
+
+use quorate::revision::{
+    Compare, CompareTarget, DeleteRangeRequest, PutRequest, RangeRequest, RangeResponse, Request, RequestOp, Response,
+    TxnRequest,
+};
+use quorate_tokio::etcd::{Config, Error, Etcd, Lock};
+use quorate_tokio::rustls::pki_types::pem::PemObject;
+use quorate_tokio::rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use quorate_tokio::rustls::{ClientConfig, RootCertStore};
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
+
+type Failure = Box<dyn std::error::Error>;
+
+#[tokio::main(flavor = "current_thread")]
+async fn main() -> Result<(), Failure> {
+    let arguments: Vec<String> = std::env::args().skip(1).collect();
+    let [name, folder, user, password, ttl, urls @ ..] = &arguments[..] else {
+        return Err("too few arguments".into());
+    };
+    let mut config = Config::new(urls);
+    (config.user, config.password) = (Some(user.clone()), Some(password.clone()));
+    let etcd = Etcd::with_tls(config, Arc::new(tls(folder)?))?.namespace("app/");
+    tokio::select! {
+        failed = consume(&etcd, ttl.parse()?) => failed?,
+        failed = watch(&etcd) => failed?,
+        () = use_register(&etcd, name) => {}
+    }
+    etcd.close().await;
+    Ok(())
+}
+
+fn tls(folder: &str) -> Result<ClientConfig, Failure> {
+    let certificate = |name| CertificateDer::from_pem_file(format!("{folder}/{name}.crt"));
+    let mut roots = RootCertStore::empty();
+    roots.add(certificate("ca")?)?;
+    let key = PrivateKeyDer::from_pem_file(format!("{folder}/client.key"))?;
+    let config = ClientConfig::builder().with_root_certificates(roots);
+    Ok(config.with_client_auth_cert(vec![certificate("client")?], key)?)
+}
+
+async fn consume(etcd: &Etcd, ttl_s: i64) -> Result<(), Error> {
+    loop {
+        let lock = etcd.lock("lock", ttl_s).await?;
+        println!("held {}", lock.token);
+        // It does not ask `is_held`, so only the fence stops it after a pause.
+        while match commit_next_job(etcd, &lock).await {
+            Err(Error::Unreachable(_) | Error::UnknownOutcome(_)) => true,
+            result => result?,
+        } {
+            sleep(Duration::from_millis(20)).await;
+        }
+        println!("lost {}", lock.token);
+        lock.release().await;
+    }
+}
+
+/// Returns whether the lock's key still exists.
+async fn commit_next_job(etcd: &Etcd, lock: &Lock) -> Result<bool, Error> {
+    let Some(kv) = first(etcd, "jobs/", "jobs0").await?.kvs.pop() else {
+        return Ok(true);
+    };
+    let job = String::from_utf8_lossy(&kv.key["jobs/".len()..]);
+    let is_waiting = Compare {
+        key: kv.key.to_vec(),
+        target: CompareTarget::Mod,
+        mod_revision: kv.mod_revision,
+        ..Compare::default()
+    };
+    let delete = DeleteRangeRequest {
+        key: kv.key.to_vec(),
+        ..DeleteRangeRequest::default()
+    };
+    let put = PutRequest {
+        key: format!("done/{job}").into(),
+        value: lock.token.to_string().into(),
+        ..PutRequest::default()
+    };
+    let txn = |compare, success| TxnRequest {
+        compare,
+        success,
+        failure: Vec::new(),
+    };
+    let commit = txn(
+        vec![lock.condition.clone(), is_waiting],
+        vec![RequestOp::DeleteRange(delete), RequestOp::Put(put)],
+    );
+    if !etcd.txn(commit).await?.succeeded {
+        return Ok(etcd.txn(txn(vec![lock.condition.clone()], Vec::new())).await?.succeeded);
+    }
+    println!("done {job} {}", lock.token);
+    Ok(true)
+}
+
+async fn first(etcd: &Etcd, key: &str, range_end: &str) -> Result<RangeResponse, Error> {
+    let range = RangeRequest {
+        key: key.into(),
+        range_end: range_end.into(),
+        limit: 1,
+        ..RangeRequest::default()
+    };
+    match etcd.request(Request::Range(range)).await? {
+        Response::Range(found) => Ok(found),
+        other => panic!("unexpected {other:?}"),
+    }
+}
+
+async fn watch(etcd: &Etcd) -> Result<(), Error> {
+    let mut watch = etcd.watch("register")?;
+    loop {
+        for event in watch.next().await?.events {
+            println!("saw {}", event.kv.mod_revision);
+        }
+    }
+}
+
+async fn use_register(etcd: &Etcd, name: &str) {
+    let now = || {
+        SystemTime::UNIX_EPOCH
+            .elapsed()
+            .expect("a clock after 1970")
+            .as_millis()
+    };
+    let next_line = || spawn_blocking(|| std::io::stdin().lines().next());
+    let stop = next_line();
+    for number in (0..).take_while(|_| !stop.is_finished()) {
+        let (start, mut value) = (now(), format!("{name}-{number}"));
+        let (kind, result) = match number % 2 {
+            0 => ("put", etcd.put("register", &value).await),
+            _ => {
+                let found = first(etcd, "register", "").await;
+                value = found
+                    .as_ref()
+                    .map_or(value, |found| String::from_utf8_lossy(&found.kvs[0].value).into());
+                ("get", found.map(|found| found.header.revision))
+            }
+        };
+        let result = result.map_or_else(|error| error.code().into(), |revision| revision.to_string());
+        println!("{kind} {start} {} {value} {result}", now());
+        sleep(Duration::from_millis(100)).await;
+    }
+    println!("stopped");
+    next_line().await.expect("the end of the input");
+}

@@ -1,0 +1,140 @@
+//! The tokio client at a real etcd. `tests/failover` has it under faults, with TLS and users.
+
+use std::time::Duration;
+
+use quorate::revision::client::{Isolation, SnowflakeConfig};
+use quorate::revision::{PutRequest, RequestOp, TxnRequest};
+use quorate_live::etcd::Etcd as Server;
+use quorate_tokio::etcd::{self, Config, Error, Etcd};
+use tokio::time::timeout;
+
+/// The first member refuses connections.
+fn client(server: &Server) -> Etcd {
+    etcd::connect([
+        "http://127.0.0.1:1".into(),
+        format!("http://127.0.0.1:{}/", server.port),
+    ])
+    .unwrap()
+}
+
+#[tokio::test]
+async fn keys_leases_and_watches() -> Result<(), Error> {
+    let Some(server) = Server::start("tokio keys") else {
+        return Ok(());
+    };
+    let (etcd, large) = (client(&server), vec![0xff; 1 << 20]);
+    let team = etcd.namespace("team/");
+    let mut watch = team.watch_prefix("")?;
+    assert_eq!(watch.next().await?.events, []);
+    let lease = team.lease(10).await?;
+    let revision = team.put_with_lease("a", &large, lease.id).await?;
+    assert!(etcd.get("team/a").await? == Some(large));
+    assert_eq!(&*team.get_prefix("").await?[0].key, b"a");
+    lease.release().await;
+    assert_eq!(
+        [watch.next().await?.revision, watch.next().await?.revision],
+        [revision, revision + 1]
+    );
+    team.put("b", "").await?;
+    assert_eq!((team.delete("a").await?, team.delete_prefix("").await?), (0, 1));
+    assert_eq!(
+        etcd.put_with_lease("a", "", 5).await.unwrap_err().code(),
+        "lease_not_found"
+    );
+    assert!(etcd.call("/v3/maintenance/status", "{}").await?.contains("version"));
+    etcd.close().await;
+    assert_eq!(
+        (watch.next().await, team.get("a").await),
+        (Err(Error::Closed), Err(Error::Closed))
+    );
+    Ok(())
+}
+
+#[tokio::test]
+async fn locks_elections_and_workers() -> Result<(), Error> {
+    let Some(server) = Server::start("tokio locks") else {
+        return Ok(());
+    };
+    let etcd = client(&server);
+    let first = etcd.lock("jobs", 60).await?;
+    assert!(
+        timeout(Duration::from_millis(300), etcd.lock("jobs", 60))
+            .await
+            .is_err()
+    );
+    let fenced = TxnRequest {
+        compare: vec![first.condition.clone()],
+        success: vec![RequestOp::Put(PutRequest {
+            key: b"work".into(),
+            ..PutRequest::default()
+        })],
+        failure: Vec::new(),
+    };
+    assert!(etcd.txn(fenced.clone()).await?.succeeded);
+    let token = first.token;
+    drop(first);
+    // Neither the dropped lock nor the dropped wait makes the next holder wait for a lease.
+    let second = timeout(Duration::from_secs(30), etcd.lock("jobs", 6))
+        .await
+        .expect("a free lock")?;
+    assert!(second.token > token && second.is_held() && !etcd.txn(fenced).await?.succeeded);
+    server.revoke(etcd.get_prefix("jobs/").await?[0].lease);
+    assert_eq!(
+        (second.lost().await.code(), second.is_held()),
+        ("session_expired", false)
+    );
+
+    let mut observer = etcd.observe("votes")?;
+    assert_eq!(observer.next().await?, None);
+    let mut leader = etcd.lead("votes", "one", 60).await?;
+    assert_eq!(&*observer.next().await?.unwrap().value, b"one");
+    leader.proclaim("two").await?;
+    assert_eq!(&*observer.next().await?.unwrap().value, b"two");
+    leader.release().await;
+    assert_eq!(observer.next().await?, None);
+
+    let worker = || etcd.worker("ids", SnowflakeConfig::default(), 60);
+    let workers = [worker().await?, worker().await?];
+    assert_eq!([workers[0].number, workers[1].number], [0, 1]);
+    assert!(workers[0].next_id().await.unwrap() < workers[0].next_id().await.unwrap());
+    Ok(())
+}
+
+#[tokio::test]
+async fn concurrent_transactions_lose_no_update() -> Result<(), Error> {
+    let Some(server) = Server::start("tokio stm") else {
+        return Ok(());
+    };
+    let append = |etcd: Etcd| async move {
+        let apply = |transaction: etcd::Transaction| async move {
+            let value = transaction.get("log").await?.unwrap_or_default();
+            transaction.put("log", [&value[..], b"x"].concat())
+        };
+        etcd.stm(Isolation::default(), apply).await
+    };
+    let etcd = client(&server);
+    for task in Vec::from_iter((0..8).map(|_| tokio::spawn(append(etcd.clone())))) {
+        task.await.unwrap()?;
+    }
+    assert_eq!(etcd.get("log").await?.unwrap(), b"xxxxxxxx");
+    Ok(())
+}
+
+#[tokio::test]
+async fn bad_endpoints_are_reported_with_their_cause() {
+    for url in [
+        "localhost:2379",
+        "http://a:1,http://b:2",
+        "http://user:password@host",
+        "http://host:port",
+    ] {
+        assert_eq!(etcd::connect([url]).unwrap_err().code(), "invalid_argument", "{url}");
+    }
+    let mut config = Config::new(["http://127.0.0.1:1"]);
+    config.timeout_ms = 2_000;
+    let error = Etcd::new(config).unwrap().put("a", "").await.unwrap_err();
+    assert!(
+        error.code() == "unreachable" && error.to_string().contains("refused"),
+        "{error}"
+    );
+}
