@@ -5,6 +5,7 @@ pub(crate) mod conformance;
 pub(crate) mod consumer;
 pub(crate) mod demo;
 pub(crate) mod dist;
+mod failover;
 pub(crate) mod r#gen;
 pub(crate) mod lint;
 pub(crate) mod manual;

@@ -9,7 +9,7 @@ use super::packages::{
     BUILD, C_LIBRARY, LAB, NPM_PACKAGE, PYTHON, Purpose, REQUIREMENTS, VISUALIZER, WHEEL, absolute, build_folder,
     install, install_wheel, packages, visualizer,
 };
-use super::{VERSION, demo, r#gen, lint, manual, target, torture};
+use super::{VERSION, demo, failover, r#gen, lint, manual, target, torture};
 use crate::args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
@@ -95,6 +95,7 @@ fn steps() -> Vec<Step> {
     steps.extend(on_recent_servers(purpose));
     steps.extend(on_etcd_3_5());
     steps.extend(torture::steps());
+    steps.extend(failover::steps());
     steps.sort_by_key(|step| !matches!(step.count, Count::Nothing));
     steps
 }
@@ -308,7 +309,7 @@ fn servers() -> Step {
 }
 
 /// Skips the core's live tests that do not use Redis.
-const SKIP_NON_REDIS: &str = "--skip raft:: --skip revision::";
+const SKIP_NON_REDIS: &str = "--skip raft:: --skip revision:: --skip revision_tokio::";
 
 /// Returns the live tests against recent Redis and Valkey. Those of Python and Node are slow, and belong to `interop`.
 fn on_recent_servers(purpose: Purpose) -> Vec<Step> {

@@ -1,0 +1,182 @@
+"""Five consumers share jobs through a lock with fencing, while real etcd members and the lock's holder fail.
+
+Each consumer also writes, reads and watches one key. `etcd_checker.py` judges what they report.
+"""
+
+import argparse
+import base64
+import contextlib
+import json
+import random
+import shutil
+import signal
+import subprocess
+import sys
+import time
+from collections import Counter
+from pathlib import Path
+
+from etcd_checker import Write, violations
+from members import PASSWORD, USER, Members, start_thread
+
+HERE = Path(__file__).parent
+DRIVERS = ("asyncio", "node", "tokio")
+TTL_SECONDS = 10
+PATIENCE_SECONDS = 120
+"""The time without progress after which the consumers count as stuck."""
+
+
+class Consumer:
+    """A process that prints its events. Its arguments are its name, the certificates' folder, its login, TTL and URLs."""
+
+    def __init__(self, command, name, members, stack):
+        self.name, self.report = name, []
+        arguments = [name, members.folder, USER, PASSWORD, str(TTL_SECONDS), *members.urls]
+        self.process = subprocess.Popen([*command, *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+        stack.callback(self.process.wait)
+        stack.callback(self.process.kill)
+        start_thread(lambda: [self.report.append(line.split()) for line in self.process.stdout])
+
+    def lines(self, *kinds):
+        return [line for line in list(self.report) if line[0] in kinds]
+
+    def last(self, kind):
+        return next((int(line[1]) for line in reversed(self.report) if line[0] == kind), 0)
+
+
+def wait_until(what, consumers, condition):
+    deadline = time.monotonic() + PATIENCE_SECONDS
+    while not condition():
+        assert all(consumer.process.poll() is None for consumer in consumers), f"a consumer ended before {what}"
+        assert time.monotonic() < deadline, f"timed out before {what}"
+        time.sleep(0.1)
+
+
+def wait_for_progress(what, consumers):
+    """Waits until every consumer has written and watched again, and a job was committed."""
+
+    def counts():
+        puts = [sum(line[4].isdigit() for line in consumer.lines("put")) for consumer in consumers]
+        commits = sum(len(consumer.lines("done")) for consumer in consumers)
+        return [commits, *puts, *(consumer.last("saw") for consumer in consumers)]
+
+    for _ in range(2):
+        before = counts()
+        wait_until(what, consumers, lambda before=before: all(new > old for new, old in zip(counts(), before, strict=True)))
+
+
+@contextlib.contextmanager
+def paused(consumer):
+    consumer.process.send_signal(signal.SIGSTOP)
+    yield
+    consumer.process.send_signal(signal.SIGCONT)
+
+
+def add_jobs(members, jobs, count):
+    for _ in range(0, count, 100):
+        batch = [f"{number:06}" for number in range(len(jobs), len(jobs) + 100)]
+        puts = "".join(f"put app/jobs/{job} x\n" for job in batch)
+        subprocess.run(
+            members.command("txn", "--interactive=false"), input=f"\n{puts}\n\n", text=True, check=True, capture_output=True
+        )
+        jobs += batch
+
+
+def remaining_jobs(members):
+    return json.loads(members.control("get", "--prefix", "app/jobs/", "--limit=1", "-w", "json")).get("count", 0)
+
+
+def read_history(members):
+    """Returns every put below `app/`, as etcdctl reports it."""
+    members.control("put", "app/end", "x")
+    writes = []
+    with subprocess.Popen(
+        members.command("watch", "--prefix", "app/", "--rev=1", "-w", "json"), stdout=subprocess.PIPE
+    ) as watch:
+        for line in watch.stdout:
+            for kv in (event["kv"] for event in json.loads(line)["Events"] if not event.get("type")):
+                key, value = (base64.b64decode(kv.get(field, "")).decode() for field in ("key", "value"))
+                writes.append(Write(key.removeprefix("app/"), value, kv["mod_revision"]))
+            if writes[-1].key == "end":
+                watch.kill()
+    return writes
+
+
+def inject_faults(members, consumers, jobs, minimum_jobs, choices):
+    """Repeats rounds of all faults until enough jobs were queued. Returns the number of faults."""
+    faults = 0
+    while len(jobs) < minimum_jobs or faults == 0:
+        # Clients prefer the first member that works, so this order hits the one that they use.
+        for member, fault in enumerate([*choices.sample([members.killed, members.frozen, members.cut_off], 3), None]):
+            add_jobs(members, jobs, 600 - remaining_jobs(members))
+            wait_for_progress("the next fault", consumers)
+            if fault:
+                with fault(member % 2):
+                    time.sleep(choices.uniform(2, 4))
+                    wait_for_progress(f"all went on with member {member % 2} {fault.__name__}", consumers)
+                members.wait()
+            else:
+                holder = max(consumers, key=lambda consumer: consumer.last("held"))
+                with paused(holder):
+                    wait_for_progress("another consumer took over", [other for other in consumers if other is not holder])
+                wait_until("the holder noticed its loss", consumers, lambda it=holder: it.last("lost") == it.last("held"))
+            faults += 1
+    return faults
+
+
+def run(commands, folder, minimum_jobs, seed):
+    """Returns the violations, and a summary."""
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir(parents=True)
+    with contextlib.ExitStack() as stack:
+        members, jobs = Members(folder, stack), []
+        members.control("put", "app/register", "initial")
+        consumers = [Consumer(commands[number % len(commands)], f"c{number}", members, stack) for number in range(5)]
+        faults = inject_faults(members, consumers, jobs, minimum_jobs, random.Random(seed))
+        wait_until("all jobs were done", consumers, lambda: remaining_jobs(members) == 0)
+        # The first line stops a consumer's writes. The end of its input closes its client.
+        for consumer in consumers:
+            print(file=consumer.process.stdin, flush=True)
+        wait_until("the writes stopped", consumers, lambda: all(consumer.lines("stopped") for consumer in consumers))
+        writes = read_history(members)
+        last = max(write.revision for write in writes if write.key == "register")
+        wait_until("the watches caught up", consumers, lambda: all(consumer.last("saw") >= last for consumer in consumers))
+        for consumer in consumers:
+            consumer.process.stdin.close()
+        found = [f"{consumer.name} failed" for consumer in consumers if consumer.process.wait(PATIENCE_SECONDS)]
+        if members.control("get", "--prefix", "app/lock/"):
+            found.append("a closed client left its key in the lock's queue")
+    reports = {consumer.name: consumer.report for consumer in consumers}
+    (folder / "reports.json").write_text(json.dumps(reports))
+    lines = [line for report in reports.values() for line in report]
+    results = Counter(f"{line[0]} {'ok' if line[4].isdigit() else line[4]}" for line in lines if line[0] in ("put", "get"))
+    losses = sum(line[0] == "lost" for line in lines)
+    summary = (
+        f"{len(jobs)} jobs, {faults} faults of which {faults // 4} paused the holder, {losses} locks lost, {dict(results)}"
+    )
+    return [*found, *violations(reports, writes, jobs)], summary
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--out", type=Path, required=True, help="the folder for the members' data and the reports")
+    parser.add_argument("--tokio-consumer", required=True, help="the program built from consumer.rs")
+    parser.add_argument("--driver", choices=DRIVERS, help="default: consumers of all drivers together")
+    parser.add_argument("--jobs", type=int, default=0, help="the minimum number of jobs; default: one round of faults")
+    parser.add_argument("--seed", type=int, default=1)
+    options = parser.parse_args()
+    commands = {
+        "asyncio": [sys.executable, "-u", HERE / "consumer.py"],
+        "node": ["node", HERE / "consumer.mjs"],
+        "tokio": [options.tokio_consumer],
+    }
+    name = options.driver or "all-drivers"
+    chosen = [commands[options.driver]] if options.driver else list(commands.values())
+    found, summary = run(chosen, options.out.absolute() / name, options.jobs, options.seed)
+    print(summary, *found[:20], f"{'FAIL' if found else 'PASS'} etcd-failover-{name}", sep="\n")
+    return 1 if found else 0
+
+
+if __name__ == "__main__":
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(2))
+    sys.exit(main())

@@ -1,0 +1,37 @@
+//! The etcd drivers' failover test in `tests/failover`: one round of faults for all drivers together in
+//! `cargo xtask test`, and 5,000 jobs for each driver in `cargo xtask interop`.
+
+use super::packages::Purpose;
+use super::target;
+use super::test::{NODE_PACKAGE, PYTHON_WHEEL, tested_python};
+use crate::cmd::cmd;
+use crate::env::Tool;
+use crate::report::Count;
+use crate::step::{Language, Step};
+
+const CONSUMERS: &str = "etcd consumers";
+
+pub(crate) fn steps() -> Vec<Step> {
+    let python = tested_python();
+    let run = |name, arguments: &str| {
+        let (out, built) = (target("failover"), Purpose::Trial.built());
+        let line =
+            format!("{python} tests/failover/run.py --out {out} --tokio-consumer {built}/failover-tokio {arguments}");
+        let step = Step::new(Language::Python, name, Count::Lines).after(&[CONSUMERS]);
+        step.in_real_time().run(cmd(line))
+    };
+    vec![
+        Step::build(Language::Rust, CONSUMERS)
+            .needs(&[Tool::Etcd, Tool::Node, Tool::OpenSsl])
+            .after(&[PYTHON_WHEEL, NODE_PACKAGE])
+            .exclusive("target")
+            .run(Purpose::Trial.cargo("build --bin failover-tokio -p quorate-live")),
+        Step::new(Language::Python, "etcd failover checker", Count::Pytest)
+            .after(&[PYTHON_WHEEL])
+            .run(cmd(format!("{python} -m pytest -q -rs tests/failover"))),
+        run("etcd failover", "--seed 1"),
+        run("etcd failover, asyncio", "--driver asyncio --jobs 5000").interop(),
+        run("etcd failover, node", "--driver node --jobs 5000").interop(),
+        run("etcd failover, tokio", "--driver tokio --jobs 5000").interop(),
+    ]
+}
