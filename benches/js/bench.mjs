@@ -1,6 +1,6 @@
 // Measures the npm package beside ioredis, redis-parser, @redis/client and cluster-key-slot.
 //
-//     node bench.mjs client|cluster|drop-ins|resp|simulator|slots|visualizer [--data DIR]
+//     node bench.mjs client|cluster|drop-ins|etcd|resp|simulator|slots|visualizer [--data DIR]
 //
 // The peers come from `npm ci` here; `quorate` is taken from here too or, if it is not installed, from ../../tests, where the
 // test run installs the packed package. The workloads are those of `quorate-benches gen`, which is run here unless --data names
@@ -18,6 +18,7 @@ import { parseArgs } from "node:util";
 import { client } from "./client.mjs";
 import { cluster } from "./cluster.mjs";
 import { dropIns, pipelines } from "./dropins.mjs";
+import { etcd } from "./etcd.mjs";
 import { simulator } from "./simulator.mjs";
 
 const require = createRequire(import.meta.url);
@@ -277,6 +278,7 @@ const suites = {
     await dropIns({ dir, load: quorate, require, piecesOf, pieces: PIECES, units: UNITS, line, assertSame });
     await pipelines(quorate, require, { microseconds, median, print });
   },
+  etcd: async () => etcd(await quorate("quorate/etcd"), require, { microseconds, median, print }),
   resp,
   slots,
   simulator: async () => simulator((await quorate("quorate/sim")).World, { microseconds, median, print }),
@@ -285,7 +287,7 @@ const suites = {
 };
 const suite = suites[positionals[0]];
 if (!suite || positionals.length !== 1) {
-  console.error("usage: node bench.mjs client|cluster|drop-ins|resp|simulator|slots|visualizer [--data DIR]");
+  console.error("usage: node bench.mjs client|cluster|drop-ins|etcd|resp|simulator|slots|visualizer [--data DIR]");
   process.exit(2);
 }
 const dir = values.data ?? mkdtempSync(join(tmpdir(), "quorate-benches-"));

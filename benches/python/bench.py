@@ -22,6 +22,7 @@ from typing import Any
 import hiredis
 from client import client, under_redis_py
 from cluster import cluster
+from etcd import etcd
 from quorate.cluster import key_slot, key_slots
 from quorate.compat import hiredis as compat
 from quorate.resp import Decoder, encode_command, encode_pipeline
@@ -229,12 +230,13 @@ def workloads_of_keys(data: Path) -> Iterator[tuple[str, list[bytes]]]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description="Benchmarks the Python package against its peers.")
-    parser.add_argument("suite", choices=["client", "cluster", "drop-ins", "resp", "slots", "testing"])
+    parser.add_argument("suite", choices=["client", "cluster", "drop-ins", "etcd", "resp", "slots", "testing"])
     parser.add_argument("--data", type=Path, help="a directory that `quorate-benches gen` has filled")
     parser.add_argument("--json", action="store_true", help="has no effect: the output is always JSON")
     args = parser.parse_args()
     suites = {
         "client": lambda _: client(line),
+        "etcd": lambda _: etcd(partial(line, clock=time.process_time_ns)),
         "testing": lambda _: testing(partial(line, clock=time.process_time_ns)),
         "cluster": partial(cluster, line=line),
         "drop-ins": drop_ins,

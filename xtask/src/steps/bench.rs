@@ -28,6 +28,7 @@ const SUITES: &[(&str, &[Language])] = &[
     ),
     ("cluster", &[Language::Rust, Language::Python, Language::JavaScript]),
     (DROP_INS, &[Language::Python, Language::JavaScript, Language::C]),
+    ("etcd", &[Language::Python, Language::JavaScript]),
     ("raft", &[Language::Rust]),
     ("resp", &[Language::Rust, Language::Python, Language::JavaScript]),
     ("revision", &[Language::Rust]),
@@ -158,6 +159,11 @@ fn benches(suites: &[&str]) -> Vec<Step> {
             // Keep glibc from returning memory to the system, which can take longer than the measured work.
             let kept = "glibc.malloc.trim_threshold=1000000000000:glibc.malloc.mmap_threshold=1000000000000";
             let line = |suite: &&str| cmd(format!("{program} {suite} {rest}")).env("GLIBC_TUNABLES", kept);
+            let step = if suites.contains(&"etcd") {
+                step.needs(&[Tool::Etcd])
+            } else {
+                step
+            };
             let step = if needs_server { step.live() } else { step };
             steps.push(suites.iter().map(line).fold(step.within(LIMIT), Step::run));
         }
