@@ -1,6 +1,7 @@
 """Every example of the manual runs as it is printed, in an empty folder, and every link leads somewhere.
 
-A `text` block right after an example is what it prints. `localhost:6379` becomes a simulated server.
+A `text` block right after an example is what it prints. `localhost:6379` becomes a simulated Redis, and
+`localhost:2379` a simulated etcd.
 """
 
 import os
@@ -41,14 +42,14 @@ def commands(language, code):
 
 @pytest.mark.parametrize(("language", "code", "prints"), EXAMPLES)
 def test_example(language, code, prints, tmp_path, monkeypatch):
-    assert not re.search(r"localhost(?!:6379)", code), "it would reach a server that is not the test's"
+    assert not re.search(r"localhost(?!:[26]379)", code), "it would reach a server that is not the test's"
     monkeypatch.setenv("TMPDIR", str(tmp_path))
     (tmp_path / "node_modules").mkdir()
     for folder, package in (("tests", "quorate"), ("bindings-js", "ioredis")):
         (tmp_path / "node_modules" / package).symlink_to(ROOT / folder / "node_modules" / package)
     name, lines = commands(language, code)
-    with Servers("redis") as server:
-        (tmp_path / name).write_text(code.replace("localhost:6379", f"127.0.0.1:{server.port}"), "utf-8")
+    with Servers("etcd", real_time=True) if "localhost:2379" in code else Servers("redis") as server:
+        (tmp_path / name).write_text(re.sub("localhost:[26]379", f"127.0.0.1:{server.port}", code), "utf-8")
         for line in lines:
             ran = subprocess.run(line, cwd=tmp_path, capture_output=True, text=True, timeout=120, check=False)
             assert ran.returncode == 0, ran.stdout + ran.stderr
