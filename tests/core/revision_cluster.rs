@@ -1,7 +1,7 @@
 //! The etcd cluster client against scripted members. `tests/simulator/etcd_client` has its storms.
 #![cfg(feature = "gateway")]
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use quorate::revision::client::{
     Isolation, Mutex, Output as Event, Session, SessionConfig, Stm, TrackerConfig, WatchTracker,
@@ -22,6 +22,8 @@ enum Reaction {
     Fail(HttpFailure),
     /// Applies the request, and breaks the connection.
     LoseResponse,
+    /// Serves the request after this many milliseconds.
+    Delay(u64),
 }
 
 /// A client, and three members that share a store.
@@ -32,6 +34,8 @@ struct Rig {
     react: Box<dyn FnMut(&HttpRequest) -> Reaction>,
     sent: Vec<HttpRequest>,
     open: BTreeMap<u64, HttpRequest>,
+    /// The delayed streams, by the time of their response.
+    delayed: BTreeSet<(u64, u64)>,
     results: BTreeMap<u64, Result<Outcome, Error>>,
 }
 
@@ -52,6 +56,7 @@ impl Rig {
             react: Box::new(react),
             sent: Vec::new(),
             open: BTreeMap::new(),
+            delayed: BTreeSet::new(),
             results: BTreeMap::new(),
         }
     }
@@ -76,7 +81,11 @@ impl Rig {
 
     fn carry_out(&mut self, output: Output<HttpRequest>) {
         match output {
-            Output::Send(request) => self.serve(request),
+            Output::Send(request) => {
+                self.sent.push(request.clone());
+                let reaction = (self.react)(&request);
+                self.serve(request, reaction);
+            }
             Output::Abort { stream } => {
                 self.open.remove(&stream);
                 self.store.close_stream(stream);
@@ -86,10 +95,13 @@ impl Rig {
         }
     }
 
-    fn serve(&mut self, request: HttpRequest) {
+    fn serve(&mut self, request: HttpRequest, reaction: Reaction) {
         let (stream, now) = (request.stream, self.now);
-        self.sent.push(request.clone());
-        let (status, body) = match (self.react)(&request) {
+        let (status, body) = match reaction {
+            Reaction::Delay(milliseconds) => {
+                self.delayed.insert((now + milliseconds, stream));
+                return self.serve(request, Reaction::Ignore);
+            }
             Reaction::Ignore => return drop(self.open.insert(stream, request)),
             Reaction::Fail(failure) => return self.http.failed(stream, failure, "broken", now),
             Reaction::Respond(status, body) => (status, body.into()),
@@ -114,8 +126,22 @@ impl Rig {
     fn run(&mut self, milliseconds: u64) {
         let end = self.now + milliseconds;
         self.settle();
-        while let Some(at) = self.http.client().next_tick_ms().filter(|at| *at <= end) {
+        loop {
+            let times = [
+                self.http.client().next_tick_ms(),
+                self.delayed.first().map(|(at, _)| *at),
+            ];
+            let Some(at) = times.into_iter().flatten().min().filter(|at| *at <= end) else {
+                break;
+            };
             self.now = self.now.max(at);
+            if let Some(&(_, stream)) = self.delayed.first().filter(|(due, _)| *due <= at) {
+                self.delayed.pop_first();
+                self.open
+                    .remove(&stream)
+                    .into_iter()
+                    .for_each(|request| self.serve(request, Reaction::Serve));
+            }
             self.http.client_mut().tick(self.now);
             self.settle();
         }
@@ -281,7 +307,7 @@ fn without_a_quorum_calls_fail_with_each_cause_but_local_reads_work() {
         (result, milliseconds, rig.count(PUT)),
         (Err(Error::Unreachable(causes.into())), 10_000, 0)
     );
-    assert!(rig.sent.len() < 50, "probes back off");
+    assert!(rig.sent.len() < 80, "probes back off");
     rig.call(get(true)).0.unwrap();
 }
 
@@ -355,6 +381,67 @@ fn a_lock_is_not_held_once_its_lease_may_have_ended() {
     );
     rig.settle();
     assert!(rig.store.lease_leases().leases.is_empty());
+}
+
+#[test]
+fn a_lock_is_kept_on_a_slow_link_and_while_checks_are_stuck() {
+    let slow_keep_alives: fn(&HttpRequest) -> Reaction = |request| {
+        Reaction::Delay(if request.path == "/v3/lease/keepalive" {
+            2_400
+        } else {
+            300
+        })
+    };
+    let stuck_reads: fn(&HttpRequest) -> Reaction = |request| {
+        if request.path == "/v3/kv/range" {
+            Reaction::Ignore
+        } else {
+            Reaction::Delay(700)
+        }
+    };
+    for react in [slow_keep_alives, stuck_reads] {
+        let mut rig = Rig::new(|_| Reaction::Serve);
+        let id = rig.start(lock());
+        rig.react = Box::new(react);
+        for _ in 0..100 {
+            rig.submit(get(false));
+            rig.run(400);
+            assert!(rig.http.client().is_held(id, rig.now), "lost at {}", rig.now);
+        }
+    }
+}
+
+#[test]
+fn a_keep_alive_that_is_stuck_behind_a_frozen_leader_is_sent_again() {
+    let mut rig = Rig::new(once("/v3/lease/keepalive", Reaction::Ignore));
+    let id = rig.start(lock());
+    rig.run(4_500);
+    assert!(rig.http.client().is_held(id, 12_500) && rig.open.is_empty());
+}
+
+#[test]
+fn a_holder_notices_that_its_key_was_deleted() {
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    let id = rig.start(lock());
+    rig.run(10_000);
+    assert!(rig.http.client().is_held(id, rig.now));
+    rig.store
+        .serve("/v3/kv/deleterange", br#"{"key":"AA==","range_end":"AA=="}"#, rig.now);
+    rig.run(3_400);
+    assert_eq!(rig.http.client().error(id).unwrap().code(), "session_expired");
+}
+
+#[test]
+fn a_write_at_the_quota_has_etcds_code_and_an_unknown_outcome() {
+    const FULL: &str = r#"{"code":8,"message":"etcdserver: mvcc: database space exceeded"}"#;
+    let error = Rig::new(once(PUT, Reaction::Respond(429, FULL)))
+        .call(put())
+        .0
+        .unwrap_err();
+    assert!(
+        error.code() == "no_space" && error.to_string().ends_with("is unknown"),
+        "{error}"
+    );
 }
 
 #[test]

@@ -787,7 +787,7 @@ typedef struct quorate_revision_cluster_output {
     enum quorate_revision_cluster_output_kind kind;
     /**
      * For a completed call, QUORATE_OK or the error. A write that failed was not applied, unless this is
-     * QUORATE_ERR_UNKNOWN_OUTCOME.
+     * QUORATE_ERR_UNKNOWN_OUTCOME or QUORATE_ERR_NO_SPACE.
      */
     enum quorate_status status;
     /**

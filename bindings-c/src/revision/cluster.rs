@@ -94,7 +94,7 @@ pub struct quorate_revision_cluster_output {
     /// The kind of output, which determines the fields that are set.
     pub kind: quorate_revision_cluster_output_kind,
     /// For a completed call, QUORATE_OK or the error. A write that failed was not applied, unless this is
-    /// QUORATE_ERR_UNKNOWN_OUTCOME.
+    /// QUORATE_ERR_UNKNOWN_OUTCOME or QUORATE_ERR_NO_SPACE.
     pub status: quorate_status,
     /// The ID of the HTTP exchange, the call or the recipe.
     pub id: u64,

@@ -129,10 +129,11 @@ impl Session {
         self.outputs.push_back(Output::Call(call));
     }
 
-    /// Records that the call with this `id` was held back, or is being retried, and is sent at `now`.
-    pub(in crate::revision) fn call_sent(&mut self, id: u64, now: u64) {
+    /// Records that the call with this `id` was held back or retried, and that the attempt which is about to be
+    /// answered was sent at `sent_at`.
+    pub(in crate::revision) fn call_sent(&mut self, id: u64, sent_at: u64) {
         if self.caller.asked(id).is_some() {
-            (self.sent_at, self.sent_at_unknown.0) = (now, false);
+            (self.sent_at, self.sent_at_unknown.0) = (sent_at, false);
         }
     }
 

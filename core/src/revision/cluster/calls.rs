@@ -9,7 +9,7 @@ use super::error::Error;
 use super::machine::{ClusterClient, Stream};
 use super::members::NO_RESPONSE;
 use super::message::{Attempt, Incoming, Message, OperationId, Outcome};
-use crate::revision::{self, ErrorClass, Namespace, Request, StreamId, WatchResponse, retry};
+use crate::revision::{self, ErrorClass, Namespace, Request, Response, StreamId, WatchResponse, retry};
 
 /// The time in milliseconds after which a silent member is probed while it owes a response.
 const STALL_MS: u64 = 500;
@@ -42,6 +42,8 @@ pub(super) enum Owner {
     },
     /// The watch of a recipe.
     Watch(OperationId),
+    /// A read of the key by which a recipe holds its lock or leadership.
+    KeyCheck(OperationId),
     /// The revocation of a finished recipe's lease.
     Cleanup(OperationId),
 }
@@ -66,6 +68,8 @@ struct Call {
     failures: u32,
     last_error: String,
     has_renewed_token: bool,
+    /// Whether a copy of this keep-alive was queued.
+    is_copied: bool,
 }
 
 /// The attempt in flight.
@@ -163,7 +167,7 @@ impl ClusterClient {
             Owner::User(_) | Owner::Transaction { .. } | Owner::Cleanup(_) => {
                 self.now.saturating_add(self.config.timeout_ms)
             }
-            Owner::Login | Owner::Recipe { .. } | Owner::Watch(_) => u64::MAX,
+            Owner::Login | Owner::Recipe { .. } | Owner::Watch(_) | Owner::KeyCheck(_) => u64::MAX,
         };
         let call = Call {
             owner,
@@ -174,6 +178,7 @@ impl ClusterClient {
             failures: 0,
             last_error: String::new(),
             has_renewed_token: false,
+            is_copied: false,
         };
         let id = self.next_id();
         self.calls.all.insert(id, call);
@@ -222,6 +227,7 @@ impl ClusterClient {
             Some(Owner::Recipe { id, call }) => self.answer_recipe(id, call, Err(error)),
             Some(Owner::Transaction { id, call }) => self.answer_transaction(id, call, error),
             Some(Owner::Watch(id)) => self.fail_recipe(id, error),
+            Some(Owner::KeyCheck(id)) => self.finish_key_check(id, None),
             Some(Owner::Cleanup(id)) => self.finish_cleanup(id),
             None => {}
         }
@@ -230,6 +236,17 @@ impl ClusterClient {
     // ---- sending
 
     pub(super) fn send_waiting_calls(&mut self) {
+        // A keep-alive waits for no check: a member that is slow to read may still renew a lease in time.
+        let keep_alives = (Priority::KeepAlive, 0)..(Priority::Watch, 0);
+        while let Some(&(_, id)) = self
+            .calls
+            .waiting
+            .range(keep_alives.clone())
+            .next()
+            .filter(|_| !self.needs_login())
+        {
+            self.send_call(id, self.members.current);
+        }
         while let Some(&(priority, id)) = self.calls.waiting.first().filter(|_| !self.members.is_searching()) {
             let is_write = self.calls.all.get(&id).is_some_and(|call| !call.is_idempotent());
             let is_trusted = |at: u64| !is_write || self.now - at <= TRUST_MS;
@@ -288,9 +305,6 @@ impl ClusterClient {
             is_urgent: priority == Priority::KeepAlive,
             message: call.message.clone(),
         };
-        if let Owner::Recipe { id, call } = call.owner {
-            self.recipe_call_sent(id, call);
-        }
         self.calls.set_timer(id, self.now.saturating_add(STALL_MS));
         self.open_stream(Stream::Call(id), attempt);
     }
@@ -341,7 +355,9 @@ impl ClusterClient {
     }
 
     fn complete_call(&mut self, id: OperationId, incoming: Incoming) {
-        let Some((call, _)) = self.in_flight(id) else { return };
+        let Some((call, flight)) = self.in_flight(id) else {
+            return;
+        };
         match (call.owner.clone(), incoming) {
             (Owner::User(namespace), Incoming::Response(response)) => {
                 self.remove_call(id);
@@ -360,7 +376,12 @@ impl ClusterClient {
                 Incoming::Response(response),
             ) => {
                 self.remove_call(id);
+                self.recipe_call_sent(recipe, call, flight.sent_at);
                 self.answer_recipe(recipe, call, Ok(response));
+            }
+            (Owner::KeyCheck(recipe), Incoming::Response(Response::Range(found))) => {
+                self.remove_call(id);
+                self.finish_key_check(recipe, Some(&found));
             }
             (Owner::Cleanup(recipe), _) => {
                 self.remove_call(id);
@@ -410,6 +431,11 @@ impl ClusterClient {
             }
             ErrorClass::Transient => self.attempt_failed(id, &message, may_have_run),
             ErrorClass::Final if may_have_run && is_typed_write => self.attempt_failed(id, &message, true),
+            // The write that exceeds the quota is applied before it fails (`quotaApplierV3` in etcd's `apply.go`).
+            ErrorClass::Final if error == revision::Error::NoSpace => {
+                let message = message + "; the outcome of this write is unknown";
+                self.fail_call(id, Error::Server { error, message });
+            }
             ErrorClass::Final | ErrorClass::NeedsToken => self.fail_call(id, Error::Server { error, message }),
         }
     }
@@ -462,7 +488,10 @@ impl ClusterClient {
         };
         let failures = call.failures;
         (call.failures, call.last_error) = (failures.saturating_add(1), cause);
-        let retry_at = self.backoff_until(failures);
+        let retry_at = match call.priority() {
+            Priority::KeepAlive => self.short_backoff_until(failures),
+            _ => self.backoff_until(failures),
+        };
         self.calls.set_timer(id, retry_at);
     }
 
@@ -500,21 +529,30 @@ impl ClusterClient {
         };
         let confirmed_at = self.members.confirmed_at().unwrap_or(0);
         let is_current = flight.member == self.members.current;
-        let (silence_ms, patience_ms) = match call.priority() {
-            _ if flight.is_watching => (self.config.health_interval_ms, u64::MAX),
-            // A follower forwards a keep-alive to the leader, and keeps waiting for one that has frozen.
-            Priority::KeepAlive => (STALL_MS, STALL_MS),
-            _ => (
-                STALL_MS,
-                (self.config.timeout_ms / 2).saturating_mul(1 << call.failures.min(4)),
-            ),
+        let is_overtaken = |patience_ms: u64| confirmed_at >= flight.sent_at.saturating_add(patience_ms);
+        let silence_ms = if flight.is_watching {
+            self.config.health_interval_ms
+        } else {
+            STALL_MS
         };
-        let is_overtaken = confirmed_at >= flight.sent_at.saturating_add(patience_ms);
-        if is_overtaken && call.may_be_abandoned() {
+        let patience_ms = (self.config.timeout_ms / 2).saturating_mul(1 << call.failures.min(4));
+        if let (
+            &Owner::Recipe {
+                id: recipe,
+                call: number,
+            },
+            Priority::KeepAlive,
+        ) = (&call.owner, call.priority())
+            && !call.is_copied
+            && is_overtaken(STALL_MS)
+        {
+            // A follower forwards a keep-alive to the leader, and keeps waiting for one that has frozen. The original
+            // stays in flight, because on a slow link it is still the first to be answered.
+            self.calls.all.entry(id).and_modify(|call| call.is_copied = true);
+            self.copy_recipe_call(recipe, number);
+        } else if !flight.is_watching && is_overtaken(patience_ms) && call.may_be_abandoned() {
             // After a restore from backup, etcd waits for the log index in an older token, possibly forever.
-            if call.priority() != Priority::KeepAlive {
-                self.login.discard(flight.token_generation);
-            }
+            self.login.discard(flight.token_generation);
             return self.end_attempt(id, NO_RESPONSE, true);
         }
         let check_at = confirmed_at.saturating_add(silence_ms);

@@ -5,7 +5,7 @@ use alloc::string::{String, ToString};
 use crate::revision::client::Failure;
 
 /// The reason that an operation failed. A failed write was not applied, unless the error is
-/// [`UnknownOutcome`](Self::UnknownOutcome).
+/// [`UnknownOutcome`](Self::UnknownOutcome), or etcd's `no_space`: etcd applies the write that exceeds its quota.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Error {

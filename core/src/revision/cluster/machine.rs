@@ -226,6 +226,11 @@ impl ClusterClient {
         }
     }
 
+    /// Like `backoff_until`, but stays short for the few seconds that an election takes.
+    pub(super) fn short_backoff_until(&mut self, failures: u32) -> u64 {
+        self.backoff_until(failures / 6)
+    }
+
     /// Returns the time of the next attempt: exponential in `failures`, with 50% jitter.
     pub(super) fn backoff_until(&mut self, failures: u32) -> u64 {
         let wait = (MIN_BACKOFF_MS << failures.min(8)).min(MAX_BACKOFF_MS);

@@ -238,7 +238,7 @@ impl ClusterClient {
     }
 
     fn probe_failed(&mut self, index: usize, cause: String, is_rejected: bool) {
-        let retry_at = self.backoff_until(self.members.all[index].failures);
+        let retry_at = self.short_backoff_until(self.members.all[index].failures);
         let member = &mut self.members.all[index];
         (member.last_error, member.is_rejected) = (cause, is_rejected);
         (member.failures, member.retry_at) = (member.failures.saturating_add(1), retry_at);

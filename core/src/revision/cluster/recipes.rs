@@ -8,12 +8,16 @@ use super::error::Error;
 use super::machine::{ClusterClient, Phase};
 use super::message::{Message, OperationId, Outcome, Output};
 use crate::revision::client::{Call, CallFailure, Client, EndReason, Failure, Output as Event, Session};
-use crate::revision::{KeyValue, LeaseRevokeRequest, Namespace, Request, Response, WatchResponse};
+use crate::revision::{
+    Compare, KeyValue, LeaseRevokeRequest, Namespace, RangeRequest, RangeResponse, Request, Response, WatchResponse,
+};
 
 /// The size in bytes of a recipe's unread events at which its watch is closed until the user catches up.
 const MAX_BACKLOG: usize = 16 << 20;
 /// The size in bytes that an event or a key counts for, besides its data.
 const OVERHEAD: usize = 128;
+/// The number of pending calls at which a recipe gets no further copies of a keep-alive.
+const MAX_CALLS: usize = 4;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Recipes {
@@ -28,6 +32,7 @@ struct Running {
     /// The pending calls: the recipe's ID of each, and the cluster client's.
     calls: Vec<(u64, OperationId)>,
     watch: Option<OperationId>,
+    key_check: Option<OperationId>,
     timer: Option<u64>,
     /// The unread events, and their total size in bytes.
     events: VecDeque<Event>,
@@ -96,6 +101,7 @@ impl ClusterClient {
             namespace: namespace.clone(),
             calls: Vec::new(),
             watch: None,
+            key_check: None,
             timer: None,
             events: VecDeque::new(),
             backlog: 0,
@@ -222,18 +228,25 @@ impl ClusterClient {
 
     // ---- results of calls and watches
 
-    /// Records the time at which a call was really sent, from which a session counts its lease.
-    pub(super) fn recipe_call_sent(&mut self, id: OperationId, call: u64) {
+    /// Records the time at which an answered call was really sent, from which a session counts its lease.
+    pub(super) fn recipe_call_sent(&mut self, id: OperationId, call: u64, sent_at: u64) {
         let running = self.recipes.live(id);
         if let Some(session) = running.and_then(|running| running.recipe.any_session_mut()) {
-            session.call_sent(call, self.now);
-            self.recipes.update_timer(id);
+            session.call_sent(call, sent_at);
+        }
+    }
+
+    /// Queues a pending call a second time. The first response counts.
+    pub(super) fn copy_recipe_call(&mut self, id: OperationId, call: u64) {
+        let running = self.recipes.live(id).filter(|running| running.calls.len() < MAX_CALLS);
+        if let Some(request) = running.and_then(|running| running.recipe.asked(call).cloned()) {
+            self.add_recipe_call(id, Call { id: call, request });
         }
     }
 
     pub(super) fn answer_recipe(&mut self, id: OperationId, call: u64, result: Result<Response, Error>) {
+        self.remove_recipe_calls(id, |_, pending| pending == call);
         let Some(running) = self.recipes.live(id) else { return };
-        running.calls.retain(|(pending, _)| *pending != call);
         let is_renewal = matches!(running.recipe.asked(call), Some(Request::LeaseKeepAlive(_)))
             && running.recipe.any_session().is_some_and(Session::is_alive);
         let answer = match result {
@@ -246,6 +259,50 @@ impl ClusterClient {
         };
         let now = self.now;
         self.drive(id, |recipe| recipe.answer(call, answer, now));
+        if is_renewal {
+            self.start_key_check(id);
+        }
+    }
+
+    fn remove_recipe_calls(&mut self, id: OperationId, is_unwanted: impl Fn(&Client, u64) -> bool) {
+        let Some(Running { recipe, calls, .. }) = self.recipes.all.get_mut(&id) else {
+            return;
+        };
+        let unwanted = calls.extract_if(.., |(call, _)| is_unwanted(recipe, *call));
+        for (_, call) in unwanted.collect::<Vec<_>>() {
+            self.remove_call(call);
+        }
+    }
+
+    /// Reads a holder's key. If someone deletes it, the next in the queue takes over although the lease lives on.
+    fn start_key_check(&mut self, id: OperationId) {
+        let Some(running) = self.recipes.live(id).filter(|running| running.key_check.is_none()) else {
+            return;
+        };
+        let Some(Compare { key, .. }) = guard(&running.recipe) else {
+            return;
+        };
+        let request = running.namespace.request(Request::Range(RangeRequest {
+            key,
+            keys_only: true,
+            ..RangeRequest::default()
+        }));
+        let call = self.add_call(Owner::KeyCheck(id), Message::Request(request));
+        if let Some(running) = self.recipes.live(id) {
+            running.key_check = Some(call);
+        }
+    }
+
+    pub(super) fn finish_key_check(&mut self, id: OperationId, found: Option<&RangeResponse>) {
+        let Some(running) = self.recipes.live(id) else { return };
+        running.key_check = None;
+        // A recipe that has acquired its lock again since the read has a later key.
+        if let (Some(found), Some(guard)) = (found, guard(&running.recipe))
+            && found.header.revision >= guard.create_revision
+            && !found.kvs.iter().any(|kv| kv.create_revision == guard.create_revision)
+        {
+            self.fail_recipe(id, Failure::SessionExpired.into());
+        }
     }
 
     pub(super) fn answer_transaction(&mut self, id: OperationId, call: u64, error: Error) {
@@ -288,12 +345,7 @@ impl ClusterClient {
         while let Some(event) = self.recipes.live(id).and_then(|running| running.recipe.poll()) {
             self.handle_event(id, event);
         }
-        if let Some(Running { recipe, calls, .. }) = self.recipes.live(id) {
-            let superseded = calls.extract_if(.., |(call, _)| recipe.asked(*call).is_none());
-            for (_, call) in superseded.collect::<Vec<_>>() {
-                self.remove_call(call);
-            }
-        }
+        self.remove_recipe_calls(id, |recipe, call| recipe.asked(call).is_none());
         self.recipes.update_timer(id);
         Some(result)
     }
@@ -359,9 +411,10 @@ impl ClusterClient {
             // An unread `Held` is no longer true.
             (running.events, running.backlog, running.is_revoking) = (VecDeque::new(), 0, true);
         }
-        for (_, call) in core::mem::take(&mut running.calls) {
+        if let Some(call) = running.key_check.take() {
             self.remove_call(call);
         }
+        self.remove_recipe_calls(id, |_, _| true);
         self.end_watch(id);
         self.recipes.update_timer(id);
         self.outputs.push_back(Output::Ready { id });
@@ -385,6 +438,15 @@ impl ClusterClient {
             self.recipes.all.remove(&id);
             self.done(id, Ok(Outcome::Stopped));
         }
+    }
+}
+
+/// Returns the comparison that a lock or a leadership is still held, if the recipe holds one.
+fn guard(recipe: &Client) -> Option<Compare> {
+    match recipe {
+        Client::Mutex(mutex) if mutex.is_held() => Some(mutex.guard()),
+        Client::Election(election) if election.is_leader() => Some(election.guard()),
+        _ => None,
     }
 }
 
