@@ -63,6 +63,8 @@ export interface HoldOptions {
 
 /** A browser opens at most six connections to a member. This leaves room for health checks, keep-alives and a few watches. */
 const MAX_IN_FLIGHT_IN_BROWSERS = 2;
+/** How long a failed or aborted wait waits for its lease to be revoked. The revocation then goes on in the background. */
+const CANCELLED_MS = 1_000;
 
 /**
  * A client of etcd, given its members' URLs.
@@ -153,7 +155,7 @@ export class Etcd {
     return this.#request(request, options.signal);
   }
 
-  /** Sends a request to any gateway path, such as `/v3/maintenance/status`, and returns the JSON response. Keys and values are base64 in both. */
+  /** Sends JSON to any gateway path with a single response, such as `/v3/maintenance/status`, and returns that. Keys and values are base64 in both. */
   async call(path: string, body: object, options: CallOptions = {}): Promise<ReturnType<typeof JSON.parse>> {
     checkOptions(options, ["signal"], "call");
     const json = JSON.stringify(body ?? {});
@@ -181,7 +183,10 @@ export class Etcd {
     return this.#acquire(session, async (running) => new Lease(running, (await running.next(["started"], options.signal)).lease));
   }
 
-  /** Acquires a lock, in one queue with `etcdctl lock`. It waits without a deadline, also for a cluster that is down. */
+  /**
+   * Acquires a lock, in one queue with `etcdctl lock`. It uses all keys below `name/`. The wait has no deadline, but is rejected with the code
+   * `session_expired` if an outage outlasts its lease.
+   */
   async lock(name: Data, options: HoldOptions = {}): Promise<Lock> {
     const mutex = new Mutex(name, sessionFor(options, "lock"));
     mutex.lock();
@@ -246,7 +251,7 @@ export class Etcd {
     try {
       return await wait(running);
     } catch (error) {
-      await running.stop();
+      await atMost(CANCELLED_MS, running.stop());
       throw error;
     }
   }
@@ -290,6 +295,13 @@ class View {
     this.driver = driver;
     this.namespace = namespace;
   }
+}
+
+/** Waits for a promise, but no longer than `milliseconds`. */
+async function atMost(milliseconds: number, promise: Promise<void>): Promise<void> {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  await Promise.race([promise, new Promise((resolve) => (timer = setTimeout(resolve, milliseconds)))]);
+  clearTimeout(timer);
 }
 
 function sessionFor(options: HoldOptions, method: string): Session {

@@ -534,7 +534,8 @@ class MergeError(RouteError):
 class RevisionError(_CodedError, ValueError):
     """etcd or a `Store` rejected a request, or a client recipe failed. The message is etcd's own.
 
-    Nothing changed, unless this is an `EtcdConnectionError` with the code ``unknown_outcome``.
+    Nothing changed, unless this is an `EtcdConnectionError` with the code ``unknown_outcome``, or the code is
+    ``no_space``: etcd applies the write that exceeds its quota.
 
     Codes: ``empty_key``, ``key_not_found``, ``value_provided``, ``lease_provided``, ``too_many_ops``,
     ``duplicate_key``, ``invalid_sort_option``, ``compacted``, ``future_revision``, ``lease_not_found``,

@@ -54,8 +54,8 @@ pub fn connect(endpoints: impl IntoIterator<Item = impl Into<String>>) -> Result
 /// A client of etcd. Clones share its connections, which close when the last clone, lock and watch is dropped.
 ///
 /// It uses the first member that has a quorum, and changes when that one fails. A write that fails was not applied,
-/// unless the error is [`Error::UnknownOutcome`]. Dropping a request's future cancels it: if it is still unsent, it never
-/// will be sent.
+/// unless the error is [`Error::UnknownOutcome`] or etcd's `no_space`. Dropping a request's future cancels it: if it is
+/// still unsent, it never will be sent.
 #[derive(Clone)]
 pub struct Etcd {
     driver: Arc<Driver>,
@@ -228,7 +228,8 @@ impl Etcd {
 
     /// Acquires a lock, in one queue with `etcdctl lock`. If this process dies, it is released after `ttl_s` seconds.
     ///
-    /// It waits without a deadline, also for a cluster that is down. Dropping the future leaves the queue.
+    /// The lock uses all keys below `name/`. The wait has no deadline, but fails if an outage outlasts its lease.
+    /// Dropping the future leaves the queue.
     pub async fn lock(&self, name: impl AsRef<[u8]>, ttl_s: i64) -> Result<Lock, Error> {
         let mut mutex = Mutex::with_session(name.as_ref(), session(ttl_s));
         mutex.lock();

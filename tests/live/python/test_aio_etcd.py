@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import gc
+import signal
 import ssl
 import subprocess
+import sys
 import threading
 import time
 from collections.abc import Awaitable, Callable, Iterator
@@ -266,3 +268,42 @@ def test_certificates_are_checked_and_presented_also_by_the_proxy(tmp_path: Path
 
     asyncio.run(asyncio.wait_for(main(), 60))
     assert paths == {b"/prefix/v3/kv/range", b"/prefix/v3/kv/put"}
+
+
+def test_a_cancelled_wait_does_not_wait_for_a_frozen_member(tmp_path: Path) -> None:
+    async def main() -> None:
+        client = aio.Etcd(f"http://127.0.0.1:{server.port}", timeout=600)
+        holding = client.lock("jobs")
+        await holding.__aenter__()
+        waiting = asyncio.ensure_future(client.lock("jobs").__aenter__())
+        while len(await client.get_prefix("jobs/")) < 2:
+            await asyncio.sleep(0.01)
+        server.process.send_signal(signal.SIGSTOP)
+        waiting.cancel()
+        await asyncio.wait([waiting], timeout=30)
+        assert waiting.cancelled()
+        server.process.send_signal(signal.SIGCONT)
+        await holding.__aexit__(None, None, None)
+        while await client.get_prefix("jobs/"):
+            await asyncio.sleep(0.01)
+
+    with closing(Server(tmp_path)) as server:
+        asyncio.run(asyncio.wait_for(main(), 55))
+
+
+def test_a_forked_child_leaves_its_parents_lock_alone(etcd: Server) -> None:
+    program = """if True:
+        import asyncio, os, sys
+        from quorate.aio import Etcd
+
+        async def main(etcd):
+            async with etcd.lock("forked") as lock:
+                if os.fork() == 0:
+                    print(lock.is_held, flush=True)
+                    sys.exit()
+                os.wait()
+                print(len(await etcd.get_prefix("forked/")))
+
+        asyncio.run(main(Etcd(sys.argv[1])))"""
+    ran = subprocess.run([sys.executable, "-c", program, f"http://127.0.0.1:{etcd.port}"], capture_output=True, timeout=60)
+    assert ran.stdout.split() == [b"False", b"1"], ran.stderr

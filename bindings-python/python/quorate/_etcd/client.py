@@ -11,7 +11,7 @@ import ssl
 import warnings
 import weakref
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from contextlib import AbstractAsyncContextManager, asynccontextmanager, suppress
 from types import TracebackType
 from typing import Any, Literal, Self, TypeVar
 
@@ -25,6 +25,8 @@ from .transaction import Transaction, run_transaction
 
 _Recipe = TypeVar("_Recipe", bound=Client)
 _Result = TypeVar("_Result")
+_CANCELLED_SECONDS = 1.0
+"""How long a cancelled task waits for its lease to be revoked. The revocation then goes on in the background."""
 
 
 class Etcd:
@@ -51,6 +53,8 @@ class Etcd:
         time in seconds that a request may take, including its retries.
         """
         members = [Endpoint.parse(url) for url in endpoints or ("http://localhost:2379",)]
+        if tls and not isinstance(tls, ssl.SSLContext):
+            raise TypeError(f"tls must be an ssl.SSLContext, found {type(tls).__name__}")
         if tls and not any(member.is_tls for member in members):
             warnings.warn("`tls` has no effect, because no endpoint begins with https://", stacklevel=2)
         if not 0 < timeout < math.inf:
@@ -115,9 +119,9 @@ class Etcd:
         return await driver.result(driver.machine.call(request, self._namespace, now=now_ms()))
 
     async def call(self, path: str, body: Mapping[str, Any]) -> dict[str, Any]:
-        """Sends a request to any gateway path, such as ``/v3/maintenance/status``, and returns the JSON response.
+        """Sends a request to any gateway path with a single response, such as ``/v3/maintenance/status``.
 
-        Keys and values are base64-encoded in both.
+        Returns the JSON response. Keys and values are base64-encoded in both.
         """
         driver = self._drivers.current()
         response: dict[str, Any] = json.loads(
@@ -160,9 +164,9 @@ class Etcd:
     async def lock(self, name: Data, *, ttl: int = 60) -> AsyncIterator[Lock]:
         """Acquires a `Lock`, and holds it until the ``async with`` block ends. It is compatible with ``etcdctl lock``.
 
-        It waits without a deadline, also for a cluster that is down. If this process dies, the lock is released after
-        `ttl` seconds. If the lock was lost during the block, a `RevisionError` (code ``session_expired``) is raised at its
-        end.
+        The lock uses all keys below ``name/``. If this process dies, it is released after `ttl` seconds. The wait has no
+        deadline, but raises `RevisionError` (code ``session_expired``) if an outage outlasts its lease. If the lock was
+        lost during the block, that error is raised at its end.
         """
         mutex = Mutex(name, Session(ttl))
         mutex.lock()
@@ -224,12 +228,17 @@ class Etcd:
 
     @asynccontextmanager
     async def _holding(self, recipe: _Recipe) -> AsyncIterator[Running[_Recipe]]:
-        running = self._start(recipe)
+        running, patience = self._start(recipe), None
         try:
             yield running
             running.check()
+        except asyncio.CancelledError:
+            patience = _CANCELLED_SECONDS
+            raise
         finally:
-            await running.stop()
+            with suppress(TimeoutError):
+                async with asyncio.timeout(patience):
+                    await running.stop()
 
 
 def lock(etcd: Etcd | str, name: str | bytes, *, ttl: int = 60) -> AbstractAsyncContextManager[Lock]:

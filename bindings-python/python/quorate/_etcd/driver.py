@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import os
 import ssl
 import time
 from collections.abc import Callable, Sequence
@@ -29,12 +30,18 @@ class Driver:
 
     def __init__(self, machine: ClusterClient, endpoints: Sequence[Endpoint], tls: ssl.SSLContext | None) -> None:
         self.machine, self.loop = machine, asyncio.get_running_loop()
+        self._pid = os.getpid()
         self.pool = Pool(endpoints, tls, self._report)
         self._exchanges: dict[int, Exchange] = {}
         self._pending: dict[int, asyncio.Future[Done]] = {}
         self._waiters: dict[int, set[asyncio.Future[None]]] = {}
         self._closed = asyncio.Event()
         self._timer: tuple[int, asyncio.TimerHandle] | None = None
+
+    @property
+    def is_inherited(self) -> bool:
+        """Whether this is a forked child's copy. The leases belong to the parent, so the child must not touch them."""
+        return os.getpid() != self._pid
 
     async def result(self, id: int) -> Any:
         """Returns the result of an operation that was just started or cancelled."""
@@ -74,6 +81,8 @@ class Driver:
 
     def flush(self) -> None:
         """Carries out all outputs, and sets the timer. Call this after every input."""
+        if self.is_inherited:
+            return
         for output in self.machine.drain():
             match output:
                 case HttpRequest():
@@ -138,7 +147,7 @@ class Running(Generic[_Recipe]):
 
     @property
     def is_held(self) -> bool:
-        return self._machine.is_held(self._id, now=now_ms())
+        return not self._driver.is_inherited and self._machine.is_held(self._id, now=now_ms())
 
     async def wait(self, kinds: type[Any] | tuple[type[Any], ...]) -> Any:
         """Returns the next event of one of `kinds`, skipping others. Raises the recipe's error if it no longer runs."""
@@ -175,6 +184,7 @@ class Running(Generic[_Recipe]):
 
     async def stop(self) -> None:
         """Cancels the recipe, and waits until its lease is revoked or the timeout has passed."""
-        if (error := self._machine.error(self._id)) is None or error.code != "closed":
+        error = self._machine.error(self._id)
+        if not self._driver.is_inherited and (error is None or error.code != "closed"):
             self._machine.cancel(self._id, now=now_ms())
             await self._driver.result(self._id)

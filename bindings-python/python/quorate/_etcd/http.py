@@ -42,6 +42,8 @@ class Endpoint:
 
     @staticmethod
     def parse(url: str) -> Endpoint:
+        if not isinstance(url, str):
+            raise TypeError(f"pass each endpoint as its own string, found {type(url).__name__}")
         parts = urlsplit(url, "http")
         address = parts.netloc.rpartition("@")[2]
         shown = url.replace(parts.netloc, address, 1)

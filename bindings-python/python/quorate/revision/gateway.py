@@ -9,10 +9,11 @@ from __future__ import annotations
 import argparse
 import asyncio
 import contextlib
+import logging
 import socket
 import ssl
 import time
-from collections.abc import AsyncIterator, Coroutine, Sequence
+from collections.abc import AsyncIterator, Coroutine, Iterator, Sequence
 from urllib.parse import urlsplit
 
 from .._gateway import Close, Connect, GatewayOutput, Send
@@ -79,6 +80,7 @@ class _Driver:
         self._tasks: dict[int, asyncio.Task[None]] = {}
         self._writers: dict[int, asyncio.StreamWriter] = {}
         self._timer: asyncio.TimerHandle | None = None
+        self._reported: set[tuple[str, str]] = set()
 
     def accept(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         link = self._gateway.accept()
@@ -105,18 +107,31 @@ class _Driver:
         self._tasks[link].add_done_callback(ended)
 
     async def _connect(self, link: int, host: str, port: int, tls: ssl.SSLContext | bool) -> None:
-        with contextlib.suppress(OSError):
+        with self._reporting_tls_errors(f"{host}:{port}"):
             reader, self._writers[link] = await asyncio.open_connection(host, port, ssl=tls)
             self._gateway.connected(link)
             self._process_outputs()
-            await self._read(link, reader, self._writers[link])
+            await self._receive(link, reader)
+
+    @contextlib.contextmanager
+    def _reporting_tls_errors(self, member: str) -> Iterator[None]:
+        """Suppresses connection errors. Clients see only a timeout, so each distinct TLS error is logged once."""
+        try:
+            yield
+        except OSError as error:
+            if isinstance(error, ssl.SSLError) and (member, str(error)) not in self._reported:
+                self._reported.add((member, str(error)))
+                logging.getLogger("quorate.revision.gateway").warning("TLS with the member %s failed: %s", member, error)
 
     async def _read(self, link: int, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self._writers[link] = writer
         with contextlib.suppress(OSError):
-            while data := await reader.read(1 << 16):
-                self._gateway.received(link, data, _now())
-                self._process_outputs()
+            await self._receive(link, reader)
+
+    async def _receive(self, link: int, reader: asyncio.StreamReader) -> None:
+        while data := await reader.read(1 << 16):
+            self._gateway.received(link, data, _now())
+            self._process_outputs()
 
     def _process_outputs(self) -> None:
         self._gateway.tick(_now())
