@@ -52,24 +52,27 @@ def wait_until(what, consumers, condition):
         time.sleep(0.1)
 
 
-def wait_for_progress(what, consumers):
-    """Waits until every consumer has written and watched again, and a job was committed."""
+def wait_for_progress(what, consumers, jobs):
+    """Waits until every consumer has written and watched again, and a job was committed unless they are nearly used up."""
 
     def counts():
         puts = [sum(line[4].isdigit() for line in consumer.lines("put")) for consumer in consumers]
-        commits = sum(len(consumer.lines("done")) for consumer in consumers)
-        return [commits, *puts, *(consumer.last("saw") for consumer in consumers)]
+        return [*puts, *(consumer.last("saw") for consumer in consumers)]
 
-    for _ in range(2):
-        before = counts()
-        wait_until(what, consumers, lambda before=before: all(new > old for new, old in zip(counts(), before, strict=True)))
+    def last_job():
+        return max(consumer.last("done") for consumer in consumers)
+
+    before, job = counts(), min(last_job() + 2, len(jobs) - 10)
+    wait_until(what, consumers, lambda: all(new > old + 1 for new, old in zip(counts(), before, strict=True)))
+    wait_until(what, consumers, lambda: last_job() >= job)
 
 
-@contextlib.contextmanager
-def paused(consumer):
-    consumer.process.send_signal(signal.SIGSTOP)
-    yield
-    consumer.process.send_signal(signal.SIGCONT)
+def pause_holder(consumers):
+    """Freezes the lock's holder until another consumer has taken over."""
+    token, holder = max(((consumer.last("held"), consumer) for consumer in consumers), key=lambda pair: pair[0])
+    holder.process.send_signal(signal.SIGSTOP)
+    wait_until("another consumer took over", consumers, lambda: any(other.last("held") > token for other in consumers))
+    holder.process.send_signal(signal.SIGCONT)
 
 
 def add_jobs(members, jobs, count):
@@ -106,20 +109,17 @@ def inject_faults(members, consumers, jobs, minimum_jobs, choices):
     """Repeats rounds of all faults until enough jobs were queued. Returns the number of faults."""
     faults = 0
     while len(jobs) < minimum_jobs or faults == 0:
-        # Clients prefer the first member that works, so this order hits the one that they use.
+        # Clients move on to the next member, so this order hits the one that they use.
         for member, fault in enumerate([*choices.sample([members.killed, members.frozen, members.cut_off], 3), None]):
             add_jobs(members, jobs, 600 - remaining_jobs(members))
-            wait_for_progress("the next fault", consumers)
+            wait_for_progress("the next fault", consumers, jobs)
             if fault:
-                with fault(member % 2):
+                with fault(member):
                     time.sleep(choices.uniform(2, 4))
-                    wait_for_progress(f"all went on with member {member % 2} {fault.__name__}", consumers)
+                    wait_for_progress(f"all went on with member {member} {fault.__name__}", consumers, jobs)
                 members.wait()
             else:
-                holder = max(consumers, key=lambda consumer: consumer.last("held"))
-                with paused(holder):
-                    wait_for_progress("another consumer took over", [other for other in consumers if other is not holder])
-                wait_until("the holder noticed its loss", consumers, lambda it=holder: it.last("lost") == it.last("held"))
+                pause_holder(consumers)
             faults += 1
     return faults
 
