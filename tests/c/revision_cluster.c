@@ -84,10 +84,27 @@ static void a_leader_runs_on_it(void) {
     quorate_revision_cluster_free(cluster);
 }
 
+static void a_proxy_sends_its_members_host(void) {
+    static const char *const members[] = {"http://member:2379"};
+    static const char start[] = "GET /version HTTP/1.1\r\nHost: member:2379\r\n";
+    quorate_revision_gateway *proxy = NULL;
+    quorate_revision_gateway_output output = {0};
+    uint32_t link = 0;
+    OK(quorate_revision_gateway_of_proxy_at("http://proxy", members, 1, 5000, 0, &proxy));
+    OK(quorate_revision_gateway_accept(proxy, &link));
+    OK(quorate_revision_gateway_received(proxy, link, B("GET /version HTTP/1.1\r\n\r\n"), 0));
+    OK(quorate_revision_gateway_poll(proxy, &output));
+    OK(quorate_revision_gateway_connected(proxy, output.link));
+    OK(quorate_revision_gateway_poll(proxy, &output));
+    CHECK_BYTES(output.data.data, sizeof start - 1, start);
+    quorate_revision_gateway_free(proxy);
+}
+
 int main(void) {
     OK(quorate_revision_store_new(NULL, &store));
     a_call_fails_over_and_a_lost_write_is_not_repeated();
     a_leader_runs_on_it();
+    a_proxy_sends_its_members_host();
     quorate_revision_store_free(store);
     return check_report();
 }

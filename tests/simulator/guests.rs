@@ -82,3 +82,39 @@ fn bytes_that_are_no_request_end_the_connection_after_the_answers_before_them() 
     );
     assert!(world.connect("7").is_err() && world.write(2, b"x").is_err());
 }
+
+#[test]
+fn an_etcd_member_that_is_cut_off_refuses_those_who_require_a_leader() {
+    let mut world = World::from_script("revision\nnodes 3\nrun 5s").unwrap();
+    world.run();
+    let open = |world: &mut World, path: &str, field: &str| {
+        let (link, body) = (
+            world.connect("1").unwrap(),
+            r#"{"key":"aw==","create_request":{"key":"aw=="}}"#,
+        );
+        let request = format!(
+            "POST /v3/{path} HTTP/1.1\r\n{field}Content-Length: {}\r\n\r\n{body}",
+            body.len()
+        );
+        world.write(link, request.as_bytes()).unwrap();
+        link
+    };
+    let refused_within = |world: &mut World, duration| {
+        world.run_for(duration);
+        let outputs = std::iter::from_fn(|| world.poll_guests());
+        Vec::from_iter(outputs.filter_map(|output| match output {
+            GuestOutput::Data(link, bytes) if String::from_utf8_lossy(&bytes).contains("no leader") => Some(link),
+            _ => None,
+        }))
+    };
+    let has_leader = "Grpc-Metadata-hasleader: true\r\n";
+    let (early, _plain) = (open(&mut world, "watch", has_leader), open(&mut world, "watch", ""));
+    assert!(refused_within(&mut world, SECOND).is_empty());
+    world.act("partition 1 | 2 3").unwrap();
+    assert_eq!(refused_within(&mut world, 10 * SECOND), [early]);
+    let late = [
+        open(&mut world, "watch", has_leader),
+        open(&mut world, "kv/put", has_leader),
+    ];
+    assert_eq!(refused_within(&mut world, SECOND), late);
+}
