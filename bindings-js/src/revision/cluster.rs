@@ -129,7 +129,7 @@ impl RawCluster {
     /// The inbox holds the piece of the body.
     pub fn received(&mut self, stream: f64, status: u16, len: usize, now: f64) {
         exchange::read(len, |bytes| {
-            self.http.received(stream as u64, status, bytes, now as u64)
+            self.http.received(stream as u64, status, bytes, now as u64);
         });
     }
 
