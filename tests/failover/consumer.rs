@@ -39,7 +39,10 @@ fn tls(folder: &str) -> Result<ClientConfig, Failure> {
     let mut roots = RootCertStore::empty();
     roots.add(certificate("ca")?)?;
     let key = PrivateKeyDer::from_pem_file(format!("{folder}/client.key"))?;
-    let config = ClientConfig::builder().with_root_certificates(roots);
+    #[allow(deprecated, reason = "ring is the provider that quorate-tokio enables")]
+    let provider = Arc::new(quorate_tokio::rustls::crypto::ring::default_provider());
+    let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
+    let config = config.with_root_certificates(roots);
     Ok(config.with_client_auth_cert(vec![certificate("client")?], key)?)
 }
 
