@@ -250,6 +250,21 @@
 
 #include "common.h"
 /**
+ * An HTTP exchange failed at an unknown stage, or after connecting. The member may have received the request.
+ */
+#define QUORATE_REVISION_HTTP_LOST 0
+
+/**
+ * An HTTP exchange failed because no connection was established, so no byte of the request was sent.
+ */
+#define QUORATE_REVISION_HTTP_NOT_SENT 1
+
+/**
+ * An HTTP exchange failed because one side rejected the other's certificate or protocol in the TLS handshake.
+ */
+#define QUORATE_REVISION_HTTP_REJECTED 2
+
+/**
  * The kind of a quorate_revision_store_output.
  */
 typedef enum quorate_revision_store_output_kind {
@@ -1434,8 +1449,9 @@ enum quorate_status quorate_revision_cluster_ended(struct quorate_revision_clust
                                                    uint64_t now);
 
 /**
- * Call this when the exchange `id` fails. `failure` is a quorate_revision_http_failure; any other number gives
- * QUORATE_ERR_INVALID_ARGUMENT. The NUL-terminated `cause` appears in error messages. `now` is in milliseconds.
+ * Call this when the exchange `id` fails. `failure` is QUORATE_REVISION_HTTP_LOST, QUORATE_REVISION_HTTP_NOT_SENT or
+ * QUORATE_REVISION_HTTP_REJECTED; any other number gives QUORATE_ERR_INVALID_ARGUMENT.
+ * The NUL-terminated `cause` appears in error messages. `now` is in milliseconds.
  */
 enum quorate_status quorate_revision_cluster_failed(struct quorate_revision_cluster *cluster,
                                                     uint64_t id,

@@ -116,30 +116,32 @@ pub struct quorate_revision_cluster_output {
     pub is_watch: bool,
 }
 
-/// The stage at which an HTTP exchange failed.
-#[repr(C)]
-pub enum quorate_revision_http_failure {
-    /// Any other failure, or one whose stage is unknown. The member may have received the request.
-    QUORATE_REVISION_HTTP_LOST = 0,
-    /// No connection was established, so no byte of the request was sent.
-    QUORATE_REVISION_HTTP_NOT_SENT = 1,
-    /// One side rejected the other's certificate or protocol in the TLS handshake.
-    QUORATE_REVISION_HTTP_REJECTED = 2,
-}
+/// An HTTP exchange failed at an unknown stage, or after connecting. The member may have received the request.
+pub const QUORATE_REVISION_HTTP_LOST: u32 = 0;
+/// An HTTP exchange failed because no connection was established, so no byte of the request was sent.
+pub const QUORATE_REVISION_HTTP_NOT_SENT: u32 = 1;
+/// An HTTP exchange failed because one side rejected the other's certificate or protocol in the TLS handshake.
+pub const QUORATE_REVISION_HTTP_REJECTED: u32 = 2;
 
 /// Returns the default settings, without endpoints.
 #[unsafe(no_mangle)]
 pub extern "C" fn quorate_revision_cluster_config_default() -> quorate_revision_cluster_config {
-    let config = Config::new([""; 0]);
-    quorate_revision_cluster_config {
-        endpoints: core::ptr::null(),
-        endpoint_count: 0,
-        user: core::ptr::null(),
-        password: core::ptr::null(),
-        timeout_ms: config.timeout_ms,
-        health_interval_ms: config.health_interval_ms,
-        seed: config.seed,
-        max_in_flight: config.max_in_flight,
+    boundary::guard(quorate_revision_cluster_config::default)
+}
+
+impl Default for quorate_revision_cluster_config {
+    fn default() -> Self {
+        let config = Config::new([""; 0]);
+        Self {
+            endpoints: core::ptr::null(),
+            endpoint_count: 0,
+            user: core::ptr::null(),
+            password: core::ptr::null(),
+            timeout_ms: config.timeout_ms,
+            health_interval_ms: config.health_interval_ms,
+            seed: config.seed,
+            max_in_flight: config.max_in_flight,
+        }
     }
 }
 
@@ -261,11 +263,11 @@ pub unsafe extern "C" fn quorate_revision_cluster_next_event(
     now: u64,
     event: *mut quorate_revision_client_output,
 ) -> quorate_status {
-    if event.is_null() {
-        return QUORATE_ERR_NULL;
-    }
-    // SAFETY: the header requires that `cluster` is NULL or a live handle, and `event` is writable.
+    // SAFETY: the header requires that `cluster` is NULL or a live handle, and `event` is NULL or writable.
     boundary::status(|| unsafe {
+        if event.is_null() {
+            return Err(QUORATE_ERR_NULL);
+        }
         let next = machine::call(cluster, |http| http.client_mut().next_event(id, now))?;
         write_view(cluster, event, |_, views| next.map(|next| views.event.keep(next)))
     })
@@ -338,8 +340,9 @@ pub unsafe extern "C" fn quorate_revision_cluster_ended(
     boundary::status(|| unsafe { update(cluster, |http| http.ended(id, http_status, now)) })
 }
 
-/// Call this when the exchange `id` fails. `failure` is a quorate_revision_http_failure; any other number gives
-/// QUORATE_ERR_INVALID_ARGUMENT. The NUL-terminated `cause` appears in error messages. `now` is in milliseconds.
+/// Call this when the exchange `id` fails. `failure` is QUORATE_REVISION_HTTP_LOST, QUORATE_REVISION_HTTP_NOT_SENT or
+/// QUORATE_REVISION_HTTP_REJECTED; any other number gives QUORATE_ERR_INVALID_ARGUMENT.
+/// The NUL-terminated `cause` appears in error messages. `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_cluster_failed(
     cluster: *mut quorate_revision_cluster,
@@ -348,16 +351,15 @@ pub unsafe extern "C" fn quorate_revision_cluster_failed(
     cause: *const c_char,
     now: u64,
 ) -> quorate_status {
-    use quorate_revision_http_failure::*;
-    let failures = [
-        (QUORATE_REVISION_HTTP_LOST as u32, HttpFailure::Lost),
-        (QUORATE_REVISION_HTTP_NOT_SENT as u32, HttpFailure::NotSent),
-        (QUORATE_REVISION_HTTP_REJECTED as u32, HttpFailure::Rejected),
-    ];
     // SAFETY: the header requires that `cluster` is NULL or a live handle, and `cause` is NULL or a C string.
     boundary::status(|| unsafe {
-        let known = failures.into_iter().find(|(number, _)| *number == failure);
-        let ((_, failure), cause) = (known.ok_or(QUORATE_ERR_INVALID_ARGUMENT)?, read(cause)?);
+        let failure = match failure {
+            QUORATE_REVISION_HTTP_LOST => HttpFailure::Lost,
+            QUORATE_REVISION_HTTP_NOT_SENT => HttpFailure::NotSent,
+            QUORATE_REVISION_HTTP_REJECTED => HttpFailure::Rejected,
+            _ => return Err(QUORATE_ERR_INVALID_ARGUMENT),
+        };
+        let cause = read(cause)?;
         update(cluster, |http| http.failed(id, failure, cause, now))
     })
 }
