@@ -12,7 +12,9 @@ const text = (bytes) => new TextDecoder().decode(bytes);
 
 async function consume() {
   for (;;) {
-    const lock = await etcd.lock("lock", { ttlS: Number(ttl) });
+    // A waiter can lose its lease too: etcd 3.4.23 revokes live ones when a frozen leader wakes up.
+    const lock = await etcd.lock("lock", { ttlS: Number(ttl) }).catch(ignoring("session_expired"));
+    if (lock === true) continue;
     print("held", lock.token);
     // It does not ask `isHeld`, so only the fence stops it after a pause.
     while (await commitNextJob(lock).catch(ignoring("unreachable", "unknown_outcome"))) await sleep(20);

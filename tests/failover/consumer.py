@@ -16,18 +16,17 @@ name, folder, user, password, ttl, *urls = sys.argv[1:]
 
 async def consume(etcd):
     while True:
-        with contextlib.suppress(Lost):
+        try:
             async with etcd.lock("lock", ttl=int(ttl)) as lock:
                 print("held", lock.token)
                 # It does not ask `is_held`, so only the fence stops it after a pause.
                 while await commit_next_job(etcd, lock):
                     await asyncio.sleep(0.02)
                 print("lost", lock.token)
-                raise Lost
-
-
-class Lost(Exception):
-    pass
+        except RevisionError as error:
+            # A waiter can lose its lease too: etcd 3.4.23 revokes live ones when a frozen leader wakes up.
+            if error.code != "session_expired":
+                raise
 
 
 async def commit_next_job(etcd, lock):

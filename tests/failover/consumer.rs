@@ -48,7 +48,11 @@ fn tls(folder: &str) -> Result<ClientConfig, Failure> {
 
 async fn consume(etcd: &Etcd, ttl_s: i64) -> Result<(), Error> {
     loop {
-        let lock = etcd.lock("lock", ttl_s).await?;
+        let lock = match etcd.lock("lock", ttl_s).await {
+            // A waiter can lose its lease too: etcd 3.4.23 revokes live ones when a frozen leader wakes up.
+            Err(error) if error.code() == "session_expired" => continue,
+            result => result?,
+        };
         println!("held {}", lock.token);
         // It does not ask `is_held`, so only the fence stops it after a pause.
         while match commit_next_job(etcd, &lock).await {
