@@ -8,9 +8,10 @@ static quorate_revision_store *store;
 
 static quorate_revision_cluster *new_cluster(void) {
     static const char *const endpoints[] = {"dead", "alive"};
-    quorate_revision_cluster_config config = quorate_revision_cluster_config_default();
+    quorate_revision_cluster_config config;
     quorate_revision_cluster *cluster = NULL;
     char error[80];
+    OK(quorate_revision_cluster_config_default(&config));
     CHECK_STATUS(quorate_revision_cluster_new(&config, &cluster, error, sizeof error), QUORATE_ERR_INVALID_ARGUMENT);
     CHECK(strstr(error, "endpoint") != NULL);
     config.endpoints = endpoints;

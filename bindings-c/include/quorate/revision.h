@@ -78,7 +78,7 @@
  *     quorate_revision_stm_delete_range - Buffers the deletion of a range until the commit.
  *
  * The client of an etcd cluster, over the JSON gateway.
- *     quorate_revision_cluster_config_default - Returns the default settings, without endpoints.
+ *     quorate_revision_cluster_config_default - Writes the default settings, without endpoints, to `config`.
  *     quorate_revision_cluster_new - Creates a cluster client, and writes it to `cluster`.
  *     quorate_revision_cluster_call - Starts a request to the NUL-terminated gateway `path`, with the `len` bytes of
  *         JSON at `body`.
@@ -1333,9 +1333,9 @@ enum quorate_status quorate_revision_stm_delete_range(struct quorate_revision_cl
 /* ---- The client of an etcd cluster, over the JSON gateway. ---- */
 
 /**
- * Returns the default settings, without endpoints.
+ * Writes the default settings, without endpoints, to `config`.
  */
-struct quorate_revision_cluster_config quorate_revision_cluster_config_default(void);
+enum quorate_status quorate_revision_cluster_config_default(struct quorate_revision_cluster_config *config);
 
 /**
  * Creates a cluster client, and writes it to `cluster`. It copies the settings. Free it with

@@ -13,7 +13,7 @@ use super::read_all;
 use crate::boundary;
 use crate::bytes::{quorate_bytes, required, slice};
 use crate::error::*;
-use crate::handle::Handle;
+use crate::handle::{Handle, put};
 use crate::lifecycle::lifecycle;
 use crate::machine::{self, Machine, MachineHandle, coded, machine, update, write_answer, write_handle, write_view};
 use crate::text::{c_text, read, read_optional};
@@ -123,10 +123,13 @@ pub const QUORATE_REVISION_HTTP_NOT_SENT: u32 = 1;
 /// An HTTP exchange failed because one side rejected the other's certificate or protocol in the TLS handshake.
 pub const QUORATE_REVISION_HTTP_REJECTED: u32 = 2;
 
-/// Returns the default settings, without endpoints.
+/// Writes the default settings, without endpoints, to `config`.
 #[unsafe(no_mangle)]
-pub extern "C" fn quorate_revision_cluster_config_default() -> quorate_revision_cluster_config {
-    boundary::guard(quorate_revision_cluster_config::default)
+pub unsafe extern "C" fn quorate_revision_cluster_config_default(
+    config: *mut quorate_revision_cluster_config,
+) -> quorate_status {
+    // SAFETY: the header requires that `config` is NULL or writable.
+    boundary::status(|| unsafe { put(config, Default::default()).map(|()| QUORATE_OK) })
 }
 
 impl Default for quorate_revision_cluster_config {
