@@ -22,7 +22,8 @@ static quorate_revision_cluster *new_cluster(void) {
 
 /* Serves requests until there is another output, which it returns. The responses to `lost_path` never arrive. */
 static quorate_revision_cluster_output serve(quorate_revision_cluster *cluster, const char *lost_path) {
-    quorate_revision_cluster_output output = {0};
+    quorate_revision_cluster_output output;
+    memset(&output, 0, sizeof output);
     while (quorate_revision_cluster_poll(cluster, &output) == QUORATE_OK && output.kind == QUORATE_REVISION_CLUSTER_SEND) {
         const char *body = NULL;
         CHECK(output.header_count == 1 && strcmp(output.headers[0], "Grpc-Metadata-hasleader: true") == 0);
@@ -57,7 +58,8 @@ static void a_call_fails_over_and_a_lost_write_is_not_repeated(void) {
 static void a_leader_runs_on_it(void) {
     quorate_revision_cluster *cluster = new_cluster();
     quorate_revision_client *recipe = NULL;
-    quorate_revision_client_output event = {0};
+    quorate_revision_client_output event;
+    memset(&event, 0, sizeof event);
     uint64_t id = 0;
     OK(quorate_revision_session_new(10, 0, 1000, &recipe));
     OK(quorate_revision_election_of_session(recipe, B("votes")));
@@ -80,6 +82,8 @@ static void a_leader_runs_on_it(void) {
     OK(quorate_revision_cluster_close(cluster, 0));
     CHECK(serve(cluster, "").kind == QUORATE_REVISION_CLUSTER_READY);
     CHECK_STATUS(quorate_revision_cluster_next_event(cluster, id, 0, &event), QUORATE_ERR_CLOSED);
+    /* A recipe is ready when it is cancelled, and again when it has ended. */
+    CHECK(serve(cluster, "").kind == QUORATE_REVISION_CLUSTER_READY);
     CHECK(serve(cluster, "").kind == QUORATE_REVISION_CLUSTER_DONE);
     CHECK(serve(cluster, "").kind == QUORATE_REVISION_CLUSTER_CLOSED);
     quorate_revision_cluster_free(cluster);
@@ -89,7 +93,8 @@ static void a_proxy_sends_its_members_host(void) {
     static const char *const members[] = {"http://member:2379"};
     static const char start[] = "GET /version HTTP/1.1\r\nHost: member:2379\r\n";
     quorate_revision_gateway *proxy = NULL;
-    quorate_revision_gateway_output output = {0};
+    quorate_revision_gateway_output output;
+    memset(&output, 0, sizeof output);
     uint32_t link = 0;
     OK(quorate_revision_gateway_of_proxy_at("http://proxy", members, 1, 5000, 0, &proxy));
     OK(quorate_revision_gateway_accept(proxy, &link));
