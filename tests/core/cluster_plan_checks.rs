@@ -120,15 +120,18 @@ fn fix_ignores_a_dead_primary_that_was_replaced() {
     assert!(checked(&nodes, &map(&lines), false).is_ok_and(|steps| !steps.is_empty()));
 }
 
-/// A new primary dies while it is being filled. It has few slots, but an open slot still names it.
+/// A new primary dies while it is being filled, and has only three slots.
 #[test]
-fn fix_without_a_map_lets_the_servers_refuse_the_slots_of_a_missing_peer() {
+fn fix_without_a_map_lets_the_servers_refuse_the_slots_of_a_missing_primary() {
     let lines = ["a master connected 3-8191", "b master connected 8192-16383"];
     let claims = |nodes: &[NodeSlots]| {
         let steps = words(&fix(nodes));
         steps.iter().filter(|step| step.contains("ADDSLOTS")).count()
     };
     let mut nodes = survey(&["a", "b"], &lines);
+    assert_eq!(claims(&nodes), 3);
+    // Keys of every unowned slot show that the surveyed nodes owned them.
+    nodes[0].keys.extend([(0, 1), (1, 1), (2, 1)]);
     assert_eq!(claims(&nodes), 0);
     nodes[0].migrating.push((3, "dead".into()));
     assert_eq!(claims(&nodes), 3);

@@ -520,10 +520,10 @@ fn a_slot_of_nobodys_goes_to_whoever_holds_its_keys_else_to_whoever_has_least() 
     let steps = fixed(&nodes);
     assert_eq!(
         &steps[..2],
-        ["a: CLUSTER BUMPEPOCH", "a: CLUSTER SETSLOT 0 NODE A"],
+        ["a: CLUSTER BUMPEPOCH", "a: CLUSTER ADDSLOTS 0"],
         "as many as b has, and named first"
     );
-    assert!(steps.contains(&"a: CLUSTER SETSLOT 16383 NODE A".to_string()));
+    assert!(steps.contains(&"a: CLUSTER ADDSLOTS 16383".to_string()));
 }
 
 #[test]

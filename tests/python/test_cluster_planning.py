@@ -121,7 +121,7 @@ def test_what_is_broken() -> None:
     assert [words(step) for step in planning.fix(nobody)] == [
         "epochs 2",
         "b:1 CLUSTER BUMPEPOCH",
-        "b:1 CLUSTER SETSLOT 16383 NODE bb",
+        "b:1 CLUSTER ADDSLOTS 16383",
         "a:1 CLUSTER SETSLOT 16383 NODE bb",
         "epochs 2",
     ]

@@ -103,8 +103,7 @@ export interface Meeting {
 /** {@core cluster::planning::FixOptions} */
 export interface FixOptions {
   /**
-   * {@core} Without them, a primary that is down keeps its slots only if it has more than 64, or an open slot names it: the plan then
-   * stops with `Slot … is already busy`.
+   * {@core} Without them, the plan stops with `Slot … is already busy` at an unowned slot that may belong to a primary that is down.
    */
   readonly maps?: Iterable<SlotMap> | undefined;
   /** {@core} Default false. */

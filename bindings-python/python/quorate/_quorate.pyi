@@ -4185,8 +4185,7 @@ def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex = 0, *,
 
     **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan
     could lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up.
-    Without `maps`, a primary that is down keeps its slots only if it has more than 64, or an open slot names it: the
-    plan then stops with ``Slot … is already busy``.
+    Without `maps`, the plan stops with ``Slot … is already busy`` at an unowned slot that may be such a primary's.
     """
 
 def group_by_slot(keys: Iterable[Buffer | str]) -> dict[int, list[int]]:

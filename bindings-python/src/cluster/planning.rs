@@ -280,8 +280,7 @@ convert_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
 ///
 /// **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan
 /// could lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up.
-/// Without `maps`, a primary that is down keeps its slots only if it has more than 64, or an open slot names it: the
-/// plan then stops with ``Slot … is already busy``.
+/// Without `maps`, the plan stops with ``Slot … is already busy`` at an unowned slot that may be such a primary's.
 #[pyfunction]
 #[pyo3(signature = (nodes, databases=0, *, maps=Vec::new(), force=false))]
 pub(crate) fn fix<'py>(

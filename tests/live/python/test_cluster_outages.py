@@ -51,6 +51,19 @@ def test_fix_leaves_the_slots_of_a_primary_that_is_down(group, driver):
     assert down.tell("MGET", *keys) == [b"kept"] * len(keys)
 
 
+def test_a_fix_without_maps_leaves_the_only_slot_of_a_primary_that_is_down(group, driver):
+    entry, down = group.owner(0), group.add_primary()
+    run_plan.move_slot(driver, 0, entry.address, down.address)
+    keys = fill(down, 0)
+    down.save_and_kill()
+    nodes = run_plan.survey(driver, run_plan.read_maps(driver, entry.address), 1)
+    with pytest.raises(ReplyError, match="already busy"):
+        driver.run(planning.fix(nodes, 1))
+    down.start()
+    eventually("the primary is back", group.is_well)
+    assert down.tell("MGET", *keys) == [b"kept"] * len(keys)
+
+
 def test_a_forced_fix_reassigns_the_slots_of_a_dead_primary(group, driver):
     entry, dead = group.owner(0), group.add_primary()
     run_plan.move_slot(driver, 0, entry.address, dead.address)

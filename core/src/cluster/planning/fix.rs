@@ -9,9 +9,6 @@ use super::{PlanningError, Step, refuse_duplicates, with_databases};
 use crate::cluster::{SLOTS, SlotMap};
 use crate::sorted_map::SortedMap;
 
-/// Without maps, more unowned slots than this are suspected to belong to a primary that is down.
-const FEW_SLOTS: usize = 64;
-
 /// The options for planning a cluster repair with [`try_fix`].
 #[derive(Clone, Copy, Debug, Default)]
 pub struct FixOptions<'a> {
@@ -60,9 +57,9 @@ pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step
 /// is not the slot's only owner. [`fix_with_databases`] moves those as well.
 ///
 /// **`nodes` must be all primaries; if one may be down, use [`try_fix`] with maps.** `nodes` alone do not show whether
-/// a slot is unowned or its primary is down. If more than 64 slots have no owner, or an open slot names a missing node,
-/// this plan claims slots with `ADDSLOTS`, and so stops with `Slot … is already busy` if the servers know of an owner.
-/// Otherwise a missing primary loses its keys.
+/// a slot is unowned or its primary is down. If no node has a trace of an unowned slot (keys, or an open move among
+/// `nodes`), this plan claims slots with `ADDSLOTS`. It then stops with `Slot … is already busy` if the new owner knows
+/// of another, which protects a missing primary's keys. With maps, such a slot is repaired if no primary is missing.
 pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
     fix_with_databases(nodes, 0)
 }
@@ -102,8 +99,11 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
             *is_open |= nodes.iter().all(|node| node.name != *peer);
         }
     }
-    let unowned = table.iter().filter(|owners| owners.is_empty()).count();
-    let is_suspect = !is_checked && (unowned > FEW_SLOTS || is_open_to_missing_peer.contains(&true));
+    let is_untraced = |(slot, owners): (u16, &Vec<usize>)| {
+        owners.is_empty() && !holders.contains_key(&slot) && !nodes.iter().any(|node| node.opens(slot))
+    };
+    let may_lack_primary =
+        !is_checked && ((0..SLOTS).zip(&table).any(is_untraced) || is_open_to_missing_peer.contains(&true));
     let may_empty: Vec<bool> = nodes.iter().map(may_lose_all_slots).collect();
     let closing = Closing {
         nodes,
@@ -169,7 +169,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
         };
         let Some(target) = target else { continue };
         counts[target] += usize::from(!owners.contains(&target));
-        let is_probed = is_suspect && owners.is_empty() && (!open || is_open_to_missing_peer[usize::from(slot)]);
+        let is_probed = may_lack_primary && owners.is_empty() && (!open || is_open_to_missing_peer[usize::from(slot)]);
         claimed
             .get_or_insert(target, Vec::new())
             .extend(claim(slot, owners, target, nodes, is_probed));

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 
 use crate::cluster_net::{Cluster, epoch_of, key_of, migrate_some, until, view};
 use quorate::cluster::planning::{
-    Balance, NodeSlots, SlotMove, Step, create, fix, fix_with_databases, rebalance, reshard,
+    Balance, FixOptions, NodeSlots, SlotMove, Step, create, fix, fix_with_databases, rebalance, reshard, try_fix,
 };
 use quorate::cluster::{Address, OpenWay, SlotMap};
 use quorate::resp::Value;
@@ -204,14 +204,21 @@ fn a_cluster_that_we_make_is_content_and_is_mended() {
     let drop_slot = |place: usize, slot: u16| {
         cluster.tell(place, &["CLUSTER", "DELSLOTS", &slot.to_string()]);
     };
-    // Of `b`, which has most slots by now; so another is to have it, which still takes `b` for its owner.
+    // Only the maps show that this slot is not a missing primary's. They also name its last owner.
     let last = (0..16_384)
         .rev()
         .find(|slot| map.node_for_slot(*slot).is_some_and(|node| node.id == cluster.ids[b]));
     let last = last.expect("a slot");
     drop_slot(b, last);
-    mend(&cluster, false);
-    holds(&cluster, last, a, 0);
+    let nodes: Vec<NodeSlots> = primaries.iter().map(|index| says(&cluster, *index)).collect();
+    let maps: Vec<SlotMap> = primaries.iter().map(|index| view(&cluster.addresses[*index])).collect();
+    let options = FixOptions {
+        maps: &maps,
+        ..FixOptions::default()
+    };
+    cluster.run(&try_fix(&nodes, &options).expect("a plan"));
+    check(&cluster);
+    holds(&cluster, last, b, 0);
     let slot = slots[9];
     fill(a, slot, 0, 4);
     drop_slot(a, slot);
