@@ -201,6 +201,7 @@ static void the_gateway_reads_both_names_of_a_field(void) {
     CHECK_STATUS(quorate_revision_store_new(NULL, &store), QUORATE_OK);
     CHECK_STATUS(quorate_revision_put(store, TEXT("a"), TEXT("1"), 0, NULL), QUORATE_OK);
     CHECK_STATUS(quorate_revision_put(store, TEXT("b"), TEXT("1"), 0, NULL), QUORATE_OK);
+    CHECK_STATUS(quorate_revision_serve(store, "/v3/kv/deleterange", TEXT("{\"key\":\"YQ==\"}"), 0, NULL, NULL), QUORATE_ERR_NULL);
     CHECK_STATUS(quorate_revision_serve(store, "/v3/kv/deleterange", TEXT("{\"key\":\"YQ==\",\"rangeEnd\":\"Yw==\",\"prevKv\":null}"), 0,
                                         &status, &body),
                  QUORATE_OK);

@@ -399,6 +399,9 @@ pub unsafe extern "C" fn quorate_revision_serve(
         let (path, request) = unsafe { (read(path)?, slice(data, len)?) };
         // SAFETY: the header requires that `store` is NULL or a live handle.
         let Machine { inner, views, .. } = unsafe { quorate_revision_store::get_mut(store) }?.machine_mut();
+        if body.is_null() {
+            return Err(QUORATE_ERR_NULL);
+        }
         let served = inner.serve(path, request, now);
         if !http_status.is_null() {
             // SAFETY: the header requires that `http_status` is NULL or writable.
