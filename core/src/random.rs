@@ -28,4 +28,11 @@ impl Random {
     pub(crate) fn below(&mut self, bound: u64) -> u64 {
         ((u128::from(self.next()) * u128::from(bound)) >> 64) as u64
     }
+
+    /// Returns a backoff of at least 1: `first` doubled for each failure, at most `max`, with 50% jitter.
+    #[cfg(any(feature = "resp", feature = "revision"))]
+    pub(crate) fn backoff(&mut self, first: u64, max: u64, failures: u32) -> u64 {
+        let wait = first.saturating_mul(1 << failures.min(32)).clamp(1, max.max(1));
+        wait - wait / 2 + self.below(wait / 2 + 1)
+    }
 }

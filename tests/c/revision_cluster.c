@@ -11,7 +11,7 @@ static quorate_revision_cluster *new_cluster(void) {
     quorate_revision_cluster_config config;
     quorate_revision_cluster *cluster = NULL;
     char error[80];
-    OK(quorate_revision_cluster_config_default(&config));
+    OK(quorate_revision_cluster_config_init(&config));
     CHECK_STATUS(quorate_revision_cluster_new(&config, &cluster, error, sizeof error), QUORATE_ERR_INVALID_ARGUMENT);
     CHECK(strstr(error, "endpoint") != NULL);
     config.endpoints = endpoints;
@@ -82,8 +82,6 @@ static void a_leader_runs_on_it(void) {
     OK(quorate_revision_cluster_close(cluster, 0));
     CHECK(serve(cluster, "").kind == QUORATE_REVISION_CLUSTER_READY);
     CHECK_STATUS(quorate_revision_cluster_next_event(cluster, id, 0, &event), QUORATE_ERR_CLOSED);
-    /* A recipe is ready when it is cancelled, and again when it has ended. */
-    CHECK(serve(cluster, "").kind == QUORATE_REVISION_CLUSTER_READY);
     CHECK(serve(cluster, "").kind == QUORATE_REVISION_CLUSTER_DONE);
     CHECK(serve(cluster, "").kind == QUORATE_REVISION_CLUSTER_CLOSED);
     quorate_revision_cluster_free(cluster);

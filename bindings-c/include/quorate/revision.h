@@ -78,7 +78,7 @@
  *     quorate_revision_stm_delete_range - Buffers the deletion of a range until the commit.
  *
  * The client of an etcd cluster, over the JSON gateway.
- *     quorate_revision_cluster_config_default - Writes the default settings, without endpoints, to `config`.
+ *     quorate_revision_cluster_config_init - Writes the default settings, without endpoints, to `config`.
  *     quorate_revision_cluster_new - Creates a cluster client, and writes it to `cluster`.
  *     quorate_revision_cluster_call - Starts a request to the NUL-terminated gateway `path`, with the `len` bytes of
  *         JSON at `body`.
@@ -751,7 +751,7 @@ typedef struct quorate_revision_client_output {
 } quorate_revision_client_output;
 
 /**
- * Settings of a quorate_revision_cluster. Start from quorate_revision_cluster_config_default.
+ * Settings of a quorate_revision_cluster. Start from quorate_revision_cluster_config_init.
  */
 typedef struct quorate_revision_cluster_config {
     /**
@@ -1335,7 +1335,7 @@ enum quorate_status quorate_revision_stm_delete_range(struct quorate_revision_cl
 /**
  * Writes the default settings, without endpoints, to `config`.
  */
-enum quorate_status quorate_revision_cluster_config_default(struct quorate_revision_cluster_config *config);
+enum quorate_status quorate_revision_cluster_config_init(struct quorate_revision_cluster_config *config);
 
 /**
  * Creates a cluster client, and writes it to `cluster`. It copies the settings. Free it with

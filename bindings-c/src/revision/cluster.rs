@@ -40,7 +40,7 @@ pub(crate) struct Views {
     event: PolledClient,
 }
 
-/// Settings of a quorate_revision_cluster. Start from quorate_revision_cluster_config_default.
+/// Settings of a quorate_revision_cluster. Start from quorate_revision_cluster_config_init.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_revision_cluster_config {
@@ -125,7 +125,7 @@ pub const QUORATE_REVISION_HTTP_REJECTED: u32 = 2;
 
 /// Writes the default settings, without endpoints, to `config`.
 #[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_revision_cluster_config_default(
+pub unsafe extern "C" fn quorate_revision_cluster_config_init(
     config: *mut quorate_revision_cluster_config,
 ) -> quorate_status {
     // SAFETY: the header requires that `config` is NULL or writable.

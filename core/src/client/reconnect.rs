@@ -222,8 +222,7 @@ impl Client {
 
     /// Returns the backoff in milliseconds: exponential in `failures`, with 50% jitter.
     pub(super) fn backoff(&mut self, failures: u32) -> u64 {
-        let wait = self.config.backoff_ms.saturating_mul(1 << failures.min(32));
-        let wait = wait.clamp(1, self.config.max_backoff_ms.max(1));
-        wait - wait / 2 + self.random.below(wait / 2 + 1)
+        self.random
+            .backoff(self.config.backoff_ms, self.config.max_backoff_ms, failures)
     }
 }

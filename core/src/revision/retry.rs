@@ -21,7 +21,7 @@ pub(super) fn is_idempotent(request: &Request) -> bool {
 }
 
 /// A nested transaction counts as a write, as in etcd's `IsTxnReadonly`.
-fn is_read_only(txn: &TxnRequest) -> bool {
+pub(super) fn is_read_only(txn: &TxnRequest) -> bool {
     let mut operations = txn.success.iter().chain(&txn.failure);
     operations.all(|operation| matches!(operation, RequestOp::Range(_)))
 }
@@ -66,11 +66,11 @@ pub(super) fn is_local_path(path: &str) -> bool {
 ///
 /// etcd returns the listed transient errors before it proposes the request: see `newUnaryInterceptor` in
 /// `interceptor.go` and `processInternalRaftRequestOnce` in `v3_server.go`. gRPC's code 2 wraps any Go error, such as
-/// a cancelled context.
+/// a cancelled context. The write that exceeds the quota is applied before it fails (`quotaApplierV3` in `apply.go`).
 pub(super) fn may_have_run(error: Error) -> bool {
     match error {
         Error::NoLeader | Error::TooManyRequests | Error::ProposalDropped | Error::NotSupportedForLearner => false,
-        Error::Server(2) => true,
+        Error::Server(2) | Error::NoSpace => true,
         _ => error.class() == ErrorClass::Transient,
     }
 }

@@ -16,6 +16,7 @@ const STALL_MS: u64 = 500;
 /// A write goes only to a member that showed a quorum at most this many milliseconds ago. On a member that is frozen or
 /// cut off, its outcome would be unknown.
 const TRUST_MS: u64 = 1_000;
+const MISMATCH: &str = "the response does not match the request";
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Calls {
@@ -387,7 +388,7 @@ impl ClusterClient {
                 self.remove_call(id);
                 self.finish_cleanup(recipe);
             }
-            _ => self.attempt_failed(id, "the response does not match the request", true),
+            _ => self.attempt_failed(id, MISMATCH, true),
         }
     }
 
@@ -396,7 +397,7 @@ impl ClusterClient {
             return;
         };
         let Owner::Watch(recipe) = call.owner else {
-            return self.attempt_failed(id, "the response does not match the request", true);
+            return self.attempt_failed(id, MISMATCH, true);
         };
         if response.canceled && !flight.is_watching {
             let error = revision::Error::from_grpc(0, &response.cancel_reason);
@@ -430,9 +431,11 @@ impl ClusterClient {
                 self.renew_token(id, message);
             }
             ErrorClass::Transient => self.attempt_failed(id, &message, may_have_run),
-            ErrorClass::Final if may_have_run && is_typed_write => self.attempt_failed(id, &message, true),
-            // The write that exceeds the quota is applied before it fails (`quotaApplierV3` in etcd's `apply.go`).
-            ErrorClass::Final if error == revision::Error::NoSpace => {
+            // Code 2 has no meaning of its own, unlike other final errors, whose codes callers need.
+            ErrorClass::Final if error == revision::Error::Server(2) && is_typed_write => {
+                self.attempt_failed(id, &message, true);
+            }
+            ErrorClass::Final if may_have_run && !call.is_idempotent() => {
                 let message = message + "; the outcome of this write is unknown";
                 self.fail_call(id, Error::Server { error, message });
             }
@@ -516,51 +519,56 @@ impl ClusterClient {
                 Some(call) if call.deadline <= self.now => self.fail_call(id, self.timeout_error(call)),
                 Some(call) if call.timer > self.now => {}
                 Some(Call { flight: None, .. }) => self.calls.enqueue(id),
-                Some(_) => self.check_flight(id),
+                Some(_) => {
+                    self.resend_if_stuck(id);
+                    self.check_flight(id);
+                }
                 None => {}
             }
         }
     }
 
-    /// Probes the member of a call that is still in flight, and resends the call if only it is stuck.
+    /// Probes the member of a call that is still in flight, if that member has been silent.
     fn check_flight(&mut self, id: OperationId) {
-        let Some((call, flight)) = self.in_flight(id) else {
+        let Some((_, flight)) = self.in_flight(id) else {
             return;
         };
-        let confirmed_at = self.members.confirmed_at().unwrap_or(0);
-        let is_current = flight.member == self.members.current;
-        let is_overtaken = |patience_ms: u64| confirmed_at >= flight.sent_at.saturating_add(patience_ms);
         let silence_ms = if flight.is_watching {
             self.config.health_interval_ms
         } else {
             STALL_MS
         };
-        let patience_ms = (self.config.timeout_ms / 2).saturating_mul(1 << call.failures.min(4));
-        if let (
-            &Owner::Recipe {
-                id: recipe,
-                call: number,
-            },
-            Priority::KeepAlive,
-        ) = (&call.owner, call.priority())
-            && !call.is_copied
-            && is_overtaken(STALL_MS)
-        {
-            // A follower forwards a keep-alive to the leader, and keeps waiting for one that has frozen. The original
-            // stays in flight, because on a slow link it is still the first to be answered.
-            self.calls.all.entry(id).and_modify(|call| call.is_copied = true);
-            self.copy_recipe_call(recipe, number);
-        } else if !flight.is_watching && is_overtaken(patience_ms) && call.may_be_abandoned() {
-            // After a restore from backup, etcd waits for the log index in an older token, possibly forever.
-            self.login.discard(flight.token_generation);
-            return self.end_attempt(id, NO_RESPONSE, true);
-        }
-        let check_at = confirmed_at.saturating_add(silence_ms);
-        if is_current && check_at <= self.now {
+        let check_at = self.members.confirmed_at().unwrap_or(0).saturating_add(silence_ms);
+        if flight.member == self.members.current && check_at <= self.now {
             self.check_member();
         }
         self.calls
             .set_timer(id, check_at.max(self.now.saturating_add(STALL_MS / 2)));
+    }
+
+    /// Sends a call again if it is unanswered although the current member has since answered others.
+    fn resend_if_stuck(&mut self, id: OperationId) {
+        let Some((call, flight)) = self.in_flight(id).filter(|(_, flight)| !flight.is_watching) else {
+            return;
+        };
+        let confirmed_at = self.members.confirmed_at().unwrap_or(0);
+        let overtaken_ms = confirmed_at.saturating_sub(flight.sent_at);
+        let patience_ms = (self.config.timeout_ms / 2).saturating_mul(1 << call.failures.min(4));
+        let may_be_copied = call.priority() == Priority::KeepAlive && !call.is_copied;
+        match call.owner {
+            // A follower forwards a keep-alive to the leader, and keeps waiting for one that has frozen. The original
+            // stays in flight, because on a slow link it is still the first to be answered.
+            Owner::Recipe { id: recipe, call } if may_be_copied && overtaken_ms >= STALL_MS => {
+                self.calls.all.entry(id).and_modify(|call| call.is_copied = true);
+                self.copy_recipe_call(recipe, call);
+            }
+            _ if overtaken_ms >= patience_ms.max(1) && call.may_be_abandoned() => {
+                // After a restore from backup, etcd waits for the log index in an older token, possibly forever.
+                self.login.discard(flight.token_generation);
+                self.end_attempt(id, NO_RESPONSE, true);
+            }
+            _ => {}
+        }
     }
 
     fn timeout_error(&self, call: &Call) -> Error {

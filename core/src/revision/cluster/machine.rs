@@ -233,7 +233,7 @@ impl ClusterClient {
 
     /// Returns the time of the next attempt: exponential in `failures`, with 50% jitter.
     pub(super) fn backoff_until(&mut self, failures: u32) -> u64 {
-        let wait = (MIN_BACKOFF_MS << failures.min(8)).min(MAX_BACKOFF_MS);
-        self.now.saturating_add(wait / 2 + self.random.below(wait / 2 + 1))
+        let wait = self.random.backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS, failures);
+        self.now.saturating_add(wait)
     }
 }

@@ -79,7 +79,8 @@ impl ClusterClient {
     /// for example with [`Mutex::lock`](crate::revision::client::Mutex::lock), or later through
     /// [`update`](Self::update). `now` is in milliseconds.
     ///
-    /// A recipe waits for a member without a deadline, except for an STM transaction.
+    /// An STM transaction has the timeout of a call. Other recipes wait for a member without a deadline, but one that
+    /// has its lease fails with `session_expired` if an outage outlasts that.
     ///
     /// # Errors
     /// [`Error::InvalidArgument`] for a watch cache, and for a lock or a candidate that does not own its session.
@@ -406,6 +407,8 @@ impl ClusterClient {
     pub(super) fn fail_recipe(&mut self, id: OperationId, error: Error) {
         let Some(running) = self.recipes.live(id) else { return };
         running.error = Some(error);
+        // Cancelling has already woken its reader.
+        let was_cancelled = running.is_cancelled;
         let lease = running.recipe.any_session().map_or(0, Session::lease);
         if lease != 0 {
             // An unread `Held` is no longer true.
@@ -417,7 +420,9 @@ impl ClusterClient {
         self.remove_recipe_calls(id, |_, _| true);
         self.end_watch(id);
         self.recipes.update_timer(id);
-        self.outputs.push_back(Output::Ready { id });
+        if !was_cancelled {
+            self.outputs.push_back(Output::Ready { id });
+        }
         if lease != 0 {
             let revoke = Request::LeaseRevoke(LeaseRevokeRequest { id: lease });
             self.add_call(Owner::Cleanup(id), Message::Request(revoke));

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::status::ErrorStatus;
-use crate::revision::{DeleteRangeRequest, Error, PutRequest, RangeRequest, Request, RequestOp, TxnRequest};
+use crate::revision::{DeleteRangeRequest, Error, PutRequest, RangeRequest, Request, RequestOp, TxnRequest, retry};
 
 /// The maximum size of a log entry in bytes (`--max-request-bytes`), and an entry's overhead around its request.
 const MAX_ENTRY: usize = 3 << 19;
@@ -14,17 +14,11 @@ const MAX_MESSAGE: usize = MAX_ENTRY + (512 << 10);
 pub(super) const MAX_TEXT: usize = 4 * MAX_MESSAGE;
 
 pub(super) fn check(request: &Request) -> Result<(), ErrorStatus> {
-    let reads = |txn: &TxnRequest| {
-        txn.success
-            .iter()
-            .chain(&txn.failure)
-            .all(|op| matches!(op, RequestOp::Range(_)))
-    };
     let (size, is_logged) = match request {
         Request::Range(request) => (range(request), false),
         Request::Put(request) => (put(request), true),
         Request::DeleteRange(request) => (delete(request), true),
-        Request::Txn(request) => (txn(request), !reads(request)),
+        Request::Txn(request) => (txn(request), !retry::is_read_only(request)),
         _ => return Ok(()),
     };
     if size > MAX_MESSAGE {

@@ -809,13 +809,9 @@ impl Router {
             return self.finish(request, Err(RouteError::TooManyRetries { tries, last }));
         }
         state.last = last;
-        let max_backoff = self.config.max_backoff_ms.max(1);
         let wait = self
-            .config
-            .backoff_ms
-            .saturating_mul(1 << retries.min(32))
-            .clamp(1, max_backoff);
-        let wait = wait - wait / 2 + self.random.below(wait / 2 + 1);
+            .random
+            .backoff(self.config.backoff_ms, self.config.max_backoff_ms, retries);
         // Parts that failed together are retried together. Otherwise the jitter would reorder a pipeline.
         let at = self
             .requests
