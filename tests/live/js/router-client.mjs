@@ -23,6 +23,7 @@ export class Client {
   #timers = new Set();
   /** Who gave the last reply: `WAIT` is about the connection that wrote. */
   #last;
+  #isClosed = false;
 
   /** @param config Settings of a `Router`: `{ seeds: [{ host, port }] }`. */
   constructor(config) {
@@ -49,6 +50,7 @@ export class Client {
   }
 
   close() {
+    this.#isClosed = true;
     clearTimeout(this.#timer);
     for (const timer of this.#timers) clearTimeout(timer);
     for (const link of [...this.#links.values(), ...this.#sends.values()]) link.close();
@@ -91,6 +93,8 @@ export class Client {
   }
 
   #tell(what) {
+    // A refresh can end after the caller has had its last reply and closed the client.
+    if (this.#isClosed) return;
     what(this.#router);
     this.#work();
   }
@@ -116,6 +120,7 @@ export class Client {
 
   async #refresh(nodes) {
     for (const node of nodes) {
+      if (this.#isClosed) return;
       try {
         const slots = await this.#within(PATIENCE, ask(this.#link(node, false), "CLUSTER", "SLOTS"));
         const map = SlotMap.fromSlots(slots, node);
