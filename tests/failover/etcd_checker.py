@@ -36,6 +36,18 @@ def violations(reports, writes, jobs):
             yield f"the watch of {name} has a gap or a repeat"
 
 
+def outages(lines, excused_losses, pauses):
+    """Yields a sentence if more locks were lost or more calls failed than the faults excuse.
+
+    A paused consumer's call runs into its deadline. Otherwise only a write may fail, and only with an unknown outcome.
+    """
+    if (losses := sum(line[0] == "lost" for line in lines)) > excused_losses:
+        yield f"{losses} locks were lost, but the faults explain {excused_losses}"
+    results = [line[4] for line in lines if line[0] in ("put", "get")]
+    if (failures := sum(not result.isdigit() and result != "unknown_outcome" for result in results)) > pauses:
+        yield f"{failures} calls failed, but the faults explain {pauses}"
+
+
 def check_jobs(lines, commits, jobs):
     counts = Counter(commit.key for commit in commits)
     yield from (f"job {job} was committed {count} times" for job in jobs if (count := counts[f"done/{job}"]) != 1)

@@ -16,7 +16,7 @@ import time
 from collections import Counter
 from pathlib import Path
 
-from etcd_checker import Write, violations
+from etcd_checker import Write, outages, violations
 from members import PASSWORD, USER, Members, start_thread
 
 HERE = Path(__file__).parent
@@ -24,6 +24,8 @@ DRIVERS = ("asyncio", "node", "tokio")
 TTL_SECONDS = 10
 PATIENCE_SECONDS = 120
 """The time without progress after which the consumers count as stuck."""
+PAUSED_HOLDER, FROZEN_OLD_LEADER = "paused holder", "frozen leader of an old etcd"
+"""The faults that may cost the holder its lock."""
 
 
 class Consumer:
@@ -106,25 +108,27 @@ def read_history(members):
 
 
 def inject_faults(members, consumers, jobs, minimum_jobs, choices):
-    """Repeats rounds of all faults until enough jobs were queued. Returns the number of faults."""
-    faults = 0
-    while len(jobs) < minimum_jobs or faults == 0:
+    """Repeats rounds of all faults until enough jobs were queued. Returns the number of faults of each kind."""
+    faults = Counter()
+    while len(jobs) < minimum_jobs or not faults:
         # Clients move on to the next member, so this order hits the one that they use.
         for member, fault in enumerate([*choices.sample([members.killed, members.frozen, members.cut_off], 3), None]):
             add_jobs(members, jobs, 600 - remaining_jobs(members))
             wait_for_progress("the next fault", consumers, jobs)
             if fault:
+                is_unsafe = fault == members.frozen and members.may_revoke_leases(member)
+                faults[FROZEN_OLD_LEADER if is_unsafe else fault.__name__] += 1
                 with fault(member):
                     time.sleep(choices.uniform(2, 4))
                     wait_for_progress(f"all went on with member {member} {fault.__name__}", consumers, jobs)
                 members.wait()
             else:
                 pause_holder(consumers)
-            faults += 1
+                faults[PAUSED_HOLDER] += 1
     return faults
 
 
-def run(commands, folder, minimum_jobs, seed):
+def run(commands, folder, options):
     """Returns the violations, and a summary."""
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
@@ -132,7 +136,7 @@ def run(commands, folder, minimum_jobs, seed):
         members, jobs = Members(folder, stack), []
         members.control("put", "app/register", "initial")
         consumers = [Consumer(commands[number % len(commands)], f"c{number}", members, stack) for number in range(5)]
-        faults = inject_faults(members, consumers, jobs, minimum_jobs, random.Random(seed))
+        faults = inject_faults(members, consumers, jobs, options.jobs, random.Random(options.seed))
         wait_until("all jobs were done", consumers, lambda: remaining_jobs(members) == 0)
         # The first line stops a consumer's writes. The end of its input closes its client.
         for consumer in consumers:
@@ -151,9 +155,9 @@ def run(commands, folder, minimum_jobs, seed):
     lines = [line for report in reports.values() for line in report]
     results = Counter(f"{line[0]} {'ok' if line[4].isdigit() else line[4]}" for line in lines if line[0] in ("put", "get"))
     losses = sum(line[0] == "lost" for line in lines)
-    summary = (
-        f"{len(jobs)} jobs, {faults} faults of which {faults // 4} paused the holder, {losses} locks lost, {dict(results)}"
-    )
+    summary = f"{len(jobs)} jobs, {dict(faults)}, {losses} locks lost, {dict(results)}"
+    if options.availability:
+        found += outages(lines, faults[PAUSED_HOLDER] + faults[FROZEN_OLD_LEADER], faults[PAUSED_HOLDER])
     return [*found, *violations(reports, writes, jobs)], summary
 
 
@@ -163,6 +167,7 @@ def main():
     parser.add_argument("--tokio-consumer", required=True, help="the program built from consumer.rs")
     parser.add_argument("--driver", choices=DRIVERS, help="default: consumers of all drivers together")
     parser.add_argument("--jobs", type=int, default=0, help="the minimum number of jobs; default: one round of faults")
+    parser.add_argument("--availability", action="store_true", help="also count outages, which overload can cause")
     parser.add_argument("--seed", type=int, default=1)
     options = parser.parse_args()
     commands = {
@@ -172,7 +177,7 @@ def main():
     }
     name = options.driver or "all-drivers"
     chosen = [commands[options.driver]] if options.driver else list(commands.values())
-    found, summary = run(chosen, options.out.absolute() / name, options.jobs, options.seed)
+    found, summary = run(chosen, options.out.absolute() / name, options)
     print(summary, *found[:20], f"{'FAIL' if found else 'PASS'} etcd-failover-{name}", sep="\n")
     return 1 if found else 0
 

@@ -1,7 +1,7 @@
 """Each rule of the checker rejects a history that breaks it."""
 
 import pytest
-from etcd_checker import Write, violations
+from etcd_checker import Write, outages, violations
 
 REPORT = "saw 2; put 1 2 b 3; saw 3; get 3 4 b 4; done 0 7; put 5 6 c unknown_outcome"
 HISTORY = [("register", "a", 2), ("register", "b", 3), ("done/0", "7", 4), ("done/1", "8", 5)]
@@ -35,3 +35,12 @@ def test_a_right_history_passes():
 )
 def test_a_wrong_history_is_rejected(report, history, violation):
     assert violation in judge(report, history)
+
+
+def test_outages_that_no_fault_explains_are_reported():
+    lines = [line.split() for line in f"{REPORT}; lost 7; get 7 8 - unreachable".split(";")]
+    assert list(outages(lines, 1, 1)) == []
+    assert list(outages(lines, 0, 0)) == [
+        "1 locks were lost, but the faults explain 0",
+        "1 calls failed, but the faults explain 0",
+    ]

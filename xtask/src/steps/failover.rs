@@ -20,6 +20,7 @@ pub(crate) fn steps() -> Vec<Step> {
         let step = Step::new(Language::Python, name, Count::Lines).after(&[CONSUMERS]);
         step.in_real_time().run(cmd(line))
     };
+    let long_run = |name, driver| run(name, &format!("--driver {driver} --jobs 5000 --availability")).interop();
     vec![
         Step::build(Language::Rust, CONSUMERS)
             .needs(&[Tool::Etcd, Tool::Node, Tool::OpenSsl])
@@ -30,8 +31,8 @@ pub(crate) fn steps() -> Vec<Step> {
             .after(&[PYTHON_WHEEL])
             .run(cmd(format!("{python} -m pytest -q -rs tests/failover"))),
         run("etcd failover", "--seed 1"),
-        run("etcd failover, asyncio", "--driver asyncio --jobs 5000").interop(),
-        run("etcd failover, node", "--driver node --jobs 5000").interop(),
-        run("etcd failover, tokio", "--driver tokio --jobs 5000").interop(),
+        long_run("etcd failover, asyncio", "asyncio"),
+        long_run("etcd failover, node", "node"),
+        long_run("etcd failover, tokio", "tokio"),
     ]
 }
