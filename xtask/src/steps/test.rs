@@ -185,17 +185,30 @@ fn rules(purpose: Purpose) -> Vec<Step> {
 /// The crates whose tests need only a compiler.
 const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio";
 
-/// Returns the step that runs the libraries' unit tests. They need a second build of each library, so it is
+/// Returns the steps that run the libraries' unit tests. They need a second build of each library, so it is
 /// unoptimized.
-fn unit_tests() -> Step {
+fn unit_tests() -> [Step; 2] {
     let call = |package, which| format!("test {which} -p {package} --config profile.dev.package.{package}.opt-level=0");
-    // Built without `quorate-whole`, because its tests enable features that no other build uses.
-    let core = cmd(format!("cargo {}", call("quorate", "--no-fail-fast")));
-    Step::new(Language::Rust, "rust unit tests", Count::Cargo)
-        .exclusive("target")
-        .run(Purpose::Trial.flags().into_iter().fold(core, Cmd::arg))
-        .run(Purpose::Trial.cargo(&call("quorate-simulator", "--lib")))
-        .run(Purpose::Trial.cargo(&call("quorate-c", "--lib")))
+    // The core's tests enable features that no other build uses. They get their own target folder, so that they block
+    // no other cargo.
+    let folder = target("unit");
+    let core = |which| {
+        cmd(format!(
+            "cargo {} --all-features --target-dir {folder}",
+            call("quorate", which)
+        ))
+    };
+    [
+        Step::new(Language::Rust, "core unit tests", Count::Cargo)
+            .exclusive("target/unit")
+            .run(core("--no-fail-fast"))
+            // The library has `test = false`, so its unit tests run only on request.
+            .run(core("--lib")),
+        Step::new(Language::Rust, "rust unit tests", Count::Cargo)
+            .exclusive("target")
+            .run(Purpose::Trial.cargo(&call("quorate-simulator", "--lib")))
+            .run(Purpose::Trial.cargo(&call("quorate-c", "--lib"))),
+    ]
 }
 
 /// Returns a cargo command that only checks. It has its own target folder, so that it does not block builds.
@@ -206,12 +219,14 @@ fn check(command: &str, words: &str) -> Cmd {
 
 fn rust() -> Vec<Step> {
     let bare = format!("{}/wasm32-unknown-unknown/demo/quorate_bare.wasm", build_folder());
+    let [core_unit_tests, other_unit_tests] = unit_tests();
     vec![
         Step::new(Language::Rust, "rustfmt", Count::One)
             .needs(&[Tool::Rustfmt])
             .run(cmd("cargo fmt --all --check")),
-        // First, because it uses one core: at the end of a run, the other would be idle.
-        unit_tests(),
+        // First, because they use one core: at the end of a run, the other would be idle.
+        core_unit_tests,
+        other_unit_tests,
         Step::new(Language::Rust, "rust tests", Count::Cargo)
             .exclusive("target")
             .run(Purpose::Trial.cargo(&format!("test {PACKAGES}"))),
