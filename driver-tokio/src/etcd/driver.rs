@@ -1,7 +1,7 @@
 //! Drives an `HttpClient`. Whoever gives it an input also carries out its outputs.
 
 use std::collections::HashMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::{Duration, Instant, SystemTime};
 
 use http_body_util::BodyExt;
@@ -37,6 +37,24 @@ struct State {
     timer: Option<(u64, AbortHandle)>,
 }
 
+/// Closes the client when its runtime shuts down and drops its tasks. Otherwise calls from other runtimes would hang.
+struct ShutdownGuard(Weak<Driver>);
+
+impl Drop for ShutdownGuard {
+    fn drop(&mut self) {
+        let Some(driver) = self.0.upgrade() else { return };
+        driver.with_state(|state, now| {
+            state.pools = None;
+            state.http.client_mut().close(now);
+        });
+        // No lease can be revoked any more, so nothing waits for that.
+        driver.with_state(|state, _| {
+            state.pending.clear();
+            state.closing = None;
+        });
+    }
+}
+
 /// A monotonic clock that includes the time for which this machine was suspended, because leases run out meanwhile.
 struct Clock {
     elapsed: Duration,
@@ -62,6 +80,7 @@ impl Clock {
 
 impl Driver {
     pub(super) fn new(client: ClusterClient, pools: Pools) -> Arc<Self> {
+        let (closing, mut closed) = watch::channel(());
         let state = State {
             http: HttpClient::new(client),
             clock: Clock {
@@ -72,13 +91,19 @@ impl Driver {
             exchanges: HashMap::new(),
             pending: HashMap::new(),
             waiters: HashMap::new(),
-            closing: Some(watch::Sender::new(())),
+            closing: Some(closing),
             timer: None,
         };
-        Arc::new(Self {
+        let driver = Arc::new(Self {
             state: Mutex::new(state),
             runtime: Handle::current(),
-        })
+        });
+        let guard = ShutdownGuard(Arc::downgrade(&driver));
+        driver.runtime.spawn(async move {
+            let _guard = guard;
+            let _ = closed.changed().await;
+        });
+        driver
     }
 
     /// Calls `input` with the machine and the time.

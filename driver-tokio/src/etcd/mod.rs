@@ -24,9 +24,9 @@ use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
 
 use quorate::revision::client::{
-    self, Client, Election, Isolation, Mutex, Output, Session, SessionConfig, SnowflakeConfig, Stm, TrackerConfig,
-    WatchTracker, Worker,
+    self, Client, Election, Mutex, Output, Session, SessionConfig, Stm, WatchTracker, Worker,
 };
+pub use quorate::revision::client::{Isolation, SnowflakeConfig, TrackerConfig};
 use quorate::revision::cluster::{ClusterClient, Outcome};
 pub use quorate::revision::cluster::{Config, Error};
 use quorate::revision::{
@@ -56,6 +56,10 @@ pub fn connect(endpoints: impl IntoIterator<Item = impl Into<String>>) -> Result
 /// It uses the first member that has a quorum, and changes when that one fails. A write that fails was not applied,
 /// unless the error is [`Error::UnknownOutcome`] or etcd's `no_space`. Dropping a request's future cancels it: if it is
 /// still unsent, it never will be sent.
+///
+/// Its tasks run on the runtime that created it, which needs IO and timers enabled. When that runtime shuts down, all
+/// operations fail with [`Error::Closed`], and locks stay until their leases expire. So await [`close`](Self::close)
+/// before `main` returns.
 #[derive(Clone)]
 pub struct Etcd {
     driver: Arc<Driver>,

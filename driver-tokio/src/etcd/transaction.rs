@@ -1,7 +1,7 @@
 //! The reads and writes of an optimistic transaction (STM).
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Weak};
 
 use quorate::revision::client::{Client, Failure, Output, Read, Stm};
 use quorate::revision::{self, prefix_end};
@@ -19,7 +19,8 @@ pub struct Transaction(Arc<Attempt>);
 
 #[derive(Debug)]
 struct Attempt {
-    operation: Arc<Operation>,
+    /// Gone once the transaction has ended, although its function may have kept a handle.
+    operation: Weak<Operation>,
     /// The recipe has one read in flight at a time.
     reading: Mutex<()>,
     has_conflict: AtomicBool,
@@ -69,7 +70,7 @@ impl Transaction {
         let operation = Arc::new(operation);
         loop {
             let transaction = Self(Arc::new(Attempt {
-                operation: Arc::clone(&operation),
+                operation: Arc::downgrade(&operation),
                 reading: Mutex::new(()),
                 has_conflict: AtomicBool::new(false),
             }));
@@ -88,6 +89,10 @@ impl Transaction {
         }
     }
 
+    fn operation(&self) -> Result<Arc<Operation>, Error> {
+        self.0.operation.upgrade().ok_or(Error::Closed)
+    }
+
     fn has_conflict(&self) -> bool {
         self.0.has_conflict.load(Ordering::Relaxed)
     }
@@ -103,7 +108,7 @@ impl Transaction {
                 None
             }
         };
-        self.0.operation.update(change)?.ok_or(Error::Closed)
+        self.operation()?.update(change)?.ok_or(Error::Closed)
     }
 
     async fn read<R>(&self, mut read: impl FnMut(&mut Stm) -> Option<R>) -> Result<R, Error> {
@@ -119,7 +124,7 @@ impl Transaction {
     /// Waits for an event that `is_awaited` accepts, or for a conflict, which it records.
     async fn wait(&self, is_awaited: fn(&Output) -> bool) -> Result<(), Error> {
         let select = |event| (is_awaited(&event) || event == Output::Conflict).then_some(event);
-        let has_conflict = self.0.operation.next(select).await? == Output::Conflict;
+        let has_conflict = self.operation()?.next(select).await? == Output::Conflict;
         self.0.has_conflict.fetch_or(has_conflict, Ordering::Relaxed);
         Ok(())
     }

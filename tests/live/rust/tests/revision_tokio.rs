@@ -117,7 +117,35 @@ async fn concurrent_transactions_lose_no_update() -> Result<(), Error> {
         task.await.unwrap()?;
     }
     assert_eq!(etcd.get("log").await?.unwrap(), b"xxxxxxxx");
+    let keep = |transaction| async { Ok::<etcd::Transaction, Error>(transaction) };
+    let finished = etcd.stm(Isolation::default(), keep).await?;
+    assert_eq!(finished.put("log", "late"), Err(Error::Closed));
     Ok(())
+}
+
+#[test]
+fn a_client_is_closed_when_its_runtime_shuts_down() {
+    let Some(server) = Server::start("tokio shutdown") else {
+        return;
+    };
+    let runtime = || {
+        tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .unwrap()
+    };
+    let (etcd, lock) = runtime().block_on(async {
+        let etcd = client(&server);
+        let lock = etcd.lock("jobs", 60).await.unwrap();
+        (etcd, lock)
+    });
+    let after = async {
+        assert_eq!((lock.lost().await, lock.is_held()), (Error::Closed, false));
+        assert_eq!(etcd.get("a").await, Err(Error::Closed));
+        lock.release().await;
+        etcd.close().await;
+    };
+    runtime().block_on(async { timeout(Duration::from_secs(30), after).await.expect("nothing hangs") });
 }
 
 #[tokio::test]
