@@ -432,6 +432,37 @@ fn a_holder_notices_that_its_key_was_deleted() {
 }
 
 #[test]
+fn a_waiter_notices_that_its_key_was_deleted() {
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    let [holder, waiter] = [rig.start(lock()), rig.start(lock())];
+    rig.run(1_000);
+    let Ok(revision::client::Client::Mutex(mutex)) = rig.http.client().recipe(waiter) else {
+        panic!("the waiter is not running");
+    };
+    let delete = revision::DeleteRangeRequest {
+        key: mutex.key().into(),
+        ..Default::default()
+    };
+    assert_eq!(rig.store.delete_range(&delete).unwrap().deleted, 1);
+    rig.run(3_400);
+    assert_eq!(rig.http.client().error(waiter).unwrap().code(), "session_expired");
+    assert!(rig.http.client().is_held(holder, rig.now));
+}
+
+#[test]
+fn a_lease_that_is_granted_after_its_cancellation_is_revoked() {
+    let mut rig = Rig::new(once("/v3/lease/grant", Reaction::Delay(100)));
+    let id = rig.start(lock());
+    rig.run(50);
+    rig.http.client_mut().cancel(id, rig.now);
+    rig.run(100);
+    let paths: Vec<&str> = rig.sent.iter().map(|request| &*request.path).collect();
+    assert_eq!(paths[1..], ["/v3/lease/grant", "/v3/lease/revoke"]);
+    assert!(rig.store.lease_leases().leases.is_empty());
+    assert_eq!(rig.results[&id], Ok(Outcome::Stopped));
+}
+
+#[test]
 fn a_write_at_the_quota_has_etcds_code_and_an_unknown_outcome() {
     const FULL: &str = r#"{"code":8,"message":"etcdserver: mvcc: database space exceeded"}"#;
     let error = Rig::new(once(PUT, Reaction::Respond(429, FULL)))

@@ -195,6 +195,11 @@ impl Election {
         self.entry.guard()
     }
 
+    /// Returns the comparison that this client's key still exists, while it is in the queue.
+    pub(in crate::revision) fn presence(&self) -> Option<Compare> {
+        self.entry.presence()
+    }
+
     /// Returns a hash of the state, which is the same on every platform and in every language.
     pub fn state_hash(&self) -> u64 {
         hash::of_text(self)

@@ -271,6 +271,11 @@ impl QueueEntry {
         self.created_at(if self.is_first() { self.token } else { -1 })
     }
 
+    /// Returns the comparison that the key still exists, while the entry waits or is first.
+    pub(super) fn presence(&self) -> Option<Compare> {
+        (self.is_first() || self.phase == Phase::Waiting).then(|| self.created_at(self.token))
+    }
+
     /// Returns a read of the first or last key in the queue that was created at or before `max_create_revision`.
     fn queue_request(&self, sort_order: SortOrder, max_create_revision: i64) -> RangeRequest {
         RangeRequest {

@@ -43,9 +43,9 @@ pub(super) enum Owner {
     },
     /// The watch of a recipe.
     Watch(OperationId),
-    /// A read of the key by which a recipe holds its lock or leadership.
+    /// A read of a recipe's key in the queue of a lock or an election.
     KeyCheck(OperationId),
-    /// The revocation of a finished recipe's lease.
+    /// The revocation of a finished recipe's lease, or a grant that was in flight and must be revoked.
     Cleanup(OperationId),
 }
 
@@ -129,7 +129,7 @@ impl Call {
 
     fn is_idempotent(&self) -> bool {
         match &self.message {
-            _ if matches!(self.owner, Owner::Cleanup(_)) => true,
+            Message::Request(Request::LeaseRevoke(_)) if matches!(self.owner, Owner::Cleanup(_)) => true,
             Message::Request(request) => retry::is_idempotent(request),
             Message::Raw { path, .. } => retry::is_idempotent_path(path),
             Message::Login { .. } | Message::Watch(_) => true,
@@ -194,6 +194,18 @@ impl ClusterClient {
         self.calls.waiting.remove(&(call.priority(), id));
         self.calls.timers.remove(&(call.timer, id));
         Some(call.owner)
+    }
+
+    /// Removes the lease grant of a finished recipe. One that is in flight stays, so that its lease can be revoked.
+    /// Returns whether it stays.
+    pub(super) fn abandon_grant(&mut self, id: OperationId, recipe: OperationId) -> bool {
+        let Some(call) = self.calls.all.get_mut(&id).filter(|call| call.flight.is_some()) else {
+            self.remove_call(id);
+            return false;
+        };
+        call.owner = Owner::Cleanup(recipe);
+        call.deadline = self.now.saturating_add(self.config.timeout_ms);
+        true
     }
 
     /// Fails a user's call because it was cancelled.
@@ -383,6 +395,10 @@ impl ClusterClient {
             (Owner::KeyCheck(recipe), Incoming::Response(Response::Range(found))) => {
                 self.remove_call(id);
                 self.finish_key_check(recipe, Some(&found));
+            }
+            (Owner::Cleanup(recipe), Incoming::Response(Response::LeaseGrant(lease))) => {
+                self.remove_call(id);
+                self.revoke_lease(recipe, lease.id);
             }
             (Owner::Cleanup(recipe), _) => {
                 self.remove_call(id);

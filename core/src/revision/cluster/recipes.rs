@@ -275,12 +275,12 @@ impl ClusterClient {
         }
     }
 
-    /// Reads a holder's key. If someone deletes it, the next in the queue takes over although the lease lives on.
+    /// Reads the key of a holder or a waiter. If someone deletes it, it has lost its place although its lease lives on.
     fn start_key_check(&mut self, id: OperationId) {
         let Some(running) = self.recipes.live(id).filter(|running| running.key_check.is_none()) else {
             return;
         };
-        let Some(Compare { key, .. }) = guard(&running.recipe) else {
+        let Some(Compare { key, .. }) = presence(&running.recipe) else {
             return;
         };
         let request = running.namespace.request(Request::Range(RangeRequest {
@@ -298,7 +298,7 @@ impl ClusterClient {
         let Some(running) = self.recipes.live(id) else { return };
         running.key_check = None;
         // A recipe that has acquired its lock again since the read has a later key.
-        if let (Some(found), Some(guard)) = (found, guard(&running.recipe))
+        if let (Some(found), Some(guard)) = (found, presence(&running.recipe))
             && found.header.revision >= guard.create_revision
             && !found.kvs.iter().any(|kv| kv.create_revision == guard.create_revision)
         {
@@ -414,8 +414,17 @@ impl ClusterClient {
             // An unread `Held` is no longer true.
             (running.events, running.backlog, running.is_revoking) = (VecDeque::new(), 0, true);
         }
+        let is_grant =
+            |(call, _): &(u64, OperationId)| matches!(running.recipe.asked(*call), Some(Request::LeaseGrant(_)));
+        let grant = running.calls.iter().position(is_grant).filter(|_| lease == 0);
+        let grant = grant.map(|index| running.calls.remove(index).1);
         if let Some(call) = running.key_check.take() {
             self.remove_call(call);
+        }
+        if grant.is_some_and(|grant| self.abandon_grant(grant, id))
+            && let Some(running) = self.recipes.all.get_mut(&id)
+        {
+            running.is_revoking = true;
         }
         self.remove_recipe_calls(id, |_, _| true);
         self.end_watch(id);
@@ -424,10 +433,14 @@ impl ClusterClient {
             self.outputs.push_back(Output::Ready { id });
         }
         if lease != 0 {
-            let revoke = Request::LeaseRevoke(LeaseRevokeRequest { id: lease });
-            self.add_call(Owner::Cleanup(id), Message::Request(revoke));
+            self.revoke_lease(id, lease);
         }
         self.remove_if_stopped(id);
+    }
+
+    pub(super) fn revoke_lease(&mut self, id: OperationId, lease: i64) {
+        let revoke = Request::LeaseRevoke(LeaseRevokeRequest { id: lease });
+        self.add_call(Owner::Cleanup(id), Message::Request(revoke));
     }
 
     pub(super) fn finish_cleanup(&mut self, id: OperationId) {
@@ -446,11 +459,11 @@ impl ClusterClient {
     }
 }
 
-/// Returns the comparison that a lock or a leadership is still held, if the recipe holds one.
-fn guard(recipe: &Client) -> Option<Compare> {
+/// Returns the comparison that a recipe's key still exists, if it is in the queue of a lock or an election.
+fn presence(recipe: &Client) -> Option<Compare> {
     match recipe {
-        Client::Mutex(mutex) if mutex.is_held() => Some(mutex.guard()),
-        Client::Election(election) if election.is_leader() => Some(election.guard()),
+        Client::Mutex(mutex) => mutex.presence(),
+        Client::Election(election) => election.presence(),
         _ => None,
     }
 }
