@@ -282,7 +282,7 @@ const BASE64: GeneralPurpose = GeneralPurpose::new(
 );
 
 /// Describes a text that is not base64, by its beginning.
-pub(super) fn not_base64(text: &str) -> String {
+fn not_base64(text: &str) -> String {
     let start: String = text.chars().take(16).collect();
     let more = if start.len() < text.len() { "..." } else { "" };
     alloc::format!("expected bytes in base64, found \"{start}{more}\"")

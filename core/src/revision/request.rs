@@ -56,8 +56,8 @@ macro_rules! requests {
 
             /// Decodes the gateway's JSON response to this request.
             #[cfg(feature = "gateway")]
-            pub(super) fn answer(&self, body: serde_json::Value) -> Result<Response, InvalidMessage> {
-                match self { $(Self::$name(_) => gateway::value(body).map(Response::$name),)+ }
+            pub(super) fn answer(&self, body: gateway::Json<'_>) -> Result<Response, InvalidMessage> {
+                match self { $(Self::$name(_) => body.read().map(Response::$name),)+ }
             }
         }
 

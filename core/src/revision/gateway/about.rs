@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::document::Json;
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use super::text::Served;
@@ -38,7 +39,7 @@ impl About {
     pub(super) fn answer(&self, store: &Store, path: &str, body: &[u8]) -> Result<String, ErrorStatus> {
         let (profile, header) = (store.config().profile, store.header());
         let answer = Fields::answer(header);
-        let member = |field| match Fields::read(body)?.get::<u64>(field)? {
+        let member = |field| match Json::parse_object(body)?.get::<u64>(field)? {
             id if self.members.iter().any(|(known, _)| *known == id) => Ok(id),
             _ if field == "ID" => Err(ErrorStatus::new(5, "etcdserver: member not found")),
             _ => Err(ErrorStatus::new(9, "etcdserver: bad leader transferee")),
@@ -77,11 +78,13 @@ impl About {
                     .with("raftIndex", &header.revision)
                     .with("raftAppliedIndex", &header.revision)
             }
-            "maintenance/alarm" => match Fields::read(body)?.variant("action", &["GET", "ACTIVATE", "DEACTIVATE"])? {
-                1 => return Err(ErrorStatus::new(12, "an in-memory store does not support alarms")),
-                _ if profile.minor() < 5 => Fields::default(),
-                _ => answer,
-            },
+            "maintenance/alarm" => {
+                match Json::parse_object(body)?.variant("action", &["GET", "ACTIVATE", "DEACTIVATE"])? {
+                    1 => return Err(ErrorStatus::new(12, "an in-memory store does not support alarms")),
+                    _ if profile.minor() < 5 => Fields::default(),
+                    _ => answer,
+                }
+            }
             // There is no database file to defragment.
             "maintenance/defragment" => Fields::default(),
             "maintenance/hash" => answer.with("hash", &store.hash_kv(&HashKvRequest::default())?.hash),

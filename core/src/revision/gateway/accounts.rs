@@ -6,6 +6,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::document::Json;
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use crate::revision::auth::ROOT;
@@ -53,7 +54,7 @@ impl Accounts {
         &mut self,
         path: &str,
         token: &str,
-        fields: &Fields,
+        fields: Json<'_>,
         answer: Fields,
     ) -> Result<Fields, ErrorStatus> {
         let (name, role): (String, String) = (fields.get("name")?, fields.get("role")?);
@@ -111,8 +112,8 @@ impl Accounts {
             .ok_or_else(|| ErrorStatus::new(9, "etcdserver: root user does not have root role"))
     }
 
-    fn change(&mut self, path: &str, name: &str, role: &str, fields: &Fields) -> Result<(), ErrorStatus> {
-        let range = |of: &Fields| Ok::<[Vec<u8>; 2], ErrorStatus>([of.get("key")?, of.get("range_end")?]);
+    fn change(&mut self, path: &str, name: &str, role: &str, fields: Json<'_>) -> Result<(), ErrorStatus> {
+        let range = |of: Json<'_>| Ok::<[Vec<u8>; 2], ErrorStatus>([of.get("key")?, of.get("range_end")?]);
         let password = (fields.get("password")?, self.changes);
         match (path, name, role) {
             ("user/delete", ROOT, _) | ("role/delete", _, ROOT) | ("user/revoke", ROOT, ROOT) if self.enabled => {
@@ -123,10 +124,7 @@ impl Accounts {
             ("disable", ..) => self.enabled = false,
             ("user/add", ..) => {
                 self.auth.add_user(name)?;
-                if fields
-                    .within("options")
-                    .is_none_or(|options| *options.raw("no_password") != true)
-                {
+                if !fields.field("options").field("no_password").is_true() {
                     self.passwords.insert(name.into(), password);
                 }
             }
@@ -141,9 +139,10 @@ impl Accounts {
             ("role/delete", ..) => self.auth.delete_role(role)?,
             ("role/grant", ..) => {
                 let given = fields
-                    .within("perm")
+                    .field("perm")
+                    .object()
                     .ok_or_else(|| ErrorStatus::new(3, "etcdserver: permission not given"))?;
-                let [key, end] = range(&given)?;
+                let [key, end] = range(given)?;
                 self.auth
                     .grant_permission(name, KINDS[given.variant("permType", &KIND_NAMES)?], &key, &end)?;
             }

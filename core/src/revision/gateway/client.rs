@@ -6,10 +6,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use serde_json::Value;
-
+use super::document::Json;
 use super::fields::Fields;
-use super::text::{WATCH, error_status, value};
+use super::text::{Envelope, WATCH};
 use crate::revision::StreamId;
 use crate::revision::cluster::{Attempt, ClusterClient, Incoming, Message, Output, Secret};
 
@@ -225,8 +224,8 @@ impl Exchange {
     }
 
     fn decode_json(&self, body: &[u8]) -> Option<Incoming> {
-        let mut json: Value = serde_json::from_slice(body).ok()?;
-        if let Some((code, message)) = error_status(&json) {
+        let envelope = Envelope::of(Json::parse(body).ok().filter(|_| !body.is_empty())?);
+        if let Some((code, message)) = envelope.error_status() {
             // gRPC has 16 error codes. Other numbers come from an HTTP proxy.
             let message = message.into();
             return (code <= 16).then_some(Incoming::Status { code, message });
@@ -234,18 +233,15 @@ impl Exchange {
         if self.status != 200 {
             return None;
         }
-        if let Some(result) = json.get_mut("result") {
-            json = result.take();
-        }
+        let Envelope { json, has_header, .. } = envelope.unwrapped();
         match &self.message {
             Message::Raw { .. } => Some(Incoming::Raw(String::from_utf8_lossy(body).into())),
-            // Every response has a header. A body without one must not look like an empty result.
-            _ if json.get("header").is_none() => None,
+            _ if !has_header => None,
             Message::Request(request) => request.answer(json).ok().map(Incoming::Response),
-            Message::Watch(_) => value(json).ok().map(Incoming::Watch),
+            Message::Watch(_) => json.read().ok().map(Incoming::Watch),
             Message::Login { .. } => {
                 // The token becomes a header's value.
-                let token = json.get("token")?.as_str()?;
+                let token = json.field("token").text()?;
                 let is_valid = token.bytes().all(|byte| byte.is_ascii_graphic());
                 is_valid.then(|| Incoming::Token(Secret(token.into())))
             }

@@ -15,6 +15,7 @@
 mod about;
 mod accounts;
 mod client;
+mod document;
 mod fields;
 mod front;
 mod http;
@@ -29,7 +30,8 @@ mod upstream;
 
 pub use about::About;
 pub use client::{HttpClient, HttpFailure, HttpRequest};
+pub(super) use document::Json;
 pub use front::{Front, FrontOutput};
 pub use server::{Gateway, LinkId, Output};
 pub use text::{InvalidMessage, Served};
-pub(super) use text::{read, value, write};
+pub(super) use text::{read, write};

@@ -4,6 +4,7 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::document::Json;
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use super::text::streamed;
@@ -37,7 +38,7 @@ impl Service {
     }
 
     pub(super) fn new(path: &str, body: &[u8]) -> Result<Self, ErrorStatus> {
-        let fields = Fields::read(body)?;
+        let fields = Json::parse_object(body)?;
         let value: Vec<u8> = fields.get("value")?;
         let mut service = Self {
             name: fields.get("name")?,

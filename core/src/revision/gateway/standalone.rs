@@ -4,6 +4,7 @@ use alloc::string::{String, ToString};
 
 use super::about::About;
 use super::accounts::Accounts;
+use super::document::Json;
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use super::text::Served;
@@ -67,7 +68,12 @@ impl Standalone {
             Some("status") if self.store.config.profile.minor() < 5 => Err(ErrorStatus::not_found()),
             Some(path) => Ok(self
                 .accounts
-                .serve(path, token, &Fields::read(body)?, Fields::answer(self.store.header()))?
+                .serve(
+                    path,
+                    token,
+                    Json::parse_object(body)?,
+                    Fields::answer(self.store.header()),
+                )?
                 .text()),
             None => {
                 if matches!(

@@ -10,11 +10,11 @@ use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use serde::de::DeserializeOwned;
+use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use super::about::About;
+use super::document::Json;
 use super::fields::Fields;
 use super::limits;
 use super::status::ErrorStatus;
@@ -40,7 +40,7 @@ impl InvalidMessage {
         "invalid_message"
     }
 
-    pub(super) fn of(error: &serde_json::Error) -> Self {
+    pub(super) fn of(error: &dyn core::fmt::Display) -> Self {
         let reason = error.to_string();
         Self { reason }
     }
@@ -56,40 +56,7 @@ pub struct Served {
 }
 
 pub(in crate::revision) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, InvalidMessage> {
-    // Going through `Value` needs only one deserializer per message, which halves the code size.
-    self::value(parse(body)?).map_err(|error| name_field(error, body))
-}
-
-/// Adds the field's path to an error about base64. serde does not report it.
-fn name_field(error: InvalidMessage, body: &[u8]) -> InvalidMessage {
-    fn path_in(value: &Value, reason: &str) -> Option<String> {
-        match value {
-            Value::String(text) => (json::not_base64(text) == reason).then(String::new),
-            Value::Array(items) => (0..)
-                .zip(items)
-                .find_map(|(index, item)| Some(format!("[{index}]{}", path_in(item, reason)?))),
-            Value::Object(fields) => fields
-                .iter()
-                .find_map(|(name, field)| Some(format!(".{name}{}", path_in(field, reason)?))),
-            _ => None,
-        }
-    }
-    match parse(body).ok().and_then(|value| path_in(&value, &error.reason)) {
-        Some(path) => InvalidMessage {
-            reason: format!("{}: {}", path.trim_start_matches('.'), error.reason),
-        },
-        None => error,
-    }
-}
-
-fn parse(body: &[u8]) -> Result<Value, InvalidMessage> {
-    // An empty body is a message with all fields at their defaults.
-    let body = if body.is_empty() { b"{}" } else { body };
-    serde_json::from_slice(body).map_err(|error| InvalidMessage::of(&error))
-}
-
-pub(in crate::revision) fn value<T: DeserializeOwned>(value: Value) -> Result<T, InvalidMessage> {
-    serde_json::from_value(value).map_err(|error| InvalidMessage::of(&error))
+    Json::parse(body)?.read()
 }
 
 pub(in crate::revision) fn write(message: &impl Serialize) -> String {
@@ -138,7 +105,7 @@ pub(super) fn read_watch(body: &[u8]) -> Result<Ask, InvalidMessage> {
         #[serde(alias = "cancelRequest")]
         cancel_request: Option<Cancel>,
         #[serde(alias = "progressRequest")]
-        progress_request: Option<Value>,
+        progress_request: Option<IgnoredAny>,
     }
     let request: WatchRequest = read(body)?;
     match (request.create_request, request.cancel_request, request.progress_request) {
@@ -251,32 +218,56 @@ impl Request {
 
     pub(super) fn read_result(&self, body: &[u8]) -> Result<Result<Response, Error>, InvalidMessage> {
         // A streamed response has one message per line. A single keep-alive gets exactly one.
-        let mut value = parse(body)?;
-        if let Some(result) = value.get_mut("result") {
-            value = result.take();
+        let envelope = Envelope::of(Json::parse(body)?).unwrapped();
+        if let Some((code, message)) = envelope.error_status() {
+            return Ok(Err(Error::from_grpc(code, &message)));
         }
-        if let Some((code, message)) = error_status(&value) {
-            return Ok(Err(Error::from_grpc(code, message)));
-        }
-        // Every response has a header. A body without one, such as an empty body, must not look like an empty result.
-        if value.get("header").is_none() {
-            let reason = format!("expected a header, found {value}");
+        if !envelope.has_header {
+            let reason = format!("expected a header, found {}", envelope.json);
             return Err(InvalidMessage { reason });
         }
-        self.answer(value).map(Ok)
+        self.answer(envelope.json).map(Ok)
     }
 }
 
-/// Returns the gRPC code and the message of an error response, or `None` for any other response.
-pub(super) fn error_status(response: &Value) -> Option<(u32, &str)> {
-    // In a stream, the error is a nested object.
-    let error = response
-        .get("error")
-        .filter(|error| error.is_object())
-        .unwrap_or(response);
-    let code = error.get("code").or_else(|| error.get("grpc_code"))?.as_u64()?;
-    let message = error.get("message").or_else(|| error.get("error"));
-    Some((code as u32, message.and_then(Value::as_str).unwrap_or_default()))
+/// A response body, and the fields that show what kind of response it is.
+pub(super) struct Envelope<'a> {
+    pub(super) json: Json<'a>,
+    /// Every response has a header. A body without one, such as an empty body, must not look like an empty result.
+    pub(super) has_header: bool,
+    result: Option<Json<'a>>,
+    error: Option<Json<'a>>,
+    code: Option<Json<'a>>,
+    message: Option<Json<'a>>,
+}
+
+impl<'a> Envelope<'a> {
+    pub(super) fn of(json: Json<'a>) -> Self {
+        let [header, result, error, code, grpc_code, message] =
+            json.pick(["header", "result", "error", "code", "grpc_code", "message"]);
+        Self {
+            json,
+            has_header: header.is_some(),
+            result,
+            error,
+            code: code.or(grpc_code),
+            message: message.or(error),
+        }
+    }
+
+    /// Returns the `result` of a streamed response, or any other response as it is.
+    pub(super) fn unwrapped(self) -> Self {
+        self.result.map_or(self, Self::of)
+    }
+
+    /// Returns the gRPC code and the message of an error response, or `None` for any other response.
+    pub(super) fn error_status(&self) -> Option<(u32, Cow<'a, str>)> {
+        // In a stream, the error is a nested object.
+        let nested = self.error.and_then(Json::object).map(Self::of);
+        let error = nested.as_ref().unwrap_or(self);
+        let message = error.message.and_then(Json::text).unwrap_or_default();
+        Some((error.code?.unsigned()? as u32, message))
+    }
 }
 
 impl Compare {
@@ -304,11 +295,11 @@ impl WatchResponse {
     /// # Errors
     /// [`InvalidMessage`], also if the line is an error. Treat the stream as lost in that case.
     pub fn from_json(line: &[u8]) -> Result<Self, InvalidMessage> {
-        let mut value = parse(line)?;
-        match value.get_mut("result") {
-            Some(result) => self::value(result.take()),
-            None => Err(InvalidMessage {
-                reason: format!("expected a result, found {value}"),
+        let json = Json::parse(line)?;
+        match json.pick(["result"]) {
+            [Some(result)] => result.read(),
+            [None] => Err(InvalidMessage {
+                reason: format!("expected a result, found {json}"),
             }),
         }
     }
