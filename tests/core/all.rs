@@ -87,6 +87,7 @@ mod revision_gateway;
 mod revision_http;
 #[path = "revision_ids.rs"]
 mod revision_ids;
+mod revision_json;
 #[path = "revision_layers.rs"]
 mod revision_layers;
 #[path = "revision_model.rs"]
@@ -100,6 +101,7 @@ mod revision_tracker;
 mod revision_unkind;
 #[path = "revision_versions.rs"]
 mod revision_versions;
+mod revision_watches;
 #[path = "saved.rs"]
 mod saved;
 mod saved_across_languages;

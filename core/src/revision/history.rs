@@ -207,6 +207,23 @@ impl History {
         low
     }
 
+    pub(super) fn log_len(&self) -> usize {
+        self.log.len()
+    }
+
+    /// Returns a version's revision, and its index within that revision.
+    pub(super) fn revision_of(&self, version: Slot) -> (i64, u32) {
+        (self.versions[version].main, self.versions[version].sub)
+    }
+
+    /// Returns a key's versions from `revision` on, newest first. `revision` must be after the compacted one.
+    pub(super) fn since(&self, keys: &Keys, key: Slot, revision: i64) -> impl Iterator<Item = Slot> {
+        let recent = move |slot: Slot| (slot != NONE && self.versions[slot].main >= revision).then_some(slot);
+        core::iter::successors(recent(keys.get(key).latest), move |slot| {
+            recent(self.versions[*slot].links.previous)
+        })
+    }
+
     /// Returns the changes from a log index on, in order.
     pub(super) fn log_from(&self, position: usize) -> impl Iterator<Item = Slot> + Clone + '_ {
         self.log
@@ -311,7 +328,7 @@ impl History {
                     && (!version.is_deletion() || version.main == compacted && at == AtCompaction::Keep)
         };
         let logged = self.log_from(0);
-        let revision_of = |slot: Slot| (self.versions[slot].main, self.versions[slot].sub);
+        let revision_of = |slot: Slot| self.revision_of(slot);
         // The log may start in the middle of a revision.
         let first = logged.clone().next().map_or((i64::MAX, 0), revision_of);
         let older = keys.all(compacted).filter_map(|key| self.at(keys, key, compacted));

@@ -109,6 +109,15 @@ impl Keys {
 
     /// Returns the keys of a range in order: all that existed at `revision`, and possibly some that did not.
     pub(super) fn range(&self, key: &[u8], end: End<'_>, revision: i64) -> impl Iterator<Item = Slot> {
+        self.range_at(key, end, Some(revision))
+    }
+
+    /// Returns all keys of a range that have a history, in order.
+    pub(super) fn range_with_deleted(&self, key: &[u8], end: End<'_>) -> impl Iterator<Item = Slot> {
+        self.range_at(key, end, None)
+    }
+
+    fn range_at(&self, key: &[u8], end: End<'_>, revision: Option<i64>) -> impl Iterator<Item = Slot> {
         let (single, range) = match end {
             End::Single => (self.find(key), None),
             End::Open => (None, Some(self.in_order.range(key, None, revision))),
@@ -119,6 +128,6 @@ impl Keys {
 
     /// Like `range`, over all keys.
     pub(super) fn all(&self, revision: i64) -> impl Iterator<Item = Slot> {
-        self.in_order.range(&[], None, revision)
+        self.in_order.range(&[], None, Some(revision))
     }
 }

@@ -183,8 +183,9 @@ impl Order {
         }
     }
 
-    /// Returns the keys in `from..end`: all that existed at `revision`, and possibly some that did not.
-    pub(super) fn range(&self, from: &[u8], end: Option<&[u8]>, revision: i64) -> impl Iterator<Item = Slot> {
+    /// Returns the keys in `from..end`: all that existed at `revision`, and possibly some that did not. Without a
+    /// revision, returns them all.
+    pub(super) fn range(&self, from: &[u8], end: Option<&[u8]>, revision: Option<i64>) -> impl Iterator<Item = Slot> {
         let mut next = Some(self.find(from));
         let leaves = core::iter::from_fn(move || {
             let (leaf, first) = next.take()?;
@@ -198,11 +199,11 @@ impl Order {
         leaves.flatten().map(|(_, key)| *key)
     }
 
-    /// Returns the next leaf that had keys at `revision`.
-    fn leaf_after(&self, leaf: Slot, revision: i64) -> Option<Slot> {
+    /// Returns the next leaf that had keys at `revision`, or without one, the next leaf.
+    fn leaf_after(&self, leaf: Slot, revision: Option<i64>) -> Option<Slot> {
         let first = |node: Slot, from: usize| {
             let mut below = self.nodes[node].entries[from..].iter().map(|(_, below)| *below);
-            below.find(|below| self.nodes[*below].tally.at(revision) > 0)
+            below.find(|below| revision.is_none_or(|revision| self.nodes[*below].tally.at(revision) > 0))
         };
         let mut ancestors = self.path_to_root(leaf).zip(self.path_to_root(leaf).skip(1));
         let mut node = ancestors.find_map(|(node, parent)| first(parent, self.nodes[parent].position(node) + 1))?;

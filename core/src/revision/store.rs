@@ -15,7 +15,7 @@ use super::message::{
     LeaseRevokeResponse, LeaseStatus, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, PutRequest, PutResponse,
     RequestOp, ResponseHeader, ResponseOp, TxnRequest, TxnResponse,
 };
-use super::output::Output;
+use super::output::{Output, Outputs};
 use super::range::End;
 use super::slab::Slot;
 use super::txn::{self, Check};
@@ -44,7 +44,7 @@ pub struct Store {
     pub(super) notified: i64,
     /// The streams with a pending progress request.
     pub(super) progress: BTreeSet<StreamId>,
-    pub(super) outputs: VecDeque<Output>,
+    pub(super) outputs: Outputs,
     pub(super) now: u64,
     /// The hashes computed during compaction, by revision. As in etcd, a restart loses them.
     pub(super) hashes: VecDeque<(i64, HashKvResponse)>,
@@ -66,7 +66,7 @@ impl Store {
             watches: Watches::default(),
             notified: 1,
             progress: BTreeSet::new(),
-            outputs: VecDeque::new(),
+            outputs: Outputs::default(),
             now: 0,
             hashes: VecDeque::new(),
         }

@@ -35,6 +35,8 @@ pub(super) struct Watch {
     pub(super) synced: bool,
     /// The time of the last response to the watch, or of its creation.
     pub(super) last_sent_ms: u64,
+    /// The time of its entry in `progress_checks`, if it has `progress_notify`.
+    progress_check_ms: u64,
 }
 
 impl Watch {
@@ -48,8 +50,8 @@ impl Watch {
 /// An index of watches by the keys that they cover.
 #[derive(Clone, Debug, Default)]
 struct WatchIndex {
-    keys: HashMap<Vec<u8>, Vec<Slot>, FixedState>,
-    prefixes: HashMap<Vec<u8>, Vec<Slot>, FixedState>,
+    keys: HashMap<Vec<u8>, BTreeSet<Slot>, FixedState>,
+    prefixes: HashMap<Vec<u8>, BTreeSet<Slot>, FixedState>,
     /// The number of watched prefixes of each length.
     lengths: BTreeMap<usize, usize>,
     /// The ranges that are neither a key nor a prefix, by start key.
@@ -76,22 +78,22 @@ fn scope<'a>(key: &'a [u8], range_end: &[u8]) -> Scope<'a> {
 impl WatchIndex {
     fn insert(&mut self, watch: Slot, key: &[u8], range_end: &[u8]) {
         match scope(key, range_end) {
-            Scope::Key => self.keys.entry(key.into()).or_default().push(watch),
+            Scope::Key => _ = self.keys.entry(key.into()).or_default().insert(watch),
             Scope::Prefix(prefix) => {
                 let watches = self.prefixes.entry(prefix.into()).or_default();
                 if watches.is_empty() {
                     *self.lengths.entry(prefix.len()).or_default() += 1;
                 }
-                watches.push(watch);
+                watches.insert(watch);
             }
             Scope::Range => _ = self.ranges.insert((key.into(), watch), range_end.into()),
         }
     }
 
     fn remove(&mut self, watch: Slot, key: &[u8], range_end: &[u8]) {
-        let remove_from = |map: &mut HashMap<Vec<u8>, Vec<Slot>, FixedState>, key: &[u8]| {
+        let remove_from = |map: &mut HashMap<Vec<u8>, BTreeSet<Slot>, FixedState>, key: &[u8]| {
             let Some(watches) = map.get_mut(key) else { return false };
-            watches.retain(|other| *other != watch);
+            watches.remove(&watch);
             let empty = watches.is_empty();
             if empty {
                 map.remove(key);
@@ -144,9 +146,10 @@ pub(super) struct Watches {
     synced_count: usize,
     /// The number of times that any watch has become synced.
     pub(super) synced_ever: u64,
-    unsynced: BTreeSet<Slot>,
+    /// The unsynced watches of the streams that are not paused.
+    catching_up: BTreeSet<Slot>,
     /// The streams that currently accept no events.
-    pub(super) paused: BTreeSet<StreamId>,
+    paused: BTreeSet<StreamId>,
     /// The watches with `progress_notify`, by the time of their next check.
     progress_checks: BTreeSet<(u64, Slot)>,
 }
@@ -220,9 +223,12 @@ impl Watches {
             next,
             synced: false,
             last_sent_ms: now,
+            progress_check_ms: now,
         });
         self.by_id.insert((stream, id), watch);
-        self.unsynced.insert(watch);
+        if !self.is_paused(stream) {
+            self.catching_up.insert(watch);
+        }
         if request.progress_notify {
             self.progress_checks.insert((now, watch));
         }
@@ -231,10 +237,10 @@ impl Watches {
 
     pub(super) fn remove(&mut self, watch: Slot) -> Watch {
         self.set_unsynced(watch, 0);
-        self.unsynced.remove(&watch);
+        self.catching_up.remove(&watch);
         let removed = self.all.remove(watch);
         if removed.progress_notify {
-            self.progress_checks.retain(|(_, other)| *other != watch);
+            self.progress_checks.remove(&(removed.progress_check_ms, watch));
         }
         self.by_id.remove(&(removed.stream, removed.id));
         removed
@@ -246,7 +252,8 @@ impl Watches {
         while let Some(&(at, watch)) = self.progress_checks.first().filter(|(at, _)| *at <= now) {
             self.progress_checks.remove(&(at, watch));
             let due = self.all[watch].last_sent_ms.saturating_add(every);
-            self.progress_checks.insert((due.max(now + 1), watch));
+            self.all[watch].progress_check_ms = due.max(now + 1);
+            self.progress_checks.insert((self.all[watch].progress_check_ms, watch));
             if due <= now {
                 return Some(watch);
             }
@@ -265,7 +272,7 @@ impl Watches {
         if !core::mem::replace(&mut found.synced, true) {
             self.synced_count += 1;
             self.synced_ever += 1;
-            self.unsynced.remove(&watch);
+            self.catching_up.remove(&watch);
             self.synced.insert(watch, &found.key, &found.range_end);
         }
     }
@@ -277,14 +284,32 @@ impl Watches {
             found.next = found.next.max(next);
             self.synced_count -= 1;
             self.synced.remove(watch, &found.key, &found.range_end);
-            self.unsynced.insert(watch);
+            self.catching_up.insert(watch);
         }
     }
 
     /// Returns an unsynced watch whose stream is not paused.
     pub(super) fn next_unsynced(&self) -> Option<Slot> {
-        let mut unsynced = self.unsynced.iter().copied();
-        unsynced.find(|watch| !self.paused.contains(&self.all[*watch].stream))
+        self.catching_up.first().copied()
+    }
+
+    pub(super) fn is_paused(&self, stream: StreamId) -> bool {
+        self.paused.contains(&stream)
+    }
+
+    /// Pauses a stream, whose synced watches already have all events before `next`.
+    pub(super) fn pause(&mut self, stream: StreamId, next: i64) {
+        self.paused.insert(stream);
+        for watch in self.of_stream(stream) {
+            self.set_unsynced(watch, next);
+            self.catching_up.remove(&watch);
+        }
+    }
+
+    pub(super) fn resume(&mut self, stream: StreamId) {
+        if self.paused.remove(&stream) {
+            self.catching_up.extend(self.of_stream(stream));
+        }
     }
 
     /// Appends the synced watches that cover `key` to `found`.

@@ -10,7 +10,10 @@ use super::output::Output;
 use super::range::{End, contains};
 use super::slab::Slot;
 use super::store::Store;
-use super::watch::StreamId;
+use super::watch::{StreamId, Watch};
+
+/// The maximum number of keys and versions that a watch visits to catch up without searching the log.
+const MAX_INDEXED_STEPS: usize = 4_096;
 
 impl Store {
     /// Creates a watch on a stream. Its responses come from [`poll`](Self::poll). The first response either confirms
@@ -52,7 +55,7 @@ impl Store {
             start => start,
         };
         let watch = self.watches.insert(stream, id, &request, next, self.now);
-        if next > self.revision && !self.watches.paused.contains(&stream) {
+        if next > self.revision && !self.watches.is_paused(stream) {
             // Events that are still pending for other watches precede this watch's start.
             self.watches.set_synced(watch);
         }
@@ -88,23 +91,19 @@ impl Store {
         }
         self.watches.remove_stream(stream);
         self.progress.remove(&stream);
-        let is_other_stream = |output: &Output| !matches!(output, Output::News { stream: of, .. } if *of == stream);
-        self.outputs.retain(is_other_stream);
+        self.outputs.discard_stream(stream);
     }
 
     /// Pauses a stream, for backpressure. Its watches keep their positions, and cost nothing until
     /// [`resume_stream`](Self::resume_stream).
     pub fn pause_stream(&mut self, stream: StreamId) {
-        self.watches.paused.insert(stream);
-        for watch in self.watches.of_stream(stream) {
-            self.watches.set_unsynced(watch, self.notified + 1);
-        }
+        self.watches.pause(stream, self.notified + 1);
     }
 
     /// Resumes a paused stream. Each watch first gets the events that it missed, or is canceled if they have been
     /// compacted.
     pub fn resume_stream(&mut self, stream: StreamId) {
-        self.watches.paused.remove(&stream);
+        self.watches.resume(stream);
     }
 
     /// Requests a progress notification for a stream. One response with watch ID -1 confirms that all its watches have
@@ -272,7 +271,10 @@ impl Store {
         }
         let (mut events, mut revisions, mut last) = (Vec::new(), 0, 0);
         let mut upto = self.revision;
-        for version in self.history.log_from(self.history.position(next)) {
+        let position = self.history.position(next);
+        let indexed = self.indexed_changes(watcher, self.history.log_len() - position);
+        let logged = indexed.is_none().then(|| self.history.log_from(position));
+        for version in indexed.into_iter().flatten().chain(logged.into_iter().flatten()) {
             let change = self.history.get(version);
             if !contains(&watcher.key, &watcher.range_end, &self.keys.get(change.key).bytes) {
                 continue;
@@ -294,6 +296,26 @@ impl Store {
         if upto == self.revision {
             self.watches.set_synced(watch);
         }
+    }
+
+    /// Returns the changes that a watch has missed, in order, from the histories of its keys. Returns `None` if
+    /// searching the `logged` changes of all keys is cheaper.
+    fn indexed_changes(&self, watch: &Watch, logged: usize) -> Option<Vec<Slot>> {
+        // A sweep may be freeing the versions of the compacted revision, which only the log keeps track of.
+        if watch.next <= self.compacted {
+            return None;
+        }
+        let mut budget = (logged / 4).min(MAX_INDEXED_STEPS);
+        let mut changes = Vec::new();
+        for key in self.keys.range_with_deleted(&watch.key, End::new(&watch.range_end)) {
+            budget = budget.checked_sub(1)?;
+            for version in self.history.since(&self.keys, key, watch.next) {
+                budget = budget.checked_sub(1)?;
+                changes.push(version);
+            }
+        }
+        changes.sort_unstable_by_key(|version| self.history.revision_of(*version));
+        Some(changes)
     }
 
     /// Sends the periodic progress notifications that are due.
