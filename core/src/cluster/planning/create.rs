@@ -6,12 +6,10 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use super::{PlanningError, Step, refuse_duplicates};
+use super::{PlanningError, Step, placement, refuse_duplicates};
 use crate::cluster::SLOTS;
 use crate::cluster::address::Address;
-use crate::host::{is_ip, normalized};
-use crate::random::Random;
-use crate::sorted_map::SortedMap;
+use crate::host::is_ip;
 
 /// The default distance from a node's port to its bus port.
 const BUS_PORT_OFFSET: u16 = 10_000;
@@ -60,11 +58,6 @@ pub struct Creation {
 /// ```
 pub fn create(nodes: &[Address], replicas: usize, seed: u64) -> Result<Creation, PlanningError> {
     refuse_duplicates(nodes.iter().map(|node| (node, "")))?;
-    let nodes: Vec<Address> = nodes
-        .iter()
-        .map(|node| Address::new(normalized(&node.host), node.port))
-        .collect();
-    let nodes = &nodes[..];
     let count = nodes.len() / replicas.saturating_add(1);
     if count < 3 {
         return Err(PlanningError::TooFewPrimaries {
@@ -73,15 +66,15 @@ pub fn create(nodes: &[Address], replicas: usize, seed: u64) -> Result<Creation,
             primaries: count,
         });
     }
-    let order = interleave(nodes);
+    let hosts = placement::host_numbers(nodes);
+    let order = placement::interleave(&hosts);
     let (primaries, rest) = order.split_at(count);
-    let mut creation = Creation {
+    let mut replicas = placement::assign(&hosts, primaries, rest, replicas);
+    Ok(Creation {
         primaries: primaries.iter().copied().zip(slot_ranges(count)).collect(),
-        replicas: assign(nodes, primaries, rest, replicas),
-        affinity: 0,
-    };
-    improve(nodes, &mut creation, seed);
-    Ok(creation)
+        affinity: placement::improve(&hosts, &mut replicas, seed),
+        replicas,
+    })
 }
 
 impl Creation {
@@ -186,21 +179,6 @@ impl Creation {
     }
 }
 
-/// Returns the node indices, taking one node from each host in turn. Hosts are in order of first appearance.
-fn interleave(nodes: &[Address]) -> Vec<usize> {
-    let mut hosts: Vec<(&str, Vec<usize>)> = Vec::new();
-    for (index, node) in nodes.iter().enumerate() {
-        match hosts.iter_mut().find(|(host, _)| *host == node.host) {
-            Some((_, indices)) => indices.push(index),
-            None => hosts.push((&node.host, alloc::vec![index])),
-        }
-    }
-    let largest = hosts.iter().map(|(_, indices)| indices.len()).max().unwrap_or(0);
-    (0..largest)
-        .flat_map(|turn| hosts.iter().filter_map(move |(_, indices)| indices.get(turn).copied()))
-        .collect()
-}
-
 /// Returns the slot range of each of `count` primaries. Uses single precision to match redis-cli, whose result differs
 /// from exact rounding for 78 or more primaries.
 fn slot_ranges(count: usize) -> Vec<RangeInclusive<u16>> {
@@ -221,84 +199,4 @@ fn slot_ranges(count: usize) -> Vec<RangeInclusive<u16>> {
         cursor += each;
     }
     ranges
-}
-
-/// Assigns `replicas` replicas to each primary, from other hosts where possible. Leftover nodes are distributed one per
-/// primary.
-fn assign(nodes: &[Address], primaries: &[usize], rest: &[usize], replicas: usize) -> Vec<(usize, usize)> {
-    // Rotate by one, so that a replica is less likely to get the primary on its own host.
-    let mut remaining: Vec<usize> = rest.iter().skip(1).chain(rest.first()).copied().collect();
-    let mut assigned = Vec::new();
-    let mut wanted = replicas;
-    loop {
-        for &primary in primaries {
-            for _ in 0..wanted {
-                if remaining.is_empty() {
-                    return assigned;
-                }
-                let other_host = remaining
-                    .iter()
-                    .position(|index| nodes[*index].host != nodes[primary].host);
-                assigned.push((remaining.remove(other_host.unwrap_or(0)), primary));
-            }
-        }
-        if remaining.is_empty() {
-            return assigned;
-        }
-        wanted = 1;
-    }
-}
-
-/// Returns the penalty for nodes of one shard on the same host (`clusterManagerGetAntiAffinityScore`). Also returns one
-/// offending replica per shard and host, as an index into `creation.replicas`.
-fn affinity(nodes: &[Address], creation: &Creation) -> (u32, Vec<usize>) {
-    let mut groups: SortedMap<(&str, usize), (bool, u32, Option<usize>)> = SortedMap::new();
-    for (primary, _) in &creation.primaries {
-        groups.insert((&nodes[*primary].host, *primary), (true, 0, None));
-    }
-    for (index, (replica, primary)) in creation.replicas.iter().enumerate() {
-        let group = groups.get_or_insert((&nodes[*replica].host, *primary), (false, 0, None));
-        group.1 += 1;
-        group.2.get_or_insert(index);
-    }
-    let (mut score, mut offenders) = (0, Vec::new());
-    for &(with_primary, count, offender) in groups.values() {
-        let bad = match with_primary {
-            true => 10_000 * count,
-            false if count >= 2 => count,
-            false => 0,
-        };
-        if bad > 0 {
-            score += bad;
-            offenders.extend(offender);
-        }
-    }
-    (score, offenders)
-}
-
-fn improve(nodes: &[Address], creation: &mut Creation, seed: u64) {
-    let mut random = Random::new(seed);
-    let (mut score, mut offenders) = affinity(nodes, creation);
-    for _ in 0..500 * nodes.len() {
-        let others = creation.replicas.len().saturating_sub(1);
-        if score == 0 || others == 0 || offenders.is_empty() {
-            break;
-        }
-        let first = offenders[random.below(offenders.len() as u64) as usize];
-        let second = random.below(others as u64) as usize;
-        let second = second + usize::from(second >= first);
-        swap_primaries(creation, first, second);
-        let (changed, now) = affinity(nodes, creation);
-        match changed > score {
-            true => swap_primaries(creation, first, second),
-            false => (score, offenders) = (changed, now),
-        }
-    }
-    creation.affinity = score;
-}
-
-fn swap_primaries(creation: &mut Creation, first: usize, second: usize) {
-    let before = creation.replicas[first].1;
-    creation.replicas[first].1 = creation.replicas[second].1;
-    creation.replicas[second].1 = before;
 }

@@ -5,6 +5,7 @@ mod databases;
 mod fix;
 mod migrate;
 mod moves;
+mod placement;
 mod primaries;
 mod rebalance;
 mod reshard;

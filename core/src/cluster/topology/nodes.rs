@@ -5,10 +5,13 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::error::{Location, TopologyError};
-use super::reply::claim;
+use super::reply::{NodeIndices, claim};
 use crate::cluster::SLOTS;
 use crate::cluster::address::{Address, number, port_or};
 use crate::cluster::map::{ClusterNode, Health, NodeRole, OpenSlot, OpenWay, Shard, SlotMap};
+
+/// A longer chain of replicas counts as a cycle, which can occur during a failover. Servers shorten chains at once.
+const MAX_CHAIN: usize = 64;
 
 /// One parsed line.
 struct Line<'a> {
@@ -76,6 +79,8 @@ fn assemble(lines: Vec<Line<'_>>) -> Result<SlotMap, TopologyError> {
     for line in &lines {
         indices.push(map.add_node(line.node.clone()).ok_or(TopologyError::TooManyNodes)?);
     }
+    // Each line's shard, if it is a primary's.
+    let mut shards = alloc::vec![None; lines.len()];
     for (line, &index) in lines.iter().zip(&indices) {
         if line.node.role != NodeRole::Primary {
             continue;
@@ -85,13 +90,17 @@ fn assemble(lines: Vec<Line<'_>>) -> Result<SlotMap, TopologyError> {
             replicas: Vec::new(),
         };
         let shard = map.add_shard(shard).ok_or(TopologyError::TooManyNodes)?;
+        shards[usize::from(index)] = Some(shard);
         for &(first, last) in &line.slots {
             claim(&mut map, first, last, shard, &Location::Line(line.number))?;
         }
     }
+    let mut by_id = NodeIndices::default();
+    for (line, &index) in lines.iter().zip(&indices).rev() {
+        by_id.insert(line.node.id.clone(), index);
+    }
     for (line, &index) in lines.iter().zip(&indices) {
-        let primary = primary_of(line, &lines).and_then(|id| map.find_id(id));
-        let shard = primary.and_then(|primary| map.shard_of_node(primary));
+        let shard = primary_of(line, &lines, &by_id).and_then(|primary| shards[primary]);
         if let (NodeRole::Replica, Some(shard)) = (line.node.role, shard)
             && let Some(shard) = map.shard_mut(shard)
         {
@@ -104,13 +113,13 @@ fn assemble(lines: Vec<Line<'_>>) -> Result<SlotMap, TopologyError> {
     Ok(map)
 }
 
-/// Returns the ID of the primary at the end of a chain of replicas. The chain may be a cycle during a failover.
-fn primary_of<'a>(line: &Line<'a>, lines: &[Line<'a>]) -> Option<&'a str> {
+/// Returns the index of the primary at the end of a chain of replicas.
+fn primary_of(line: &Line<'_>, lines: &[Line<'_>], by_id: &NodeIndices) -> Option<usize> {
     let mut id = line.primary?;
-    for _ in 0..lines.len() {
-        let next = lines.iter().find(|line| line.node.id == id)?;
-        match next.primary {
-            None => return Some(id),
+    for _ in 0..MAX_CHAIN {
+        let index = usize::from(*by_id.get(id)?);
+        match lines[index].primary {
+            None => return Some(index),
             Some(above) => id = above,
         }
     }

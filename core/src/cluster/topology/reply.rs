@@ -112,10 +112,13 @@ pub(super) fn claim(
     }
 }
 
+/// Node indices by name.
+pub(super) type NodeIndices = HashMap<String, u16, FixedState>;
+
 /// The nodes and shards seen so far. `CLUSTER SLOTS` repeats a shard's nodes for each of its ranges.
 #[derive(Default)]
 struct Known {
-    nodes: HashMap<String, u16, FixedState>,
+    nodes: NodeIndices,
     /// Shard indices by the primary's node index.
     shards: BTreeMap<u16, u16>,
 }
