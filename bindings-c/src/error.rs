@@ -116,6 +116,8 @@ pub enum quorate_status {
     QUORATE_ERR_INVALID_BULK_LENGTH = -308,
     /// {@core resp::RequestErrorKind::UnauthenticatedBulkLength}
     QUORATE_ERR_UNAUTHENTICATED_BULK_LENGTH = -309,
+    /// {@core resp::RequestErrorKind::TooBigRequest}
+    QUORATE_ERR_TOO_BIG_REQUEST = -310,
     /// The hash slot is not between 0 and 16383.
     QUORATE_ERR_UNKNOWN_SLOT = -401,
     /// A reply that describes the cluster's topology has an unexpected type or value.
@@ -510,6 +512,7 @@ impl quorate_status {
         (QUORATE_ERR_EXPECTED_BULK, c"expected_bulk"),
         (QUORATE_ERR_INVALID_BULK_LENGTH, c"invalid_bulk_length"),
         (QUORATE_ERR_UNAUTHENTICATED_BULK_LENGTH, c"unauthenticated_bulk_length"),
+        (QUORATE_ERR_TOO_BIG_REQUEST, c"too_big_request"),
         (QUORATE_ERR_UNKNOWN_SLOT, c"unknown_slot"),
         (QUORATE_ERR_UNEXPECTED_ANSWER, c"unexpected_answer"),
         (QUORATE_ERR_SLOT_CLAIMED_TWICE, c"slot_claimed_twice"),

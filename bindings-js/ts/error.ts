@@ -47,7 +47,7 @@ export class ProtocolError extends QuorateError {
  *
  * `code` is one of `too_big_inline_request`, `unbalanced_quotes`, `too_big_count_string`, `invalid_multibulk_length`,
  * `unauthenticated_multibulk_length`, `too_big_bulk_count_string`, `expected_bulk`, `invalid_bulk_length`,
- * `unauthenticated_bulk_length`, `missing_terminator`.
+ * `unauthenticated_bulk_length`, `missing_terminator`, `too_big_request`.
  */
 export class RequestError extends QuorateError {
   /** Where: the offset of the offending byte, counted from the first byte fed since the start or the last `reset()`. */

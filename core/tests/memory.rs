@@ -217,3 +217,48 @@ fn requests_reserve_nothing_either() {
         );
     }
 }
+
+#[test]
+fn a_whole_request_has_a_limit() {
+    let half = 512 << 20;
+    let first = format!("*2\r\n${half}\r\n");
+    let mut decoder = RequestDecoder::default();
+    decoder.feed(first.as_bytes());
+    decoder.reserve(half + 64);
+    decoder.commit(half).expect("it was reserved");
+    decoder.feed(format!("\r\n${half}\r\n").as_bytes());
+    let error = decoder.poll().expect_err("1 GiB is announced");
+    assert_eq!(
+        (error.code(), error.offset),
+        ("too_big_request", (first.len() + half + 2) as u64)
+    );
+}
+
+#[cfg(feature = "gateway")]
+#[test]
+fn gateway_json_takes_at_most_ten_times_its_size() {
+    use quorate::revision::{Config, RangeRequest, Request, Store};
+
+    let body = |start: &str, item: &str, end: &str| [start, &item.repeat((2 << 20) / item.len()), end].concat();
+    let unknown = |item| body(r#"{"key":"aw==","notes":["#, item, "0]}");
+    for (path, body, status) in [
+        ("/v3/kv/range", unknown(r#"{"a":0},"#), 200),
+        ("/v3/kv/range", unknown("0,"), 200),
+        ("/v3/kv/range", body("{", r#""":0,"#, r#""key":"aw=="}"#), 200),
+        ("/v3/kv/range", body(r#"{"key":"aw==","notes":"#, "[", ""), 400),
+        ("/v3/maintenance/alarm", unknown("[],"), 200),
+        ("/v3/kv/txn", body(r#"{"success":["#, "{},", "{}]}"), 400),
+        ("/v3/kv/txn", body(r#"{"compare":["#, r#"{"key":"aw=="},"#, "{}]}"), 400),
+    ] {
+        let mut store = Store::new(Config::default());
+        let held = peak(|| assert_eq!(store.serve(path, body.as_bytes(), 0).status, status, "{}", &body[..40]));
+        assert!(held <= 10 * body.len(), "{held} bytes for {}", &body[..40]);
+    }
+    let kv = r#"{"key":"aw==","create_revision":"2","mod_revision":"2","version":"1"},"#;
+    for (item, is_valid) in [(kv, true), ("{},", false)] {
+        let body = body(r#"{"header":{},"kvs":["#, item, "{}]}");
+        let request = Request::Range(RangeRequest::default());
+        let held = peak(|| assert_eq!(request.read_answer(body.as_bytes()).is_ok(), is_valid));
+        assert!(held <= 10 * body.len(), "{held} bytes for {item}");
+    }
+}

@@ -254,6 +254,10 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_UNAUTHENTICATED_BULK_LENGTH = -309,
     /**
+     * The whole request exceeds 1 GiB and twice `max_bulk`.
+     */
+    QUORATE_ERR_TOO_BIG_REQUEST = -310,
+    /**
      * The hash slot is not between 0 and 16383.
      */
     QUORATE_ERR_UNKNOWN_SLOT = -401,

@@ -17,7 +17,8 @@ use crate::hash::StateHasher;
 
 /// The limits on one request.
 ///
-/// `None` disables a limit.
+/// `None` disables a limit. A whole request may take 1 GiB, like the server's `client-query-buffer-limit`, or twice
+/// `max_bulk` if that is more. Each argument counts for 16 bytes besides its encoding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
 pub struct RequestLimits {
@@ -42,6 +43,16 @@ impl Default for RequestLimits {
         }
     }
 }
+
+impl RequestLimits {
+    fn max_request(&self) -> u64 {
+        self.max_bulk
+            .map_or(u64::MAX, |bulk| bulk.saturating_mul(2).max(1 << 30))
+    }
+}
+
+/// The bytes that the decoder needs to remember an argument's position, on a 64-bit platform.
+const ARGUMENT_BYTES: u64 = 16;
 
 /// The limits on the argument count and on an argument's length before authentication.
 const UNAUTHENTICATED_ARGS: u64 = 10;
@@ -73,6 +84,8 @@ pub enum RequestErrorKind {
     UnauthenticatedBulkLength,
     /// An argument or a header is not followed by CR LF.
     MissingTerminator,
+    /// The whole request exceeds 1 GiB and twice `max_bulk`.
+    TooBigRequest,
 }
 
 /// A protocol error in a request, after which a server closes the connection. It persists until
@@ -103,6 +116,7 @@ impl RequestError {
             RequestErrorKind::InvalidBulkLength => "invalid_bulk_length",
             RequestErrorKind::UnauthenticatedBulkLength => "unauthenticated_bulk_length",
             RequestErrorKind::MissingTerminator => "missing_terminator",
+            RequestErrorKind::TooBigRequest => "too_big_request",
         }
     }
 }
@@ -121,6 +135,7 @@ impl fmt::Display for RequestError {
             RequestErrorKind::InvalidBulkLength => "invalid bulk length",
             RequestErrorKind::UnauthenticatedBulkLength => "unauthenticated bulk length",
             RequestErrorKind::MissingTerminator => "expected CR LF",
+            RequestErrorKind::TooBigRequest => "request exceeds 1 GiB and twice the maximum bulk length",
         })
     }
 }
@@ -413,6 +428,9 @@ impl RequestDecoder {
         let Some(end) = end else {
             return Err(self.error_at(RequestErrorKind::InvalidBulkLength, start + 1));
         };
+        if (end as u64).saturating_add(self.args.len() as u64 * ARGUMENT_BYTES) > self.limits.max_request() {
+            return Err(self.error_at(RequestErrorKind::TooBigRequest, start));
+        }
         let Some(terminator) = window.get(end..end + 2) else {
             self.needed_len = end + 2;
             return Ok(None);
