@@ -74,6 +74,7 @@ static void a_leader_runs_on_it(void) {
     OK(quorate_revision_cluster_recipe(cluster, id, &recipe));
     OK(quorate_revision_election_proclaim(recipe, B("two")));
     OK(quorate_revision_cluster_update(cluster, id, recipe, 0));
+    CHECK_STATUS(quorate_revision_cluster_update(cluster, id, recipe, 0), QUORATE_ERR_INVALID_ARGUMENT);
     quorate_revision_client_free(recipe);
     CHECK(serve(cluster, "").kind == QUORATE_REVISION_CLUSTER_READY);
     OK(quorate_revision_cluster_next_event(cluster, id, 0, &event));

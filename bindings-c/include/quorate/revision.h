@@ -814,7 +814,7 @@ typedef struct quorate_revision_cluster_output {
      */
     const char *path;
     /**
-     * For a request, its header lines, without line breaks.
+     * For a request, its header lines, without line breaks. Add Host and Content-Length.
      */
     const char *const *headers;
     /**
@@ -1353,7 +1353,9 @@ enum quorate_status quorate_revision_cluster_new(const struct quorate_revision_c
  * Starts a request to the NUL-terminated gateway `path`, with the `len` bytes of JSON at `body`. Writes its ID to `id`,
  * unless that is NULL. QUORATE_REVISION_CLUSTER_DONE follows within the timeout.
  *
- * It is treated as a write, unless the path is known to be idempotent. `now` is in milliseconds.
+ * Keys and values are base64, in the body and in the response: {"key":"Zm9v","value":"YmFy"} to /v3/kv/put sets foo to
+ * bar. Reads, keep-alives and status requests are sent again after any failure; any other path counts as a write.
+ * `now` is in milliseconds.
  */
 enum quorate_status quorate_revision_cluster_call(struct quorate_revision_cluster *cluster,
                                                   const char *path,
@@ -1367,7 +1369,11 @@ enum quorate_status quorate_revision_cluster_call(struct quorate_revision_cluste
  * example with quorate_revision_mutex_lock. The caller still owns `recipe`, and may free it.
  *
  * Its keys are relative to the `prefix_len` bytes at `prefix`, which may be none. `now` is in milliseconds. Returns
- * QUORATE_ERR_INVALID_ARGUMENT for a watch cache, and for a lock or a candidate that does not own its session.
+ * QUORATE_ERR_INVALID_ARGUMENT for a watch cache, and for a lock or a candidate that does not own its session: create
+ * those with quorate_revision_session_new, then quorate_revision_mutex_of_session or
+ * quorate_revision_election_of_session.
+ *
+ * Cancel a recipe even after it has failed, to free it.
  */
 enum quorate_status quorate_revision_cluster_start(struct quorate_revision_cluster *cluster,
                                                    const struct quorate_revision_client *recipe,
@@ -1388,7 +1394,8 @@ enum quorate_status quorate_revision_cluster_recipe(struct quorate_revision_clus
  * Replaces the running recipe `id` by a copy of `recipe`. To proclaim a value, or to read in a transaction, get the
  * recipe from quorate_revision_cluster_recipe, change it, and pass it here before any other input to `cluster`.
  *
- * `now` is in milliseconds. If the recipe no longer runs, returns the reason.
+ * `now` is in milliseconds. If the recipe no longer runs, returns the reason. Returns QUORATE_ERR_INVALID_ARGUMENT if
+ * it has changed since it was copied, or another was copied since.
  */
 enum quorate_status quorate_revision_cluster_update(struct quorate_revision_cluster *cluster,
                                                     uint64_t id,
@@ -1397,8 +1404,10 @@ enum quorate_status quorate_revision_cluster_update(struct quorate_revision_clus
 
 /**
  * Writes the next event of the recipe `id` to `event`, which invalidates the views of the previous one. Returns
- * QUORATE_NOTHING until the next QUORATE_REVISION_CLUSTER_READY. If the recipe no longer runs, returns the reason.
- * `now` is in milliseconds.
+ * QUORATE_NOTHING until the next QUORATE_REVISION_CLUSTER_READY. `now` is in milliseconds.
+ *
+ * There is no QUORATE_REVISION_FAILED event here. If the recipe no longer runs, this returns the reason, such as
+ * QUORATE_ERR_LOCKED, or QUORATE_ERR_CLOSED once it was cancelled. quorate_revision_cluster_error has the message.
  */
 enum quorate_status quorate_revision_cluster_next_event(struct quorate_revision_cluster *cluster,
                                                         uint64_t id,

@@ -38,6 +38,8 @@ pub(crate) struct Views {
     headers: Vec<CString>,
     header_pointers: Vec<*const c_char>,
     event: PolledClient,
+    /// The ID and the state hash of the recipe that was last copied out.
+    copied: Option<(u64, u64)>,
 }
 
 /// Settings of a quorate_revision_cluster. Start from quorate_revision_cluster_config_init.
@@ -100,7 +102,7 @@ pub struct quorate_revision_cluster_output {
     pub id: u64,
     /// For a request, the path to append to the member's URL.
     pub path: *const c_char,
-    /// For a request, its header lines, without line breaks.
+    /// For a request, its header lines, without line breaks. Add Host and Content-Length.
     pub headers: *const *const c_char,
     /// The number of elements in `headers`.
     pub header_count: usize,
@@ -178,7 +180,9 @@ pub unsafe extern "C" fn quorate_revision_cluster_new(
 /// Starts a request to the NUL-terminated gateway `path`, with the `len` bytes of JSON at `body`. Writes its ID to `id`,
 /// unless that is NULL. QUORATE_REVISION_CLUSTER_DONE follows within the timeout.
 ///
-/// It is treated as a write, unless the path is known to be idempotent. `now` is in milliseconds.
+/// Keys and values are base64, in the body and in the response: {"key":"Zm9v","value":"YmFy"} to /v3/kv/put sets foo to
+/// bar. Reads, keep-alives and status requests are sent again after any failure; any other path counts as a write.
+/// `now` is in milliseconds.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_cluster_call(
     cluster: *mut quorate_revision_cluster,
@@ -202,7 +206,11 @@ pub unsafe extern "C" fn quorate_revision_cluster_call(
 /// example with quorate_revision_mutex_lock. The caller still owns `recipe`, and may free it.
 ///
 /// Its keys are relative to the `prefix_len` bytes at `prefix`, which may be none. `now` is in milliseconds. Returns
-/// QUORATE_ERR_INVALID_ARGUMENT for a watch cache, and for a lock or a candidate that does not own its session.
+/// QUORATE_ERR_INVALID_ARGUMENT for a watch cache, and for a lock or a candidate that does not own its session: create
+/// those with quorate_revision_session_new, then quorate_revision_mutex_of_session or
+/// quorate_revision_election_of_session.
+///
+/// Cancel a recipe even after it has failed, to free it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_cluster_start(
     cluster: *mut quorate_revision_cluster,
@@ -232,6 +240,7 @@ pub unsafe extern "C" fn quorate_revision_cluster_recipe(
     // SAFETY: the header requires that `cluster` is NULL or a live handle, and `recipe` is NULL or writable.
     boundary::status(|| unsafe {
         let copy = machine::call(cluster, |http| http.client().recipe(id).cloned())?;
+        quorate_revision_cluster::get_mut(cluster)?.machine_mut().views.copied = Some((id, copy.state_hash()));
         write_handle(recipe, copy)
     })
 }
@@ -239,7 +248,8 @@ pub unsafe extern "C" fn quorate_revision_cluster_recipe(
 /// Replaces the running recipe `id` by a copy of `recipe`. To proclaim a value, or to read in a transaction, get the
 /// recipe from quorate_revision_cluster_recipe, change it, and pass it here before any other input to `cluster`.
 ///
-/// `now` is in milliseconds. If the recipe no longer runs, returns the reason.
+/// `now` is in milliseconds. If the recipe no longer runs, returns the reason. Returns QUORATE_ERR_INVALID_ARGUMENT if
+/// it has changed since it was copied, or another was copied since.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_cluster_update(
     cluster: *mut quorate_revision_cluster,
@@ -250,15 +260,21 @@ pub unsafe extern "C" fn quorate_revision_cluster_update(
     // SAFETY: the header requires that `cluster` and `recipe` are NULL or live handles.
     boundary::status(|| unsafe {
         let changed = quorate_revision_client::get(recipe)?.machine().inner.clone();
+        let copied = quorate_revision_cluster::get(cluster)?.machine().views.copied;
         machine::try_update(cluster, |http| {
+            if copied != Some((id, http.client().recipe(id)?.state_hash())) {
+                return Err(Error::InvalidArgument("the copy of the recipe is out of date"));
+            }
             http.client_mut().update(id, now, |recipe| *recipe = changed)
         })
     })
 }
 
 /// Writes the next event of the recipe `id` to `event`, which invalidates the views of the previous one. Returns
-/// QUORATE_NOTHING until the next QUORATE_REVISION_CLUSTER_READY. If the recipe no longer runs, returns the reason.
-/// `now` is in milliseconds.
+/// QUORATE_NOTHING until the next QUORATE_REVISION_CLUSTER_READY. `now` is in milliseconds.
+///
+/// There is no QUORATE_REVISION_FAILED event here. If the recipe no longer runs, this returns the reason, such as
+/// QUORATE_ERR_LOCKED, or QUORATE_ERR_CLOSED once it was cancelled. quorate_revision_cluster_error has the message.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_cluster_next_event(
     cluster: *mut quorate_revision_cluster,
