@@ -634,7 +634,7 @@ pub unsafe extern "C" fn quorate_sim_world_events(
         // SAFETY: the header requires that `world` is NULL or a live handle, and `events` is NULL or writable.
         unsafe {
             write_string(world, events, |world| {
-                world.events = json(world.inner.events().get(start..).unwrap_or_default());
+                world.events = json(world.inner.events_from(start));
                 &world.events
             })
         }

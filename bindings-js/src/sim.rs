@@ -150,7 +150,7 @@ impl RawWorld {
 
     /// Writes the recorded events from index `start` to the outbox.
     pub fn events(&self, start: usize) {
-        write_json(&self.world.events().get(start..).unwrap_or_default());
+        write_json(&self.world.events_from(start));
     }
 
     pub fn history(&self) {

@@ -224,8 +224,7 @@ impl World {
     #[pyo3(signature = (start=0))]
     fn events<'py>(&self, py: Python<'py>, start: usize) -> PyResult<Events<'py>> {
         let world = self.0.lock(py)?;
-        let events = world.events();
-        object(py, events.get(start..).unwrap_or_default(), Style::JSON).map(Events)
+        object(py, world.events_from(start), Style::JSON).map(Events)
     }
 
     /// Returns the clients' operations and their outcomes, each an `Operation`.

@@ -18,16 +18,19 @@ const EVENTS_PER_PART: u64 = 32;
 const WATCHED_FACTOR: u64 = 4;
 
 /// The maximum number of checkpoints.
-const MAX_CHECKPOINTS: u64 = 256;
+const MAX_CHECKPOINTS: usize = 256;
 
-/// The maximum number of parts in all checkpoints together.
-const MAX_PARTS: u64 = 1 << 18;
+/// The maximum size of all checkpoints but the first, in parts. One checkpoint may take a quarter of it.
+const MAX_SIZE: u64 = 1 << 18;
+
+/// The size in parts of the data that one write leaves on all machines.
+const WRITE_SIZE: u64 = 8;
 
 #[derive(Clone)]
 pub(crate) struct Checkpoints {
-    interval: u64,
-    /// The maximum number of checkpoints. Above it, every second one is dropped and the interval doubles.
-    limit: usize,
+    /// The number of events between two checkpoints of a small world. It doubles whenever they are thinned out.
+    min_interval: u64,
+    events_per_part: u64,
     entries: Vec<Checkpoint>,
 }
 
@@ -38,44 +41,60 @@ struct Checkpoint {
     engine: Arc<Engine>,
     /// The number of recorded events at that moment.
     recorded: usize,
+    /// Rough measures of the time that the copy took, and of its memory.
+    parts: u64,
+    size: u64,
 }
 
 impl Checkpoints {
-    /// Creates an empty list for a world whose state has about `parts` parts to copy.
-    pub(crate) fn new(parts: u64, watched: bool) -> Self {
-        let interval = parts * EVENTS_PER_PART / if watched { WATCHED_FACTOR } else { 1 };
+    pub(crate) fn new(watched: bool) -> Self {
         Self {
-            interval: MIN_INTERVAL.max(interval),
-            limit: (MAX_PARTS / parts.max(1)).clamp(8, MAX_CHECKPOINTS) as usize,
+            min_interval: MIN_INTERVAL,
+            events_per_part: EVENTS_PER_PART / if watched { WATCHED_FACTOR } else { 1 },
             entries: Vec::new(),
         }
     }
 
-    /// Returns whether a checkpoint is due.
+    /// Returns whether a checkpoint is due. The interval grows with the world, so that copying stays a fixed share of
+    /// the run time.
     pub(crate) fn is_due(&self, events: u64) -> bool {
-        self.entries
-            .last()
-            .is_none_or(|last| events - last.moment.events.min(events) >= self.interval)
+        self.entries.last().is_none_or(|last| {
+            events.saturating_sub(last.moment.events) >= self.min_interval.max(last.parts * self.events_per_part)
+        })
     }
 
     pub(crate) fn stop(&mut self) {
-        self.interval = u64::MAX;
+        self.min_interval = u64::MAX;
     }
 
-    pub(crate) fn push(&mut self, moment: Moment, engine: Engine, recorded: usize) {
-        self.entries.push(Checkpoint {
-            moment,
-            engine: Arc::new(engine),
-            recorded,
-        });
-        if self.entries.len() > self.limit {
+    /// Adds a checkpoint, after thinning out the others to make room. A world that has grown too large gets no more,
+    /// and seeks from the last one.
+    pub(crate) fn push(&mut self, moment: Moment, engine: &Engine, recorded: usize) {
+        // Every client operation and every action may have been a write.
+        let (fixed, writes) = (
+            engine.scene.state_size(),
+            engine.scene.history().len().max(moment.actions) as u64,
+        );
+        let (parts, size) = (fixed + writes, fixed + writes * WRITE_SIZE);
+        if size > MAX_SIZE / 4 && !self.entries.is_empty() {
+            return;
+        }
+        let total = |entries: &[Checkpoint]| entries.iter().skip(1).map(|entry| entry.size).sum::<u64>() + size;
+        while self.entries.len() >= MAX_CHECKPOINTS || (self.entries.len() > 1 && total(&self.entries) > MAX_SIZE) {
             let mut position = 0;
             self.entries.retain(|_| {
                 position += 1;
                 position % 2 == 1
             });
-            self.interval *= 2;
+            self.min_interval = self.min_interval.saturating_mul(2);
         }
+        self.entries.push(Checkpoint {
+            moment,
+            engine: Arc::new(engine.clone()),
+            recorded,
+            parts,
+            size,
+        });
     }
 
     /// Returns the latest checkpoint whose moment satisfies `wanted`.

@@ -105,10 +105,11 @@ fn check(kind: Kind, words: &[&str]) -> Result<(), String> {
 }
 
 /// The questions common to all kinds of world, each with its number of arguments.
-const QUESTIONS: [(&str, usize); 10] = [
+const QUESTIONS: [(&str, usize); 11] = [
     ("violations", 0),
     ("converged", 0),
     ("events", 0),
+    ("dropped-events", 0),
     ("up", 1),
     ("paused", 1),
     ("setting", 1),
@@ -133,6 +134,7 @@ fn answer(world: &World, words: &[&str]) -> Option<String> {
         ),
         ["converged"] => yes_or_no(engine.scene.converged()),
         ["events"] => world.event_count().to_string(),
+        ["dropped-events"] => world.dropped_events().to_string(),
         ["up", node] => {
             let node = node
                 .parse()

@@ -9,13 +9,18 @@ use crate::event::{Event, What};
 use crate::payload::Effects;
 use crate::time::Time;
 
+/// The number of recorded events at which the older half is dropped.
+const MAX_EVENTS: usize = 1_000_000;
+
 #[derive(Clone)]
 pub(crate) struct Recorder {
     enabled: bool,
-    /// All recorded events, including those after the current moment.
+    /// The recorded events, including those after the current moment.
     events: Vec<Event>,
-    /// The number of recorded events up to the current moment.
-    position: usize,
+    /// The number of events before the first of `events`.
+    dropped: usize,
+    /// The number of `events` up to the current moment.
+    kept: usize,
     pub(crate) effects: Effects,
 }
 
@@ -28,19 +33,38 @@ impl Recorder {
         Self {
             enabled,
             events: Vec::new(),
-            position: 0,
+            dropped: 0,
+            kept: 0,
             effects,
         }
     }
 
     /// Returns the events up to the current moment.
     pub(crate) fn events(&self) -> &[Event] {
-        &self.events[..self.position]
+        &self.events[..self.kept]
+    }
+
+    /// Returns the number of events up to the current moment, including dropped ones.
+    pub(crate) fn position(&self) -> usize {
+        self.dropped + self.kept
+    }
+
+    pub(crate) fn dropped(&self) -> usize {
+        self.dropped
+    }
+
+    /// Drops the oldest events, if there are too many.
+    pub(crate) fn trim(&mut self) {
+        if self.kept >= MAX_EVENTS {
+            let count = self.kept - MAX_EVENTS / 2;
+            self.events.drain(..count);
+            (self.dropped, self.kept) = (self.dropped + count, self.kept - count);
+        }
     }
 
     /// Returns whether new events are stored: recording is on, and this is not a replay.
     pub(crate) fn is_recording(&self) -> bool {
-        self.enabled && self.position == self.events.len()
+        self.enabled && self.kept == self.events.len()
     }
 
     /// Records an event. `number` is the count of events that the engine has processed.
@@ -52,7 +76,7 @@ impl Recorder {
             let what = what();
             self.events.push(Event { number, at, what });
         }
-        self.seek(self.position + 1);
+        self.seek(self.position() + 1);
     }
 
     /// Records the events that a machine or a client emitted while it handled an input.
@@ -60,31 +84,39 @@ impl Recorder {
         for what in effects.events.drain(..) {
             self.record(number, at, || what);
         }
-        self.seek(self.position + core::mem::take(&mut effects.replayed));
+        self.seek(self.position() + core::mem::take(&mut effects.replayed));
     }
 
     /// Takes the effects buffer back for reuse.
     pub(crate) fn recycle(&mut self, mut effects: Effects) {
         effects.clear();
         self.effects = effects;
-        self.seek(self.position);
+        self.seek(self.position());
+    }
+
+    /// Moves to the position of a checkpoint. If the events around it are not here, recording starts again from there.
+    pub(crate) fn restore(&mut self, position: usize) {
+        if !(self.dropped..=self.dropped + self.events.len()).contains(&position) {
+            (self.events, self.dropped) = (Vec::new(), position);
+        }
+        self.seek(position);
     }
 
     /// Moves the current moment to just after the given number of recorded events.
-    pub(crate) fn seek(&mut self, position: usize) {
-        self.position = position.min(self.events.len());
+    fn seek(&mut self, position: usize) {
+        self.kept = (position - self.dropped).min(self.events.len());
         self.effects.is_replay = self.enabled && !self.is_recording();
     }
 
     /// Removes and returns the events after the current moment, because an action may change the future.
     pub(crate) fn take_future(&mut self) -> Vec<Event> {
         self.effects.is_replay = false;
-        self.events.split_off(self.position)
+        self.events.split_off(self.kept)
     }
 
     /// Undoes `take_future` after a rejected action: truncates the log to the given length and appends `future`.
     pub(crate) fn restore_future(&mut self, position: usize, future: Vec<Event>) {
-        self.events.truncate(position);
+        self.events.truncate(position - self.dropped);
         self.events.extend(future);
         self.seek(position);
     }

@@ -137,10 +137,14 @@ impl Script {
                 return self.config.set(name, value);
             }
             // A moment, followed by the step to run at that moment.
-            ["at", moment, _, ..] => {
-                let at = parse_step(kind, line, &words[..2]).map_err(wrong)?;
-                self.steps.push((number, at));
-                let rest = line[2..].trim_start()[moment.len()..].trim_start();
+            ["at", _, _, ..] => {
+                let (mut words, mut rest) = (&words[..], line);
+                while let ["at", moment, _, ..] = words {
+                    let at = parse_step(kind, rest, &words[..2]).map_err(wrong)?;
+                    self.steps.push((number, at));
+                    rest = rest[2..].trim_start()[moment.len()..].trim_start();
+                    words = &words[2..];
+                }
                 return self.parse_line(rest, number);
             }
             _ => parse_step(kind, line, &words)
@@ -340,7 +344,7 @@ impl Run {
                 world.engine.now = world.engine.now.max(at);
             }
             Step::Events(count) => {
-                let until = world.event_count() + count;
+                let until = world.event_count().saturating_add(count);
                 world.seek_event(until);
             }
             Step::Act(action) => {
@@ -363,7 +367,7 @@ impl Run {
             }
             Step::Never(predicate, duration) => {
                 self.expectations += 1;
-                let until = world.now() + duration;
+                let until = world.now().saturating_add(duration);
                 let holds = wait(world, until, |world| predicate.ask(world).0);
                 if holds {
                     return Err(format!(
@@ -439,7 +443,7 @@ impl Run {
 fn expect(predicate: &Predicate, deadline: Deadline, world: &mut World) -> Result<(), String> {
     let until = match deadline {
         Deadline::Now => world.now(),
-        Deadline::Within(duration) => world.now() + duration,
+        Deadline::Within(duration) => world.now().saturating_add(duration),
         Deadline::By(at) => at,
     };
     let holds = match deadline {

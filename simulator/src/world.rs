@@ -101,7 +101,7 @@ impl World {
     pub fn watched(config: Config, watched: bool) -> Result<Self, Error> {
         let mut recorder = Recorder::new(watched);
         let engine = Engine::new(config.clone(), &mut recorder)?;
-        let checkpoints = Checkpoints::new(engine.scene.state_size(), watched);
+        let checkpoints = Checkpoints::new(watched);
         let mut world = Self {
             config,
             engine,
@@ -141,6 +141,7 @@ impl World {
             return true;
         }
         let stepped = self.engine.step(by, &mut self.recorder);
+        self.recorder.trim();
         self.checkpoint_if_due();
         stepped
     }
@@ -260,7 +261,7 @@ impl World {
     /// rejected the action.
     pub fn apply(&mut self, action: Action) -> Result<(), Error> {
         let settled = self.is_settled();
-        let (position, future) = (self.recorder.events().len(), self.recorder.take_future());
+        let (position, future) = (self.recorder.position(), self.recorder.take_future());
         let result = self.engine.act(&action, &mut self.recorder);
         if !matches!(result, Ok(()) | Err(Error::Refused { .. })) {
             self.recorder.restore_future(position, future);
@@ -356,7 +357,7 @@ impl World {
         {
             self.engine = engine.clone();
             self.done = moment.actions;
-            self.recorder.seek(recorded);
+            self.recorder.restore(recorded);
         }
     }
 
@@ -369,8 +370,7 @@ impl World {
     fn checkpoint_if_due(&mut self) {
         if self.checkpoints.is_due(self.engine.events) {
             let moment = self.moment();
-            self.checkpoints
-                .push(moment, self.engine.clone(), self.recorder.events().len());
+            self.checkpoints.push(moment, &self.engine, self.recorder.position());
         }
     }
 
@@ -414,8 +414,21 @@ impl World {
     }
 
     /// Returns the events recorded up to the current moment. Empty unless the world is watched.
+    ///
+    /// At 1,000,000 recorded events, the older half is dropped. The question `dropped-events` gives the number of
+    /// earlier events that are missing. Seeking backwards records them again, from the checkpoint that it starts at.
     pub fn events(&self) -> &[Event] {
         self.recorder.events()
+    }
+
+    /// Returns the [`events`](Self::events) from index `start` on. Dropped events keep their indices.
+    pub fn events_from(&self, start: usize) -> &[Event] {
+        let start = start.saturating_sub(self.dropped_events());
+        self.events().get(start..).unwrap_or_default()
+    }
+
+    pub(crate) fn dropped_events(&self) -> usize {
+        self.recorder.dropped()
     }
 
     /// Returns a text space-time diagram of the events between two times: time runs down, each machine is a lane, and

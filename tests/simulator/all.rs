@@ -11,6 +11,7 @@ mod exhaustive;
 mod faults;
 #[path = "guests.rs"]
 mod guests;
+mod long_runs;
 #[path = "revision_broken.rs"]
 mod revision_broken;
 #[path = "revision_unkind.rs"]

@@ -33,6 +33,8 @@ interface Line extends Branch {
   readonly isOwn: boolean;
   /** All that happened up to `end`, even while the world is further back. */
   events: Event[];
+  /** The number of the world's events before the first of `events`. */
+  dropped: number;
   /** The latest moment that was reached. */
   end: Moment;
   /** The world as text, while there is no engine for it. */
@@ -123,10 +125,10 @@ export class Run implements Holder {
 
   /** How many of them happened up to this moment. */
   known(): number {
-    const { world, events } = this.#line;
+    const { world, events, dropped } = this.#line;
     // What was done at this very moment has the number of the event that comes next.
     const first = indexOf(events, "number", world.eventCount);
-    return first + world.events(first).length;
+    return first + world.events(dropped + first).length;
   }
 
   ask(question: string): string {
@@ -253,7 +255,7 @@ export class Run implements Holder {
   }
 
   #lineOf(way: Way, isOwn: boolean): Line {
-    return { ...way, isOwn, id: this.#next++, events: way.world.events(), end: way.world.moment() };
+    return { ...way, isOwn, id: this.#next++, events: way.world.events(), dropped: droppedEvents(way.world), end: way.world.moment() };
   }
 
   #drop(line: Line): void {
@@ -304,10 +306,16 @@ export class Run implements Holder {
   }
 }
 
+function droppedEvents(world: World): number {
+  return Number(world.ask("dropped-events"));
+}
+
 /** Notes what a branch has come to know, if it came further than ever before. */
 function extend(line: Line): void {
   const moment = line.world.moment();
   if (moment.events <= line.end.events && moment.actions <= line.end.actions && moment.at <= line.end.at) return;
-  for (const event of line.world.events(line.events.length)) line.events.push(event);
+  const dropped = droppedEvents(line.world);
+  if (dropped > line.dropped + line.events.length) [line.events, line.dropped] = [[], dropped];
+  for (const event of line.world.events(line.dropped + line.events.length)) line.events.push(event);
   line.end = moment;
 }

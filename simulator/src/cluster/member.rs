@@ -480,9 +480,15 @@ impl Member {
     }
 
     fn report_keys(&mut self, redis: &mut Redis) {
-        let Some(process) = self.process.as_mut().filter(|_| redis.take_keys_changed()) else {
+        let Some(process) = &mut self.process else { return };
+        if let Some(slots) = redis.take_new_keys() {
+            for slot in slots {
+                let count = process.keys.entry(slot).or_insert(0);
+                *count += 1;
+                process.node.set_keys(slot, *count);
+            }
             return;
-        };
+        }
         let keys = serving::count_keys(redis.data());
         for slot in process.keys.keys().filter(|slot| !keys.contains_key(slot)) {
             process.node.set_keys(*slot, 0);

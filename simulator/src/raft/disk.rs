@@ -99,7 +99,8 @@ impl Disk {
         let Some(first) = entries.first() else {
             return;
         };
-        self.entries.retain(|entry| entry.index < first.index);
+        let kept = self.entries.partition_point(|entry| entry.index < first.index);
+        self.entries.truncate(kept);
         let after = self.snapshot.metadata.index;
         self.entries
             .extend(entries.iter().filter(|entry| entry.index > after).cloned());

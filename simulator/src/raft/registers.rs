@@ -8,7 +8,6 @@ use super::config::{RaftConfig, Reads};
 use super::payload::Payload;
 use super::store::{Outcome, Request, Store};
 use super::{RaftMachine, Replicated, send};
-use crate::hash::hash;
 use crate::network::Address;
 use crate::payload::Effects;
 
@@ -37,7 +36,7 @@ impl Replicated for Registers {
     }
 
     fn hash_at(&self, _: u64) -> u64 {
-        hash(self.store.encode().as_bytes())
+        self.store.hash()
     }
 
     fn apply(&mut self, _: u64, data: &[u8], effects: &mut Effects) {

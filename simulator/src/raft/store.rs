@@ -7,6 +7,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
+use crate::hash::{Hasher, hash};
 use crate::operation::Op;
 
 /// A client's request. As text, and in the log: `c1#2 x=1`.
@@ -61,6 +62,8 @@ impl fmt::Display for Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Store {
     values: BTreeMap<String, String>,
+    /// The sum of the registers' hashes, which a write updates without reading the other registers.
+    values_hash: u64,
     /// The serial number and the result of each client's last operation.
     sessions: BTreeMap<u64, (u64, String)>,
 }
@@ -77,13 +80,13 @@ impl Store {
         }
         let answer = match &request.op {
             Op::Put { key, value } => {
-                self.values.insert(key.clone(), value.clone());
+                self.set(key, value.clone());
                 String::new()
             }
             Op::Append { key, value } => {
-                let register = self.values.entry(key.clone()).or_default();
-                register.push_str(value);
-                register.clone()
+                let appended = self.get(key) + value;
+                self.set(key, appended.clone());
+                appended
             }
             Op::Get { key } => self.get(key),
         };
@@ -91,6 +94,22 @@ impl Store {
             self.sessions.insert(request.client, (request.serial, answer.clone()));
         }
         Some(answer)
+    }
+
+    fn set(&mut self, key: &str, value: String) {
+        let added = pair_hash(key, &value);
+        let removed = self
+            .values
+            .insert(key.into(), value)
+            .map_or(0, |old| pair_hash(key, &old));
+        self.values_hash = self.values_hash.wrapping_add(added).wrapping_sub(removed);
+    }
+
+    /// Returns a hash of the registers and sessions. That of an empty store is the hash of no bytes.
+    pub(crate) fn hash(&self) -> u64 {
+        let sessions = self.sessions.iter();
+        let sessions = sessions.map(|(client, (serial, answer))| pair_hash(&format!("{client} {serial}"), answer));
+        sessions.fold(hash(b"").wrapping_add(self.values_hash), u64::wrapping_add)
     }
 
     pub(crate) fn get(&self, key: &str) -> String {
@@ -120,7 +139,7 @@ impl Store {
             let words: Vec<&str> = line.split(' ').collect();
             match words.as_slice() {
                 ["v", key, value] => {
-                    store.values.insert((*key).to_string(), (*value).to_string());
+                    store.set(key, (*value).to_string());
                 }
                 ["s", client, serial, answer] => {
                     if let (Ok(client), Ok(serial)) = (client.parse(), serial.parse()) {
@@ -132,6 +151,15 @@ impl Store {
         }
         store
     }
+}
+
+fn pair_hash(name: &str, value: &str) -> u64 {
+    let mut hasher = Hasher::new();
+    hasher.bytes(name.as_bytes());
+    hasher.bytes(value.as_bytes());
+    // The last byte barely reaches FNV's high bits, so swapped values would often have the same sum.
+    hasher.u64(hasher.finish().rotate_left(32));
+    hasher.finish()
 }
 
 #[cfg(test)]
@@ -157,6 +185,19 @@ mod tests {
             );
         }
         assert_eq!(Store::decode(store.encode().as_bytes()), store);
+    }
+
+    #[test]
+    fn the_hash_depends_on_the_state_but_not_on_its_history() {
+        let hash_of = |ops: &[&str]| {
+            let mut store = Store::default();
+            for op in ops {
+                store.apply(&request(1, op), false);
+            }
+            store.hash()
+        };
+        assert_eq!(hash_of(&["x=12", "y=3"]), hash_of(&["y=0", "x=1", "x+=2", "y=3"]));
+        assert_ne!(hash_of(&["x=1", "y=3"]), hash_of(&["x=3", "y=1"]));
     }
 
     #[test]

@@ -66,7 +66,7 @@ impl Data {
         }
     }
 
-    fn len(&self) -> usize {
+    pub(super) fn len(&self) -> usize {
         self.keys.len() + self.tables.get(&0).map_or(0, Table::len)
     }
 

@@ -2,7 +2,6 @@
 
 use alloc::format;
 use alloc::string::String;
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use quorate::replication::{Access, Error as ReplicationError, Refusal};
@@ -184,9 +183,9 @@ impl Redis {
         match written {
             Ok(offset) => {
                 let id = process.server.history().id;
-                self.keys_changed |= Arc::make_mut(&mut self.data).apply(argv);
                 // A master without a backlog does not advance its offset, so the ledger cannot track its writes.
                 let counted = process.server.backlog().is_some();
+                self.apply_write(argv);
                 let names = argv
                     .get(3)
                     .filter(|_| counted)
@@ -220,7 +219,7 @@ impl Redis {
         effects
             .redis
             .push(Fact::Dropped(writes.map(|(write, _)| *write).collect()));
-        self.keys_changed |= Arc::make_mut(&mut self.data).apply(&argv);
+        self.apply_write(&argv);
         self.process_outputs(now, effects);
     }
 

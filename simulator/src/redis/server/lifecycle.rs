@@ -45,7 +45,7 @@ impl Redis {
             .saved
             .as_ref()
             .map_or_else(Shared::default, |(data, _)| data.clone());
-        self.keys_changed = true;
+        self.new_keys = None;
         let before = core::mem::replace(&mut self.data, data);
         effects.redis.push(Fact::ReplicasReset);
         if self.saved.is_none() {
@@ -129,7 +129,9 @@ impl Redis {
         };
         process.server.tick(clock);
         effects.redis.push(Fact::Ticked);
-        self.keys_changed |= core::mem::take(&mut self.guests_wrote);
+        if core::mem::take(&mut self.guests_wrote) {
+            self.new_keys = None;
+        }
         let every = self.settings.save_every;
         if every > 0 && now - process.saved_at >= every {
             process.saved_at = now;

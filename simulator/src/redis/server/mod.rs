@@ -130,8 +130,8 @@ pub(crate) struct Redis {
     data: Shared,
     saved: Option<(Shared, Stored)>,
     file: Option<String>,
-    /// Whether the set of keys may have changed since the last `take_keys_changed`.
-    keys_changed: bool,
+    /// The slots of the keys that were added since the last `take_new_keys`, or `None` if other changes are possible.
+    new_keys: Option<Vec<u16>>,
     /// Whether guests wrote since the last tick. This avoids recounting the keys after each of their writes.
     guests_wrote: bool,
     /// Whether a cluster node decides when guests are served.
@@ -164,7 +164,7 @@ impl Redis {
             data: Shared::default(),
             saved,
             file: settings.file.clone(),
-            keys_changed: false,
+            new_keys: Some(Vec::new()),
             guests_wrote: false,
             in_cluster: false,
             follows: settings.follows,
@@ -212,9 +212,27 @@ impl Redis {
         self.follows = node;
     }
 
-    /// Returns whether the set of keys may have changed since the last call.
-    pub(crate) fn take_keys_changed(&mut self) -> bool {
-        core::mem::take(&mut self.keys_changed)
+    /// Returns the slot of each key that was added since the last call, or `None` if the keys must be counted again.
+    pub(crate) fn take_new_keys(&mut self) -> Option<Vec<u16>> {
+        self.new_keys.replace(Vec::new())
+    }
+
+    /// Applies a write of a simulated client to the dataset.
+    fn apply_write<T: AsRef<[u8]>>(&mut self, args: &[T]) {
+        // Outside of a cluster, the list is never taken.
+        const MAX_NEW_KEYS: usize = 1_024;
+        let before = self.data.len();
+        if !alloc::sync::Arc::make_mut(&mut self.data).apply(args) {
+            return;
+        }
+        match (&mut self.new_keys, args.get(1)) {
+            (Some(slots), Some(key))
+                if self.data.len() > before && !self.guests_wrote && slots.len() < MAX_NEW_KEYS =>
+            {
+                slots.push(quorate::cluster::key_slot(key.as_ref()));
+            }
+            _ => self.new_keys = None,
+        }
     }
 
     fn process_outputs(&mut self, now: Time, effects: &mut Effects) {

@@ -171,7 +171,7 @@ impl Redis {
                     self.guests_wrote = true;
                     Arc::make_mut(&mut self.data).replay(&args[1..]);
                 } else if ["SET", "APPEND", "DEL", "RESTORE-ASKING"].into_iter().any(is) {
-                    self.keys_changed |= Arc::make_mut(&mut self.data).apply(&args);
+                    self.apply_write(&args);
                 }
             }
             Output::HistoryChanged { history, cause } => effects.redis.push(Fact::HistoryChanged(history, cause)),
@@ -191,7 +191,7 @@ impl Redis {
         if self.settings.keeps_data {
             data.writes.extend(self.data.writes.clone());
         }
-        self.keys_changed = true;
+        self.new_keys = None;
         let before = core::mem::replace(&mut self.data, Arc::new(data));
         effects.redis.push(Fact::DataReplaced(before));
         let _ = process.server.snapshot_loaded(true, clock);
