@@ -1,5 +1,6 @@
 /** Messages of etcd, with the names and fields of its JSON gateway. Bytes are bytes, not base64, and numbers numbers. */
 import { type Codec, type Int, bytes, choice, count, flag, int, intOr, list, octets, oneOf, optional, struct, text, variant, word } from "./codec.js";
+import { RevisionError } from "./error.js";
 
 /** Bytes that go in. Text is UTF-8. */
 export type Data = Uint8Array | string;
@@ -335,8 +336,22 @@ export const compare = struct<Compare>(
   },
   key,
 );
-/** Transactions lie within each other. */
-const within = <T>(of: () => Codec<T>): Codec<T> => ({ put: (value, what) => of().put(value, what), take: (from) => of().take(from) });
+/** Twice what etcd allows by default, where each level counts as an operation. */
+const MAX_TXN_DEPTH = 256;
+let txnDepth = 0;
+/** Returns the codec of a nested transaction, which may even contain itself. */
+const within = <T>(of: () => Codec<T>): Codec<T> => ({
+  put(value: unknown, what: string): void {
+    if (txnDepth === MAX_TXN_DEPTH) throw new RevisionError("too_many_ops", `transactions are nested deeper than ${MAX_TXN_DEPTH} levels`);
+    txnDepth += 1;
+    try {
+      of().put(value, what);
+    } finally {
+      txnDepth -= 1;
+    }
+  },
+  take: (from) => of().take(from),
+});
 const requestOp = oneOf<RequestOp>({
   request_range: rangeRequest,
   request_put: putRequest,

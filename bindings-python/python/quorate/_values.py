@@ -366,7 +366,8 @@ Limits.__setstate__ = _load_positional_limits  # type: ignore[attr-defined]
 class RequestLimits(_Checked):  # {@core resp::RequestLimits}
     """The limits on one request.
 
-    `None` disables a limit.
+    `None` disables a limit. A whole request may take 1 GiB, like the server's `client-query-buffer-limit`, or
+    twice `max_bulk` if that is more. Each argument counts for 16 bytes besides its encoding.
     """
 
     max_args: int | None = (1 << 31) - 1  # {@core}

@@ -1,6 +1,7 @@
 //! Converts etcd's messages to and from the dataclasses of `quorate._revision`, through serde. Each class has the same
 //! name, fields and field order as the core's struct.
 
+use std::cell::Cell;
 use std::collections::HashMap;
 
 use pyo3::exceptions::{PyTypeError, PyValueError};
@@ -251,6 +252,7 @@ impl<'de> Deserializer<'de> for FromPython<'_, '_> {
                 own.map(get).collect::<PyResult<_>>()?
             }
         };
+        let _level = (name == "TxnRequest").then(TxnLevel::enter).transpose()?;
         visitor.visit_map(Attributes {
             fields: fields.into_iter(),
             value: None,
@@ -286,6 +288,33 @@ impl<'de> Deserializer<'de> for FromPython<'_, '_> {
     fn deserialize_ignored_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, Failed> {
         visitor.visit_unit()
     }
+}
+
+/// A transaction that this thread is converting. The conversion is recursive, and a transaction may contain itself.
+struct TxnLevel;
+
+impl TxnLevel {
+    /// Twice what etcd allows by default, where each level counts as an operation.
+    const MAX: u32 = 256;
+
+    fn enter() -> Result<Self, Failed> {
+        if TXN_DEPTH.get() == Self::MAX {
+            let message = format!("transactions are nested deeper than {} levels", Self::MAX);
+            return Err(Failed(crate::error::revision_without_grpc(&message, "too_many_ops")));
+        }
+        TXN_DEPTH.set(TXN_DEPTH.get() + 1);
+        Ok(Self)
+    }
+}
+
+impl Drop for TxnLevel {
+    fn drop(&mut self) {
+        TXN_DEPTH.set(TXN_DEPTH.get() - 1);
+    }
+}
+
+thread_local! {
+    static TXN_DEPTH: Cell<u32> = const { Cell::new(0) };
 }
 
 /// Returns whether `name` is the JSON alias of another field, such as `rangeEnd` for `range_end`.
