@@ -1,6 +1,6 @@
 """Benchmarks the Python package against hiredis and redis-py.
 
-    python bench.py client|cluster|drop-ins|resp|slots|testing [--data DIR]
+    python bench.py client|cluster|drop-ins|etcd|growth|resp|slots|testing [--data DIR]
 
 Requires `quorate`, `hiredis` and `redis`. The workloads come from `quorate-benches gen`, which is run unless --data
 names a directory that already has them. Results are JSON lines in the same format as the Rust benchmarks'.
@@ -23,6 +23,7 @@ import hiredis
 from client import client, under_redis_py
 from cluster import cluster
 from etcd import etcd
+from growth import growth
 from quorate.cluster import key_slot, key_slots
 from quorate.compat import hiredis as compat
 from quorate.resp import Decoder, encode_command, encode_pipeline
@@ -230,13 +231,14 @@ def workloads_of_keys(data: Path) -> Iterator[tuple[str, list[bytes]]]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description="Benchmarks the Python package against its peers.")
-    parser.add_argument("suite", choices=["client", "cluster", "drop-ins", "etcd", "resp", "slots", "testing"])
+    parser.add_argument("suite", choices=["client", "cluster", "drop-ins", "etcd", "growth", "resp", "slots", "testing"])
     parser.add_argument("--data", type=Path, help="a directory that `quorate-benches gen` has filled")
     parser.add_argument("--json", action="store_true", help="has no effect: the output is always JSON")
     args = parser.parse_args()
     suites = {
         "client": lambda _: client(line),
         "etcd": lambda _: etcd(partial(line, clock=time.process_time_ns)),
+        "growth": lambda _: growth(),
         "testing": lambda _: testing(partial(line, clock=time.process_time_ns)),
         "cluster": partial(cluster, line=line),
         "drop-ins": drop_ins,

@@ -48,8 +48,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   gen [--check]                 Regenerate the C headers, the Python stubs and the tagged Python docstrings.
                                 --check     write nothing, and fail if they are out of date
   bench [SUITE] [--json]        Benchmark Quorate against other libraries. Runs all suites, or one of: client, cluster,
-                                drop-ins, etcd, raft, resp, revision, sentinel, simulator, slots, testing,
-                                visualizer.
+                                drop-ins, etcd, growth, raft, resp, revision, sentinel, simulator, slots,
+                                testing, visualizer.
                                 --json      print one JSON object per result instead of a table
   conformance raft|sentinel|revision PATH...
                                 Replay etcd-io/raft's test scripts, or recordings of real sentinels or etcd, from the

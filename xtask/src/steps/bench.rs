@@ -29,6 +29,7 @@ const SUITES: &[(&str, &[Language])] = &[
     ("cluster", &[Language::Rust, Language::Python, Language::JavaScript]),
     (DROP_INS, &[Language::Python, Language::JavaScript, Language::C]),
     ("etcd", &[Language::Python, Language::JavaScript]),
+    ("growth", &[Language::Python]),
     ("raft", &[Language::Rust]),
     ("resp", &[Language::Rust, Language::Python, Language::JavaScript]),
     ("revision", &[Language::Rust]),
@@ -48,6 +49,8 @@ const LIMIT: Duration = Duration::from_secs(2 * 60 * 60);
 const FIELDS: [&str; 8] = [
     "suite", "workload", "language", "peer", "unit", "ours_ns", "peer_ns", "ratio",
 ];
+/// Further columns, which only the suite `growth` has.
+const MEMORY_FIELDS: [&str; 2] = ["megabytes", "memory_ratio"];
 
 pub(crate) fn bench(mut args: Arguments) -> Result<bool, String> {
     let json = args.contains("--json");
@@ -193,14 +196,19 @@ fn fill_native_times(rows: &mut [Value]) {
 }
 
 fn table(rows: &[Value]) -> Table {
-    let mut table = Table::new(&FIELDS);
+    let is_used = |field: &&str| rows.iter().any(|row| row.get(field).is_some());
+    let fields: Vec<&str> = FIELDS
+        .into_iter()
+        .chain(MEMORY_FIELDS.into_iter().filter(is_used))
+        .collect();
+    let mut table = Table::new(&fields);
     for row in rows {
         let cell = |field: &&str| match row.get(field) {
             Some(Value::String(text)) => text.clone(),
             Some(Value::Number(number)) => number.as_f64().map_or("-".into(), significant),
             _ => "-".into(),
         };
-        table.row(FIELDS.iter().map(cell).collect());
+        table.row(fields.iter().map(cell).collect());
     }
     table
 }
