@@ -43,6 +43,8 @@ const SUITES: &[(&str, &[Language])] = &[
 /// The suites that need a server.
 const CLIENT: &str = "client";
 const DROP_INS: &str = "drop-ins";
+/// The suites that need neither the Rust benchmarks nor the workloads that those generate.
+const WITHOUT_RUST: [&str; 2] = ["etcd", "growth"];
 /// The timeout for all suites of one language.
 const LIMIT: Duration = Duration::from_secs(2 * 60 * 60);
 /// The columns of the table. Times are nanoseconds for one `unit` of work.
@@ -97,13 +99,16 @@ fn benches(suites: &[&str]) -> Vec<Step> {
         SUITES.iter().filter_map(of).collect::<Vec<_>>()
     };
     // Builds must finish before the first measurement.
-    let mut built = vec!["rust benches"];
-    let mut steps = vec![
-        Step::build(Language::Rust, "rust benches")
-            .exclusive("target")
-            .run(cmd("cargo build --release --package quorate-benches"))
-            .run(cmd(format!("{rust} gen {data}"))),
-    ];
+    let (mut built, mut steps) = (Vec::new(), Vec::new());
+    if !suites.iter().all(|suite| WITHOUT_RUST.contains(suite)) {
+        built.push("rust benches");
+        steps.push(
+            Step::build(Language::Rust, "rust benches")
+                .exclusive("target")
+                .run(cmd("cargo build --release --package quorate-benches"))
+                .run(cmd(format!("{rust} gen {data}"))),
+        );
+    }
     if !wanted(Language::Python).is_empty() {
         built.push(test::PYTHON_WHEEL);
     }
