@@ -12,7 +12,7 @@ const text = (bytes) => new TextDecoder().decode(bytes);
 
 async function consume() {
   for (;;) {
-    // A waiter can lose its lease too: etcd 3.4.23 revokes live ones when a frozen leader wakes up.
+    // A waiter can lose its lease too: etcd may revoke live ones when a frozen leader wakes up.
     const lock = await etcd.lock("lock", { ttlS: Number(ttl) }).catch(ignoring("session_expired"));
     if (lock === true) continue;
     print("held", lock.token);

@@ -24,7 +24,7 @@ async def consume(etcd):
                     await asyncio.sleep(0.02)
                 print("lost", lock.token)
         except RevisionError as error:
-            # A waiter can lose its lease too: etcd 3.4.23 revokes live ones when a frozen leader wakes up.
+            # A waiter can lose its lease too: etcd may revoke live ones when a frozen leader wakes up.
             if error.code != "session_expired":
                 raise
 

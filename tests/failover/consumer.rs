@@ -49,7 +49,7 @@ fn tls(folder: &str) -> Result<ClientConfig, Failure> {
 async fn consume(etcd: &Etcd, ttl_s: i64) -> Result<(), Error> {
     loop {
         let lock = match etcd.lock("lock", ttl_s).await {
-            // A waiter can lose its lease too: etcd 3.4.23 revokes live ones when a frozen leader wakes up.
+            // A waiter can lose its lease too: etcd may revoke live ones when a frozen leader wakes up.
             Err(error) if error.code() == "session_expired" => continue,
             result => result?,
         };

@@ -146,11 +146,9 @@ class Members:
                 assert time.monotonic() < deadline, f"{url} has no quorum"
                 time.sleep(0.1)
 
-    def may_revoke_leases(self, member):
-        """Returns whether a member may revoke live leases when it wakes up from a freeze (etcd-io/etcd#15247)."""
-        status = json.loads(self.control("endpoint", "status", "-w", "json", urls=[self.urls[member]]))[0]["Status"]
-        version = tuple(map(int, status["version"].split(".")))
-        return status["leader"] == self.ids[member] and (version < (3, 4, 31) or (3, 5, 0) <= version < (3, 5, 13))
+    def is_leader(self, member):
+        statuses = json.loads(self.control("endpoint", "status", "-w", "json", urls=[self.urls[member]]))
+        return statuses[0]["Status"]["leader"] == self.ids[member]
 
     @contextlib.contextmanager
     def killed(self, member):

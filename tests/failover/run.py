@@ -24,8 +24,8 @@ DRIVERS = ("asyncio", "node", "tokio")
 TTL_SECONDS = 10
 PATIENCE_SECONDS = 120
 """The time without progress after which the consumers count as stuck."""
-PAUSED_HOLDER, FROZEN_OLD_LEADER = "paused holder", "frozen leader of an old etcd"
-"""The faults that may cost the holder its lock."""
+PAUSED_HOLDER, FROZEN_LEADER = "paused holder", "frozen leader"
+"""The faults that may cost the holder its lock. A leader that wakes up may revoke live leases (etcd-io/etcd#15247)."""
 
 
 class Consumer:
@@ -116,8 +116,8 @@ def inject_faults(members, consumers, jobs, minimum_jobs, choices):
             add_jobs(members, jobs, 600 - remaining_jobs(members))
             wait_for_progress("the next fault", consumers, jobs)
             if fault:
-                is_unsafe = fault == members.frozen and members.may_revoke_leases(member)
-                faults[FROZEN_OLD_LEADER if is_unsafe else fault.__name__] += 1
+                freezes_leader = fault == members.frozen and members.is_leader(member)
+                faults[FROZEN_LEADER if freezes_leader else fault.__name__] += 1
                 with fault(member):
                     time.sleep(choices.uniform(2, 4))
                     wait_for_progress(f"all went on with member {member} {fault.__name__}", consumers, jobs)
@@ -157,7 +157,7 @@ def run(commands, folder, options):
     losses = sum(line[0] == "lost" for line in lines)
     summary = f"{len(jobs)} jobs, {dict(faults)}, {losses} locks lost, {dict(results)}"
     if options.availability:
-        found += outages(lines, faults[PAUSED_HOLDER] + faults[FROZEN_OLD_LEADER], faults[PAUSED_HOLDER])
+        found += outages(lines, faults[PAUSED_HOLDER] + faults[FROZEN_LEADER], faults[PAUSED_HOLDER])
     return [*found, *violations(reports, writes, jobs)], summary
 
 
