@@ -9,12 +9,12 @@ from __future__ import annotations
 import base64
 import gc
 import json
-import resource
 import subprocess
 import sys
 import time
 from collections.abc import Callable
 from functools import partial
+from pathlib import Path
 
 from quorate import raft, sentinel
 from quorate.client import Client, Connect, Send
@@ -276,7 +276,8 @@ WORKLOADS: dict[str, tuple[int, Callable[[int], Work]]] = {
 
 
 def peak_bytes() -> int:
-    return resource.getrusage(resource.RUSAGE_SELF).ru_maxrss * (1 if sys.platform == "darwin" else 1024)
+    """Reads Linux's figure for this program alone. `ru_maxrss` would start at the parent's."""
+    return int(Path("/proc/self/status").read_text().split("VmHWM:")[1].split()[0]) * 1024
 
 
 def measure_here(name: str, size: int) -> None:

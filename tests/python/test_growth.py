@@ -7,14 +7,15 @@ import pytest
 from quorate.revision import RevisionError, Store, TxnRequest, to_json
 
 WRITES = """
-import resource, sys
+import sys
 from quorate.sim import World
 writes = "".join(f"ask c1 k{n}={n}\\nuntil client c1 == ok\\n" for n in range(3000))
 assert World.from_script(f"{sys.argv[1]}\\nuntil converged == yes within 60s\\n{writes}").run().ok
-print(resource.getrusage(resource.RUSAGE_SELF).ru_maxrss >> (20 if sys.platform == "darwin" else 10))
+print(int(open("/proc/self/status").read().split("VmHWM:")[1].split()[0]) >> 10)
 """
 
 
+@pytest.mark.skipif(sys.platform != "linux", reason="it reads the peak memory from /proc")
 @pytest.mark.parametrize("kind", ["raft", "revision", "sentinel"])
 def test_checkpoints_do_not_multiply_a_worlds_data(kind):
     megabytes = subprocess.run([sys.executable, "-c", WRITES, kind], check=True, capture_output=True).stdout
