@@ -23,6 +23,10 @@ const MAX_CHECKPOINTS: usize = 256;
 /// The maximum size of all checkpoints but the first, in parts. One checkpoint may take a quarter of it.
 const MAX_SIZE: u64 = 1 << 18;
 
+/// The number of writes that lengthen the interval as much as one part. It is generous, to keep seeks quick:
+/// `MAX_SIZE` already bounds the cost of copying them.
+const WRITES_PER_PART: u64 = 16;
+
 /// The size in parts of the data that one write leaves on all machines.
 const WRITE_SIZE: u64 = 8;
 
@@ -75,7 +79,7 @@ impl Checkpoints {
             engine.scene.state_size(),
             engine.scene.history().len().max(moment.actions) as u64,
         );
-        let (parts, size) = (fixed + writes, fixed + writes * WRITE_SIZE);
+        let (parts, size) = (fixed + writes / WRITES_PER_PART, fixed + writes * WRITE_SIZE);
         if size > MAX_SIZE / 4 && !self.entries.is_empty() {
             return;
         }
