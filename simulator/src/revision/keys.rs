@@ -17,11 +17,9 @@ use crate::network::Address;
 use crate::payload::{self, Effects};
 use crate::raft::Replicated;
 
-/// Returns whether the full state is compared at this log index: at every 16th, and from index 2,048 on at 8 for each
-/// doubling. Other entries compare only the revisions, because hashing takes time linear in the store's size.
-fn is_compared_in_full(index: u64) -> bool {
-    index.is_multiple_of(if index < 2_048 { 16 } else { 1 << (index.ilog2() - 3) })
-}
+/// The interval, in log entries, at which the full state is compared. Other entries compare only the revisions, because
+/// hashing takes time linear in the store's size.
+const COMPARE_EVERY: u64 = 16;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Keys {
@@ -127,7 +125,7 @@ impl Replicated for Keys {
         match index {
             // Every group starts with the empty state.
             0 | 1 => hash(b""),
-            index if is_compared_in_full(index) => self.store.state_hash(),
+            index if index.is_multiple_of(COMPARE_EVERY) => self.store.state_hash(),
             _ => hash(format!("{} {}", self.store.revision(), self.store.compact_revision()).as_bytes()),
         }
     }
