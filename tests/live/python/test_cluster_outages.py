@@ -36,19 +36,23 @@ def fill(member, slot, count=10):
     return keys
 
 
-def test_fix_leaves_the_slots_of_a_primary_that_is_down(group, driver):
-    entry, down = group.owner(0), group.owner(12_000)
-    keys = fill(down, 12_000)
-    down.save_and_kill()
-    refusal = subprocess.run([sys.executable, EXAMPLE, "fix", str(entry.address)], capture_output=True, text=True, check=False)
-    assert (refusal.returncode, f"primary {down.id} is unreachable" in refusal.stderr) == (1, True)
-    # A program that passes no maps is stopped by the servers.
+def assert_fix_without_maps_keeps_keys(group, driver, entry, down, keys):
+    """A program that passes no maps is stopped by the servers."""
     nodes = run_plan.survey(driver, run_plan.read_maps(driver, entry.address), 1)
     with pytest.raises(ReplyError, match="already busy"):
         driver.run(planning.fix(nodes, 1))
     down.start()
     eventually("the primary is back", group.is_well)
     assert down.tell("MGET", *keys) == [b"kept"] * len(keys)
+
+
+def test_fix_leaves_the_slots_of_a_primary_that_is_down(group, driver):
+    entry, down = group.owner(0), group.owner(12_000)
+    keys = fill(down, 12_000)
+    down.save_and_kill()
+    refusal = subprocess.run([sys.executable, EXAMPLE, "fix", str(entry.address)], capture_output=True, text=True, check=False)
+    assert (refusal.returncode, f"primary {down.id} is unreachable" in refusal.stderr) == (1, True)
+    assert_fix_without_maps_keeps_keys(group, driver, entry, down, keys)
 
 
 def test_a_fix_without_maps_leaves_the_only_slot_of_a_primary_that_is_down(group, driver):
@@ -56,12 +60,7 @@ def test_a_fix_without_maps_leaves_the_only_slot_of_a_primary_that_is_down(group
     run_plan.move_slot(driver, 0, entry.address, down.address)
     keys = fill(down, 0)
     down.save_and_kill()
-    nodes = run_plan.survey(driver, run_plan.read_maps(driver, entry.address), 1)
-    with pytest.raises(ReplyError, match="already busy"):
-        driver.run(planning.fix(nodes, 1))
-    down.start()
-    eventually("the primary is back", group.is_well)
-    assert down.tell("MGET", *keys) == [b"kept"] * len(keys)
+    assert_fix_without_maps_keeps_keys(group, driver, entry, down, keys)
 
 
 def test_a_forced_fix_reassigns_the_slots_of_a_dead_primary(group, driver):
