@@ -70,7 +70,7 @@ pub fn fix_with_databases(nodes: &[NodeSlots], databases: u32) -> Vec<Step> {
         databases,
         ..FixOptions::default()
     };
-    plan_for_databases(nodes, &options)
+    plan_for_databases(&without_replicas(nodes, &[]), &options)
 }
 
 fn plan_for_databases(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Vec<Step> {
@@ -202,7 +202,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
 
 /// Returns whether a node has slots and all of them are migrating.
 fn may_lose_all_slots(node: &NodeSlots) -> bool {
-    let is_migrating = |slot: &u16| node.migrating.iter().any(|(open, _)| open == slot);
+    let is_migrating = |slot: &u16| node.targets(*slot).next().is_some();
     !node.owned.is_empty() && node.owned.iter().all(is_migrating)
 }
 
@@ -213,11 +213,11 @@ fn choose(slot: u16, owner: usize, nodes: &[NodeSlots]) -> usize {
         let rank = |index: &usize| (nodes[*index].keys_in(slot), *index == owner, Reverse(*index));
         return (0..nodes.len()).max_by_key(rank).unwrap_or(owner);
     }
-    let given = nodes[owner].migrating.iter().find(|(open, _)| *open == slot);
+    let given = nodes[owner].targets(slot).next();
     let importers: Vec<usize> = others().filter(|index| nodes[*index].imports(slot)).collect();
     match (given, &importers[..]) {
         (Some(_), [importer]) => *importer,
-        (Some((_, to)), _) => importers
+        (Some(to), _) => importers
             .into_iter()
             .find(|index| nodes[*index].name == *to)
             .unwrap_or(owner),
@@ -261,18 +261,15 @@ impl Closing<'_> {
         let (mut steps, mut opened) = (Vec::new(), Vec::new());
         // A node that imports from a primary that has since been replaced did not learn of the new owner
         // (`clusterUpdateSlotsConfigWith`). It knows no owner for the slot, and so neither sends nor accepts keys.
-        let unaware = |node: &&NodeSlots| {
-            let from = node.importing.iter().find(|(open, _)| *open == slot);
-            from.is_some_and(|(_, from)| *from != nodes[owner].name)
-        };
+        let unaware = |node: &&NodeSlots| node.source(slot).is_some_and(|from| *from != nodes[owner].name);
         for node in nodes.iter().filter(unaware) {
             let words = ["CLUSTER", "SETSLOT", &text, "NODE", &nodes[owner].name];
             steps.push(Step::command(&node.address, &words));
         }
         // Redis 8.8 counts no keys in a slot that a node neither owns nor imports, so the owner's destination may hold
         // some though it reports none. If the destination was replaced by its replica, that may be any other primary.
-        let has_left = |(open, to): &(u16, String)| *open == slot && nodes.iter().all(|node| node.name != *to);
-        let is_replaced = self.is_checked && nodes[owner].migrating.iter().any(has_left);
+        let has_left = |to: &String| nodes.iter().all(|node| node.name != *to);
+        let is_replaced = self.is_checked && nodes[owner].targets(slot).any(has_left);
         let may_hold_keys = |index: usize| {
             let node = &nodes[index];
             let is_destination =

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use super::PlanningError;
 use crate::cluster::map::{ClusterNode, NodeRole, OpenWay, SlotMap};
 use crate::cluster::{Address, SLOTS};
+use crate::sort::SharedSort;
 
 /// One primary's report of its own slots, as input for a repair.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -49,26 +50,48 @@ impl NodeSlots {
         })
     }
 
+    /// Returns a copy with its lists in slot order, which the following lookups require.
+    pub(super) fn sorted(&self) -> Self {
+        let mut node = self.clone();
+        node.keys.shared_sort_by_key(|(slot, _)| *slot);
+        for open in [&mut node.migrating, &mut node.importing] {
+            open.shared_sort_by_key(|(slot, _)| *slot);
+        }
+        node
+    }
+
     pub(super) fn keys_in(&self, slot: u16) -> u64 {
-        self.keys
-            .iter()
-            .find(|(known, _)| *known == slot)
-            .map_or(0, |(_, keys)| *keys)
+        entries(&self.keys, slot).next().map_or(0, |keys| *keys)
+    }
+
+    /// Returns the ID of the node from which this one imports a slot.
+    pub(super) fn source(&self, slot: u16) -> Option<&String> {
+        entries(&self.importing, slot).next()
+    }
+
+    /// Returns the IDs of the nodes to which this one migrates a slot.
+    pub(super) fn targets(&self, slot: u16) -> impl Iterator<Item = &String> {
+        entries(&self.migrating, slot)
     }
 
     pub(super) fn imports(&self, slot: u16) -> bool {
-        self.importing.iter().any(|(open, _)| *open == slot)
+        self.source(slot).is_some()
     }
 
     pub(super) fn migrates_to(&self, slot: u16, node: &Self) -> bool {
-        self.migrating
-            .iter()
-            .any(|(open, to)| *open == slot && *to == node.name)
+        self.targets(slot).any(|to| *to == node.name)
     }
 
     pub(super) fn opens(&self, slot: u16) -> bool {
-        self.imports(slot) || self.migrating.iter().any(|(open, _)| *open == slot)
+        self.imports(slot) || self.targets(slot).next().is_some()
     }
+}
+
+/// Returns a slot's values in a list that is sorted by slot.
+fn entries<T>(list: &[(u16, T)], slot: u16) -> impl Iterator<Item = &T> {
+    let rest = &list[list.partition_point(|(known, _)| *known < slot)..];
+    rest.iter()
+        .map_while(move |(known, value)| (*known == slot).then_some(value))
 }
 
 /// Returns, for each slot, the indexes of the nodes that claim it.
@@ -97,8 +120,8 @@ pub(super) fn holders_by_slot(nodes: &[NodeSlots]) -> BTreeMap<u16, Vec<usize>> 
     holders
 }
 
-/// Returns the nodes without the replicas among them. A map may be older than a promotion, so a node that claims slots
-/// stays.
+/// Returns the [sorted](NodeSlots::sorted) nodes without the replicas among them. A map may be older than a promotion,
+/// so a node that claims slots stays.
 pub(super) fn without_replicas(nodes: &[NodeSlots], maps: &[SlotMap]) -> Vec<NodeSlots> {
     let is_replica = |name: &str| {
         let known = maps.iter().flat_map(SlotMap::nodes).filter(|node| node.id == name);
@@ -109,7 +132,7 @@ pub(super) fn without_replicas(nodes: &[NodeSlots], maps: &[SlotMap]) -> Vec<Nod
     let primaries = nodes
         .iter()
         .filter(|node| !node.owned.is_empty() || !is_replica(&node.name));
-    primaries.cloned().collect()
+    primaries.map(NodeSlots::sorted).collect()
 }
 
 /// Refuses a repair that a missing primary's keys may not survive: it would drop them on its return, or clients would
