@@ -43,8 +43,7 @@ mod differential;
 mod discovery_rules;
 #[path = "feeding.rs"]
 mod feeding;
-#[path = "fuzz_corpus.rs"]
-mod fuzz_corpus;
+mod limits;
 #[path = "linear.rs"]
 mod linear;
 #[path = "properties.rs"]

@@ -9,9 +9,11 @@ mod etcd_client;
 mod exhaustive;
 #[path = "faults.rs"]
 mod faults;
+mod fuzz_corpus;
 #[path = "guests.rs"]
 mod guests;
 mod long_runs;
+mod random;
 #[path = "revision_broken.rs"]
 mod revision_broken;
 #[path = "revision_unkind.rs"]

@@ -57,6 +57,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   soak client [--driver D] [--topology T] [--minutes N] [--seed S]
                                 Run the client's drivers against real servers under random faults, and check the
                                 client's guarantees.
+  soak parsers [--target T] [--minutes N]
+                                Fuzz each parser for N minutes (default 10), with 1 GB of memory. Needs a C++ compiler.
   soak raft|sentinel|cluster|revision [--seeds N] [--from S] [--jobs J] [--broken RULE]
                                 Run N simulations with random faults, starting at seed S, J in parallel. Print each
                                 failure as a script that reproduces it.

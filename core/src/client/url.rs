@@ -60,6 +60,9 @@ pub enum UrlError {
     /// An option was given twice, with different values.
     #[error("the option {0} is given twice, with different values")]
     Repeated(String),
+    /// The URL is longer than 64 KiB.
+    #[error("the URL is longer than the limit of 64 KiB")]
+    TooLong,
 }
 
 impl UrlError {
@@ -95,6 +98,9 @@ impl Config {
     /// [`UrlError`] if the URL is malformed, or has an unknown or invalid option.
     pub fn from_url(url: &str) -> Result<Self, UrlError> {
         let url = url.trim();
+        if url.len() > 64 << 10 {
+            return Err(UrlError::TooLong);
+        }
         Self::parse(url).map_err(|error| match may_show_password(url, &error) {
             true => UrlError::Credentials,
             false => error,

@@ -14,21 +14,14 @@ use quorate::revision::gateway::HttpClient;
 use quorate::revision::{Namespace, PutRequest, RangeRequest, Request, Response};
 use quorate_simulator::{MILLISECOND, World};
 
+use crate::random::Random;
+
 /// Durations are in milliseconds.
 const STEP: u64 = 20;
 const STORM: u64 = 70_000;
 const TTL: u64 = 10_000;
 /// A write that starts this close to a fault's start or end can be caught by it, or by the election that follows.
 const EXPOSED: u64 = 3_500;
-
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
-        (self.0 >> 33) % bound
-    }
-}
 
 /// What the clients have done and seen.
 #[derive(Default)]

@@ -6,6 +6,7 @@ pub(crate) mod consumer;
 pub(crate) mod demo;
 pub(crate) mod dist;
 mod failover;
+mod fuzz;
 pub(crate) mod r#gen;
 pub(crate) mod lint;
 pub(crate) mod manual;

@@ -1,8 +1,8 @@
-//! `cargo xtask soak`: long runs of the simulator's random fault tests, or of the client's torture test.
+//! `cargo xtask soak`: long runs of the simulator's random fault tests, the client's torture test, or the fuzzer.
 
 use pico_args::Arguments;
 
-use super::{target, torture};
+use super::{fuzz, target, torture};
 use crate::args;
 use crate::cmd::cmd;
 
@@ -11,6 +11,9 @@ pub(crate) fn soak(args: Arguments) -> Result<bool, String> {
     let words = args::rest(args)?;
     if let Some((_, arguments)) = words.split_first().filter(|(first, _)| *first == "client") {
         return torture::soak(arguments.to_vec());
+    }
+    if let Some((_, arguments)) = words.split_first().filter(|(first, _)| *first == "parsers") {
+        return fuzz::soak(Arguments::from_vec(arguments.iter().map(Into::into).collect()));
     }
     let mut line = cmd("cargo run --quiet --release --package quorate-soak");
     if words.iter().any(|word| word == "--broken") {

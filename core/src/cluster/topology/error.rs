@@ -29,7 +29,7 @@ pub enum TopologyError {
         slot: u16,
     },
     /// The reply lists too many nodes: node indices end at 65,534.
-    #[error("too many nodes for a slot map")]
+    #[error("too many nodes for a slot map: the limit is 65,535")]
     TooManyNodes,
 }
 

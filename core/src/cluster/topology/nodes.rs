@@ -13,6 +13,12 @@ use crate::cluster::map::{ClusterNode, Health, NodeRole, OpenSlot, OpenWay, Shar
 /// A longer chain of replicas counts as a cycle, which can occur during a failover. Servers shorten chains at once.
 const MAX_CHAIN: usize = 64;
 
+/// The maximum size of the text, which is that of a RESP reply.
+const MAX_TEXT: usize = 1 << 30;
+
+/// A line lists each slot at most once as owned, migrating and importing.
+const MAX_WORDS: usize = 4 * SLOTS as usize;
+
 /// One parsed line.
 struct Line<'a> {
     node: ClusterNode,
@@ -46,6 +52,9 @@ impl SlotMap {
     /// # Ok::<(), quorate::cluster::TopologyError>(())
     /// ```
     pub fn from_nodes(text: &[u8], asked: &Address) -> Result<Self, TopologyError> {
+        if text.len() > MAX_TEXT {
+            return Err(Location::Line(1).expected("at most 1 GiB of text", text.len().to_string()));
+        }
         let text = crate::text::decode(text)
             .map_err(|error| Location::Line(error.line).expected("UTF-8 or UTF-16 text", "invalid bytes"))?;
         if let Some(error) = error_reply(&text) {
@@ -53,7 +62,13 @@ impl SlotMap {
         }
         let mut lines = Vec::new();
         for (number, line) in crate::text::lines(&text) {
-            let words: Vec<&str> = line.split_ascii_whitespace().collect();
+            let words: Vec<&str> = line.split_ascii_whitespace().take(MAX_WORDS + 1).collect();
+            if words.len() > MAX_WORDS {
+                return Err(Location::Line(number).expected("at most 65,536 fields", "more"));
+            }
+            if lines.len() > usize::from(u16::MAX) {
+                return Err(TopologyError::TooManyNodes);
+            }
             if words.first().is_some_and(|word| !word.eq_ignore_ascii_case("vars")) {
                 lines.extend(parse_line(&words, number, asked)?);
             }

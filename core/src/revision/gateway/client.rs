@@ -8,6 +8,7 @@ use core::fmt;
 
 use super::document::Json;
 use super::fields::Fields;
+use super::limits::{LONG_RESPONSE, MAX_RESPONSE};
 use super::text::{Envelope, WATCH};
 use crate::revision::StreamId;
 use crate::revision::cluster::{Attempt, ClusterClient, Incoming, Message, Output, Secret};
@@ -109,6 +110,12 @@ impl HttpClient {
             return;
         };
         exchange.status = status;
+        if bytes.len() > MAX_RESPONSE - exchange.body.len() {
+            self.exchanges.remove(&stream);
+            self.client
+                .received(stream, Incoming::Invalid(LONG_RESPONSE.into()), now);
+            return self.aborted.push_back(stream);
+        }
         if !matches!(exchange.message, Message::Watch(_)) || status != 200 {
             return exchange.body.extend_from_slice(bytes);
         }

@@ -1,4 +1,4 @@
-//! Request size limits. etcd measures the protobuf encoding, not the JSON.
+//! Size limits. etcd measures a request's protobuf encoding, not the JSON.
 
 use alloc::vec::Vec;
 
@@ -12,6 +12,9 @@ const ENTRY_OVERHEAD: usize = 18;
 const MAX_MESSAGE: usize = MAX_ENTRY + (512 << 10);
 /// The maximum size of a JSON request: enough for the largest message in base64, plus whitespace.
 pub(super) const MAX_TEXT: usize = 4 * MAX_MESSAGE;
+/// The maximum size of a member's JSON response, or of one message of a stream.
+pub(super) const MAX_RESPONSE: usize = 1 << 30;
+pub(super) const LONG_RESPONSE: &str = "the response is larger than the limit of 1 GiB";
 
 pub(super) fn check(request: &Request) -> Result<(), ErrorStatus> {
     let (size, is_logged) = match request {

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use serde_json::Value;
 
 use super::http::{self, Body, Head, Malformed, Piece, Reader};
+use super::limits::{LONG_RESPONSE, MAX_RESPONSE};
 use super::server::{LinkId, Output, Sockets};
 use super::text::{KEEP_ALIVE, WATCH, write};
 use crate::revision::proxy::{self, Proxy};
@@ -129,6 +130,9 @@ impl Upstream {
         let Some(link) = self.links.get_mut(&id) else {
             return Ok(true);
         };
+        if link.body.bytes.len().saturating_add(bytes.len()) > MAX_RESPONSE {
+            return Err(Malformed::Other(LONG_RESPONSE));
+        }
         link.reader.feed(bytes);
         while let Some(piece) = link.reader.next()? {
             let (stream, ask) = link

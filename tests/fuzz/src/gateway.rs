@@ -1,0 +1,82 @@
+//! etcd's gateway: HTTP and JSON, from clients and from servers.
+
+use quorate::revision::gateway::{Gateway, Output};
+use quorate::revision::proxy::Proxy;
+use quorate::revision::{Config, Request, Store, WatchResponse};
+
+/// A server's first reply does not depend on how the bytes arrive. A proxy takes the same bytes as a member's response.
+pub(crate) fn http(data: &[u8]) {
+    let serve = |piece: usize| {
+        let mut gateway = Gateway::of_store(Store::new(Config::default()), "http://localhost:2379");
+        let link = gateway.accept();
+        let mut sent = Vec::new();
+        for piece in data.chunks(piece) {
+            gateway.received(link, piece, 0);
+            while let Some(output) = gateway.poll() {
+                if let Output::Send { bytes, .. } = output {
+                    sent.extend(bytes);
+                }
+            }
+        }
+        gateway.tick(10_000);
+        gateway.closed(link, 10_000);
+        final_status(&sent)
+    };
+    if let (Some(whole), Some(in_pieces)) = (serve(usize::MAX), serve(3)) {
+        assert_eq!(whole, in_pieces);
+    }
+    for request in [
+        &b"POST /v3/kv/range HTTP/1.1\r\nContent-Length: 14\r\n\r\n{\"key\":\"aw==\"}"[..],
+        b"POST /v3/watch HTTP/1.1\r\nContent-Length: 33\r\n\r\n{\"create_request\":{\"key\":\"aw==\"}}",
+        data,
+    ] {
+        proxy(request, data);
+    }
+}
+
+/// Returns the status of the first response other than `100 Continue`. Returns `None` for a stream, which may start
+/// before a malformed part of its request arrives.
+fn final_status(sent: &[u8]) -> Option<String> {
+    let sent = String::from_utf8_lossy(sent).replace("HTTP/1.1 100 Continue\r\n\r\n", "");
+    let head = sent.split("\r\n\r\n").next().unwrap_or_default();
+    (!head.contains("chunked")).then(|| head.chars().take(12).collect())
+}
+
+fn proxy(request: &[u8], response: &[u8]) {
+    let mut gateway = Gateway::of_proxy(Proxy::new(quorate::revision::proxy::Config::new(2)));
+    let client = gateway.accept();
+    gateway.received(client, request, 0);
+    // A proxy may reconnect and resend for ever.
+    for _ in 0..32 {
+        match gateway.poll() {
+            Some(Output::Connect { link, .. }) => gateway.connected(link),
+            Some(Output::Send { link, .. }) if link != client => gateway.received(link, response, 1),
+            Some(_) => {}
+            None => break,
+        }
+    }
+    gateway.tick(10_000);
+    gateway.closed(client, 10_000);
+}
+
+/// Each line is a path, a space and a body. A store serves them in order; a client reads each body as a response.
+pub(crate) fn json(data: &[u8]) {
+    let mut store = Store::new(Config::default());
+    for (second, line) in (0..).zip(data.split(|&byte| byte == b'\n')) {
+        let (path, body) = line.split_at(line.iter().position(|&byte| byte == b' ').unwrap_or(0));
+        let path = str::from_utf8(path).unwrap_or_default();
+        store.tick(1_000 * second);
+        let served = store.serve(path, body, 1_000 * second);
+        if let Some(Ok(request)) = Request::from_json(path, body) {
+            let _ = request.read_answer(body);
+            request
+                .read_answer(served.body.as_bytes())
+                .expect("our own response")
+                .ok();
+        }
+        let _ = (store.serve_watch(1, body), WatchResponse::from_json(body));
+        while store.poll().is_some() {}
+    }
+    let restored = Store::from_snapshot(Config::default(), &store.snapshot()).expect("a store's own snapshot");
+    assert_eq!(restored.state_hash(), store.state_hash());
+}
