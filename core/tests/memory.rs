@@ -10,6 +10,7 @@ struct Counting;
 
 thread_local! {
     static HELD: Cell<isize> = const { Cell::new(0) };
+    static CALLS: Cell<u64> = const { Cell::new(0) };
     static PEAK: Cell<isize> = const { Cell::new(0) };
 }
 
@@ -17,6 +18,7 @@ fn count(bytes: isize) {
     // A thread that is ending has no counters any more, and nobody reads them.
     let _ = HELD.try_with(|held| {
         held.set(held.get() + bytes);
+        let _ = CALLS.try_with(|calls| calls.set(calls.get() + 1));
         let _ = PEAK.try_with(|peak| peak.set(peak.get().max(held.get())));
     });
 }
@@ -261,4 +263,19 @@ fn gateway_json_takes_at_most_ten_times_its_size() {
         let held = peak(|| assert_eq!(request.read_answer(body.as_bytes()).is_ok(), is_valid));
         assert!(held <= 10 * body.len(), "{held} bytes for {item}");
     }
+}
+
+#[test]
+fn create_allocates_in_proportion_to_the_nodes() {
+    use quorate::cluster::{Address, planning};
+
+    let [small, large] = [60, 600].map(|size| {
+        let nodes: Vec<_> = (0..size)
+            .map(|n| Address::new(format!("10.0.0.{}", n % 2), 7_000 + n))
+            .collect();
+        let before = CALLS.get();
+        planning::create(&nodes, 2, 1).unwrap();
+        CALLS.get() - before
+    });
+    assert!(large <= 15 * small, "{small} calls of the allocator, then {large}");
 }

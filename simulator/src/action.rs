@@ -183,6 +183,7 @@ impl Action {
                 from: address(from)?,
                 to: address(to)?,
             },
+            ("partition", parts) if parts.len() > MAX_ADDRESSES => return Err(too_many_addresses()),
             ("partition", parts) => Self::Partition(
                 parts
                     .split(|word| *word == "|")
@@ -248,8 +249,16 @@ fn address(word: &str) -> Result<Address, String> {
     Address::parse(word).ok_or_else(|| format!("expected a node such as 3 or a client such as c3, found {word:?}"))
 }
 
+/// The maximum length of a list of addresses, whose pairs are links. The largest world has less than half as many.
+const MAX_ADDRESSES: usize = 4_096;
+
+fn too_many_addresses() -> String {
+    format!("a list may have at most {MAX_ADDRESSES} addresses")
+}
+
 fn addresses(word: &str) -> Result<Vec<Address>, String> {
     match word {
+        _ if word.split(',').count() > MAX_ADDRESSES => Err(too_many_addresses()),
         "*" => Ok(Vec::new()),
         _ => word.split(',').map(address).collect(),
     }

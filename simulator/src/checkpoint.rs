@@ -72,18 +72,13 @@ impl Checkpoints {
     }
 
     /// Adds a checkpoint, after thinning out the others to make room. A world that has grown too large gets no more,
-    /// and seeks from the last one.
-    pub(crate) fn push(&mut self, moment: Moment, engine: &Engine, recorded: usize) {
-        // Every client operation and every action may have been a write.
-        let (fixed, writes) = (
-            engine.scene.state_size(),
-            engine.scene.history().len().max(moment.actions) as u64,
-        );
+    /// and gives up the earlier ones as its data grows.
+    pub(crate) fn push(&mut self, moment: Moment, engine: &Engine, recorded: usize, writes: u64) {
+        let fixed = engine.scene.state_size();
         let (parts, size) = (fixed + writes / WRITES_PER_PART, fixed + writes * WRITE_SIZE);
-        if size > MAX_SIZE / 4 && !self.entries.is_empty() {
-            return;
-        }
-        let total = |entries: &[Checkpoint]| entries.iter().skip(1).map(|entry| entry.size).sum::<u64>() + size;
+        let is_too_large = size > MAX_SIZE / 4 && !self.entries.is_empty();
+        let reserved = if is_too_large { size / 2 } else { size };
+        let total = |entries: &[Checkpoint]| entries.iter().skip(1).map(|entry| entry.size).sum::<u64>() + reserved;
         while self.entries.len() >= MAX_CHECKPOINTS || (self.entries.len() > 1 && total(&self.entries) > MAX_SIZE) {
             let mut position = 0;
             self.entries.retain(|_| {
@@ -91,6 +86,9 @@ impl Checkpoints {
                 position % 2 == 1
             });
             self.min_interval = self.min_interval.saturating_mul(2);
+        }
+        if is_too_large {
+            return;
         }
         self.entries.push(Checkpoint {
             moment,

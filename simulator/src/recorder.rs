@@ -12,6 +12,10 @@ use crate::time::Time;
 /// The number of recorded events at which the older half is dropped.
 const MAX_EVENTS: usize = 1_000_000;
 
+/// The same for a world with more than `MANY_WRITES` writes, which needs the memory for its data.
+const MAX_EVENTS_BESIDE_DATA: usize = 250_000;
+const MANY_WRITES: u64 = 50_000;
+
 #[derive(Clone)]
 pub(crate) struct Recorder {
     enabled: bool,
@@ -54,10 +58,16 @@ impl Recorder {
     }
 
     /// Drops the oldest events, if there are too many.
-    pub(crate) fn trim(&mut self) {
-        if self.kept >= MAX_EVENTS {
-            let count = self.kept - MAX_EVENTS / 2;
+    pub(crate) fn trim(&mut self, writes: u64) {
+        let limit = if writes > MANY_WRITES {
+            MAX_EVENTS_BESIDE_DATA
+        } else {
+            MAX_EVENTS
+        };
+        if self.kept >= limit {
+            let count = self.kept - limit / 2;
             self.events.drain(..count);
+            self.events.shrink_to(limit);
             (self.dropped, self.kept) = (self.dropped + count, self.kept - count);
         }
     }

@@ -19,6 +19,9 @@ use crate::world::{Moment, World};
 /// The timeout of an `until` line that has none of its own.
 const DEFAULT_TIMEOUT: Time = 10_000_000;
 
+/// The maximum size of a script in bytes.
+const MAX_SCRIPT: usize = 1 << 30;
+
 /// One step of a script.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
@@ -65,6 +68,8 @@ pub(crate) struct Script {
     steps: Vec<(usize, Step)>,
     /// Whether the first line, which names the kind of world, has been parsed.
     has_kind: bool,
+    /// The number of leading steps that are known to be text.
+    leading_texts: usize,
     /// Whether the script has its own expectation about violations. If not, every violation is a failure.
     checks_violations: bool,
     /// The checksum of the lines parsed so far.
@@ -75,11 +80,16 @@ const TEXTS: [&str; 5] = ["title", "say", "question", "option", "answer-is"];
 
 impl Script {
     pub(crate) fn parse(text: &str) -> Result<Self, Error> {
+        if text.len() > MAX_SCRIPT {
+            let reason = "the script is longer than the limit of 1 GiB".into();
+            return Err(Error::Script { line: 1, reason });
+        }
         let mut script = Self {
             config: Config::default(),
             text: text.into(),
             steps: Vec::new(),
             has_kind: false,
+            leading_texts: 0,
             checks_violations: false,
             checksum: Checksum::default(),
         };
@@ -170,8 +180,9 @@ impl Script {
         Ok(())
     }
 
-    fn check_no_steps_yet(&self, line: usize) -> Result<(), Error> {
-        let is_only_text = self.steps.iter().all(|(_, step)| matches!(step, Step::Text { .. }));
+    fn check_no_steps_yet(&mut self, line: usize) -> Result<(), Error> {
+        let unchecked = &self.steps[core::mem::replace(&mut self.leading_texts, self.steps.len())..];
+        let is_only_text = unchecked.iter().all(|(_, step)| matches!(step, Step::Text { .. }));
         is_only_text.then_some(()).ok_or_else(|| Error::Script {
             line,
             reason: "settings must come before the first step".to_string(),

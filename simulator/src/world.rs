@@ -141,7 +141,7 @@ impl World {
             return true;
         }
         let stepped = self.engine.step(by, &mut self.recorder);
-        self.recorder.trim();
+        self.recorder.trim(self.writes());
         self.checkpoint_if_due();
         stepped
     }
@@ -370,8 +370,14 @@ impl World {
     fn checkpoint_if_due(&mut self) {
         if self.checkpoints.is_due(self.engine.events) {
             let moment = self.moment();
-            self.checkpoints.push(moment, &self.engine, self.recorder.position());
+            self.checkpoints
+                .push(moment, &self.engine, self.recorder.position(), self.writes());
         }
+    }
+
+    /// Estimates the number of writes so far. Every client operation and every action may have been one.
+    fn writes(&self) -> u64 {
+        self.history().len().max(self.done) as u64
     }
 
     /// Returns an independent copy of the world at the current moment, without its future.
@@ -415,8 +421,9 @@ impl World {
 
     /// Returns the events recorded up to the current moment. Empty unless the world is watched.
     ///
-    /// At 1,000,000 recorded events, the older half is dropped. The question `dropped-events` gives the number of
-    /// earlier events that are missing. Seeking backwards records them again, from the checkpoint that it starts at.
+    /// At 1,000,000 recorded events, or 250,000 after 50,000 operations or actions, the older half is dropped. The
+    /// question `dropped-events` gives the number of earlier events that are missing. Seeking backwards records them
+    /// again, from the checkpoint that it starts at.
     pub fn events(&self) -> &[Event] {
         self.recorder.events()
     }

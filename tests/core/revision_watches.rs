@@ -61,3 +61,17 @@ fn a_reused_stream_id_gets_none_of_the_closed_streams_events() {
     assert!(!found.contains(&(50, first)) && found.contains(&(50, second)));
     assert_eq!(found.len(), 98 + 100);
 }
+
+#[test]
+fn the_hash_after_a_revision_covers_exactly_the_later_changes() {
+    let store_with = |keys: [&str; 3]| {
+        let mut store = Store::new(Config::default());
+        keys.iter().for_each(|key| _ = put(&mut store, key));
+        store
+    };
+    let (one, other) = (store_with(["a", "b", "c"]), store_with(["a", "x", "c"]));
+    assert_ne!(one.state_hash_after(2), other.state_hash_after(2));
+    assert_eq!(one.state_hash_after(3), other.state_hash_after(3));
+    let restored = Store::from_snapshot(Config::default(), &one.snapshot()).unwrap();
+    assert_eq!(restored.state_hash_after(2), one.state_hash_after(2));
+}

@@ -40,3 +40,37 @@ fn a_line_may_name_any_number_of_moments() {
     let world = run(&format!("raft\n{}crash 1", "at 1s ".repeat(20_000)));
     assert_eq!((world.now(), world.ask("up 1").unwrap()), (1_000_000, "no".into()));
 }
+
+#[test]
+fn a_change_may_add_many_absent_members() {
+    let added: Vec<String> = (10..42).map(|id| format!("+{id}")).collect();
+    let world = run(&format!(
+        "raft\ntimeout 1\nuntil converged == yes\nchange 1 {}\nrun 1s",
+        added.join(" ")
+    ));
+    assert!(world.ask("members 1").unwrap().contains("41"));
+}
+
+#[test]
+fn a_line_past_a_limit_is_refused_by_its_name() {
+    for (line, limit) in [
+        (format!("change 1{}", " +4".repeat(33)), "at most 32 members"),
+        (format!("partition{} | 2", " 1".repeat(5_000)), "at most 4096 addresses"),
+        (
+            format!("rule drop * 1{} 2", ",1".repeat(5_000)),
+            "at most 4096 addresses",
+        ),
+    ] {
+        let error = World::from_script(&format!("raft\n{line}")).err().expect("a refusal");
+        assert_eq!(error.code(), "invalid_script");
+        assert!(error.to_string().contains(limit), "{limit}");
+    }
+    let too_long = String::from_utf8(vec![0; (1 << 30) + 1]).unwrap();
+    assert!(
+        World::from_script(&too_long)
+            .err()
+            .expect("a refusal")
+            .to_string()
+            .contains("limit of 1 GiB")
+    );
+}

@@ -55,6 +55,8 @@ mod config;
 mod error;
 #[cfg(feature = "gateway")]
 pub mod gateway;
+#[cfg(test)]
+mod growth_tests;
 mod hash;
 mod history;
 mod index;

@@ -73,6 +73,8 @@ impl<T> core::ops::Index<Slot> for Slab<T> {
 
     #[inline]
     fn index(&self, slot: Slot) -> &T {
+        #[cfg(test)]
+        super::growth_tests::count_read();
         &self.pages[slot as usize / PAGE][slot as usize % PAGE]
     }
 }

@@ -7,7 +7,7 @@ use super::history::{Links, Version};
 #[cfg(feature = "serde")]
 use super::json::Wrapped;
 use super::message::LeaseGrantRequest;
-use super::slab::NONE;
+use super::slab::{NONE, Slot};
 use super::store::Store;
 use crate::hash::StateHasher;
 
@@ -41,6 +41,10 @@ impl Store {
     /// are local, and are left out. Stores that applied the same commands return the same bytes. The last eight bytes
     /// are a hash of the rest.
     pub fn snapshot(&self) -> Vec<u8> {
+        self.snapshot_of(self.rows())
+    }
+
+    fn snapshot_of(&self, rows: Vec<Slot>) -> Vec<u8> {
         let checkpoints = self.leases.iter().any(|(_, lease)| lease.remaining != 0);
         let mut bytes = Vec::from(if checkpoints { HEADER_V2 } else { HEADER });
         for number in [self.revision, self.compacted, self.leases.last_generated_id] {
@@ -54,7 +58,7 @@ impl Store {
                 write(lease.remaining, &mut bytes);
             }
         }
-        for row in self.rows() {
+        for row in rows {
             let version = self.history.get(row);
             let key = &self.keys.get(version.key).bytes;
             let numbers = [
@@ -80,6 +84,13 @@ impl Store {
     pub fn state_hash(&self) -> u64 {
         let snapshot = self.snapshot();
         hash(&snapshot[..snapshot.len() - HASH])
+    }
+
+    /// Returns a hash like [`state_hash`](Self::state_hash), but without the changes up to `revision` or the compacted
+    /// revision. Its cost is linear in the leases and the later changes, so members can compare it often.
+    pub fn state_hash_after(&self, revision: i64) -> u64 {
+        let first = self.history.position(revision.max(self.compacted).saturating_add(1));
+        hash(&self.snapshot_of(self.history.log_from(first).collect()))
     }
 
     /// Creates a store from a snapshot. It is assumed to belong to a Raft group. For a standalone store, call

@@ -27,7 +27,7 @@ use crate::random::Random;
 use crate::redis::gate::{self, Gate};
 use crate::redis::payload::{Body, Payload, kind_of};
 use crate::redis::worst_disk::WorstDisk;
-use crate::redis::{Redis, command, error, host, host_of, node_at, ok, send, text};
+use crate::redis::{KeyChange, Redis, command, error, host, host_of, node_at, ok, send, text};
 use crate::time::{MILLISECOND, Time};
 
 /// A queued command, with its sender and connection.
@@ -481,11 +481,15 @@ impl Member {
 
     fn report_keys(&mut self, redis: &mut Redis) {
         let Some(process) = &mut self.process else { return };
-        if let Some(slots) = redis.take_new_keys() {
-            for slot in slots {
-                let count = process.keys.entry(slot).or_insert(0);
-                *count += 1;
-                process.node.set_keys(slot, *count);
+        if let Some(changes) = redis.take_key_changes() {
+            for change in changes {
+                let (slot, step) = match change {
+                    KeyChange::Added(slot) => (slot, 1),
+                    KeyChange::Removed(slot) => (slot, -1),
+                };
+                let count = process.keys.remove(&slot).unwrap_or(0).saturating_add_signed(step);
+                process.keys.extend((count > 0).then_some((slot, count)));
+                process.node.set_keys(slot, count);
             }
             return;
         }

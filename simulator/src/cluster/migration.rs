@@ -95,7 +95,7 @@ impl Member {
                     Value::SimpleError(reason) | Value::BulkError(reason) => {
                         migration.error.get_or_insert_with(|| text(&reason));
                     }
-                    _ => redis.drop_keys(|known| *known == key[..], now, effects),
+                    _ => redis.drop_key(&key, now, effects),
                 }
                 if migration.keys.is_empty() {
                     let answer = migration.error.take().map_or_else(ok, |reason| {

@@ -142,6 +142,10 @@ impl World {
             .servers()
             .iter()
             .filter(|server| server.follows().is_none());
-        journal.findings(|write| masters.clone().any(|master| master.data().writes.contains_key(&write)))
+        journal.findings(|write| {
+            masters
+                .clone()
+                .any(|master| master.data().writes().contains_key(&write))
+        })
     }
 }

@@ -81,6 +81,9 @@ fn transfer(n: &str, to: &str) -> Result<RaftAction, String> {
     Ok(RaftAction::Transfer { node, to })
 }
 
+/// The maximum number of members in one change. They may include machines that the world does not have.
+const MAX_CHANGES: usize = 32;
+
 fn change(n: &str, words: &[&str]) -> Result<RaftAction, String> {
     use ConfChangeTransition as Transition;
 
@@ -90,6 +93,9 @@ fn change(n: &str, words: &[&str]) -> Result<RaftAction, String> {
         ["implicit", rest @ ..] => (Transition::JointImplicit, rest),
         rest => (Transition::Auto, rest),
     };
+    if words.len() > MAX_CHANGES {
+        return Err(format!("a change may name at most {MAX_CHANGES} members"));
+    }
     let changes = words.iter().map(|word| {
         let wrong = || format!("expected +4, -4 or ~4, found {word:?}");
         let kind = match word.chars().next() {

@@ -395,22 +395,27 @@ impl Checker {
 
 /// Returns a quorum of each membership such that the two are disjoint, if such a pair exists.
 fn disjoint_quorums(first: &Membership, second: &Membership) -> Option<(IdSet, IdSet)> {
-    let all: IdSet = first
-        .voters()
-        .as_slice()
-        .iter()
-        .chain(second.voters().as_slice())
-        .copied()
-        .collect();
+    let voters = [first.voters(), second.voters()];
+    let all: IdSet = voters.iter().flat_map(IdSet::as_slice).copied().collect();
     let all = all.as_slice();
-    (0..1u32 << all.len()).find_map(|subset| {
-        let part = |inside: bool| -> IdSet {
-            let chosen = all
-                .iter()
-                .zip(0..)
-                .filter(|(_, bit)| (subset >> bit & 1 == 1) == inside);
-            chosen.map(|(id, _)| *id).collect()
-        };
+    // Voters of the same majorities are interchangeable, so it is enough to try the lowest IDs of each such class.
+    let states = [first.conf_state(), second.conf_state()];
+    let class = |id: &u64| {
+        states
+            .each_ref()
+            .map(|state| (state.voters.contains(id), state.voters_outgoing.contains(id)))
+    };
+    let mut subsets = vec![Vec::new()];
+    for (position, id) in all.iter().enumerate() {
+        let previous = all[..position].iter().rfind(|other| class(other) == class(id));
+        for index in 0..subsets.len() {
+            if previous.is_none_or(|previous| subsets[index].contains(previous)) {
+                subsets.push([&subsets[index][..], &[*id]].concat());
+            }
+        }
+    }
+    subsets.iter().find_map(|subset| {
+        let part = |inside: bool| -> IdSet { all.iter().filter(|id| subset.contains(id) == inside).copied().collect() };
         let (one, other) = (part(true), part(false));
         let quorum = |config: &Membership, ids: &IdSet| {
             config.vote_result(|id| Some(ids.contains(id))) == quorate::raft::quorum::VoteResult::Won

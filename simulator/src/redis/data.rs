@@ -8,19 +8,30 @@ use core::fmt::Write as _;
 
 use super::keyspace::{CommandResult, Db, Table};
 use super::{Write, write_name, write_named};
+use quorate::cluster::key_slot;
 use quorate::resp::Bytes;
 use quorate::saved;
+use rpds::{RedBlackTreeMapSync as Map, RedBlackTreeSetSync as Set};
 
-/// A copy-on-write dataset, which makes snapshots and checkpoints cheap.
+/// A copy-on-write dataset. Its maps are persistent, so a copy shares all entries that have not changed since.
 pub(crate) type Shared = Arc<Data>;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Data {
-    pub(crate) keys: BTreeMap<String, String>,
+    pub(crate) keys: Map<Arc<str>, String>,
     /// The key of every applied write, including writes that were overwritten since.
-    pub(crate) writes: BTreeMap<Write, Arc<str>>,
+    writes: Map<Write, Arc<str>>,
+    /// The same pairs, ordered by key.
+    writes_by_key: Set<(Arc<str>, Write)>,
     /// The keys of guests, by database number.
     pub(super) tables: BTreeMap<u8, Table>,
+}
+
+/// A key that a write added or removed, given by its slot.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum KeyChange {
+    Added(u16),
+    Removed(u16),
 }
 
 /// The command that replicates a guest's write. Its arguments are the [`Stamp`] and the original command.
@@ -49,11 +60,9 @@ impl Data {
         let table = self.tables.entry(stamp.database).or_default();
         let (answer, changed) = Db::new(table, stamp.now_ms.cast_signed(), stamp.write, resp3).run(name, args);
         self.tables.retain(|_, table| !table.is_empty());
-        self.writes.extend(
-            changed
-                .first()
-                .map(|key| (stamp.write, String::from_utf8_lossy(key).into())),
-        );
+        if let Some(key) = changed.first() {
+            self.add_write(stamp.write, String::from_utf8_lossy(key).into());
+        }
         (answer, changed)
     }
 
@@ -67,45 +76,67 @@ impl Data {
     }
 
     pub(super) fn len(&self) -> usize {
-        self.keys.len() + self.tables.get(&0).map_or(0, Table::len)
+        self.keys.size() + self.tables.get(&0).map_or(0, Table::size)
     }
 
     /// Executes `SET` or `APPEND` (key, value, write name), `RESTORE-ASKING` (key, value, the names of all writes to
-    /// the key) or `DEL` (keys). Returns whether the number of keys changed.
-    pub(crate) fn apply<T: AsRef<[u8]>>(&mut self, args: &[T]) -> bool {
-        let word = |index: usize| {
-            args.get(index)
-                .map_or("".into(), |word| String::from_utf8_lossy(word.as_ref()))
-        };
-        let before = self.len();
+    /// the key) or `DEL` (keys). Returns the keys that it added or removed.
+    pub(crate) fn apply<T: AsRef<[u8]>>(&mut self, args: &[T]) -> Vec<KeyChange> {
+        let bytes = |index: usize| args.get(index).map_or(&[][..], AsRef::as_ref);
+        let word = |index: usize| String::from_utf8_lossy(bytes(index));
         if word(0).eq_ignore_ascii_case("del") {
-            for (index, bytes) in args.iter().enumerate().skip(1) {
-                self.tables
-                    .entry(0)
-                    .and_modify(|table| drop(table.remove(bytes.as_ref())));
-                self.tables.retain(|_, table| !table.is_empty());
-                let key = word(index);
-                self.keys.remove(&*key);
-                self.writes.retain(|_, known| **known != *key);
-            }
-            return self.len() != before;
+            return args[1..].iter().flat_map(|key| self.delete(key.as_ref())).collect();
         }
-        let (key, value) = (word(1).into_owned(), word(2).into_owned());
-        let name: Arc<str> = key.as_str().into();
-        let dumped = args
-            .get(2)
-            .and_then(|value| value.as_ref().strip_prefix(&[GUEST_MARKER]));
+        let before = self.len();
+        let key: Arc<str> = word(1).into();
+        let dumped = bytes(2).strip_prefix(&[GUEST_MARKER]);
         if let Some(Ok(entry)) = dumped.map(saved::decode) {
-            self.tables.entry(0).or_default().insert(args[1].as_ref().into(), entry);
-        } else if word(0).eq_ignore_ascii_case("append") {
-            self.keys.entry(key).or_default().push_str(&value);
+            self.tables.entry(0).or_default().insert_mut(bytes(1).into(), entry);
+        } else if word(0).eq_ignore_ascii_case("append")
+            && let Some(value) = self.keys.get_mut(&key)
+        {
+            value.push_str(&word(2));
         } else {
-            self.keys.insert(key, value);
+            self.keys.insert_mut(key.clone(), word(2).into_owned());
         }
-        let names = word(3);
-        let writes = names.split(',').filter_map(write_named);
-        self.writes.extend(writes.map(|write| (write, name.clone())));
-        self.len() != before
+        for write in word(3).split(',').filter_map(write_named) {
+            self.add_write(write, key.clone());
+        }
+        Vec::from_iter((self.len() > before).then(|| KeyChange::Added(key_slot(bytes(1)))))
+    }
+
+    /// Deletes a key and its writes.
+    fn delete(&mut self, key: &[u8]) -> impl Iterator<Item = KeyChange> + use<> {
+        let count = self.count(key);
+        self.tables.entry(0).and_modify(|table| _ = table.remove_mut(key));
+        self.tables.retain(|_, table| !table.is_empty());
+        let name: Arc<str> = String::from_utf8_lossy(key).into();
+        self.keys.remove_mut(&name);
+        for write in self.writes_to(key) {
+            self.writes.remove_mut(&write);
+            self.writes_by_key.remove_mut(&(name.clone(), write));
+        }
+        core::iter::repeat_n(KeyChange::Removed(key_slot(key)), count)
+    }
+
+    pub(super) fn add_write(&mut self, write: Write, key: Arc<str>) {
+        // The commands of a guest's transaction are one write, which keeps the last key.
+        if let Some(earlier) = self.writes.get(&write) {
+            self.writes_by_key.remove_mut(&(earlier.clone(), write));
+        }
+        self.writes.insert_mut(write, key.clone());
+        self.writes_by_key.insert_mut((key, write));
+    }
+
+    /// Returns the key of every applied write.
+    pub(crate) fn writes(&self) -> &Map<Write, Arc<str>> {
+        &self.writes
+    }
+
+    pub(super) fn writes_to(&self, key: &[u8]) -> Vec<Write> {
+        let key: Arc<str> = String::from_utf8_lossy(key).into();
+        let pairs = self.writes_by_key.range((key.clone(), Write::MIN)..=(key, Write::MAX));
+        pairs.map(|(_, write)| *write).collect()
     }
 
     /// Returns the keys of the simulated clients in order, then those of guests in database 0.
@@ -113,21 +144,25 @@ impl Data {
         let guest_keys = self.tables.get(&0).into_iter().flat_map(Table::keys);
         self.keys
             .keys()
-            .map(String::as_bytes)
+            .map(|key| key.as_bytes())
             .chain(guest_keys.map(|key| &**key))
     }
 
     pub(crate) fn has(&self, key: &[u8]) -> bool {
-        self.keys.contains_key(&*String::from_utf8_lossy(key))
-            || self.tables.get(&0).is_some_and(|table| table.contains_key(key))
+        self.count(key) > 0
+    }
+
+    /// Returns the number of keys with this name: a guest and a simulated client may each have one.
+    pub(super) fn count(&self, key: &[u8]) -> usize {
+        usize::from(self.keys.contains_key(&*String::from_utf8_lossy(key)))
+            + usize::from(self.tables.get(&0).is_some_and(|table| table.contains_key(key)))
     }
 
     /// Returns the arguments that `RESTORE-ASKING` needs for a key: its value and the names of its writes.
     pub(crate) fn dump(&self, key: &[u8]) -> (Vec<u8>, String) {
         let entry = self.tables.get(&0).and_then(|table| table.get(key));
+        let names: Vec<String> = self.writes_to(key).into_iter().map(write_name).collect();
         let key = &*String::from_utf8_lossy(key);
-        let writes = self.writes.iter().filter(|(_, known)| ***known == *key);
-        let names: Vec<String> = writes.map(|(write, _)| write_name(*write)).collect();
         let value = entry.map_or_else(
             || self.get(key).into(),
             |entry| [&[GUEST_MARKER][..], &saved::encode(entry)].concat(),
@@ -143,7 +178,7 @@ impl Data {
     pub(crate) fn encode(&self) -> Vec<u8> {
         if self
             .writes
-            .last_key_value()
+            .last()
             .is_some_and(|(write, _)| *write >= super::guest_write(0, 0))
             || !self.tables.is_empty()
         {
@@ -164,16 +199,20 @@ impl Data {
     }
 
     pub(crate) fn decode(bytes: &[u8]) -> Self {
-        if let Some(Ok((keys, writes, tables))) = bytes.strip_prefix(&[GUEST_MARKER]).map(saved::decode) {
-            return Self { keys, writes, tables };
-        }
         let mut data = Self::default();
+        let with_guests = bytes.strip_prefix(&[GUEST_MARKER]);
+        if let Some(Ok((keys, writes, tables))) = with_guests.map(saved::decode::<(_, Vec<(Write, Arc<str>)>, _)>) {
+            (data.keys, data.tables) = (keys, tables);
+            writes.into_iter().for_each(|(write, key)| data.add_write(write, key));
+            return data;
+        }
         for line in String::from_utf8_lossy(bytes).lines() {
             if let Some((key, value)) = line.split_once('=') {
-                data.keys.insert(key.to_string(), value.to_string());
-            } else if let Some((write, key)) = line.split_once(' ') {
-                data.writes
-                    .extend(write.parse::<Write>().map(|write| (write, key.into())));
+                data.keys.insert_mut(key.into(), value.to_string());
+            } else if let Some((write, key)) = line.split_once(' ')
+                && let Ok(write) = write.parse()
+            {
+                data.add_write(write, key.into());
             }
         }
         data
@@ -205,7 +244,7 @@ mod tests {
             let words: alloc::vec::Vec<_> = command.split(' ').map(str::as_bytes).collect();
             data.apply(&words);
         }
-        assert_eq!((data.get("x"), data.get("y"), data.writes.len()), ("12", "", 3));
+        assert_eq!((data.get("x"), data.get("y"), data.writes.size()), ("12", "", 3));
         assert_eq!(Data::decode(&data.encode()), data);
         assert_eq!(data.dump(b"x"), ("12".into(), "c1#1,c2#7".into()));
     }

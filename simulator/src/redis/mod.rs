@@ -23,7 +23,7 @@ use quorate::resp::{Bytes, Value};
 use crate::network::Address;
 use crate::payload::Effects;
 use crate::time::Time;
-pub(crate) use data::Data;
+pub(crate) use data::{Data, KeyChange};
 use payload::{Body, Payload};
 pub(crate) use questions::{answer, undone};
 pub(crate) use server::{Redis, Settings, role_name};

@@ -26,7 +26,7 @@ pub(crate) fn answer(servers: &[Redis], tracker: &WriteTracker, words: &[&str]) 
         ["good", node] => live(node).map_or(0, |server| server.good_replicas()).to_string(),
         ["priority", node] => live(node)?.config().priority.to_string(),
         ["value", node, key] => known(node)?.data().get(key).to_string(),
-        ["writes", node] => known(node)?.data().writes.len().to_string(),
+        ["writes", node] => known(node)?.data().writes().size().to_string(),
         ["acknowledged"] => counts().acknowledged.to_string(),
         ["replicated"] => counts().replicated.to_string(),
         ["at-risk"] => counts().at_risk.to_string(),
@@ -47,6 +47,6 @@ pub(crate) fn answer(servers: &[Redis], tracker: &WriteTracker, words: &[&str]) 
 pub(crate) fn undone(servers: &[Redis], history: &[Operation]) -> String {
     let refused = history.iter().filter(|operation| operation.fate == Fate::Refused);
     let writes = refused.map(|operation| write_of(operation.client, operation.serial));
-    let held = writes.filter(|write| servers.iter().any(|server| server.data().writes.contains_key(write)));
+    let held = writes.filter(|write| servers.iter().any(|server| server.data().writes().contains_key(write)));
     held.count().to_string()
 }

@@ -121,10 +121,10 @@ impl WriteTracker {
             if let Fact::DataReplaced(before) = fact {
                 let after = server(servers, node).map(Redis::data);
                 let gone = before
-                    .writes
+                    .writes()
                     .keys()
                     .filter(|write| self.acknowledged.contains_key(write) && self.executed.contains_key(write))
-                    .filter(|write| after.is_none_or(|after| !after.writes.contains_key(write)));
+                    .filter(|write| after.is_none_or(|after| !after.writes().contains_key(write)));
                 error = error.or_else(|| gone.copied().find_map(|write| self.check_present(write, servers)));
             }
         }
@@ -215,6 +215,6 @@ pub(crate) fn server(servers: &[Redis], node: u64) -> Option<&Redis> {
 fn holders(write: Write, servers: &[Redis]) -> impl Iterator<Item = u64> {
     let holds = servers
         .iter()
-        .filter(move |server| server.data().writes.contains_key(&write));
+        .filter(move |server| server.data().writes().contains_key(&write));
     holds.map(|server| server.id)
 }

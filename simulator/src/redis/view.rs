@@ -76,8 +76,8 @@ const MAX_SHOWN: usize = 64;
 impl Redis {
     pub(crate) fn view(&self, group: String, ledger: &Ledger, now: Time) -> ServerView {
         let live = self.server();
-        let writes = &self.data().writes;
-        let shown = writes.iter().skip(writes.len().saturating_sub(MAX_SHOWN));
+        let writes = self.data().writes();
+        let shown = writes.iter().skip(writes.size().saturating_sub(MAX_SHOWN));
         let replicas = live.into_iter().flat_map(|server| server.replicas());
         ServerView {
             group,
@@ -101,14 +101,19 @@ impl Redis {
             good_replicas: live.map_or(0, |server| server.good_replicas()),
             priority: live.map_or(0, |server| server.config().priority),
             connections: self.connections(),
-            values: self.data().keys.clone(),
+            values: self
+                .data()
+                .keys
+                .iter()
+                .map(|(key, value)| (key.to_string(), value.clone()))
+                .collect(),
             writes: shown
                 .map(|(write, _)| WrittenView {
                     write: write_name(*write),
                     status: status(ledger.status(*write)),
                 })
                 .collect(),
-            write_count: writes.len(),
+            write_count: writes.size(),
             refused: self.refused,
         }
     }

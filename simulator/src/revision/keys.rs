@@ -17,9 +17,16 @@ use crate::network::Address;
 use crate::payload::{self, Effects};
 use crate::raft::Replicated;
 
-/// The interval, in log entries, at which the full state is compared. Other entries compare only the revisions, because
-/// hashing takes time linear in the store's size.
+/// The interval, in log entries, at which the members' keys and leases are compared. Other entries compare only the
+/// revisions.
 const COMPARE_EVERY: u64 = 16;
+
+/// Up to this log entry, each comparison covers the whole store.
+const ALWAYS_WHOLE: u64 = 4_096;
+
+/// The number of later comparisons that cover the whole store, each time that the log doubles. The others cover the
+/// changes since the previous comparison, which keeps the total time linear.
+const WHOLE_PER_DOUBLING: u64 = 8;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Keys {
@@ -122,10 +129,18 @@ impl Replicated for Keys {
     }
 
     fn hash_at(&self, index: u64) -> u64 {
+        let whole_every = match index {
+            0..=ALWAYS_WHOLE => COMPARE_EVERY,
+            _ => index.next_power_of_two() / (2 * WHOLE_PER_DOUBLING),
+        };
         match index {
             // Every group starts with the empty state.
             0 | 1 => hash(b""),
-            index if index.is_multiple_of(COMPARE_EVERY) => self.store.state_hash(),
+            index if index.is_multiple_of(whole_every) => self.store.state_hash(),
+            // An entry creates at most one revision.
+            index if index.is_multiple_of(COMPARE_EVERY) => self
+                .store
+                .state_hash_after(self.store.revision() - COMPARE_EVERY.cast_signed()),
             _ => hash(format!("{} {}", self.store.revision(), self.store.compact_revision()).as_bytes()),
         }
     }

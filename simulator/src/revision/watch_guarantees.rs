@@ -120,6 +120,8 @@ impl ReferenceStore {
                 let revision = usize::try_from(event.kv.mod_revision - 1).unwrap_or(0);
                 self.changes.resize(revision.max(self.changes.len()), Vec::new());
                 if let Some(changes) = self.changes.last_mut() {
+                    // Most revisions have one change, and `push` would reserve four.
+                    changes.reserve_exact(usize::from(changes.is_empty()));
                     changes.push(event);
                 }
             }

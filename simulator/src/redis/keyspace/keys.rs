@@ -27,7 +27,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
                 .map(|(key, _)| key),
         ),
         ("flushdb", _) => {
-            db.opened = core::mem::take(db.table).into_keys().map(|key| key.to_vec()).collect();
+            db.opened = core::mem::take(db.table).keys().map(|key| key.to_vec()).collect();
             db.changed = true;
             ok()
         }

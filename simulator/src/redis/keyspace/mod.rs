@@ -19,6 +19,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use quorate::resp::Value;
+use rpds::RedBlackTreeMapSync;
 use serde::{Deserialize, Serialize};
 
 pub(super) use convert::{array, count, float, int, is, wrong_arity};
@@ -33,7 +34,7 @@ type List = VecDeque<Text>;
 type Set = BTreeSet<Text>;
 
 /// The keys of one database. Expired keys are hidden, and stay until they are overwritten.
-pub(super) type Table = BTreeMap<Arc<[u8]>, Entry>;
+pub(super) type Table = RedBlackTreeMapSync<Arc<[u8]>, Entry>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Entry {
@@ -129,7 +130,7 @@ impl<'a> Db<'a> {
                 .entry(key)
                 .is_some_and(|entry| entry.object.is_empty() && Text::of(&entry.object).is_none())
             {
-                self.table.remove(&key[..]);
+                self.table.remove_mut(&key[..]);
             }
         }
         self.opened.retain(|_| self.changed);
@@ -156,7 +157,7 @@ impl<'a> Db<'a> {
     /// Opens a value for writing, and creates it if it is missing. The caller must record any change.
     fn open<T: Type>(&mut self, key: &[u8]) -> Result<&mut T, &'static str> {
         if self.get::<T>(key)?.is_none() {
-            self.table.insert(key.into(), Entry::of(T::default(), None));
+            self.table.insert_mut(key.into(), Entry::of(T::default(), None));
         }
         self.opened.push(key.into());
         self.table
@@ -179,16 +180,17 @@ impl<'a> Db<'a> {
     }
 
     fn put(&mut self, key: &[u8], entry: Entry) {
-        self.table.insert(key.into(), entry);
+        self.table.insert_mut(key.into(), entry);
         self.opened.push(key.into());
         self.changed = true;
     }
 
     fn remove(&mut self, key: &[u8]) -> Option<Entry> {
-        self.entry(key)?;
+        let entry = self.entry(key)?.clone();
         self.opened.push(key.into());
         self.changed = true;
-        self.table.remove(key)
+        self.table.remove_mut(key);
+        Some(entry)
     }
 
     fn set_expiry(&mut self, key: &[u8], expires_ms: Option<i64>) {

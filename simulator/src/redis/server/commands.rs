@@ -10,7 +10,7 @@ use quorate::resp::{Bytes, Decoder, Value};
 use super::Redis;
 use crate::payload::Effects;
 use crate::redis::data::is_write;
-use crate::redis::{Fact, SERVER_PORT, bulk, error, ok, text, write_named};
+use crate::redis::{Fact, SERVER_PORT, Write, bulk, error, ok, text, write_named};
 use crate::time::Time;
 
 impl Redis {
@@ -205,20 +205,28 @@ impl Redis {
 
     /// Deletes the matching keys, bypassing the checks on client writes, and propagates the deletion.
     pub(crate) fn drop_keys(&mut self, wanted: impl Fn(&[u8]) -> bool, now: Time, effects: &mut Effects) {
-        let keys: Vec<&[u8]> = self.data.keys().filter(|key| wanted(key)).collect();
+        let keys = self.data.keys().filter(|key| wanted(key)).map(Bytes::from).collect();
+        let writes = self.data.writes().iter().filter(|(_, key)| wanted(key.as_bytes()));
+        self.delete(keys, writes.map(|(write, _)| *write).collect(), now, effects);
+    }
+
+    /// Deletes one key, as [`drop_keys`](Self::drop_keys) does, without searching the others.
+    pub(crate) fn drop_key(&mut self, key: &[u8], now: Time, effects: &mut Effects) {
+        let keys = alloc::vec![Bytes::from(key); self.data.count(key)];
+        self.delete(keys, self.data.writes_to(key), now, effects);
+    }
+
+    fn delete(&mut self, keys: Vec<Bytes>, writes: Vec<Write>, now: Time, effects: &mut Effects) {
         if keys.is_empty() {
             return;
         }
-        let argv: Vec<Bytes> = [&b"DEL"[..]].into_iter().chain(keys).map(Bytes::from).collect();
+        let argv: Vec<Bytes> = [Bytes::from(&b"DEL"[..])].into_iter().chain(keys).collect();
         let args: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
         let clock = self.clock_ms(now);
         if let Some(process) = &mut self.process {
             process.server.propagate(0, &args, clock);
         }
-        let writes = self.data.writes.iter().filter(|(_, key)| wanted(key.as_bytes()));
-        effects
-            .redis
-            .push(Fact::Dropped(writes.map(|(write, _)| *write).collect()));
+        effects.redis.push(Fact::Dropped(writes));
         self.apply_write(&argv);
         self.process_outputs(now, effects);
     }

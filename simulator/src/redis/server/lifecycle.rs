@@ -45,7 +45,7 @@ impl Redis {
             .saved
             .as_ref()
             .map_or_else(Shared::default, |(data, _)| data.clone());
-        self.new_keys = None;
+        self.key_changes = None;
         let before = core::mem::replace(&mut self.data, data);
         effects.redis.push(Fact::ReplicasReset);
         if self.saved.is_none() {
@@ -130,7 +130,7 @@ impl Redis {
         process.server.tick(clock);
         effects.redis.push(Fact::Ticked);
         if core::mem::take(&mut self.guests_wrote) {
-            self.new_keys = None;
+            self.key_changes = None;
         }
         let every = self.settings.save_every;
         if every > 0 && now - process.saved_at >= every {

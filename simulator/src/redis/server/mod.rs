@@ -19,7 +19,7 @@ use core::fmt::Write as _;
 use quorate::replication::{Config as ServerConfig, History, ReplicationId, Server, Stored};
 use quorate::resp::{Bytes, RequestDecoder};
 
-use super::data::{Shared, is_write};
+use super::data::{KeyChange, Shared, is_write};
 use super::payload;
 use super::{clock_ms, node_at, run_id};
 use crate::network::{Address, ConnectionIds};
@@ -130,8 +130,8 @@ pub(crate) struct Redis {
     data: Shared,
     saved: Option<(Shared, Stored)>,
     file: Option<String>,
-    /// The slots of the keys that were added since the last `take_new_keys`, or `None` if other changes are possible.
-    new_keys: Option<Vec<u16>>,
+    /// The keys added or removed since the last `take_key_changes`, or `None` if other changes are possible.
+    key_changes: Option<Vec<KeyChange>>,
     /// Whether guests wrote since the last tick. This avoids recounting the keys after each of their writes.
     guests_wrote: bool,
     /// Whether a cluster node decides when guests are served.
@@ -164,7 +164,7 @@ impl Redis {
             data: Shared::default(),
             saved,
             file: settings.file.clone(),
-            new_keys: Some(Vec::new()),
+            key_changes: Some(Vec::new()),
             guests_wrote: false,
             in_cluster: false,
             follows: settings.follows,
@@ -212,26 +212,18 @@ impl Redis {
         self.follows = node;
     }
 
-    /// Returns the slot of each key that was added since the last call, or `None` if the keys must be counted again.
-    pub(crate) fn take_new_keys(&mut self) -> Option<Vec<u16>> {
-        self.new_keys.replace(Vec::new())
+    /// Returns the keys that were added or removed since the last call, or `None` if they must be counted again.
+    pub(crate) fn take_key_changes(&mut self) -> Option<Vec<KeyChange>> {
+        self.key_changes.replace(Vec::new())
     }
 
     /// Applies a write of a simulated client to the dataset.
     fn apply_write<T: AsRef<[u8]>>(&mut self, args: &[T]) {
-        // Outside of a cluster, the list is never taken.
-        const MAX_NEW_KEYS: usize = 1_024;
-        let before = self.data.len();
-        if !alloc::sync::Arc::make_mut(&mut self.data).apply(args) {
-            return;
-        }
-        match (&mut self.new_keys, args.get(1)) {
-            (Some(slots), Some(key))
-                if self.data.len() > before && !self.guests_wrote && slots.len() < MAX_NEW_KEYS =>
-            {
-                slots.push(quorate::cluster::key_slot(key.as_ref()));
-            }
-            _ => self.new_keys = None,
+        let changes = alloc::sync::Arc::make_mut(&mut self.data).apply(args);
+        match &mut self.key_changes {
+            _ if changes.is_empty() => {}
+            Some(pending) if self.in_cluster && !self.guests_wrote => pending.extend(changes),
+            _ => self.key_changes = None,
         }
     }
 

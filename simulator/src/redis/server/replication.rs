@@ -189,9 +189,11 @@ impl Redis {
         let mut data = Data::decode(&core::mem::take(&mut process.loading));
         #[cfg(feature = "broken-rules")]
         if self.settings.keeps_data {
-            data.writes.extend(self.data.writes.clone());
+            for (write, key) in self.data.writes() {
+                data.add_write(*write, key.clone());
+            }
         }
-        self.new_keys = None;
+        self.key_changes = None;
         let before = core::mem::replace(&mut self.data, Arc::new(data));
         effects.redis.push(Fact::DataReplaced(before));
         let _ = process.server.snapshot_loaded(true, clock);
