@@ -158,7 +158,7 @@ export class Etcd {
   /** Sends JSON to any gateway path with a single response, such as `/v3/maintenance/status`, and returns that. Keys and values are base64 in both. */
   async call(path: string, body: object, options: CallOptions = {}): Promise<ReturnType<typeof JSON.parse>> {
     checkOptions(options, ["signal"], "call");
-    const json = JSON.stringify(body ?? {});
+    const json = toJson(body ?? {});
     return JSON.parse((await this.#driver.result((now) => this.#driver.machine.callRaw(path, json, now), options.signal)) as string);
   }
 
@@ -335,4 +335,14 @@ function parseEndpoint(text: string): URL {
     throw new ArgumentError(`an endpoint must be one URL that begins with http:// or https://, found ${JSON.stringify(text)}`);
   }
   return url;
+}
+
+function toJson(body: object): string {
+  try {
+    return JSON.stringify(body);
+  } catch (error) {
+    // The runtime throws these for a body that is cyclic, too deep or has a bigint.
+    if (error instanceof TypeError || error instanceof RangeError) throw new ArgumentError(`body cannot be written as JSON: ${error.message}`);
+    throw error;
+  }
 }

@@ -1,6 +1,8 @@
 // Deep inputs are refused, and leave the module usable.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Message } from "quorate/cluster/node";
+import { Etcd } from "quorate/etcd";
 import { Store } from "quorate/revision";
 
 test("a deep or cyclic transaction is refused", () => {
@@ -11,4 +13,13 @@ test("a deep or cyclic transaction is refused", () => {
   const store = new Store();
   for (const request of [deep, cyclic]) assert.throws(() => store.txn(request), { code: "too_many_ops", message: /deeper than 256/u });
   assert.equal(store.txn({ success: [{ request_txn: {} }] }).succeeded, true);
+});
+
+test("a cyclic bus message or gateway body is refused", async () => {
+  const cyclic = {};
+  cyclic.next = cyclic;
+  assert.throws(() => Message.encode({ header: cyclic, body: { is: "ping" } }), { code: "invalid_argument", message: /more than 16 deep/u });
+  const etcd = new Etcd("http://127.0.0.1:1");
+  await assert.rejects(etcd.call("/v3/kv/range", cyclic), { code: "invalid_argument" });
+  await etcd.close();
 });

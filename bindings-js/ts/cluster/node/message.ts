@@ -1,5 +1,6 @@
 /** Messages of the cluster bus, taken apart: for inspectors, and for tests that make their own. */
 import { checkObject, checkText } from "../../check.js";
+import { ArgumentError } from "../../error.js";
 import { checkData } from "../../instance.js";
 import { nodeError } from "./error.js";
 import { call, fromOutbox, left, raw, toInbox } from "./wasm.js";
@@ -131,11 +132,14 @@ export function addressOf(ip: string): string {
   return String.fromCharCode(...bytes.slice(0, end < 0 ? bytes.length : end).map((byte) => Number.parseInt(byte, 16)));
 }
 
+const MAX_DEPTH = 16;
+
 /** JSON with the core's names of fields, and numbers as they are. */
-function text(value: unknown): string {
+function text(value: unknown, depth = 0): string {
+  if (depth > MAX_DEPTH) throw new ArgumentError(`message must not be nested more than ${MAX_DEPTH} deep`);
   if (typeof value === "bigint") return String(value);
   if (value === null || typeof value !== "object") return JSON.stringify(value) ?? "null";
-  if (Array.isArray(value)) return `[${value.map(text).join(",")}]`;
+  if (Array.isArray(value)) return `[${value.map((each) => text(each, depth + 1)).join(",")}]`;
   const name = (key: string): string => (/^[A-Z]/.test(key) ? key : key.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`));
-  return `{${Object.entries(value).map(([key, each]) => `"${name(key)}":${text(each)}`).join(",")}}`;
+  return `{${Object.entries(value).map(([key, each]) => `"${name(key)}":${text(each, depth + 1)}`).join(",")}}`;
 }
