@@ -1,6 +1,6 @@
 // Measures the npm package beside ioredis, redis-parser, @redis/client and cluster-key-slot.
 //
-//     node bench.mjs client|cluster|drop-ins|etcd|resp|simulator|slots|visualizer [--data DIR]
+//     node bench.mjs client|cluster|drop-ins|etcd|growth|resp|simulator|slots|visualizer [--data DIR]
 //
 // The peers come from `npm ci` here; `quorate` is taken from here too or, if it is not installed, from ../../tests, where the
 // test run installs the packed package. The workloads are those of `quorate-benches gen`, which is run here unless --data names
@@ -283,11 +283,12 @@ const suites = {
   slots,
   simulator: async () => simulator((await quorate("quorate/sim")).World, { microseconds, median, print }),
   // It needs a browser, and nobody else does.
+  growth: async () => (await import("./logs.mjs")).logGrowth(print),
   visualizer: async () => (await import("./visualizer.mjs")).visualizer(print),
 };
 const suite = suites[positionals[0]];
 if (!suite || positionals.length !== 1) {
-  console.error("usage: node bench.mjs client|cluster|drop-ins|etcd|resp|simulator|slots|visualizer [--data DIR]");
+  console.error("usage: node bench.mjs client|cluster|drop-ins|etcd|growth|resp|simulator|slots|visualizer [--data DIR]");
   process.exit(2);
 }
 const dir = values.data ?? mkdtempSync(join(tmpdir(), "quorate-benches-"));

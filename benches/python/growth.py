@@ -27,6 +27,7 @@ from quorate.sim import World
 Work = Callable[[], object]
 SLOTS = 16_384
 RUNS = 3
+HELLO = b"%2\r\n+version\r\n+7.0.15\r\n+proto\r\n:3\r\n"
 
 
 def decode_array(size: int) -> Work:
@@ -78,21 +79,26 @@ def pending(url: str, size: int) -> Work:
     return lambda: [client.submit(("GET", f"key:{n}"), 0) for n in range(size)]
 
 
-def cluster_client() -> Client:
-    """Returns a client that knows the slots of a one-node cluster, which then falls silent."""
-    client, requests = Client("redis-cluster://10.0.0.1"), RequestDecoder()
-    replies = {
-        b"HELLO": b"%2\r\n+version\r\n+7.0.15\r\n+proto\r\n:3\r\n",
-        b"CLUSTER": b"*1\r\n*3\r\n:0\r\n:16383\r\n*3\r\n+10.0.0.1\r\n:6379\r\n+id\r\n",
-    }
-    client.submit(("GET", "key"), 0)
+def serve(client: Client, requests: RequestDecoder, replies: dict[bytes, bytes]) -> int:
+    """Plays the server until the client is idle. Returns the number of commands."""
+    count = 0
     while outputs := client.drain():
         for output in outputs:
             if isinstance(output, Connect):
                 client.connected(output.link, 0)
             elif isinstance(output, Send):
                 requests.feed(output.data)
-                client.received(output.link, b"".join(replies.get(argv[0], b"+OK\r\n") for argv in requests), 0)
+                answers = [replies.get(argv[0], b"+OK\r\n") for argv in requests]
+                client.received(output.link, b"".join(answers), 0)
+                count += len(answers)
+    return count
+
+
+def cluster_client() -> Client:
+    """Returns a client that knows the slots of a one-node cluster, which then falls silent."""
+    client, slots = Client("redis-cluster://10.0.0.1"), b"*1\r\n*3\r\n:0\r\n:16383\r\n*3\r\n+10.0.0.1\r\n:6379\r\n+id\r\n"
+    client.submit(("GET", "key"), 0)
+    serve(client, RequestDecoder(), {b"HELLO": HELLO, b"CLUSTER": slots})
     assert client.waiting == 0
     return client
 
@@ -107,6 +113,23 @@ def timeouts(size: int) -> Work:
             client.drain()
         while client.waiting and (due := client.next_tick_ms) is not None:
             client.tick(due)
+            client.drain()
+
+    return work
+
+
+def cached_replies(size: int) -> Work:
+    """Fills the cache, reads each key again, and invalidates each."""
+    client, requests = Client("redis://10.0.0.1?cache_mb=1024"), RequestDecoder()
+    replies = {b"HELLO": HELLO, b"GET": b"$5\r\nvalue\r\n", b"PTTL": b":-1\r\n"}
+
+    def work() -> None:
+        for n in [*range(size), *range(size)]:
+            client.submit(("GET", f"key:{n}"), 0)
+            commands = serve(client, requests, replies)
+        assert not commands, "the second read is a hit"
+        for n in range(size):
+            client.received(1, b">2\r\n$10\r\ninvalidate\r\n*1\r\n$%d\r\nkey:%d\r\n" % (4 + len(str(n)), n), 0)
             client.drain()
 
     return work
@@ -253,6 +276,7 @@ WORKLOADS: dict[str, tuple[int, Callable[[int], Work]]] = {
     "pending commands": (20_000, partial(pending, "redis://10.0.0.1")),
     "pending commands, cluster": (20_000, partial(pending, "redis-cluster://10.0.0.1")),
     "timeouts in a cluster outage": (2_000, timeouts),
+    "cached replies": (10_000, cached_replies),
     "subscriptions": (10_000, subscriptions),
     "keys": (50_000, keys),
     "leases": (20_000, leases),

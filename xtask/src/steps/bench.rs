@@ -29,7 +29,7 @@ const SUITES: &[(&str, &[Language])] = &[
     ("cluster", &[Language::Rust, Language::Python, Language::JavaScript]),
     (DROP_INS, &[Language::Python, Language::JavaScript, Language::C]),
     ("etcd", &[Language::Python, Language::JavaScript]),
-    ("growth", &[Language::Python]),
+    ("growth", &[Language::Python, Language::JavaScript]),
     ("raft", &[Language::Rust]),
     ("resp", &[Language::Rust, Language::Python, Language::JavaScript]),
     ("revision", &[Language::Rust]),
@@ -116,7 +116,8 @@ fn benches(suites: &[&str]) -> Vec<Step> {
         built.extend([test::NODE_PACKAGE, "peers of node"]);
         steps.push(npm_tools("peers of node", "benches/js"));
     }
-    if suites.contains(&"visualizer") {
+    let needs_browser = suites.contains(&"visualizer") || suites.contains(&"growth");
+    if needs_browser {
         built.push(VISUALIZER);
     }
     let needs_server = suites.contains(&CLIENT) || suites.contains(&DROP_INS);
@@ -159,7 +160,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
     ] {
         let step = Step::build(language, name).after(&built).exclusive("the machine");
         let suites = wanted(language);
-        let step = match suites.contains(&"visualizer") && language == Language::JavaScript {
+        let step = match needs_browser && language == Language::JavaScript {
             true => step.needs(&[Tool::Chromium]),
             false => step,
         };
