@@ -34,11 +34,27 @@ pub(crate) fn bus(data: &[u8]) {
         assert_eq!(Message::decode(&encoded).expect("our own encoding").encode(), encoded);
     }
     let mut node = restore(NODES_CONF).expect("a valid file");
-    let link = node.accept("10.0.0.2", "10.0.0.1", 1);
+    // The message arrives from a known node, and as the answer in a handshake.
+    node.command(&[b"CLUSTER", b"MEET", b"10.0.0.5", b"7000"], 1);
+    node.tick(1);
+    let mut links = vec![node.accept("10.0.0.2", "10.0.0.1", 1)];
+    while let Some(output) = node.poll() {
+        match output {
+            Output::Connect { link, ip, .. } if ip == "10.0.0.5" => {
+                node.connected(link, 1).expect("an open link");
+                links.push(link);
+            }
+            Output::Persist { ticket, .. } => _ = node.persisted(ticket),
+            _ => {}
+        }
+    }
+    assert_eq!(links.len(), 2);
     let (first, second) = data.split_at(data.len() / 2);
-    let _ = node
-        .received(link, first, 2)
-        .and_then(|()| node.received(link, second, 3));
+    for link in links {
+        let _ = node
+            .received(link, first, 2)
+            .and_then(|()| node.received(link, second, 3));
+    }
     run(&mut node);
 }
 

@@ -104,10 +104,14 @@ impl Config {
             _ if self.max_nodes == 0 || self.max_nodes == u16::MAX => invalid("max_nodes must be from 1 to 65534"),
             _ if self.announce_ip.len() > 45 => invalid("announce_ip must have at most 45 bytes"),
             _ if self.hostname.len() > 255 => invalid("hostname must have at most 255 bytes"),
-            _ if self.hostname.bytes().any(|byte| byte <= b' ' || byte == b',') => {
-                invalid("hostname must have no spaces or commas")
-            }
+            _ if !is_one_field(&self.hostname) => invalid("hostname must have no spaces or commas"),
+            _ if !is_one_field(&self.announce_ip) => invalid("announce_ip must have no spaces or commas"),
             _ => Ok(()),
         }
     }
+}
+
+/// Returns whether an address can be written to `nodes.conf` without splitting its field or its line.
+pub(super) fn is_one_field(address: &str) -> bool {
+    address.bytes().all(|byte| byte > b' ' && byte != b',')
 }

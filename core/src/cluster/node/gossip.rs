@@ -3,6 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::config::is_one_field;
 use super::machine::{LinkId, Node};
 use super::peer::PeerIndex;
 use super::trace::Trace;
@@ -166,7 +167,7 @@ impl Node {
 
     /// `clusterProcessGossipSection`.
     pub(super) fn process_gossip(&mut self, sender: Option<PeerIndex>, gossips: &[Gossip]) {
-        for gossip in gossips {
+        for gossip in gossips.iter().filter(|gossip| is_one_field(&gossip.ip.text())) {
             match self.lookup(&gossip.node) {
                 Some(index) => self.process_known_gossip(sender, index, gossip),
                 None => self.process_unknown_gossip(sender, gossip),

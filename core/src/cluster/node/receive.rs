@@ -4,6 +4,7 @@ use alloc::borrow::ToOwned;
 use alloc::string::String;
 
 use super::config::Profile;
+use super::config::is_one_field;
 use super::machine::{LinkId, Node};
 use super::output::Output;
 use super::peer::PeerIndex;
@@ -274,9 +275,9 @@ impl Node {
     }
 }
 
-/// Returns the sender's IP address: the announced one, or else the connection's source (`nodeIp2String`).
+/// Returns the sender's IP address: the announced one if it is usable, or else the connection's source (`nodeIp2String`).
 fn announced(header: &Header, peer_ip: &str) -> String {
-    match header.ip.is_empty() {
+    match header.ip.is_empty() || !is_one_field(&header.ip.text()) {
         true => peer_ip.to_owned(),
         false => header.ip.text().into_owned(),
     }
