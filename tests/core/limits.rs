@@ -69,3 +69,31 @@ fn a_members_response_has_at_most_one_gib() {
     proxy.received(link, &over_one_gib(), 1);
     assert!(std::iter::from_fn(|| proxy.poll()).any(|output| output == gateway::Output::Close { link }));
 }
+
+#[cfg(feature = "gateway")]
+#[test]
+fn pipelined_requests_cannot_queue_responses_without_bound() {
+    use quorate::revision::gateway::{Gateway, Output};
+    use quorate::revision::{PutRequest, Store};
+
+    let mut store = Store::new(Default::default());
+    let put = PutRequest {
+        key: "k".into(),
+        value: vec![0; 8 << 20],
+        ..PutRequest::default()
+    };
+    store.put(&put).unwrap();
+    let mut gateway = Gateway::of_store(store, "http://localhost");
+    let link = gateway.accept();
+    gateway.received(
+        link,
+        &b"POST /v3/kv/range HTTP/1.1\r\nContent-Length: 14\r\n\r\n{\"key\":\"aw==\"}".repeat(40),
+        0,
+    );
+    let outputs = Vec::from_iter(std::iter::from_fn(|| gateway.poll()));
+    let [.., Output::Send { bytes, .. }, Output::Close { .. }] = &outputs[..] else {
+        panic!("the connection stayed open")
+    };
+    let end = String::from_utf8_lossy(&bytes[bytes.len().saturating_sub(200)..]);
+    assert!(end.contains("limit of 256 MiB"), "{end}");
+}

@@ -82,3 +82,25 @@ fn the_hash_of_recent_changes_reads_no_older_ones() {
         }
     });
 }
+
+#[cfg(feature = "gateway")]
+#[test]
+fn the_status_estimates_the_size_without_reading_the_store() {
+    assert_linear(|store, size| {
+        let status = |store: &mut Store| {
+            let body = store.serve("/v3/maintenance/status", b"{}", 0).body;
+            let status: serde_json::Value = serde_json::from_str(&body).unwrap();
+            status["dbSize"].as_str().unwrap().parse::<usize>().unwrap()
+        };
+        for number in 0..size {
+            put(store, key(number % 100));
+            status(store);
+        }
+        for revision in [0, store.revision()] {
+            let compaction = format!(r#"{{"revision":{revision},"physical":true}}"#);
+            store.serve("/v3/kv/compaction", compaction.as_bytes(), 0);
+            let (estimate, exact) = (status(store), store.snapshot().len());
+            assert!(estimate.abs_diff(exact) < exact / 4, "{estimate} for {exact} bytes");
+        }
+    });
+}

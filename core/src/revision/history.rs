@@ -42,6 +42,12 @@ pub(super) struct Links {
 }
 
 impl Version {
+    /// Estimates the bytes that this version takes in a snapshot.
+    fn size(&self, keys: &Keys) -> u64 {
+        const NUMBERS: usize = 8;
+        (NUMBERS + keys.get(self.key).bytes.len() + self.value.len()) as u64
+    }
+
     pub(super) fn is_deletion(&self) -> bool {
         self.version == 0
     }
@@ -66,6 +72,8 @@ pub(super) struct History {
     dropped_main: i64,
     /// The number of entries of the compacted revision, at the front of the log, that have been pruned.
     pruned: usize,
+    /// The total [size](Version::size) of the versions.
+    size: u64,
 }
 
 /// Whether compaction keeps the deletions at exactly the compacted revision.
@@ -85,6 +93,13 @@ impl History {
         self.versions.len()
     }
 
+    /// Estimates the size of the store's snapshot in bytes, without writing it.
+    #[cfg(feature = "gateway")]
+    pub(super) fn snapshot_size(&self) -> u64 {
+        const HEAD_AND_HASH: u64 = 32;
+        HEAD_AND_HASH + self.size
+    }
+
     /// Appends a version to the log and makes it the latest of its key. `compacted` is the compacted revision.
     pub(super) fn append(&mut self, keys: &mut Keys, version: Version, compacted: i64) -> Slot {
         let slot = self.link(keys, version, compacted);
@@ -96,6 +111,7 @@ impl History {
     pub(super) fn link(&mut self, keys: &mut Keys, mut version: Version, compacted: i64) -> Slot {
         let (key, revision, exists) = (version.key, version.main, !version.is_deletion());
         version.links = self.links(keys.get(key).latest, compacted);
+        self.size += version.size(keys);
         let slot = self.versions.insert(version);
         keys.set_latest(key, slot, revision, exists);
         slot
@@ -282,13 +298,17 @@ impl History {
         }
         let gone = version.is_deletion() && keys.get(key).latest == slot;
         if previous != NONE {
-            self.versions.remove(previous);
+            self.free(keys, previous);
         }
         // A deletion that has a successor is freed when that successor is pruned.
         if gone {
+            self.free(keys, slot);
             keys.remove(key);
-            self.versions.remove(slot);
         }
+    }
+
+    fn free(&mut self, keys: &Keys, slot: Slot) {
+        self.size -= self.versions.remove(slot).size(keys);
     }
 
     /// Like `prune`, for a change at exactly the compacted revision, which watches may still request.
@@ -313,7 +333,7 @@ impl History {
                 let version = &mut self.versions[slot];
                 let previous = core::mem::replace(&mut version.links.previous, NONE);
                 if previous != NONE {
-                    self.versions.remove(previous);
+                    self.free(keys, previous);
                 }
             }
         }

@@ -68,7 +68,7 @@ impl About {
             "cluster/member/add" | "maintenance/transfer-leadership" => return Err(unsupported()),
             "maintenance/downgrade" if profile.minor() >= 5 => return Err(unsupported()),
             "maintenance/status" => {
-                let size = store.snapshot().len() as u64;
+                let size = store.history.snapshot_size();
                 answer
                     .with_text("version", profile.version())
                     .with("dbSize", &size)

@@ -17,6 +17,8 @@ use crate::revision::json::{self, Field};
 
 /// The maximum nesting of the objects and lists of a message. Unknown fields do not count.
 const MAX_DEPTH: u32 = 128;
+/// The length beyond which a field's path is abbreviated in an error.
+const MAX_PATH: usize = 100;
 /// The items of a message's lists may take this many bytes for each byte of its text, plus a fixed allowance. Only
 /// thousands of empty objects need more.
 const ITEM_BYTES_PER_BYTE: usize = 4;
@@ -163,6 +165,11 @@ struct Error {
 impl Error {
     /// Adds a field name, or an index in brackets, to the front of the path.
     fn at(mut self, parent: &str) -> Self {
+        // The innermost fields say enough, and a deep path would bury the reason.
+        if self.path.len() > MAX_PATH {
+            self.path = ["...", self.path.trim_start_matches('.')].concat();
+            return self;
+        }
         let is_joined = self.path.is_empty() || self.path.starts_with('[');
         self.path = [parent, if is_joined { "" } else { "." }, &self.path].concat();
         self

@@ -306,6 +306,12 @@ impl Front {
         }
     }
 
+    /// Answers the current request with an error, and closes the connection.
+    pub(super) fn abort(&mut self, status: ErrorStatus) {
+        self.exchange.head.closes = true;
+        self.finish(Err(status));
+    }
+
     fn finish(&mut self, answer: Result<String, ErrorStatus>) {
         self.respond(&Served::of(answer, self.profile));
     }

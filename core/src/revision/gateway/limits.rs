@@ -15,6 +15,9 @@ pub(super) const MAX_TEXT: usize = 4 * MAX_MESSAGE;
 /// The maximum size of a member's JSON response, or of one message of a stream.
 pub(super) const MAX_RESPONSE: usize = 1 << 30;
 pub(super) const LONG_RESPONSE: &str = "the response is larger than the limit of 1 GiB";
+/// The size of the responses to pipelined requests, from one input, after which further requests are refused.
+pub(super) const MAX_PIPELINED: usize = 256 << 20;
+pub(super) const LONG_PIPELINE: &str = "the responses to pipelined requests exceed the limit of 256 MiB";
 
 pub(super) fn check(request: &Request) -> Result<(), ErrorStatus> {
     let (size, is_logged) = match request {

@@ -6,8 +6,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::front::{Front, FrontOutput};
+use super::limits::{LONG_PIPELINE, MAX_PIPELINED};
 use super::standalone::Standalone;
+use super::status::ErrorStatus;
 use super::upstream::Upstream;
+use crate::revision::Ask;
 use crate::revision::proxy::Proxy;
 use crate::revision::{Profile, Store};
 
@@ -198,9 +201,22 @@ impl Gateway {
         }
         input(front);
         let stream_id = |stream: u32| u64::from(link) << 32 | u64::from(stream);
+        let mut sent = 0;
         while let Some(output) = front.poll() {
             match (output, &mut self.backend) {
-                (FrontOutput::Send(bytes), _) => self.sockets.send(link, bytes),
+                (FrontOutput::Send(bytes), _) => {
+                    sent += bytes.len();
+                    self.sockets.send(link, bytes);
+                }
+                (
+                    FrontOutput::Ask {
+                        ask: Ask::Call(_) | Ask::Other { .. },
+                        ..
+                    },
+                    _,
+                ) if sent > MAX_PIPELINED => {
+                    front.abort(ErrorStatus::new(8, LONG_PIPELINE));
+                }
                 (FrontOutput::Close, _) => self.sockets.outputs.push_back(Output::Close { link }),
                 (FrontOutput::Ask { stream, token, ask }, Backend::Proxy(upstream)) => {
                     upstream.proxy.ask(stream_id(stream), &token, ask, now);
