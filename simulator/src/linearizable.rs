@@ -3,7 +3,7 @@
 //!
 //! The search is that of Wing and Gong (1993) with Lowe's memoization (2017). It checks each register separately,
 //! because linearizability is local. Whenever no operation is in flight, the earlier history is replaced by the set of
-//! values that the register may have, so that searches stay short.
+//! states that the register may have, so that searches stay short. Only writes with an unknown outcome are carried on.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -16,12 +16,17 @@ use crate::invariant::{Invariant, Violation};
 use crate::operation::{Fate, Op, Operation};
 use crate::time::Time;
 
+/// A register's value, and the call stamps of the writes with an unknown outcome that have taken effect, in order.
+type State = (String, Vec<u64>);
+
 #[derive(Clone, Debug, Default)]
 struct Register {
-    /// The indices of the operations since `values` was last computed.
+    /// The indices of the operations that `states` does not account for.
     window: Vec<usize>,
-    /// The values that the register may have had at the start of the window.
-    values: BTreeSet<String>,
+    /// The states that the register may have had at the start of the window.
+    states: Vec<State>,
+    /// The length from which a window with unknown outcomes is shortened.
+    shorten_at: usize,
     /// Whether a search hit its limit because of too many concurrent operations. The register is then no longer
     /// checked, since every later search would take as long.
     given_up: bool,
@@ -39,6 +44,46 @@ pub(crate) struct History {
 /// register.
 const MAX_EXAMINED: usize = 4_000_000;
 
+/// The number of operations that a window with unknown outcomes gains before it is shortened.
+const SHORTEN_EVERY: usize = 32;
+
+impl Register {
+    /// Replaces the completed operations with the states that they may leave. No operation may be pending. An unknown
+    /// write that no reply has seen can always be ordered after them, so it stays in the window.
+    fn shorten(&mut self, operations: &[Operation]) {
+        let window: Vec<&Operation> = self.window.iter().map(|index| &operations[*index]).collect();
+        let window = without_unseen(&window);
+        let mut search = Search::new(&window, true);
+        self.states.iter().for_each(|state| _ = search.run(state));
+        if search.gave_up || search.states.len() > SHORTEN_EVERY {
+            self.shorten_at = 2 * self.window.len();
+            return;
+        }
+        // Of two states with one value, the one that has used fewer writes explains all that the other does.
+        let is_redundant = |state: &State| {
+            let uses_fewer = |other: &State| other.1.iter().all(|call| state.1.contains(call));
+            let mut others = search
+                .states
+                .iter()
+                .filter(|other| other.0 == state.0 && *other != state);
+            others.any(uses_fewer)
+        };
+        let states = search.states.iter().filter(|state| !is_redundant(state));
+        self.states = states.cloned().collect();
+        self.window.retain(|index| {
+            let Operation { fate, op, call, .. } = &operations[*index];
+            let is_used = self.states.iter().all(|(_, used)| used.contains(call));
+            if is_used {
+                self.states
+                    .iter_mut()
+                    .for_each(|(_, used)| used.retain(|other| other != call));
+            }
+            *fate == Fate::Unknown && !is_used && !matches!(op, Op::Get { .. })
+        });
+        self.shorten_at = self.window.len() + SHORTEN_EVERY;
+    }
+}
+
 impl History {
     pub(crate) fn operations(&self) -> &[Operation] {
         &self.operations
@@ -50,7 +95,8 @@ impl History {
         let index = self.operations.len();
         let register = self.registers.entry(op.key().to_string()).or_insert_with(|| Register {
             window: Vec::new(),
-            values: BTreeSet::from([String::new()]),
+            states: vec![State::default()],
+            shorten_at: SHORTEN_EVERY,
             given_up: false,
         });
         if !register.given_up {
@@ -74,10 +120,12 @@ impl History {
         self.stamp += 1;
         let operation = self.operations.get_mut(index)?;
         operation.ended = Some(now);
-        if fate != Fate::Unknown {
-            operation.end = self.stamp;
-        }
         operation.fate = fate;
+        // An unknown outcome allows the same orders as a pending one, so there is nothing new to check.
+        if operation.fate == Fate::Unknown {
+            return None;
+        }
+        operation.end = self.stamp;
         let key = operation.op.key().to_string();
         if operation.fate == Fate::Refused {
             self.registers.get_mut(&key)?.window.retain(|other| *other != index);
@@ -95,8 +143,8 @@ impl History {
         let window: Vec<&Operation> = register.window.iter().map(|index| &operations[*index]).collect();
         let window = without_unseen(&window);
         let mut search = Search::new(&window, all_done);
-        let explained = register.values.iter().fold(false, |explained, value| {
-            let found = search.run(value);
+        let explained = register.states.iter().fold(false, |explained, state| {
+            let found = search.run(state);
             explained || found
         });
         if search.gave_up {
@@ -127,8 +175,15 @@ impl History {
             });
         }
         if all_done {
-            register.values = search.values;
-            register.window.clear();
+            (register.states, register.window) = (Vec::with_capacity(search.states.len()), Vec::new());
+            register.states.extend(search.states);
+        } else if register.window.len() >= register.shorten_at
+            && register
+                .window
+                .iter()
+                .all(|index| operations[*index].fate != Fate::Pending)
+        {
+            register.shorten(operations);
         }
         None
     }
@@ -175,7 +230,9 @@ fn answer(operation: &Operation) -> &str {
 /// which shortens the search. Generated values are unique; a value that is not may count as seen, and its operation is
 /// kept.
 fn without_unseen<'a>(window: &[&'a Operation]) -> Vec<&'a Operation> {
-    let seen = |value: &str| window.iter().any(|other| answer(other).contains(value));
+    let answers = window.iter().map(|other| answer(other));
+    let answers: Vec<&str> = answers.filter(|answer| !answer.is_empty()).collect();
+    let seen = |value: &str| answers.iter().any(|answer| answer.contains(value));
     let kept = window
         .iter()
         .filter(|operation| match (&operation.fate, &operation.op) {
@@ -189,10 +246,12 @@ fn without_unseen<'a>(window: &[&'a Operation]) -> Vec<&'a Operation> {
 
 struct Search<'a> {
     window: &'a [&'a Operation],
-    /// Whether to collect every possible final value, instead of stopping at the first valid order.
+    /// Whether to collect every possible final state, instead of stopping at the first valid order.
     all: bool,
-    values: BTreeSet<String>,
+    states: BTreeSet<State>,
     tried: BTreeSet<(Vec<u64>, String)>,
+    /// The used writes of the start that `tried` belongs to.
+    used: Vec<u64>,
     examined: usize,
     gave_up: bool,
 }
@@ -202,17 +261,26 @@ impl<'a> Search<'a> {
         Self {
             window,
             all,
-            values: BTreeSet::new(),
+            states: BTreeSet::new(),
             tried: BTreeSet::new(),
+            used: Vec::new(),
             examined: 0,
             gave_up: false,
         }
     }
 
-    /// Returns whether some order of the operations, starting from `value`, explains the replies.
-    fn run(&mut self, value: &str) -> bool {
+    /// Returns whether some order of the operations, starting from a state, explains the replies.
+    fn run(&mut self, (value, used): &State) -> bool {
         let mut found = false;
-        let mut open = vec![(vec![0u64; self.window.len().div_ceil(64)], value.to_string())];
+        let mut done = vec![0u64; self.window.len().div_ceil(64)];
+        for (index, operation) in self.window.iter().enumerate() {
+            done[index / 64] |= u64::from(used.contains(&operation.call)) << (index % 64);
+        }
+        // `used` may name writes outside the window, so the results of another start do not hold for this one.
+        if self.all && core::mem::replace(&mut self.used, used.clone()) != *used {
+            self.tried.clear();
+        }
+        let mut open = vec![(done, value.clone())];
         while let Some((done, value)) = open.pop() {
             self.examined += self.window.len();
             if self.examined > MAX_EXAMINED {
@@ -228,7 +296,11 @@ impl<'a> Search<'a> {
                 if !self.all {
                     return true;
                 }
-                self.values.insert(value);
+                let applied = self.window.iter().enumerate().filter(|(index, _)| is_done(*index));
+                let unknown = applied.filter(|(_, operation)| operation.end == u64::MAX);
+                let used = unknown.map(|(_, operation)| operation.call).chain(used.iter().copied());
+                self.states
+                    .insert((value, used.collect::<BTreeSet<_>>().into_iter().collect()));
                 continue;
             }
             let mut next = Vec::new();
@@ -357,6 +429,55 @@ mod tests {
             wrong += usize::from(!expected);
         }
         assert!((500..2_500).contains(&wrong), "both verdicts should occur: {wrong}");
+    }
+
+    /// Shortens the window whenever it may, in sequential histories with unknown outcomes and repeated values.
+    #[test]
+    fn a_shortened_window_agrees_with_brute_force() {
+        let mut random = crate::random::Random::new(8, 0);
+        let mut wrong = 0;
+        for _ in 0..5_000 {
+            let (mut history, mut verdict) = (History::default(), true);
+            for _ in 0..7 {
+                let value = random.below(2);
+                let text = [format!("x={value}"), format!("x+={value}"), "x?".into()];
+                let op = Op::parse(&text[random.below(3) as usize]).expect("an operation");
+                let answer = match (&op, ["", "0", "1"][random.below(3) as usize]) {
+                    (Op::Put { .. }, _) => String::new(),
+                    (_, start) => format!("{start}{value}"),
+                };
+                let index = history.start(1, 1, op, 0);
+                history
+                    .registers
+                    .values_mut()
+                    .for_each(|register| register.shorten_at = 0);
+                let fate = if random.below(2) == 0 {
+                    Fate::Unknown
+                } else {
+                    Fate::Done(answer)
+                };
+                verdict &= history.end(index, fate, 0).is_none();
+            }
+            let all: Vec<&Operation> = history.operations().iter().collect();
+            assert_eq!(verdict, every_order(&all, ""), "{all:#?}");
+            wrong += usize::from(!verdict);
+        }
+        assert!((250..4_750).contains(&wrong), "both verdicts should occur: {wrong}");
+    }
+
+    #[test]
+    fn an_unknown_outcome_keeps_the_window_short_and_the_register_checked() {
+        let mut history = History::default();
+        let mut run = |text: &str, fate| {
+            let index = history.start(1, 1, Op::parse(text).expect("an operation"), 0);
+            let violation = history.end(index, fate, 0);
+            assert!(history.registers["x"].window.len() <= SHORTEN_EVERY + 1);
+            violation
+        };
+        assert_eq!(run("x=late", Fate::Unknown), None);
+        (0..3_000).for_each(|value| assert_eq!(run(&format!("x={value}"), Fate::Done(String::new())), None));
+        assert_eq!(run("x?", Fate::Done("late".into())), None);
+        assert!(run("x?", Fate::Done("2999".into())).is_some());
     }
 
     /// The definition of linearizability: some order of all completed operations, and any of the others, respects real
