@@ -13,7 +13,7 @@ use crate::time::Time;
 const MAX_EVENTS: usize = 1_000_000;
 
 /// The same for a world with more than `MANY_WRITES` writes, which needs the memory for its data.
-const MAX_EVENTS_BESIDE_DATA: usize = 250_000;
+const MAX_EVENTS_BESIDE_DATA: usize = 100_000;
 const MANY_WRITES: u64 = 50_000;
 
 #[derive(Clone)]

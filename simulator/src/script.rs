@@ -352,7 +352,7 @@ impl Run {
             Step::At(at, None) => world.run_until(at),
             Step::At(at, Some(events)) => {
                 world.seek_event(events);
-                world.engine.now = world.engine.now.max(at);
+                world.engine.skip_to(at);
             }
             Step::Events(count) => {
                 let until = world.event_count().saturating_add(count);

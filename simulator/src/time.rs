@@ -12,6 +12,10 @@ pub const MILLISECOND: Time = 1_000;
 /// A second.
 pub const SECOND: Time = 1_000_000;
 
+/// The latest time, and the longest delay in an action. Sums of them cannot overflow.
+pub(crate) const END_OF_TIME: Time = 1 << 60;
+pub(crate) const MAX_DELAY: Time = 1_000_000_000 * SECOND;
+
 /// Parses a whole number with a unit, such as `150ms`, `2s` or `30us`, into microseconds.
 pub fn parse_time(text: &str) -> Option<Time> {
     let digits = text.find(|c: char| !c.is_ascii_digit())?;

@@ -152,14 +152,14 @@ impl World {
             self.step_by(at);
         }
         self.queue_paused_inputs(at);
-        self.engine.now = self.engine.now.max(at);
+        self.engine.skip_to(at);
     }
 
     /// Runs until the time `at`, or until an invariant is violated. Returns whether all invariants hold.
     pub fn run_while_right(&mut self, at: Time) -> bool {
         while self.violations().is_empty() {
             if self.next_moment().is_none_or(|next| next > at) {
-                self.engine.now = self.engine.now.max(at);
+                self.engine.skip_to(at);
                 return true;
             }
             self.step_by(at);
@@ -345,7 +345,7 @@ impl World {
             }
         }
         self.queue_paused_inputs(at);
-        self.engine.now = self.engine.now.max(at);
+        self.engine.skip_to(at);
         Ok(())
     }
 
@@ -421,7 +421,7 @@ impl World {
 
     /// Returns the events recorded up to the current moment. Empty unless the world is watched.
     ///
-    /// At 1,000,000 recorded events, or 250,000 after 50,000 operations or actions, the older half is dropped. The
+    /// At 1,000,000 recorded events, or 100,000 after 50,000 operations or actions, the older half is dropped. The
     /// question `dropped-events` gives the number of earlier events that are missing. Seeking backwards records them
     /// again, from the checkpoint that it starts at.
     pub fn events(&self) -> &[Event] {

@@ -7,6 +7,7 @@ mod cluster_broken;
 mod etcd_client;
 #[path = "exhaustive.rs"]
 mod exhaustive;
+mod extremes;
 #[path = "faults.rs"]
 mod faults;
 mod fuzz_corpus;

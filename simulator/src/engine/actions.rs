@@ -12,6 +12,7 @@ use crate::payload::MessageKind;
 use crate::recorder::Recorder;
 use crate::scene::Context;
 use crate::time::Time;
+use crate::time::{END_OF_TIME, MAX_DELAY};
 
 impl Engine {
     /// Applies an action. On error nothing has changed, except for [`Error::Refused`], which comes from a machine that
@@ -118,7 +119,7 @@ impl Engine {
                         .network
                         .get(id)
                         .map_or(self.now, |flight| flight.arrives.max(self.now));
-                    self.arrive_at(id, arrives + by);
+                    self.arrive_at(id, (arrives + by).min(END_OF_TIME));
                 }
             }
             Action::Rule { rule, kind, from, to } => self.set_rules(*kind, from, to, Some(*rule)),
@@ -182,6 +183,12 @@ impl Engine {
                 None => Ok(()),
             }
             .and_then(|()| self.scene.check_action(deed)),
+            Action::Slow { by, .. }
+            | Action::SlowDisk { by, .. }
+            | Action::Delay { by, .. }
+            | Action::Rule {
+                rule: Rule::Delay(by), ..
+            } if *by > MAX_DELAY => Err(Error::InvalidAction("a delay must be at most 1000000000s".into())),
             Action::SlowDisk { node, .. } | Action::Drift { node, .. } => host(*node).map(drop),
             Action::Slow { address: target, .. } => address(target),
             Action::Cut { from, to } | Action::Mend { from, to } => address(from).and_then(|()| address(to)),

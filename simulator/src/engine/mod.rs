@@ -101,6 +101,11 @@ impl Engine {
         Ok(engine)
     }
 
+    /// Moves the clock forward to `at`, without processing events.
+    pub(crate) fn skip_to(&mut self, at: Time) {
+        self.now = self.now.max(at.min(crate::time::END_OF_TIME));
+    }
+
     /// Returns the time of the next scheduled task, if there is one.
     pub(crate) fn next_time(&self) -> Option<Time> {
         self.queue.next_time()

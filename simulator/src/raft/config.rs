@@ -178,7 +178,7 @@ impl RaftConfig {
     }
 }
 
-/// The maximum number of machines. It is small because an invariant enumerates all subsets of the voters.
+/// The maximum number of machines.
 const MAX_NODES: u64 = 9;
 
 /// Uses the default settings for the network, clients and clocks.

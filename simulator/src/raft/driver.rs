@@ -266,7 +266,7 @@ impl<S: Replicated> RaftMachine<S> {
         self.report_applied(self.applied, effects);
         self.compare_members(effects);
         let every = self.config.snapshot_every;
-        if every != 0 && self.applied >= self.disk.snapshot_index() + every {
+        if every != 0 && self.applied >= self.disk.snapshot_index().saturating_add(every) {
             self.take_snapshot(effects);
         }
     }

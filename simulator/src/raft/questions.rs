@@ -82,7 +82,7 @@ fn of_node<S: Replicated>(group: &[RaftMachine<S>], words: &[&str], node: u64) -
         ["log", _] => list(machine.log().iter().map(|entry| entry.term.to_string())),
         ["entry", _, index] => {
             let index = index.parse().ok()?;
-            match raft.entries(index, index + 1).first() {
+            match raft.entries(index, index.saturating_add(1)).first() {
                 Some(entry) => {
                     let text = describe_entry(entry);
                     let command = text

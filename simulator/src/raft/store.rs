@@ -62,8 +62,8 @@ impl fmt::Display for Outcome {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Store {
     values: BTreeMap<String, String>,
-    /// The sum of the registers' hashes, which a write updates without reading the other registers.
-    values_hash: u64,
+    /// The sum of the hashes of all registers and sessions, which a write updates without reading the others.
+    sum: u64,
     /// The serial number and the result of each client's last operation.
     sessions: BTreeMap<u64, (u64, String)>,
 }
@@ -91,7 +91,7 @@ impl Store {
             Op::Get { key } => self.get(key),
         };
         if sessions {
-            self.sessions.insert(request.client, (request.serial, answer.clone()));
+            self.set_session(request.client, request.serial, answer.clone());
         }
         Some(answer)
     }
@@ -102,14 +102,23 @@ impl Store {
             .values
             .insert(key.into(), value)
             .map_or(0, |old| pair_hash(key, &old));
-        self.values_hash = self.values_hash.wrapping_add(added).wrapping_sub(removed);
+        self.sum = self.sum.wrapping_add(added).wrapping_sub(removed);
+    }
+
+    fn set_session(&mut self, client: u64, serial: u64, answer: String) {
+        let session_hash = |(serial, answer): &(u64, String)| pair_hash(&format!("{client} {serial}"), answer);
+        let session = (serial, answer);
+        let added = session_hash(&session);
+        let removed = self
+            .sessions
+            .insert(client, session)
+            .map_or(0, |old| session_hash(&old));
+        self.sum = self.sum.wrapping_add(added).wrapping_sub(removed);
     }
 
     /// Returns a hash of the registers and sessions. That of an empty store is the hash of no bytes.
     pub(crate) fn hash(&self) -> u64 {
-        let sessions = self.sessions.iter();
-        let sessions = sessions.map(|(client, (serial, answer))| pair_hash(&format!("{client} {serial}"), answer));
-        sessions.fold(hash(b"").wrapping_add(self.values_hash), u64::wrapping_add)
+        hash(b"").wrapping_add(self.sum)
     }
 
     pub(crate) fn get(&self, key: &str) -> String {
@@ -143,7 +152,7 @@ impl Store {
                 }
                 ["s", client, serial, answer] => {
                     if let (Ok(client), Ok(serial)) = (client.parse(), serial.parse()) {
-                        store.sessions.insert(client, (serial, (*answer).to_string()));
+                        store.set_session(client, serial, (*answer).to_string());
                     }
                 }
                 _ => {}

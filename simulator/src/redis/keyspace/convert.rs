@@ -85,3 +85,12 @@ pub(in crate::redis) fn count(number: impl Into<usize>) -> Value {
 pub(in crate::redis) fn array(items: impl IntoIterator<Item = Value>) -> Value {
     Value::Array(items.into_iter().collect())
 }
+
+/// Returns the reply of `MGET` or `HMGET`. A short command may name one large value many times, so it has a limit.
+pub(super) fn values<'a>(found: impl Iterator<Item = Option<&'a super::Text>> + Clone) -> Result<Value, &'static str> {
+    let size: u64 = found.clone().flatten().map(|value| value.len() as u64).sum();
+    match size > 512 << 20 {
+        true => Err("ERR the reply exceeds a simulated server's limit of 512 MiB"),
+        false => Ok(array(found.map(bulk_or_null))),
+    }
+}

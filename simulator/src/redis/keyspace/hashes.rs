@@ -14,7 +14,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
     let hash = db.get(key).map(|hash| hash.unwrap_or(&empty));
     Ok(Some(match (name, args) {
         ("hget", [field]) => bulk_or_null(hash?.get(*field)),
-        ("hmget", fields) => hash.map(|hash| array(fields.iter().map(|field| bulk_or_null(hash.get(*field)))))?,
+        ("hmget", fields) => hash.and_then(|hash| values(fields.iter().map(|field| hash.get(*field))))?,
         ("hgetall", []) => Value::Map(hash?.iter().map(|(field, value)| (bulk(field), bulk(value))).collect()),
         ("hkeys", []) => array(hash?.keys().map(bulk)),
         ("hvals", []) => array(hash?.values().map(bulk)),

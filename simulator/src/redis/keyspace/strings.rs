@@ -12,7 +12,7 @@ use crate::redis::ok;
 pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<Value>, String> {
     Ok(Some(match (name, args) {
         ("get", [key]) => bulk_or_null(db.get::<Text>(key)?),
-        ("mget", keys) => array(keys.iter().map(|key| bulk_or_null(db.get::<Text>(key).ok().flatten()))),
+        ("mget", keys) => values(keys.iter().map(|key| db.get::<Text>(key).ok().flatten()))?,
         ("getrange", [key, start, stop]) => {
             let (start, stop) = (int(start)?, int(stop)?);
             let text = db.get::<Text>(key)?.map_or(&[][..], AsRef::as_ref);
