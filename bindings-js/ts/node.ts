@@ -203,7 +203,7 @@ export class Redis {
 
   /** Deletes keys, and gives how many there were. */
   delete(...keys: CommandArgument[]): Promise<number> {
-    return this.call("DEL", ...keys);
+    return this.#ask((now) => this.#client.submit(["DEL", ...keys], now));
   }
 
   /**

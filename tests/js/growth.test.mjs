@@ -11,8 +11,10 @@ test("a deep or cyclic transaction is refused", () => {
   const cyclic = { success: [] };
   cyclic.success.push({ request_txn: cyclic });
   const store = new Store();
-  for (const request of [deep, cyclic]) assert.throws(() => store.txn(request), { code: "too_many_ops", message: /deeper than 256/u });
-  assert.equal(store.txn({ success: [{ request_txn: {} }] }).succeeded, true);
+  for (const request of [deep, cyclic]) assert.throws(() => store.txn(request), { code: "too_many_ops", message: /deeper than 50/u });
+  const nested = (levels) => (levels === 1 ? {} : { success: [{ request_txn: nested(levels - 1) }] });
+  assert.equal(store.txn(nested(50)).succeeded, true);
+  assert.throws(() => store.txn(nested(51)), { code: "too_many_ops" });
 });
 
 test("a cyclic bus message or gateway body is refused", async () => {

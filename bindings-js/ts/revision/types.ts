@@ -336,9 +336,9 @@ export const compare = struct<Compare>(
   },
   key,
 );
-/** Twice what etcd allows by default, where each level counts as an operation. */
-const MAX_TXN_DEPTH = 256;
-let txnDepth = 0;
+/** The deepest transaction that the module's decoder reads. */
+const MAX_TXN_DEPTH = 50;
+let txnDepth = 1;
 /** Returns the codec of a nested transaction, which may even contain itself. */
 const within = <T>(of: () => Codec<T>): Codec<T> => ({
   put(value: unknown, what: string): void {
