@@ -10,7 +10,7 @@ use super::progress::ProgressState;
 use super::rules::BrokenRule;
 use super::saved::saved;
 use super::state::{Raft, Role};
-use super::step::{LIMIT, OUT_OF_RANGE};
+use super::step::{MESSAGE_LIMIT, OUT_OF_RANGE};
 use super::trace::{Dropped, Trace};
 
 /// The number of election timeouts after which an unreported snapshot counts as lost. The wait doubles with each
@@ -178,7 +178,7 @@ impl Raft {
             term: snapshot.metadata.term,
             index: snapshot.metadata.index,
         };
-        if id.index >= LIMIT || id.term >= LIMIT {
+        if id.index >= MESSAGE_LIMIT || id.term >= MESSAGE_LIMIT {
             return Err(Error::InvalidMessage(message.kind, OUT_OF_RANGE));
         }
         let restored = self.restore(*snapshot)?;

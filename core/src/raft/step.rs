@@ -11,8 +11,11 @@ use super::trace::{Dropped, Trace};
 /// overflow.
 pub(super) const LIMIT: u64 = 1 << 63;
 
-/// The error text for a message with a term or index of [`LIMIT`] or more.
-pub(super) const OUT_OF_RANGE: &str = "a term or index is 2^63 or more";
+/// The same bound for a message. It is lower, so that a node's own elections and appends cannot reach [`LIMIT`].
+pub(super) const MESSAGE_LIMIT: u64 = LIMIT / 2;
+
+/// The error text for a message with a term or index of [`MESSAGE_LIMIT`] or more.
+pub(super) const OUT_OF_RANGE: &str = "a term or index is 2^62 or more";
 
 impl Raft {
     /// Processes a message from another member. Rejects local-only kinds.
@@ -29,7 +32,7 @@ impl Raft {
         if message.term == 0 && message.kind.needs_term() && !refusal {
             return Err(Error::InvalidMessage(message.kind, "it has no term"));
         }
-        if message.reject && message.term < LIMIT {
+        if message.reject && message.term < MESSAGE_LIMIT {
             self.learn_from_removed_member(&message);
         }
         self.step(message)
@@ -38,7 +41,7 @@ impl Raft {
     pub(super) fn step(&mut self, message: Message) -> Result<(), Error> {
         self.check_fence()?;
         let numbers = [message.term, message.index, message.commit, message.reject_hint];
-        if numbers.iter().any(|&number| number >= LIMIT) {
+        if numbers.iter().any(|&number| number >= MESSAGE_LIMIT) {
             return Err(Error::InvalidMessage(message.kind, OUT_OF_RANGE));
         }
         if message.term != 0 && !self.accept_term(&message)? {
