@@ -39,7 +39,7 @@ pub(crate) fn http(data: &[u8]) {
 fn final_status(sent: &[u8]) -> Option<String> {
     let sent = String::from_utf8_lossy(sent).replace("HTTP/1.1 100 Continue\r\n\r\n", "");
     let head = sent.split("\r\n\r\n").next().unwrap_or_default();
-    (!head.contains("chunked")).then(|| head.chars().take(12).collect())
+    head.contains("Content-Length").then(|| head.chars().take(12).collect())
 }
 
 fn proxy(request: &[u8], response: &[u8]) {
