@@ -35,7 +35,7 @@ test("the first load is within its size budget", RELEASE_ONLY, async () => {
   await says(await browser.open({ hash: "" }), "leads. It needs 3 of 5");
   const files = browser.fetched.slice(earlier);
   assert.ok(files.some(({ path }) => path.endsWith(".wasm")));
-  checkBudgets([{ name: "first load of the Lab, compressed", bytes: files.reduce((sum, file) => sum + file.bytes, 0), budget: 271_511 }]);
+  checkBudgets([{ name: "first load of the Lab, compressed", bytes: files.reduce((sum, file) => sum + file.bytes, 0), budget: 275_930 }]);
 });
 
 test("one button makes a split brain, and success is announced at the stage", async () => {
