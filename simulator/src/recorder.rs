@@ -67,7 +67,7 @@ impl Recorder {
         if self.kept >= limit {
             let count = self.kept - limit / 2;
             self.events.drain(..count);
-            self.events.shrink_to(limit);
+            self.events.shrink_to(limit.next_power_of_two());
             (self.dropped, self.kept) = (self.dropped + count, self.kept - count);
         }
     }

@@ -12,8 +12,9 @@ pub const MILLISECOND: Time = 1_000;
 /// A second.
 pub const SECOND: Time = 1_000_000;
 
-/// The latest time, and the longest delay in an action. Sums of them cannot overflow.
+/// The latest time of an event or an action, so that adding a delay cannot overflow. The clock may be set past it.
 pub(crate) const END_OF_TIME: Time = 1 << 60;
+/// The longest delay in an action.
 pub(crate) const MAX_DELAY: Time = 1_000_000_000 * SECOND;
 
 /// Parses a whole number with a unit, such as `150ms`, `2s` or `30us`, into microseconds.

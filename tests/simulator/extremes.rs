@@ -50,9 +50,20 @@ fn in_an_action_or_a_question() {
 }
 
 #[test]
-fn the_clock_stops_short_of_overflow() {
-    let script = format!("raft\nat {}us#1\nevents 500", u64::MAX);
-    assert_eq!(World::from_script(&script).unwrap().run().events, 501);
+fn events_and_actions_end_before_the_clock_overflows() {
+    for kind in ["raft", "sentinel", "cluster", "revision"] {
+        let script = |at: u64| format!("{kind}\ndrift 1 1000\nat {at}us#1000\nevents 500");
+        let mut world = World::from_script(&script(u64::MAX)).unwrap();
+        assert_eq!(world.run().events, 1000, "{kind}");
+        assert_eq!(world.now(), u64::MAX);
+        let error = world.act("crash 1").unwrap_err().to_string();
+        assert!(error.contains("no action after 2^60us"), "{error}");
+        assert_eq!(world.view().now, u64::MAX);
+
+        let mut world = World::from_script(&script(1 << 60)).unwrap();
+        assert!(world.run().events > 1000, "{kind}");
+        world.act("crash 1").unwrap();
+    }
 }
 
 #[test]

@@ -11,8 +11,7 @@ use crate::network::{Address, GUESTS, Loss, Rule, Selector};
 use crate::payload::MessageKind;
 use crate::recorder::Recorder;
 use crate::scene::Context;
-use crate::time::Time;
-use crate::time::{END_OF_TIME, MAX_DELAY};
+use crate::time::{END_OF_TIME, MAX_DELAY, Time};
 
 impl Engine {
     /// Applies an action. On error nothing has changed, except for [`Error::Refused`], which comes from a machine that
@@ -158,6 +157,9 @@ impl Engine {
 
     /// Checks that every machine, client and message that the action names exists and is in the required state.
     pub(crate) fn check_action(&self, action: &Action) -> Result<(), Error> {
+        if self.now > END_OF_TIME {
+            return Err(Error::InvalidAction("a world accepts no action after 2^60us".into()));
+        }
         let host = |node: u64| self.host(node).ok_or(Error::UnknownNode(node));
         let up = |node: u64| match host(node).map(|_| self.scene.is_up(node))? {
             true => Ok(()),

@@ -13,7 +13,7 @@ use crate::queue::{Queue, Task};
 use crate::random::Random;
 use crate::recorder::Recorder;
 use crate::scene::{Context, Scene};
-use crate::time::Time;
+use crate::time::{END_OF_TIME, Time};
 
 /// The simulated host of one machine: its faults, its disk timing and its random stream.
 #[derive(Clone, Debug)]
@@ -103,17 +103,19 @@ impl Engine {
 
     /// Moves the clock forward to `at`, without processing events.
     pub(crate) fn skip_to(&mut self, at: Time) {
-        self.now = self.now.max(at.min(crate::time::END_OF_TIME));
+        self.now = self.now.max(at);
     }
 
     /// Returns the time of the next scheduled task, if there is one.
     pub(crate) fn next_time(&self) -> Option<Time> {
-        self.queue.next_time()
+        self.queue.next_time().filter(|&at| at.max(self.now) <= END_OF_TIME)
     }
 
     /// Processes the next event that is due by `by`, skipping stale tasks. Returns whether there was one.
     pub(crate) fn step(&mut self, by: Time, recorder: &mut Recorder) -> bool {
-        while let Some((at, task)) = self.queue.pop_by(by) {
+        while self.now <= END_OF_TIME
+            && let Some((at, task)) = self.queue.pop_by(by.min(END_OF_TIME))
+        {
             self.now = self.now.max(at);
             if self.run_task(task, recorder) {
                 self.events += 1;
