@@ -75,6 +75,7 @@ export class Header {
         <select aria-label=${w.theme} @change=${(event: Event) => { lab.theme = (event.target as HTMLSelectElement).value as "auto"; }}>
           ${Object.entries(themes).map(([value, name]) => html`<option value=${value} .selected=${live(lab.theme === value)}>${name}</option>`)}
         </select>
+        <button @click=${() => this.#page.open([])}>${w.paste}</button>
         <button @click=${() => this.#page.lecture()}>${w.lecture}</button>
         <button @click=${() => this.#share(w)}>${w.share}</button>
         ${lab.view === "resp" ? nothing : html`<button aria-expanded=${this.#sheet === "save"} @click=${() => this.toggle("save")}>${w.save}</button>`}
@@ -119,7 +120,7 @@ export class Header {
 
   async #share(w: Words): Promise<void> {
     const opened = this.#page.opened();
-    if (!opened) return;
+    if (!opened) return this.say(w.noLink);
     const link = await ("run" in opened ? linkOf(opened) : opened.link());
     if ("run" in opened && location.href.split("#")[0]!.length + link.length > LONGEST) return this.say(w.shareLong);
     history.replaceState(null, "", link);

@@ -436,7 +436,7 @@ export class QuorumLab extends LitElement {
 
   override render(): TemplateResult {
     const w = this.#words;
-    return html`<div class="lab ${this.theme}${this.#isLecture ? " lecture" : ""}" lang=${this.#language} tabindex="-1" @click=${this.#unfocus}>
+    return html`<div class="lab ${this.theme}${this.#isLecture ? " lecture" : ""}" lang=${this.#language} tabindex="-1" @click=${this.#unfocus} @dragover=${this.#drop} @drop=${this.#drop}>
       ${this.#isLecture ? html`<button class="leave" @click=${() => this.#lecture(false)}>${w.endLecture}</button>` : this.#isBare ? nothing : this.#header.draw()}
       ${this.#wrong ? html`<p class="wrong" role="alert"><b>${w.failed}:</b> ${inWords(this.#wrong, "sentence", this.#language, () => this.requestUpdate())} <button @click=${() => { this.#wrong = ""; this.requestUpdate(); }}>${w.close}</button></p>` : nothing}
       ${this.#instead ? this.#instead() : this.#session ? this.#world(w, this.#session) : this.#wrong ? nothing : html`<p class="loading" role="status">${w.loading}</p>`}
@@ -448,6 +448,13 @@ export class QuorumLab extends LitElement {
     return this.controls === "min" || this.#isFramed;
   }
 
+  /** Accepts files that are dragged onto the page. */
+  #drop = (event: DragEvent) => {
+    if (this.#isBare || !event.dataTransfer?.types.includes("Files")) return;
+    event.preventDefault();
+    if (event.type === "drop") void this.#openFiles([...event.dataTransfer.files]);
+  };
+
   /** Opens what was saved: a run, or the logs of real servers. */
   async #openFiles(files: readonly File[]): Promise<void> {
     const isLatest = this.#claim();
@@ -457,7 +464,7 @@ export class QuorumLab extends LitElement {
       if (!isLatest()) return;
       if (typeof opened === "string") return await this.load(opened);
       this.#leave();
-      this.#instead = () => opened({ language: this.#language, close: () => this.#show(this.view), simulate: (script) => void this.load(script) });
+      this.#instead = () => opened({ language: this.#language, close: () => this.#show(this.view), simulate: (script) => void this.load(script), open: (files) => void this.#openFiles(files), refresh: () => this.#refresh() });
       this.#refresh();
     } catch (error) {
       this.#fail(error);

@@ -1,5 +1,6 @@
 /** Files as people bring them: packed or not, in UTF-8 or UTF-16. */
 import { kindOf } from "../engine.js";
+import type { Screen } from "../screen.js";
 import type { Language } from "../texts.js";
 import { VIEWS } from "../views.js";
 import { record } from "./recording.js";
@@ -13,7 +14,7 @@ const LARGEST = 100_000_000;
  *
  * @throws {Error} if they are neither, or too large.
  */
-export async function openFiles(files: readonly File[], language: Language): Promise<string | ReturnType<typeof reportOf>> {
+export async function openFiles(files: readonly File[], language: Language): Promise<string | Screen> {
   const texts = [];
   let size = 0;
   for (const file of files) {

@@ -5,6 +5,7 @@ import { diagramOf } from "./diagram.js";
 import { type Incident, MOST, having, incidentOf, obstacleOf, outagesOf } from "./incidents.js";
 import { scriptOf } from "./likeness.js";
 import { type Noted, type Recording, clock } from "./recording.js";
+import { style } from "./style.js";
 import { say } from "./words.js";
 
 export interface Reader {
@@ -24,7 +25,7 @@ export function reportOf({ servers, noted, unknown }: Recording): (reader: Reade
   return (reader) => {
     const { language } = reader;
     const t = say(language);
-    return html`<main class="recorded">
+    return html`${style}<main class="recorded">
       <div class="headline"><h2>${t.title}</h2><button @click=${reader.close}>${t.close}</button></div>
       <p class="hint">${t.read(servers.join(", "))} ${outages.length > MOST ? t.earlier(outages.length - MOST) : nothing}</p>
       ${incidents.length ? incidents.map((incident) => drawIncident(incident, reader)) : html`<p class="panel">${t.none}</p>`}

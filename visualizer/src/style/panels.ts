@@ -83,21 +83,10 @@ export const panels = css`
   .values { font-family: ui-monospace, "Cascadia Mono", Menlo, Consolas, monospace; }
   .values > li { padding: 6px 0; border-bottom: 1px solid var(--line); overflow-wrap: anywhere; }
 
-  .recorded time { margin-inline-end: 0.5em; }
   time { color: var(--faint); }
   .feed .turn { font-weight: 650; }
   .feed .crashed, .feed .fault, .feed .violated { color: var(--bad); }
 
   .feed { font-size: var(--small); }
   .question, .state { margin-block: 12px; }
-  .incident { border-top: 4px solid var(--good); }
-  .incident.unresolved { border-top-color: var(--bad); }
-  .incident h3 { font-size: 1.45em; line-height: 1.25; margin: 2px 0 12px; overflow-wrap: anywhere; }
-  .incident .both { display: grid; gap: 12px 28px; grid-template-columns: repeat(auto-fit, minmax(min(100%, 440px), 1fr)); margin-bottom: 12px; }
-  .recorded dt { font-weight: 650; margin-top: 10px; }
-  .incident dd { overflow-wrap: anywhere; }
-  .incident svg { width: 100%; overflow: visible; }
-  .recorded details { margin-top: 8px; }
-  .recorded li { padding: 4px 0; border-bottom: 1px solid var(--line); }
-  .recorded code { display: block; color: var(--faint); overflow-wrap: anywhere; }
 `;
