@@ -1,4 +1,5 @@
 /** What can be taken away: the run as a script, what happened, and the picture. */
+import { download } from "./download.js";
 import { lookOf } from "./look.js";
 import type { Session } from "./session.js";
 import { paint } from "./spacetime.js";
@@ -24,14 +25,6 @@ export async function saveAs(what: "script" | "events" | "svg" | "png", session:
     case "png":
       return download("picture.png", await pixels(drawing(session, lab, theme)));
   }
-}
-
-function download(name: string, content: Blob): void {
-  const link = document.createElement("a");
-  link.href = URL.createObjectURL(content);
-  link.download = name;
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 10_000);
 }
 
 /** The stage and the diagram beside it, and below them logs or whatever else is as wide, as a file of their own. */

@@ -3,9 +3,10 @@ import { kindOf } from "../engine.js";
 import type { Screen } from "../screen.js";
 import type { Language } from "../texts.js";
 import { VIEWS } from "../views.js";
+import { text as message } from "./messages.js";
+import { pasteForm } from "./paste.js";
 import { record } from "./recording.js";
 import { reportOf } from "./report.js";
-import { say } from "./words.js";
 
 const LARGEST = 100_000_000;
 
@@ -15,6 +16,7 @@ const LARGEST = 100_000_000;
  * @throws {Error} if they are neither, or too large.
  */
 export async function openFiles(files: readonly File[], language: Language): Promise<string | Screen> {
+  if (files.length === 0) return pasteForm;
   const texts = [];
   let size = 0;
   for (const file of files) {
@@ -22,15 +24,17 @@ export async function openFiles(files: readonly File[], language: Language): Pro
     const reader = (a === 0x1f && b === 0x8b ? file.stream().pipeThrough(new DecompressionStream("gzip")) : file.stream()).getReader();
     let [text, decoder]: [string, TextDecoder?] = [""];
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
-      if ((size += part.value.length) > LARGEST) throw new RangeError(say(language).tooLarge);
+      if ((size += part.value.length) > LARGEST) throw new RangeError(message("tooLarge")(language));
       decoder ??= new TextDecoder(part.value[0] === 0xff ? "utf-16le" : part.value[0] === 0xfe ? "utf-16be" : "utf-8");
       text += decoder.decode(part.value, { stream: true });
     }
     texts.push({ name: file.name, text });
   }
+  const script = texts[0]!.text;
+  // A script's narration may quote logs, and docker compose may prefix logs with a script's first word.
+  if (/^(?:raft|sentinel|cluster|revision)[ \t]*(?:#.*)?$/i.test(/^[ \t]*([^#\s].*)/m.exec(script)?.[1] ?? "")) return script;
   const recording = record(texts);
   if (recording.servers.length) return reportOf(recording);
-  const script = texts[0]?.text ?? "";
-  if (!VIEWS.some((view) => view === kindOf(script))) throw new Error(say(language).noLog);
+  if (!VIEWS.some((view) => view === kindOf(script))) throw new Error(message("noLog")(language));
   return script;
 }

@@ -1,75 +1,209 @@
-/** Files as one recording: who wrote each line, with names in place of ids. */
-import { type Line, readLine } from "./forms.js";
-import { type Meaning, meaningOf } from "./meanings.js";
+/** Merges files into one sequence of lines, each with its server, and with names in place of ids. */
+import { type EventType, type LogEvent, type System, type Warning, recognize } from "./events.js";
+import { type Text, text } from "./messages.js";
+import { type ParsedLine, parseLine } from "./parse.js";
+import { type Stamp, completeTime } from "./time.js";
 
-export interface Noted extends Meaning {
-  readonly at: number;
-  readonly who: string;
+export interface LogFile {
+  readonly name: string;
   readonly text: string;
-  readonly system: "sentinel" | "cluster" | "etcd" | "redis";
-  /** The master's name, to sentinels. */
-  readonly group: string;
+}
+
+/** A line as the user gave it. */
+export interface RawLine {
+  readonly file: string;
+  readonly number: number;
+  readonly raw: string;
+}
+
+export interface Line extends RawLine {
+  /** The position among all lines, in order of time. */
+  readonly index: number;
+  /** A line without a time has that of the line before it. */
+  readonly at: number;
+  readonly stamp: Stamp | undefined;
+  readonly server: string;
+  readonly role: string | undefined;
+  readonly text: string;
+  readonly system: System | undefined;
+  readonly type: EventType;
+  readonly values: LogEvent["values"];
+  readonly warning: Warning | undefined;
 }
 
 export interface Recording {
   readonly servers: readonly string[];
-  readonly noted: readonly Noted[];
-  /** What was not understood, each with where it stood. */
-  readonly unknown: readonly string[];
+  /** The lines that were understood. */
+  readonly lines: readonly Line[];
+  readonly unknown: readonly RawLine[];
+  /** What makes the order of the lines uncertain. */
+  readonly caveats: readonly Text[];
+  /** Returns the server whose log says that it listens on the port of an address, if there is exactly one. */
+  serverAt(address: string | undefined): string | undefined;
 }
 
-const OWN_ID = /(?:I'm|Sentinel ID is) ([0-9a-f]{40})|^([0-9a-f]{6,16}) became/;
-const ADDRESSED = /([0-9a-f]{40}) (?:\(([^)]+)\)|(\S+) (\d+) @)/g;
-const GROUP = /@ (\S+)|^[+-]\S+ (?:master|primary) (\S+)|^\+switch-master (\S+)|FAILOVER of '(\S+)'/;
+interface Item extends RawLine, ParsedLine {
+  readonly event: LogEvent | undefined;
+  at: number;
+}
 
-export function record(files: readonly { readonly name: string; readonly text: string }[]): Recording {
-  const unknown: string[] = [];
-  const logs = new Map<string, { file: string; lines: Line[] }>();
-  files.forEach(({ name, text }, place) => {
-    // Rotated files are one server's. Files of one name are from several.
-    const file = files.filter((other) => other.name === name).length > 1 ? `${name} ${place + 1}` : name.replace(/(\.log([.-]\d+)?)?(\.gz)?$/, "");
-    for (const raw of text.split(/[\r\n]+/)) {
-      const line = readLine(raw);
-      if (!line) raw.trim() && unknown.push(`${name}: ${raw}`);
-      else {
-        const key = `${file} ${line.source}`;
-        const { lines } = logs.get(key) ?? logs.set(key, { file, lines: [] }).get(key)!;
-        // Some lines have whole seconds only, among others that have more.
-        const before = lines.at(-1)?.at ?? 0;
-        lines.push(before > line.at && before - line.at < 1_000 ? { ...line, at: before } : line);
+/** The lines of one server. */
+interface Log {
+  readonly file: string;
+  readonly source: string;
+  readonly items: Item[];
+}
+
+/** Lines with whole seconds, and lines of different threads, are out of order by less than this many milliseconds. */
+const JITTER = 1_500;
+const MEMBER = /^(?:raft\.node: |newRaft |(?:re)?starting member |forcing restart of member )?([0-9a-f]{8,16}) /;
+const OWN_ID = /(?:I'm|Sentinel (?:ID|runid) is) ([0-9a-f]{40})/;
+const ADDRESSED_ID = /([0-9a-f]{40}) (?:\(([^)]+)\)|(\S+) (\d+) @)/g;
+
+export function record(files: readonly LogFile[]): Recording {
+  const unknown: RawLine[] = [];
+  const caveats: Text[] = [];
+  const parsed = files.map((file) => parseFile(file, unknown));
+  const all = parsed.flat();
+  const reference = ["full", "year", "date"].map((lacks) => all.find(({ stamp }) => stamp && (stamp.lacks ?? "full") === lacks)?.stamp?.at).find((at) => at !== undefined);
+
+  const logs = new Map<string, Log>();
+  for (const [position, { name }] of files.entries()) {
+    // Rotated files belong to one server. Files of the same name belong to several.
+    const file = files.some((other, at) => other.name === name && at !== position) ? `${name} ${position + 1}` : name.replace(/(\.(log|txt)([.-]\d+)?)?(\.gz)?$/i, "");
+    for (const [source, items] of groupBy(parsed[position]!, (item) => item.source)) {
+      for (const [part, own] of splitServers(items, reference, caveats)) {
+        const key = `${file} ${source} ${part}`;
+        const log = logs.get(key) ?? { file, source, items: [] };
+        logs.set(key, log);
+        for (const item of own) log.items.push(item);
       }
     }
+  }
+  const list = [...logs.values()];
+  const ports = list.map(({ items }) => firstMatch(items, /^Running mode=\w+, port=(\d+)/));
+  const servers = nameServers(list, ports);
+  const named = idNames(list, servers);
+
+  const lines = list.flatMap(({ items }, position) =>
+    items.flatMap(({ event, file, number, raw, at, stamp, role, text }) => {
+      if (!event) return (unknown.push({ file, number, raw }), []);
+      const values = Object.fromEntries(Object.entries(event.values).map(([name, value]) => [name, value && /^(subject|master|voter)$/.test(name) ? named(value) : value]));
+      return { ...event, values, file, number, raw, at, stamp, role, text, server: servers[position]!, index: 0 };
+    }),
+  );
+  lines.sort((a, b) => a.at - b.at).forEach((line, index) => (line.index = index));
+  const byPort = groupBy([...servers.keys()], (position) => ports[position]);
+  const serverAt = (address: string | undefined) => {
+    const found = address === undefined ? undefined : byPort.get(address.split(":").at(-1));
+    return found?.length === 1 ? servers[found[0]!] : undefined;
+  };
+  return { servers, lines, unknown, caveats: [...caveats.slice(0, 5), ...timeCaveats(lines, servers.length)], serverAt };
+}
+
+/** Returns the lines that come from a server. Adds the other lines that are not blank to `unknown`. */
+function parseFile({ name, text }: LogFile, unknown: RawLine[]): Item[] {
+  return text.split(/\r\n?|\n/).flatMap((raw, index) => {
+    if (!raw.trim()) return [];
+    const line = parseLine(raw);
+    const event = recognize(line.text, line.format);
+    const place = { file: name, number: index + 1, raw };
+    return line.format || event ? { ...place, ...line, event, at: 0 } : (unknown.push(place), []);
   });
-  const all = [...logs].map(([key, { file, lines }]) => ({ lines, choices: [lines[0]!.source, lines.find(({ name }) => name)?.name, first(lines, /^Running mode=\w+, port=(\d+)/), file, key] }));
-  const servers = all.map(({ choices }) => choices.find((name, rank) => name && all.filter((other) => other.choices[rank] === name).length === 1)!);
+}
 
-  const names = new Map<string, string>();
-  for (const { lines } of all) for (const { text } of lines) for (const [, id, name, host, port] of text.matchAll(ADDRESSED)) names.set(id!, name ?? `${host}:${port}`);
-  all.forEach(({ lines }, place) => names.set(first(lines, OWN_ID) ?? "", servers[place]!));
-  const named = (text: string) => text.replace(/\b[0-9a-f]{6,40}\b/g, (id) => names.get(id) ?? (id.length === 40 ? id.slice(0, 8) : id));
+/** Sets the times of one source's lines, and separates servers whose logs were pasted together. */
+function splitServers(items: Item[], reference: number | undefined, caveats: Text[]): Map<string, Item[]> {
+  let near = reference;
+  const timed = items.filter(({ stamp }) => stamp);
+  for (const item of timed) near = item.at = completeTime(item.stamp!, near);
+  const steps = timed.slice(1).map(({ at }, before) => at - timed[before]!.at);
+  // Some log viewers show the newest line first.
+  const [backwards, forwards] = [steps.filter((step) => step < 0).length, steps.filter((step) => step > 0).length];
+  if (backwards > 1 && backwards > 4 * forwards) {
+    items.reverse();
+    caveats.push(text("reversed", items[0]!.file));
+  }
 
-  const noted = all.flatMap(({ lines }, place) => {
-    const who = servers[place]!;
-    const system = lines[0]!.isEtcd ? "etcd" : first(lines, /^([+-][a-z])/) ? "sentinel" : first(lines, /(mode=cluster|^Cluster state|^Failover (?:auth|election)|^FAIL |^Marking node)/) ? "cluster" : "redis";
-    let group = "";
-    return lines.flatMap((line): Noted[] => {
-      const { at, text } = line;
-      const meaning = meaningOf(text);
-      if (!meaning) return unknown.push(`${clock(at)} ${who}: ${text}`), [];
-      // A vote does not name its master: it is taken to be about the last that was named.
-      if (system === "sentinel") group = first([line], GROUP) ?? group;
-      const { fact, subject, means } = meaning;
-      return [{ at, who, system, group, fact, text: named(text), subject: subject && named(subject), means: { en: named(means.en), "zh-CN": named(means["zh-CN"]) } }];
+  // Where the time goes backwards, the next server's log begins.
+  let section = 0;
+  let last = items.find(({ stamp }) => stamp)?.at ?? reference ?? 0;
+  const sections = groupBy(items, (item) => {
+    const back = item.stamp ? last - item.at : 0;
+    if (back >= JITTER) section += 1;
+    else if (!item.stamp || back > 0) item.at = last;
+    last = item.at;
+    return section;
+  });
+
+  const members = new Set(items.map(memberOf).filter(Boolean));
+  const hasRoles = items.some(({ role }) => role === "X") && items.some(({ role }) => role === "M" || role === "S");
+  const keys = [...sections].flatMap(([number, own]) => {
+    let member = own.map(memberOf).find(Boolean) ?? (members.size === 1 ? [...members][0] : undefined);
+    let isSentinel = false;
+    if (number > 0 && !member) caveats.push(text("backwards", own[0]!.file, own[0]!.number));
+    return own.map((item) => {
+      member = memberOf(item) ?? member;
+      if (item.role) isSentinel = item.role === "X";
+      return member && members.size > 1 ? member : `${member ? 0 : number} ${hasRoles && isSentinel}`;
     });
   });
-  return { servers, unknown, noted: noted.sort((a, b) => a.at - b.at) };
+  return groupBy(items, (_, index) => keys[index]!);
 }
 
-/** What a pattern finds in the first line that it fits. */
-export function first(lines: readonly { readonly text: string }[], pattern: RegExp): string | undefined {
-  return pattern.exec(lines.find(({ text }) => pattern.test(text))?.text ?? "")?.slice(1).find(Boolean);
+/** Returns the id of the etcd member that wrote a line, if the line has it. */
+function memberOf({ format, event, member, text }: Item): string | undefined {
+  return format === "etcd" || event?.system === "etcd" ? (member ?? MEMBER.exec(text)?.[1]) : undefined;
 }
 
-export function clock(at: number): string {
-  return new Date(at).toISOString().slice(11, 23);
+/** Names each server by the first of these that is unique: its prefix, its etcd name, its port, its file, its member id. */
+function nameServers(logs: readonly Log[], ports: readonly (string | undefined)[]): string[] {
+  const choices = logs.map(({ source, file, items }, position) => [source, firstMatch(items, /^(?:name = |starting an etcd server name=)(\S+)/), ports[position], file, memberId(items), `${source || file} (${position + 1})`]);
+  const byRank = choices[0]?.map((_, rank) => groupBy(choices, (names) => names[rank])) ?? [];
+  return choices.map((names) => names.find((name, rank) => name && byRank[rank]!.get(name)!.length === 1)!);
+}
+
+function memberId(items: readonly Item[]): string | undefined {
+  const item = items.find(memberOf);
+  return item && memberOf(item);
+}
+
+/** Returns a function that gives the name for an id, or `host:port` for a sentinel's `host port`. */
+function idNames(logs: readonly Log[], servers: readonly string[]): (id: string) => string {
+  const names = new Map<string | undefined, string>();
+  for (const { items } of logs) {
+    for (const item of items) for (const [, id, name, host, port] of item.text.matchAll(ADDRESSED_ID)) names.set(id, name ?? `${host}:${port}`);
+  }
+  for (const [position, { items }] of logs.entries()) {
+    names.set(memberId(items), servers[position]!);
+    // A server without its configuration file gets a new id at each start.
+    for (const item of items) names.set(OWN_ID.exec(item.text)?.[1], servers[position]!);
+  }
+  return (id) => names.get(id) ?? (/^[0-9a-f]{40}$/.test(id) ? id.slice(0, 8) : id.replace(" ", ":"));
+}
+
+function timeCaveats(lines: readonly Line[], servers: number): Text[] {
+  const checks = [
+    ["noTime", lines.some(({ stamp, type }) => !stamp && type !== "routine")],
+    ["noDate", lines.some(({ stamp }) => stamp?.lacks === "date")],
+    ["noYear", lines.some(({ stamp }) => stamp?.lacks === "year")],
+    ["wholeSeconds", servers > 1 && lines.some(({ stamp }) => stamp?.isWholeSeconds)],
+    ["clocks", servers > 1],
+  ] as const;
+  return checks.flatMap(([key, applies]) => (applies ? text(key) : []));
+}
+
+function firstMatch(items: readonly Item[], pattern: RegExp): string | undefined {
+  return pattern.exec(items.find((item) => pattern.test(item.text))?.text ?? "")?.[1];
+}
+
+export function groupBy<T, Key>(items: readonly T[], keyOf: (item: T, index: number) => Key): Map<Key, T[]> {
+  const groups = new Map<Key, T[]>();
+  for (const [index, item] of items.entries()) {
+    const key = keyOf(item, index);
+    const group = groups.get(key);
+    if (group) group.push(item);
+    else groups.set(key, [item]);
+  }
+  return groups;
 }

@@ -1,92 +1,108 @@
 /** The page of an incident report. */
 import { type TemplateResult, html, nothing } from "lit";
-import type { Language } from "../texts.js";
+import { download } from "../download.js";
+import type { Host, Screen } from "../screen.js";
+import { Analysis, type Section, abridge } from "./analysis.js";
 import { diagramOf } from "./diagram.js";
-import { type Incident, MOST, having, incidentOf, obstacleOf, outagesOf } from "./incidents.js";
-import { scriptOf } from "./likeness.js";
-import { type Noted, type Recording, clock } from "./recording.js";
+import { BASES, type Statement } from "./incident.js";
+import { endsAsExpected, scriptOf } from "./likeness.js";
+import { toMarkdown } from "./markdown.js";
+import { type MessageKey, type Text, text } from "./messages.js";
+import type { RawLine, Recording } from "./recording.js";
 import { style } from "./style.js";
-import { say } from "./words.js";
 
-export interface Reader {
-  readonly language: Language;
-  close(): void;
-  simulate(script: string): void;
+const MAX_LINES = 1_000;
+const MAX_SERVERS = 30;
+
+export function reportOf(recording: Recording): Screen {
+  const report = new Report(new Analysis(recording));
+  return (host) => report.draw(host);
 }
 
-/** The most lines of a list: the latest. */
-const LINES = 1_000;
+class Report {
+  #host!: Host;
+  /** Whether each script ends as its incident does; undefined while it runs. */
+  readonly #verdicts = new Map<string, boolean | undefined>();
+  /** The statements and lists whose lines were opened. Other lines are not in the page. */
+  readonly #opened = new Set<object>();
 
-export function reportOf({ servers, noted, unknown }: Recording): (reader: Reader) => TemplateResult {
-  const outages = outagesOf(noted);
-  const incidents = outages.slice(-MOST).map((outage) => incidentOf(outage, outages, noted));
-  const told = new Set(incidents.flatMap(({ lines }) => lines));
-  const rest = noted.filter((line) => !told.has(line));
-  return (reader) => {
-    const { language } = reader;
-    const t = say(language);
-    return html`${style}<main class="recorded">
-      <div class="headline"><h2>${t.title}</h2><button @click=${reader.close}>${t.close}</button></div>
-      <p class="hint">${t.read(servers.join(", "))} ${outages.length > MOST ? t.earlier(outages.length - MOST) : nothing}</p>
-      ${incidents.length ? incidents.map((incident) => drawIncident(incident, reader)) : html`<p class="panel">${t.none}</p>`}
-      <div class="panel"><dl>${entry(t.reasons, reasons(rest, language))}</dl>${folded(t.rest, rest, language)}${folded(t.notUnderstood, unknown, language)}</div>
-    </main>`;
-  };
-}
+  constructor(private readonly analysis: Analysis) {}
 
-function drawIncident(incident: Incident, { language, simulate }: Reader): TemplateResult {
-  const t = say(language);
-  const { first, lines, began, ended, unreached, voters, candidate } = incident;
-  const [failed, next] = [[...incident.failed].join(", "), [...incident.successors].join(", ")];
-  const obstacle = next || candidate ? undefined : obstacleOf(incident);
-
-  const lost = [
-    ended === undefined ? t.open(clock(began)) : t.outage(((ended - began) / 1_000).toFixed(1), clock(began), clock(ended)),
-    ...(next ? [first.system === "etcd" ? t.kept : t.writes] : []),
-    ...having(lines, "demoted").filter(({ who, subject = who }) => incident.failed.has(subject)).slice(0, 1).map(({ who, subject = who, at }) => t.demoted(subject, clock(at))),
-  ];
-  return html`<article class="panel incident${next ? "" : " unresolved"}">
-    <small>${new Date(began).toISOString().slice(0, 10)} ${clock(began)} ${first.group}</small>
-    <h3>${next ? t.tookOver(next, failed) : candidate ? t.gotVotes(candidate, failed) : t.noFailover(failed)}</h3>
-    <div class="both"><dl>
-      ${entry(t.why, !obstacle ? [] : [obstacle === "majority" ? t.majority(unreached.length, voters, unreached.join(", ")) : t[obstacle]])}
-      ${entry(t.noticed, alike(having(lines, "down"), ({ who }) => who).map(([line]) => stamped(line)))}
-      ${entry(t.votes, alike(having(lines, "votes"), ({ who, subject }) => `${who} ${subject}`).map(([line, times]) => html`${stamped(line)} → ${line.subject}${times}`))}
-      ${entry(t.elected, having(lines, "elected").slice(-1).map(stamped))}
-      ${entry(t.lost, obstacle === "served" || candidate ? [] : lost)}
-      ${entry(t.reasons, reasons(lines, language))}
-    </dl><div class="scroll" tabindex="0" role="img" aria-label=${t.diagram}>${diagramOf(incident, language)}</div></div>
-    <button class="primary" @click=${() => simulate(scriptOf(incident))}>${t.simulate}</button>
-    ${folded(t.lines, lines, language)}
-  </article>`;
-}
-
-function stamped({ at, who }: Noted): TemplateResult {
-  return html`<time>${clock(at)}</time> ${who}`;
-}
-
-function entry(name: string, items: readonly unknown[]): TemplateResult | typeof nothing {
-  return items.length ? html`<dt>${name}</dt>${items.map((item) => html`<dd>${item}</dd>`)}` : nothing;
-}
-
-/** Every kind of complaint of every server, however many lines there are. */
-function reasons(lines: readonly Noted[], language: Language): TemplateResult[] {
-  const kinds = alike(having(lines, "reason", "ordered"), ({ who, text }) => who + text.replace(/\d+|".*"/g, ""));
-  return kinds.map(([line, times]) => html`${stamped(line)} ${line.means[language]}${times}<code>${line.text}</code>`);
-}
-
-/** The first of all lines with one key, and how many they are if several. */
-function alike(lines: readonly Noted[], keyOf: (line: Noted) => string): [Noted, string][] {
-  const found = new Map<string, [Noted, number]>();
-  for (const line of lines) {
-    const [first, count] = found.get(keyOf(line)) ?? [line, 0];
-    found.set(keyOf(line), [first, count + 1]);
+  #say(key: MessageKey, ...args: (string | number)[]): string {
+    return text(key, ...args)(this.#host.language);
   }
-  return [...found.values()].map(([line, count]) => [line, count > 1 ? ` (${count}×)` : ""]);
-}
 
-function folded(title: (count: number) => string, lines: readonly (Noted | string)[], language: Language): TemplateResult {
-  const draw = (line: Noted | string) => (typeof line === "string" ? html`<code>${line.slice(0, 500)}</code>` : html`${stamped(line)} ${line.means[language]}<code>${line.text}</code>`);
-  return html`<details><summary>${title(lines.length)}</summary>${lines.length > LINES ? say(language).earlier(lines.length - LINES) : nothing}
-    <ol>${lines.slice(-LINES).map((line) => html`<li>${draw(line)}</li>`)}</ol></details>`;
+  draw(host: Host): TemplateResult {
+    this.#host = host;
+    const { analysis } = this;
+    const { servers, lines, unknown, caveats } = analysis.recording;
+    const save = () => download("incident-report.md", new Blob([toMarkdown(analysis, host.language)], { type: "text/markdown" }));
+    const showEarlier = () => {
+      analysis.explainMore();
+      host.refresh();
+    };
+    const sections = analysis.sections.map((section) => this.#section(section));
+    return html`${style}<main class="recorded" aria-busy=${[...this.#verdicts.values()].includes(undefined)}>
+      <div class="headline"><h2>${this.#say("title")}</h2><button @click=${save}>${this.#say("save")}</button><button @click=${host.close}>${this.#say("close")}</button></div>
+      <div class="hint">
+        <p>${this.#say("sources", servers.slice(0, MAX_SERVERS).join(", ") + (servers.length > MAX_SERVERS ? ", …" : ""))}</p>
+        <p><b>${this.#say("understood", lines.length, lines.length + unknown.length)}</b> ${caveats.map((caveat) => caveat(host.language)).join(" ")}</p>
+      </div>
+      ${analysis.earlierCount ? html`<button @click=${showEarlier}>${this.#say("earlier", analysis.earlierCount)}</button>` : nothing}
+      ${sections.length ? sections : html`<div class="panel"><h3>${this.#say("nothingFound")}</h3><p>${this.#say("notAllClear")}</p></div>`}
+      ${analysis.warnings.length ? html`<div class="panel"><h3>${this.#say("warnings")}</h3>${analysis.warnings.map((one) => this.#warning(one))}</div>` : nothing}
+      ${unknown.length ? html`<div class="panel">${this.#cite(text("notUnderstood"), unknown)}</div>` : nothing}
+    </main>`;
+  }
+
+  #section(section: Section): TemplateResult {
+    const { language, simulate } = this.#host;
+    const { headline, statements, warnings, checks, likeness, lines } = section;
+    const group = (key: MessageKey, items: readonly TemplateResult[]) => (items.length ? html`<section class=${key}><h4>${this.#say(key)}</h4>${items}</section>` : nothing);
+    const diagram = diagramOf(lines, language);
+    const script = likeness && scriptOf(likeness);
+    return html`<article class="panel incident${section.isResolved ? "" : " unresolved"}">
+      <small>${section.caption}</small>
+      <h3>${headline(language)}</h3>
+      <div class="both"><div>
+        ${BASES.map((basis) => group(basis, statements.filter((one) => one.basis === basis).map((one) => this.#cite(one.text, one.lines))))}
+        ${group("nearby", warnings.map((one) => this.#warning(one)))}
+        ${group("checks", checks.map((key) => html`<p>${this.#say(key)}</p>`))}
+      </div>${diagram ? html`<div class="scroll" tabindex="0" role="img" aria-label=${this.#say("diagram")}>${diagram}</div>` : nothing}</div>
+      ${script && this.#endsAlike(script) ? html`<button class="primary" @click=${() => simulate(script)}>${this.#say("simulate")}</button>` : nothing}
+      ${this.#cite(text("allLines"), lines)}
+    </article>`;
+  }
+
+  /** Returns whether a script is known to end as its incident does. The first call starts the run that decides it. */
+  #endsAlike(script: string): boolean {
+    if (!this.#verdicts.has(script)) {
+      this.#verdicts.set(script, undefined);
+      void endsAsExpected(script).then((verdict) => {
+        this.#verdicts.set(script, verdict);
+        this.#host.refresh();
+      });
+    }
+    return this.#verdicts.get(script) === true;
+  }
+
+  /** Draws a warning with its first message, which has the details. */
+  #warning({ text: words, lines }: Statement): TemplateResult {
+    return this.#cite(words, lines, html`<code>${lines[0]!.text.slice(0, 200)}</code>`);
+  }
+
+  /** Draws a sentence that opens to the lines that it rests on. */
+  #cite(words: Text, lines: readonly RawLine[], below: unknown = nothing): TemplateResult {
+    const { language, refresh } = this.#host;
+    const open = () => {
+      this.#opened.add(lines);
+      refresh();
+    };
+    const row = ({ file, number, raw }: RawLine) => html`<li><cite>${file}:${number}</cite><code>${raw.slice(0, 1_000)}</code></li>`;
+    const [first, omitted, last] = abridge(this.#opened.has(lines) ? lines : [], MAX_LINES);
+    return html`<details @toggle=${open}>
+      <summary>${words(language)} <span class="count">${lines.length === 1 ? this.#say("oneLine") : this.#say("lines", lines.length)}</span>${below}</summary>
+      <ol>${first.map(row)}${omitted ? html`<li>${this.#say("omitted", omitted)}</li>` : nothing}${last.map(row)}</ol>
+    </details>`;
+  }
 }

@@ -460,7 +460,8 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
         step(
             "incident reports",
             Count::Node,
-            "node --test --test-reporter=spec tests/visualizer/incident.test.mjs",
+            "node --test --test-reporter=spec --test-concurrency=1 \
+             tests/visualizer/incident.test.mjs tests/visualizer/outage.test.mjs",
         )
         .needs(&[Tool::Chromium, Tool::Redis, Tool::Etcd])
         .in_real_time()

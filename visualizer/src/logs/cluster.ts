@@ -1,0 +1,185 @@
+/** Finds incidents in the logs of Redis Cluster nodes: one for each failed node, each election without one, and each unexplained stop. */
+import { type Findings, type Incident, type Statement, distinct, elapsed, inOrder, inferred, lastVotes, ofType, shown, unknown, writers } from "./incident.js";
+import { type MessageKey, text } from "./messages.js";
+import { type Line, type Recording, groupBy } from "./recording.js";
+
+interface Episode {
+  /** The node that failed or was replaced. */
+  node: string | undefined;
+  readonly lines: Line[];
+  successor?: string;
+  /** Whether only the timing ties the election to the failed node. */
+  isGuessed?: boolean;
+}
+
+/** A replica's attempts to replace its master. */
+interface Election {
+  readonly candidate: string;
+  readonly lines: Line[];
+}
+
+// All in milliseconds. A node logs that it stops serving right after the failure that causes it.
+const SAME_MOMENT = 1_000;
+/** A replica starts its election within about a second for each replica that ranks before it. */
+const ELECTION_DELAY = 10_000;
+/** Longer than the pause between two attempts, with the default node timeout. */
+const RETRY = 120_000;
+
+export function clusterIncidents(recording: Recording): Incident[] {
+  const lines = recording.lines.filter(({ system }) => system === "cluster");
+  const episodes = failures(lines);
+  const failed = episodes.filter(({ node }) => node !== undefined);
+  const byNode = groupBy(failed, ({ node }) => node);
+  const connects = groupBy(ofType(recording.lines, "connects"), ({ server }) => server);
+  for (const { candidate, lines: own } of elections(lines)) {
+    const start = own[0]!;
+    const address = lastBefore(connects.get(candidate) ?? [], (line) => line.index < start.index)?.values["subject"];
+    const named = own.find(({ type, role }) => type === "orderedBy" || (type === "demoted" && role === "M"))?.server ?? ofType(own, "replaced")[0]?.values["master"] ?? recording.serverAt(address);
+    const hasBegun = (episode: Episode) => episode.lines[0]!.at <= start.at + SAME_MOMENT;
+    const isOpen = (episode: Episode | undefined) => episode && !ofType(episode.lines, "back").some(({ at }) => at < start.at);
+    const position = failed.indexOf(lastBefore(failed, hasBegun)!);
+    const open = failed.slice(Math.max(position - 20, 0), position + 1).filter((episode) => isOpen(episode) && !episode.successor);
+    const recent = open.filter((episode) => start.at - episode.lines[0]!.at < ELECTION_DELAY);
+    const likely = recent.length ? recent : open.filter((episode) => ofType(episode.lines, "stopped").length);
+    const known = named === undefined ? undefined : lastBefore(byNode.get(named) ?? [], hasBegun);
+    const isManual = ofType(own, "ordered").length > 0;
+    let episode = isOpen(known) ? known : named === undefined && likely.length === 1 && !isManual ? likely[0] : undefined;
+    if (episode) episode.isGuessed = named === undefined;
+    else episodes.push((episode = { node: named, lines: [] }));
+    episode.lines.push(...own);
+    if (ofType(own, "promoted", "demoted", "seized").length) episode.successor = candidate;
+  }
+  return episodes.map((episode) => {
+    const own = inOrder(episode.lines);
+    return { lines: own, explain: () => explain({ ...episode, lines: own }, recording) };
+  });
+}
+
+/** Returns the last item of a list whose items up to some point satisfy `isBefore`. */
+function lastBefore<T>(items: readonly T[], isBefore: (item: T) => boolean): T | undefined {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (isBefore(items[middle]!)) low = middle + 1;
+    else high = middle;
+  }
+  return items[low - 1];
+}
+
+/** Returns an episode for each node that was marked as failed, and for each time that nodes stopped serving without that. */
+function failures(lines: readonly Line[]): Episode[] {
+  const episodes: Episode[] = [];
+  const byNode = new Map<string, { episode: Episode; clearedAt?: number }>();
+  /** By writer: its latest report of a failure, and the episode in which it stopped serving. */
+  const lastReport = new Map<string, { episode: Episode; at: number }>();
+  const stopped = new Map<string, Episode>();
+  let unexplained: Episode | undefined;
+  const open = (node?: string) => episodes[episodes.push({ node, lines: [] }) - 1]!;
+  for (const line of lines) {
+    const { type, server, at } = line;
+    const subject = line.values["subject"] ?? "";
+    let state = byNode.get(subject);
+    if (type === "down") {
+      if (!state || at - (state.clearedAt ?? at) > SAME_MOMENT) byNode.set(subject, (state = { episode: open(subject) }));
+      state.episode.lines.push(line);
+      lastReport.set(server, { episode: state.episode, at });
+    } else if (type === "back" && state) {
+      state.episode.lines.push(line);
+      state.clearedAt ??= at;
+    } else if (type === "stopped" || type === "minority") {
+      const report = lastReport.get(server);
+      const own = byNode.get(server);
+      let episode = report && at - report.at <= SAME_MOMENT ? report.episode : own && own.clearedAt === undefined ? own.episode : stopped.get(server);
+      episode ??= unexplained && [...stopped.values()].includes(unexplained) ? unexplained : (unexplained = open());
+      episode.lines.push(line);
+      stopped.set(server, episode);
+    } else if (type === "serving") {
+      stopped.get(server)?.lines.push(line);
+      stopped.delete(server);
+    }
+  }
+  return episodes;
+}
+
+function elections(lines: readonly Line[]): Election[] {
+  const all: Election[] = [];
+  const latest = new Map<string, { election: Election; isOver: boolean }>();
+  for (const line of ofType(lines, "asks", "votes", "refused", "promoted", "replaced", "unable", "demoted", "ordered", "orderedBy", "forced", "seized", "caughtUp", "aborted")) {
+    const { type, at } = line;
+    const candidate = line.values["subject"] ?? line.server;
+    let state = latest.get(candidate);
+    const since = at - (state?.election.lines.at(-1)?.at ?? -Infinity);
+    // The old master follows whenever it returns. The paused master of a manual failover logs the timeout too.
+    const isEcho = state && (type === "demoted" || type === "replaced" || since < (line.values["subject"] ? ELECTION_DELAY : 0));
+    if (!state && type === "aborted" && line.role === "M") continue;
+    if (!state || (!isEcho && (state.isOver || since > RETRY))) {
+      latest.set(candidate, (state = { election: { candidate, lines: [] }, isOver: false }));
+      all.push(state.election);
+    }
+    state.election.lines.push(line);
+    state.isOver ||= type === "promoted" || type === "aborted";
+  }
+  return all;
+}
+
+function explain({ node, lines, successor, isGuessed }: Episode, recording: Recording): Findings {
+  const of = (...types: Line["type"][]) => ofType(lines, ...types);
+  const [downs, stops, back, asks, orders, forced] = [of("down"), of("stopped"), of("back"), of("asks"), of("ordered", "orderedBy"), of("forced", "seized")];
+  const serving = of("serving");
+  const masters = Math.max(distinct(of("votes").map(({ server }) => server)).filter((name) => name !== node).length + 1, 3);
+  const byReason = (type: Line["type"], key: MessageKey) => [...groupBy(of(type), ({ values }) => values["reason"]!.replace(/\d+/g, "N"))].flatMap(([, own]) => shown(own, key, writers(own), own[0]!.values["reason"]!));
+  const steps: Statement[] = [
+    ...shown(orders, "manualRequested"),
+    ...shown(forced, "forcedRequested", writers(forced)),
+    ...shown(downs, "markedFailed", node ?? ""),
+    ...shown(stops, "stoppedServing", writers(stops)),
+    ...shown(of("minority"), "inMinority", writers(of("minority"))),
+    ...shown(asks, "askedForVotes", writers(asks), asks.length),
+    ...lastVotes(lines),
+    ...byReason("refused", "refusedVote"),
+    ...byReason("unable", "unableToFailOver"),
+    ...shown(of("aborted"), "manualTimedOut"),
+    ...shown(serving, "servingAgain", writers(serving)),
+    ...elapsed(stops.find(({ server }) => server === serving[0]?.server), serving[0], "refusedCommands", serving[0]?.server ?? ""),
+    ...shown(back, "reachableAgain", node ?? ""),
+  ];
+  const findings = (headline: Findings["headline"], statements: Statement[], checks: MessageKey[], isResolved: boolean, story?: "failover" | "planned" | "noReplica"): Findings =>
+    ({ headline, statements: [...steps, ...statements], checks, isResolved, likeness: story && { system: "cluster", masters, story } });
+
+  if (successor) {
+    const won = of("promoted", "seized", "demoted");
+    const isPlanned = orders.length > 0 && forced.length === 0;
+    const caughtUp = isPlanned ? of("caughtUp") : [];
+    const headline = node ? text(isPlanned ? "plannedFrom" : "tookOverFrom", successor, node) : text(isPlanned ? "planned" : "tookOver", successor);
+    return findings(headline, [
+      ...shown(caughtUp, "caughtUp", successor),
+      ...shown(won, "becameMaster", successor),
+      ...elapsed(lines[0] === won[0] ? undefined : lines[0], won[0], "untilPromotion"),
+      ...inferred(isGuessed ? [downs[0], won[0]] : [], "matchedByTime", successor, node ?? ""),
+      ...inferred(caughtUp, "plannedKeptWrites"),
+      ...unknown(node ? [] : won, "oldMasterUnknown"),
+      ...unknown(downs, "crashOrCut", node ?? ""),
+      ...unknown(caughtUp.length ? [] : won, "writesUnknown", successor),
+    ], caughtUp.length ? [] : ["checkOldServer", "checkWrites"], true, isPlanned ? "planned" : downs.length && !forced.length ? "failover" : undefined);
+  }
+
+  const hasEnded = back.length > 0 || (stops.length > 0 && distinct(stops.map(({ server }) => server)).every((name) => serving.some(({ server }) => server === name)));
+  const ending = unknown(hasEnded ? [] : lines.slice(-1), "laterUnknown");
+  const attempts = of("asks", "votes", "refused", "unable", "ordered", "orderedBy", "forced", "aborted");
+  if (attempts.length) {
+    const candidate = attempts[0]!.values["subject"] ?? attempts[0]!.server;
+    if (of("aborted").length) return findings(text("manualFailed", candidate), inferred(of("aborted"), "manualNeedsMaster"), ["checkManual"], false);
+    const hasOwnLog = attempts.some(({ server }) => server === candidate);
+    if (!hasOwnLog) return findings(text(of("votes").length ? "gotVotes" : "notPromoted", candidate), unknown(attempts, "candidateLogMissing", candidate), ["checkOtherNodes"], hasEnded);
+    return findings(text("notPromoted", candidate), ending, of("unable").length ? ["checkValidity", "checkMasters"] : ["checkMasters"], false);
+  }
+  if (!node) return findings(text("clusterStopped", writers(lines)), [...inferred(of("minority").length ? [] : stops, "minorityOrUncovered"), ...ending], ["checkMasters"], hasEnded);
+  if (stops.length) {
+    const statements = [...inferred([...downs, ...stops], "wasMaster", node), ...unknown(downs, hasEnded ? "crashOrCut" : "noElectionLogged", node), ...ending];
+    return findings(text(back.length ? "downAndBack" : hasEnded ? "failedThenServing" : "masterNotReplaced", node), statements, ["checkOtherNodes", "checkOldServer"], hasEnded, hasEnded ? undefined : "noReplica");
+  }
+  const last = recording.lines.findLast(({ server, index, role }) => server === node && index < lines[0]!.index && (role === "M" || role === "S"));
+  const isReplica = last?.role === "S";
+  const statements = isReplica ? inferred([last, ...downs], "wasReplica", node) : [...inferred(downs, "noStopLogged", node), ...unknown(downs, "crashOrCut", node)];
+  return findings(text(isReplica ? "replicaFailed" : "nodeFailed", node), statements, ["checkOldServer"], hasEnded);
+}

@@ -1,0 +1,252 @@
+/** Finds incidents in the logs of etcd members. Terms order the elections, because etcd 3.4 logs them in whole seconds. */
+import { type Findings, type Incident, type Statement, distinct, elapsed, inOrder, inferred, lastVotes, list, ofType, shown, splitAtGaps, unknown, unreachedBy, writers } from "./incident.js";
+import { text } from "./messages.js";
+import { type Line, type Recording, groupBy } from "./recording.js";
+
+/** A time in which one member knew no leader. */
+interface Gap {
+  readonly lines: Line[];
+  /** The lowest term whose election can have ended it. */
+  term: number;
+  /** The line in which the member learned of a leader again. */
+  end?: Line;
+}
+
+/** A term that had a leader. */
+interface Reign {
+  readonly term: number;
+  readonly leader: string;
+  readonly announcements: Line[];
+  readonly gaps: Gap[];
+  /** The votes for this term, and the order to hand over. */
+  readonly others: Line[];
+}
+
+/** In milliseconds: clocks and whole seconds blur times by this much. */
+const BLUR = 2_000;
+/** A healthy election ends within this time. */
+const ELECTION = 10_000;
+const SEPARATE = 120_000;
+
+const termOf = (line: Line) => Number(line.values["term"]);
+
+export function etcdIncidents(recording: Recording): Incident[] {
+  const lines = recording.lines.filter(({ system }) => system === "etcd");
+  const reigns = [...groupBy(ofType(lines, "promoted", "switched"), termOf)]
+    .map(([term, announcements]): Reign => ({ term, leader: announcements[0]!.values["subject"]!, announcements, gaps: [], others: [] }))
+    .sort((a, b) => a.term - b.term);
+  const byTerm = new Map(reigns.map((reign) => [reign.term, reign]));
+  const unended: Gap[] = [];
+  const interruptions: Gap[] = [];
+  for (const gap of [...groupBy(lines, ({ server }) => server).values()].flatMap((own) => gapsOf(own, byTerm))) {
+    const reign = firstFrom(reigns, gap.term);
+    const electedAt = reign?.announcements[0]!.at ?? -Infinity;
+    const isEndedByElection = reign && electedAt >= gap.lines[0]!.at - BLUR && (gap.end ? termOf(gap.end) >= reign.term : gap.lines.at(-1)!.at - electedAt < ELECTION);
+    (isEndedByElection ? reign.gaps : gap.end ? interruptions : unended).push(gap);
+  }
+  let term = 0;
+  for (const line of lines) {
+    if (line.type === "promoted" || line.type === "switched") term = termOf(line);
+    if (line.type === "votes") byTerm.get(termOf(line))?.others.push(line);
+    if (line.type !== "ordered") continue;
+    const next = byTerm.get(Number(/\[term (\d+)\]/.exec(line.text)?.[1] ?? term) + 1);
+    if (next && next.announcements[0]!.at - line.at < BLUR) next.others.push(line);
+  }
+
+  const forced = ofType(lines, "forced");
+  const afterForce = forced.map((line) => reigns.find(({ leader, announcements }) => leader === line.server && announcements[0]!.at - line.at < SEPARATE && announcements[0]!.index > line.index));
+  const incident = (own: readonly (Line | undefined)[], explain: () => Findings): Incident => ({ lines: inOrder(own), explain });
+  const linesOf = ({ announcements, gaps, others }: Reign) => [...announcements.slice(0, 1), ...others, ...gaps.flatMap((gap) => [...gap.lines, gap.end])];
+  const changes = reigns.flatMap((reign, position) => {
+    const previous = reigns[position - 1];
+    const old = previous?.leader ?? oldLeaderOf(reign);
+    // A new cluster's first election is no incident, nor is a member that merely learns who leads.
+    const isSlow = reign.gaps.some((gap) => reign.announcements[0]!.at - gap.lines[0]!.at > ELECTION);
+    const isRoutine = old === undefined && !isSlow && reign.gaps.every((gap) => gap.term <= 2);
+    return isRoutine || afterForce.includes(reign) ? [] : incident(linesOf(reign), () => explainElection(reign, old, previous, lines));
+  });
+  const stuck = unended.filter((gap) => !forced.some(({ server, index }) => server === gap.lines[0]!.server && index > gap.lines[0]!.index));
+  const starts = new Map(stuck.map((gap) => [gap.lines[0]!, gap]));
+  return [
+    ...changes,
+    ...forced.map((line, position) => incident([line, afterForce[position]?.announcements[0]], () => explainForced(line, afterForce[position]))),
+    ...interruptions.map((gap) => incident([...gap.lines, gap.end], () => explainInterruption(gap))),
+    ...splitAtGaps(inOrder([...starts.keys()]), SEPARATE).map((firsts) => {
+      const gaps = firsts.map((line) => starts.get(line)!);
+      return incident(gaps.flatMap((gap) => gap.lines), () => explainNoLeader(gaps, lines));
+    }),
+    ...alarms(lines).map((own) => incident(own, () => explainAlarm(own))),
+    ...splitAtGaps(ofType(lines, "certificate"), SEPARATE).map((own) => incident(own, () => explainCertificates(own))),
+  ];
+}
+
+/** Returns the first reign whose term is at least `term`. */
+function firstFrom(reigns: readonly Reign[], term: number): Reign | undefined {
+  let [low, high] = [0, reigns.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (reigns[middle]!.term < term) low = middle + 1;
+    else high = middle;
+  }
+  return reigns[low];
+}
+
+function gapsOf(lines: readonly Line[], byTerm: ReadonlyMap<number, Reign>): Gap[] {
+  const gaps: Gap[] = [];
+  let gap: Gap | undefined;
+  let term = 0;
+  for (const line of lines) {
+    const { type } = line;
+    if (type === "promoted" || type === "switched") {
+      if (gap) gap.end = line;
+      [gap, term] = [undefined, termOf(line)];
+    } else if (type === "timedOut" || type === "preVotes" || type === "asks" || type === "down" || type === "steppedDown") {
+      // A member that loses its leader is in that leader's term still, or already in the next.
+      const isNewTerm = type === "asks" || (type === "down" && byTerm.get(termOf(line))?.leader !== line.values["subject"]);
+      if (!gap) gaps.push((gap = { lines: [], term: type === "steppedDown" ? term + 1 : termOf(line) + (isNewTerm ? 0 : 1) }));
+      gap.lines.push(line);
+    } else if (type === "requests" || type === "refused") gap?.lines.push(line);
+  }
+  return gaps;
+}
+
+function oldLeaderOf({ announcements, gaps, others }: Reign): string | undefined {
+  const lost = ofType(gaps.flatMap((gap) => gap.lines), "down")[0]?.values["subject"];
+  return [...announcements, ...others].find(({ values }) => values["master"])?.values["master"] ?? lost;
+}
+
+/** Returns the number of voters that a member knew of at a line, with the evidence. */
+function votersAt({ server, index }: Line, all: readonly Line[]): { count: number; lines: Line[] } | undefined {
+  const own = all.filter((line) => line.server === server && line.index <= index);
+  // A candidate asks every other voter.
+  const start = own.findLastIndex(({ type }, at) => (type === "asks" || type === "preVotes") && own.slice(at, at + 4).some((line) => line.type === "requests"));
+  const requests = start < 0 ? [] : ofType(own.slice(start), "requests");
+  const config = ofType(own, "voters").at(-1);
+  const asked = distinct(requests.map(({ values }) => values["subject"])).length + 1;
+  const listed = (config?.values["voters"] ?? config?.values["peers"])?.split(/[ ,]/).length ?? 0;
+  return config && listed >= asked ? { count: listed, lines: [config] } : requests.length ? { count: asked, lines: requests } : undefined;
+}
+
+function describeElections(lines: readonly Line[]): Statement[] {
+  const [downs, stepped, attempts, refusals] = [ofType(lines, "down"), ofType(lines, "steppedDown"), ofType(lines, "timedOut"), ofType(lines, "refused")];
+  const splits = [...groupBy(ofType(lines, "asks"), termOf).values()].filter((own) => own.length > 1).flat();
+  const lost = downs.filter(({ server, values }) => values["subject"] !== server);
+  return [
+    ...shown(stepped, "steppedDown", writers(stepped)),
+    ...shown(lost, "lostLeader", writers(lost), list(lost.map(({ values }) => values["subject"]))),
+    ...shown(attempts, "startedElections", writers(attempts), attempts.length),
+    ...shown(splits, "splitVote", writers(splits)),
+    ...shown(refusals, "refusedVotes", writers(refusals)),
+  ];
+}
+
+function explainElection(reign: Reign, old: string | undefined, previous: Reign | undefined, all: readonly Line[]): Findings {
+  const { leader, gaps, others, announcements, term } = reign;
+  const first = announcements[0]!;
+  const lines = inOrder([...gaps.flatMap((gap) => gap.lines), ...others]);
+  const orders = ofType(others, "ordered");
+  const lastReached = all.findLast(({ type, values, index }) => type === "reached" && values["subject"] === old && index < first.index);
+  const since = Math.max(previous?.announcements[0]!.index ?? -1, lastReached?.index ?? -1);
+  const unreached = all.filter(({ type, values, index, at }) => type === "unreached" && values["subject"] === old && index > since && at <= first.at + (first.stamp?.isWholeSeconds ? 1_000 : 0) && first.at - at < SEPARATE);
+  const isDamaged = all.some(({ type, warning, values }) => type === "forced" || warning === "corrupt" || values["reason"] === "CORRUPT");
+  const isChange = old !== undefined && old !== leader;
+  const voters = votersAt(first, all)?.count;
+  return {
+    headline: isChange ? text(orders.length ? "plannedFrom" : "tookOverFrom", leader, old) : text(old ? "reelected" : "becameLeader", leader),
+    isResolved: true,
+    statements: [
+      ...shown(orders, "transferred", leader),
+      ...shown(unreached, "cannotReach", writers(unreached), old ?? ""),
+      ...(orders.length ? [] : describeElections(lines)),
+      ...lastVotes(lines),
+      ...shown(announcements.slice(0, 9), "electedInTerm", leader, term),
+      ...elapsed(orders.length ? undefined : unreached[0], first, "sinceUnreached", old ?? ""),
+      // A voter follows the old leader until the new one asks, so a short gap says nothing about the outage.
+      ...gaps.filter(({ lines, end }) => end && end.at - lines[0]!.at >= BLUR).slice(0, 9).flatMap((gap) => elapsed(gap.lines[0], gap.end, "leaderless", gap.lines[0]!.server)),
+      ...inferred(isDamaged ? [] : [first], "electionKeepsWrites"),
+      ...unknown(orders.length || !isChange ? [] : [first], "crashOrCut", old ?? ""),
+      ...unknown(orders.length ? [] : [first], "clientsUnknown"),
+    ],
+    checks: orders.length ? [] : ["checkOldServer", "checkEtcdDisk"],
+    likeness: isChange && voters !== undefined && (orders.length || unreached.length) ? { system: "etcd", voters, story: orders.length ? "planned" : "failover" } : undefined,
+  };
+}
+
+function explainInterruption({ lines, end }: Gap): Findings {
+  const { server } = lines[0]!;
+  const statements = [...describeElections(lines), ...elapsed(lines[0], end, "leaderless", server), ...shown([end], "followsAgain", server, end!.values["subject"]!), ...inferred([end], "noNewElection", server)];
+  return { headline: text("memberCutOff", server), isResolved: true, statements, checks: ["checkPeers", "checkEtcdDisk"] };
+}
+
+function explainNoLeader(gaps: readonly Gap[], all: readonly Line[]): Findings {
+  const lines = inOrder(gaps.flatMap((gap) => gap.lines));
+  const last = lines.at(-1)!;
+  const { server } = last;
+  const members = writers(lines);
+  const voters = votersAt(last, all);
+  const unreached = unreachedBy(server, all);
+  const lacksMajority = voters !== undefined && unreached.length * 2 >= voters.count;
+  const certificates = ofType(all, "certificate").filter(({ at }) => at >= lines[0]!.at - SEPARATE);
+  const leaderless = new Set(lines.map((line) => line.server));
+  const active = all.filter((line) => !leaderless.has(line.server) && line.at > lines[0]!.at + ELECTION);
+  const attempts = ofType(lines, "timedOut").length;
+  return {
+    headline: text(lacksMajority ? "noLeaderNoMajority" : attempts > gaps.length ? "noLeaderAfterElections" : "noLeaderAtEnd", lacksMajority ? server : members, attempts),
+    isResolved: false,
+    statements: [
+      ...shown(unreached, "cannotReach", server, list(unreached.map(({ values }) => values["subject"]))),
+      ...describeElections(lines),
+      ...elapsed(lines[0]!.at === last.at ? undefined : lines[0], last, "leaderlessToEnd"),
+      ...(lacksMajority ? inferred([...unreached, ...voters.lines], "noMajority", unreached.length, voters.count, (voters.count >> 1) + 1) : []),
+      ...inferred(certificates, "certificatesBlockVotes"),
+      ...inferred([last], "noWritesWithoutLeader", members),
+      ...inferred(active, "othersKeepLeader", writers(active)),
+      ...unknown(active.length || leaderless.size * 2 > (voters?.count ?? Infinity) ? [] : [last], "otherSide"),
+      ...unknown([last], "laterUnknown"),
+    ],
+    checks: certificates.length ? ["checkCertificates"] : ["checkPeers", "checkQuorum"],
+    likeness: lacksMajority && active.length === 0 ? { system: "etcd", voters: voters.count, story: "noMajority", dead: unreached.length } : undefined,
+  };
+}
+
+function explainForced(line: Line, reign: Reign | undefined): Findings {
+  const { server, values } = line;
+  const statements = [
+    ...shown([line], values["count"] ? "forcedAtIndex" : "forcedRestart", server, values["count"] ?? ""),
+    ...shown([reign?.announcements[0]], "electedInTerm", server, reign?.term ?? 0),
+    ...inferred([line], "forcedLosesWrites", server),
+    ...unknown([line], "forcedUnknown"),
+  ];
+  return { headline: text("forcedNewCluster", server), isResolved: false, statements, checks: ["checkForced"] };
+}
+
+/** Returns the lines of each alarm, up to those that clear it. */
+function alarms(lines: readonly Line[]): Line[][] {
+  const own = ofType(lines, "alarm", "alarmCleared");
+  let run = 0;
+  const runs = groupBy(own, ({ type }, index) => (type === "alarm" && own[index - 1]?.type === "alarmCleared" ? ++run : run));
+  return [...runs.values()].filter(([first]) => first!.type === "alarm");
+}
+
+function explainAlarm(lines: readonly Line[]): Findings {
+  const [raised, cleared] = [ofType(lines, "alarm"), ofType(lines, "alarmCleared")];
+  const isCorrupt = raised.some(({ values }) => values["reason"] === "CORRUPT");
+  const statements = [
+    ...shown(raised, isCorrupt ? "corruptLogged" : "quotaLogged", writers(raised)),
+    ...elapsed(raised[0], cleared[0], "alarmCleared"),
+    ...inferred(raised, isCorrupt ? "corruptRefuses" : "quotaRefuses"),
+    ...unknown(cleared.length ? [] : lines.slice(-1), "laterUnknown"),
+  ];
+  return { headline: text(isCorrupt ? "corruptAlarm" : "noSpaceAlarm"), isResolved: cleared.length > 0, statements, checks: [isCorrupt ? "checkCorrupt" : "checkQuota"] };
+}
+
+function explainCertificates(lines: readonly Line[]): Findings {
+  const byReason = [...groupBy(lines, ({ values }) => values["reason"]!.replace(/\d+/g, "")).values()].slice(0, 5);
+  const ofPeers = lines.filter((line) => /peer|prober|on stream/.test(line.text));
+  const statements = [
+    ...byReason.flatMap((own) => shown(own, "tlsError", writers(own), own[0]!.values["reason"]!)),
+    ...inferred(ofPeers, "peersCannotTalk"),
+    ...unknown(ofPeers.length ? [] : lines, "whoConnected"),
+  ];
+  return { headline: text("badCertificates"), isResolved: false, statements, checks: ["checkCertificates"] };
+}

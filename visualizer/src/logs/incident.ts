@@ -1,0 +1,96 @@
+/** An incident, and the functions that the analyses of all systems share. */
+import type { EventType } from "./events.js";
+import type { Likeness } from "./likeness.js";
+import { type MessageKey, type Text, text } from "./messages.js";
+import { type Line, groupBy } from "./recording.js";
+import { duration } from "./time.js";
+
+export const BASES = ["shown", "inferred", "unknown"] as const;
+
+export interface Statement {
+  /** Whether the logs show it, suggest it, or cannot tell. */
+  readonly basis: (typeof BASES)[number];
+  readonly text: Text;
+  /** The evidence. For an unknown, the lines that raise the question. */
+  readonly lines: readonly Line[];
+}
+
+export interface Findings {
+  readonly headline: Text;
+  /** Whether the logs show that it ended well. */
+  readonly isResolved: boolean;
+  readonly statements: readonly Statement[];
+  readonly checks: readonly MessageKey[];
+  /** The simulated world that should end as the logs do, if there is one. */
+  readonly likeness?: Likeness | undefined;
+}
+
+export interface Incident {
+  /** In order of time; never empty. */
+  readonly lines: readonly Line[];
+  /** The master's name, for sentinels. */
+  readonly group?: string | undefined;
+  /** Runs only for the incidents that are displayed, because it may read the whole recording. */
+  explain(): Findings;
+}
+
+type Argument = string | number;
+
+/** Returns the statement in a list, or an empty list if it has no lines. So no statement lacks evidence. */
+const statement = (basis: Statement["basis"]) => (lines: readonly (Line | undefined)[], key: MessageKey, ...args: Argument[]): Statement[] => {
+  const evidence = inOrder(lines);
+  return evidence.length ? [{ basis, text: text(key, ...args), lines: evidence }] : [];
+};
+export const shown = statement("shown");
+export const inferred = statement("inferred");
+export const unknown = statement("unknown");
+
+export function inOrder(lines: readonly (Line | undefined)[]): Line[] {
+  return [...new Set(lines)].filter((line) => line !== undefined).sort((a, b) => a.index - b.index);
+}
+
+export function ofType(lines: readonly Line[], ...types: EventType[]): Line[] {
+  return lines.filter(({ type }) => types.includes(type));
+}
+
+export function distinct(names: readonly (string | undefined)[]): string[] {
+  return [...new Set(names)].filter((name) => name !== undefined);
+}
+
+const MAX_NAMES = 9;
+
+export function list(names: readonly (string | undefined)[]): string {
+  const all = distinct(names);
+  return all.slice(0, MAX_NAMES).join(", ") + (all.length > MAX_NAMES ? ", …" : "");
+}
+
+export function writers(lines: readonly Line[]): string {
+  return list(lines.map(({ server }) => server));
+}
+
+/** States the time between two lines, as the first argument of the message, if both have one. */
+export function elapsed(from: Line | undefined, to: Line | undefined, key: MessageKey, ...args: Argument[]): Statement[] {
+  const time = from && to && duration(from, to);
+  return time ? shown([from, to], key, time, ...args) : [];
+}
+
+/** States who voted for whom in the last election among the lines. */
+export function lastVotes(lines: readonly Line[]): Statement[] {
+  const votes = ofType(lines, "votes", "heardVote");
+  const termOf = ({ values }: Line) => Number(values["term"] ?? 0);
+  const last = votes.reduce((highest, line) => Math.max(highest, termOf(line)), 0);
+  const byCandidate = groupBy(votes.filter((line) => termOf(line) === last), ({ values }) => values["subject"]!);
+  return [...byCandidate].flatMap(([candidate, own]) => shown(own, "voted", list(own.map(({ server, values }) => values["voter"] ?? server)), candidate));
+}
+
+/** Returns the last line about each peer that `server` could not reach at the end of the lines. */
+export function unreachedBy(server: string, lines: readonly Line[]): Line[] {
+  const last = new Map(ofType(lines, "reached", "unreached").flatMap((line) => (line.server === server ? [[line.values["subject"], line] as const] : [])));
+  return ofType([...last.values()], "unreached");
+}
+
+/** Splits lines wherever more than `gap` milliseconds pass between two. */
+export function splitAtGaps(lines: readonly Line[], gap: number): Line[][] {
+  let run = 0;
+  return [...groupBy(lines, ({ at }, index) => (index > 0 && at - lines[index - 1]!.at > gap ? ++run : run)).values()];
+}

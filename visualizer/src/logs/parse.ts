@@ -1,0 +1,93 @@
+/** Splits one line of a log into its source, time and message, whatever Docker, Kubernetes or the journal put around it. */
+import { type Stamp, parseStamp } from "./time.js";
+
+export interface ParsedLine {
+  /** The server's message. For etcd's structured logs, the fields that matter follow it as `name=value`. */
+  readonly text: string;
+  readonly stamp: Stamp | undefined;
+  /** The service, pod or host that the prefix names. */
+  readonly source: string;
+  /** Undefined if the line has only a message. */
+  readonly format: "redis" | "etcd" | undefined;
+  /** Redis' letter for the process: `M` (master), `S` (replica), `X` (sentinel) or `C` (child). */
+  readonly role?: string | undefined;
+  /** The id of the etcd member that wrote the line, if a field has it. */
+  readonly member?: string | undefined;
+}
+
+const MAX_LENGTH = 8_000;
+// eslint-disable-next-line no-control-regex -- terminal colours begin with ESC
+const COLOUR = /\x1b\[[\d;]*m/g;
+
+const ISO = String.raw`\d{4}-\d\d-\d\dT[\d:.,]+(?:Z|[+-]\d\d:?\d\d)?`;
+const PREFIXES: readonly RegExp[] = [
+  /^[>`\s]+/,
+  // docker compose, kubectl, the journal, stern, and timestamps of container runtimes.
+  /^(?<source>[\w.@-]+) +\| ?/,
+  /^\[(?:pod\/|(?=[a-z]))(?<source>[^\]\s]+)\] /,
+  new RegExp(String.raw`^(?<time>[A-Z][a-z]{2} +\d\d? [\d:.]+|${ISO}) (?<source>\S+ [\w@./-]+)(?:\[\d+\])?: `),
+  /^(?<source>[a-z][\w.-]*-\w+) (?:redis|valkey|sentinel|etcd)[\w-]* /,
+  new RegExp(String.raw`^(?<time>${ISO}) (?:std(?:out|err) [FP] |(?![A-Z] \|))`),
+];
+
+const REDIS: readonly RegExp[] = [
+  /(?:\b\d+:(?<role>[A-Z])|\[\d+(?: \| [\w ]+)?\]|^) ?(?<time>(?:\d\d? \w{3} (?:\d{4} )?)?\d\d?:\d\d:[\d.]+|\d{4}-\S+|\d{13})? ?(?<= |^)[#*.-] (?<text>.*)/,
+  // The signal handler's time is in UTC while the other lines have local time, so it is not used.
+  /\b\d+:signal-handler \(\d+\) (?<text>.*)/,
+  /\bpid=\d+ role=(?<role>\S+) timestamp="(?<time>[^"]+)" level=\w+ message="(?<text>.*)"/,
+];
+const ETCD: readonly RegExp[] = [
+  /(?:(?<time>(?:\d{4}-\d\d-\d\d )?\d\d:[\d:.]+) |^)[A-Z] \| [\w/.]+: (?<text>.*)/,
+  /raft(?<time>\d{4}\/\d\d\/\d\d [\d:]+) [A-Z]+: (?<text>.*)/,
+  /(?:(?<time>\d{4}-\d\d-\d\dT\S+)\s+|^)[a-zA-Z]+\s+(?:\S+\s+)?\S+\.go:\d+\s+(?<text>.*?)(?:\s\{["}].*)?$/,
+];
+const FIELDS = ["name", "peer-id", "remote-peer-id", "remote-member-id", "alarm", "commit-index", "error"];
+const ROLES: Readonly<Record<string, string>> = { primary: "M", master: "M", replica: "S", sentinel: "X" };
+
+export function parseLine(line: string): ParsedLine {
+  let rest = line.slice(0, MAX_LENGTH).replace(COLOUR, "").replaceAll("\u00a0", " ").trimEnd();
+  let source = "";
+  let outer: Stamp | undefined;
+  for (const prefix of PREFIXES) {
+    const match = prefix.exec(rest);
+    // `I | raft: …` is etcd's level, and no service.
+    if (!match || /^[A-Z]$/.test(match.groups?.["source"] ?? "")) continue;
+    source ||= match.groups?.["source"] ?? "";
+    outer ??= parseStamp(match.groups?.["time"]);
+    rest = rest.slice(match[0].length);
+  }
+  const fields = parseFields(rest);
+  const inner = fields["log"] ?? fields["MESSAGE"];
+  if (inner) {
+    const parsed = parseLine(inner);
+    const stamp = parsed.stamp ?? parseStamp(fields["time"] ?? fields["__REALTIME_TIMESTAMP"]);
+    return { ...parsed, stamp, source: fields["CONTAINER_NAME"] ?? fields["_HOSTNAME"] ?? source };
+  }
+
+  const build = (format: ParsedLine["format"], message: string, time?: string, role?: string): ParsedLine => {
+    const details = format === "etcd" ? FIELDS.filter((name) => fields[name]).map((name) => ` ${name}=${fields[name]}`) : [];
+    return { text: message + details.join(""), stamp: parseStamp(time) ?? outer, source, format, role: ROLES[role ?? ""] ?? role, member: fields["local-member-id"] };
+  };
+  if (fields["msg"] && (fields["ts"] || fields["caller"])) return build("etcd", fields["msg"], fields["ts"]);
+  if (fields["message"] && fields["timestamp"]) return build("redis", fields["message"], fields["timestamp"], fields["role"]);
+  for (const pattern of [...REDIS, ...ETCD]) {
+    const { text, time, role } = pattern.exec(rest)?.groups ?? {};
+    if (text === undefined) continue;
+    // A bullet or a comment alone is no log line.
+    const format = ETCD.includes(pattern) ? "etcd" : /^[#*.-] /.test(rest) ? undefined : "redis";
+    return build(format, text, time, role);
+  }
+  const [, time, text = ""] = /^(?:(\d\d:\d\d:[\d.]+) )?(?:(?:raft|rafthttp|etcdserver|embed|INFO|WARN): )?(.*)/.exec(rest) ?? [];
+  return build(undefined, fields["msg"] ?? text, time);
+}
+
+/** Returns the fields of the JSON object in a line. Of an object that is cut off, returns the complete string fields. */
+function parseFields(line: string): Readonly<Record<string, string>> {
+  if (!line.includes('":')) return {};
+  try {
+    const object = JSON.parse(line.slice(line.indexOf('{"'))) as object;
+    return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, typeof value === "string" ? value : JSON.stringify(value)]));
+  } catch {
+    return Object.fromEntries([...line.matchAll(/"([\w-]+)": ?"((?:[^"\\]|\\.)*)"/g)].map(([, name, value]) => [name, value]));
+  }
+}

@@ -1,0 +1,169 @@
+/** Finds incidents in the logs of sentinels. Each concerns one address of one master. */
+import { type Findings, type Incident, type Statement, distinct, elapsed, inferred, lastVotes, list, ofType, shown, unknown, unreachedBy, writers } from "./incident.js";
+import { type MessageKey, text } from "./messages.js";
+import { type Line, type Recording, groupBy } from "./recording.js";
+
+interface Episode {
+  readonly group: string;
+  readonly master: string | undefined;
+  readonly lines: Line[];
+  /** The sentinels that consider the master down, and those that have switched to its successor. */
+  readonly suspicious: Set<string>;
+  readonly switched: Set<string>;
+  /** The sentinels whose failover is in progress. It goes on even if the master answers again. */
+  readonly active: Set<string>;
+  isOver: boolean;
+}
+
+/** After this many milliseconds, a sentinel's line no longer belongs to a finished failover. */
+const LATE = 600_000;
+const STEPS = new Set(["down", "back", "agreed", "asks", "elected", "selected", "promoted", "switched", "aborted"]);
+
+export function sentinelIncidents(recording: Recording): Incident[] {
+  const lines = recording.lines.filter(({ system }) => system === "sentinel");
+  const episodes: Episode[] = [];
+  const byMaster = new Map<string, Episode>();
+  const bySentinel = new Map<string, Episode>();
+  /** Each sentinel's orders and votes, which name no address, until a line does. */
+  const pending = new Map<string, Line[]>();
+  const open = (group: string, master: string | undefined) => {
+    const episode: Episode = { group, master, lines: [], suspicious: new Set(), switched: new Set(), active: new Set(), isOver: false };
+    episodes.push(episode);
+    byMaster.set(`${group} ${master}`, episode);
+    return episode;
+  };
+
+  for (const line of lines) {
+    const { type, server, values, at } = line;
+    const { group = "", master, subject } = values;
+    if (type === "votes" || type === "heardVote" || type === "ordered") {
+      const own = bySentinel.get(server);
+      if (type !== "ordered" && own && !own.isOver && !own.switched.has(server)) own.lines.push(line);
+      else pending.set(server, [...(pending.get(server) ?? []).slice(-8), line]);
+    } else if (type === "demoted") {
+      const replaced = byMaster.get(`${group} ${subject}`);
+      if (replaced?.switched.size) replaced.lines.push(line);
+    } else if (STEPS.has(type)) {
+      const last = byMaster.get(`${group} ${master}`);
+      const isCurrent = last && !last.isOver && !last.switched.has(server) && (last.switched.size === 0 || at - last.lines.at(-1)!.at < LATE);
+      const episode = isCurrent ? last : open(group, master);
+      episode.lines.push(...(pending.get(server) ?? []).filter((other) => at - other.at < 60_000), line);
+      pending.delete(server);
+      bySentinel.set(server, episode);
+      if (type === "down" || type === "agreed") episode.suspicious.add(server);
+      if (type === "back") episode.suspicious.delete(server);
+      if (type === "switched") episode.switched.add(server);
+      if (type === "asks") episode.active.add(server);
+      if (type === "aborted") episode.active.delete(server);
+      const mayEnd = type === "back" || (type === "aborted" && episode.lines.some((one) => one.type === "ordered" || one.type === "back"));
+      episode.isOver = mayEnd && episode.suspicious.size + episode.active.size + episode.switched.size === 0;
+    }
+  }
+  const unplaced = [...pending.values()].flat().filter(({ type }) => type !== "heardVote");
+  return [
+    ...episodes.map((episode): Incident => {
+      episode.lines.sort((a, b) => a.index - b.index);
+      return { lines: episode.lines, group: episode.group, explain: () => explain(episode, lines, recording) };
+    }),
+    // An excerpt may hold votes and nothing else.
+    ...(episodes.length === 0 && unplaced.length ? [{ lines: unplaced, explain: () => explainVotes(unplaced) }] : []),
+  ];
+}
+
+function explainVotes(lines: readonly Line[]): Findings {
+  const statements = [...shown(ofType(lines, "ordered"), "ordered", writers(lines)), ...lastVotes(lines), ...unknown(lines, "outcomeMissing")];
+  return { headline: text("failoverBegan"), isResolved: false, statements, checks: ["checkOtherSentinels"] };
+}
+
+/** What the logs tell about a master's deployment at the end of an episode. */
+function contextOf({ group, lines }: Episode, all: readonly Line[]) {
+  const end = ofType(lines, "switched", "back").length ? lines.at(-1)!.index : Infinity;
+  const own = all.filter(({ values, index }) => values["group"] === group && index <= end);
+  const witness = (ofType(lines, "asks", "aborted", "down").at(-1) ?? lines[0]!).server;
+  const known = own.slice(own.findLastIndex(({ type, server }) => type === "forgotten" && server === witness) + 1);
+  const peers = distinct(ofType(known, "reached", "unreached").map(({ server, values }) => (server === witness ? values["subject"] : undefined)));
+  const watchers = distinct(own.map(({ server }) => server));
+  return {
+    own,
+    witness,
+    watchers,
+    unreached: unreachedBy(witness, known),
+    sentinels: Math.max(peers.length + 1, watchers.length),
+    // Sentinels log `+sentinel` only when they first meet, so a later excerpt names only the peers that fail.
+    isCountKnown: known.some((line) => line.server === witness && line.text.startsWith("+sentinel")),
+    quorum: Number(own.findLast(({ values }) => values["quorum"])?.values["quorum"]) || undefined,
+    replicas: distinct(ofType(own, "replicaUp", "replicaDown", "selected").map(({ values }) => values["subject"])),
+  };
+}
+
+const ABORTS: Readonly<Record<string, MessageKey>> = { "not-elected": "abortNotElected", "no-good-slave": "abortNoReplica", "slave-timeout": "abortPromotion" };
+
+function explain(episode: Episode, all: readonly Line[], recording: Recording): Findings {
+  const { lines, master = episode.group } = episode;
+  const context = contextOf(episode, all);
+  const { sentinels, quorum, unreached, witness } = context;
+  const of = (...types: Line["type"][]) => ofType(lines, ...types);
+  const [downs, agreed, aborts, ordered, promotions, selected] = [of("down"), of("agreed"), of("aborted"), of("ordered"), of("promoted", "switched"), of("selected")];
+  // The rivals of the sentinel that leads a failover abort too, because they were not elected.
+  const failures = aborts.filter(({ values }) => values["reason"] !== "not-elected");
+  const replicas = list(selected.map(({ values }) => values["subject"]));
+  const size = { system: "sentinel", sentinels, quorum, servers: new Set([master, ...context.replicas]).size } as const;
+  const steps: Statement[] = [
+    ...shown(ordered, "ordered", writers(ordered)),
+    ...shown(downs, "consideredDown", writers(downs), master),
+    ...shown(agreed, "quorumAgreed", master),
+    ...lastVotes(lines),
+    ...shown(of("elected"), "ledFailover", writers(of("elected"))),
+    ...shown(selected, "selected", replicas),
+    ...[...groupBy(aborts, ({ values }) => values["reason"]!)].flatMap(([reason, own]) => shown(own, Object.hasOwn(ABORTS, reason) ? ABORTS[reason]! : "abortOther", own.length, reason)),
+    ...(downs.length || ordered.length ? [] : unknown(lines.slice(0, 1), "beginsLate")),
+  ];
+  const findings = (headline: Findings["headline"], statements: Statement[], checks: MessageKey[], likeness?: Findings["likeness"], isResolved = false): Findings => ({ headline, statements: [...steps, ...statements], checks, likeness, isResolved });
+
+  if (promotions.length) {
+    const next = promotions.at(-1)!.values["subject"]!;
+    const successors = distinct(promotions.map(({ values }) => values["subject"]));
+    const lost = recording.lines.findLast((line) => line.type === "lostMaster" && line.index < lines[0]!.index && lines[0]!.at - line.at < 120_000 && line.server === recording.serverAt(next));
+    const demoted = of("demoted");
+    const isPlanned = ordered.length > 0 && agreed.length === 0;
+    return findings(text(isPlanned ? "plannedFrom" : "tookOverFrom", next, master), [
+      ...shown(promotions, "becameMaster", list(successors)),
+      ...elapsed(lines[0] === promotions[0] ? undefined : lines[0], promotions[0], "untilPromotion"),
+      ...(isPlanned ? [] : elapsed(lost, promotions[0], "sinceLinkLoss")),
+      ...shown(demoted, "convertedOldMaster", master),
+      ...inferred(demoted, "discardedWrites", master),
+      ...inferred(successors.length > 1 ? promotions : [], "severalPromoted"),
+      ...unknown(downs, "crashOrCut", master),
+      ...unknown(promotions, isPlanned ? "plannedWritesUnknown" : "writesUnknown", next),
+    ], isPlanned ? ["checkWrites"] : ["checkOldServer", "checkWrites"], failures.length ? undefined : { ...size, story: isPlanned ? "planned" : "failover" }, true);
+  }
+
+  const back = of("back");
+  const isBack = episode.isOver && back.length > 0;
+  const ending = isBack ? [...shown(back, "reachableAgain", master), ...elapsed(downs[0], back.at(-1), "untilRecovery")] : unknown(lines.slice(-1), "laterUnknown");
+  const reason = (failures.at(-1) ?? aborts.at(-1))?.values["reason"];
+  if (reason === "no-good-slave") {
+    const dead = ofType(context.own, "replicaDown");
+    return findings(text("noFitReplica", master), [...shown(dead, "replicasDown", list(dead.map(({ values }) => values["subject"]))), ...unknown(aborts, "whyUnfit"), ...ending], ["checkReplicas"], isBack || ordered.length ? undefined : { ...size, story: "noReplica" });
+  }
+  if (reason === "slave-timeout") return findings(text(replicas ? "promotionFailed" : "failoverAborted", master, replicas), [...inferred(aborts, "promotionRefused"), ...ending], ["checkPromotion"]);
+
+  const cut = shown(unreached, "cannotReach", witness, list(unreached.map(({ values }) => values["subject"])));
+  if (!isBack && unreached.length * 2 >= sentinels && (context.isCountKnown || reason)) {
+    const statements = [...cut, ...inferred(unreached, "noMajority", unreached.length, sentinels, (sentinels >> 1) + 1), ...unknown(unreached, "otherSide"), ...ending];
+    return findings(text("sentinelsLackMajority", master), statements, ["checkSentinels"], { ...size, story: "noMajority", dead: unreached.length });
+  }
+  if (reason) return findings(text(reason === "not-elected" ? "noSentinelElected" : "failoverAborted", master), [...cut, ...inferred(reason === "not-elected" ? aborts : [], "tooFewVotes"), ...ending], ["checkSentinels"]);
+  if (isBack) return findings(text("downAndBack", master), [...ending, ...unknown(downs, "clientsUnknown")], ["checkOldServer", "checkLatency"], undefined, true);
+  if (of("agreed", "asks", "votes", "elected", "selected", "ordered").length) return findings(text("failoverUnfinished", master), [...cut, ...unknown(lines.slice(-1), "outcomeMissing")], ["checkOtherSentinels"]);
+
+  const suspicious = distinct(downs.map(({ server }) => server));
+  const silent = context.watchers.filter((name) => !suspicious.includes(name));
+  const theirs = silent.map((name) => context.own.findLast(({ server }) => server === name));
+  const isAlone = suspicious.length === 1 && silent.length > 0;
+  return findings(text(isAlone ? "onlyOneSentinel" : "belowQuorum", master, list(suspicious)), [
+    ...cut,
+    ...inferred(silent.length ? [...downs, ...theirs] : [], "othersSilent", list(silent), list(suspicious)),
+    ...unknown(downs, "reallyDown", master),
+  ], ["checkSentinelAuth", "checkOtherSentinels"]);
+}
