@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 export async function report(page, files) {
   await page.getByRole("button", { name: "Paste", exact: true }).click();
   await page.locator("main.paste").waitFor();
+  await page.locator(".wrong").waitFor({ state: "detached" });
   await page.getByLabel("Open logs").setInputFiles(Object.entries(files).map(([name, content]) => ({ name, mimeType: "text/plain", buffer: Buffer.from(content) })));
   return reportText(page);
 }
