@@ -1,5 +1,5 @@
 /** Finds incidents in the logs of Redis Cluster nodes: one for each failed node, each election without one, and each unexplained stop. */
-import { type Findings, type Incident, type Statement, distinct, elapsed, inOrder, inferred, lastVotes, ofType, shown, unknown, writers } from "./incident.js";
+import { type Findings, type Incident, type Statement, countBefore, distinct, elapsed, inOrder, inferred, lastVotes, ofType, shown, unknown, writers } from "./incident.js";
 import { type MessageKey, text } from "./messages.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
 
@@ -8,6 +8,9 @@ interface Episode {
   node: string | undefined;
   readonly lines: Line[];
   successor?: string;
+  /** When its failure was first cleared, and whether a node stopped serving because of it. */
+  clearedAt?: number;
+  hasStopped?: boolean;
   /** Whether only the timing ties the election to the failed node. */
   isGuessed?: boolean;
 }
@@ -24,6 +27,8 @@ const SAME_MOMENT = 1_000;
 const ELECTION_DELAY = 10_000;
 /** Longer than the pause between two attempts, with the default node timeout. */
 const RETRY = 120_000;
+/** How many of the latest failures an election may belong to. */
+const MAX_SIMULTANEOUS = 20;
 
 export function clusterIncidents(recording: Recording): Incident[] {
   const lines = recording.lines.filter(({ system }) => system === "cluster");
@@ -36,17 +41,17 @@ export function clusterIncidents(recording: Recording): Incident[] {
     const address = lastBefore(connects.get(candidate) ?? [], (line) => line.index < start.index)?.values["subject"];
     const named = own.find(({ type, role }) => type === "orderedBy" || (type === "demoted" && role === "M"))?.server ?? ofType(own, "replaced")[0]?.values["master"] ?? recording.serverAt(address);
     const hasBegun = (episode: Episode) => episode.lines[0]!.at <= start.at + SAME_MOMENT;
-    const isOpen = (episode: Episode | undefined) => episode && !ofType(episode.lines, "back").some(({ at }) => at < start.at);
-    const position = failed.indexOf(lastBefore(failed, hasBegun)!);
-    const open = failed.slice(Math.max(position - 20, 0), position + 1).filter((episode) => isOpen(episode) && !episode.successor);
+    const isOpen = (episode: Episode | undefined) => episode && (episode.clearedAt ?? Infinity) >= start.at;
+    const begun = countBefore(failed, hasBegun);
+    const open = failed.slice(Math.max(begun - MAX_SIMULTANEOUS, 0), begun).filter((episode) => isOpen(episode) && !episode.successor);
     const recent = open.filter((episode) => start.at - episode.lines[0]!.at < ELECTION_DELAY);
-    const likely = recent.length ? recent : open.filter((episode) => ofType(episode.lines, "stopped").length);
+    const likely = recent.length ? recent : open.filter(({ hasStopped }) => hasStopped);
     const known = named === undefined ? undefined : lastBefore(byNode.get(named) ?? [], hasBegun);
     const isManual = ofType(own, "ordered").length > 0;
     let episode = isOpen(known) ? known : named === undefined && likely.length === 1 && !isManual ? likely[0] : undefined;
     if (episode) episode.isGuessed = named === undefined;
     else episodes.push((episode = { node: named, lines: [] }));
-    episode.lines.push(...own);
+    for (const line of own) episode.lines.push(line);
     if (ofType(own, "promoted", "demoted", "seized").length) episode.successor = candidate;
   }
   return episodes.map((episode) => {
@@ -55,47 +60,47 @@ export function clusterIncidents(recording: Recording): Incident[] {
   });
 }
 
-/** Returns the last item of a list whose items up to some point satisfy `isBefore`. */
 function lastBefore<T>(items: readonly T[], isBefore: (item: T) => boolean): T | undefined {
-  let [low, high] = [0, items.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (isBefore(items[middle]!)) low = middle + 1;
-    else high = middle;
-  }
-  return items[low - 1];
+  return items[countBefore(items, isBefore) - 1];
 }
 
 /** Returns an episode for each node that was marked as failed, and for each time that nodes stopped serving without that. */
 function failures(lines: readonly Line[]): Episode[] {
   const episodes: Episode[] = [];
-  const byNode = new Map<string, { episode: Episode; clearedAt?: number }>();
+  const byNode = new Map<string, Episode>();
   /** By writer: its latest report of a failure, and the episode in which it stopped serving. */
   const lastReport = new Map<string, { episode: Episode; at: number }>();
   const stopped = new Map<string, Episode>();
-  let unexplained: Episode | undefined;
+  /** The latest stop without a failed node, and the servers that have not recovered from it. */
+  let unexplained: { episode: Episode; servers: Set<string> } | undefined;
   const open = (node?: string) => episodes[episodes.push({ node, lines: [] }) - 1]!;
   for (const line of lines) {
     const { type, server, at } = line;
     const subject = line.values["subject"] ?? "";
-    let state = byNode.get(subject);
+    let failure = byNode.get(subject);
     if (type === "down") {
-      if (!state || at - (state.clearedAt ?? at) > SAME_MOMENT) byNode.set(subject, (state = { episode: open(subject) }));
-      state.episode.lines.push(line);
-      lastReport.set(server, { episode: state.episode, at });
-    } else if (type === "back" && state) {
-      state.episode.lines.push(line);
-      state.clearedAt ??= at;
+      if (!failure || at - (failure.clearedAt ?? at) > SAME_MOMENT) byNode.set(subject, (failure = open(subject)));
+      failure.lines.push(line);
+      lastReport.set(server, { episode: failure, at });
+    } else if (type === "back" && failure) {
+      failure.lines.push(line);
+      failure.clearedAt ??= at;
     } else if (type === "stopped" || type === "minority") {
       const report = lastReport.get(server);
       const own = byNode.get(server);
-      let episode = report && at - report.at <= SAME_MOMENT ? report.episode : own && own.clearedAt === undefined ? own.episode : stopped.get(server);
-      episode ??= unexplained && [...stopped.values()].includes(unexplained) ? unexplained : (unexplained = open());
+      let episode = report && at - report.at <= SAME_MOMENT ? report.episode : own && own.clearedAt === undefined ? own : stopped.get(server);
+      if (!episode) {
+        if (!unexplained?.servers.size) unexplained = { episode: open(), servers: new Set() };
+        unexplained.servers.add(server);
+        episode = unexplained.episode;
+      }
       episode.lines.push(line);
+      episode.hasStopped = true;
       stopped.set(server, episode);
     } else if (type === "serving") {
       stopped.get(server)?.lines.push(line);
       stopped.delete(server);
+      unexplained?.servers.delete(server);
     }
   }
   return episodes;

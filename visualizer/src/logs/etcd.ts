@@ -1,5 +1,5 @@
 /** Finds incidents in the logs of etcd members. Terms order the elections, because etcd 3.4 logs them in whole seconds. */
-import { type Findings, type Incident, type Statement, distinct, elapsed, inOrder, inferred, lastVotes, list, ofType, shown, splitAtGaps, unknown, unreachedBy, writers } from "./incident.js";
+import { type Findings, type Incident, type Statement, countBefore, distinct, elapsed, inOrder, inferred, lastVotes, list, ofType, shown, splitAtGaps, unknown, unreachedBy, writers } from "./incident.js";
 import { text } from "./messages.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
 
@@ -39,7 +39,7 @@ export function etcdIncidents(recording: Recording): Incident[] {
   const unended: Gap[] = [];
   const interruptions: Gap[] = [];
   for (const gap of [...groupBy(lines, ({ server }) => server).values()].flatMap((own) => gapsOf(own, byTerm))) {
-    const reign = firstFrom(reigns, gap.term);
+    const reign = reigns[countBefore(reigns, ({ term }) => term < gap.term)];
     const electedAt = reign?.announcements[0]!.at ?? -Infinity;
     const isEndedByElection = reign && electedAt >= gap.lines[0]!.at - BLUR && (gap.end ? termOf(gap.end) >= reign.term : gap.lines.at(-1)!.at - electedAt < ELECTION);
     (isEndedByElection ? reign.gaps : gap.end ? interruptions : unended).push(gap);
@@ -54,7 +54,13 @@ export function etcdIncidents(recording: Recording): Incident[] {
   }
 
   const forced = ofType(lines, "forced");
-  const afterForce = forced.map((line) => reigns.find(({ leader, announcements }) => leader === line.server && announcements[0]!.at - line.at < SEPARATE && announcements[0]!.index > line.index));
+  const promotions = groupBy(ofType(lines, "promoted"), ({ server }) => server);
+  const afterForce = forced.map((line) => {
+    const own = promotions.get(line.server) ?? [];
+    const next = own[countBefore(own, ({ index }) => index < line.index)];
+    return next && next.at - line.at < SEPARATE ? next : undefined;
+  });
+  const isForced = new Set(afterForce);
   const incident = (own: readonly (Line | undefined)[], explain: () => Findings): Incident => ({ lines: inOrder(own), explain });
   const linesOf = ({ announcements, gaps, others }: Reign) => [...announcements.slice(0, 1), ...others, ...gaps.flatMap((gap) => [...gap.lines, gap.end])];
   const changes = reigns.flatMap((reign, position) => {
@@ -63,13 +69,13 @@ export function etcdIncidents(recording: Recording): Incident[] {
     // A new cluster's first election is no incident, nor is a member that merely learns who leads.
     const isSlow = reign.gaps.some((gap) => reign.announcements[0]!.at - gap.lines[0]!.at > ELECTION);
     const isRoutine = old === undefined && !isSlow && reign.gaps.every((gap) => gap.term <= 2);
-    return isRoutine || afterForce.includes(reign) ? [] : incident(linesOf(reign), () => explainElection(reign, old, previous, lines));
+    return isRoutine || isForced.has(reign.announcements[0]) ? [] : incident(linesOf(reign), () => explainElection(reign, old, previous, lines));
   });
   const stuck = unended.filter((gap) => !forced.some(({ server, index }) => server === gap.lines[0]!.server && index > gap.lines[0]!.index));
   const starts = new Map(stuck.map((gap) => [gap.lines[0]!, gap]));
   return [
     ...changes,
-    ...forced.map((line, position) => incident([line, afterForce[position]?.announcements[0]], () => explainForced(line, afterForce[position]))),
+    ...forced.map((line, position) => incident([line, afterForce[position]], () => explainForced(line, afterForce[position]))),
     ...interruptions.map((gap) => incident([...gap.lines, gap.end], () => explainInterruption(gap))),
     ...splitAtGaps(inOrder([...starts.keys()]), SEPARATE).map((firsts) => {
       const gaps = firsts.map((line) => starts.get(line)!);
@@ -78,17 +84,6 @@ export function etcdIncidents(recording: Recording): Incident[] {
     ...alarms(lines).map((own) => incident(own, () => explainAlarm(own))),
     ...splitAtGaps(ofType(lines, "certificate"), SEPARATE).map((own) => incident(own, () => explainCertificates(own))),
   ];
-}
-
-/** Returns the first reign whose term is at least `term`. */
-function firstFrom(reigns: readonly Reign[], term: number): Reign | undefined {
-  let [low, high] = [0, reigns.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (reigns[middle]!.term < term) low = middle + 1;
-    else high = middle;
-  }
-  return reigns[low];
 }
 
 function gapsOf(lines: readonly Line[], byTerm: ReadonlyMap<number, Reign>): Gap[] {
@@ -209,11 +204,11 @@ function explainNoLeader(gaps: readonly Gap[], all: readonly Line[]): Findings {
   };
 }
 
-function explainForced(line: Line, reign: Reign | undefined): Findings {
+function explainForced(line: Line, promotion: Line | undefined): Findings {
   const { server, values } = line;
   const statements = [
     ...shown([line], values["count"] ? "forcedAtIndex" : "forcedRestart", server, values["count"] ?? ""),
-    ...shown([reign?.announcements[0]], "electedInTerm", server, reign?.term ?? 0),
+    ...shown([promotion], "electedInTerm", server, promotion?.values["term"] ?? ""),
     ...inferred([line], "forcedLosesWrites", server),
     ...unknown([line], "forcedUnknown"),
   ];

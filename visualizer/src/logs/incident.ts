@@ -94,3 +94,14 @@ export function splitAtGaps(lines: readonly Line[], gap: number): Line[][] {
   let run = 0;
   return [...groupBy(lines, ({ at }, index) => (index > 0 && at - lines[index - 1]!.at > gap ? ++run : run)).values()];
 }
+
+/** Returns how many items satisfy `isBefore`, in a list where all of those come first. */
+export function countBefore<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (isBefore(items[middle]!)) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -89,7 +89,8 @@ export function record(files: readonly LogFile[]): Recording {
     items.flatMap(({ event, file, number, raw, at, stamp, role, text }) => {
       if (!event) return (unknown.push({ file, number, raw }), []);
       const values = Object.fromEntries(Object.entries(event.values).map(([name, value]) => [name, value && /^(subject|master|voter)$/.test(name) ? named(value) : value]));
-      return { ...event, values, file, number, raw, at, stamp, role, text, server: servers[position]!, index: 0 };
+      // Objects that are built by spreading are several times slower to read.
+      return { system: event.system, type: event.type, warning: event.warning, values, file, number, raw, at, stamp, role, text, server: servers[position]!, index: 0 };
     }),
   );
   lines.sort((a, b) => a.at - b.at).forEach((line, index) => (line.index = index));
@@ -102,13 +103,13 @@ export function record(files: readonly LogFile[]): Recording {
 }
 
 /** Returns the lines that come from a server. Adds the other lines that are not blank to `unknown`. */
-function parseFile({ name, text }: LogFile, unknown: RawLine[]): Item[] {
-  return text.split(/\r\n?|\n/).flatMap((raw, index) => {
+function parseFile({ name, text: content }: LogFile, unknown: RawLine[]): Item[] {
+  return content.split(/\r\n?|\n/).flatMap((raw, index) => {
     if (!raw.trim()) return [];
-    const line = parseLine(raw);
-    const event = recognize(line.text, line.format);
-    const place = { file: name, number: index + 1, raw };
-    return line.format || event ? { ...place, ...line, event, at: 0 } : (unknown.push(place), []);
+    const { text, stamp, source, format, role, member } = parseLine(raw);
+    const event = recognize(text, format);
+    const number = index + 1;
+    return format || event ? { file: name, number, raw, text, stamp, source, format, role, member, event, at: 0 } : (unknown.push({ file: name, number, raw }), []);
   });
 }
 

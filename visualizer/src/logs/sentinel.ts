@@ -12,6 +12,7 @@ interface Episode {
   readonly switched: Set<string>;
   /** The sentinels whose failover is in progress. It goes on even if the master answers again. */
   readonly active: Set<string>;
+  hasAnswered: boolean;
   isOver: boolean;
 }
 
@@ -27,7 +28,7 @@ export function sentinelIncidents(recording: Recording): Incident[] {
   /** Each sentinel's orders and votes, which name no address, until a line does. */
   const pending = new Map<string, Line[]>();
   const open = (group: string, master: string | undefined) => {
-    const episode: Episode = { group, master, lines: [], suspicious: new Set(), switched: new Set(), active: new Set(), isOver: false };
+    const episode: Episode = { group, master, lines: [], suspicious: new Set(), switched: new Set(), active: new Set(), hasAnswered: false, isOver: false };
     episodes.push(episode);
     byMaster.set(`${group} ${master}`, episode);
     return episode;
@@ -52,10 +53,11 @@ export function sentinelIncidents(recording: Recording): Incident[] {
       bySentinel.set(server, episode);
       if (type === "down" || type === "agreed") episode.suspicious.add(server);
       if (type === "back") episode.suspicious.delete(server);
+      episode.hasAnswered ||= type === "back";
       if (type === "switched") episode.switched.add(server);
       if (type === "asks") episode.active.add(server);
       if (type === "aborted") episode.active.delete(server);
-      const mayEnd = type === "back" || (type === "aborted" && episode.lines.some((one) => one.type === "ordered" || one.type === "back"));
+      const mayEnd = type === "back" || (type === "aborted" && (episode.hasAnswered || episode.lines[0]!.type === "ordered"));
       episode.isOver = mayEnd && episode.suspicious.size + episode.active.size + episode.switched.size === 0;
     }
   }

@@ -3,6 +3,7 @@ import { html } from "lit";
 
 export const style = html`<style>
   :is(.recorded, .paste) .headline { flex-wrap: wrap; }
+  :is(.recorded, .paste) .headline h2 { flex-basis: 10em; }
   :is(.recorded, .paste) h3 { margin-bottom: 8px; }
   .recorded { overflow-wrap: anywhere; }
   .incident { border-top: 4px solid var(--good); }
