@@ -62,7 +62,7 @@ test("a line splits the network, a second cut keeps the first, and a client writ
   await press(page, "Details");
   await page.locator("input[name=op]").fill("x=1 4");
   await press(page, "Ask");
-  assert.match(await lab(page, (lab) => lab.exportTrace()), /partition (1 \| .*|.* \| 1)\n[^]* ask c1 x=1 5\n.* set loss 20%\n.* ask c2 x=1 4\n/);
+  assert.match(await lab(page, (lab) => lab.exportTrace()), /partition 2 3 4 5 \| 1 c1\n[^]* ask c1 x=1 5\n.* set loss 20%\n.* ask c2 x=1 4\n/);
 });
 
 test("a clicker takes a tour without waiting, on one screen, with the panel that the text speaks of", async () => {

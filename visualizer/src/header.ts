@@ -2,7 +2,7 @@
 import { type TemplateResult, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import type { QuorumLab } from "./lab.js";
-import { LONGEST, toLink } from "./link.js";
+import { LARGEST, LONGEST, isRun, toLink } from "./link.js";
 import type { RespView } from "./resp.js";
 import type { Session } from "./session.js";
 import { languageOf } from "./texts.js";
@@ -113,7 +113,9 @@ export class Header {
   async #copyFrame(w: Words): Promise<void> {
     const session = this.#session;
     if (!session) return;
-    const address = `${location.href.split("#")[0]}${await linkOf(session)}&frame=${languageOf(this.#lab.lang)}`;
+    const link = await linkOf(session);
+    if (!link) return this.say(w.shareLong);
+    const address = `${location.href.split("#")[0]}${link}&frame=${languageOf(this.#lab.lang)}`;
     const element = `<iframe src="${address}" title="${w.title}" width="100%" height="760" style="border:0"></iframe>`;
     this.say((await isCopied(element)) ? w.frameCopied : element);
   }
@@ -122,17 +124,22 @@ export class Header {
     const opened = this.#page.opened();
     if (!opened) return this.say(w.noLink);
     const link = await ("run" in opened ? linkOf(opened) : opened.link());
-    if ("run" in opened && location.href.split("#")[0]!.length + link.length > LONGEST) return this.say(w.shareLong);
+    const isLong = "run" in opened && location.href.split("#")[0]!.length + (link?.length ?? 0) > LONGEST;
+    // A tour's texts often exceed the limit, and its author has the file already.
+    if (!link || (isLong && (opened.run.isTouched || !opened.chapter))) return this.say(w.shareLong);
     history.replaceState(null, "", link);
-    this.say((await isCopied(location.href)) ? w.copied : w.shared);
+    this.say(`${(await isCopied(location.href)) ? w.copied : w.shared}${isLong ? w.longLink : ""}`);
   }
 }
 
-/** The link to what is shown. */
-function linkOf({ run, tour }: Session): Promise<string> {
-  // A tour's name says all as long as nothing was done to it; it begins on its first way.
-  const name = !run.isTouched && run.branch === tour.chapters[0]?.branch ? tour.name : undefined;
-  return toLink({ ...(name ? { tour: name } : { script: run.toScript() }), at: run.now });
+/** Returns the link to what is shown. Until the user changes a tour's world, that is the tour: by its name, or with its texts. */
+async function linkOf({ run, tour, chapter, place, isTold }: Session): Promise<string | undefined> {
+  const at = run.now;
+  const step = isTold && place > 0 && chapter!.moment.at === at ? place + 1 : undefined;
+  // A time alone is one on the tour's first branch.
+  if (run.isTouched || !chapter || (!step && run.branch !== tour.chapters[0]!.branch)) return toLink({ script: run.toScript(), at });
+  if (tour.name) return toLink({ tour: tour.name, at, step });
+  return isRun(tour.timed) && new Blob([tour.timed]).size <= LARGEST ? toLink({ script: tour.timed, at, step }) : undefined;
 }
 
 async function isCopied(text: string): Promise<boolean> {

@@ -29,7 +29,10 @@ import { VIEWS, type ViewName, loadKind } from "./views.js";
 import { type Words, words } from "./words.js";
 
 /** Where a link begins. */
-type Beginning = Pick<Linked, "at" | "bytes">;
+type Beginning = Pick<Linked, "at" | "step" | "bytes">;
+
+/** The width in pixels from which the styles put the text beside the stage. */
+const WIDE = 900;
 
 export class QuorumLab extends LitElement {
   static override styles = style;
@@ -81,6 +84,7 @@ export class QuorumLab extends LitElement {
   #isFramed = false;
   #hadFocus = false;
   #hasBegun = false;
+  #lastStep: { session: Session; place: number } | undefined;
   /** Which view and tour were opened last, and when the next is to begin, or with which bytes. */
   #shown: string | undefined;
   #next: Beginning = { at: 0 };
@@ -147,7 +151,7 @@ export class QuorumLab extends LitElement {
 
   /** Opens a script: a world, what is done to it, and what is told. It begins at a time, in microseconds. */
   load(script: string, at = 0): Promise<void> {
-    return this.#open(script, this.#claim(), undefined, at);
+    return this.#open(script, this.#claim(), undefined, { at });
   }
 
   exportTrace(): string {
@@ -189,6 +193,7 @@ export class QuorumLab extends LitElement {
     if (room?.height && room.width && room !== this.#stage.size) (this.#stage.size = room), redraw();
     const session = this.#session;
     if (!session) return;
+    this.#scrollToStep(session);
     const { run, kind, seen, compared } = session;
     const look = this.#look;
     const draw = (name: string, branch?: Lived) => {
@@ -203,6 +208,14 @@ export class QuorumLab extends LitElement {
     }
     const strip = this.renderRoot.querySelector<HTMLCanvasElement>("canvas.overview");
     if (strip) overview(strip, sizeOf(strip, redraw), { end: run.end, events: seen.events, branches: run.branches, branch: run.branch }, kind, look);
+  }
+
+  /** On a narrow screen, the text and the picture fit only without the header. Scrolls past it when the user turns to another step. */
+  #scrollToStep(session: Session): void {
+    const last = this.#lastStep;
+    this.#lastStep = { session, place: session.place };
+    if (last?.session !== session || last.place === session.place || !this.#hadFocus || this.watch || this.clientWidth >= WIDE) return;
+    this.renderRoot.querySelector(".card")?.scrollIntoView();
   }
 
   get #look(): Look {
@@ -253,8 +266,8 @@ export class QuorumLab extends LitElement {
   #show(view: ViewName, tour: string | null = null, next: Beginning = { at: 0 }): void {
     Object.assign(this, { view, scenario: tour, watch: false });
     this.#next = next;
-    const { at, bytes } = next;
-    if (!this.#isBare) void toLink({ ...(tour ? { tour } : bytes ? { bytes } : { view }), at }).then((link) => history.replaceState(null, "", link));
+    const { at, step, bytes } = next;
+    if (!this.#isBare) void toLink({ ...(tour ? { tour } : bytes ? { bytes } : { view }), at, step }).then((link) => history.replaceState(null, "", link));
     this.#shown = undefined;
     this.requestUpdate();
   }
@@ -273,7 +286,7 @@ export class QuorumLab extends LitElement {
       return false;
     }
     const view = VIEWS.find((view) => view === (linked.view ?? linked.tour?.split("/")[0]));
-    if (linked.script) await this.load(linked.script, linked.at);
+    if (linked.script) await this.#open(linked.script, this.#claim(), undefined, linked);
     else if (view) {
       this.#show(view, linked.tour ?? null, linked);
     } else this.#fail(new Error(this.#words.unreadable));
@@ -287,7 +300,7 @@ export class QuorumLab extends LitElement {
       if (await this.#linked()) return;
     }
     const isLatest = this.#claim();
-    const { at, bytes } = this.#next;
+    const { at, step, bytes } = this.#next;
     this.#next = { at: 0 };
     try {
       if (this.view === "resp") {
@@ -305,7 +318,7 @@ export class QuorumLab extends LitElement {
       }
       const script = this.scenario ? await scenario(this.scenario) : await this.#story();
       if (script === undefined) throw new Error(this.scenario ?? "");
-      await this.#open(script, isLatest, this.scenario ?? undefined, at);
+      await this.#open(script, isLatest, this.scenario ?? undefined, { at, step });
       const session = this.#session;
       if (!isLatest() || !session || session.tour.chapters.length) return;
       // What nobody tells of is only how things came to be as they are.
@@ -325,7 +338,7 @@ export class QuorumLab extends LitElement {
   }
 
   /** Opens a script, unless another was opened before it is there. What goes wrong is said. */
-  async #open(script: string, isLatest: () => boolean, name?: string, at = 0): Promise<void> {
+  async #open(script: string, isLatest: () => boolean, name: string | undefined, { at, step }: Beginning): Promise<void> {
     try {
       const kind = await loadKind(kindOf(script));
       const tour = await play(script, isLatest);
@@ -335,7 +348,8 @@ export class QuorumLab extends LitElement {
       const session = (this.#session = new Session(kind, { ...tour, name }, this.#page));
       Object.assign(this, { view: kind.kind, scenario: name ?? null });
       this.#shown = this.#wanted;
-      if (at) session.beginAt(at);
+      if (step && tour.chapters[step - 1]) session.tell(step - 1);
+      else if (at) session.beginAt(at);
       else session.tell(0);
       this.#refresh();
       // Nobody needs the engine any more that the last one may have needed.
@@ -369,7 +383,9 @@ export class QuorumLab extends LitElement {
 
   #key = (event: KeyboardEvent) => {
     const target = event.composedPath()[0] as HTMLElement;
-    if (event.ctrlKey || event.metaKey || event.altKey || /^(INPUT|SELECT|TEXTAREA)$/.test(target.tagName)) return;
+    if (event.ctrlKey || event.metaKey || event.altKey || /^(INPUT|TEXTAREA)$/.test(target.tagName)) return;
+    // A list keeps the focus after a choice, and must not take the clicker's keys.
+    if (target.tagName === "SELECT" && !event.key.startsWith("Page")) return;
     if (event.key === " " && /^(BUTTON|SUMMARY)$/.test(target.tagName)) return;
     // What can be scrolled is, by the keys for that.
     if (/^(Arrow|Page|Home)/.test(event.key) && target.matches(".scroll, .leaf") && !this.#isLecture) return;
@@ -419,6 +435,11 @@ export class QuorumLab extends LitElement {
     if (detail > 0 && (target as Element).closest("button, summary, [type=range]")) (currentTarget as HTMLElement).focus({ preventScroll: true });
   };
 
+  /** In a lecture, a list gives the focus back after a choice, because some clickers send arrow keys. */
+  #changed = ({ target, currentTarget }: Event) => {
+    if (this.#isLecture && target instanceof HTMLSelectElement) (currentTarget as HTMLElement).focus({ preventScroll: true });
+  };
+
   #lecture(isOn: boolean): void {
     this.#isLecture = isOn;
     // Where the screen is not to be had, large type still is.
@@ -436,7 +457,7 @@ export class QuorumLab extends LitElement {
 
   override render(): TemplateResult {
     const w = this.#words;
-    return html`<div class="lab ${this.theme}${this.#isLecture ? " lecture" : ""}" lang=${this.#language} tabindex="-1" @click=${this.#unfocus} @dragover=${this.#drop} @drop=${this.#drop}>
+    return html`<div class="lab ${this.theme}${this.#isLecture ? " lecture" : ""}" lang=${this.#language} tabindex="-1" @click=${this.#unfocus} @change=${this.#changed} @dragover=${this.#drop} @drop=${this.#drop}>
       ${this.#isLecture ? html`<button class="leave" @click=${() => this.#lecture(false)}>${w.endLecture}</button>` : this.#isBare ? nothing : this.#header.draw()}
       ${this.#wrong ? html`<p class="wrong" role="alert"><b>${w.failed}:</b> ${inWords(this.#wrong, "sentence", this.#language, () => this.requestUpdate())} <button @click=${() => { this.#wrong = ""; this.requestUpdate(); }}>${w.close}</button></p>` : nothing}
       ${this.#instead ? this.#instead() : this.#session ? this.#world(w, this.#session) : this.#wrong ? nothing : html`<p class="loading" role="status">${w.loading}</p>`}
@@ -479,6 +500,7 @@ export class QuorumLab extends LitElement {
       view: run.view,
       language: this.#language,
       chosen: session.chosen,
+      hidesAnswer: session.hidesAnswer,
       choose: (id) => this.#choose(id),
       act: (action) => this.act(action),
       seek: (at) => this.seek(at),
@@ -490,7 +512,7 @@ export class QuorumLab extends LitElement {
       ${this.#isBare ? nothing : this.#guideBar(w, session)}
       ${isBroken() ? html`<p class="broken" role="note">${w.broken}</p>` : nothing}
       ${session.tour.changed ? html`<p class="broken" role="note">${inWords(session.tour.changed, "sentence", scene.language, scene.refresh)}</p>` : nothing}
-      <main class="world${session.chapter ? " told" : ""}">
+      <main class="world${session.chapter ? " told" : ""}${session.subject && !session.subject.isSecondary ? " panel-first" : ""}">
         ${this.#card(w, session)}
         <section class="panel scene" aria-label=${w.stage}>
           ${calmly(() => drawHeadline(session, scene))} ${this.#stage.draw(session, scene, w)} ${calmly(() => drawBelow(w, session, scene, this.#dials))}

@@ -15,15 +15,19 @@ export interface Linked {
   readonly bytes?: Bytes;
   /** When to begin to look, in microseconds; of bytes, how many have come. */
   readonly at: number;
+  /** The step of a tour, counted from 1. Several steps can share a time. */
+  readonly step?: number | undefined;
 }
 
 /** The longest link that most programs take. */
 export const LONGEST = 1_800;
 /** The longest script that is taken from a link: what is small may come out large. */
-const LARGEST = 200_000;
+export const LARGEST = 200_000;
+/** The most `mark` and `back` lines that are taken from a link: each branch keeps a copy of the world. */
+const BRANCH_LINES = 16;
 
-export async function toLink({ view, tour, script, bytes, at }: Linked): Promise<string> {
-  const time = at > 0 ? `&at=${at}` : "";
+export async function toLink({ view, tour, script, bytes, at, step }: Linked): Promise<string> {
+  const time = `${at > 0 ? `&at=${at}` : ""}${step ? `&step=${step}` : ""}`;
   if (bytes) return `#${new URLSearchParams({ [bytes.reads]: bytes.text })}${time}`;
   if (view) return `#view=${view}`;
   if (tour) return `#tour=${tour}${time}`;
@@ -40,10 +44,11 @@ export function frameOf(hash: string): Language | undefined {
 export async function fromLink(hash: string): Promise<Linked | undefined> {
   const fields = new URLSearchParams(hash.replace(/^#/, ""));
   const at = Math.min(Math.max(Math.trunc(Number(fields.get("at"))) || 0, 0), 3_600_000_000);
+  const step = Math.trunc(Number(fields.get("step"))) || undefined;
   const view = fields.get("view");
   if (view) return { view, at };
   const tour = fields.get("tour");
-  if (tour) return /^[\w/-]+$/.test(tour) ? { tour, at } : undefined;
+  if (tour) return /^[\w/-]+$/.test(tour) ? { tour, at, step } : undefined;
   for (const reads of ["reply", "request"] as const) {
     const text = fields.get(reads);
     if (text && text.length <= LARGEST) return { view: "resp", bytes: { text, reads }, at };
@@ -52,15 +57,17 @@ export async function fromLink(hash: string): Promise<Linked | undefined> {
   if (!run) return undefined;
   try {
     const script = new TextDecoder("utf-8", { fatal: true }).decode(await through(new DecompressionStream("deflate-raw"), decode(run)));
-    return isRun(script) ? { script, at } : undefined;
+    return isRun(script) ? { script, at, step } : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** Whether a script is a run as this page writes it: settings, then what was done at which moment. Others may wait for what never comes. */
-function isRun(script: string): boolean {
-  const lines = script.trim().split("\n");
+/** Whether a script is a run as this page writes it: settings, then actions at fixed moments, and a tour's texts. Others may wait for what never comes. */
+export function isRun(script: string): boolean {
+  const steps = script.trim().split("\n").filter((line) => !/^((title|say|question|option|answer-is) \S+ .*|# panel [a-z]+)$/.test(line));
+  const lines = steps.filter((line) => !/^(mark|back) \S+$/.test(line));
+  if (steps.length - lines.length > BRANCH_LINES) return false;
   const first = lines.findIndex((line) => line.startsWith("at "));
   const [settings, actions] = first < 0 ? [lines, []] : [lines.slice(0, first), lines.slice(first)];
   return settings.every((line) => /^[\w-]+( \S+)?$/.test(line) && !/^(run|events|until|never|expect)\b/.test(line)) && actions.every((line) => /^at \d+(us|ms|s)(#\d+)?(;\S+| (try )?(?!(run|events|until|never|expect|at|back|mark|hash|refused|try)\b)[a-z].*)?$/.test(line));
@@ -86,7 +93,7 @@ async function through(stream: GenericTransformStream, bytes: Uint8Array<ArrayBu
 }
 
 function encode(bytes: Uint8Array): string {
-  return btoa(String.fromCharCode(...bytes)).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  return btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join("")).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
 function decode(text: string): Uint8Array<ArrayBuffer> {

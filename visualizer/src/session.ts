@@ -1,6 +1,6 @@
 /** A world that is open: how its time passes, what its tour tells, and what somebody has chosen in it. */
 import type { Event } from "quorate/sim/slim";
-import type { KindOfWorld } from "./kinds/kind.js";
+import type { KindOfWorld, Panel } from "./kinds/kind.js";
 import type { Look } from "./look.js";
 import { isCalm } from "./motion.js";
 import { type Lived, type Run, indexOf } from "./run.js";
@@ -213,6 +213,20 @@ export class Session {
   /** Whether somebody is to foresee what comes next in the picture. */
   get isForeseeing(): boolean {
     return this.isTold && this.isAsked;
+  }
+
+  /** Whether a question is open, or is about to be asked of this same picture. */
+  get hidesAnswer(): boolean {
+    const [now, next] = [this.chapter, this.tour.chapters[this.place + 1]];
+    if (!now || !this.isTold) return false;
+    return this.isAsked || (next?.question !== undefined && next.branch === now.branch && next.moment.at === this.run.now && next.moment.actions === now.moment.actions);
+  }
+
+  /** The panel that the tour's step names, or else the first that its English text mentions. */
+  get subject(): Panel | undefined {
+    const { chapter } = this;
+    const text = (chapter?.question ?? chapter)?.text.en ?? "";
+    return this.kind.panels("en").find(({ id, about }) => (chapter?.panel ? id === chapter.panel : about.test(text)));
   }
 
   /** What there is to see of it: a tour shows nobody what is still to be told, and least what they are asked to foresee. */

@@ -1,6 +1,7 @@
 /** How things stand, in one sentence, and the one thing to try next. */
 import { isolation } from "./deeds.js";
 import type { Deed } from "./kinds/kind.js";
+import { type Tally, ballots, contacts, shortfall } from "./quorum.js";
 import type { Run } from "./run.js";
 import { islandsOf } from "./stage/layout.js";
 import { type Language, texts } from "./texts.js";
@@ -14,12 +15,20 @@ export interface Situation {
 
 const say = texts(
   {
-    leads: (node: number, need: number, of: number) => `S${node} leads. It needs ${need} of ${of} machines, so ${of - need || "none"} may fail.`,
-    asks: (node: number, have: number, need: number) => `S${node} wants to lead. It has ${have} of the ${need} votes it needs.`,
-    waits: "No leader. The first timer to run out starts an election.",
-    tooFew: (have: number, need: number) => `No majority: ${need} machines must reach each other, and ${have} can.`,
+    leader: (node: number) => `S${node} leads.`,
+    spare: ({ have, need, of }: Tally) => ` It needs ${need} of ${of} machine${of > 1 ? "s" : ""}${have === of ? `, so ${of - need || "none"}` : ` and has ${have}, so ${have - need || "no"} more`} may fail.`,
+    joint: (next: Tally, old: Tally) => ` It needs ${old.need} of the ${old.of} old members and ${next.need} of the ${next.of} new ones.`,
+    candidate: (node: number) => `S${node} wants to lead.`,
+    votes: ({ have, need }: Tally) => ` It has ${have} of the ${need} votes it needs.`,
+    candidates: (count: number, term: number) => `${count} candidates compete in term ${term}.`,
+    noLeader: "No leader.",
+    timers: " The first timer to run out starts an election.",
+    tooFew: ({ have, need }: Tally) => `No majority: ${need} machines must reach each other, and ${have} can.`,
+    allDown: "No machine of the group is running.",
     leaders: (old: number, latest: number) => `Two leaders. S${old} does not know that S${latest} has replaced it.`,
-    alone: (node: number) => `S${node} is cut off from the majority, and still leads.`,
+    sameTerm: (one: number, other: number, term: number) => `Two leaders in term ${term}: S${one} and S${other}. Raft forbids this.`,
+    alone: (node: number) => `S${node} still leads, but has lost contact with the majority.`,
+    paused: (node: number) => `The leader, S${node}, is paused.`,
     holds: (who: string) => `${who} has the lock.`,
     both: "Two clients believe that they have the lock.",
     free: "No running client has the lock.",
@@ -28,7 +37,10 @@ const say = texts(
     masters: (count: string, node: number) => `Two masters. ${count} writes are on S${node} alone.`,
     split: (count: string) => `The network is split. Writes at risk: ${count}.`,
     twice: "Two masters have the same keys.",
-    noMaster: "A master is down. Nobody takes its writes.",
+    groups: (count: number) => `Each of the ${count} groups has one master.`,
+    mastersDown: (count: number) => (count > 1 ? `${count} masters are down. Nobody takes their writes.` : "A master is down. Nobody takes its writes."),
+    noMaster: "No server is the master right now.",
+    unserved: (slots: number) => `${slots.toLocaleString("en")} slots have no running master.`,
     lost: (count: string) => ` Acknowledged writes lost: ${count}.`,
     crashLeader: "Crash the leader",
     crashMaster: "Crash a master",
@@ -38,12 +50,20 @@ const say = texts(
     restart: "Restart all",
   },
   {
-    leads: (node, need, of) => `S${node} 是领导者。${of} 台中需要 ${need} 台，可容忍 ${of - need} 台故障。`,
-    asks: (node, have, need) => `S${node} 正在竞选：需要 ${need} 票，已有 ${have} 票。`,
-    waits: "没有领导者。谁的定时器先到期，谁就发起选举。",
-    tooFew: (have, need) => `没有多数派：需要 ${need} 台互通，现在只有 ${have} 台。`,
+    leader: (node) => `S${node} 是领导者。`,
+    spare: ({ have, need, of }) => `${of} 台中需要 ${need} 台，${have === of ? "" : `现有 ${have} 台，还`}可容忍 ${have - need} 台故障。`,
+    joint: (next, old) => `需要 ${old.of} 个旧成员中的 ${old.need} 个，以及 ${next.of} 个新成员中的 ${next.need} 个。`,
+    candidate: (node) => `S${node} 正在竞选。`,
+    votes: ({ have, need }) => `需要 ${need} 票，已有 ${have} 票。`,
+    candidates: (count, term) => `${count} 个候选者在任期 ${term} 竞选。`,
+    noLeader: "没有领导者。",
+    timers: "谁的定时器先到期，谁就发起选举。",
+    tooFew: ({ have, need }) => `没有多数派：需要 ${need} 台互通，现在只有 ${have} 台。`,
+    allDown: "集群中没有正在运行的机器。",
     leaders: (old, latest) => `两个领导者。S${old} 不知道自己已被 S${latest} 取代。`,
-    alone: (node) => `S${node} 与多数派断开，却仍在领导。`,
+    sameTerm: (one, other, term) => `任期 ${term} 有两个领导者：S${one} 和 S${other}。这违反了 Raft。`,
+    alone: (node) => `S${node} 与多数派失去联系，却仍在领导。`,
+    paused: (node) => `领导者 S${node} 已暂停。`,
     holds: (who) => `${who} 持有锁。`,
     both: "两个客户端都认为自己持有锁。",
     free: "运行中的客户端都没有持有锁。",
@@ -52,7 +72,10 @@ const say = texts(
     masters: (count, node) => `两个主节点。${count} 次写入只在 S${node} 上。`,
     split: (count) => `网络已分区。${count} 次写入有丢失的风险。`,
     twice: "两个主节点负责相同的键。",
-    noMaster: "主节点已宕机，没有节点接收它的写入。",
+    groups: (count) => `${count} 个组各有一个主节点。`,
+    mastersDown: (count) => `${count} 个主节点已宕机，没有节点接替写入。`,
+    noMaster: "此刻没有主节点。",
+    unserved: (slots) => `${slots} 个槽没有正在运行的主节点。`,
     lost: (count) => `已确认的写入丢失了 ${count} 次。`,
     crashLeader: "让领导者宕机",
     crashMaster: "让一个主节点宕机",
@@ -64,10 +87,13 @@ const say = texts(
 );
 type Said = ReturnType<typeof say>;
 
-export function situationOf(run: Run, language: Language): Situation {
+const SLOTS = 16_384;
+
+/** Describes the present state. With `hidesAnswer`, it leaves out the thresholds and rules that a tour's question may ask for. */
+export function situationOf(run: Run, language: Language, hidesAnswer = false): Situation {
   const t = say(language);
   const { cuts, rules, slow } = run.view;
-  const situation = run.kind === "raft" || run.kind === "revision" ? ofRaft(run, t) : ofRedis(run, t);
+  const situation = run.kind === "raft" || run.kind === "revision" ? ofRaft(run, t, hidesAnswer) : ofRedis(run, t);
   return cuts.length + rules.length + slow.length ? { ...situation, deed: { label: t.heal, action: "heal" } } : situation;
 }
 
@@ -75,23 +101,27 @@ function restarting({ view }: Run, t: Said): Deed {
   return { label: t.restart, action: view.machines.flatMap(({ up, node }) => (up ? [] : `restart ${node}`)).join("\n") };
 }
 
-function ofRaft(run: Run, t: Said): Situation {
+function ofRaft(run: Run, t: Said, hidesAnswer: boolean): Situation {
   const { view } = run;
-  const nodes = view.machines.flatMap((machine) => ("votes" in machine && machine.up ? machine : [])).sort((a, b) => b.term - a.term);
+  const nodes = view.machines.flatMap((machine) => ("votes" in machine && machine.up && machine.members.voters.length ? machine : [])).sort((a, b) => b.term - a.term);
   const [leader, old] = nodes.filter(({ role }) => role === "leader");
-  const voters = (leader ?? nodes[0])?.members.voters ?? view.machines.map(({ node }) => node);
-  const need = (voters.length >> 1) + 1;
-  const islands = islandsOf(view).map((ids) => nodes.filter(({ node }) => voters.includes(node) && ids.includes(String(node))));
-  const most = Math.max(...islands.map(({ length }) => length));
   const deed = { label: t.crashLeader, action: leader ? `crash ${leader.node}` : "" };
-  if (leader && old) return { text: t.leaders(old.node, leader.node), isBad: true, deed };
-  if (most < need) return { text: t.tooFew(most, need), isBad: true, deed: restarting(run, t) };
+  const explain = (text: string) => (hidesAnswer ? "" : text);
+  if (leader && old) return { text: leader.term === old.term ? t.sameTerm(leader.node, old.node, old.term) : t.leaders(old.node, leader.node), isBad: true, deed };
+  if (nodes.length === 0) return { text: t.allDown, isBad: true, deed: restarting(run, t) };
+  const shortfalls = nodes.flatMap((node) => shortfall(contacts(node, view)) ?? []).sort((a, b) => b.have - a.have);
+  if (shortfalls.length === nodes.length && !hidesAnswer) return { text: t.tooFew(shortfalls[0]!), isBad: true, deed: restarting(run, t) };
   if (!leader) {
-    const candidate = nodes.find(({ role }) => role === "candidate");
-    return { text: candidate ? t.asks(candidate.node, candidate.votes.filter(({ granted }) => granted).length, need) : t.waits, deed };
+    const [candidate, ...others] = nodes.filter(({ role }) => role === "candidate");
+    if (!candidate) return { text: t.noLeader + explain(t.timers), deed };
+    const rivals = others.filter(({ term }) => term === candidate.term).length;
+    const [votes, oldVotes] = ballots(candidate);
+    return { text: rivals ? t.candidates(rivals + 1, candidate.term) : t.candidate(candidate.node) + explain(oldVotes ? t.joint(votes!, oldVotes) : t.votes(votes!)), deed };
   }
-  if (islands.some((island) => island.includes(leader) && island.length < need)) return { text: t.alone(leader.node), isBad: true, deed };
-  if (run.kind === "raft" || !run.ask("queue").includes("@")) return { text: t.leads(leader.node, need, voters.length), deed };
+  if (leader.paused) return { text: t.paused(leader.node), isBad: true, deed };
+  const tallies = contacts(leader, view);
+  if (shortfall(tallies)) return { text: t.alone(leader.node), isBad: true, deed };
+  if (run.kind === "raft" || !run.ask("queue").includes("@")) return { text: t.leader(leader.node) + explain(tallies[1] ? t.joint(tallies[0]!, tallies[1]) : t.spare(tallies[0]!)), deed };
   const [holder, second] = view.clients.flatMap(({ client, doing }) => (doing.includes("holds") ? `c${client}` : []));
   return { text: second ? t.both : holder ? t.holds(holder) : t.free, isBad: Boolean(second), deed: { label: t.kill, action: holder ? `kill ${holder}` : "" } };
 }
@@ -99,17 +129,22 @@ function ofRaft(run: Run, t: Said): Situation {
 function ofRedis(run: Run, t: Said): Situation {
   const { view } = run;
   const masters = view.machines.flatMap((machine) => ("follows" in machine && machine.role === "master" && (machine.kind === "server" || machine.slotCount > 0) ? machine : []));
-  // How many masters there are for a key, on average.
-  const groups = Math.max(1, ...view.machines.map((machine) => (machine.kind === "sentinel" && machine.status?.masters.length) || 0));
-  const cover = masters.reduce((sum, master) => sum + (master.kind === "member" ? master.slotCount : 1), 0) / (run.kind === "cluster" ? 16_384 : groups);
   const [first, restart, islands] = [masters[0], restarting(run, t), islandsOf(view).sort((a, b) => a.length - b.length)];
-  if (!first || (cover < 1 && restart.action)) return { text: t.noMaster, isBad: true, deed: restart };
+  const groups = new Set(view.machines.flatMap((machine) => (machine.kind === "server" ? machine.group : [])));
+  const orphaned = groups.size - new Set(masters.map(({ group }) => group)).size;
+  const slots = masters.reduce((sum, master) => sum + (master.kind === "member" ? master.slotCount : 0), 0);
+  // How many masters there are for a key, on average.
+  const cover = run.kind === "cluster" ? slots / SLOTS : masters.length / groups.size;
+  const isServerDown = view.machines.some(({ kind, up }) => kind !== "sentinel" && !up);
+  if (!first || (isServerDown && (orphaned > 0 || cover < 1))) {
+    return { text: run.kind === "cluster" ? t.unserved(SLOTS - slots) : isServerDown ? t.mastersDown(orphaned) : t.noMaster, isBad: true, deed: restart };
+  }
   const deed = restart.action ? restart : run.kind === "cluster" ? { label: t.crashMaster, action: `crash ${first.node}` } : { label: t.cut, action: isolation(first.node, view) };
   if (islands.length > 1) {
     const [alone, other] = view.machines.filter(({ node, kind }) => kind !== "sentinel" && islands[0]!.includes(String(node)));
     return { text: cover > 1 && !other && masters.some((master) => master === alone) ? t.masters(run.ask("at-risk"), alone!.node) : t.split(run.ask("at-risk")), isBad: true, deed };
   }
   const lost = run.ask("lost");
-  const text = masters.length === 1 ? t.master(first.node) : cover > 1.01 ? t.twice : t.shared(masters.length);
+  const text = masters.length === 1 ? t.master(first.node) : cover > 1.01 ? t.twice : run.kind === "cluster" ? t.shared(masters.length) : t.groups(masters.length);
   return { text: text + (lost === "0" ? "" : t.lost(lost)), isBad: lost !== "0", deed };
 }

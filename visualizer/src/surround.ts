@@ -9,7 +9,7 @@ import { situationOf } from "./situation.js";
 import type { Words } from "./words.js";
 
 export function drawHeadline(session: Session, { run, language, act }: Scene): TemplateResult {
-  const { text, isBad, deed } = situationOf(run, language);
+  const { text, isBad, deed } = situationOf(run, language, session.hidesAnswer);
   const go = () => {
     if (run.kind === "sentinel") session.tab ??= "ledger";
     if (deed.action) act(deed.action);

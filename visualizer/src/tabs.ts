@@ -24,9 +24,8 @@ function tablesFor({ refresh }: Scene): typeof tables {
 }
 
 /** The panel that is open: of what is chosen, or what somebody opened, or what the tour speaks of. */
-function openOf({ chosen, tab, chapter, kind }: Session): string {
-  const text = (chapter?.question ?? chapter)?.text.en ?? "";
-  return chosen ? "inspector" : (tab ?? kind.panels("en").find(({ about }) => about.test(text))?.id ?? "space");
+function openOf({ chosen, tab, chapter, subject }: Session): string {
+  return chosen ? "inspector" : (tab ?? subject?.id ?? chapter?.panel ?? "space");
 }
 
 export function drawTabs(w: Words, session: Session, scene: Scene, space: () => unknown, sweeps: () => unknown): TemplateResult {

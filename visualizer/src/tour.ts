@@ -20,6 +20,8 @@ export interface Chapter {
   readonly branch: number;
   readonly text: Told;
   readonly question?: Question;
+  /** The panel that the script's last `# panel ID` line chose. */
+  readonly panel?: string | undefined;
 }
 
 export interface Tour {
@@ -28,6 +30,8 @@ export interface Tour {
   readonly run: Run;
   readonly title: Told;
   readonly chapters: readonly Chapter[];
+  /** The same tour with every wait replaced by the moment at which it ended, as a link accepts it. */
+  readonly timed: string;
   /** Whether all was as the scenario expects, and what was not. */
   readonly report: string;
   readonly ok: boolean;
@@ -64,6 +68,11 @@ export function scenario(name: string): Promise<string> | undefined {
 
 /** What a line tells, if it tells something: `say zh-CN TEXT`. */
 const TELLS = /^\s*(title|say|question|option|answer-is)\s+(\S+)\s+(.*?)\s*$/;
+
+/** A comment that chooses the panel for the steps after it. `# panel auto` returns to choosing by their text. */
+const PANEL = /^\s*# panel ([a-z]+)\s*$/;
+/** Steps that only wait or check. */
+const WAITS = /^(run|events|until|never|expect|hash)\b/;
 
 /** The title that a tour's file gives itself; those of RESP tell in their prose. */
 export function titleOf(file: string): Told {
@@ -134,10 +143,18 @@ async function carryOut(lines: readonly string[], world: World, left: Way[], isW
     await new Promise((resolve) => setTimeout(resolve));
     turn = performance.now() + TURN;
   };
-  const tellings: { line: number; moment: Moment; way: number }[] = [];
+  const tellings: { line: number; moment: Moment; way: number; panel: string | undefined }[] = [];
+  const timed: string[] = [];
+  const isSetting = settingLines(lines, world);
+  let panel: string | undefined;
   let way = { world, why: "", from: 0 };
   for (let line = 0, next: number | undefined; ; line = next) {
-    const ahead = lines[lines.findIndex((text, at) => at >= line && /^\s*[^#\s]/.test(text))] ?? "";
+    for (; line < lines.length && (isSetting.has(line) || !/^\s*[^#\s]/.test(lines[line]!)); line++) {
+      const id = PANEL.exec(lines[line]!)?.[1];
+      if (id) panel = id === "auto" ? undefined : id;
+      if (id || isSetting.has(line)) timed.push(compact(lines[line]!));
+    }
+    const ahead = lines[line] ?? "";
     // A long way to a moment is gone in parts.
     const { at, events } = momentOf(ahead);
     for (; world.now < at - 1; await rest()) advance(world, at - 1, performance.now() + TURN);
@@ -146,10 +163,13 @@ async function carryOut(lines: readonly string[], world: World, left: Way[], isW
     const mark = /^\s*back\s+(\S+)/.exec(ahead)?.[1];
     // What was so far stays as a branch.
     if (mark !== undefined) left.push({ ...way, world: world.clone() });
+    const before = world.moment();
     next = world.runLine();
     if (mark !== undefined) way = { world, why: mark, from: world.now };
     if (next === undefined) break;
-    if (TELLS.test(lines[next - 1]!)) tellings.push({ line: next, moment: world.moment(), way: left.length });
+    const step = lines[next - 1]!;
+    if (TELLS.test(step)) tellings.push({ line: next, moment: world.moment(), way: left.length, panel });
+    timed.push(...timedStep(step, before, world.moment()));
   }
   const report = world.report();
   const run = new Run(way);
@@ -163,12 +183,45 @@ async function carryOut(lines: readonly string[], world: World, left: Way[], isW
     while (tellings[at + count]?.line === first.line + count) count++;
     at += count;
     const told = chaptersOf(lines.slice(first.line - 1, first.line - 1 + count));
-    chapters.push(...told.map((chapter) => ({ ...chapter, moment: first.moment, branch: ids[first.way]! })));
+    chapters.push(...told.map((chapter) => ({ ...chapter, moment: first.moment, panel: first.panel, branch: ids[first.way]! })));
   }
   run.switchTo(ids[0]!);
   run.seekMoment(beginning);
   const changed = report.failures.find(({ text }) => text.includes("this run has changed"))?.text;
-  return { run, title: told(lines, "title"), chapters, changed, ok: report.ok, report: report.text, hash: report.hash };
+  return { run, title: told(lines, "title"), chapters, timed: timed.join("\n"), changed, ok: report.ok, report: report.text, hash: report.hash };
+}
+
+/** Returns a line with single spaces, and without a comment at its end. */
+function compact(line: string): string {
+  return line.trim().split(/\s+/).join(" ").replace(/ #( .*)?$/, "");
+}
+
+/** Returns the indexes of the line that names the kind of world, and of the settings. The engine does not run these as steps. */
+function settingLines(lines: readonly string[], world: World): Set<number> {
+  const found = new Set<number>();
+  for (const [index, line] of lines.entries()) {
+    if (!/^\s*[^#\s]/.test(line) || TELLS.test(line)) continue;
+    const [name, value] = compact(line).split(" ");
+    try {
+      // The engine refuses the question if there is no such setting. `hold #17` is an action.
+      if (found.size > 0 && name !== "broken") world.ask(`setting ${value?.startsWith("#") ? value : name}`);
+    } catch {
+      break;
+    }
+    found.add(index);
+  }
+  return found;
+}
+
+/** Rewrites a step that ran from `before` to `after` so that it waits only for a fixed moment. */
+function timedStep(step: string, before: Moment, after: Moment): string[] {
+  if (TELLS.test(step)) return [step.trim()];
+  const line = compact(step);
+  if (/^(mark|back) /.test(line)) return [line];
+  const action = line.replace(/^(at \S+ ?)+(#.*)?/, "").replace(/^refused \S+/, "try");
+  const at = `at ${after.at}us#${after.events}`;
+  if (action && !WAITS.test(action)) return [`${at} ${action}`];
+  return after.at === before.at && after.events === before.events ? [] : [at];
 }
 
 /** Whether another text begins at `line`, rather than the same in another language or what belongs to a question. */

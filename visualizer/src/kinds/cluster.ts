@@ -250,7 +250,7 @@ export const cluster: KindOfWorld = {
   panels(language) {
     const t = say(language);
     return [
-      { id: "ledger", title: t.ledger, about: /\b(writes|lost)\b/i, wide: true, draw: drawLedger },
+      { id: "ledger", title: t.ledger, about: /\b(writes|lost|acknowledged)\b/i, isSecondary: true, wide: true, draw: drawLedger },
       { id: "slots", title: t.slots, about: /\bslots?\b/i, draw: drawSlots },
     ];
   },
@@ -322,6 +322,7 @@ function drawSlots({ run, view, language, act, refresh }: Scene) {
     const key = String(new FormData(event.target as HTMLFormElement).get("key")).replace(/\s/g, "");
     if (key) look(Number(run.ask(`slot ${key}`)), key);
   };
+  // A canvas has no styles until it is attached, which happens after its `ref` is called.
   const paint = (element: Element | undefined) => {
     if (!(element instanceof HTMLCanvasElement)) return;
     const style = getComputedStyle(element);
@@ -349,16 +350,16 @@ function drawSlots({ run, view, language, act, refresh }: Scene) {
   const tag = chosen && /^[^{]*\{([^}]+)\}/.exec(chosen.key)?.[1];
   const owners = chosen ? run.ask(`owners ${chosen.slot}`) : "";
   const others = members.filter(({ node, role, up }) => up && role === "master" && String(node) !== owners);
-  return html`${replies.length ? html`<p class="hint">${t.reply}</p><ul>${replies}</ul>` : nothing}
+  return html`<div>${replies.length ? html`<p class="hint">${t.reply}</p><ul>${replies}</ul>` : nothing}
     <p class="hint">${t.slotsHint}</p>
     <form class="ask" @submit=${find}><label>${t.key}<input name="key" value=${chosen?.key || "user:1000"} size="12" autocomplete="off" /></label><button>${t.find}</button></form>
     ${chosen
       ? html`<p>${t.keyWay(chosen.key || "…", String(chosen.slot), names(owners, t.nobody))} ${tag ? t.tag(tag) : nothing}</p>
           <p>${view.clients.map(({ client }) => html`${t.believes(`c${client}`, names(run.ask(`map c${client} ${chosen.slot}`), t.nobody))} `)}</p>
           <p>${t.moveHint} ${others.map(({ node }) => html`<button @click=${() => act(`move-slot ${chosen.slot} ${node}`)}>${t.move(node)}</button> `)}</p>`
-      : nothing}
+      : nothing}</div>
     <canvas class="slots" width=${ROW} height=${ROW} role="img" aria-label=${members.filter(({ slotCount }) => slotCount).map(({ node, slotCount }) => `S${node}: ${slotCount}`).join(", ")}
-      ${ref(paint)}
+      ${ref((canvas) => queueMicrotask(() => paint(canvas)))}
       @click=${(event: MouseEvent) => {
         const { clientWidth, clientHeight } = event.currentTarget as HTMLCanvasElement;
         const [column, row] = [event.offsetX / clientWidth, event.offsetY / clientHeight].map((share) => Math.min(Math.floor(share * ROW), ROW - 1)) as [number, number];

@@ -67,6 +67,8 @@ export interface Scene {
   readonly language: Language;
   /** What is chosen: `3`, `c1`, `#17`, or nothing. */
   readonly chosen: string | undefined;
+  /** Whether a tour's question is open, so that panels must leave out their explanations. */
+  readonly hidesAnswer?: boolean;
   choose(id: string | undefined): void;
   /** Does something to the world, and shows why if it cannot be done. */
   act(action: string): void;
@@ -81,6 +83,8 @@ export interface Panel {
   readonly title: string;
   /** What the English text of a tour says when it speaks of this panel. */
   readonly about: RegExp;
+  /** Whether the headline sums it up, so that a narrow screen shows the stage first. */
+  readonly isSecondary?: boolean;
   /** Whether a saved picture has it below the stage. */
   readonly wide?: boolean;
   draw(scene: Scene): TemplateResult;

@@ -1,6 +1,7 @@
 /** A Raft group: roles, terms, votes, and logs with what keeps their entries from being committed. */
-import type { ClientView, Event, MachineView, RaftView, StoreView, View } from "quorate/sim/slim";
+import type { ClientView, Event, MachineView, View } from "quorate/sim/slim";
 import { html, nothing } from "lit";
+import { type RaftNode as Node, shortfall, tally } from "../quorum.js";
 import type { Asked } from "../run.js";
 import { texts } from "../texts.js";
 import { type Deed, type Fact, type Figure, type KindOfWorld, type MessageLook, type Scene, onRing } from "./kind.js";
@@ -133,9 +134,6 @@ const REFUSALS: { readonly [why: string]: readonly [english: string, chinese: st
 
 const QUIET = new Set(["Heartbeat", "HeartbeatResp"]);
 
-
-type Node = MachineView & (RaftView | StoreView);
-
 /** The machines that are nodes of Raft: those of etcd are too. */
 export function nodesOf(view: View): Node[] {
   return view.machines.filter((machine): machine is Node => machine.kind === "raft" || machine.kind === "store");
@@ -168,7 +166,7 @@ export function raftFigures(view: View, language: Parameters<typeof say>[0]): Fi
       standing: node.role === "leader" ? "leads" : isAsking ? "asks" : "follows",
       state: !node.up ? "down" : node.paused ? "paused" : "up",
       ...(node.up && node.role !== "leader" ? { timer: 1 - Math.min(node.electionElapsed / Math.max(node.electionTimeout, 1), 1) } : {}),
-      ...(isAsking ? { votes: node.votes } : {}),
+      ...(isAsking ? { votes: [{ voter: node.node, granted: true }, ...node.votes.filter(({ voter }) => voter !== node.node)] } : {}),
       says: t.machine(name, node.up ? (node.paused ? t.paused : t[node.role]) : t.down, node.term, node.last, node.commit),
     };
   });
@@ -206,7 +204,7 @@ export const raft: KindOfWorld = {
       { name: "snapshot-every", label: t.snapshotEvery, values: ["0", "5", "10", "50"] },
     ];
   },
-  panels: (language) => [{ id: "log", title: say(language).log, about: /\b(logs?|entry|entries|commit\w*|snapshot)\b/i, wide: true, draw: drawLogs }],
+  panels: (language) => [{ id: "log", title: say(language).log, about: /\b(logs?|entry|entries|commit\w*|snapshot|(match|next)Index)\b/i, wide: true, draw: drawLogs }],
   legend: raftLegend,
   goals: (language) =>
     language === "en"
@@ -296,35 +294,32 @@ export function raftFacts(machine: MachineView, _world: Asked, language: Paramet
 /** How many columns are shown: the latest. */
 const COLUMNS = 24;
 
-export function drawLogs({ run, view, language, chosen, choose }: Scene) {
+export function drawLogs({ run, view, language, chosen, choose, hidesAnswer }: Scene) {
   const t = say(language);
   const nodes = nodesOf(view);
   const leader = leaderOf(view);
   const last = Math.max(...nodes.map((node) => node.last));
   const first = Math.max(1, last - COLUMNS + 1);
   const indices = Array.from({ length: last - first + 1 }, (_, at) => first + at);
-  const voters = leader?.members.voters ?? nodes.map(({ node }) => node);
-  const known = ({ progress, members }: Node, index: number) => progress.filter(({ peer, matched }) => members.voters.includes(peer) && matched >= index).length;
-  const copies = (index: number) => (leader ? known(leader, index) : nodes.filter((node) => node.last >= index).length);
+  const copies = (leader: Node, index: number) => tally(leader, (voter) => leader.progress.some(({ peer, matched }) => peer === voter && matched >= index));
   // The first that each leader has not committed, and why: the engine says so.
   const leaders = nodes.filter(({ up, role }) => up && role === "leader");
-  const reasons = leaders.flatMap((leader) => {
+  const reasons = (hidesAnswer ? [] : leaders).flatMap((leader) => {
     const waiting = leader.commit + 1;
     const entry = leader.log[waiting - leader.first];
     const reason = entry ? run.ask(`why ${leader.node} ${waiting}`) : "";
     const who = leaders.length > 1 ? `S${leader.node}: ` : "";
-    if (reason === "too-few") return [`${who}${t.tooFew(waiting, known(leader, waiting), leader.members.voters.length)}${waiting > leader.durable ? ` ${t.notOnDisk(leader.node)}` : ""}`];
+    const missing = reason === "too-few" && shortfall(copies(leader, waiting));
+    if (missing) return [`${who}${t.tooFew(waiting, missing.have, missing.of)}${waiting > leader.durable ? ` ${t.notOnDisk(leader.node)}` : ""}`];
     return reason === "old-term" ? [who + t.oldTerm(waiting, entry!.term, leader.term)] : [];
   });
   return html`
-    <p class="hint">${t.logHint}</p>
-    <div class="why">${reasons.map((reason) => html`<p>${reason}</p>`)}</div>
-    <div class="scroll" tabindex="0" role="group" aria-label=${t.log}>
+    <div class="scroll latest" tabindex="0" role="group" aria-label=${t.log}>
       <table class="logs">
         <thead>
           <tr>
             <td></td>
-            ${indices.map((index) => html`<th scope="col">${index}${leader && index > leader.commit ? html`<small title=${t.stored(copies(index), voters.length)}>${copies(index)}/${voters.length}</small>` : nothing}</th>`)}
+            ${indices.map((index) => html`<th scope="col">${index}${leader && index > leader.commit ? copies(leader, index).map(({ have, of }) => html`<small title=${t.stored(have, of)}>${have}/${of}</small>`) : nothing}</th>`)}
           </tr>
         </thead>
         <tbody>
@@ -337,6 +332,8 @@ export function drawLogs({ run, view, language, chosen, choose }: Scene) {
         </tbody>
       </table>
     </div>
+    <div class="why">${reasons.map((reason) => html`<p>${reason}</p>`)}</div>
+    <p class="hint">${t.logHint}</p>
   `;
 }
 

@@ -293,7 +293,7 @@ function drawHistory({ run, view, language }: Scene) {
   const lived = revisions.map((revision) => run.ask(`keys ${store.node} ${revision}`)).filter((keys) => keys !== "none");
   const keys = [...new Set(lived.flatMap((keys) => keys.split(" ")))].sort();
   return html`<p class="hint">${t.historyHint}</p>
-    <div class="scroll" tabindex="0" role="group" aria-label=${t.history}><table class="logs">
+    <div class="scroll latest" tabindex="0" role="group" aria-label=${t.history}><table class="logs">
       <thead><tr><td></td>${revisions.map((revision) => html`<th scope="col">${revision}</th>`)}</tr></thead>
       <tbody>${keys.map(
         (key) => html`<tr><th scope="row" title=${key}>${key.length > LONG ? `…${key.slice(-LONG)}` : key}</th>

@@ -25,11 +25,9 @@ const say = texts(
     majority: "majority",
     epoch: "Epoch",
     itsMaster: "Its master",
-    isDown: "Thinks it is down",
+    isDown: "Considers down",
     vote: "Votes for",
     failover: "Failover",
-    yes: "yes",
-    no: "no",
     nobody: "nobody",
     ledger: "Acknowledged writes",
     ledgerHint: "Each square is a write that its client was told is done: filled when a replica has it, hollow while one server alone has it, red when that server was replaced, struck through when it is lost.",
@@ -85,8 +83,6 @@ const say = texts(
     isDown: "认为已下线",
     vote: "投票给",
     failover: "故障转移",
-    yes: "是",
-    no: "否",
     nobody: "无",
     ledger: "已确认的写入",
     ledgerHint: "每个方块是一次客户端已得到确认的写入：实心表示已在副本上，空心表示只在一台服务器上，红色表示那台服务器已被替换，带斜线表示已丢失。",
@@ -163,6 +159,8 @@ export const sentinel: KindOfWorld = {
       ...sentinels.map((machine, place): Figure => {
         const master = machine.status?.masters[0];
         const isDown = master?.instance.sDownSince != null;
+        // During a failover, `currentAddress` is already the promoted replica's, while the flag still describes the old master.
+        const watched = nodeAt(isDown ? master.instance.address : master?.currentAddress);
         const epoch = machine.status?.currentEpoch ?? 0;
         return {
           id: String(machine.node),
@@ -172,10 +170,10 @@ export const sentinel: KindOfWorld = {
           tone: machine.up ? epoch : null,
           epoch,
           role: machine.up ? t.sentinel : t.down,
-          note: machine.up ? t.watches(nodeAt(master?.currentAddress), isDown) : "",
+          note: machine.up ? t.watches(watched, isDown) : "",
           standing: isDown ? "asks" : "follows",
           state: machine.up ? (machine.paused ? "paused" : "up") : "down",
-          says: machine.up ? t.watcher(`S${machine.node}`, epoch, nodeAt(master?.currentAddress), isDown) : `S${machine.node}: ${t.down}`,
+          says: machine.up ? t.watcher(`S${machine.node}`, epoch, watched, isDown) : `S${machine.node}: ${t.down}`,
         };
       }),
       ...servers.map((machine, place): Figure => ({
@@ -233,8 +231,8 @@ export const sentinel: KindOfWorld = {
   panels(language) {
     const t = say(language);
     return [
-      { id: "votes", title: t.votes, about: /\b(quorum|majority)\b/i, draw: drawVotes },
-      { id: "ledger", title: t.ledger, about: /\b(writes|lost)\b/i, wide: true, draw: drawLedger },
+      { id: "votes", title: t.votes, about: /\b(quorum|majority)\b/i, isSecondary: true, draw: drawVotes },
+      { id: "ledger", title: t.ledger, about: /\b(writes|lost|acknowledged)\b/i, isSecondary: true, wide: true, draw: drawLedger },
     ];
   },
   legend: (language) =>
@@ -289,7 +287,7 @@ function factsOf(machine: MachineView, language: Language): [string, string][] {
     return [
       [t.epoch, String(machine.status.currentEpoch)],
       [t.itsMaster, nodeAt(master.currentAddress)],
-      [t.isDown, master.instance.sDownSince == null ? t.no : t.yes],
+      [t.isDown, master.instance.sDownSince == null ? t.nobody : nodeAt(master.instance.address)],
       [t.vote, master.leader ? `S${nodeOf(master.leader)}` : t.nobody],
       [t.failover, master.failoverState],
     ];
@@ -317,7 +315,7 @@ function nodeOf(id: string): number {
   return Number.parseInt(id.slice(0, 4), 16);
 }
 
-function drawVotes({ view, language }: Scene) {
+function drawVotes({ view, language, hidesAnswer }: Scene) {
   const t = say(language);
   const sentinels = view.machines.filter((machine): machine is Sentinel => machine.kind === "sentinel");
   const masters = sentinels.flatMap(({ up, status }) => (up && status?.masters[0] ? [status.masters[0]] : []));
@@ -329,8 +327,8 @@ function drawVotes({ view, language }: Scene) {
   const quorum = masters[0]?.quorum ?? 0;
   const needed = Math.max(masters[0]?.majority ?? 0, quorum);
   const meter = (have: number, need: number, text: string, name: string) => html`<div class="meter">
-    <span class="pips" role="img" aria-label="${have} / ${sentinels.length}">${sentinels.map((_, at) => html`<i class="${at < have ? "have" : ""}${at === need - 1 ? " need" : ""}"></i>`)}</span>
-    <span><b>${have}</b> ${text} ${t.needed(name, need)}</span></div>`;
+    <span class="pips" role="img" aria-label="${have} / ${sentinels.length}">${sentinels.map((_, at) => html`<i class="${at < have ? "have" : ""}${at === need - 1 && !hidesAnswer ? " need" : ""}"></i>`)}</span>
+    <span><b>${have}</b> ${text} ${hidesAnswer ? nothing : t.needed(name, need)}</span></div>`;
   return html`<p class="hint">${t.votesHint}</p>${meter(down, quorum, t.heldDown, t.quorum)}${meter(most, needed, t.voted, needed === masters[0]?.majority ? t.majority : t.quorum)}`;
 }
 

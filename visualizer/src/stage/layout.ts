@@ -88,8 +88,38 @@ export function layOut(figures: readonly Figure[], view: View, aspect: number): 
   }
   const closest = machines.reduce((least, { id }, at) => Math.min(least, ...machines.slice(0, at).map((other) => distance(points.get(id)!, points.get(other.id)!))), APART);
   const scale = Math.max(closest / APART, 0.25);
+  for (const { client, target, busy } of view.clients) {
+    const [id, machine] = [`c${client}`, String(target)];
+    // A cluster's busy clients turn to another master with each key, and would never come to rest.
+    if (!points.has(id) || !points.has(machine) || !reaches(view, id, machine) || (busy && view.kind === "cluster")) continue;
+    const { x, width: room } = islands.find(({ ids }) => ids.includes(machine)) ?? { x: 0, width };
+    const spot = spotBeside(id, machine, points, scale, { x, width: room, height });
+    if (spot) points.set(id, spot);
+  }
   const places = new Map(figures.map(({ id, standing }) => [id, { ...points.get(id)!, size: isClient(id) ? SIZES.client : SIZES[standing] * scale }]));
   return { width, height, places, islands, scale };
+}
+
+/** Finds a free place for a client that is nearer to its machine than to any other, preferably on the outer side. */
+function spotBeside(client: string, machine: string, points: ReadonlyMap<string, Point>, scale: number, area: Size & { x: number }): Point | undefined {
+  const home = points.get(machine)!;
+  const others = [...points].filter(([id]) => id !== client);
+  // Any machine may become the leader, so each is given a leader's room. Labels are below the figures.
+  const reach = SIZES.leads * scale + SIZES.client + 22;
+  const covers = ({ x, y }: Point, id: string, other: Point) => {
+    const [across, above, below] = isClient(id) ? [AISLE, 84, 84] : [reach + 8, reach + 14, reach + 44];
+    return Math.abs(x - other.x) < across && y > other.y - above && y < other.y + below;
+  };
+  const isFree = (spot: Point) =>
+    Math.abs(spot.x - area.x - area.width / 2) < area.width / 2 - 40 && spot.y > 32 && spot.y < area.height - 56 &&
+    others.every(([id, other]) => !covers(spot, id, other) && (isClient(id) || distance(spot, other) >= distance(spot, home)));
+  const middle = { x: area.x + area.width / 2, y: area.height / 2 };
+  for (const radius of [reach + 16, reach + 56, reach + 110]) {
+    const spots = Array.from({ length: 16 }, (_, at) => onRing(at, 16, radius)).map(({ x, y }) => ({ x: home.x + x, y: home.y + y }));
+    const spot = spots.sort((a, b) => Math.round(distance(b, middle) - distance(a, middle))).find(isFree);
+    if (spot) return spot;
+  }
+  return undefined;
 }
 
 export function distance(a: Point, b: Point): number {

@@ -36,6 +36,10 @@ export const panels = css`
   .logs .entry span { display: block; font-size: 0.92em; line-height: 1; max-width: 74px; overflow: hidden; text-overflow: ellipsis; }
   .logs .matched { box-shadow: inset -4px 0 var(--accent); }
   .logs .next { box-shadow: inset 4px 0 var(--faint); }
+  /* Starts scrolled to the latest columns, and keeps the row names in sight. */
+  .latest { display: flex; flex-direction: row-reverse; }
+  .latest table { flex: none; margin-right: auto; }
+  .latest tr > :first-child { position: sticky; left: 0; min-width: 0; background: var(--panel); }
   .logs tr.chosen th { background: var(--wash); }
 
   .meter { display: flex; align-items: center; gap: 10px; margin-top: 6px; }
@@ -64,7 +68,9 @@ export const panels = css`
   .beads .one-copy { background: none; }
   .beads .forked { border-color: var(--bad); background: none; }
   .beads .lost { border-color: var(--bad); background: linear-gradient(45deg, transparent 42%, var(--bad) 42% 58%, transparent 58%); }
-  canvas.slots { width: 100%; max-width: min(384px, 28vh); image-rendering: pixelated; border: 1px solid var(--ink); cursor: crosshair; display: block; margin-top: 8px; }
+  .leaf.slots { display: flex; align-items: start; gap: 12px; }
+  .leaf.slots > div { flex: 1; min-width: 0; overflow-wrap: anywhere; }
+  canvas.slots { flex: none; height: min(100%, 36cqw, 384px); max-height: max(20cqw, 140px); aspect-ratio: 1; order: -1; image-rendering: pixelated; border: 1px solid var(--ink); cursor: crosshair; }
   .queue li { display: flex; justify-content: space-between; padding: 3px 8px; border-inline-start: 4px solid var(--line); }
   .queue .holder { border-color: var(--good); background: var(--wash); }
   .logs .entry.kept { background: none; color: var(--ink); border: 1px dotted var(--faint); }

@@ -1,0 +1,242 @@
+// Lessons agree with the engine, show the panel that they talk about, and keep their answers until the student asks.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { after, afterEach, before, test } from "node:test";
+import { deflateRawSync } from "node:zlib";
+import { scenarioFiles } from "../js/scenario-files.mjs";
+import { Browser } from "./browser.mjs";
+import { checkHeadline } from "./headlines.mjs";
+
+const corpus = new URL("../corpus/", import.meta.url);
+const TOURS = scenarioFiles(corpus).map((file) => file.replace("scenarios/", "").replace(/\.txt$/, ""));
+const PHONE = { width: 390, height: 664, touch: true, still: true };
+
+let browser;
+before(async () => (browser = await Browser.start()));
+afterEach(() => Promise.all(browser.chromium.contexts().map((context) => context.close())));
+after(() => browser?.close());
+
+const inLab = (page, run, argument) => page.locator("quorum-lab").evaluate(run, argument);
+const press = (page, name) => page.getByRole("button", { name, exact: true }).click();
+const runLink = (script) => `#run=${deflateRawSync(script).toString("base64url")}`;
+
+/** Opens a tour, pages through it, and returns what each step shows. `checkHeadline` must be defined in the page. */
+const walk = (page, name) =>
+  inLab(page, async (lab, name) => {
+    const ready = new Promise((resolve) => lab.addEventListener("ql-ready", resolve, { once: true }));
+    Object.assign(lab, { view: name.split("/")[0], scenario: name });
+    await ready;
+    const find = (selector) => lab.renderRoot.querySelector(selector);
+    const pageDown = () => find(".lab").dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true, composed: true }));
+    const steps = [];
+    for (const { question, text } of lab.tour.chapters) {
+      while (!(await lab.updateComplete));
+      const leaf = find(".leaf:not([hidden])");
+      const bottom = Math.min(leaf.getBoundingClientRect().bottom, find("footer").getBoundingClientRect().top);
+      const parts = [...leaf.querySelectorAll(".log tbody tr, .queue li, .counts, .meter, canvas")];
+      const headline = find(".headline h2").textContent;
+      const step = {
+        number: steps.length + 1,
+        text: (question?.text ?? text).en,
+        isQuestion: Boolean(question),
+        headline,
+        wrong: globalThis.checkHeadline(headline, lab.run),
+        panel: find(".tabs [aria-pressed=true]").dataset.tab,
+        cutOff: parts.filter((part) => part.getBoundingClientRect().bottom > bottom + 1).length,
+        shown: `${headline}\n${leaf.innerText}`,
+        marked: lab.renderRoot.querySelectorAll(".options .right").length,
+      };
+      steps.push(step);
+      if (question) pageDown();
+      pageDown();
+    }
+    return steps;
+  }, name);
+
+async function openForWalk(options) {
+  const page = await browser.open({ still: true, ...options });
+  await page.evaluate(`globalThis.checkHeadline = ${checkHeadline}`);
+  return page;
+}
+
+/** The words by which a step refers to each panel. */
+const SUBJECTS = {
+  raft: { log: /\b(logs?|entry|entries|commit(ted|Index)?|snapshot|(match|next)Index)\b/i },
+  sentinel: { votes: /\b(quorum|majority)\b/i, ledger: /\b(writes|acknowledged)\b/i },
+  cluster: { slots: /\bslots?\b/i, ledger: /\b(writes|acknowledged)\b/i },
+  revision: { lock: /\b(lock|queue)\b/i, history: /\b(revisions?|history)\b/i },
+};
+/** Steps that are about a panel without naming it. */
+const IMPLIED = {
+  "raft/r07-old-term-commit": { log: [5, 8] },
+  "raft/r08-old-term-commit-fixed": { log: [7] },
+  "raft/r09-voter-overlap": { log: [3] },
+  "raft/broken/r07-commit-old-term": { log: [4, 6, 8] },
+  "revision/e01-revisions": { history: [6] },
+  "revision/e04-five-consumers": { lock: [4] },
+  "revision/e08-revoked-lease": { lock: [4] },
+  "sentinel/s02-quorum-is-not-majority": { votes: [5] },
+};
+/** The page's own explanations, and the thresholds that questions ask for. */
+const EXPLANATIONS = /is not committed|\bneeds\b|must reach|starts an election|\((majority|quorum): \d/;
+
+test("every step of every tour agrees with the engine, shows its panel on a 720p projector, and keeps its answer", async () => {
+  const page = await openForWalk({ height: 720 });
+  await press(page, "Lecture");
+  const faults = [];
+  let count = 0;
+  for (const name of TOURS) {
+    const steps = await walk(page, name);
+    count += steps.length;
+    for (const { number, text, isQuestion, headline, wrong, panel, cutOff, shown, marked } of steps) {
+      const fault = (what) => faults.push(`${name}, step ${number}: ${what}`);
+      if (wrong) fault(`"${headline}": ${wrong}`);
+      const named = Object.entries(SUBJECTS[name.split("/")[0]]).filter(([, words]) => words.test(text));
+      const implied = Object.entries(IMPLIED[name] ?? {}).filter(([, numbers]) => numbers.includes(number));
+      const subjects = [...named, ...implied].map(([id]) => id);
+      if (subjects.length > 0 && !subjects.includes(panel)) fault(`shows ${panel}, not ${subjects}`);
+      if (cutOff) fault(`${cutOff} parts of ${panel} are out of sight`);
+      if (isQuestion && (marked || EXPLANATIONS.test(shown))) fault(`gives its answer away: ${shown.slice(0, 200)}`);
+    }
+  }
+  assert.ok(count >= 470, `${count} steps`);
+  assert.deepEqual(faults, []);
+});
+
+test("Figure 8 explains the old term's entry after the question, and fits a laptop and a phone", async () => {
+  for (const screen of [{ width: 1366, height: 650 }, PHONE]) {
+    const page = await openForWalk(screen);
+    const steps = await walk(page, "raft/r07-old-term-commit");
+    assert.equal(steps.find(({ shown }) => /though a majority/.test(shown)).number, 7);
+    // A phone starts at the page's header, and scrolls to the lesson with the first step.
+    assert.deepEqual(steps.slice(screen === PHONE ? 1 : 0).filter(({ cutOff }) => cutOff).map(({ number }) => number), [], `${screen.width} px`);
+  }
+});
+
+test("as many machines may fail as the headline says, and no more", async () => {
+  const page = await browser.open({ still: true });
+  const faults = ["", "crash 2", "crash 2\ncrash 3", "pause 2", "cut 2 1", "crash 2\npause 3"];
+  for (const [nodes, fault] of [...[2, 3, 4].map((nodes) => [nodes, ""]), ...faults.map((fault) => [5, fault]), [7, faults[2]]]) {
+    const commits = await inLab(page, async (lab, [nodes, fault]) => {
+      await lab.load(`raft\nnodes ${nodes}\ntimers off\ntimeout 1\nrun 200ms\n${fault}\nrun 10ms`, 210_000);
+      await lab.updateComplete;
+      const spare = Number(/so (\d+)/.exec(lab.renderRoot.querySelector(".headline h2").textContent)?.[1] ?? 0);
+      const commitsWithout = (count) => {
+        for (let node = nodes; node > nodes - count; node--) if (lab.run.ask(`up ${node}`) === "yes") lab.run.act(`crash ${node}`);
+        lab.run.act("propose 1 x=1");
+        lab.run.seek(lab.time + 200_000);
+        return lab.run.ask("commit 1") === lab.run.ask("last 1");
+      };
+      return [commitsWithout(spare), commitsWithout(spare + 1)];
+    }, [nodes, fault]);
+    assert.deepEqual(commits, [true, false], `${nodes} machines, ${fault}`);
+  }
+});
+
+test("a phone shows both masters of a split brain together with the text", async () => {
+  const page = await browser.open({ hash: "#tour=sentinel/s04-split-brain-lost-writes", ...PHONE });
+  for (let step = 0; step < 5; step++) await page.keyboard.press("PageDown");
+  const { y: footer } = await page.locator("footer").boundingBox();
+  const boxes = await page.locator(".card, .leads .body").evaluateAll((all) => all.map((element) => element.getBoundingClientRect().toJSON()));
+  assert.deepEqual(boxes.map(({ top, bottom }) => top >= 0 && bottom <= footer), [true, true, true]);
+});
+
+test("a clicker pages through the tour that was picked from the list", async () => {
+  const page = await browser.open({ still: true });
+  await page.locator(".guide select").first().focus();
+  await page.keyboard.press("ArrowDown");
+  const first = await page.locator(".card h2").innerText();
+  await page.keyboard.press("PageDown");
+  assert.equal(await page.locator(".card h2").innerText(), first.replace("1 of", "2 of"));
+});
+
+test("the slot map has a colour for each master when its panel opens", async () => {
+  const page = await browser.open({ hash: "#tour=cluster/c03-live-reshard", still: true });
+  await press(page, "Events");
+  await press(page, "16,384 slots");
+  const colours = await page.locator("canvas.slots").evaluate((map) => new Set(new Uint32Array(map.getContext("2d").getImageData(0, 0, map.width, map.height).data.buffer)).size);
+  assert.equal(colours, 3);
+});
+
+test("sentinels call only the failed master down", async () => {
+  const page = await browser.open({ hash: "#view=sentinel", still: true });
+  const accused = await inLab(page, async (lab) => {
+    const names = new Set();
+    lab.act("crash 1");
+    for (let step = 0; step < 80; step++) {
+      lab.seek(lab.time + 100_000);
+      await lab.updateComplete;
+      for (const [, name] of lab.renderRoot.querySelector(".figures").textContent.matchAll(/(S\d) is down/g)) names.add(name);
+    }
+    return [...names];
+  });
+  assert.deepEqual(accused, ["S1"]);
+});
+
+test("a client stands beside the machine that it talks to", async () => {
+  const page = await browser.open({ still: true });
+  for (const split of ["", "partition 1 2 | 3 4 5"]) {
+    for (const target of [1, 2, 3, 4, 5]) {
+      const nearest = await inLab(page, async (lab, script) => {
+        await lab.load(script, 1_000);
+        await lab.updateComplete;
+        const middle = (id) => {
+          const { x, y, width, height } = lab.renderRoot.querySelector(`.figures [data-id="${id}"] .body`).getBoundingClientRect();
+          return [x + width / 2, y + height / 2];
+        };
+        const distance = (id) => Math.hypot(...middle(id).map((value, axis) => value - middle("c1")[axis]));
+        return [1, 2, 3, 4, 5].sort((a, b) => distance(a) - distance(b))[0];
+      }, `raft\n${split}\nask c1 x=1 ${target}\nrun 1ms`);
+      assert.equal(nearest, target, split);
+    }
+  }
+});
+
+/** Presses Link, and opens the address in another page. */
+async function follow(page) {
+  await press(page, "Link");
+  await page.locator(".said").waitFor();
+  return browser.open({ hash: new URL(page.url()).hash, still: true });
+}
+
+test("a teacher's own tour travels in a link, with its texts, questions, panels and branches", async () => {
+  const contents = (page) =>
+    inLab(page, async (lab) => {
+      const { title, chapters, run } = lab.tour;
+      const card = lab.renderRoot.querySelector(".card h2").innerText;
+      return { title, chapters, card, hashes: chapters.map(({ branch, moment }) => (run.switchTo(branch), run.seekMoment(moment), run.hash())) };
+    });
+  for (const file of ["raft/scenarios/r12-joint-consensus", "raft/scenarios/r07-old-term-commit", "raft/scenarios/r19-leadership-transfer", "cluster/scenarios/c01-key-to-slot"]) {
+    const page = await browser.open({ still: true });
+    await inLab(page, (lab, script) => lab.load(script), readFileSync(new URL(`${file}.txt`, corpus), "utf8"));
+    for (let step = 0; step < 7; step++) await page.keyboard.press("PageDown");
+    const other = await follow(page);
+    assert.deepEqual(await contents(other), await contents(page), file);
+  }
+});
+
+test("a link to a question opens the question, not the answer at the same moment", async () => {
+  const page = await browser.open({ hash: "#tour=revision/e08-revoked-lease", still: true });
+  for (let step = 0; step < 6; step++) await page.keyboard.press("PageDown");
+  assert.match(await (await follow(page)).locator(".card").innerText(), /What if c3 had not been dead/);
+});
+
+test("a tour in a link cannot hang the page", async () => {
+  const busy = "raft\nnodes 9\nclients 64\nthink 1us\ntitle en Busy";
+  const refused = ["run 3600s", "until leader == 0 within 3600s", "say en a\rrun 3600s", "at 0s never leader == 0 for 3600s", `mark a\n${"back a\n".repeat(5_000)}`];
+  const page = await browser.open({ still: true });
+  for (const line of refused) {
+    const other = await browser.open({ hash: runLink(`${busy}\n${line}`), ready: false });
+    await other.locator(".said", { hasText: "could not be read" }).waitFor({ timeout: 10_000 });
+    await other.context().close();
+  }
+  // A long wait is allowed, and runs in slices between which the page responds.
+  for (const lines of ["seed 2\nat 3600s", "say en Wait\n# panel log\nat 3600s", "mark a\nat 1ms\nback a\nat 3600s"]) {
+    await page.evaluate((hash) => (location.hash = hash), runLink(`${busy}\n${lines}`));
+    await page.waitForTimeout(300);
+    await page.getByRole("button", { name: "RESP", exact: true }).click({ timeout: 10_000 });
+    await page.locator("main.resp").waitFor();
+  }
+});
+
+test("nothing is logged to the console", () => assert.deepEqual(browser.complaints, []));
