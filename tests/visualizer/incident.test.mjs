@@ -171,6 +171,50 @@ test("a simulation that would end otherwise is not offered", async () => {
   assert.match(await simulated(page), /S[23] (leads|is the leader)/);
 });
 
+test("wrapped and repeated lines give the same incidents, and the report says what it repaired", async () => {
+  const wrap = (width) => byLine((line) => line.match(new RegExp(`.{1,${width}}`, "g")).map((row) => row.trimEnd()).join("\n"));
+  const forms = [[wrap(80), /wrapped lines/], [wrap(101), /wrapped lines/], [byLine((line) => `${line}\n${line}`), /Repeated lines/], [(text) => text + text, /Repeated lines/]];
+  const incidents = () => page.locator(".incident").allInnerTexts();
+  for (const system of ["sentinel", "etcd"]) {
+    assert.doesNotMatch(await report(page, recorded(system, [2, 3])), /wrapped|Repeated/);
+    const plain = await incidents();
+    for (const [form, notice] of forms) {
+      assert.match(await report(page, recorded(system, [2, 3], form)), notice);
+      assert.deepEqual(await incidents(), plain);
+    }
+    assert.match(await report(page, { ...recorded(system, [2, 3]), copy: read(`recordings/${system}-2.log`) }), /read once/);
+    assert.deepEqual(await incidents(), plain);
+  }
+});
+
+test("labels, the headers of tail, and process ids tell servers apart", async () => {
+  const down = (pid, second) => redis("X", [[second, "+sdown master m 10.0.0.1 6379"]]).replace("1:", `${pid}:`);
+  assert.match(await report(page, { log: `east - ${down(1, 0)}west.log:${down(1, 1)}` }), /logs of east, west\.log\./);
+  assert.match(await report(page, { log: `==> /var/log/east.log <==\n${down(1, 0)}==> /var/log/west.log <==\n${down(1, 1)}` }), /logs of east, west\./);
+  assert.match(await report(page, { log: down(7, 0) + down(8, 1) + down(7, 2) }), /logs of log \(1\), log \(2\)\./);
+  assert.match(await report(page, { log: down(7, 0) + down(8, 1) }), /logs of log\./);
+});
+
+test("a report names the causes that the logs state", async () => {
+  const master = "master m 10.0.0.1 6379";
+  const failing = (name) => `Marking node ${name} as failing (quorum reached).`;
+  const absent = (digit) => `+sdown sentinel ${nodeId(digit)} 10.0.1.${digit} 26379 @ m 10.0.0.1 6379`;
+  const cases = [
+    [redis("X", [[0, absent("2")], [0, absent("3")], [5, `+sdown ${master}`], [30, "+switch-master m 10.0.0.1 6379 10.0.0.2 6379"]]), /could not reach these sentinels: 10.0.1.2:26379, 10.0.1.3:26379/],
+    [redis("X", [[0, `+try-failover ${master}`], [0, "+vote-for-leader a 5"], [9, "+vote-for-leader b 6"], [9, `-failover-abort-not-elected ${master}`]]), /for a in epoch 5[^]*for b in epoch 6[^]*check failover-timeout/],
+    [redis("M", [[0, failing("M1")], [70, "Cluster state changed: fail"]]), /state was fail on log\n[^]*not cleared: M1/],
+    [redis("M", ["a", "b", "c"].map((name) => [0, failing(name)])), /3 nodes were marked as failed at about the same time/],
+    [redis("S", [[0, failing("a")], [0, "Cluster state changed: fail"], [1, "Starting a failover election for epoch 2."], [2, "Needed quorum: 4. Number of votes received so far: 3"]]), /a failed and the cluster stopped serving[^]*3 of the 4 votes/],
+    [redis("S", [[0, "MASTER <-> REPLICA sync: Flushing old data"], [0, "Failed trying to load the MASTER synchronization DB from disk"]]), /could not load the copy[^]*deleted its data/],
+    [redis("M", [[0, "MASTER MODE enabled (user request from 'id=4 name=sentinel-0a1b2c3d-cmd age=1')"]]), /log was made a master[^]*from sentinel-0a1b2c3d/],
+    [etcd([[0, "removed member", { "removed-remote-peer-id": B }], [1, `raft.node: ${A} changed leader from ${B} to ${C} at term 5`]]), /which was removed from the cluster(?![^]*crashed)/],
+    [etcd([[0, `${A} became leader at term 4`], [9, "peer became inactive", { "peer-id": B }], [10, `${A} stepped down to follower since quorum is not active`], [22, `${A} became leader at term 9`]]), /no leader for 12\.0 s, and was then elected[^]*could not reach 2b2b/],
+  ];
+  for (const [log, expected] of cases) assert.match(await report(page, { log }), expected);
+  const routine = [[0, "Currently unable to failover: Waiting the delay before I can start a new failover."], [1, "Failover election won: I'm the new master."]];
+  assert.doesNotMatch(await report(page, { log: redis("S", routine) }), /could not take over/);
+});
+
 test("earlier incidents are shown on request", async () => {
   const lines = Array.from({ length: 25 }, (_, minute) => [[60 * minute, "+sdown master m 10.0.0.1 6379"], [60 * minute + 5, "-sdown master m 10.0.0.1 6379"]]);
   await report(page, { log: redis("X", lines.flat()) });

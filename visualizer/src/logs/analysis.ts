@@ -44,7 +44,9 @@ export class Analysis {
       const findings = explain();
       const cited = new Set(findings.statements.flatMap((statement) => statement.lines));
       // Peers come and go in every incident. Its analysis cites the lines that matter.
-      const nearby = this.#warningLines.filter((line) => isNear(line, lines) && !cited.has(line) && (line.warning || line.type === "tilt" || (line.type === "replicaDown" && line.index < lines[0]!.index)));
+      const isTelling = ({ warning, type, index, values }: Line) => warning || type === "tilt" || type === "removed" || (type === "replicaDown" && index < lines[0]!.index && !isBack(values["subject"], index));
+      const isBack = (replica: string | undefined, since: number) => this.recording.lines.slice(since, lines[0]!.index).some(({ type, values }) => type === "replicaUp" && values["subject"] === replica);
+      const nearby = this.#warningLines.filter((line) => isNear(line, lines) && !cited.has(line) && isTelling(line));
       return { ...findings, lines, caption: [date(lines[0]!), clock(lines[0]!), group].filter(Boolean).join(" "), warnings: summarize(nearby) };
     });
     this.sections = [...more, ...this.sections];
@@ -62,6 +64,7 @@ function describe(lines: readonly Line[]): Statement[] {
   const { server, warning, type, values } = lines[0]!;
   if (warning) return shown(lines, warning, server);
   if (type === "tilt" || type === "lostMaster") return shown(lines, type, server);
+  if (type === "removed") return shown(lines, "removedMember", server, values["subject"]!);
   return type === "unreached" || type === "replicaDown" ? shown(lines, "cannotReach", server, values["subject"]!) : [];
 }
 

@@ -1,5 +1,5 @@
 /** Finds incidents in the logs of Redis Cluster nodes: one for each failed node, each election without one, and each unexplained stop. */
-import { type Findings, type Incident, type Statement, countBefore, distinct, elapsed, inOrder, inferred, lastVotes, ofType, shown, unknown, writers } from "./incident.js";
+import { type Findings, type Incident, type Statement, countBefore, distinct, elapsed, inOrder, inferred, lastVotes, ofType, shown, splitAtGaps, subjects, unknown, writers } from "./incident.js";
 import { type MessageKey, text } from "./messages.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
 
@@ -29,6 +29,8 @@ const ELECTION_DELAY = 10_000;
 const RETRY = 120_000;
 /** How many of the latest failures an election may belong to. */
 const MAX_SIMULTANEOUS = 20;
+/** This many failures at once are one incident. */
+const MIN_WAVE = 3;
 
 export function clusterIncidents(recording: Recording): Incident[] {
   const lines = recording.lines.filter(({ system }) => system === "cluster");
@@ -54,10 +56,36 @@ export function clusterIncidents(recording: Recording): Incident[] {
     for (const line of own) episode.lines.push(line);
     if (ofType(own, "promoted", "demoted", "seized").length) episode.successor = candidate;
   }
-  return episodes.map((episode) => {
-    const own = inOrder(episode.lines);
-    return { lines: own, explain: () => explain({ ...episode, lines: own }, recording) };
-  });
+  const waves = findWaves(episodes);
+  const inWaves = new Set(waves.flat());
+  return [
+    ...waves.map((wave) => inOrder(wave.flatMap((episode) => episode.lines))).map((own) => ({ lines: own, explain: () => explainWave(own) })),
+    ...episodes.filter((episode) => !inWaves.has(episode)).map((episode) => {
+      const own = inOrder(episode.lines);
+      return { lines: own, explain: () => explain({ ...episode, lines: own }, recording) };
+    }),
+  ];
+}
+
+/** Returns the groups of failures and votes that came at once, and of which the logs tell nothing else. */
+function findWaves(episodes: readonly Episode[]): Episode[][] {
+  const bare = episodes.filter(({ lines }) => ofType(lines, "down", "back", "votes", "refused").length === lines.length);
+  const byFirst = new Map(bare.map((episode) => [inOrder(episode.lines)[0]!, episode]));
+  const runs = splitAtGaps(inOrder([...byFirst.keys()]), SAME_MOMENT);
+  return runs.filter((firsts) => ofType(firsts, "down").length >= MIN_WAVE).map((firsts) => firsts.map((line) => byFirst.get(line)!));
+}
+
+function explainWave(lines: readonly Line[]): Findings {
+  const [downs, back, votes, refusals] = [ofType(lines, "down"), ofType(lines, "back"), ofType(lines, "votes"), ofType(lines, "refused")];
+  const statements = [
+    ...shown(downs, "manyMarked", subjects(downs)),
+    ...shown(votes, "voted", writers(votes), subjects(votes)),
+    ...shown(refusals, "refusedCandidates", writers(refusals), subjects(refusals)),
+    ...shown(back, "reachableAgain", subjects(back)),
+    ...inferred(downs, "commonCause"),
+    ...unknown([...votes, ...refusals], "outcomeMissing"),
+  ];
+  return { headline: text("manyFailed", distinct(downs.map(({ values }) => values["subject"])).length), isResolved: false, statements, checks: ["checkOtherNodes", "checkOldServer"] };
 }
 
 function lastBefore<T>(items: readonly T[], isBefore: (item: T) => boolean): T | undefined {
@@ -109,7 +137,7 @@ function failures(lines: readonly Line[]): Episode[] {
 function elections(lines: readonly Line[]): Election[] {
   const all: Election[] = [];
   const latest = new Map<string, { election: Election; isOver: boolean }>();
-  for (const line of ofType(lines, "asks", "votes", "refused", "promoted", "replaced", "unable", "demoted", "ordered", "orderedBy", "forced", "seized", "caughtUp", "aborted")) {
+  for (const line of ofType(lines, "asks", "votes", "refused", "promoted", "replaced", "unable", "tally", "demoted", "ordered", "orderedBy", "forced", "seized", "caughtUp", "aborted")) {
     const { type, at } = line;
     const candidate = line.values["subject"] ?? line.server;
     let state = latest.get(candidate);
@@ -132,7 +160,10 @@ function explain({ node, lines, successor, isGuessed }: Episode, recording: Reco
   const [downs, stops, back, asks, orders, forced] = [of("down"), of("stopped"), of("back"), of("asks"), of("ordered", "orderedBy"), of("forced", "seized")];
   const serving = of("serving");
   const masters = Math.max(distinct(of("votes").map(({ server }) => server)).filter((name) => name !== node).length + 1, 3);
-  const byReason = (type: Line["type"], key: MessageKey) => [...groupBy(of(type), ({ values }) => values["reason"]!.replace(/\d+/g, "N"))].flatMap(([, own]) => shown(own, key, writers(own), own[0]!.values["reason"]!));
+  const byReason = (own: readonly Line[], key: MessageKey) => [...groupBy(own, ({ values }) => values["reason"]!.replace(/\d+/g, "N"))].flatMap(([, same]) => shown(same, key, writers(same), same[0]!.values["reason"]!));
+  // Every election waits for its delay and for votes.
+  const obstacles = of("unable").filter(({ values }) => !(successor ? /^Waiting/ : /^Waiting the delay/).test(values["reason"]!));
+  const tally = successor ? undefined : of("tally").at(-1);
   const steps: Statement[] = [
     ...shown(orders, "manualRequested"),
     ...shown(forced, "forcedRequested", writers(forced)),
@@ -141,8 +172,9 @@ function explain({ node, lines, successor, isGuessed }: Episode, recording: Reco
     ...shown(of("minority"), "inMinority", writers(of("minority"))),
     ...shown(asks, "askedForVotes", writers(asks), asks.length),
     ...lastVotes(lines),
-    ...byReason("refused", "refusedVote"),
-    ...byReason("unable", "unableToFailOver"),
+    ...byReason(of("refused"), "refusedVote"),
+    ...byReason(obstacles, "unableToFailOver"),
+    ...shown([tally], "votesCounted", tally?.server ?? "", tally?.values["count"] ?? "", tally?.values["quorum"] ?? ""),
     ...shown(of("aborted"), "manualTimedOut"),
     ...shown(serving, "servingAgain", writers(serving)),
     ...elapsed(stops.find(({ server }) => server === serving[0]?.server), serving[0], "refusedCommands", serving[0]?.server ?? ""),
@@ -170,15 +202,20 @@ function explain({ node, lines, successor, isGuessed }: Episode, recording: Reco
 
   const hasEnded = back.length > 0 || (stops.length > 0 && distinct(stops.map(({ server }) => server)).every((name) => serving.some(({ server }) => server === name)));
   const ending = unknown(hasEnded ? [] : lines.slice(-1), "laterUnknown");
-  const attempts = of("asks", "votes", "refused", "unable", "ordered", "orderedBy", "forced", "aborted");
+  const attempts = of("asks", "votes", "refused", "unable", "tally", "ordered", "orderedBy", "forced", "aborted");
   if (attempts.length) {
     const candidate = attempts[0]!.values["subject"] ?? attempts[0]!.server;
     if (of("aborted").length) return findings(text("manualFailed", candidate), inferred(of("aborted"), "manualNeedsMaster"), ["checkManual"], false);
     const hasOwnLog = attempts.some(({ server }) => server === candidate);
     if (!hasOwnLog) return findings(text(of("votes").length ? "gotVotes" : "notPromoted", candidate), unknown(attempts, "candidateLogMissing", candidate), ["checkOtherNodes"], hasEnded);
-    return findings(text("notPromoted", candidate), ending, of("unable").length ? ["checkValidity", "checkMasters"] : ["checkMasters"], false);
+    return findings(node && stops.length && !hasEnded ? text("stoppedAndNotPromoted", node, candidate) : text("notPromoted", candidate), ending, obstacles.some(({ values }) => values["reason"]!.startsWith("Disconnected")) ? ["checkValidity", "checkMasters"] : ["checkMasters"], false);
   }
-  if (!node) return findings(text("clusterStopped", writers(lines)), [...inferred(of("minority").length ? [] : stops, "minorityOrUncovered"), ...ending], ["checkMasters"], hasEnded);
+  if (!node) {
+    const marks = ofType(recording.lines, "down", "back").filter(({ system, at }) => system === "cluster" && at <= lines[0]!.at + SAME_MOMENT);
+    const marked = ofType([...new Map(marks.map((line) => [line.values["subject"], line])).values()], "down");
+    const statements = [...shown(marked, "stillMarked", subjects(marked)), ...inferred(of("minority").length ? [] : stops, "minorityOrUncovered"), ...ending];
+    return findings(text("clusterStopped", writers(lines)), statements, ["checkMasters"], hasEnded);
+  }
   if (stops.length) {
     const statements = [...inferred([...downs, ...stops], "wasMaster", node), ...unknown(downs, hasEnded ? "crashOrCut" : "noElectionLogged", node), ...ending];
     return findings(text(back.length ? "downAndBack" : hasEnded ? "failedThenServing" : "masterNotReplaced", node), statements, ["checkOtherNodes", "checkOldServer"], hasEnded, hasEnded ? undefined : "noReplica");

@@ -1,7 +1,8 @@
 /** Finds incidents in the logs of etcd members. Terms order the elections, because etcd 3.4 logs them in whole seconds. */
-import { type Findings, type Incident, type Statement, countBefore, distinct, elapsed, inOrder, inferred, lastVotes, list, ofType, shown, splitAtGaps, unknown, unreachedBy, writers } from "./incident.js";
+import { type Findings, type Incident, type Statement, countBefore, distinct, elapsed, inOrder, inferred, lastVotes, ofType, shown, splitAtGaps, subjects, unknown, unreachedBy, writers } from "./incident.js";
 import { text } from "./messages.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
+import { duration } from "./time.js";
 
 /** A time in which one member knew no leader. */
 interface Gap {
@@ -26,6 +27,8 @@ interface Reign {
 const BLUR = 2_000;
 /** A healthy election ends within this time. */
 const ELECTION = 10_000;
+/** A headline names a time without a leader of at least this length. */
+const LONG_GAP = 5_000;
 const SEPARATE = 120_000;
 
 const termOf = (line: Line) => Number(line.values["term"]);
@@ -128,7 +131,7 @@ function describeElections(lines: readonly Line[]): Statement[] {
   const lost = downs.filter(({ server, values }) => values["subject"] !== server);
   return [
     ...shown(stepped, "steppedDown", writers(stepped)),
-    ...shown(lost, "lostLeader", writers(lost), list(lost.map(({ values }) => values["subject"]))),
+    ...shown(lost, "lostLeader", writers(lost), subjects(lost)),
     ...shown(attempts, "startedElections", writers(attempts), attempts.length),
     ...shown(splits, "splitVote", writers(splits)),
     ...shown(refusals, "refusedVotes", writers(refusals)),
@@ -146,12 +149,20 @@ function explainElection(reign: Reign, old: string | undefined, previous: Reign 
   const isDamaged = all.some(({ type, warning, values }) => type === "forced" || warning === "corrupt" || values["reason"] === "CORRUPT");
   const isChange = old !== undefined && old !== leader;
   const voters = votersAt(first, all)?.count;
+  const removals = all.filter(({ type, values, index, at }) => type === "removed" && values["subject"] === old && index < first.index && first.at - at < SEPARATE);
+  const isOrdered = orders.length + removals.length > 0;
+  const start = gaps.find((gap) => gap.lines[0]!.server === leader && first.at - gap.lines[0]!.at >= LONG_GAP)?.lines[0];
+  const wait = start && duration(start, first);
+  const missing = wait ? unreachedBy(leader, all.filter(({ at }) => at <= start.at + BLUR)).filter((line) => !unreached.includes(line)) : [];
+  const change = isChange ? text(removals.length ? "tookOverFromRemoved" : orders.length ? "plannedFrom" : "tookOverFrom", leader, old) : text(old ? "reelected" : "becameLeader", leader);
   return {
-    headline: isChange ? text(orders.length ? "plannedFrom" : "tookOverFrom", leader, old) : text(old ? "reelected" : "becameLeader", leader),
+    headline: wait ? text(isChange ? "tookOverLate" : "electedLate", leader, wait, old ?? "") : change,
     isResolved: true,
     statements: [
       ...shown(orders, "transferred", leader),
+      ...shown(removals, "removedMember", writers(removals), old ?? ""),
       ...shown(unreached, "cannotReach", writers(unreached), old ?? ""),
+      ...shown(missing, "cannotReach", leader, subjects(missing)),
       ...(orders.length ? [] : describeElections(lines)),
       ...lastVotes(lines),
       ...shown(announcements.slice(0, 9), "electedInTerm", leader, term),
@@ -159,11 +170,11 @@ function explainElection(reign: Reign, old: string | undefined, previous: Reign 
       // A voter follows the old leader until the new one asks, so a short gap says nothing about the outage.
       ...gaps.filter(({ lines, end }) => end && end.at - lines[0]!.at >= BLUR).slice(0, 9).flatMap((gap) => elapsed(gap.lines[0], gap.end, "leaderless", gap.lines[0]!.server)),
       ...inferred(isDamaged ? [] : [first], "electionKeepsWrites"),
-      ...unknown(orders.length || !isChange ? [] : [first], "crashOrCut", old ?? ""),
+      ...unknown(isOrdered || !isChange ? [] : [first], "crashOrCut", old ?? ""),
       ...unknown(orders.length ? [] : [first], "clientsUnknown"),
     ],
-    checks: orders.length ? [] : ["checkOldServer", "checkEtcdDisk"],
-    likeness: isChange && voters !== undefined && (orders.length || unreached.length) ? { system: "etcd", voters, story: orders.length ? "planned" : "failover" } : undefined,
+    checks: isOrdered ? [] : missing.length ? ["checkPeers", "checkEtcdDisk"] : ["checkOldServer", "checkEtcdDisk"],
+    likeness: isChange && !wait && !removals.length && voters !== undefined && (orders.length || unreached.length) ? { system: "etcd", voters, story: orders.length ? "planned" : "failover" } : undefined,
   };
 }
 
@@ -189,9 +200,9 @@ function explainNoLeader(gaps: readonly Gap[], all: readonly Line[]): Findings {
     headline: text(lacksMajority ? "noLeaderNoMajority" : attempts > gaps.length ? "noLeaderAfterElections" : "noLeaderAtEnd", lacksMajority ? server : members, attempts),
     isResolved: false,
     statements: [
-      ...shown(unreached, "cannotReach", server, list(unreached.map(({ values }) => values["subject"]))),
+      ...shown(unreached, "cannotReach", server, subjects(unreached)),
       ...describeElections(lines),
-      ...elapsed(lines[0]!.at === last.at ? undefined : lines[0], last, "leaderlessToEnd"),
+      ...elapsed(last.at - lines[0]!.at < BLUR ? undefined : lines[0], last, "leaderlessToEnd"),
       ...(lacksMajority ? inferred([...unreached, ...voters.lines], "noMajority", unreached.length, voters.count, (voters.count >> 1) + 1) : []),
       ...inferred(certificates, "certificatesBlockVotes"),
       ...inferred([last], "noWritesWithoutLeader", members),

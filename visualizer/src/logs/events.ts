@@ -41,17 +41,18 @@ const PATTERNS = {
   ],
   // cluster.c and cluster_legacy.c
   cluster: [
-    ["down", /^(?:Marking node|FAIL message received from \S+ about) (?<subject>[0-9a-f]+)/],
-    ["back", /^Clear FAIL state for node (?<subject>[0-9a-f]+)/],
+    ["down", /^(?:Marking node|FAIL message received from \S+ about) (?<subject>[\w.-]+)/],
+    ["back", /^Clear FAIL state for node (?<subject>[\w.-]+)/],
     ["stopped", /^Cluster state changed: fail/],
     ["serving", /^Cluster state changed: ok/],
     ["minority", /^Cluster is currently down: I am part of a minority/],
     ["asks", /^Starting a failover election for epoch (?<term>\d+)/],
-    ["votes", /^Failover auth granted to (?<subject>[0-9a-f]+) for epoch (?<term>\d+)/],
-    ["refused", /^Failover auth denied to (?<subject>[0-9a-f]+)[^:]*: (?<reason>.*)/],
+    ["votes", /^Failover auth granted to (?<subject>[\w.-]+) for epoch (?<term>\d+)/],
+    ["refused", /^Failover auth denied to (?<subject>[\w.-]+)[^:]*: (?<reason>.*)/],
     ["promoted", /^Failover election won/],
     ["replaced", /^Setting myself to primary .*my old primary is (?<master>[0-9a-f]+)/],
     ["unable", /^Currently unable to failover: (?<reason>.*)/],
+    ["tally", /^Needed quorum: (?<quorum>\d+)\. Number of votes received so far: (?<count>\d+)/],
     ["demoted", /^Configuration change detected\. Reconfiguring myself as a replica of (?:node )?(?<subject>[0-9a-f]+)/],
     ["ordered", /^Manual failover user request accepted/],
     ["orderedBy", /^Manual failover requested by replica (?<subject>[0-9a-f]+)/],
@@ -59,16 +60,18 @@ const PATTERNS = {
     ["seized", /^Taking over the (?:master|primary)/],
     ["caughtUp", /^All (?:master|primary) replication stream processed/],
     ["aborted", /^Manual failover timed out/],
-    ["routine", /^(?:Start of election delayed|configEpoch set|IP address for this|No cluster configuration|Node configuration loaded|Received replication offset|Needed quorum|This is the best ranked|NODE \S+ possibly|Node \S+ (?:reported|is now|is no longer)|Cluster meet|Successfully completed handshake|Reconfiguring node|A failover occurred in shard|Cluster is currently down)/],
+    ["routine", /^(?:Start of election delayed|configEpoch set|IP address for this|No cluster configuration|Node configuration loaded|Received replication offset|This is the best ranked|NODE \S+ possibly|Node \S+ (?:reported|is now|is no longer)|Cluster meet|Successfully completed handshake|Reconfiguring node|A failover occurred in shard|Cluster is currently down)/],
   ],
   // replication.c and rdb.c
   replication: [
     ["lostMaster", /^(?:Connection with (?:master|primary) lost|(?:MASTER|PRIMARY) timeout)/],
     ["connects", /^(?:Connecting|Reconnecting) to (?:MASTER|PRIMARY) (?<subject>\S+)/],
+    ["madeMaster", /^(?:MASTER|PRIMARY) MODE enabled(?:.* name=(?<sentinel>sentinel-\w+)-cmd)?/],
     ["follows", /^(?:REPLICAOF|SLAVE OF|REPLICA OF) \S+ enabled/],
     ["fullResync", /^Full resync from (?:master|primary): \w+:(?<offset>\d+)|^PSYNC is not possible, initialize RDB channel|<-> (?:REPLICA|SLAVE) sync: Flushing old data/],
     ["resumed", /^Successful partial resynchronization/],
     ["loaded", /^Done loading RDB, keys loaded: (?<count>\d+)/],
+    ["loadFailed", /^Failed trying to load the (?:MASTER|PRIMARY) synchronization DB/],
     ["synced", /^(?:MASTER|PRIMARY) <-> (?:REPLICA|SLAVE) sync: Finished with success/],
   ],
   // etcd-io/raft, rafthttp and etcdserver
@@ -86,11 +89,12 @@ const PATTERNS = {
     ["ordered", /\] starts to transfer leadership to (?<subject>\S+)|\] received MsgTimeoutNow from (?<master>\S+)/],
     ["voters", /switched to configuration voters=\((?<voters>[\d ]+)\)|^newRaft \S+ \[peers: \[(?<peers>[\w,]+)\]/],
     ["forced", /^forcing restart (?:of )?member.*?(?:commit.index[ =](?<count>\d+))?$/],
+    ["removed", pattern`^removed member (?:removed-remote-peer-id=)?(?<subject>${ID})`],
     ["alarmCleared", /^alarm disarmed/],
     ["alarm", /^alarm (?:raised.* alarm=)?(?<reason>NOSPACE|CORRUPT)|database space exceeded|exceeded backend quota/],
     ["certificate", /(?<reason>x509: [^"]*|tls: [^"]*certificate[^"]*)/],
-    ["reached", pattern`^peer (?:became active peer-id=|(?=\S+ became active))(?<subject>${ID})`],
-    ["unreached", pattern`^(?:peer (?:became inactive.*? peer-id=|(?=\S+ became inactive))|health check for peer |prober detected unhealthy status remote-peer-id=|failed to reach the peer ?URL.*?(?:of member |remote-member-id=))(?<subject>${ID})`],
+    ["reached", pattern`^(?:peer|the connection with) (?:became active peer-id=|(?=\S+ became active))(?<subject>${ID})`],
+    ["unreached", pattern`^(?:(?:peer|the connection with) (?:became inactive.*? peer-id=|(?=\S+ became inactive))|health check for peer |prober detected unhealthy status remote-peer-id=|failed to reach the peer ?URL.*?(?:of member |remote-member-id=))(?<subject>${ID})`],
     ["routine", pattern`^(?:${ID} (?:became follower|received Msg|has received|\[|sends MsgTimeoutNow|switched to|initialized peer|(?:starts|finished) leadership)|newRaft |(?:start|stopp)(?:ed|ing) (?:remote )?(?:peer|stream|HTTP|TCP)|(?:established|lost|closed) (?:a |the )?TCP streaming|(?:added|removed) (?:remote )?(?:peer|member)|(?:re)?starting (?:an |local )?(?:etcd|member|server)|published |ready to serve|leadership transfer |(?:set|setting up)(?: the)? initial cluster version|enabled capabilities|serving (?:insecure )?(?:client|peer)|set message encoder|initialized peer)`],
   ],
 } as const satisfies Record<System, readonly (readonly [string, RegExp])[]>;
@@ -99,11 +103,12 @@ const PATTERNS = {
 const WARNINGS = [
   ["slowDisk", /slow disk|slow fdatasync|sync duration of|fsync is taking too long/i],
   ["overloaded", /overloaded|heartbeat on time|took too long|sending buffer is full/i],
+  ["syncFailed", /Error condition on socket for SYNC|Timeout receiving bulk data|Timeout connecting to the|I\/O error (?:trying to sync|reading bulk count)|aborted replication with an error/],
   ["bufferLimit", /output buffer limits/],
   ["noMemory", /out of memory|cannot allocate|\bOOM\b/i],
   ["diskFull", /no space left/i],
   ["clockDrift", /clock (?:difference|drift)/],
-  ["corrupt", /tocommit\(\d+\) is out of range|crc mismatch|corrupt(?:ed|ion detected)|data inconsistency|Bad file format|Short read or/i],
+  ["corrupt", /tocommit\(\d+\) is out of range|crc mismatch|corrupt(?:ed|ion detected)|Wrong signature|data inconsistency|Bad file format|Short read or/i],
   ["wrongCluster", /cluster ID mismatch|already been bootstrapped|permanently removed/i],
   ["crashed", /crashed by signal|ASSERTION FAILED|^panic/],
   ["shutDown", /User requested shutdown|Received SIG|received (?:\w+ )?signal|^closing etcd server/],
@@ -113,7 +118,7 @@ const WARNINGS = [
   ["timeout", /request timed out|timed out waiting for read index|context deadline exceeded|failed to publish|publish error/],
 ] as const satisfies readonly (readonly [MessageKey, RegExp])[];
 
-const ROUTINE = /is starting o|just started|^Running mode|^Configuration loaded|^monotonic clock|^Server initialized|^Ready to accept|is now ready to exit|<-> (?:REPLICA|SLAVE) sync|^Non blocking connect|replied to PING|[Pp]artial resynchronization|asks for synchronization|^Full resync requested|^Starting BGSAVE|^Background (?:RDB|saving)|^Fork CoW|^Replication backlog created|RDB transfer|^Diskless rdb|^Synchronization with|cached (?:master|primary)|^Caching the disconnected|^Loading RDB|^RDB (?:age|memory)|^Setting secondary replication|^Error condition on socket for SYNC|^Connection with (?:replica|slave)|MODE enabled|^CONFIG REWRITE executed|^DB (?:saved|loaded)|^BGSAVE done|^Starting to (?:deliver|receive) RDB|replication ID changed|^(?:etcd Version|Git SHA|Go Version|Go OS)|changes in \d+ seconds/;
+const ROUTINE = /is starting o|just started|^Running mode|^Configuration loaded|^monotonic clock|^Server initialized|^Ready to accept|is now ready to exit|<-> (?:REPLICA|SLAVE) sync|^Non blocking connect|replied to PING|[Pp]artial resynchronization|asks for synchronization|^Full resync requested|^Starting BGSAVE|^Background (?:RDB|saving)|^Fork CoW|^Replication backlog created|RDB transfer|^Diskless rdb|^Synchronization with|cached (?:master|primary)|^Caching the disconnected|^Loading RDB|^RDB (?:age|memory)|^Setting secondary replication|^Connection with (?:replica|slave)|^CONFIG REWRITE executed|^DB (?:saved|loaded)|^BGSAVE done|^Starting to (?:deliver|receive) RDB|replication ID changed|^(?:etcd Version|Git SHA|Go Version|Go OS)|changes in \d+ seconds/;
 
 export type EventType = (typeof PATTERNS)[System][number][0];
 export type Warning = (typeof WARNINGS)[number][0];

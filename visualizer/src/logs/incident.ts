@@ -68,19 +68,26 @@ export function writers(lines: readonly Line[]): string {
   return list(lines.map(({ server }) => server));
 }
 
+export function subjects(lines: readonly Line[]): string {
+  return list(lines.map(({ values }) => values["subject"]));
+}
+
 /** States the time between two lines, as the first argument of the message, if both have one. */
 export function elapsed(from: Line | undefined, to: Line | undefined, key: MessageKey, ...args: Argument[]): Statement[] {
   const time = from && to && duration(from, to);
   return time ? shown([from, to], key, time, ...args) : [];
 }
 
-/** States who voted for whom in the last election among the lines. */
+const MAX_ELECTIONS = 3;
+
+/** States who voted for whom in the last elections among the lines. */
 export function lastVotes(lines: readonly Line[]): Statement[] {
-  const votes = ofType(lines, "votes", "heardVote");
-  const termOf = ({ values }: Line) => Number(values["term"] ?? 0);
-  const last = votes.reduce((highest, line) => Math.max(highest, termOf(line)), 0);
-  const byCandidate = groupBy(votes.filter((line) => termOf(line) === last), ({ values }) => values["subject"]!);
-  return [...byCandidate].flatMap(([candidate, own]) => shown(own, "voted", list(own.map(({ server, values }) => values["voter"] ?? server)), candidate));
+  const byTerm = [...groupBy(ofType(lines, "votes", "heardVote"), ({ values }) => Number(values["term"] ?? 0))].sort(([a], [b]) => a - b);
+  return byTerm.slice(-MAX_ELECTIONS).flatMap(([term, votes]) =>
+    [...groupBy(votes, ({ values }) => values["subject"]!)].flatMap(([candidate, own]) =>
+      shown(own, byTerm.length > 1 && term ? "votedInEpoch" : "voted", list(own.map(({ server, values }) => values["voter"] ?? server)), candidate, term),
+    ),
+  );
 }
 
 /** Returns the last line about each peer that `server` could not reach at the end of the lines. */

@@ -11,6 +11,8 @@ export interface ParsedLine {
   readonly format: "redis" | "etcd" | undefined;
   /** Redis' letter for the process: `M` (master), `S` (replica), `X` (sentinel) or `C` (child). */
   readonly role?: string | undefined;
+  /** Redis' process id. */
+  readonly pid?: string | undefined;
   /** The id of the etcd member that wrote the line, if a field has it. */
   readonly member?: string | undefined;
 }
@@ -27,11 +29,13 @@ const PREFIXES: readonly RegExp[] = [
   /^\[(?:pod\/|(?=[a-z]))(?<source>[^\]\s]+)\] /,
   new RegExp(String.raw`^(?<time>[A-Z][a-z]{2} +\d\d? [\d:.]+|${ISO}) (?<source>\S+ [\w@./-]+)(?:\[\d+\])?: `),
   /^(?<source>[a-z][\w.-]*-\w+) (?:redis|valkey|sentinel|etcd)[\w-]* /,
+  // A label that a person or grep put before Redis' process id.
+  /^(?<source>[A-Za-z][\w./-]*)(?: - |: ?| +)(?=\d+:[A-Z] )/,
   new RegExp(String.raw`^(?<time>${ISO}) (?:std(?:out|err) [FP] |(?![A-Z] \|))`),
 ];
 
 const REDIS: readonly RegExp[] = [
-  /(?:\b\d+:(?<role>[A-Z])|\[\d+(?: \| [\w ]+)?\]|^) ?(?<time>(?:\d\d? \w{3} (?:\d{4} )?)?\d\d?:\d\d:[\d.]+|\d{4}-\S+|\d{13})? ?(?<= |^)[#*.-] (?<text>.*)/,
+  /(?:\b(?<pid>\d+):(?<role>[A-Z])|\[\d+(?: \| [\w ]+)?\]|^) ?(?<time>(?:\d\d? \w{3} (?:\d{4} )?)?\d\d?:\d\d:[\d.]+|\d{4}-\S+|\d{13})? ?(?<= |^)[#*.-] (?<text>.*)/,
   // The signal handler's time is in UTC while the other lines have local time, so it is not used.
   /\b\d+:signal-handler \(\d+\) (?<text>.*)/,
   /\bpid=\d+ role=(?<role>\S+) timestamp="(?<time>[^"]+)" level=\w+ message="(?<text>.*)"/,
@@ -41,7 +45,7 @@ const ETCD: readonly RegExp[] = [
   /raft(?<time>\d{4}\/\d\d\/\d\d [\d:]+) [A-Z]+: (?<text>.*)/,
   /(?:(?<time>\d{4}-\d\d-\d\dT\S+)\s+|^)[a-zA-Z]+\s+(?:\S+\s+)?\S+\.go:\d+\s+(?<text>.*?)(?:\s\{["}].*)?$/,
 ];
-const FIELDS = ["name", "peer-id", "remote-peer-id", "remote-member-id", "alarm", "commit-index", "error"];
+const FIELDS = ["name", "peer-id", "remote-peer-id", "remote-member-id", "removed-remote-peer-id", "alarm", "commit-index", "error"];
 const ROLES: Readonly<Record<string, string>> = { primary: "M", master: "M", replica: "S", sentinel: "X" };
 
 export function parseLine(line: string): ParsedLine {
@@ -64,18 +68,18 @@ export function parseLine(line: string): ParsedLine {
     return { ...parsed, stamp, source: fields["CONTAINER_NAME"] ?? fields["_HOSTNAME"] ?? source };
   }
 
-  const build = (format: ParsedLine["format"], message: string, time?: string, role?: string): ParsedLine => {
+  const build = (format: ParsedLine["format"], message: string, time?: string, role?: string, pid?: string): ParsedLine => {
     const details = format === "etcd" ? FIELDS.filter((name) => fields[name]).map((name) => ` ${name}=${fields[name]}`) : [];
-    return { text: message + details.join(""), stamp: parseStamp(time) ?? outer, source, format, role: ROLES[role ?? ""] ?? role, member: fields["local-member-id"] };
+    return { text: message + details.join(""), stamp: parseStamp(time) ?? outer, source, format, role: ROLES[role ?? ""] ?? role, pid, member: fields["local-member-id"] };
   };
   if (fields["msg"] && (fields["ts"] || fields["caller"])) return build("etcd", fields["msg"], fields["ts"]);
   if (fields["message"] && fields["timestamp"]) return build("redis", fields["message"], fields["timestamp"], fields["role"]);
   for (const pattern of [...REDIS, ...ETCD]) {
-    const { text, time, role } = pattern.exec(rest)?.groups ?? {};
+    const { text, time, role, pid } = pattern.exec(rest)?.groups ?? {};
     if (text === undefined) continue;
     // A bullet or a comment alone is no log line.
     const format = ETCD.includes(pattern) ? "etcd" : /^[#*.-] /.test(rest) ? undefined : "redis";
-    return build(format, text, time, role);
+    return build(format, text, time, role, pid);
   }
   const [, time, text = ""] = /^(?:(\d\d:\d\d:[\d.]+) )?(?:(?:raft|rafthttp|etcdserver|embed|INFO|WARN): )?(.*)/.exec(rest) ?? [];
   return build(undefined, fields["msg"] ?? text, time);

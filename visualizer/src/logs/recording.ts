@@ -1,7 +1,8 @@
 /** Merges files into one sequence of lines, each with its server, and with names in place of ids. */
 import { type EventType, type LogEvent, type System, type Warning, recognize } from "./events.js";
 import { type Text, text } from "./messages.js";
-import { type ParsedLine, parseLine } from "./parse.js";
+import type { ParsedLine } from "./parse.js";
+import { findRepeats, readRows } from "./repair.js";
 import { type Stamp, completeTime } from "./time.js";
 
 export interface LogFile {
@@ -36,7 +37,7 @@ export interface Recording {
   /** The lines that were understood. */
   readonly lines: readonly Line[];
   readonly unknown: readonly RawLine[];
-  /** What makes the order of the lines uncertain. */
+  /** What was repaired, and what makes the order of the lines uncertain. */
   readonly caveats: readonly Text[];
   /** Returns the server whose log says that it listens on the port of an address, if there is exactly one. */
   serverAt(address: string | undefined): string | undefined;
@@ -60,10 +61,15 @@ const MEMBER = /^(?:raft\.node: |newRaft |(?:re)?starting member |forcing restar
 const OWN_ID = /(?:I'm|Sentinel (?:ID|runid) is) ([0-9a-f]{40})/;
 const ADDRESSED_ID = /([0-9a-f]{40}) (?:\(([^)]+)\)|(\S+) (\d+) @)/g;
 
-export function record(files: readonly LogFile[]): Recording {
+export function record(given: readonly LogFile[]): Recording {
+  const files = [...groupBy(given, (file) => file.text).values()].map(([first]) => first!);
   const unknown: RawLine[] = [];
   const caveats: Text[] = [];
-  const parsed = files.map((file) => parseFile(file, unknown));
+  const withRepeats = files.map((file) => parseFile(file, unknown, caveats));
+  const repeats = findRepeats(withRepeats);
+  const parsed = withRepeats.map((items) => items.filter((item) => !repeats.has(item)));
+  if (files.length < given.length) caveats.push(text("sameFile"));
+  if (repeats.size) caveats.push(text("repeats", repeats.size));
   const all = parsed.flat();
   const reference = ["full", "year", "date"].map((lacks) => all.find(({ stamp }) => stamp && (stamp.lacks ?? "full") === lacks)?.stamp?.at).find((at) => at !== undefined);
 
@@ -103,13 +109,19 @@ export function record(files: readonly LogFile[]): Recording {
 }
 
 /** Returns the lines that come from a server. Adds the other lines that are not blank to `unknown`. */
-function parseFile({ name, text: content }: LogFile, unknown: RawLine[]): Item[] {
-  return content.split(/\r\n?|\n/).flatMap((raw, index) => {
-    if (!raw.trim()) return [];
-    const { text, stamp, source, format, role, member } = parseLine(raw);
+function parseFile({ name, text: content }: LogFile, unknown: RawLine[], caveats: Text[]): Item[] {
+  const { rows, wasWrapped } = readRows(content);
+  if (wasWrapped) caveats.push(text("wrapped", name));
+  /** By prefix: the file that `tail` last announced. */
+  const headers = new Map<string, string>();
+  return rows.flatMap(({ number, raw, parsed }) => {
+    const { text, stamp, source: prefix, format, role, pid, member } = parsed;
+    const header = /^==> (?:.*\/)?(.+?)(?:\.log)? <==$/.exec(text)?.[1];
+    if (header) headers.set(prefix, header);
+    if (header || !(text || format)) return [];
+    const source = headers.has(prefix) ? `${prefix} ${headers.get(prefix)}`.trimStart() : prefix;
     const event = recognize(text, format);
-    const number = index + 1;
-    return format || event ? { file: name, number, raw, text, stamp, source, format, role, member, event, at: 0 } : (unknown.push({ file: name, number, raw }), []);
+    return format || event ? { file: name, number, raw, text, stamp, source, format, role, pid, member, event, at: 0 } : (unknown.push({ file: name, number, raw }), []);
   });
 }
 
@@ -125,6 +137,8 @@ function splitServers(items: Item[], reference: number | undefined, caveats: Tex
     items.reverse();
     caveats.push(text("reversed", items[0]!.file));
   }
+
+  if (takeTurns(items)) return byProcess(items);
 
   // Where the time goes backwards, the next server's log begins.
   let section = 0;
@@ -150,6 +164,23 @@ function splitServers(items: Item[], reference: number | undefined, caveats: Tex
     });
   });
   return groupBy(items, (_, index) => keys[index]!);
+}
+
+/** Returns whether several Redis processes write in turns, which restarts of one server do not explain. */
+function takeTurns(items: readonly Item[]): boolean {
+  const pids = items.flatMap(({ pid, role }) => (pid && role !== "C" ? pid : []));
+  const turns = pids.filter((pid, index) => pid !== pids[index - 1]).length;
+  return turns > new Set(pids).size && !items.some(({ text }) => /is starting o|just started|^Running mode/.test(text));
+}
+
+/** Groups lines by process. A child's lines, and lines without a process id, go with the line before them. */
+function byProcess(items: readonly Item[]): Map<string, Item[]> {
+  let last = items.find(({ pid, role }) => pid && role !== "C")!;
+  return groupBy(items, (item) => {
+    if (!item.stamp) item.at = last.at;
+    if (item.pid && item.role !== "C") last = item;
+    return `pid ${last.pid}`;
+  });
 }
 
 /** Returns the id of the etcd member that wrote a line, if the line has it. */

@@ -1,10 +1,11 @@
-/** Finds masters that restarted and were not replaced, and replicas that lost their master. */
-import { type Findings, type Incident, inOrder, inferred, ofType, shown, unknown, writers } from "./incident.js";
+/** Finds masters that restarted and were not replaced, replicas that lost their data, and promotions that only the replica logs. */
+import { type Findings, type Incident, countBefore, inOrder, inferred, ofType, shown, unknown, writers } from "./incident.js";
 import { text } from "./messages.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
 
 /** A sentinel notices a restart with its next `INFO`, which it sends every ten seconds. */
 const SAME_RESTART = 30_000;
+const SAME_FAILOVER = 30_000;
 
 interface Restart {
   master: string | undefined;
@@ -13,9 +14,12 @@ interface Restart {
 
 export function replicationIncidents({ lines }: Recording): Incident[] {
   const own = lines.filter(({ system, type }) => system === "replication" || (system === "cluster" && (type === "demoted" || type === "promoted")));
-  const signs = [...groupBy(own, ({ server }) => server).values()].flatMap(newHistories);
+  const byServer = [...groupBy(own, ({ server }) => server).values()];
+  const signs = byServer.flatMap(newHistories);
   for (const line of ofType(lines, "rebooted")) signs.push({ master: line.values["master"], lines: [line] });
   signs.sort((a, b) => a.lines[0]!.index - b.lines[0]!.index);
+
+  const failovers = lines.filter(({ system, type }) => (system === "sentinel" || system === "cluster") && ["selected", "promoted", "switched", "seized"].includes(type));
 
   const restarts: Restart[] = [];
   for (const sign of signs) {
@@ -27,7 +31,53 @@ export function replicationIncidents({ lines }: Recording): Incident[] {
       same.master ??= sign.master;
     }
   }
-  return restarts.map(({ master, lines }) => ({ lines: inOrder(lines), explain: () => explain(master, inOrder(lines)) }));
+  return [
+    ...restarts.map(({ master, lines }) => ({ lines: inOrder(lines), explain: () => explain(master, inOrder(lines)) })),
+    ...byServer.flatMap((own) => promotions(own, failovers)).map((own) => ({ lines: own, explain: () => explainPromotion(own) })),
+    ...byServer.flatMap(failedLoads).map((own) => ({ lines: own, explain: () => explainFailedLoad(own) })),
+  ];
+}
+
+/** Returns each promotion of a server that no log of a sentinel or cluster explains, with the loss of its master before it. */
+function promotions(lines: readonly Line[], failovers: readonly Line[]): Line[][] {
+  const own = ofType(lines, "lostMaster", "resumed", "synced", "madeMaster");
+  return own.flatMap((line, index) => {
+    const nearest = failovers[countBefore(failovers, ({ at }) => at < line.at - SAME_FAILOVER)];
+    if (line.type !== "madeMaster" || (nearest && nearest.at - line.at < SAME_FAILOVER)) return [];
+    return [[...ofType(own.slice(Math.max(index - 1, 0), index), "lostMaster"), line]];
+  });
+}
+
+function explainPromotion(lines: readonly Line[]): Findings {
+  const promotion = lines.at(-1)!;
+  const { server, values } = promotion;
+  const statements = [
+    ...shown(ofType(lines, "lostMaster"), "lostMaster", server),
+    ...shown([promotion], values["sentinel"] ? "promotedBy" : "becameMaster", server, values["sentinel"] ?? ""),
+    ...unknown([promotion], "whyPromoted"),
+    ...unknown([promotion], "writesUnknown", server),
+  ];
+  return { headline: text("madeMaster", server), isResolved: true, statements, checks: values["sentinel"] ? ["checkOtherSentinels", "checkWrites"] : ["checkWrites"] };
+}
+
+/** Returns each run of copies that a replica could not load, up to the next copy that it could. */
+function failedLoads(lines: readonly Line[]): Line[][] {
+  const own = ofType(lines, "fullResync", "loadFailed", "synced");
+  let run = 0;
+  const runs = groupBy(own, (_, index) => (own[index - 1]?.type === "synced" ? ++run : run));
+  return [...runs.values()].filter((copy) => ofType(copy, "loadFailed").length);
+}
+
+function explainFailedLoad(lines: readonly Line[]): Findings {
+  const { server } = lines[0]!;
+  const [flushes, synced] = [lines.filter((line) => line.text.endsWith("Flushing old data")), ofType(lines, "synced")];
+  const statements = [
+    ...shown(flushes, "flushed", server),
+    ...shown(ofType(lines, "loadFailed"), "loadFailed", server),
+    ...shown(synced, "loadedLater", server),
+    ...inferred(synced.length ? [] : flushes, "leftEmpty", server),
+  ];
+  return { headline: text("copyNotLoaded", server), isResolved: synced.length > 0, statements, checks: ["checkCopy"] };
 }
 
 /** Returns each time that a replica lost its master, and then copied from it no keys, or a history that starts at offset 0. */

@@ -1,5 +1,5 @@
 /** Finds incidents in the logs of sentinels. Each concerns one address of one master. */
-import { type Findings, type Incident, type Statement, distinct, elapsed, inferred, lastVotes, list, ofType, shown, unknown, unreachedBy, writers } from "./incident.js";
+import { type Findings, type Incident, type Statement, distinct, elapsed, inferred, lastVotes, list, ofType, shown, subjects, unknown, unreachedBy, writers } from "./incident.js";
 import { type MessageKey, text } from "./messages.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
 
@@ -108,7 +108,7 @@ function explain(episode: Episode, all: readonly Line[], recording: Recording): 
   const [downs, agreed, aborts, ordered, promotions, selected] = [of("down"), of("agreed"), of("aborted"), of("ordered"), of("promoted", "switched"), of("selected")];
   // The rivals of the sentinel that leads a failover abort too, because they were not elected.
   const failures = aborts.filter(({ values }) => values["reason"] !== "not-elected");
-  const replicas = list(selected.map(({ values }) => values["subject"]));
+  const replicas = subjects(selected);
   const size = { system: "sentinel", sentinels, quorum, servers: new Set([master, ...context.replicas]).size } as const;
   const steps: Statement[] = [
     ...shown(ordered, "ordered", writers(ordered)),
@@ -127,8 +127,11 @@ function explain(episode: Episode, all: readonly Line[], recording: Recording): 
     const successors = distinct(promotions.map(({ values }) => values["subject"]));
     const lost = recording.lines.findLast((line) => line.type === "lostMaster" && line.index < lines[0]!.index && lines[0]!.at - line.at < 120_000 && line.server === recording.serverAt(next));
     const demoted = of("demoted");
+    const first = lines[0]!;
+    const absent = unreachedBy(first.server, context.own.filter(({ index }) => index < first.index));
     const isPlanned = ordered.length > 0 && agreed.length === 0;
     return findings(text(isPlanned ? "plannedFrom" : "tookOverFrom", next, master), [
+      ...shown(absent, "sentinelsAbsent", first.server, subjects(absent)),
       ...shown(promotions, "becameMaster", list(successors)),
       ...elapsed(lines[0] === promotions[0] ? undefined : lines[0], promotions[0], "untilPromotion"),
       ...(isPlanned ? [] : elapsed(lost, promotions[0], "sinceLinkLoss")),
@@ -137,7 +140,7 @@ function explain(episode: Episode, all: readonly Line[], recording: Recording): 
       ...inferred(successors.length > 1 ? promotions : [], "severalPromoted"),
       ...unknown(downs, "crashOrCut", master),
       ...unknown(promotions, isPlanned ? "plannedWritesUnknown" : "writesUnknown", next),
-    ], isPlanned ? ["checkWrites"] : ["checkOldServer", "checkWrites"], failures.length ? undefined : { ...size, story: isPlanned ? "planned" : "failover" }, true);
+    ], isPlanned ? ["checkWrites"] : ["checkOldServer", "checkWrites"], failures.length || absent.length * 2 >= sentinels ? undefined : { ...size, story: isPlanned ? "planned" : "failover" }, true);
   }
 
   const back = of("back");
@@ -146,16 +149,16 @@ function explain(episode: Episode, all: readonly Line[], recording: Recording): 
   const reason = (failures.at(-1) ?? aborts.at(-1))?.values["reason"];
   if (reason === "no-good-slave") {
     const dead = ofType(context.own, "replicaDown");
-    return findings(text("noFitReplica", master), [...shown(dead, "replicasDown", list(dead.map(({ values }) => values["subject"]))), ...unknown(aborts, "whyUnfit"), ...ending], ["checkReplicas"], isBack || ordered.length ? undefined : { ...size, story: "noReplica" });
+    return findings(text("noFitReplica", master), [...shown(dead, "replicasDown", subjects(dead)), ...unknown(aborts, "whyUnfit"), ...ending], ["checkReplicas"], isBack || ordered.length ? undefined : { ...size, story: "noReplica" });
   }
   if (reason === "slave-timeout") return findings(text(replicas ? "promotionFailed" : "failoverAborted", master, replicas), [...inferred(aborts, "promotionRefused"), ...ending], ["checkPromotion"]);
 
-  const cut = shown(unreached, "cannotReach", witness, list(unreached.map(({ values }) => values["subject"])));
+  const cut = shown(unreached, "cannotReach", witness, subjects(unreached));
   if (!isBack && unreached.length * 2 >= sentinels && (context.isCountKnown || reason)) {
     const statements = [...cut, ...inferred(unreached, "noMajority", unreached.length, sentinels, (sentinels >> 1) + 1), ...unknown(unreached, "otherSide"), ...ending];
     return findings(text("sentinelsLackMajority", master), statements, ["checkSentinels"], { ...size, story: "noMajority", dead: unreached.length });
   }
-  if (reason) return findings(text(reason === "not-elected" ? "noSentinelElected" : "failoverAborted", master), [...cut, ...inferred(reason === "not-elected" ? aborts : [], "tooFewVotes"), ...ending], ["checkSentinels"]);
+  if (reason) return findings(text(reason === "not-elected" ? "noSentinelElected" : "failoverAborted", master), [...cut, ...inferred(reason === "not-elected" ? aborts : [], "tooFewVotes"), ...ending], ["checkSentinels", "checkTimeout"]);
   if (isBack) return findings(text("downAndBack", master), [...ending, ...unknown(downs, "clientsUnknown")], ["checkOldServer", "checkLatency"], undefined, true);
   if (of("agreed", "asks", "votes", "elected", "selected", "ordered").length) return findings(text("failoverUnfinished", master), [...cut, ...unknown(lines.slice(-1), "outcomeMissing")], ["checkOtherSentinels"]);
 
