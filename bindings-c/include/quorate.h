@@ -56,4 +56,7 @@
 /* The deterministic simulator, which takes and returns text. */
 #include "quorate/sim.h"
 
+/* The checker for traces of any Raft implementation. */
+#include "quorate/trace.h"
+
 #endif /* QUORATE_H */

@@ -9,7 +9,7 @@ use crate::boundary;
 /// The numbers are stable and never reused. They are grouped by the module that introduced them; a few errors are also
 /// returned by other modules.
 ///
-///     from -1     any function        from -601   the simulator
+///     from -1     any function        from -601   the simulator and Raft traces
 ///     from -101   RESP decoding       from -701   Sentinel and discovery
 ///     from -201   RESP encoding       from -801   replication
 ///     from -301   request decoding    from -901   etcd revisions
@@ -275,6 +275,12 @@ pub enum quorate_status {
     QUORATE_ERR_INVALID_QUESTION = -615,
     /// No kind of simulated world has this name, or a cluster bus message has an unknown type.
     QUORATE_ERR_UNKNOWN_KIND = -616,
+    /// A line of a Raft trace has the key "raft", but is not a valid event.
+    QUORATE_ERR_INVALID_TRACE = -617,
+    /// No line of a Raft trace is an event.
+    QUORATE_ERR_EMPTY_TRACE = -618,
+    /// A Raft trace has too many bytes, events or nodes.
+    QUORATE_ERR_TRACE_TOO_LARGE = -619,
     /// A line of a sentinel's configuration or of a cluster node's `nodes.conf` is invalid.
     QUORATE_ERR_INVALID_LINE = -701,
     /// {@core sentinel::Error::UnknownLink}
@@ -590,6 +596,9 @@ impl quorate_status {
         (QUORATE_ERR_NO_SUCH_MOMENT, c"no_such_moment"),
         (QUORATE_ERR_INVALID_QUESTION, c"invalid_question"),
         (QUORATE_ERR_UNKNOWN_KIND, c"unknown_kind"),
+        (QUORATE_ERR_INVALID_TRACE, c"invalid_trace"),
+        (QUORATE_ERR_EMPTY_TRACE, c"empty_trace"),
+        (QUORATE_ERR_TRACE_TOO_LARGE, c"trace_too_large"),
         (QUORATE_ERR_INVALID_LINE, c"invalid_line"),
         (QUORATE_ERR_UNKNOWN_LINK, c"unknown_link"),
         (QUORATE_ERR_UNEXPECTED_REPLY, c"unexpected_reply"),
@@ -785,6 +794,7 @@ mod tests {
             include_str!("../../core/src/revision/error.rs"),
             include_str!("../../core/src/revision/client/output.rs"),
             include_str!("../../simulator/src/error.rs"),
+            include_str!("../../trace/src/error.rs"),
         ];
         for source in sources {
             let codes = source

@@ -62,6 +62,8 @@ pub mod sentinel;
 pub mod sim;
 #[cfg(feature = "machines")]
 mod text;
+#[cfg(feature = "trace")]
+pub mod trace;
 
 use core::ffi::c_char;
 

@@ -9,9 +9,9 @@ import { build, transformSync } from "esbuild";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const [ts, pkg, dist] = ["ts", "pkg", "dist"].map((folder) => join(root, folder));
-const entries = ["index", "slots", "resp", "client", "client-slim", "node", "etcd", "testing", "gateway", "compat/redis-parser", "compat/ioredis", "compat/node-redis", "compat/redis", "compat/cluster-key-slot", "cluster", "cluster-slim", "cluster-node", "cluster-node-slim", "slim", "raft", "raft-slim", "revision", "revision-slim", "sentinel", "sentinel-slim", "replication", "replication-slim", "sim", "sim-slim"];
+const entries = ["index", "slots", "resp", "client", "client-slim", "node", "etcd", "testing", "gateway", "compat/redis-parser", "compat/ioredis", "compat/node-redis", "compat/redis", "compat/cluster-key-slot", "cluster", "cluster-slim", "cluster-node", "cluster-node-slim", "slim", "raft", "raft-slim", "revision", "revision-slim", "sentinel", "sentinel-slim", "replication", "replication-slim", "sim", "sim-slim", "trace", "trace-slim"];
 /** The modules: each is the WebAssembly of some entries, so that nobody loads what they do not import. */
-const modules = ["quorate", "client", "cluster", "node", "gateway", "raft", "revision", "sentinel", "sim"];
+const modules = ["quorate", "client", "cluster", "node", "gateway", "raft", "revision", "sentinel", "sim", "trace"];
 
 rmSync(dist, { recursive: true, force: true });
 execFileSync(process.execPath, [join(root, "node_modules/typescript/bin/tsc"), "-p", root], { stdio: "inherit" });

@@ -29,7 +29,8 @@ pub mod gateway;
     feature = "cluster",
     feature = "node",
     feature = "client",
-    feature = "sim-raft"
+    feature = "sim-raft",
+    feature = "trace"
 ))]
 mod json;
 #[cfg(any(feature = "revision", feature = "sentinel", feature = "cluster", feature = "node"))]
@@ -62,5 +63,7 @@ mod saved;
 pub mod sentinel;
 #[cfg(feature = "sim-raft")]
 pub mod sim;
+#[cfg(feature = "trace")]
+pub mod trace;
 #[cfg(any(feature = "cluster", feature = "client"))]
 mod wire;

@@ -35,3 +35,7 @@ declare module "#gateway" {
   const module: () => BufferSource | WebAssembly.Module;
   export default module;
 }
+declare module "#trace" {
+  const module: () => BufferSource | WebAssembly.Module;
+  export default module;
+}

@@ -31,6 +31,7 @@ pyo3::import_exception!(quorate._errors, StateError);
 pyo3::import_exception!(quorate._errors, RaftError);
 pyo3::import_exception!(quorate._errors, WireError);
 pyo3::import_exception!(quorate._errors, SimError);
+pyo3::import_exception!(quorate._errors, TraceError);
 pyo3::import_exception!(quorate._errors, SentinelError);
 pyo3::import_exception!(quorate._errors, SettingError);
 pyo3::import_exception!(quorate._errors, UnknownLink);
@@ -164,6 +165,12 @@ pub(crate) fn sim(error: &quorate_simulator::Error) -> PyErr {
         _ => 0,
     };
     SimError::new_err((error.to_string(), error.code(), line))
+}
+
+#[cold]
+pub(crate) fn trace(error: &quorate_trace::Error) -> PyErr {
+    let (file, line) = error.location().map(|(file, line)| (file.to_owned(), line)).unzip();
+    TraceError::new_err((error.to_string(), error.code(), file, line))
 }
 
 #[cold]

@@ -21,6 +21,7 @@ mod revision;
 mod sentinel;
 mod sim;
 mod state;
+mod trace;
 
 use pyo3::prelude::*;
 
@@ -80,6 +81,8 @@ mod _quorate {
     };
     #[pymodule_export]
     use super::sim::World;
+    #[pymodule_export]
+    use super::trace::check_trace;
 
     /// The number of hash slots in a cluster: 16384.
     #[pymodule_export]

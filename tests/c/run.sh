@@ -16,7 +16,7 @@ source=$here/../../bindings-c/src
 cc=${CC:-cc}
 cxx=${CXX:-c++}
 warnings="-Wall -Wextra -pedantic -Werror"
-programs="api decoder hiredis encoder request client cluster cluster_map cluster_router cluster_node raft raft_wire raft_ready sentinel sentinel_driver replication revision revision_cluster revision_layers sim saved_states misuse leaks corpus recordings"
+programs="api decoder hiredis encoder request client cluster cluster_map cluster_router cluster_node raft raft_wire raft_ready sentinel sentinel_driver replication revision revision_cluster revision_layers sim trace saved_states misuse leaks corpus recordings"
 failed=0
 
 # Runs a command as the test of this name.
@@ -137,7 +137,7 @@ if have pkg-config; then
     programs="client decoder encoder request cluster" mode client-only "$cc" "-std=c99 $include" \
         "$(pkg-config --libs quorate-client) -Wl,-rpath,$prefix/lib"
     check client-only-exports bash -c "nm -D --defined-only '$prefix/lib/libquorate-client.so' >'$out/client-exports' &&
-        ! grep -E ' quorate_(sentinel|replication|raft|revision|sim)_' '$out/client-exports'"
+        ! grep -E ' quorate_(sentinel|replication|raft|revision|sim|trace)_' '$out/client-exports'"
     mode c99-static "$cc" "-std=c99 $include" "$static"
     # shellcheck disable=SC2086
     check wholly-static bash -c "$cc -std=c99 -static $include '$here/decoder.c' -o '$out/wholly-static' $static -lm && '$out/wholly-static'"

@@ -171,6 +171,7 @@ test("nobody loads what they do not import", async () => {
     "quorate/sentinel": ["sentinel"],
     "quorate/replication": ["sentinel"],
     "quorate/sim": ["sim"],
+    "quorate/trace": ["trace"],
     "quorate/slim": ["quorate"],
     "quorate/cluster/slim": ["cluster"],
     "quorate/client/slim": ["client"],
@@ -180,6 +181,7 @@ test("nobody loads what they do not import", async () => {
     "quorate/sentinel/slim": ["sentinel"],
     "quorate/replication/slim": ["sentinel"],
     "quorate/sim/slim": ["sim"],
+    "quorate/trace/slim": ["trace"],
   };
   for (const [entry, modules] of Object.entries(uses)) {
     const { glue, wasm } = await loads(`export * from ${JSON.stringify(entry)};`);
@@ -307,7 +309,7 @@ test("the manifest by which npm installs from git is the package's own", () => {
 });
 
 test("TypeScript, at its strictest, checks a consumer and the declarations themselves", () => {
-  const consumers = ["consumer.ts", "consumer-client.ts", "consumer-cluster.ts", "consumer-raft.ts", "consumer-revision.ts", "consumer-sentinel.ts"].map((name) => [name, readFileSync(new URL(name, import.meta.url), "utf8")]);
+  const consumers = ["consumer.ts", "consumer-client.ts", "consumer-cluster.ts", "consumer-raft.ts", "consumer-revision.ts", "consumer-sentinel.ts", "consumer-trace.ts"].map((name) => [name, readFileSync(new URL(name, import.meta.url), "utf8")]);
   const tsc = join(fileURLToPath(new URL("../../bindings-js", import.meta.url)), "node_modules/typescript/bin/tsc");
   for (const [name, text] of consumers) writeFileSync(join(scratch, name), text);
   for (const [module, resolution] of [["nodenext", "nodenext"], ["esnext", "bundler"]]) {

@@ -12,7 +12,7 @@ from typing import Any
 
 import pytest
 import quorate
-from quorate import aio, blocking, cluster, raft, replication, resp, revision, sentinel, sim, testing
+from quorate import aio, blocking, cluster, raft, replication, resp, revision, sentinel, sim, testing, trace
 from quorate import client as redis_client
 from quorate.cluster import node, planning
 from quorate.compat import hiredis
@@ -36,6 +36,7 @@ MODULES = [
     client,
     sim,
     testing,
+    trace,
     hiredis,
 ]
 OPTIONS = doctest.ELLIPSIS | doctest.IGNORE_EXCEPTION_DETAIL

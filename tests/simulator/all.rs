@@ -33,5 +33,6 @@ mod slow_drivers;
 mod split_votes;
 #[path = "time_travel.rs"]
 mod time_travel;
+mod traces;
 #[path = "view.rs"]
 mod view;

@@ -158,6 +158,11 @@ fn states() {
 }
 
 #[test]
+fn traces() {
+    run("traces", 1_000);
+}
+
+#[test]
 fn urls() {
     run("urls", 1_000);
 }

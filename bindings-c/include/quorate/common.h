@@ -48,7 +48,7 @@
  * The numbers are stable and never reused. They are grouped by the module that introduced them; a few errors are also
  * returned by other modules.
  *
- *     from -1     any function        from -601   the simulator
+ *     from -1     any function        from -601   the simulator and Raft traces
  *     from -101   RESP decoding       from -701   Sentinel and discovery
  *     from -201   RESP encoding       from -801   replication
  *     from -301   request decoding    from -901   etcd revisions
@@ -571,6 +571,18 @@ typedef enum quorate_status {
      * No kind of simulated world has this name, or a cluster bus message has an unknown type.
      */
     QUORATE_ERR_UNKNOWN_KIND = -616,
+    /**
+     * A line of a Raft trace has the key "raft", but is not a valid event.
+     */
+    QUORATE_ERR_INVALID_TRACE = -617,
+    /**
+     * No line of a Raft trace is an event.
+     */
+    QUORATE_ERR_EMPTY_TRACE = -618,
+    /**
+     * A Raft trace has too many bytes, events or nodes.
+     */
+    QUORATE_ERR_TRACE_TOO_LARGE = -619,
     /**
      * A line of a sentinel's configuration or of a cluster node's `nodes.conf` is invalid.
      */

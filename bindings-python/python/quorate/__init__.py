@@ -11,14 +11,15 @@ so they fit into any client, server, proxy or test, blocking or asynchronous.
 - `quorate.raft`: a Raft node that is compatible with etcd's.
 - `quorate.revision`: etcd's multi-version store, and its clients' locks, elections and watches.
 - `quorate.sim`: a deterministic simulator of these machines with disks, a network and clients.
+- `quorate.trace`: a checker for traces of any Raft implementation.
 
 Every exception that the package defines is a `quorate.Error` and has a stable ``code``.
 """
 
-from . import client, cluster, raft, replication, resp, revision, sentinel, sim
+from . import client, cluster, raft, replication, resp, revision, sentinel, sim, trace
 from ._errors import Error
 from ._quorate import __version__
 
 Error.__module__ = __name__
 
-__all__ = ["Error", "__version__", "client", "cluster", "raft", "replication", "resp", "revision", "sentinel", "sim"]
+__all__ = ["Error", "__version__", "client", "cluster", "raft", "replication", "resp", "revision", "sentinel", "sim", "trace"]

@@ -309,6 +309,20 @@ class SimError(_CodedError):
         return type(self), (self.args[0], self._code, self.line)
 
 
+class TraceError(_CodedError, ValueError):
+    """A Raft trace cannot be read. Codes: ``invalid_trace``, ``empty_trace``, ``trace_too_large``."""
+
+    def __init__(self, message: str, code: str, file: str | None = None, line: int | None = None) -> None:
+        super().__init__(message, code)
+        self.file = file
+        """The name of the file with the invalid line."""
+        self.line = line
+        """The number of the invalid line, starting at 1."""
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self.args[0], self._code, self.file, self.line)
+
+
 class SentinelError(_CodedError):
     """A sentinel or a discovery rejected an input, and is unchanged.
 

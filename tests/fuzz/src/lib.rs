@@ -10,11 +10,12 @@ mod raft;
 mod resp;
 mod scripts;
 mod states;
+mod traces;
 
 /// Checks one input.
 pub type Check = fn(&[u8]);
 
-const TARGETS: [(&str, Check); 11] = [
+const TARGETS: [(&str, Check); 12] = [
     ("bus", cluster::bus),
     ("config", config::sentinel_file),
     ("decode", resp::decode),
@@ -25,6 +26,7 @@ const TARGETS: [(&str, Check); 11] = [
     ("requests", resp::requests),
     ("scripts", scripts::script),
     ("states", states::state),
+    ("traces", traces::trace),
     ("urls", config::url),
 ];
 

@@ -108,6 +108,8 @@ impl<'a> Names<'a> {
         let is_capitalized = name.starts_with(char::is_uppercase);
         let literal = format!("\"{snake}\"");
         match self.language {
+            // Outputs are classes there, so an equal string means something else.
+            Language::Python if is_capitalized && last(owner) == "Output" => vec![name.to_owned()],
             Language::Python | Language::TypeScript if is_member && is_capitalized => {
                 vec![literal, name.to_owned(), name.to_shouty_snake_case()]
             }

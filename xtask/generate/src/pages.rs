@@ -10,7 +10,7 @@ use crate::lifecycle;
 use crate::sources::Source;
 
 /// The pages, in dependency order.
-const PAGES: [&str; 9] = [
+const PAGES: [&str; 10] = [
     "common",
     "resp",
     "cluster",
@@ -20,6 +20,7 @@ const PAGES: [&str; 9] = [
     "raft",
     "revision",
     "sim",
+    "trace",
 ];
 const WIDTH: usize = 118;
 

@@ -4,6 +4,8 @@
 mod member;
 mod ours;
 mod theirs;
+mod tracer;
+mod traces;
 mod world;
 
 use quorate::raft::{ConfChangeKind, ConfChangeSingle, ConfChangeV2, ConfState, EntryKind};

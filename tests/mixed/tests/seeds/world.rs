@@ -11,6 +11,7 @@ use quorate::raft::{
 use crate::member::{Change, Event, Item, Member, Settings, View, sorted};
 use crate::ours::Ours;
 use crate::theirs::Theirs;
+use crate::tracer::Tracer;
 
 /// How long the world is hostile, in ticks.
 const HOSTILE: u64 = 400;
@@ -123,6 +124,7 @@ pub(crate) struct World {
     reads: BTreeMap<u64, u64>,
     counter: u64,
     outcome: Outcome,
+    tracer: Option<Tracer>,
 }
 
 /// Runs a seed.
@@ -131,6 +133,14 @@ pub(crate) fn run(seed: u64, group: Group<'_>) -> Result<Outcome, String> {
     let result = world.storm().and_then(|()| world.recover());
     result.map_err(|what| format!("seed {seed} with {group:?} at {}: {what}", world.now))?;
     Ok(world.outcome)
+}
+
+/// Runs a seed's storm, and returns each member's trace.
+pub(crate) fn run_traced(seed: u64, group: Group<'_>) -> Result<Vec<Vec<String>>, String> {
+    let mut world = World::new(seed, group);
+    world.tracer = Some(Tracer::new(world.seats.len()));
+    world.storm()?;
+    Ok(world.tracer.map(Tracer::into_files).unwrap_or_default())
 }
 
 impl World {
@@ -184,6 +194,7 @@ impl World {
             reads: BTreeMap::new(),
             counter: 0,
             outcome: Outcome::default(),
+            tracer: None,
         }
     }
 
@@ -297,9 +308,13 @@ impl World {
         if self.random.one_in(often) {
             self.outcome.crashes += 1;
             let down = self.now + self.random.below(long);
-            let seat = self.seat(id);
+            let seat = &mut self.seats[id as usize - 1];
             seat.down_until = down;
-            seat.applied = seat.member.crash().0;
+            let snapshot = seat.member.crash();
+            seat.applied = snapshot.0;
+            if let Some(tracer) = &mut self.tracer {
+                tracer.restarted(id, &*seat.member, snapshot);
+            }
             // The commit index may be lost with the rest.
             seat.last_view = View {
                 commit: 0,
@@ -486,7 +501,12 @@ impl World {
 
     /// Lets a member do its work, and looks at what it does.
     fn step(&mut self, id: u64) -> Result<(), String> {
-        for event in self.seat(id).member.work() {
+        let member = &mut self.seats[id as usize - 1].member;
+        let events = member.work();
+        if let Some(tracer) = &mut self.tracer {
+            tracer.worked(id, &**member, &events);
+        }
+        for event in events {
             match event {
                 Event::Send { to, bytes } => self.sent(id, to, bytes)?,
                 Event::Applied(item) => self.applied(id, item)?,

@@ -42,8 +42,11 @@ pub(super) const CODEC: Module = Module {
     ..module("quorate")
 };
 
+/// The checker of Raft traces.
+pub(super) const TRACE: Module = module("trace");
+
 /// The package's modules. They are separate so that users load only the ones that they import.
-const MODULES: [Module; 10] = [
+const MODULES: [Module; 11] = [
     CODEC,
     module("client"),
     module("cluster"),
@@ -54,6 +57,7 @@ const MODULES: [Module; 10] = [
     module("sentinel"),
     module("sim"),
     SMALL,
+    TRACE,
 ];
 
 /// Where the package's build script finds the modules and their glue.
@@ -94,8 +98,8 @@ fn quick_modules(purpose: Purpose) -> Vec<Step> {
     if purpose == Purpose::Trial {
         return module_steps(["wasm", "wasm glue"], &modules, BUILD, purpose).into();
     }
-    // The demo's page has already built the codec, and its simulator replaces both of the package's.
-    modules.retain(|module| ![CODEC.known_as, SMALL.known_as].contains(&module.known_as));
+    // The demo's page has already built the codec and the checker, and its simulator replaces both of the package's.
+    modules.retain(|module| ![CODEC.known_as, TRACE.known_as, SMALL.known_as].contains(&module.known_as));
     let (lab, small) = (purpose.lab(), format!("{PKG}/{}", SMALL.name));
     let [compiled, glued] = module_steps(["wasm", "wasm glue"], &modules, BUILD, purpose);
     let glued = glued

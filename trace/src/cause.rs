@@ -1,0 +1,105 @@
+//! Looks for the classic mistakes that lead to a violation. A cause is a hint, and never changes the verdict.
+
+use std::collections::HashMap;
+
+use crate::check::Finding;
+use crate::completeness::Commit;
+use crate::event::{Change, Role};
+use crate::replay::Replay;
+use crate::report::CauseKind;
+use crate::trace::Trace;
+
+/// A kind of mistake, and the numbers of the events that show it.
+pub(crate) type Suspect = (CauseKind, Vec<usize>);
+
+/// Finds a node whose term fell before the violation was complete. A test suite that prints all its runs into one file
+/// looks like this, and then any other hint would mislead.
+pub(crate) fn of_any(trace: &Trace, finding: &Finding) -> Option<Suspect> {
+    // By stream: its term, the event that printed it, and whether a restart has followed.
+    let mut latest: Vec<Option<(i64, usize, bool)>> = vec![None; trace.streams];
+    let last = *finding.events.iter().max()?;
+    for (event, record) in trace.records.iter().enumerate().take(last + 1) {
+        let latest = &mut latest[record.stream];
+        match (record.change, *latest) {
+            // A crash may lose a term that the node has not acted on yet.
+            (Change::State { term, .. }, Some((before, earlier, has_restarted)))
+                if term < before && (term <= 0 || !has_restarted) =>
+            {
+                return Some((CauseKind::TermWentBack, vec![earlier, event]));
+            }
+            (Change::State { term, .. }, _) => *latest = Some((term, event, false)),
+            (Change::Restart { .. }, Some((term, earlier, _))) => *latest = Some((term, earlier, true)),
+            _ => {}
+        }
+    }
+    None
+}
+
+/// Finds a node that voted for both leaders of a term.
+pub(crate) fn of_two_leaders(trace: &Trace, finding: &Finding) -> Option<Suspect> {
+    let is_leader = |node| finding.events.iter().any(|&event| trace.records[event].node == node);
+    let mut votes = HashMap::new();
+    trace.records.iter().enumerate().find_map(|(event, record)| {
+        let Change::State { term, role, voted_for } = record.change else {
+            return None;
+        };
+        let own_vote = (role == Role::Candidate).then_some(record.node);
+        let vote = voted_for
+            .or(own_vote)
+            .filter(|&vote| Some(term) == finding.term && is_leader(vote))?;
+        let (first_vote, first_event) = *votes.entry(record.node).or_insert((vote, event));
+        (first_vote != vote).then(|| (CauseKind::DoubleVote, vec![first_event, event]))
+    })
+}
+
+/// Finds the reason why a leader lacks a committed entry.
+pub(crate) fn of_missing_entry(trace: &Trace, finding: &Finding, commit: Commit) -> Option<Suspect> {
+    if commit.by_leader && commit.entry_term < commit.term {
+        return Some((CauseKind::OldTermCommit, vec![commit.event]));
+    }
+    let removals = removals(trace, commit, *finding.events.iter().max()?);
+    let leader = trace.records[*finding.events.last()?].stream;
+    let event = removals.get(&leader).or(removals.values().min())?.event;
+    let kind = match trace.records[event].change {
+        Change::Restart { .. } => CauseKind::LostInRestart,
+        _ => CauseKind::Truncation,
+    };
+    Some((kind, vec![event]))
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Removal {
+    event: usize,
+    /// The index and term of the first entry that was removed.
+    index: i64,
+    term: Option<i64>,
+}
+
+/// Returns, by stream, the events up to `last` that removed the committed entry for good and without a conflict.
+fn removals(trace: &Trace, commit: Commit, last: usize) -> HashMap<usize, Removal> {
+    let (mut removals, mut replay) = (HashMap::new(), Replay::new(trace));
+    for (event, record) in trace.records.iter().enumerate().take(last + 1) {
+        let log = &replay.node(record).log;
+        if let Change::Append { index, .. }
+        | Change::Truncate { index }
+        | Change::Restart {
+            last_index: Some(index),
+            ..
+        } = record.change
+        {
+            let index = index + i64::from(matches!(record.change, Change::Restart { .. }));
+            if index <= commit.index && log.contains(commit.index, commit.entry_term) == Some(true) {
+                let term = log.get(index).map(|entry| entry.term);
+                removals.insert(record.stream, Removal { event, index, term });
+            }
+        }
+        let node = replay.step(record, event);
+        if let (Change::Append { index, term, .. }, Some(removal)) = (record.change, removals.get(&record.stream)) {
+            let is_conflict = node.elected.is_none() && index == removal.index && Some(term) != removal.term;
+            if is_conflict || (index, term) == (commit.index, commit.entry_term) {
+                removals.remove(&record.stream);
+            }
+        }
+    }
+    removals
+}

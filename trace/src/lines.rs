@@ -1,0 +1,96 @@
+//! Finds the events in a program's output.
+
+use std::borrow::Cow;
+
+use memchr::{memchr_iter, memmem};
+use serde_json::{Deserializer, Map, Value};
+
+use crate::MAX_LINE_BYTES;
+
+/// A JSON object that has the key `"raft"`, and its text.
+pub(crate) type Object<'a> = (Map<String, Value>, &'a [u8]);
+
+/// Returns a file as UTF-8. Windows PowerShell redirects output as UTF-16.
+pub(crate) fn to_utf8(bytes: &[u8]) -> Cow<'_, [u8]> {
+    let (rest, unit): (_, fn([u8; 2]) -> u16) = match bytes {
+        [0xff, 0xfe, rest @ ..] => (rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => (rest, u16::from_be_bytes),
+        [1..=0xff, 0, 1..=0xff, 0, ..] => (bytes, u16::from_le_bytes),
+        [0, 1..=0xff, 0, 1..=0xff, ..] => (bytes, u16::from_be_bytes),
+        _ => return Cow::Borrowed(bytes),
+    };
+    let units: Vec<u16> = rest.as_chunks().0.iter().copied().map(unit).collect();
+    Cow::Owned(String::from_utf16_lossy(&units).into_bytes())
+}
+
+/// Splits text into lines, which keep their line feed.
+pub(crate) fn split(text: &[u8]) -> impl Iterator<Item = &[u8]> {
+    let mut start = 0;
+    let ends = memchr_iter(b'\n', text).map(|end| end + 1).chain([text.len()]);
+    ends.map(move |end| &text[std::mem::replace(&mut start, end)..end])
+}
+
+/// Searches for the key that marks an event.
+pub(crate) struct Scanner(memmem::Finder<'static>);
+
+impl Scanner {
+    pub(crate) fn new() -> Self {
+        Self(memmem::Finder::new(r#""raft""#))
+    }
+
+    /// Returns the offsets at which `"raft"` is a key with a string value.
+    pub(crate) fn markers<'a>(&'a self, text: &'a [u8]) -> impl Iterator<Item = usize> {
+        self.0.find_iter(text).filter(|offset| {
+            let rest = text[offset + self.0.needle().len()..].trim_ascii_start();
+            rest.strip_prefix(b":").is_some_and(starts_string)
+        })
+    }
+
+    /// Returns the events of a line. There are several if threads printed at the same time.
+    ///
+    /// A file's first line may lack its start, and an unterminated line its end: a partial trace is cut anywhere.
+    pub(crate) fn objects<'a>(&self, line: &'a [u8], number: usize) -> Result<Vec<Object<'a>>, String> {
+        let (mut objects, mut rest) = (Vec::new(), line);
+        while let Some(marker) = self.markers(rest).next() {
+            if line.len() > MAX_LINE_BYTES {
+                return Err(format!("the line is longer than {MAX_LINE_BYTES} bytes"));
+            }
+            // Parses every object that starts before the marker, so that the search for it is not repeated.
+            let mut end = 0;
+            while end <= marker {
+                let mut braces = memchr_iter(b'{', &rest[end..marker]).map(|offset| end + offset);
+                let Some(start) = braces.find(|start| starts_string(&rest[start + 1..])) else {
+                    return match number {
+                        1 => Ok(objects),
+                        _ => Err("invalid JSON: expected { before the key \"raft\"".to_owned()),
+                    };
+                };
+                let mut values = Deserializer::from_slice(&rest[start..]).into_iter::<Map<String, Value>>();
+                let object = match values.next().transpose() {
+                    Ok(object) => object.unwrap_or_default(),
+                    Err(error) if error.is_eof() && !line.ends_with(b"\n") => return Ok(objects),
+                    Err(error) => return Err(describe(&error)),
+                };
+                end = start + values.byte_offset();
+                if object.get("raft").is_some_and(Value::is_string) {
+                    objects.push((object, &rest[start..end]));
+                }
+            }
+            rest = &rest[end..];
+        }
+        Ok(objects)
+    }
+}
+
+fn starts_string(text: &[u8]) -> bool {
+    text.trim_ascii_start().starts_with(b"\"")
+}
+
+/// Describes a syntax error without serde_json's line number, which counts from the start of the object.
+fn describe(error: &serde_json::Error) -> String {
+    let message = error.to_string();
+    format!(
+        "invalid JSON: {}",
+        message.split(" at line ").next().unwrap_or_default()
+    )
+}

@@ -1,0 +1,172 @@
+//! The result of a check.
+
+use serde::Serialize;
+
+use crate::cause::{self, Suspect};
+use crate::check::{Checker, Finding};
+use crate::event::Event;
+use crate::order::Order;
+use crate::trace::Trace;
+use crate::{completeness, explain};
+
+/// A safety property from Figure 3 of the Raft paper.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Property {
+    /// A term has at most one leader.
+    ElectionSafety,
+    /// A leader never removes or replaces entries of its own log.
+    LeaderAppendOnly,
+    /// Two logs that share an entry's index and term are equal up to that entry.
+    LogMatching,
+    /// An entry that is committed in a term is in the log of every leader of a higher term.
+    LeaderCompleteness,
+    /// All nodes commit and apply the same entry at an index.
+    StateMachineSafety,
+}
+
+/// The result of [`Trace::check`]. `Display` formats it for a failed test's output.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Report {
+    /// Whether no violation was found.
+    pub ok: bool,
+    /// The first violation of each violated property, earliest first.
+    pub violations: Vec<Violation>,
+    /// The five properties, in the paper's order.
+    pub properties: Vec<PropertyChecks>,
+    /// The number of events.
+    pub events: usize,
+    /// The number of lines that are neither blank nor events.
+    pub skipped_lines: usize,
+    /// The nodes that printed events.
+    pub nodes: Vec<String>,
+    /// The source of the events' order.
+    pub order: Order,
+}
+
+/// The amount of evidence that a trace has about a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct PropertyChecks {
+    /// The property.
+    pub property: Property,
+    /// The number of events that were checked against it. With 0, the trace says nothing about the property.
+    pub checks: usize,
+}
+
+/// A violation of a property.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Violation {
+    /// The violated property.
+    pub property: Property,
+    /// The number of the event that completes the violation.
+    pub at: usize,
+    /// The leader's term, or for Log Matching the shared entry's. `None` for State Machine Safety.
+    pub term: Option<i64>,
+    /// The entry's index. `None` for Election Safety.
+    pub index: Option<i64>,
+    /// For Log Matching, the index at which the logs differ.
+    pub differs_at: Option<i64>,
+    /// The two events that contradict each other, then any that support them.
+    pub events: Vec<Event>,
+    /// The violation in English.
+    pub explanation: String,
+    /// The likely cause, if the trace shows a classic mistake.
+    pub cause: Option<Cause>,
+}
+
+/// The likely cause of a violation.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[non_exhaustive]
+pub struct Cause {
+    /// The kind of mistake.
+    pub kind: CauseKind,
+    /// The events that show it: at least one, all of the same node.
+    pub events: Vec<Event>,
+    /// The mistake and the rule against it, in English.
+    pub explanation: String,
+}
+
+/// A classic mistake.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum CauseKind {
+    /// A node voted for both leaders of the term.
+    DoubleVote,
+    /// A leader advanced its commit index to an entry of an earlier term.
+    OldTermCommit,
+    /// A node removed the entry, although no new entry conflicted with its log.
+    Truncation,
+    /// A node lost the entry in a restart.
+    LostInRestart,
+    /// A node's term fell: it was not saved, or the trace holds several runs.
+    TermWentBack,
+}
+
+impl Trace {
+    /// Checks the five properties.
+    ///
+    /// This takes a few passes over the events. Locating a violation of Leader Completeness takes up to 20 more.
+    pub fn check(&self) -> Report {
+        let checker = Checker::run(self);
+        let (completeness, commit) = completeness::check(self);
+        let (mut properties, mut violations) = (Vec::new(), Vec::new());
+        for (property, outcome) in [
+            (Property::ElectionSafety, checker.election_safety),
+            (Property::LeaderAppendOnly, checker.leader_append_only),
+            (Property::LogMatching, checker.log_matching),
+            (Property::LeaderCompleteness, completeness),
+            (Property::StateMachineSafety, checker.state_machine_safety),
+        ] {
+            properties.push(PropertyChecks {
+                property,
+                checks: outcome.checks,
+            });
+            let Some(finding) = outcome.first else { continue };
+            let suspect = cause::of_any(self, &finding).or_else(|| match (property, commit) {
+                (Property::ElectionSafety, _) => cause::of_two_leaders(self, &finding),
+                (Property::LeaderCompleteness, Some(commit)) => cause::of_missing_entry(self, &finding, commit),
+                _ => None,
+            });
+            violations.push(self.violation(property, &finding, suspect));
+        }
+        violations.sort_by_key(|violation| violation.at);
+        Report {
+            ok: violations.is_empty(),
+            violations,
+            properties,
+            events: self.records.len(),
+            skipped_lines: self.skipped_lines,
+            nodes: self.nodes.iter().map(|&node| self.strings[node].clone()).collect(),
+            order: self.order,
+        }
+    }
+
+    fn violation(&self, property: Property, finding: &Finding, suspect: Option<Suspect>) -> Violation {
+        let events = |numbers: &[usize]| numbers.iter().map(|&number| self.event(number)).collect::<Vec<_>>();
+        let cause = suspect.map(|(kind, numbers)| {
+            let events = events(&numbers);
+            let explanation = explain::cause(kind, finding, &events);
+            Cause {
+                kind,
+                events,
+                explanation,
+            }
+        });
+        let events = events(&finding.events);
+        Violation {
+            property,
+            at: finding.events.iter().copied().max().unwrap_or_default(),
+            term: finding.term,
+            index: finding.index,
+            differs_at: finding.differs_at,
+            explanation: explain::violation(property, finding, &events),
+            events,
+            cause,
+        }
+    }
+}

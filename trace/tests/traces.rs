@@ -1,0 +1,380 @@
+//! Tests of the format and of each property, on the shortest traces that show them.
+
+use quorate_trace::{CauseKind, Error, MAX_EVENTS, MAX_LINE_BYTES, MAX_NODES, Order, Property, Report, Role, Trace};
+
+/// Expands events such as `1 append 2 1 x`, separated by semicolons, to JSON Lines.
+fn lines(events: &str) -> String {
+    let line = |event: &str| {
+        let words: Vec<&str> = event.split_whitespace().collect();
+        let (kind, fields) = match words[1..] {
+            [role @ ("follower" | "candidate" | "leader"), term] => {
+                ("state", format!(r#","role":"{role}","term":{term}"#))
+            }
+            ["votes", term, to] => ("state", format!(r#","role":"follower","term":{term},"votedFor":{to}"#)),
+            ["append", index, term, command] => (
+                "append",
+                format!(r#","index":{index},"term":{term},"command":"{command}""#),
+            ),
+            ["apply", index, command] => ("apply", format!(r#","index":{index},"command":"{command}""#)),
+            ["snapshot", index, term] => ("snapshot", format!(r#","index":{index},"term":{term}"#)),
+            ["restart", last] => ("restart", format!(r#","lastIndex":{last}"#)),
+            ["restart", last, term] => ("restart", format!(r#","lastIndex":{last},"lastTerm":{term}"#)),
+            ["send", to, name] => ("send", format!(r#","to":{to},"type":"{name}""#)),
+            ["receive", from, name] => ("receive", format!(r#","from":{from},"type":"{name}""#)),
+            [kind, index] => (kind, format!(r#","index":{index}"#)),
+            [kind] => (kind, String::new()),
+            _ => panic!("unknown event {event}"),
+        };
+        format!("{{\"raft\":\"{kind}\",\"node\":{}{fields}}}\n", words[0])
+    };
+    events.split(';').map(line).collect()
+}
+
+fn parse(text: impl AsRef<[u8]>) -> Result<Trace, Error> {
+    Trace::parse(&[("t", text.as_ref())])
+}
+
+fn files(events: &[&str]) -> Trace {
+    let texts: Vec<String> = events.iter().map(|events| lines(events)).collect();
+    let named: Vec<_> = ["a", "b", "c"]
+        .into_iter()
+        .zip(texts.iter().map(String::as_bytes))
+        .collect();
+    Trace::parse(&named).unwrap()
+}
+
+fn check(events: &str) -> Report {
+    files(&[events]).check()
+}
+
+/// Returns the first violation's property and lines.
+fn first(events: &str) -> Option<(Property, Vec<usize>)> {
+    let violation = check(events).violations.into_iter().next()?;
+    Some((
+        violation.property,
+        violation.events.iter().map(|event| event.line).collect(),
+    ))
+}
+
+fn cause(events: &str) -> Option<(CauseKind, Vec<usize>)> {
+    let cause = check(events).violations.remove(0).cause?;
+    Some((cause.kind, cause.events.iter().map(|event| event.line).collect()))
+}
+
+#[test]
+fn election_safety() {
+    assert_eq!(first("1 leader 1; 1 leader 1; 2 leader 2"), None);
+    assert_eq!(
+        first("1 leader 1; 1 follower 2; 2 leader 1; 3 leader 1"),
+        Some((Property::ElectionSafety, vec![1, 3]))
+    );
+    assert_eq!(cause("3 votes 1 1; 3 votes 2 2; 1 leader 1; 2 leader 1"), None);
+    assert_eq!(cause("3 votes 1 -1; 3 votes 1 1; 1 leader 1; 2 leader 1"), None);
+    assert_eq!(
+        cause("3 votes 1 1; 1 leader 1; 3 restart; 3 votes 1 2; 2 leader 1"),
+        Some((CauseKind::DoubleVote, vec![1, 4]))
+    );
+}
+
+#[test]
+fn leader_append_only() {
+    let leader = "1 leader 1; 1 append 1 1 x; 1 append 2 1 y";
+    for removal in ["1 truncate 2", "1 append 1 1 x", "1 append 2 1 z"] {
+        let found = first(&format!("{leader}; {removal}"));
+        assert_eq!(found, Some((Property::LeaderAppendOnly, vec![1, 4])), "{removal}");
+    }
+    for allowed in [
+        "1 truncate 3",
+        "1 append 2 1 y",
+        "1 snapshot 1 1; 1 append 3 1 z",
+        "1 follower 2; 1 truncate 1",
+        "1 restart 1; 1 truncate 1",
+        // The restart lost entry 2, and does not say so.
+        "1 restart; 1 leader 2; 1 append 2 2 z",
+    ] {
+        assert_eq!(first(&format!("{leader}; {allowed}")), None, "{allowed}");
+    }
+}
+
+#[test]
+fn log_matching() {
+    assert_eq!(first("1 append 1 1 x; 2 append 1 2 y; 3 append 1 1 x"), None);
+    assert_eq!(
+        first("1 append 1 1 x; 2 append 1 1 y"),
+        Some((Property::LogMatching, vec![1, 2]))
+    );
+    // Node 3's earlier entries are unknown, which must not hide the difference between the other two.
+    let prefixes = "3 append 2 3 z; 1 append 1 1 x; 1 append 2 3 z; 2 append 1 2 y; 2 append 2 3 z";
+    assert_eq!(first(prefixes), Some((Property::LogMatching, vec![3, 5, 2, 4])));
+    assert_eq!(check(prefixes).violations[0].differs_at, Some(1));
+}
+
+const COMMITTED: &str = "1 leader 1; 1 append 1 1 x; 1 append 2 1 y; 1 commit 2";
+
+#[test]
+fn leader_completeness() {
+    let after = |rest: &str| first(&format!("{COMMITTED}; {rest}"));
+    let violated = |line| Some((Property::LeaderCompleteness, vec![4, line]));
+    assert_eq!(after("2 append 1 1 x; 2 leader 2"), violated(6));
+    assert_eq!(after("2 follower 0; 2 leader 2"), violated(6));
+    assert_eq!(after("2 append 2 2 z; 2 leader 3"), violated(6));
+    assert_eq!(after("2 leader 2; 2 append 1 2 z").unwrap().1, [4, 5, 6]);
+    assert_eq!(after("2 append 2 1 y; 2 leader 2"), None);
+    assert_eq!(after("2 follower 0; 2 snapshot 5 2; 2 leader 3"), None);
+    // A deposed leader need not have what a later term commits.
+    assert_eq!(
+        first("1 leader 2; 1 append 1 2 x; 1 commit 1; 2 follower 0; 2 leader 1"),
+        None
+    );
+}
+
+#[test]
+fn the_first_commit_that_a_leader_misses_is_reported_in_either_order() {
+    let events = format!("2 follower 0; 2 leader 2; {COMMITTED}; 1 append 3 1 z; 1 commit 3");
+    assert_eq!(first(&events), Some((Property::LeaderCompleteness, vec![6, 2])));
+    assert_eq!(check(&events).violations[0].at, 5);
+}
+
+#[test]
+fn causes_of_a_missing_entry() {
+    let after = |rest: &str| cause(&format!("{COMMITTED}; 2 append 1 1 x; 2 append 2 1 y; {rest}"));
+    assert_eq!(
+        after("2 append 1 1 x; 2 leader 2"),
+        Some((CauseKind::Truncation, vec![7]))
+    );
+    assert_eq!(
+        after("2 restart 1; 2 leader 2"),
+        Some((CauseKind::LostInRestart, vec![7]))
+    );
+    // A conflict is a good reason to truncate, and an entry that came back was not lost.
+    assert_eq!(after("2 truncate 2; 2 append 2 2 z; 2 leader 3"), None);
+    assert_eq!(after("2 truncate 2; 2 append 2 1 y; 3 follower 0; 3 leader 2"), None);
+    assert_eq!(
+        cause("1 append 1 2 x; 1 leader 4; 1 commit 1; 2 append 1 3 y; 2 leader 5"),
+        Some((CauseKind::OldTermCommit, vec![3]))
+    );
+}
+
+#[test]
+fn state_machine_safety() {
+    assert_eq!(
+        first("1 apply 1 x; 2 apply 1 x; 1 restart; 1 apply 1 x; 2 apply 2 y"),
+        None
+    );
+    assert_eq!(
+        first("3 apply 1; 1 apply 1 x; 2 apply 1 y"),
+        Some((Property::StateMachineSafety, vec![2, 3]))
+    );
+    assert_eq!(
+        first("1 append 1 1 x; 1 apply 1; 2 append 1 2 x; 2 apply 1"),
+        Some((Property::StateMachineSafety, vec![2, 4]))
+    );
+}
+
+#[test]
+fn commits_and_snapshots_count_as_applies() {
+    let stale = "2 append 1 1 x; 2 commit 1";
+    let later = "1 append 1 2 y; 1 append 2 2 z; 1 commit 2";
+    for events in [format!("{stale}; {later}"), format!("{later}; {stale}")] {
+        let violation = check(&events).violations.remove(0);
+        assert_eq!(
+            (violation.property, violation.index),
+            (Property::StateMachineSafety, Some(1))
+        );
+    }
+    assert!(first(&format!("{stale}; 1 follower 0; 1 snapshot 1 2")).is_some());
+    assert!(first("1 follower 0; 1 follower 1; 1 snapshot 5 1; 2 follower 0; 2 leader 2").is_some());
+}
+
+#[test]
+fn a_crash_may_undo_an_overwrite() {
+    // Node 1 restarts with entry 1 of term 1, which a later leader commits.
+    let overwritten = "1 follower 0; 1 append 1 1 x; 1 append 2 1 y; 1 append 1 2 z";
+    let committed = "2 append 1 1 x; 2 append 2 1 y; 2 follower 3; 2 commit 2";
+    for restart in ["restart", "restart 2", "restart 2 1"] {
+        let events = format!("{overwritten}; 1 {restart}; {committed}; 1 commit 1; 1 leader 4; 1 append 3 4 w");
+        assert_eq!(first(&events), None, "{restart}");
+    }
+    // With the last entry's term, the trace shows that the overwrite was durable.
+    let durable = first(&format!("{overwritten}; 1 restart 1 2; {committed}; 1 commit 1"));
+    assert_eq!(durable, Some((Property::StateMachineSafety, vec![9, 10])));
+    // Without an overwrite, the log stays known.
+    assert!(
+        first(&format!(
+            "1 follower 0; 1 append 1 2 z; 1 restart; {committed}; 1 commit 1"
+        ))
+        .is_some()
+    );
+}
+
+#[test]
+fn a_snapshot_may_discard_entries_whose_prefix_is_unknown() {
+    assert_eq!(
+        first("1 append 10 1 x; 1 snapshot 8 2; 1 leader 3; 1 append 9 3 y"),
+        None
+    );
+}
+
+#[test]
+fn several_runs_in_one_file_are_pointed_out() {
+    let second = "3 follower 0; 3 votes 1 2; 2 leader 1";
+    for between in ["3 crash", "3 restart"] {
+        let found = cause(&format!("3 votes 1 1; 1 leader 1; {between}; {second}"));
+        assert_eq!(found, Some((CauseKind::TermWentBack, vec![1, 4])));
+    }
+    assert_eq!(
+        cause("3 candidate 5; 3 restart; 3 follower 4; 1 leader 1; 2 leader 1"),
+        None
+    );
+}
+
+#[test]
+fn indexes_may_start_at_zero() {
+    let start = "1 commit -1; 1 leader 1; 1 append 0 1 x; 1 commit 0; 2 follower 0";
+    assert_eq!(first(&format!("{start}; 2 append 0 1 x; 2 leader 2")), None);
+    assert!(first(&format!("{start}; 2 leader 2")).is_some());
+    // A placeholder of term 0 is no entry.
+    assert_eq!(
+        first("1 follower 0; 1 append 0 0 -; 1 commit 0; 2 follower 0; 2 leader 1"),
+        None
+    );
+}
+
+#[test]
+fn unknown_state_raises_no_alarm() {
+    assert_eq!(first(&format!("{COMMITTED}; 2 leader 2")), None);
+    assert_eq!(first(&format!("{COMMITTED}; 2 snapshot 1 1; 2 leader 2")), None);
+    // Node 1's term is unknown, so the commit may be later than term 2.
+    assert_eq!(first("1 append 1 1 x; 1 commit 1; 2 follower 0; 2 leader 2"), None);
+    // Two files of one node, given in the wrong order.
+    let rotated = files(&["1 leader 2; 1 append 2 2 y", "1 append 1 1 x"]);
+    assert!(rotated.check().ok);
+}
+
+#[test]
+fn a_report_counts_its_evidence() {
+    let report = check(&format!("{COMMITTED}; 2 append 2 1 y; 2 leader 2"));
+    let counts: Vec<usize> = report.properties.iter().map(|property| property.checks).collect();
+    assert_eq!(counts, [2, 2, 1, 1, 0]);
+    assert!(report.to_string().contains("State Machine Safety: nothing to check"));
+}
+
+#[test]
+fn files_are_merged_by_messages_and_times() {
+    let trace = files(&[
+        "1 receive 2 Ping; 1 send 2 Pong",
+        "2 commit 0; 2 send 1 Ping; 2 receive 1 Pong",
+    ]);
+    let order: Vec<_> = trace
+        .events(0..9)
+        .into_iter()
+        .map(|event| (event.file, event.line))
+        .collect();
+    let expected = [("b", 1), ("b", 2), ("a", 1), ("a", 2), ("b", 3)];
+    assert_eq!(order, expected.map(|(file, line)| (file.to_owned(), line)));
+    assert_eq!(trace.check().order, Order::Estimated);
+    assert_eq!(trace.view(1, None).messages[0].received, Some(2));
+    assert!(trace.view(0, None).messages.is_empty());
+
+    let crash = |node, time| format!(r#"{{"raft":"crash","node":{node},"time":{time}}}"#);
+    let timed = Trace::parse(&[("a", crash(1, 10.5).as_bytes()), ("b", crash(2, 9.0).as_bytes())]).unwrap();
+    assert_eq!(
+        (timed.events(0..1)[0].node.as_str(), timed.check().order),
+        ("2", Order::Times)
+    );
+}
+
+#[test]
+fn a_view_shows_the_state_after_an_event() {
+    let trace = files(&[&format!("10 crash; {COMMITTED}; 2 follower 1; 1 crash")]);
+    let view = trace.view(4, None);
+    let names: Vec<&str> = view.nodes.iter().map(|node| node.name.as_str()).collect();
+    assert_eq!(names, ["1", "2", "10"]);
+    let leader = &view.nodes[0];
+    assert_eq!(
+        (leader.role, leader.commit_index, leader.log.len()),
+        (Some(Role::Leader), Some(2), 2)
+    );
+    assert_eq!((leader.up, view.nodes[1].term, view.nodes[2].up), (true, None, false));
+    assert!(!trace.view(usize::MAX, None).nodes[0].up);
+}
+
+#[test]
+fn other_output_and_encodings_are_accepted() {
+    let text = concat!(
+        "\u{feff}{\"raft\": \"state\", \"node\": \"1\", \"time\": \"noon\", \"term\": 1.0, \"role\": \"Leader\"}\r\n",
+        "=== RUN TestElection\r\n\r\n",
+        "{\"logger\":\"raft\",\"config\":{\"raft\":\"on\"}}\n",
+        "12:00:01 {S1} {\"node\":1,\"term\":1,\"role\":\"leader\",\"raft\":\"state\"}{\"raft\":\"crash\",\"node\":\"é\"} ok\n",
+        "{\"raft\":\"append\",\"node\":1,\"ind",
+    );
+    let utf16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for bytes in [
+        text.as_bytes(),
+        &utf16,
+        &utf16[2..],
+        &[b"\xfe binary\n", text.as_bytes()].concat(),
+    ] {
+        let report = parse(bytes).unwrap().check();
+        assert_eq!((report.ok, report.events), (true, 3));
+        assert_eq!(report.nodes, ["1", "é"]);
+    }
+    assert_eq!(parse(text).unwrap().check().skipped_lines, 3);
+    assert!(parse(format!("de\":1,\"raft\":\"crash\"}}\n{}", lines("1 crash"))).is_ok());
+}
+
+#[test]
+fn commands_are_compared_as_json() {
+    let append = |command| format!("{{\"raft\":\"append\",\"node\":1,\"index\":1,\"term\":1,\"command\":{command}}}\n");
+    let agree = |a, b| parse(append(a) + &append(b)).unwrap().check().ok;
+    assert!(agree(r#"{"a":1,"b":2}"#, r#"{"b": 2, "a": 1}"#));
+    assert!(!agree("1", r#""1""#));
+}
+
+#[test]
+fn a_bad_line_is_named() {
+    let long = format!(r#"{{"raft":"crash","node":1,"x":"{}"}}"#, "x".repeat(MAX_LINE_BYTES));
+    let deep = format!(r#"{{"raft":"crash","node":1,"x":{}}}"#, "[".repeat(10_000));
+    for (line, expected) in [
+        (r#"{"raft":"crash","node":1"#, "invalid JSON"),
+        (r#"{"raft":"comit","node":1}"#, r#"found "comit""#),
+        (
+            r#"{"raft":"crash"}"#,
+            r#""node" must be a string or a whole number, found nothing"#,
+        ),
+        (
+            r#"{"raft":"commit","node":1,"index":"2"}"#,
+            r#""index" must be a whole number"#,
+        ),
+        (
+            r#"{"raft":"commit","node":1,"index":9223372036854775807}"#,
+            r#""index" must be"#,
+        ),
+        (r#"{"raft":"state","node":1,"term":1,"role":2}"#, r#""role" must be"#),
+        (&long, "longer than"),
+        (&deep, "invalid JSON"),
+    ] {
+        let second = format!("hello\n{line}\n");
+        let error = Trace::parse(&[("a", lines("1 crash").as_bytes()), ("b", second.as_bytes())]).unwrap_err();
+        assert_eq!((error.code(), error.location()), ("invalid_trace", Some(("b", 2))));
+        let message = error.to_string();
+        assert!(message.starts_with("b:2: ") && message.contains(expected), "{message}");
+    }
+}
+
+#[test]
+fn empty_and_oversized_traces_are_refused() {
+    assert_eq!(parse("PASS\n").unwrap_err(), Error::Empty);
+    // These lines are invalid too, so the error shows that they were counted before they were parsed.
+    let error = parse("{\"raft\":\"\"}\n".repeat(MAX_EVENTS + 1)).unwrap_err();
+    assert_eq!(error.code(), "trace_too_large");
+    let nodes = |count| {
+        parse(
+            (0..count)
+                .map(|node| lines(&format!("{node} crash")))
+                .collect::<String>(),
+        )
+    };
+    assert!(nodes(MAX_NODES).is_ok());
+    assert_eq!(nodes(MAX_NODES + 1).unwrap_err().code(), "trace_too_large");
+}
