@@ -9,10 +9,12 @@ const CORPUS = new URL("../tests/corpus/", import.meta.url);
 const DIST = process.env["QUORATE_DIST"] ?? fileURLToPath(new URL("../dist", import.meta.url));
 
 const SOURCES = fileURLToPath(new URL("../bindings-js/ts", import.meta.url));
-/** The npm package as its sources and the two modules that the demo compiles first. One simulator stands in for all three. */
+/** The npm package as its sources and the three modules that the demo compiles first. One simulator stands in for all three. */
 const UNPACKAGED = [
   { find: "quorate/slim", replacement: `${SOURCES}/slim.ts` },
   { find: "quorate/sim/slim", replacement: `${SOURCES}/sim-slim.ts` },
+  { find: "quorate/trace/slim", replacement: `${SOURCES}/trace-slim.ts` },
+  { find: /^quorate\/trace\.wasm/, replacement: `${DIST}/lab/trace_bg.wasm` },
   { find: /^quorate\/quorate\.wasm/, replacement: `${DIST}/lab/quorate_bg.wasm` },
   { find: /^quorate\/sim(?:\/raft)?\.wasm/, replacement: `${DIST}/lab/sim_bg.wasm` },
   { find: /^(?:\.\.\/)+pkg\//, replacement: `${DIST}/lab/` },

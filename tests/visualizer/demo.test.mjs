@@ -42,6 +42,12 @@ test("the demo's page shows an election", async () => {
   await shows(page, '.headline h2:has-text("leads. It needs 3 of 5")');
 });
 
+test("the demo's page checks a trace", async () => {
+  const page = await browser.open({ url });
+  await page.locator(".logs-file input").setInputFiles(fileURLToPath(new URL("../../examples/trace/samples/forgotten-vote.jsonl", import.meta.url)));
+  await shows(page, '.verdict h2:has-text("Election Safety is violated")');
+});
+
 test("every module starts when it is over Chromium's limit for synchronous instantiation", async () => {
   // The RESP view loads no simulator, so all of its modules are requested after the route is set.
   const page = await browser.open({ url, hash: "#view=resp", ready: false });

@@ -2,6 +2,7 @@
 import { kindOf } from "../engine.js";
 import type { Screen } from "../screen.js";
 import type { Language } from "../texts.js";
+import { isTrace, openTrace } from "../trace/open.js";
 import { VIEWS } from "../views.js";
 import { text as message } from "./messages.js";
 import { pasteForm } from "./paste.js";
@@ -11,9 +12,9 @@ import { reportOf } from "./report.js";
 const LARGEST = 100_000_000;
 
 /**
- * The script of a saved run, or what draws the report of logs.
+ * The script of a saved run, or what draws a Raft trace or the report of logs.
  *
- * @throws {Error} if they are neither, or too large.
+ * @throws {Error} if they are none of these, or too large.
  */
 export async function openFiles(files: readonly File[], language: Language): Promise<string | Screen> {
   if (files.length === 0) return pasteForm;
@@ -33,6 +34,7 @@ export async function openFiles(files: readonly File[], language: Language): Pro
   const script = texts[0]!.text;
   // A script's narration may quote logs, and docker compose may prefix logs with a script's first word.
   if (/^(?:raft|sentinel|cluster|revision)[ \t]*(?:#.*)?$/i.test(/^[ \t]*([^#\s].*)/m.exec(script)?.[1] ?? "")) return script;
+  if (isTrace(texts)) return openTrace(texts);
   const recording = record(texts);
   if (recording.servers.length) return reportOf(recording);
   if (!VIEWS.some((view) => view === kindOf(script))) throw new Error(message("noLog")(language));

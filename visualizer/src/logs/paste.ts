@@ -1,6 +1,7 @@
 /** The form for pasting text, with samples. */
 import { html } from "lit";
 import type { Screen } from "../screen.js";
+import { SAMPLES as TRACE_SAMPLES } from "../trace/open.js";
 import { text } from "./messages.js";
 import { style } from "./style.js";
 
@@ -26,6 +27,7 @@ export const pasteForm: Screen = ({ language, open, close }) => {
     </form>
     <div class="panel"><h3>${text("samples")(language)}</h3><div class="buttons">
       ${LOG_SAMPLES.map(([system, title]) => html`<button @click=${async () => open(await loadLogs(system))}>${text(title)(language)}</button>`)}
+      ${TRACE_SAMPLES.map(({ title, load }) => html`<button @click=${async () => open([await load()])}>${title[language]}</button>`)}
     </div></div>
   </main>`;
 };

@@ -183,7 +183,7 @@ fn rules(purpose: Purpose) -> Vec<Step> {
 }
 
 /// The crates whose tests need only a compiler.
-const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio";
+const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio -p quorate-trace";
 
 /// Returns the steps that run the libraries' unit tests. They need a second build of each library, so it is
 /// unoptimized.
@@ -242,7 +242,9 @@ fn rust() -> Vec<Step> {
         features(),
         Step::new(Language::Rust, "rustdoc", Count::One)
             .exclusive("target/check")
-            .run(check("doc", "--no-deps --all-features -p quorate").env("RUSTDOCFLAGS", "-D warnings")),
+            .run(
+                check("doc", "--no-deps --all-features -p quorate -p quorate-trace").env("RUSTDOCFLAGS", "-D warnings"),
+            ),
         Step::build(Language::Rust, "rust live tests")
             .exclusive("target")
             .run(Purpose::Trial.cargo(
@@ -412,7 +414,7 @@ fn python() -> Vec<Step> {
             .run(cmd(format!("{python} -m pytest -q -rs tests/live/python"))),
         step("stubtest", Count::One).run(cmd(format!("{python} -m mypy.stubtest quorate"))),
         step("mypy --strict", Count::One).run(cmd(format!(
-            "{python} -m mypy --strict examples/client examples/demo examples/raft examples/raft-counter examples/resharding"
+            "{python} -m mypy --strict examples/client examples/demo examples/raft examples/raft-counter examples/resharding examples/trace"
         ))),
     ]
 }
@@ -465,6 +467,13 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
         )
         .needs(&[Tool::Chromium, Tool::Redis, Tool::Etcd])
         .in_real_time()
+        .after(&[VISUALIZER]),
+        step(
+            "traces in a browser",
+            Count::Node,
+            "node --test --test-reporter=spec tests/visualizer/trace.test.mjs",
+        )
+        .needs(&[Tool::Chromium])
         .after(&[VISUALIZER]),
         step("node live", Count::Node, "node tests/js/run.mjs live/js")
             .live()

@@ -1,6 +1,6 @@
 //! The visualizer, and the lab that it loads when a tour breaks a rule.
 
-use super::javascript::{CODEC, GLUE_GENERATOR, Module, NPM_TOOLS, compile, module, npm_tools, wrap};
+use super::javascript::{CODEC, GLUE_GENERATOR, Module, NPM_TOOLS, TRACE, compile, module, npm_tools, wrap};
 use super::{BUILD, NPM_PACKAGE, Purpose};
 use crate::cmd::cmd;
 use crate::env::Tool;
@@ -55,7 +55,7 @@ pub(crate) fn visualizer_tools() -> Step {
 
 /// Returns the steps that build the demo's site. They need `glue_generator` and [`visualizer_tools`] in the plan.
 ///
-/// The site does not wait for the npm package: Vite's mode `demo` bundles the package's sources with two modules.
+/// The site does not wait for the npm package: Vite's mode `demo` bundles the package's sources with three modules.
 pub(crate) fn demo_page() -> Vec<Step> {
     const MODULES: &str = "demo modules";
     let purpose = Purpose::Demo;
@@ -63,7 +63,7 @@ pub(crate) fn demo_page() -> Vec<Step> {
         .needs(&[Tool::Wasm])
         .exclusive(BUILD);
     let mut page = Step::build(Language::JavaScript, DEMO_PAGE).after(&[MODULES, GLUE_GENERATOR, TOOLS]);
-    for module in [LAB_MODULE, CODEC] {
+    for module in [LAB_MODULE, CODEC, TRACE] {
         modules = compile(modules, module, purpose);
         page = wrap(page, module, &purpose.lab(), purpose);
     }

@@ -1,0 +1,40 @@
+/** Draws the checker's result: a violation with its evidence, and the five properties. */
+import { type TemplateResult, html, nothing } from "lit";
+import type { Violation } from "quorate/trace/slim";
+import { drawLines } from "./events.js";
+import type { Moment } from "./moment.js";
+import { say } from "./words.js";
+
+export function drawVerdict(moment: Moment, close: () => void): TemplateResult {
+  const { violation, language } = moment;
+  const t = say(language);
+  return html`<section class="panel verdict ${violation ? "violated" : ""}" aria-label=${t.result}>
+    <div class="title"><h2>${violation ? t.violated(t.properties[violation.property].name) : t.noViolation}</h2><button @click=${close}>${t.close}</button></div>
+    ${violation ? explain(violation, moment) : html`<p>${t.onlyThisRun}</p>`}
+  </section>`;
+}
+
+export function drawProperties({ report, violation: shown, show, language }: Moment): TemplateResult {
+  const t = say(language);
+  return html`<h3>${t.figure3}</h3>
+    <ul class="properties">
+      ${report.properties.map(({ property, checks }) => {
+        const violation = report.violations.find((found) => found.property === property);
+        const { name, rule } = t.properties[property];
+        return html`<li title=${rule}>
+          <span>${name}</span>
+          ${violation
+            ? html`<button class="broke" aria-pressed=${violation === shown} @click=${() => show(violation)}>✗ ${t.violatedAt(violation.at + 1)}</button>`
+            : checks ? html`<span class="holds">✓ ${t.passed(checks)}</span>` : html`<span class="hint">${t.unchecked}</span>`}
+        </li>`;
+      })}
+    </ul>`;
+}
+
+function explain({ property, events, term, index, differsAt, cause }: Violation, moment: Moment): TemplateResult {
+  const t = say(moment.language);
+  const facts = { a: events[0].node, b: events[1].node, term, index, differsAt };
+  return html`<p>${t.properties[property].violation(facts)}</p>
+    ${drawLines(events, moment)}
+    ${cause ? html`<p><b>${t.likelyCause}</b> ${t.causes[cause.kind]({ ...facts, a: cause.events[0].node })}</p>${drawLines(cause.events, moment)}` : nothing}`;
+}
