@@ -130,6 +130,7 @@ impl Kind {
     pub(crate) fn drawing(self) -> &'static Drawing {
         match self {
             Self::Raft => &raft::drawing::DRAWING,
+            _ if !cfg!(feature = "all-kinds") => &raft::drawing::DRAWING,
             Self::Sentinel => &sentinel::drawing::DRAWING,
             Self::Cluster => &cluster::drawing::DRAWING,
             Self::Revision => &revision::drawing::DRAWING,

@@ -110,6 +110,7 @@ mod script;
 mod sentinel;
 mod sequence_map;
 mod settings;
+mod sorted;
 mod stamp;
 mod storm;
 mod time;

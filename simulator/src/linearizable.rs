@@ -299,8 +299,10 @@ impl<'a> Search<'a> {
                 let applied = self.window.iter().enumerate().filter(|(index, _)| is_done(*index));
                 let unknown = applied.filter(|(_, operation)| operation.end == u64::MAX);
                 let used = unknown.map(|(_, operation)| operation.call).chain(used.iter().copied());
-                self.states
-                    .insert((value, used.collect::<BTreeSet<_>>().into_iter().collect()));
+                let mut used: Vec<u64> = used.collect();
+                used.sort_unstable();
+                used.dedup();
+                self.states.insert((value, used));
                 continue;
             }
             let mut next = Vec::new();

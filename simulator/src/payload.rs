@@ -48,7 +48,7 @@ impl fmt::Display for MessageKind {
 }
 
 /// The contents of a message.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub(crate) enum Payload {
     Raft(raft::payload::Payload),
     Redis(redis::payload::Payload),
@@ -76,6 +76,7 @@ impl Payload {
     pub(crate) fn connection(&self) -> Option<u64> {
         match self {
             Self::Raft(_) => None,
+            _ if !cfg!(feature = "all-kinds") => None,
             Self::Redis(payload) => Some(payload.connection),
             Self::Revision(payload) => Some(payload.stream),
         }
@@ -85,8 +86,21 @@ impl Payload {
     pub(crate) fn reset(&self) -> Option<Self> {
         match self {
             Self::Raft(_) => None,
+            _ if !cfg!(feature = "all-kinds") => None,
             Self::Redis(payload) => payload.reset().map(Self::Redis),
             Self::Revision(payload) => payload.reset().map(Self::Revision),
+        }
+    }
+}
+
+/// Written out so that a Raft-only build does not link the code that clones other payloads.
+impl Clone for Payload {
+    fn clone(&self) -> Self {
+        match self {
+            Self::Raft(payload) => Self::Raft(payload.clone()),
+            _ if !cfg!(feature = "all-kinds") => unreachable!(),
+            Self::Redis(payload) => Self::Redis(payload.clone()),
+            Self::Revision(payload) => Self::Revision(payload.clone()),
         }
     }
 }

@@ -2,7 +2,6 @@
 
 use alloc::collections::BinaryHeap;
 use alloc::collections::binary_heap::PeekMut;
-use alloc::vec::Vec;
 use core::cmp::Ordering;
 use core::fmt;
 
@@ -66,9 +65,8 @@ impl Queue {
 
     /// Returns all tasks in order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (Time, Task)> {
-        let mut entries: Vec<Entry> = self.heap.iter().copied().collect();
-        entries.sort_unstable_by(|one, other| other.cmp(one));
-        entries.into_iter().map(|entry| (entry.at, entry.task))
+        let entries = self.heap.clone().into_sorted_vec();
+        entries.into_iter().rev().map(|entry| (entry.at, entry.task))
     }
 
     /// Removes and returns the earliest task, if it is due by `by`.

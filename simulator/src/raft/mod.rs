@@ -36,6 +36,7 @@ use crate::event::What;
 use crate::hash::Hasher;
 use crate::network::Address;
 use crate::payload::Effects;
+use crate::sorted::sorted;
 use action::RaftAction;
 use config::{RaftConfig, Reads};
 use disk::Disk;
@@ -438,7 +439,7 @@ impl<S: Replicated> RaftMachine<S> {
         };
         let mut status = node.status();
         (status.election_elapsed, status.election_timeout) = (0, 0);
-        status.votes.sort_unstable();
+        status.votes = sorted(status.votes);
         let entries = node.entries(status.first_index, status.last.index + 1);
         let _ = write!(into, "{status:?} {entries:?}");
         if matches!(self.pace, Pace::Stepped) {

@@ -7,6 +7,7 @@ use quorate::raft::{Node, Role};
 
 use super::{RaftMachine, Replicated, describe_entry, role_name};
 use crate::predicate::list;
+use crate::sorted::sorted;
 
 /// The questions, each with its number of arguments.
 pub(crate) const QUESTIONS: [(&str, usize); 20] = [
@@ -96,8 +97,7 @@ fn of_node<S: Replicated>(group: &[RaftMachine<S>], words: &[&str], node: u64) -
         ["why", _, index] => why(raft, index.parse().ok()?).to_string(),
         ["members", _] => raft.membership().to_string(),
         ["votes", _] => {
-            let mut votes = raft.status().votes;
-            votes.sort_unstable();
+            let votes = sorted(raft.status().votes);
             list(
                 votes
                     .iter()
@@ -111,7 +111,7 @@ fn of_node<S: Replicated>(group: &[RaftMachine<S>], words: &[&str], node: u64) -
                 Some((_, progress)) => match *question {
                     "match" => progress.matched.to_string(),
                     "next" => progress.next.to_string(),
-                    _ => format!("{:?}", progress.state).to_lowercase(),
+                    _ => format!("{:?}", progress.state).to_ascii_lowercase(),
                 },
                 None => "none".to_string(),
             }

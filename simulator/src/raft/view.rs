@@ -8,6 +8,7 @@ use quorate::raft::{ConfState, Entry, EntryKind, HardState, Status};
 
 use super::disk::Write;
 use super::{RaftMachine, Replicated, describe_entry, role_name};
+use crate::sorted::sorted;
 
 /// The state of a member of a Raft group. For a member that is down, it shows the contents of its disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -147,13 +148,12 @@ impl<S: Replicated> RaftMachine<S> {
 
     fn view_of(&self, status: Status, log: &[Entry]) -> RaftView {
         let HardState { term, vote, commit } = status.hard_state;
-        let mut votes = status.votes;
-        votes.sort_unstable();
+        let votes = sorted(status.votes);
         let progress = status.progress.iter().map(|(peer, progress)| ProgressView {
             peer: *peer,
             matched: progress.matched,
             next: progress.next,
-            state: alloc::format!("{:?}", progress.state).to_lowercase(),
+            state: alloc::format!("{:?}", progress.state).to_ascii_lowercase(),
             pending_snapshot: progress.pending_snapshot,
             recent_active: progress.recent_active,
             paused: progress.is_paused(),
@@ -233,11 +233,7 @@ impl EntryView {
 
 impl MembersView {
     fn of(state: &ConfState) -> Self {
-        let sorted = |ids: &[u64]| {
-            let mut ids = ids.to_vec();
-            ids.sort_unstable();
-            ids
-        };
+        let sorted = |ids: &[u64]| sorted(ids.to_vec());
         Self {
             voters: sorted(&state.voters),
             outgoing: sorted(&state.voters_outgoing),
