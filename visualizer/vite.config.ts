@@ -52,25 +52,25 @@ function styles(): Plugin {
     name: "styles",
     transform(code, id) {
       if (!id.includes("/src/style/")) return undefined;
-      return { code: code.replace(/css`[^`]*`/g, (text) => text.replace(/\/\*.*?\*\//gs, "").replace(/\s+/g, " ").replace(/ ?([{};,]) ?/g, "$1")), map: null };
+      return { code: code.replace(/css`[^`]*`/g, (text) => text.replace(/\/\*.*?\*\//gs, "").replace(/\s+/g, " ").replace(/ ?([{};,]) ?/g, "$1").replaceAll(": ", ":").replaceAll(";}", "}")), map: null };
     },
   };
 }
 
-/** The titles of all tours, as `virtual:titles`: a list of them needs no tour. */
+/** The titles of all tours, as `virtual:titles/LANGUAGE`: a list of them needs no tour. */
 function titles(): Plugin {
-  const name = "virtual:titles";
+  const name = "virtual:titles/";
   return {
     name: "titles",
-    resolveId: (id) => (id === name ? `\0${name}` : undefined),
+    resolveId: (id) => (id.startsWith(name) ? `\0${id}` : undefined),
     load(id) {
-      if (id !== `\0${name}`) return undefined;
+      if (!id.startsWith(`\0${name}`)) return undefined;
       const files = readdirSync(CORPUS, { recursive: true, encoding: "utf8" }).filter((file) => /scenarios.*\.txt$|^resp\/p\d.*\.txt$/.test(file)).sort();
       const all = files.map((file) => {
         const path = new URL(file, CORPUS);
         this.addWatchFile(path.pathname);
         const titles = readFileSync(path, "utf8").matchAll(/^(?:# )?title (\S+) (.*)$/gm);
-        return [file.replace("scenarios/", "").replace(/\.txt$/, ""), Object.fromEntries([...titles].map(([, language, title]) => [language, title]))];
+        return [file.replace("scenarios/", "").replace(/\.txt$/, ""), [...titles].find(([, language]) => id.endsWith(`/${language}`))?.[2]];
       });
       return `export default ${JSON.stringify(Object.fromEntries(all))}`;
     },

@@ -46,7 +46,7 @@ const guide = (page, name) =>
 
 test("space stops a tour that goes on by itself", async () => {
   const page = await browser.open({ hash: "#tour=raft/r01-first-election" });
-  await page.getByLabel("Go on by itself").check();
+  await page.getByLabel("Autoplay").check();
   await page.locator(".lab").focus();
   await page.keyboard.press(" ");
   const found = await page.evaluate(async () => {
@@ -279,6 +279,7 @@ test("the Chinese page says in Chinese what happened, what is done and what is b
         for (const tab of ["feed", "lamps"]) {
           lab.shadowRoot.querySelector(`[data-tab=${tab}]`).click();
           await lab.updateComplete;
+          while (!lab.shadowRoot.querySelector(`.leaf.${tab} > *`)) await new Promise(requestAnimationFrame);
           for (const line of lab.shadowRoot.querySelectorAll(".leaf li, .headline, .wrong")) lines.add(line.textContent.replace(/\s+/g, " ").trim());
         }
       }
@@ -427,7 +428,7 @@ test("bytes of one's own travel in a link, too", async () => {
 
 /** Saves the picture, and gives what `find` finds in it. */
 const inPicture = async (page, find) => {
-  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "The picture, as SVG" }).click()]);
+  const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name: "Save SVG" }).click()]);
   return page.evaluate(([svg, find]) => new Function("picture", `return (${find})(picture)`)(new DOMParser().parseFromString(svg, "image/svg+xml")), [String(await readFile(await download.path())), String(find)]);
 };
 
@@ -499,19 +500,19 @@ test("what is saved holds all there is to see, and the run can be opened again",
     const [download] = await Promise.all([page.waitForEvent("download"), page.getByRole("button", { name }).click()]);
     return readFile(await download.path());
   };
-  const svg = String(await save("The picture, as SVG"));
+  const svg = String(await save("Save SVG"));
   const texts = await page.evaluate((svg) => [...new DOMParser().parseFromString(svg, "image/svg+xml").querySelectorAll("text")].map((text) => text.textContent), svg);
   const count = (name) => texts.filter((text) => text.split(" ")[0] === name).length;
   // Each machine and client is on the stage and above its lane, and so is what the client waits for. Below them are the logs.
   const logs = await page.evaluate(() => document.querySelector("quorum-lab").run.view.machines.map(({ log }) => log.map(({ text }) => text).join()));
   assert.deepEqual(["S1", "S5", "c1", "x=old"].map(count), [3, 3, 2, 2 + logs.filter((log) => log.includes("x=old")).length]);
-  const png = await save("The picture, as PNG");
+  const png = await save("Save PNG");
   const [, height] = /height="([\d.]+)"/.exec(svg);
   assert.ok(Number(height) > 700, "the logs have room below the stage");
   assert.deepEqual([png.readUInt32BE(16), png.readUInt32BE(20)], [2520, Math.floor(Number(height)) * 2]);
-  const events = String(await save("What happened")).trim().split("\n").map(JSON.parse);
+  const events = String(await save("Save events")).trim().split("\n").map(JSON.parse);
   assert.equal(events.length, await page.evaluate(() => document.querySelector("quorum-lab").run.events.length));
-  const script = await save("The run, as a script");
+  const script = await save("Save script");
   const hash = () => page.evaluate(() => document.querySelector("quorum-lab").run.hash());
   const saved = await page.evaluate(() => {
     const { run } = document.querySelector("quorum-lab");
@@ -558,7 +559,7 @@ test("the element that is copied shows the same in somebody's page", async () =>
   const page = await browser.open({ hash: "#tour=raft/r10-minority-leader&at=400000" });
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
   await page.getByRole("button", { name: "Open and Save", exact: true }).click();
-  await page.getByRole("button", { name: "An element for a page of yours" }).click();
+  await page.getByRole("button", { name: "Copy embed code" }).click();
   await page.locator(".said").waitFor();
   const element = await page.evaluate(() => navigator.clipboard.readText());
   await page.evaluate((element) => document.body.insertAdjacentHTML("beforeend", element), element);

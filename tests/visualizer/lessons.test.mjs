@@ -192,6 +192,70 @@ test("a client stands beside the machine that it talks to", async () => {
   }
 });
 
+test("the index lists every tour once, and opens it", async () => {
+  const page = await browser.open({ hash: "#view=lessons", ready: false, still: true });
+  await page.locator("main.lessons").waitFor();
+  const names = await page.locator("[data-tour]").evaluateAll((all) => all.map(({ dataset }) => dataset.tour));
+  assert.deepEqual(names.filter((name) => !name.startsWith("resp/")).sort(), [...TOURS].sort());
+  await press(page, "Why consensus?");
+  await page.locator(".card", { hasText: "One server" }).waitFor();
+});
+
+test("messages in flight have the paper's names", async () => {
+  const page = await browser.open({ hash: "#tour=raft/r01-first-election&step=2", still: true });
+  assert.equal(await page.locator(".message .label").first().textContent(), "RequestVote");
+});
+
+test("Figure 2 highlights a rule exactly when the engine's state changes as that rule says", async () => {
+  const page = await browser.open({ still: true });
+  const [faults, seen] = await inLab(page, async (lab) => {
+    const [faults, seen] = [[], new Set()];
+    const all = (selector) => [...lab.renderRoot.querySelectorAll(selector)];
+    await lab.load("raft\nnodes 3\ntimers off");
+    await lab.updateComplete;
+    all("[data-tab=rules]")[0].click();
+    while (!all(".applied").length) await new Promise(requestAnimationFrame);
+    const { run } = lab;
+    const state = () => [1, 2, 3].map((node) => Object.fromEntries(["role", "term", "vote", "commit", "applied", "log"].map((name) => [name, run.ask(`${name} ${node}`)])));
+    const actions = ["timeout 1", "propose 1 a=1", "partition 1 | 2 3", "propose 1 b=1", "timeout 2", "propose 2 c=1", "heal", "timeout 1", "timeout 3"];
+    for (const action of actions) {
+      for (let step = 0; step < 45; step++) {
+        const old = state();
+        if (step === 0) run.act(action);
+        else run.step();
+        lab.pause();
+        await lab.updateComplete;
+        const shown = Object.fromEntries(all("[data-rule]").map((rule) => [rule.dataset.rule, rule.querySelector("code").textContent]));
+        for (const [index, now] of state().entries()) {
+          const was = old[index];
+          const moved = (name) => `${was[name]} → ${now[name]}`;
+          const expected = {
+            campaign: now.term !== was.term && now.role === "candidate" && moved("term"),
+            higherTerm: now.term !== was.term && now.role === "follower" && moved("term"),
+            elected: now.role === "leader" && was.role !== "leader" && `currentTerm ${now.term}`,
+            grant: now.role === "follower" && now.vote !== "0" && `${now.vote} ${now.term}` !== `${was.vote} ${was.term}` && `votedFor S${now.vote}`,
+            commit: now.role === "leader" && now.commit !== was.commit && moved("commit"),
+            followCommit: now.role === "follower" && now.commit !== was.commit && moved("commit"),
+            command: was.role === "leader" && now.role === "leader" && now.log !== was.log && "log[",
+            append: now.role === "follower" && now.log !== was.log && "log[",
+            conflict: was.log !== "none" && !now.log.startsWith(was.log) && "log[",
+            apply: now.applied !== was.applied && moved("applied"),
+          };
+          if (!Object.values(expected).some(Boolean)) continue;
+          if (all(".applied")[0].dataset.node !== String(index + 1) || all(".rules [aria-current=true]").length !== Object.keys(shown).length) faults.push(`${action}, ${step}: wrong node or highlight`);
+          for (const [rule, values] of Object.entries(expected)) {
+            if (values) seen.add(rule);
+            if (values ? !shown[rule]?.includes(values) : rule in shown) faults.push(`${action}, ${step}: ${rule} shows ${shown[rule]}, not ${values}`);
+          }
+        }
+      }
+    }
+    return [faults, [...seen].sort()];
+  });
+  assert.deepEqual(faults, []);
+  assert.deepEqual(seen, ["append", "apply", "campaign", "command", "commit", "conflict", "elected", "followCommit", "grant", "higherTerm"]);
+});
+
 /** Presses Link, and opens the address in another page. */
 async function follow(page) {
   await press(page, "Link");

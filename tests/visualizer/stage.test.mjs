@@ -35,7 +35,7 @@ test("the first load is within its size budget", RELEASE_ONLY, async () => {
   await says(await browser.open({ hash: "" }), "leads. It needs 3 of 5");
   const files = browser.fetched.slice(earlier);
   assert.ok(files.some(({ path }) => path.endsWith(".wasm")));
-  checkBudgets([{ name: "first load of the Lab, compressed", bytes: files.reduce((sum, file) => sum + file.bytes, 0), budget: 275_930 }]);
+  checkBudgets([{ name: "first load of the Lab, compressed", bytes: files.reduce((sum, file) => sum + file.bytes, 0), budget: 250_000 }]);
 });
 
 test("one button makes a split brain, and success is announced at the stage", async () => {
@@ -54,14 +54,14 @@ test("a line splits the network, a second cut keeps the first, and a client writ
   await page.mouse.up();
   assert.equal(await page.locator(".island").count(), 2);
   await figure(page, 3).click();
-  await press(page, "Cut off from the others");
+  await press(page, "Isolate");
   assert.equal(await page.locator(".island").count(), 3);
-  await press(page, "Mend the network");
+  await press(page, "Heal the partition");
   await figure(page, "c1").dragTo(figure(page, 5));
-  await page.getByLabel("Loss").fill("20");
+  await page.getByRole("slider", { name: "Loss" }).fill("20");
   await press(page, "Details");
   await page.locator("input[name=op]").fill("x=1 4");
-  await press(page, "Ask");
+  await press(page, "Send");
   assert.match(await lab(page, (lab) => lab.exportTrace()), /partition 2 3 4 5 \| 1 c1\n[^]* ask c1 x=1 5\n.* set loss 20%\n.* ask c2 x=1 4\n/);
 });
 

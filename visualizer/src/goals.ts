@@ -5,6 +5,8 @@ import { type Language, texts } from "./texts.js";
 
 export interface Goal {
   readonly text: string;
+  /** The announcement of success, if it is not simply "Done:" and the text. */
+  readonly done?: string;
   /** Whether it is so at this moment; left out where it can never be. */
   readonly met?: (run: Run) => boolean;
   /** What it teaches. */
@@ -25,7 +27,7 @@ export function drawSuccess(goals: readonly Goal[], run: Run, language: Language
   reached.set(run, done);
   for (const [at, goal] of goals.entries()) if (run.isTouched && goal.met?.(run)) done.add(String(at));
   const latest = goals[Number([...done].at(-1))];
-  return latest ? html`<p class="success" role="status"><button class="plain" @click=${show}>★ ${say(language).met} ${latest.text}</button></p>` : nothing;
+  return latest ? html`<p class="success" role="status"><button class="plain" @click=${show}>★ ${latest.done ?? `${say(language).met} ${latest.text}`}</button></p>` : nothing;
 }
 
 export function drawGoals(goals: readonly Goal[], run: Run, language: Language): TemplateResult {

@@ -8,7 +8,7 @@ import type { Words } from "./words.js";
 
 export function inspect(scene: Scene, kind: KindOfWorld, w: Words): TemplateResult {
   const { view, chosen } = scene;
-  if (chosen?.startsWith("#")) return flight(scene, w);
+  if (chosen?.startsWith("#")) return flight(scene, kind, w);
   if (chosen?.startsWith("c")) return client(scene, kind, w);
   const machine = view.machines.find(({ node }) => String(node) === chosen);
   if (!machine) return html`<h2>${w.machine}</h2><p class="hint">${w.chosenNothing}</p>${asking(scene, w, idleClient(view))}`;
@@ -28,11 +28,11 @@ function drawLinks(scene: Scene, w: Words, id: string, others: readonly string[]
   return html`<details><summary>${w.links}</summary><div class="links">${others.map((other) => html`<span>${link(id, other, w.linkTo(addressName(other)))}${link(other, id, w.linkFrom(addressName(other)))}</span>`)}</div></details>`;
 }
 
-function flight(scene: Scene, w: Words): TemplateResult {
+function flight(scene: Scene, kind: KindOfWorld, w: Words): TemplateResult {
   const message = scene.view.flights.find(({ id }) => `#${id}` === scene.chosen);
   if (!message) return html`<h2>${w.message} ${scene.chosen}</h2><p class="hint">${w.messageGone}</p>`;
   const id = `#${message.id}`;
-  return html`<h2>${message.kind} ${id}</h2>
+  return html`<h2>${kind.name(message.kind)} ${id}</h2>
     <table class="facts"><tbody>
       <tr><th scope="row">${w.from}</th><td>${addressName(message.from)}</td></tr>
       <tr><th scope="row">${w.to}</th><td>${addressName(message.to)}</td></tr>

@@ -1,7 +1,8 @@
 /** `<quorum-lab>`: a world of machines, drawn while it runs, with all that can be done to it. */
 import { LitElement, type TemplateResult, html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
-import { type Card, drawCard } from "./card.js";
+import type { Card, drawCard } from "./card.js";
+import { loadLanguage } from "./deferred-texts.js";
 import { isBroken, kindOf, withEngine } from "./engine.js";
 import { inWords } from "./feed.js";
 import { drawGuide, drawSettings } from "./guide.js";
@@ -25,7 +26,7 @@ import type { Sweeping } from "./sweep.js";
 import { type Language, languageOf, time } from "./texts.js";
 import { drawTimeline, overview } from "./timeline.js";
 import { type Tour, inLanguage, play, scenario, settingsOf, toursOf } from "./tour.js";
-import { VIEWS, type ViewName, loadKind } from "./views.js";
+import { FIRST_TOUR, VIEWS, type ViewName, loadKind } from "./views.js";
 import { type Words, words } from "./words.js";
 
 /** Where a link begins. */
@@ -63,6 +64,8 @@ export class QuorumLab extends LitElement {
   #session: Session | undefined;
   #instead: (() => TemplateResult) | undefined;
   #resp: RespView | undefined;
+  /** Loaded with the first tour. */
+  #drawCard: typeof drawCard | undefined;
   readonly #pace = new Pace();
   readonly #page = this.#pageOf();
   readonly #header = new Header(this, {
@@ -176,6 +179,12 @@ export class QuorumLab extends LitElement {
     this.#shown = undefined;
   }
 
+  protected override async scheduleUpdate(): Promise<void> {
+    // If the translation cannot be fetched, the page stays usable in English.
+    await loadLanguage(languageOf(this.lang || document.documentElement.lang || navigator.language)).catch(() => {});
+    await super.scheduleUpdate();
+  }
+
   override willUpdate(): void {
     this.#hadFocus = Boolean(this.shadowRoot?.activeElement);
     if (this.lang === "") this.lang = languageOf(document.documentElement.lang || navigator.language);
@@ -286,7 +295,8 @@ export class QuorumLab extends LitElement {
       return false;
     }
     const view = VIEWS.find((view) => view === (linked.view ?? linked.tour?.split("/")[0]));
-    if (linked.script) await this.#open(linked.script, this.#claim(), undefined, linked);
+    if (linked.view === "lessons") await this.#showLessons();
+    else if (linked.script) await this.#open(linked.script, this.#claim(), undefined, linked);
     else if (view) {
       this.#show(view, linked.tour ?? null, linked);
     } else this.#fail(new Error(this.#words.unreadable));
@@ -341,6 +351,7 @@ export class QuorumLab extends LitElement {
   async #open(script: string, isLatest: () => boolean, name: string | undefined, { at, step }: Beginning): Promise<void> {
     try {
       const kind = await loadKind(kindOf(script));
+      if (/^\s*(say|question)\s/m.test(script)) this.#drawCard ??= (await import("./card.js")).drawCard;
       const tour = await play(script, isLatest);
       if (!isLatest()) return tour.run.free();
       this.#dials = settingsOf(script);
@@ -532,7 +543,7 @@ export class QuorumLab extends LitElement {
     const hovered = message && `#${message.message}`;
     if (hovered === session.hovered) return;
     session.hovered = hovered;
-    canvas.title = message ? `${message.kind} ${addressName(message.from)} → ${addressName(message.to)}: ${message.text}` : this.#words.diagramHint;
+    canvas.title = message ? `${session.kind.name(message.kind)} ${addressName(message.from)} → ${addressName(message.to)}: ${message.text}` : this.#words.diagramHint;
     this.requestUpdate();
   };
 
@@ -550,7 +561,19 @@ export class QuorumLab extends LitElement {
       const lines = Object.entries(settings).map(([name, value]) => `${name} ${value}`);
       void this.load([kind.kind, ...lines].join("\n")).then(() => this.play());
     });
-    return drawGuide(w, this.#language, kind.kind, tour.name, (tour) => this.#show(kind.kind, tour), settings);
+    return drawGuide(w, this.#language, kind.kind, tour.name, (tour) => this.#show(kind.kind, tour), html`${settings}
+      <button class="plain" @click=${() => this.#showLessons()}>${w.lessons}</button>
+      ${kind.kind === "raft" && !tour.name ? html`<button class="plain" @click=${() => this.#show("raft", FIRST_TOUR)}>${w.beginner}</button>` : nothing}`);
+  }
+
+  async #showLessons(): Promise<void> {
+    const isLatest = this.#claim();
+    const { drawLessons } = await import("./lessons.js");
+    if (!isLatest()) return;
+    this.#leave();
+    this.#instead = () => drawLessons(this.#language, (view, tour) => this.#show(view, tour));
+    history.replaceState(null, "", await toLink({ view: "lessons", at: 0 }));
+    this.#refresh();
   }
 
   #card(w: Words, session: Session): TemplateResult | typeof nothing {
@@ -583,7 +606,7 @@ export class QuorumLab extends LitElement {
       back: () => session.tell(place - 1),
       next: () => session.next(),
     };
-    return drawCard(card, w, language);
+    return this.#drawCard!(card, w, language);
   }
 
   /** What runs thousands of worlds is loaded when somebody asks for it. */

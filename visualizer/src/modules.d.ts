@@ -3,8 +3,8 @@ declare module "*.wasm?url" {
   export default url;
 }
 
-/** The titles of all tours by their names, in each language: `vite.config.ts` reads them. */
-declare module "virtual:titles" {
-  const titles: Readonly<Record<string, { readonly en?: string; readonly "zh-CN"?: string }>>;
+/** The titles of all tours by their names, in one language: `vite.config.ts` reads them. */
+declare module "virtual:titles/*" {
+  const titles: Readonly<Record<string, string>>;
   export default titles;
 }

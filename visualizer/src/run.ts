@@ -135,6 +135,15 @@ export class Run implements Holder {
     return this.#line.world.ask(question);
   }
 
+  /** Returns the views of earlier moments of this branch. The run stays where it is. */
+  viewsAt(...moments: Moment[]): View[] {
+    const { world } = this.#line;
+    const now = world.moment();
+    const views = moments.map((moment) => (world.seekMoment(moment), world.view()));
+    world.seekMoment(now);
+    return views;
+  }
+
   hash(): string {
     return this.#line.world.stateHash();
   }

@@ -1,10 +1,11 @@
 /** How things stand, in one sentence, and the one thing to try next. */
 import { isolation } from "./deeds.js";
+import { deferredTexts } from "./deferred-texts.js";
 import type { Deed } from "./kinds/kind.js";
 import { type Tally, ballots, contacts, shortfall } from "./quorum.js";
 import type { Run } from "./run.js";
 import { islandsOf } from "./stage/layout.js";
-import { type Language, texts } from "./texts.js";
+import type { Language } from "./texts.js";
 
 export interface Situation {
   readonly text: string;
@@ -13,7 +14,7 @@ export interface Situation {
   readonly deed: Deed;
 }
 
-const say = texts(
+export const say = deferredTexts(
   {
     leader: (node: number) => `S${node} leads.`,
     spare: ({ have, need, of }: Tally) => ` It needs ${need} of ${of} machine${of > 1 ? "s" : ""}${have === of ? `, so ${of - need || "none"}` : ` and has ${have}, so ${have - need || "no"} more`} may fail.`,
@@ -46,44 +47,10 @@ const say = texts(
     crashMaster: "Crash a master",
     cut: "Cut off the master",
     kill: "Kill the holder",
-    heal: "Mend the network",
+    heal: "Heal the partition",
     restart: "Restart all",
   },
-  {
-    leader: (node) => `S${node} 是领导者。`,
-    spare: ({ have, need, of }) => `${of} 台中需要 ${need} 台，${have === of ? "" : `现有 ${have} 台，还`}可容忍 ${have - need} 台故障。`,
-    joint: (next, old) => `需要 ${old.of} 个旧成员中的 ${old.need} 个，以及 ${next.of} 个新成员中的 ${next.need} 个。`,
-    candidate: (node) => `S${node} 正在竞选。`,
-    votes: ({ have, need }) => `需要 ${need} 票，已有 ${have} 票。`,
-    candidates: (count, term) => `${count} 个候选者在任期 ${term} 竞选。`,
-    noLeader: "没有领导者。",
-    timers: "谁的定时器先到期，谁就发起选举。",
-    tooFew: ({ have, need }) => `没有多数派：需要 ${need} 台互通，现在只有 ${have} 台。`,
-    allDown: "集群中没有正在运行的机器。",
-    leaders: (old, latest) => `两个领导者。S${old} 不知道自己已被 S${latest} 取代。`,
-    sameTerm: (one, other, term) => `任期 ${term} 有两个领导者：S${one} 和 S${other}。这违反了 Raft。`,
-    alone: (node) => `S${node} 与多数派失去联系，却仍在领导。`,
-    paused: (node) => `领导者 S${node} 已暂停。`,
-    holds: (who) => `${who} 持有锁。`,
-    both: "两个客户端都认为自己持有锁。",
-    free: "运行中的客户端都没有持有锁。",
-    master: (node) => `S${node} 是主节点。`,
-    shared: (count) => `${count} 个主节点分担所有的键。`,
-    masters: (count, node) => `两个主节点。${count} 次写入只在 S${node} 上。`,
-    split: (count) => `网络已分区。${count} 次写入有丢失的风险。`,
-    twice: "两个主节点负责相同的键。",
-    groups: (count) => `${count} 个组各有一个主节点。`,
-    mastersDown: (count) => `${count} 个主节点已宕机，没有节点接替写入。`,
-    noMaster: "此刻没有主节点。",
-    unserved: (slots) => `${slots} 个槽没有正在运行的主节点。`,
-    lost: (count) => `已确认的写入丢失了 ${count} 次。`,
-    crashLeader: "让领导者宕机",
-    crashMaster: "让一个主节点宕机",
-    cut: "隔离主节点",
-    kill: "终止持有者",
-    heal: "恢复网络",
-    restart: "全部重启",
-  },
+  "situation",
 );
 type Said = ReturnType<typeof say>;
 

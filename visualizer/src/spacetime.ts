@@ -1,13 +1,14 @@
 /** The space-time diagram: a lane a machine, time runs down, an arrow is a message. It draws what it shows, and never the whole. */
 import type { Event } from "quorate/sim/slim";
 import type { KindOfWorld } from "./kinds/kind.js";
+import { Labels } from "./labels.js";
 import type { Look, Size } from "./look.js";
 import { type Lived, indexOf } from "./run.js";
 import { FATES, addressName } from "./stage/figures.js";
 
 export interface Diagram {
   readonly run: Lived;
-  readonly kind: Pick<KindOfWorld, "isQuiet" | "holds">;
+  readonly kind: Pick<KindOfWorld, "isQuiet" | "holds"> & Partial<Pick<KindOfWorld, "name">>;
   /** Of real servers: what their lanes and rows are called. What they told is written out, and there is no present. */
   readonly real?: { name(lane: string): string; clock(at: number): string; readonly row: number };
   /** The machines and clients, in the order of their lanes. */
@@ -264,6 +265,7 @@ function short(text: string, letters: number): string {
 function drawMessages({ pen, run, kind, span, hovered, to, y, places, first, look }: Sheet): void {
   const { events } = run;
   const [ink, accent, bad] = [look.color("ink"), look.color("accent"), look.color("bad")];
+  const labels = new Labels();
   for (let at = first; at < events.length && events[at]!.at < to + span * REACH; at++) {
     const event = events[at]!;
     if (event.what !== "lost" && event.what !== "delivered") continue;
@@ -288,13 +290,19 @@ function drawMessages({ pen, run, kind, span, hovered, to, y, places, first, loo
     pen.globalAlpha = isHovered ? 1 : isQuiet ? 0.15 : isLevel ? 0.2 : event.at > run.now ? 0.3 : 0.65;
     pen.lineWidth = isHovered ? 3 : isLevel ? 1 : 1.2;
     (isLevel && !isHovered ? line : arrow)(pen, a, y(event.sent), b, y(event.at));
-    // From close by there is room for what it says, beside its beginning.
-    if (span <= CLOSE && !isQuiet) {
+    // From close by there is room for what it says, beside its beginning. Raft's messages, whose text starts with the term, read better by name.
+    if (span <= CLOSE && !isQuiet && !/^t\d/.test(event.text)) {
       const said = event.text.replace(/^!?"(.*)"$/, "$1");
       pen.globalAlpha = event.at > run.now ? 0.4 : 1;
       pen.textAlign = b > a ? "left" : "right";
       pen.fillStyle = ink;
       pen.fillText(short(said, LABEL), a + (b > a ? 5 : -5), y(event.sent) - 3);
+    } else if (kind.name && !isQuiet && !(event.from + event.to).includes("c")) {
+      const [name, x, middle] = [kind.name(event.kind), (a + b) / 2, (y(event.sent) + y(event.at)) / 2 - 3];
+      pen.globalAlpha = event.at > run.now ? 0.4 : 1;
+      pen.textAlign = "center";
+      pen.fillStyle = accent;
+      if (labels.claim(x, middle, name.length * LETTER, ROW + 4)) pen.fillText(name, x, middle);
     }
     pen.globalAlpha = 1;
   }

@@ -8,6 +8,8 @@ import { time } from "./texts.js";
 import { nameOf } from "./timeline.js";
 import type { Words } from "./words.js";
 
+export { drawFeed, drawLamps } from "./event-list.js";
+
 /** How many messages are listed: those that arrive first. */
 const MESSAGES = 100;
 
@@ -28,7 +30,7 @@ function drawTables(w: Words, scene: Scene, kind: KindOfWorld): TemplateResult {
     ${flights.length
       ? html`<h2>${w.flights}</h2><div class="scroll" tabindex="0" role="group" aria-label=${w.flights}><table>
           <thead><tr>${[w.message, w.from, w.to, w.content, w.arrives].map((name) => html`<th scope="col">${name}</th>`)}</tr></thead>
-          <tbody>${flights.map((flight) => html`<tr><th scope="row">${pick(`#${flight.id}`, flight.kind)}</th><td>${addressName(flight.from)}</td><td>${addressName(flight.to)}</td><td>${flight.text}</td><td>${flight.held ? w.held : time(flight.arrives)}</td></tr>`)}</tbody>
+          <tbody>${flights.map((flight) => html`<tr><th scope="row">${pick(`#${flight.id}`, kind.name(flight.kind))}</th><td>${addressName(flight.from)}</td><td>${addressName(flight.to)}</td><td>${flight.text}</td><td>${flight.held ? w.held : time(flight.arrives)}</td></tr>`)}</tbody>
         </table></div>`
       : nothing}`;
 }

@@ -32,6 +32,7 @@ export function drawBelow(w: Words, session: Session, scene: Scene, settings: Re
   };
   return html`<div class="below">
     ${drawSuccess(kind.goals(scene.language), run, scene.language, () => session.open("goals"))}
+    ${!session.chapter && scene.view.clients.some(({ busy }) => busy) ? html`<p class="notation">${w.notation}</p>` : nothing}
     ${drawLamp(w, scene, kind, () => session.open("lamps"))}
     ${session.isTold ? nothing : [isLossy ? slider("loss", "%", 0, 60) : nothing, slider("latency", "ms", run.kind === "raft" ? 5 : 1, run.kind === "raft" ? 150 : 900)]}
     <details class="legend"><summary>${w.legend}</summary><ul>${[w.gestures, ...kind.legend(scene.language)].map((line) => html`<li>${line}</li>`)}</ul></details>

@@ -1,6 +1,5 @@
 /** One panel beside the stage, and tabs for all others. */
 import { type TemplateResult, html, nothing } from "lit";
-import { drawFeed, drawLamps } from "./feed.js";
 import { drawGoals } from "./goals.js";
 
 import type { Scene } from "./kinds/kind.js";
@@ -38,11 +37,11 @@ export function drawTabs(w: Words, session: Session, scene: Scene, space: () => 
   const tabs: Tab[] = [
     tab("space", space),
     ...kind.panels(language),
-    tab("feed", () => drawFeed(w, scene, kind, session.isPlaying)),
+    tab("feed", () => tablesFor(scene)?.drawFeed(w, scene, kind, session.isPlaying)),
     tab("goals", () => drawGoals(kind.goals(language), run, language)),
     ...(others.length && !session.isForeseeing ? [tab("comparison", () => tablesFor(scene)?.drawComparison(w, scene, kind, session.compared, compare))] : []),
     tab("sweeps", sweeps),
-    tab("lamps", () => drawLamps(w, scene, kind)),
+    tab("lamps", () => tablesFor(scene)?.drawLamps(w, scene, kind)),
     tab("inspector", () => tablesFor(scene)?.drawDetails(w, scene, kind)),
   ];
   const wanted = openOf(session);

@@ -1,10 +1,10 @@
-/** What the page says, in each of its languages. Each file has its own texts, side by side, so that none can be forgotten. */
+/** What the page says, in each of its languages. Types make sure that no translation is missing. */
 
 export type Language = "en" | "zh-CN";
 export const LANGUAGES: readonly Language[] = ["en", "zh-CN"];
 
 /** What a translation must have: a text for a text, and what takes the same for what makes one. */
-type Same<T> = T extends string ? string : T extends (...about: infer About) => string ? (...about: About) => string : { readonly [Name in keyof T]: Same<T[Name]> };
+export type Same<T> = T extends string ? string : T extends (...about: infer About) => string ? (...about: About) => string : { readonly [Name in keyof T]: Same<T[Name]> };
 
 /** Takes the same texts in all languages, and gives those of one. */
 export function texts<const T extends object>(english: T, chinese: Same<T>): (language: Language) => Same<T> {

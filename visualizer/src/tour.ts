@@ -1,6 +1,7 @@
 /** Guided tours: scenarios of the project's tests, whose texts are told at the moments at which they stand. */
 import { type Moment, World } from "quorate/sim/slim";
-import titles from "virtual:titles";
+import englishTitles from "virtual:titles/en";
+import { deferredTexts } from "./deferred-texts.js";
 import { engineOf, withEngine } from "./engine.js";
 import { Run, type Way, advance } from "./run.js";
 import { LANGUAGES, type Language } from "./texts.js";
@@ -40,20 +41,14 @@ export interface Tour {
   readonly changed: string | undefined;
 }
 
-/** The tours, as `raft/r07-old-term-commit`, and what loads each: scenarios of worlds, and cases of RESP. */
-const FILES: Record<string, () => Promise<string>> = Object.fromEntries(
-  Object.entries(import.meta.glob<string>(["../../tests/corpus/*/scenarios/**/*.txt", "../../tests/corpus/resp/p[0-9]*.txt"], { query: "?raw", import: "default" })).map(([path, load]) => [
-    path.replace(/^.*corpus\//, "").replace("scenarios/", "").replace(/\.txt$/, ""),
-    load,
-  ]),
-);
+const titles = deferredTexts(englishTitles, "titles");
 
 /** The tours of a kind of world, in order. */
 export function toursOf(kind: string): { name: string; title: Told }[] {
-  return Object.entries(titles)
+  return Object.entries(englishTitles)
     .filter(([name]) => name.startsWith(`${kind}/`))
     .sort(([a], [b]) => (place(a) < place(b) ? -1 : 1))
-    .map(([name, title]) => ({ name, title }));
+    .map(([name, en]) => ({ name, title: { en, "zh-CN": titles("zh-CN")[name] ?? en } }));
 }
 
 /** Where a tour stands among the others: one that breaks a rule behind those that show what it is good for. */
@@ -62,7 +57,8 @@ function place(name: string): string {
 }
 
 /** The text of a tour's scenario. */
-export function scenario(name: string): Promise<string> | undefined {
+export async function scenario(name: string): Promise<string | undefined> {
+  const { FILES } = await import("./tour-files.js");
   return Object.hasOwn(FILES, name) ? FILES[name]!() : undefined;
 }
 

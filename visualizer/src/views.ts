@@ -2,6 +2,8 @@
 import type { Kind } from "quorate/sim/slim";
 import type { KindOfWorld } from "./kinds/kind.js";
 
+export const FIRST_TOUR = "raft/r00-why-consensus";
+
 /** In the order in which they are offered. */
 export const VIEWS = ["raft", "sentinel", "cluster", "revision", "resp"] as const;
 export type ViewName = (typeof VIEWS)[number];

@@ -106,6 +106,8 @@ export interface KindOfWorld {
   readonly linger: number;
   figures(view: View, language: Language): Figure[];
   look(message: Pick<InFlight, "kind" | "text">): MessageLook;
+  /** Returns the protocol's own name for one of the engine's message kinds. */
+  name(kind: string): string;
   /** Whether messages of that kind are so many that diagrams leave them out. */
   isQuiet(kind: string): boolean;
   /** An event in words, if it is worth telling. */

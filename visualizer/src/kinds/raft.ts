@@ -2,23 +2,26 @@
 import type { ClientView, Event, MachineView, View } from "quorate/sim/slim";
 import { html, nothing } from "lit";
 import { type RaftNode as Node, shortfall, tally } from "../quorum.js";
+import { messageName } from "../raft/messages.js";
+import { figure2Panel } from "../raft/panel.js";
 import type { Asked } from "../run.js";
-import { texts } from "../texts.js";
+import { deferredTexts } from "../deferred-texts.js";
 import { type Deed, type Fact, type Figure, type KindOfWorld, type MessageLook, type Scene, onRing } from "./kind.js";
 
-const say = texts(
+export const say = deferredTexts(
   {
     follower: "follower",
     "pre-candidate": "pre-candidate",
     candidate: "candidate",
     leader: "leader",
     down: "down",
-    paused: "stands still",
+    spare: "not a member",
+    paused: "paused",
     machine: (name: string, role: string, term: number, last: number, commit: number) =>
       `${name}: ${role} in term ${term}; its log ends at ${last}, committed up to ${commit}`,
     role: (node: number, role: string, term: number) => `S${node} is ${role === "leader" ? "the leader" : role === "follower" ? "a follower" : "a candidate"} of term ${term}`,
     preCandidate: (node: number, term: number) => `S${node} asks whether it could win an election after term ${term}`,
-    committed: (node: number, index: number) => `S${node} knows the log to be committed up to ${index}`,
+    committed: (node: number, index: number) => `S${node} advances commitIndex to ${index}`,
     snapshot: (node: number, index: number) => `S${node} has a snapshot up to ${index}`,
     configured: (node: number, text: string) => `S${node} knows other members: ${text}`,
     // What a node says, and why: who it is, which node or entry it is about, and what else is known.
@@ -27,107 +30,52 @@ const say = texts(
       "would vote": (node: number, who: string) => `S${node} would vote for S${who}`,
       refuses: (node: number, who: string, why: string) => `S${node} refuses S${who} its vote: ${REFUSALS[why]?.[0] ?? why}`,
       ignores: (node: number, who: string) => `S${node} ignores S${who}, which asks for votes: it hears from its leader`,
-      rejects: (node: number, who: string, why: string) => `S${node} refuses entries of S${who}: they do not join its log (${why})`,
+      rejects: (node: number, who: string, why: string) => `S${node} rejects AppendEntries from S${who}: the previous entry does not match (${why})`,
       drops: (node: number, index: string, terms: string) => `S${node} drops its log from entry ${index} on: it has ${terms.replace(", not", " there, and the leader has term")}`,
-      "steps down": (node: number) => `S${node} leads no more: no majority answers it`,
+      "steps down": (node: number) => `S${node} steps down: no majority responds`,
       "refuses members": (node: number) => `S${node} takes no new members yet: one change at a time`,
     } as { readonly [channel: string]: (node: number, who: string, rest: string) => string },
-    elect: "Let its timer run out",
+    elect: "Trigger election timeout",
     snapshotNow: "Take a snapshot",
-    transfer: "Hand leadership to it",
-    add: "Add it to the group",
-    remove: "Remove it from the group",
+    transfer: "Transfer leadership here",
+    add: "Add to the cluster",
+    remove: "Remove from the cluster",
     log: "Logs",
-    logHint: "A row a machine, a column an index. What is committed has a solid edge. A dotted edge: not yet on its disk. ▪: in a snapshot. The bars are the leader's: up to where it knows a machine to have the log, and what it sends next.",
+    logHint: "Each cell shows an entry's term and command. Solid edge: committed. Dotted edge: not yet on disk. ▪: in a snapshot. The bars mark the leader's matchIndex (blue) and nextIndex (grey) for each machine.",
     tooFew: (index: number, count: number, of: number) => `Entry ${index} is not committed: ${count} of ${of} are known to have it.`,
     notOnDisk: (node: number) => `S${node} does not have it on its own disk yet.`,
-    oldTerm: (index: number, term: number, now: number) => `Entry ${index} is not committed, though a majority has it: it is of term ${term}, and the leader counts copies only of entries of its own term, ${now} (§3.6.2).`,
+    oldTerm: (index: number, term: number, now: number) => `Entry ${index} is not committed, though a majority has it: it is of term ${term}, and the leader counts copies only of entries of its own term, ${now} (§5.4.2).`,
     stored: (count: number, of: number) => `on ${count} of ${of}`,
-    term: "Term",
-    vote: "Voted for",
-    lead: "Follows",
-    commit: "Committed up to",
-    applied: "Applied up to",
-    last: "Last entry",
-    timer: "Ticks until it stands for election",
+    term: "currentTerm",
+    vote: "votedFor",
+    lead: "Leader",
+    commit: "commitIndex",
+    applied: "lastApplied",
+    last: "Last log index",
+    timer: "Ticks until election timeout",
     members: "Members",
-    values: "Registers",
-    nobody: "nobody",
+    values: "Key-value data",
+    nobody: "none",
     nodes: "Machines",
-    spares: "More that are not in the group yet",
-    prevote: "Ask before an election (pre-vote)",
-    checkQuorum: "Step down without a quorum",
+    spares: "Spare machines",
+    prevote: "Pre-vote",
+    checkQuorum: "Check quorum",
     electionTicks: "Election timeout, in ticks",
     latency: "Latency",
     jitter: "Jitter",
-    loss: "Lost messages",
-    clients: "Clients that ask all the time",
+    loss: "Message loss",
+    clients: "Background clients",
     snapshotEvery: "Snapshot after entries",
     snapshotTo: "in the snapshot",
   },
-  {
-    follower: "跟随者",
-    "pre-candidate": "预候选者",
-    candidate: "候选者",
-    leader: "领导者",
-    down: "已宕机",
-    paused: "暂停",
-    machine: (name, role, term, last, commit) => `${name}：${role}，任期 ${term}；日志到 ${last}，已提交到 ${commit}`,
-    role: (node, role, term) => `S${node} 成为任期 ${term} 的${role === "leader" ? "领导者" : role === "follower" ? "跟随者" : "候选者"}`,
-    preCandidate: (node, term) => `S${node} 询问：任期 ${term} 之后能否当选`,
-    committed: (node, index) => `S${node} 得知日志已提交到 ${index}`,
-    snapshot: (node, index) => `S${node} 有了到 ${index} 为止的快照`,
-    configured: (node, text) => `S${node} 得知成员变更：${text}`,
-    told: {
-      votes: (node, who, rest) => `S${node} 投票给 S${who}（${rest.replace("in term ", "任期 ")}）`,
-      "would vote": (node, who) => `S${node} 愿意投票给 S${who}`,
-      refuses: (node, who, why) => `S${node} 拒绝投票给 S${who}：${REFUSALS[why]?.[1] ?? why}`,
-      ignores: (node, who) => `S${node} 不理会 S${who} 的拉票：它仍能收到领导者的消息`,
-      rejects: (node, who, why) => `S${node} 拒绝 S${who} 的条目：与自己的日志接不上（${why.replace(/^term (\d+) at (\d+), has nothing/, "$2 处应为任期 $1，这里没有条目").replace(/^term (\d+) at (\d+), has term (\d+)/, "$2 处应为任期 $1，这里是任期 $3")}）`,
-      drops: (node, index, terms) => `S${node} 丢弃条目 ${index} 及其后的日志：${terms.replace(/term (\d+), not (\d+)/, "那里是任期 $1 的条目，领导者的却属于任期 $2")}`,
-      "steps down": (node) => `S${node} 不再领导：得不到多数派的回应`,
-      "refuses members": (node) => `S${node} 暂不接受新的成员变更：一次只能进行一项`,
-    },
-    elect: "让选举定时器到期",
-    snapshotNow: "生成快照",
-    transfer: "把领导权交给它",
-    add: "加入集群",
-    remove: "移出集群",
-    log: "日志",
-    logHint: "每行一台机器，每列一个索引。实线边框表示已提交，点状边框表示尚未写入磁盘，▪ 表示在快照中。竖条是领导者的记录：它确知每台机器的日志到哪里，以及接下来发送哪一条。",
-    tooFew: (index, count, of) => `条目 ${index} 未提交：已知 ${of} 台中有 ${count} 台拥有它。`,
-    notOnDisk: (node) => `S${node} 自己的磁盘上也还没有它。`,
-    oldTerm: (index, term, now) => `条目 ${index} 虽被多数派拥有，仍未提交：它属于任期 ${term}，而领导者只为自己任期（${now}）的条目清点副本（§3.6.2）。`,
-    stored: (count, of) => `${of} 台中有 ${count} 台`,
-    term: "任期",
-    vote: "投票给",
-    lead: "跟随",
-    commit: "已提交到",
-    applied: "已应用到",
-    last: "最后一条日志",
-    timer: "离参选还有多少滴答",
-    members: "成员",
-    values: "寄存器",
-    nobody: "无",
-    nodes: "机器数",
-    spares: "尚未加入的机器",
-    prevote: "选举前先询问（pre-vote）",
-    checkQuorum: "失去多数派时退位",
-    electionTicks: "选举超时（滴答）",
-    latency: "延迟",
-    jitter: "抖动",
-    loss: "丢包",
-    clients: "持续请求的客户端",
-    snapshotEvery: "每多少条目生成一次快照",
-    snapshotTo: "在快照中",
-  },
+  "raft",
 );
 
 /** Why a vote is refused, by the engine's name for it. */
-const REFUSALS: { readonly [why: string]: readonly [english: string, chinese: string] } = {
+export const REFUSALS: { readonly [why: string]: readonly [english: string, chinese: string] } = {
   voted_for_another: ["it voted for another in this term", "这个任期它已投给别人"],
   leader_known: ["it knows who leads in this term", "它知道这个任期的领导者"],
-  log_behind: ["its own log is further (§3.6.1)", "它自己的日志比候选者的新（§3.6.1）"],
+  log_behind: ["its own log is more up-to-date (§5.4.1)", "它自己的日志比候选者的新（§5.4.1）"],
   lower_priority: ["its own priority is higher", "它自己的优先级更高"],
   earlier_term: ["that term is over", "那个任期已经过去"],
 };
@@ -161,7 +109,7 @@ export function raftFigures(view: View, language: Parameters<typeof say>[0]): Fi
       shape: "circle",
       tone: node.up ? node.term : null,
       epoch: node.term,
-      role: t[node.role],
+      role: node.up && node.members.voters.length === 0 ? t.spare : t[node.role],
       note: node.paused ? t.paused : "",
       standing: node.role === "leader" ? "leads" : isAsking ? "asks" : "follows",
       state: !node.up ? "down" : node.paused ? "paused" : "up",
@@ -181,6 +129,7 @@ export const raft: KindOfWorld = {
   linger: 0,
   figures: raftFigures,
   look: raftLook,
+  name: messageName,
   isQuiet: (kind) => QUIET.has(kind),
   tell: tellRaft,
   rank(event) {
@@ -204,7 +153,7 @@ export const raft: KindOfWorld = {
       { name: "snapshot-every", label: t.snapshotEvery, values: ["0", "5", "10", "50"] },
     ];
   },
-  panels: (language) => [{ id: "log", title: say(language).log, about: /\b(logs?|entry|entries|commit\w*|snapshot|(match|next)Index)\b/i, wide: true, draw: drawLogs }],
+  panels: (language) => [{ id: "log", title: say(language).log, about: /\b(logs?|entry|entries|commit\w*|snapshot|(match|next)Index)\b/i, wide: true, draw: drawLogs }, figure2Panel(language)],
   legend: raftLegend,
   goals: (language) =>
     language === "en"
@@ -212,7 +161,7 @@ export const raft: KindOfWorld = {
           { text: "Have two machines believe that they lead.", met: (run) => run.ask("leaders").includes(" "), why: "They lead in different terms. The older one cannot commit anything, for a majority no longer answers it." },
           { text: "Have a client not know whether its write was done.", met: (run) => run.view.clients.some(({ last }) => last?.fate === "unknown"), why: "Whoever gets no answer knows nothing. It may ask again only if asking twice does no harm." },
           { text: "Have two leaders in one term.", why: "Each machine votes once a term, on its disk, and two majorities always share a machine." },
-          { text: "Lose a write that a client was told is done.", why: "A majority has it, and nobody wins an election without a vote from there; who votes compares the logs." },
+          { text: "Lose an acknowledged write.", why: "A majority has it, and nobody wins an election without a vote from there; who votes compares the logs." },
         ]
       : [
           { text: "让两台机器同时认为自己是领导者。", met: (run) => run.ask("leaders").includes(" "), why: "它们属于不同的任期。旧的那台得不到多数派的回应，什么也提交不了。" },
@@ -276,6 +225,7 @@ export function raftFacts(machine: MachineView, _world: Asked, language: Paramet
   if (machine.kind !== "raft" && machine.kind !== "store") return [];
   const t = say(language);
   const name = (node: number) => (node ? `S${node}` : t.nobody);
+  const perPeer = (field: "next" | "matched") => machine.progress.map((progress) => `S${progress.peer}:${progress[field]}`).join(" ");
   const { voters, outgoing, learners } = machine.members;
   const members = [voters.join(" "), outgoing.length ? `(${outgoing.join(" ")})` : "", learners.map((id) => `~${id}`).join(" ")];
   return [
@@ -286,6 +236,7 @@ export function raftFacts(machine: MachineView, _world: Asked, language: Paramet
     [t.applied, String(machine.applied)],
     [t.last, String(machine.last)],
     ...(machine.up && machine.role !== "leader" ? ([[t.timer, String(machine.electionTimeout - machine.electionElapsed), true]] as Fact[]) : []),
+    ...(machine.progress.length ? ([["nextIndex", perPeer("next")], ["matchIndex", perPeer("matched")]] as Fact[]) : []),
     [t.members, members.filter(Boolean).join(" ")],
     [t.values, Object.entries(machine.values).map(([key, value]) => `${key}=${value}`).join(" ") || "-"],
   ];
@@ -350,21 +301,21 @@ function cell(node: Node, index: number, leader: Node | undefined, snapshot: str
 
 export function raftLegend(language: Parameters<typeof say>[0]): string[] {
   return language === "en"
-    ? ["The badge is the term, and so is the colour.", "The ring around a machine is the time until it stands for election. ✓ ✗: who gave it a vote, and who refused.", "◆ asks for a vote, ■ carries entries, □ is a heartbeat or carries none, ● answers: + agrees, − refuses. ⬢ is a snapshot, ▲ is of a client.", "A client shows what it was told: ✓ done, ✗ refused, … waits, ? does not know."]
-    : ["角标是任期，颜色也代表任期。", "机器外圈是离参选还剩的时间。✓ ✗：谁投了票，谁拒绝了。", "◆ 请求投票，■ 带有日志条目，□ 是心跳或不带条目，● 是回复：+ 同意，− 拒绝。⬢ 是快照，▲ 属于客户端。", "客户端显示它得到的回复：✓ 完成，✗ 被拒绝，… 等待中，? 不知道结果。"];
+    ? ["The badge is currentTerm, and so is the colour.", "The ring around a machine is the time until it stands for election. ✓ ✗: who gave it a vote, and who refused.", "◆ RequestVote, ■ AppendEntries (□ without entries), ● reply: + success, − rejection. ⬢ InstallSnapshot, ▲ client request.", "A client shows what it was told: ✓ done, ✗ refused, … waits, ? does not know."]
+    : ["角标是任期，颜色也代表任期。", "机器外圈是离参选还剩的时间。✓ ✗：谁投了票，谁拒绝了。", "◆ RequestVote，■ AppendEntries（□ 不带条目），● 是回复：+ 同意，− 拒绝。⬢ 是快照，▲ 属于客户端。", "客户端显示它得到的回复：✓ 完成，✗ 被拒绝，… 等待中，? 不知道结果。"];
 }
 
 export function raftInvariants(language: Parameters<typeof say>[0]): { readonly [name: string]: string } {
   return language === "en"
     ? {
-        "election-safety": "One leader per term",
-        "leader-append-only": "A leader only appends",
-        "log-matching": "Equal entries follow equal entries",
-        "leader-completeness": "A leader has all that was committed",
-        "state-machine-safety": "All apply the same",
-        "commit-monotone": "Nothing is taken back",
+        "election-safety": "Election Safety: one leader per term",
+        "leader-append-only": "Leader Append-Only",
+        "log-matching": "Log Matching",
+        "leader-completeness": "Leader Completeness",
+        "state-machine-safety": "State Machine Safety",
+        "commit-monotone": "commitIndex never decreases",
         "one-vote": "One vote per term",
-        linearizable: "Clients see one order",
+        linearizable: "Linearizability",
         "configuration-safety": "Quorums overlap",
         fence: "No impossible message arrives",
       }

@@ -1,6 +1,8 @@
 /** etcd: one revision for every change of any key, watches that miss none, and a lock whose holder may be late. */
 import type { ClientView, Event, MachineView, StoreView, View } from "quorate/sim/slim";
 import { html, nothing } from "lit";
+import { messageName } from "../raft/messages.js";
+import { figure2Panel } from "../raft/panel.js";
 import { texts } from "../texts.js";
 import type { Deed, Figure, KindOfWorld, Scene } from "./kind.js";
 import { drawLogs, leaderOf, raft, raftDeeds, raftFacts, raftFigures, raftInvariants, raftLegend, raftLook, tellRaft } from "./raft.js";
@@ -9,7 +11,7 @@ const say = texts(
   {
     history: "Revisions",
     historyHint: "A column a revision, a row a key. Every change of any key, and every transaction, makes one. Read any column: that is what etcd answers for that revision.",
-    compacted: "forgotten",
+    compacted: "compacted",
     deleted: "deleted",
     lock: "The lock",
     lockHint: "Whoever's key was created first has it. The revision of that key is the token: storage that knows a later one refuses the write.",
@@ -20,11 +22,11 @@ const say = texts(
     token: "token",
     free: "Nobody has the lock.",
     left: (seconds: number) => `${seconds} s left`,
-    logs: "The log beneath",
+    logs: "Raft log",
     revision: "Revision",
-    compactRevision: "Forgotten up to",
+    compactRevision: "Compacted up to",
     keys: "Keys",
-    watches: "Watches that it serves",
+    watches: "Watches",
     // What clients learn, and what members say of leases.
     learned: {
       queues: (who: string) => `${who} takes its place in the queue`,
@@ -40,20 +42,20 @@ const say = texts(
     doing: (text: string) => text,
     revoke: "Revoke its lease",
     lockIt: "Queue for the lock",
-    unlock: "Give the lock back",
-    kill: "End its process",
-    start: "Begin another process",
-    sleep: "Stop it for a while",
-    wake: "Let it go on",
-    txn: "Write two keys as one",
-    compact: "Forget all but the latest revision",
+    unlock: "Release the lock",
+    kill: "Kill",
+    start: "Restart",
+    sleep: "Pause",
+    wake: "Resume",
+    txn: "Write two keys in a transaction",
+    compact: "Compact to the latest revision",
     members: "Members",
     consumers: "Clients that queue for the lock",
     watchers: "Clients that watch",
     clients: "Clients that write and read",
-    ttl: "Leases last",
+    ttl: "Lease TTL",
     guard: "Writes only while the lock is held (fencing)",
-    retention: "Revisions that are kept",
+    retention: "Retained revisions",
   },
   {
     history: "修订版本",
@@ -141,6 +143,7 @@ export const revision: KindOfWorld = {
     ];
   },
   look: raftLook,
+  name: messageName,
   isQuiet: (kind) => QUIET.has(kind),
   tell(event: Event, language) {
     const { learned } = say(language);
@@ -186,11 +189,12 @@ export const revision: KindOfWorld = {
       { id: "lock", title: t.lock, about: /\b(lock|queue)\b/i, draw: drawLock },
       { id: "history", title: t.history, about: /\b(revisions?|history)\b/i, wide: true, draw: drawHistory },
       { id: "log", title: t.logs, about: /\blogs?\b/i, wide: true, draw: drawLogs },
+      figure2Panel(language),
     ];
   },
   legend: (language) => [
     ...raftLegend(language),
-    language === "en" ? "A client with a token has the lock. In space and time a bar is the lock, for as long as its holder believes in it; it is hollow while that stands still." : "带令牌的客户端持有锁。时空图中的粗条表示客户端认为自己持有锁的时间；空心表示它正在停顿。",
+    language === "en" ? "A client with a token has the lock. In the sequence diagram a bar is the lock, for as long as its holder believes in it; it is hollow while the holder is paused." : "带令牌的客户端持有锁。时空图中的粗条表示客户端认为自己持有锁的时间；空心表示它正在停顿。",
   ],
   goals: (language) =>
     language === "en"

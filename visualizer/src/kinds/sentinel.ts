@@ -14,7 +14,7 @@ const say = texts(
     watches: (master: string, isDown: boolean) => (isDown ? `“${master} is down”` : `watches ${master}`),
     slave: "replica",
     down: "down",
-    follows: (node: number) => `copies S${node}`,
+    follows: (node: number) => `replica of S${node}`,
     server: (name: string, role: string, writes: number) => `${name}: ${role}, has ${writes} writes`,
     watcher: (name: string, epoch: number, master: string, isDown: boolean) => `${name}: sentinel in epoch ${epoch}; its master is ${master}${isDown ? ", which it thinks is down" : ""}`,
     votes: "Quorum and majority",
@@ -28,30 +28,30 @@ const say = texts(
     isDown: "Considers down",
     vote: "Votes for",
     failover: "Failover",
-    nobody: "nobody",
+    nobody: "none",
     ledger: "Acknowledged writes",
-    ledgerHint: "Each square is a write that its client was told is done: filled when a replica has it, hollow while one server alone has it, red when that server was replaced, struck through when it is lost.",
+    ledgerHint: "Each square is an acknowledged write: filled when a replica has it, hollow while one server alone has it, red when that server was replaced, struck through when it is lost.",
     some: (count: number, all: string, isRisky: boolean) => (isRisky ? `${count} of ${all}, from the first on that no replica has:` : `The latest ${count} of ${all}:`),
     acknowledged: "acknowledged",
     replicated: "on a replica",
     atRisk: "on one server alone",
     lost: "lost",
-    refused: "refused for want of replicas",
-    window: (ms: string) => `Between the first write that was lost and the last lie ${ms} ms`,
+    refused: "rejected: too few replicas",
+    window: (ms: string) => `The lost writes span ${ms} ms`,
     role: "Role",
-    copies: "Copies",
+    copies: "Replica of",
     link: "Link",
     offset: "Offset",
     priority: "Priority",
-    values: "Registers",
-    refusedWrites: "Writes refused for want of replicas",
+    values: "Key-value data",
+    refusedWrites: "Writes rejected: too few replicas",
     state: { replicated: "on a replica", "one-copy": "on one server alone", forked: "in a history that was given up", lost: "lost" },
     failoverNow: "Fail over now",
-    clock: "Its clock jumps by 5 s",
+    clock: "Jump its clock by 5 s",
     promoted: (node: number) => `S${node} is the master now`,
     demoted: (node: number) => `S${node} is a replica now`,
     colon: ": ",
-    loses: (node: number, writes: string) => `S${node} loses ${writes} that clients were told are done: no server has them any more`,
+    loses: (node: number, writes: string) => `S${node} loses ${writes} that had been acknowledged`,
     needed: (name: string, count: number) => `(${name}: ${count})`,
     replicas: "Replicas online",
     servers: "Servers",
@@ -60,7 +60,7 @@ const say = texts(
     downAfter: "down-after-milliseconds",
     minReplicas: "min-replicas-to-write",
     maxLag: "min-replicas-max-lag, in seconds",
-    clients: "Clients that write all the time",
+    clients: "Background clients",
     priorities: "replica-priority",
   },
   {
@@ -196,6 +196,7 @@ export const sentinel: KindOfWorld = {
     if (kind === "Slaveof") return { sign: "hexagon", filled: true };
     return kind.endsWith("Reply") ? { sign: "circle", filled: true } : { sign: "triangle", filled: kind === "Write" };
   },
+  name: (kind) => ({ Ask: "is-master-down", AskReply: "reply", Slaveof: "REPLICAOF" })[kind] ?? kind,
   isQuiet: (kind) => !LOUD.has(kind),
   tell(event: Event, language) {
     const t = say(language);
@@ -257,7 +258,7 @@ export const sentinel: KindOfWorld = {
           "one-leader": "One leader per failover and epoch",
           "config-agreement": "One master per epoch",
           "one-vote": "One vote per epoch",
-          "ledger-truth": "What is called lost is lost",
+          "ledger-truth": "Lost writes are counted exactly",
           "bounded-loss": "No more is lost than min-replicas allows",
           fence: "No impossible message arrives",
         }
@@ -335,8 +336,8 @@ function drawVotes({ view, language, hidesAnswer }: Scene) {
 /** What any world of servers can be brought to. */
 export function lostWrite(language: Language): Goal {
   return language === "en"
-    ? { text: "Lose a write that a client was told is done.", met: (run) => Number(run.ask("lost")) > 0, why: "Replication is asynchronous: the answer does not wait for the replicas. min-replicas-to-write bounds the loss, and WAIT asks for more." }
-    : { text: "丢掉一次客户端已得到确认的写入。", met: (run) => Number(run.ask("lost")) > 0, why: "复制是异步的：回复不会等待副本。min-replicas-to-write 限制丢失的范围，WAIT 可以要求更多。" };
+    ? { text: "Lose an acknowledged write.", done: "You lost an acknowledged write", met: (run) => Number(run.ask("lost")) > 0, why: "Replication is asynchronous: the answer does not wait for the replicas. min-replicas-to-write bounds the loss, and WAIT asks for more." }
+    : { text: "丢掉一次已确认的写入。", done: "你丢掉了一次已确认的写入", met: (run) => Number(run.ask("lost")) > 0, why: "复制是异步的：回复不会等待副本。min-replicas-to-write 限制丢失的范围，WAIT 可以要求更多。" };
 }
 
 /** Whether acknowledged writes are lost by it. */

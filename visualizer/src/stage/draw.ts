@@ -3,6 +3,7 @@ import type { Event, InFlight, View } from "quorate/sim/slim";
 import { type TemplateResult, nothing, svg } from "lit";
 import { repeat } from "lit/directives/repeat.js";
 import type { Figure, KindOfWorld, MessageLook, Sign } from "../kinds/kind.js";
+import { Labels } from "../labels.js";
 import { indexOf } from "../run.js";
 import { addressName, isClient } from "./figures.js";
 import type { Layout, Place } from "./layout.js";
@@ -25,6 +26,8 @@ export interface StageState {
   readonly isPlaying: boolean;
   /** Whether things move; if not, a message is an arrow. */
   readonly moves: boolean;
+  /** Returns the label for a kind of message. Without it, messages have no labels. */
+  name?(kind: string): string;
   choose(id: string | undefined): void;
   hover(id: string | undefined): void;
   act(action: string): void;
@@ -39,6 +42,7 @@ function nearest<T>(all: readonly T[], distance: (one: T) => number): number {
 export function drawStage(state: StageState): TemplateResult {
   const { kind, view, figures } = state;
   const { places, islands, height } = state.layout;
+  const labels = new Labels();
   const groups = islands.length ? islands.map(({ ids }) => ids) : [[...places.keys()].filter((id) => !isClient(id))];
   return svg`${islands.map(({ x, width }) => svg`<rect class="island" x=${x + 2} y="2" width=${Math.max(width - 4, 0)} height=${height - 4} rx="44" />`)}
     <g class="links">
@@ -52,7 +56,7 @@ export function drawStage(state: StageState): TemplateResult {
       @pointerout=${() => state.hover(undefined)}>${repeat(
       [...view.flights.filter((flight) => state.linger === 0 || flight.held || !kind.isQuiet(flight.kind)), ...lingering(state)],
       ({ id }) => id,
-      (flight) => message(flight, places, state),
+      (flight) => message(flight, places, state, labels),
     )}</g>
     <g class="figures">${repeat(
       figures,
@@ -136,7 +140,7 @@ function messageOf(event: MouseEvent): string | undefined {
   return messages[place]?.dataset.id;
 }
 
-function message(flight: InFlight, places: Places, state: StageState) {
+function message(flight: InFlight, places: Places, state: StageState, labels: Labels) {
   const [from, to] = [places.get(flight.from), places.get(flight.to)];
   if (!from || !to) return nothing;
   const { kind, view } = state;
@@ -153,11 +157,17 @@ function message(flight: InFlight, places: Places, state: StageState) {
   const x = from.x + ux * along - uy * 7;
   const y = from.y + uy * along + ux * 7;
   const classes = `message ${kind.isQuiet(flight.kind) ? "quiet" : ""} ${flight.held ? "held" : ""} ${look.filled ? "filled" : "hollow"} ${look.mark === "-" ? "no" : ""} ${state.chosen === id ? "chosen" : ""} ${state.hovered === id ? "hovered" : ""}`;
+  const name = state.name?.(flight.kind);
+  const isRoutine = kind.linger > 0 && (isClient(flight.from) || isClient(flight.to));
+  // Near a machine, the label moves towards the middle of the link, where no figure covers it.
+  const shift = Math.min(Math.max(along, length * 0.48), length * 0.6) - along;
+  const hasLabel = name !== undefined && !isRoutine && labels.claim(x + ux * shift, y + uy * shift, name.length * 12, 24);
   return svg`<g class=${classes} transform="translate(${x.toFixed(1)} ${y.toFixed(1)})" data-id=${id}>
-    <title>${flight.kind} ${addressName(flight.from)} → ${addressName(flight.to)}: ${flight.text}</title>
+    <title>${name ?? flight.kind} ${addressName(flight.from)} → ${addressName(flight.to)}: ${flight.text}</title>
     ${state.moves ? nothing : svg`<line class="trace" x1=${(from.x + ux * from.size - x).toFixed(1)} y1=${(from.y + uy * from.size - y).toFixed(1)} x2="0" y2="0" />`}
     <circle class="reach" r="13" />
-    <g class="sign" transform="scale(${kind.isQuiet(flight.kind) || (kind.linger > 0 && (isClient(flight.from) || isClient(flight.to))) ? 1 : 1.7})">${sign(look)}</g>
+    <g class="sign" transform="scale(${kind.isQuiet(flight.kind) || isRoutine ? 1 : 1.7})">${sign(look)}</g>
+    ${hasLabel ? svg`<text class="label" x=${ux * shift} y=${uy * shift - 20}>${name}</text>` : nothing}
   </g>`;
 }
 

@@ -109,6 +109,7 @@ export const layout = css`
     nav { order: 2; flex-basis: 100%; justify-content: space-between; }
     nav button { padding-inline: 6px; }
     .guide > label, .guide > label > select { flex: 1; width: 0; }
+    .guide > label { flex-basis: 60%; }
     .dials[open], .branches { flex-basis: 100%; }
     .headline h2 { font-size: 1.05em; }
     .headline { min-height: 5.4em; }

@@ -42,6 +42,15 @@ export const panels = css`
   .latest tr > :first-child { position: sticky; left: 0; min-width: 0; background: var(--panel); }
   .logs tr.chosen th { background: var(--wash); }
 
+  .leaf.rules { font-size: var(--small); }
+  .applied { position: sticky; top: 0; min-height: 8em; margin-bottom: 6px; padding: 6px 10px; border-radius: 8px; background: var(--wash); }
+  .applied code { display: block; color: var(--accent); font-weight: 650; }
+  .rules li { padding: 1px 8px; border-radius: 4px; }
+  .rules li[aria-current="true"] { background: var(--accent); color: var(--on-accent); }
+  main.lessons { grid-template-columns: repeat(auto-fill, minmax(280px, 1fr)); }
+  .lessons > p { grid-column: 1 / -1; }
+  .lessons button.plain, .guide .plain { color: var(--accent); min-height: 32px; }
+
   .meter { display: flex; align-items: center; gap: 10px; margin-top: 6px; }
   .pips { display: inline-flex; gap: 4px; }
   .pips i { width: 14px; height: 14px; border: 2px solid var(--ink); border-radius: 50%; }
