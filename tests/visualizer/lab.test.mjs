@@ -212,7 +212,7 @@ test("a finger does on a phone what a pointer does", async () => {
   assert.ok((await message.locator(".reach").boundingBox()).width >= 24);
   const id = await message.getAttribute("data-id");
   // The nearest is meant, also where others lie above it.
-  await message.tap({ force: true });
+  await message.locator(".reach").tap({ force: true });
   assert.equal(await page.locator(".flights .chosen").getAttribute("data-id"), id);
   await page.getByRole("button", { name: "Drop", exact: true }).tap();
   assert.ok(await ask(`lab.run.events.some(({ what, message }) => what === "lost" && message === ${id.slice(1)})`));
