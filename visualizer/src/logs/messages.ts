@@ -29,14 +29,14 @@ const MESSAGES = {
   before: ["This world has the size that your logs suggest, with the simulator's own timeouts. The next step causes a similar event.", "这个世界的规模依据你的日志推断，超时采用模拟器的默认值。下一步将发生类似的事件。"],
   after: ["It ends as your logs do. Go back in time and try something else.", "结局与你的日志相同。可以回到过去，试试别的做法。"],
   pasteTitle: ["Paste logs or a Raft trace", "粘贴日志或 Raft 跟踪"],
-  pasteLabel: ["Logs of Redis, Valkey or etcd. You can also drop files on this page. Nothing leaves this browser.", "Redis、Valkey 或 etcd 的日志。也可以把文件拖到这个页面上。数据不会离开浏览器。"],
+  pasteLabel: ["Logs of Redis, Valkey or etcd, or a trace of your own Raft. You can also drop files on this page. Nothing leaves this browser.", "Redis、Valkey 或 etcd 的日志，或你自己的 Raft 的跟踪。也可以把文件拖到这个页面上。数据不会离开浏览器。"],
   analyze: ["Analyze", "分析"],
   samples: ["Or open a sample", "或者打开示例"],
   sampleSentinel: ["A Sentinel failover", "哨兵故障转移"],
   sampleCluster: ["A Redis Cluster failover", "Redis 集群故障转移"],
   sampleEtcd: ["An etcd election", "etcd 选举"],
-  noLog: ["No line of these files is from Redis, Valkey or etcd, and the first is no saved run.", "这些文件中没有 Redis、Valkey 或 etcd 的日志，第一个文件也不是保存的运行。"],
-  tooLarge: ["The files hold more than 100 MB of text. Cut them down to the hours of the outage.", "文本超过 100 MB。请只保留故障前后的几个小时。"],
+  noLog: ["No line of these files is from Redis, Valkey, etcd or a Raft trace, and the first is no saved run.", "这些文件中没有 Redis、Valkey、etcd 的日志或 Raft 跟踪，第一个文件也不是保存的运行。"],
+  tooLarge: ["The files hold more than 100 MB of text. Cut them down to the part that matters.", "文本超过 100 MB。请只保留相关的部分。"],
 
   // The diagram.
   markDown: ["notices", "发现"],
