@@ -1,5 +1,5 @@
 /** Finds incidents in the logs of etcd members. Terms order the elections, because etcd 3.4 logs them in whole seconds. */
-import { type Findings, type Incident, type Statement, countBefore, distinct, elapsed, inOrder, inferred, lastVotes, ofType, shown, splitAtGaps, subjects, unknown, unreachedBy, writers } from "./incident.js";
+import { type Findings, type Incident, type Statement, countBefore, distinct, elapsed, inOrder, inferred, lastVotes, ofType, shown, splitAtGaps, splitWhere, subjects, unknown, unreachedBy, writers } from "./incident.js";
 import { text } from "./messages.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
 import { duration } from "./time.js";
@@ -228,10 +228,8 @@ function explainForced(line: Line, promotion: Line | undefined): Findings {
 
 /** Returns the lines of each alarm, up to those that clear it. */
 function alarms(lines: readonly Line[]): Line[][] {
-  const own = ofType(lines, "alarm", "alarmCleared");
-  let run = 0;
-  const runs = groupBy(own, ({ type }, index) => (type === "alarm" && own[index - 1]?.type === "alarmCleared" ? ++run : run));
-  return [...runs.values()].filter(([first]) => first!.type === "alarm");
+  const runs = splitWhere(ofType(lines, "alarm", "alarmCleared"), ({ type }, previous) => type === "alarm" && previous.type === "alarmCleared");
+  return runs.filter(([first]) => first!.type === "alarm");
 }
 
 function explainAlarm(lines: readonly Line[]): Findings {

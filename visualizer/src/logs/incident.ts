@@ -96,10 +96,15 @@ export function unreachedBy(server: string, lines: readonly Line[]): Line[] {
   return ofType([...last.values()], "unreached");
 }
 
+/** Splits lines before each one that `isStart` accepts, given the line before it. */
+export function splitWhere(lines: readonly Line[], isStart: (line: Line, previous: Line) => boolean): Line[][] {
+  let run = 0;
+  return [...groupBy(lines, (line, index) => (index > 0 && isStart(line, lines[index - 1]!) ? ++run : run)).values()];
+}
+
 /** Splits lines wherever more than `gap` milliseconds pass between two. */
 export function splitAtGaps(lines: readonly Line[], gap: number): Line[][] {
-  let run = 0;
-  return [...groupBy(lines, ({ at }, index) => (index > 0 && at - lines[index - 1]!.at > gap ? ++run : run)).values()];
+  return splitWhere(lines, (line, previous) => line.at - previous.at > gap);
 }
 
 /** Returns how many items satisfy `isBefore`, in a list where all of those come first. */

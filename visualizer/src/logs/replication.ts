@@ -1,5 +1,5 @@
 /** Finds masters that restarted and were not replaced, replicas that lost their data, and promotions that only the replica logs. */
-import { type Findings, type Incident, countBefore, inOrder, inferred, ofType, shown, unknown, writers } from "./incident.js";
+import { type Findings, type Incident, countBefore, inOrder, inferred, ofType, shown, splitWhere, unknown, writers } from "./incident.js";
 import { text } from "./messages.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
 
@@ -62,10 +62,8 @@ function explainPromotion(lines: readonly Line[]): Findings {
 
 /** Returns each run of copies that a replica could not load, up to the next copy that it could. */
 function failedLoads(lines: readonly Line[]): Line[][] {
-  const own = ofType(lines, "fullResync", "loadFailed", "synced");
-  let run = 0;
-  const runs = groupBy(own, (_, index) => (own[index - 1]?.type === "synced" ? ++run : run));
-  return [...runs.values()].filter((copy) => ofType(copy, "loadFailed").length);
+  const runs = splitWhere(ofType(lines, "fullResync", "loadFailed", "synced"), (_, previous) => previous.type === "synced");
+  return runs.filter((copy) => ofType(copy, "loadFailed").length);
 }
 
 function explainFailedLoad(lines: readonly Line[]): Findings {
