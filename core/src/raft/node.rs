@@ -752,6 +752,10 @@ impl Machine for Node {
             && self.tickets.back().is_none_or(|(last, _)| *last < self.next_ticket)
             && self.next_ticket < super::step::LIMIT
             && self.reads.is_valid()
+            && !self
+                .outputs
+                .iter()
+                .any(|output| matches!(output, Output::Apply(entries) if entries.is_empty()))
     }
 
     fn save_later(&self, to: &mut Vec<u8>) {
@@ -847,5 +851,18 @@ impl Status {
             election_timeout: raft.election_timeout,
             fenced: raft.check_fence().err().map(|error| alloc::format!("{error}")),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_state_with_an_empty_batch_to_apply_is_refused() {
+        let mut node = Node::new(Config::new(1, 1), Stored::group(&[1])).unwrap();
+        assert!(Node::from_state(&node.state()).is_ok());
+        node.outputs.push_back(Output::Apply(Vec::new()));
+        assert!(matches!(Node::from_state(&node.state()), Err(Error::State { .. })));
     }
 }
