@@ -3,6 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::message::Message;
+
 /// A property that the simulator checks during a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
@@ -123,4 +125,53 @@ pub struct Violation {
     pub index: u64,
     /// A description of the violation.
     pub text: String,
+}
+
+/// A violation that a check has found, with the message from which its text was made.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Found {
+    violation: Violation,
+    message: Message,
+}
+
+impl Found {
+    pub(crate) fn new(invariant: Invariant, nodes: &[u64], term: u64, index: u64, message: Message) -> Self {
+        let violation = Violation {
+            invariant,
+            nodes: nodes.to_vec(),
+            term,
+            index,
+            text: message.text(),
+        };
+        Self { violation, message }
+    }
+}
+
+/// The first violation of each invariant.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Violations {
+    list: Vec<Violation>,
+    messages: Vec<Message>,
+}
+
+impl Violations {
+    pub(crate) fn add(&mut self, Found { violation, message }: Found) {
+        if !self.list.iter().any(|other| other.invariant == violation.invariant) {
+            self.list.push(violation);
+            self.messages.push(message);
+        }
+    }
+
+    pub(crate) fn list(&self) -> &[Violation] {
+        &self.list
+    }
+
+    /// Returns the message for the invariant with this name, if it was violated.
+    pub(crate) fn message(&self, name: &str) -> Option<&Message> {
+        let position = self
+            .list
+            .iter()
+            .position(|violation| violation.invariant.name() == name)?;
+        self.messages.get(position)
+    }
 }

@@ -95,6 +95,7 @@ mod hash;
 mod invariant;
 mod kind;
 mod linearizable;
+mod message;
 mod network;
 mod operation;
 mod payload;

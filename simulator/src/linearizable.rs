@@ -12,7 +12,8 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use crate::hash::optional;
-use crate::invariant::{Invariant, Violation};
+use crate::invariant::{Found, Invariant};
+use crate::message::Message;
 use crate::operation::{Fate, Op, Operation};
 use crate::time::Time;
 
@@ -116,7 +117,7 @@ impl History {
     }
 
     /// Records the end of an operation. Returns a violation if the history is no longer linearizable.
-    pub(crate) fn end(&mut self, index: usize, fate: Fate, now: Time) -> Option<Violation> {
+    pub(crate) fn end(&mut self, index: usize, fate: Fate, now: Time) -> Option<Found> {
         self.stamp += 1;
         let operation = self.operations.get_mut(index)?;
         operation.ended = Some(now);
@@ -133,7 +134,7 @@ impl History {
         self.check(&key)
     }
 
-    fn check(&mut self, key: &str) -> Option<Violation> {
+    fn check(&mut self, key: &str) -> Option<Found> {
         let register = self.registers.get_mut(key).filter(|register| !register.given_up)?;
         let operations = &self.operations;
         let all_done = register
@@ -156,23 +157,21 @@ impl History {
             let last = window
                 .iter()
                 .max_by_key(|operation| if operation.end == u64::MAX { 0 } else { operation.end });
-            let text = last.map_or(String::new(), |last| {
-                format!(
-                    "no order of operations on {key} explains why c{}#{} {} returned {:?}",
-                    last.client,
-                    last.serial,
-                    last.op,
-                    answer(last)
+            let message = last.map_or_else(Message::default, |last| {
+                Message::new(
+                    "no-order",
+                    "no order of operations on {} explains why c{}#{} {} returned {}",
+                    &[
+                        &key,
+                        &last.client,
+                        &last.serial,
+                        &last.op,
+                        &format_args!("{:?}", answer(last)),
+                    ],
                 )
             });
             // The window is kept, so later checks of this register may fail too. Only the first violation is shown.
-            return Some(Violation {
-                invariant: Invariant::Linearizable,
-                nodes: Vec::new(),
-                term: 0,
-                index: 0,
-                text,
-            });
+            return Some(Found::new(Invariant::Linearizable, &[], 0, 0, message));
         }
         if all_done {
             (register.states, register.window) = (Vec::with_capacity(search.states.len()), Vec::new());
@@ -223,6 +222,13 @@ fn answer(operation: &Operation) -> &str {
     match &operation.fate {
         Fate::Done(value) => value,
         _ => "",
+    }
+}
+
+fn put_value(operation: &Operation) -> Option<&str> {
+    match &operation.op {
+        Op::Put { value, .. } => Some(value),
+        _ => None,
     }
 }
 
@@ -305,12 +311,32 @@ impl<'a> Search<'a> {
                 self.states.insert((value, used));
                 continue;
             }
+            // No put can come next while some reply can only be explained from the present value.
+            let is_needed = left().any(|(_, operation)| {
+                let explains = |start: &str| answer(operation).starts_with(start);
+                matches!(operation.fate, Fate::Done(_))
+                    && put_value(operation).is_none()
+                    && explains(&value)
+                    && !left().any(|(_, other)| put_value(other).is_some_and(explains))
+            });
             let mut next = Vec::new();
             for (index, operation) in left().filter(|(_, operation)| operation.call < first_end) {
-                if let Some(after) = after(operation, &value) {
-                    let mut done = done.clone();
-                    done[index / 64] |= 1 << (index % 64);
-                    next.push((done, after));
+                if is_needed && put_value(operation).is_some() {
+                    continue;
+                }
+                let Some(after) = after(operation, &value) else {
+                    continue;
+                };
+                let mut done = done.clone();
+                done[index / 64] |= 1 << (index % 64);
+                // A read changes nothing, so one that fits can always come first.
+                let is_read = matches!(operation.op, Op::Get { .. });
+                if is_read {
+                    next.clear();
+                }
+                next.push((done, after));
+                if is_read {
+                    break;
                 }
             }
             // Try the order of invocation first, which is usually right.
@@ -431,6 +457,48 @@ mod tests {
             wrong += usize::from(!expected);
         }
         assert!((500..2_500).contains(&wrong), "both verdicts should occur: {wrong}");
+    }
+
+    /// The search skips orders by comparing prefixes, so these values repeat and are prefixes of each other.
+    #[test]
+    fn concurrent_repeated_values_agree_with_brute_force() {
+        let mut random = crate::random::Random::new(9, 0);
+        let mut wrong = 0;
+        for _ in 0..5_000 {
+            let (mut history, mut open, mut verdict) = (History::default(), Vec::new(), true);
+            for serial in 1..=6 {
+                let text = ["x=1", "x=11", "x=0", "x+=1", "x?", "x?"][random.below(6) as usize];
+                open.push(history.start(serial, 1, Op::parse(text).expect("an operation"), 0));
+                while !open.is_empty() && random.below(2) == 0 {
+                    let index = open.remove(random.below(open.len() as u64) as usize);
+                    let fate = match history.operations()[index].op {
+                        _ if random.below(5) == 0 => Fate::Unknown,
+                        Op::Put { .. } => Fate::Done(String::new()),
+                        _ => Fate::Done(["1", "11", "01"][random.below(3) as usize].into()),
+                    };
+                    verdict &= history.end(index, fate, 0).is_none();
+                }
+            }
+            let all: Vec<&Operation> = history.operations().iter().collect();
+            assert_eq!(verdict, every_order(&all, ""), "{all:#?}");
+            wrong += usize::from(!verdict);
+        }
+        assert!((250..4_750).contains(&wrong), "both verdicts should occur: {wrong}");
+    }
+
+    #[test]
+    fn many_concurrent_operations_stay_checked() {
+        let mut history = History::default();
+        let mut start = |text: String| history.start(1, 1, Op::parse(&text).expect("an operation"), 0);
+        let puts: Vec<usize> = (10..42).map(|value| start(format!("x={value}"))).collect();
+        let gets: Vec<usize> = (10..42).map(|_| start("x?".into())).collect();
+        // While this read is pending, the checker needs one order and not all of them.
+        start("x?".into());
+        for (value, (put, get)) in (10..42).zip(puts.into_iter().zip(gets)) {
+            assert_eq!(history.end(put, Fate::Done(String::new()), 0), None);
+            assert_eq!(history.end(get, Fate::Done(value.to_string()), 0), None);
+        }
+        assert!(!history.registers["x"].given_up);
     }
 
     /// Shortens the window whenever it may, in sequential histories with unknown outcomes and repeated values.

@@ -6,6 +6,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::kind::Kind;
+use crate::message::Message;
 use crate::network::{Address, Selector};
 use crate::operation::Fate;
 use crate::payload::MessageKind;
@@ -105,8 +106,9 @@ fn check(kind: Kind, words: &[&str]) -> Result<(), String> {
 }
 
 /// The questions common to all kinds of world, each with its number of arguments.
-const QUESTIONS: [(&str, usize); 11] = [
+const QUESTIONS: [(&str, usize); 12] = [
     ("violations", 0),
+    ("violation", 1),
     ("converged", 0),
     ("events", 0),
     ("dropped-events", 0),
@@ -132,6 +134,10 @@ fn answer(world: &World, words: &[&str]) -> Option<String> {
                 .iter()
                 .map(|violation| violation.invariant.name().to_string()),
         ),
+        ["violation", name] => {
+            let message = engine.scene.violations().message(name);
+            message.map_or_else(|| "none".into(), Message::fields)
+        }
         ["converged"] => yes_or_no(engine.scene.converged()),
         ["events"] => world.event_count().to_string(),
         ["dropped-events"] => world.dropped_events().to_string(),

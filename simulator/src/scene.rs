@@ -12,7 +12,7 @@ use core::fmt;
 use crate::action::Deed;
 use crate::config::Config;
 use crate::error::Error;
-use crate::invariant::Violation;
+use crate::invariant::Violations;
 use crate::network::Address;
 use crate::operation::{Op, Operation};
 use crate::payload::{Effects, Payload};
@@ -109,7 +109,7 @@ pub(crate) trait Scene: CloneScene + Send + Sync {
     fn check_invariants(&mut self, target: Address, effects: &mut Effects);
 
     /// Returns the first violation of each invariant.
-    fn violations(&self) -> &[Violation];
+    fn violations(&self) -> &Violations;
 
     // ---- queries
 

@@ -491,7 +491,7 @@ impl World {
 
     /// Returns the first violation of each invariant.
     pub fn violations(&self) -> &[Violation] {
-        self.engine.scene.violations()
+        self.engine.scene.violations().list()
     }
 
     /// Returns a hash of the observable state. It is the same on every platform and in every language.

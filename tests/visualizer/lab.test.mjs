@@ -265,7 +265,7 @@ test("the Chinese page says in Chinese what happened, what is done and what is b
   const page = await browser.open({ locale: "zh-CN" });
   // Some words are loaded when they are first needed.
   await page.evaluate(() => document.querySelector("quorum-lab").act("crash 9"));
-  await page.locator(".wrong", { hasText: "没有机器 S9" }).waitFor();
+  await page.locator(".wrong", { hasText: /没有这台机器.*9/ }).waitFor();
   const known = /[+-][a-z]+[a-z-]* |请求：|发送：/;
   for (const file of scenarioFiles(corpus)) {
     const name = file.replace("scenarios/", "").replace(/\.txt$/, "");
@@ -405,7 +405,7 @@ test("a link to a run that has changed opens, and says so", async () => {
     const other = await browser.open({ locale, hash: `#run=${deflateRawSync(old).toString("base64url")}` });
     await other.getByRole("note").filter({ hasText: notice }).waitFor();
     await other.evaluate(() => document.querySelector("quorum-lab").load("raft\nrun 1s\nhash 0000000000000def"));
-    await other.getByRole("note").filter({ hasText: locale === "en" ? /def, found .*: this run has changed/ : /def.*这次运行变了/ }).waitFor();
+    await other.getByRole("note").filter({ hasText: locale === "en" ? /def, found .*: this run has changed/ : /与保存时不同.*def/ }).waitFor();
     await other.context().close();
   }
   await page.context().close();

@@ -1,7 +1,7 @@
 /** The panels that list events and invariants. They load when they are first opened. */
 import type { Event } from "quorate/sim/slim";
 import { type TemplateResult, html, nothing } from "lit";
-import { inWords } from "./feed.js";
+import { loadedPhrases } from "./feed.js";
 import type { KindOfWorld, Scene } from "./kinds/kind.js";
 import { addressName } from "./stage/figures.js";
 import { time } from "./texts.js";
@@ -13,7 +13,7 @@ const SHOWS = /^(ask|crash|restart|pause|resume) /;
 const LINES = 60;
 
 /** An event in words, whatever the kind of world. */
-function tell(events: readonly Event[], place: number, kind: KindOfWorld, w: Words, { language, refresh }: Scene): string | undefined {
+function tell(events: readonly Event[], place: number, kind: KindOfWorld, w: Words, { run, language, refresh }: Scene): string | undefined {
   const event = events[place]!;
   const own = kind.tell(event, language);
   if (own !== undefined) return own;
@@ -32,8 +32,8 @@ function tell(events: readonly Event[], place: number, kind: KindOfWorld, w: Wor
     case "started": return event.at > 0 ? w.started(event.node) : undefined;
     case "paused": return (event.paused ? w.pausedAt : w.resumedAt)(event.node);
     case "lost": return kind.isQuiet(event.kind) ? undefined : w.lost(kind.name(event.kind), addressName(event.from), addressName(event.to));
-    case "acted": return SHOWS.test(event.text) ? undefined : w.acted(inWords(event.text, "action", language, refresh));
-    case "violated": return w.violated(inWords(event.text, "sentence", language, refresh));
+    case "acted": return SHOWS.test(event.text) ? undefined : w.acted(loadedPhrases(refresh)?.action(event.text, language) ?? event.text);
+    case "violated": return w.violated(loadedPhrases(refresh)?.violation(event, run, language) ?? event.text);
     default: return undefined;
   }
 }
@@ -87,7 +87,7 @@ export function drawLamps(w: Words, scene: Scene, kind: KindOfWorld): TemplateRe
         page.querySelector(".scene")?.scrollIntoView({ block: "nearest" });
       };
       return html`<li class=${broke ? "broke" : "holds"}><span aria-hidden="true">${broke ? "✗" : "✓"}</span> ${text}<span class="unseen">: ${broke ? w.broke : w.holds}</span>
-        ${broke ? html`<p>${inWords(broke.text, "sentence", language, scene.refresh)} ${at ? html`<button @click=${see}>${w.see}</button>` : nothing}</p>` : nothing}</li>`;
+        ${broke ? html`<p>${loadedPhrases(scene.refresh)?.violation(broke, run, language) ?? broke.text} ${at ? html`<button @click=${see}>${w.see}</button>` : nothing}</p>` : nothing}</li>`;
     })}
   </ul>`;
 }

@@ -1,21 +1,19 @@
 /** The engine's messages in the page's language, and the summary of the invariants. */
 import { type TemplateResult, html } from "lit";
 import type { KindOfWorld, Scene } from "./kinds/kind.js";
-import type { Language } from "./texts.js";
 import type { Words } from "./words.js";
 
-/** What says the engine's own words in those of the page. Nobody loads it before there are any. */
 type Phrases = typeof import("./phrases.js");
 let phrases: Phrases | undefined;
 
-/** Says something of the engine's once that can be done, and has it drawn anew then. */
-export function inWords(text: string, what: keyof Phrases, language: Language, refresh: () => void): string {
-  if (phrases) return phrases[what](text, language);
+/** Returns the translations of the engine's output. The first call starts to load them, and `refresh` is called when they arrive. */
+export function loadedPhrases(refresh: () => void): Phrases | undefined {
+  if (phrases) return phrases;
   void import("./phrases.js").then((loaded) => {
     phrases = loaded;
     refresh();
   });
-  return text;
+  return undefined;
 }
 
 /** All lamps as one, beside the picture: it leads to them. */

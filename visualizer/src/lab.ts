@@ -4,7 +4,7 @@ import { guard } from "lit/directives/guard.js";
 import type { Card, drawCard } from "./card.js";
 import { loadLanguage } from "./deferred-texts.js";
 import { isBroken, kindOf, withEngine } from "./engine.js";
-import { inWords } from "./feed.js";
+import { loadedPhrases } from "./feed.js";
 import { drawGuide, drawSettings } from "./guide.js";
 import { Header } from "./header.js";
 
@@ -78,7 +78,7 @@ export class QuorumLab extends LitElement {
 
   /** Changes when panels of text are to be drawn anew. */
   #calm = 0;
-  #wrong = "";
+  #wrong: Error | undefined;
   #sweeping: Sweeping | undefined;
   /** The settings of the world that is open: the next one begins with them. */
   #dials: Record<string, string> = {};
@@ -144,7 +144,7 @@ export class QuorumLab extends LitElement {
 
   /** Does something to the world, as a line of a script says it. */
   act(action: string): void {
-    this.#wrong = "";
+    this.#wrong = undefined;
     try {
       this.#session?.act(action);
     } catch (error) {
@@ -267,7 +267,7 @@ export class QuorumLab extends LitElement {
   /** Takes a turn at opening something. What is opened later is wanted instead: the answer says whether this still is the latest. */
   #claim(): () => boolean {
     const opening = ++this.#opening;
-    this.#wrong = "";
+    this.#wrong = undefined;
     return () => opening === this.#opening;
   }
 
@@ -377,8 +377,12 @@ export class QuorumLab extends LitElement {
     this.dispatchEvent(new CustomEvent(what, { bubbles: true, composed: true, detail }));
   }
 
+  #describe(error: { readonly code?: string; readonly message: string }): string {
+    return loadedPhrases(() => this.requestUpdate())?.error(error, this.#language) ?? error.message;
+  }
+
   #fail(error: unknown): void {
-    this.#wrong = (error as Error).message;
+    this.#wrong = error as Error;
     this.#refresh();
   }
 
@@ -470,7 +474,7 @@ export class QuorumLab extends LitElement {
     const w = this.#words;
     return html`<div class="lab ${this.theme}${this.#isLecture ? " lecture" : ""}" lang=${this.#language} tabindex="-1" @click=${this.#unfocus} @change=${this.#changed} @dragover=${this.#drop} @drop=${this.#drop}>
       ${this.#isLecture ? html`<button class="leave" @click=${() => this.#lecture(false)}>${w.endLecture}</button>` : this.#isBare ? nothing : this.#header.draw()}
-      ${this.#wrong ? html`<p class="wrong" role="alert"><b>${w.failed}:</b> ${inWords(this.#wrong, "sentence", this.#language, () => this.requestUpdate())} <button @click=${() => { this.#wrong = ""; this.requestUpdate(); }}>${w.close}</button></p>` : nothing}
+      ${this.#wrong ? html`<p class="wrong" role="alert"><b>${w.failed}:</b> ${this.#describe(this.#wrong)} <button @click=${() => { this.#wrong = undefined; this.requestUpdate(); }}>${w.close}</button></p>` : nothing}
       ${this.#instead ? this.#instead() : this.#session ? this.#world(w, this.#session) : this.#wrong ? nothing : html`<p class="loading" role="status">${w.loading}</p>`}
     </div>`;
   }
@@ -522,7 +526,7 @@ export class QuorumLab extends LitElement {
     return html`
       ${this.#isBare ? nothing : this.#guideBar(w, session)}
       ${isBroken() ? html`<p class="broken" role="note">${w.broken}</p>` : nothing}
-      ${session.tour.changed ? html`<p class="broken" role="note">${inWords(session.tour.changed, "sentence", scene.language, scene.refresh)}</p>` : nothing}
+      ${session.tour.changed ? html`<p class="broken" role="note">${this.#describe({ code: "run_changed", message: session.tour.changed })}</p>` : nothing}
       <main class="world${session.chapter ? " told" : ""}${session.subject && !session.subject.isSecondary ? " panel-first" : ""}">
         ${this.#card(w, session)}
         <section class="panel scene" aria-label=${w.stage}>

@@ -47,19 +47,20 @@ export const GUESTS = 200;
 const PEEK = 8;
 /** The most branches that are kept. */
 const BRANCHES = 8;
-/** How many microseconds pass at first, before it is looked whether there is still time. */
-const SLICE = 50;
+/** The most events that are processed between two looks at the clock. */
+export const SLICE = 16;
 /** After how many events without one that counts a step ends. */
 const TRIES = 20_000;
 
-/** Lets a world go on to a time, or for as long as there is time: some worlds are so busy that a millisecond of theirs takes seconds. */
-export function advance(world: World, at: number, until: number): void {
-  for (let slice = SLICE, now = performance.now(); world.now < at && now < until; ) {
-    world.runUntil(Math.min(at, world.now + slice));
-    const took = performance.now() - now;
-    slice = took < 1 ? slice * 4 : took > 4 ? Math.ceil(slice / 4) : slice;
-    now += took;
+/**
+ * Runs a world to a time, or until the real time `until`, and returns whether it arrived. It counts events, because a busy world may
+ * need seconds for one microsecond.
+ */
+export function advance(world: World, at: number, until: number): boolean {
+  while (world.now <= at && world.until(`events >= ${world.eventCount + SLICE}`, at - world.now)) {
+    if (performance.now() >= until) return false;
   }
+  return true;
 }
 
 /** The place of the first event at or after that number, or time. */
@@ -158,9 +159,9 @@ export class Run implements Holder {
     const until = performance.now() + within;
     if (at <= end.at) world.seek(Math.max(at, 0));
     else if (world.now < end.at) world.seekMoment(end);
-    advance(world, at, until);
+    const hasArrived = at <= end.at || advance(world, at, until);
     this.#moved();
-    return world.now >= at;
+    return hasArrived;
   }
 
   seekMoment(moment: Moment): void {

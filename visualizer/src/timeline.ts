@@ -1,7 +1,7 @@
 /** Time, at the bottom: to play and to step, and a strip that shows who led when, what broke, and where branches began. */
 import { type TemplateResult, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
-import { inWords } from "./feed.js";
+import { loadedPhrases } from "./feed.js";
 import type { KindOfWorld } from "./kinds/kind.js";
 import type { Look, Size } from "./look.js";
 import type { Branch, Lived } from "./run.js";
@@ -16,7 +16,7 @@ export function icon(path: string): TemplateResult {
 
 /** What people call a branch: what was done when it began, and when that was. */
 export function nameOf({ why, from }: Pick<Branch, "why" | "from">, w: Words, language: Language, refresh: () => void): string {
-  return why ? `${time(from)} ${inWords(why, "action", language, refresh)}` : w.original;
+  return why ? `${time(from)} ${loadedPhrases(refresh)?.action(why, language) ?? why}` : w.original;
 }
 
 export function drawTimeline(w: Words, session: Session, page: Page, step: (count: number) => void, isFramed: boolean): TemplateResult {

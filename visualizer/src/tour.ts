@@ -3,7 +3,7 @@ import { type Moment, World } from "quorate/sim/slim";
 import englishTitles from "virtual:titles/en";
 import { deferredTexts } from "./deferred-texts.js";
 import { engineOf, withEngine } from "./engine.js";
-import { Run, type Way, advance } from "./run.js";
+import { Run, SLICE, type Way, advance } from "./run.js";
 import { LANGUAGES, type Language } from "./texts.js";
 
 type Told = { readonly [language in Language]?: string };
@@ -106,8 +106,8 @@ export function settingsOf(script: string): Record<string, string> {
 /** How long a script may take, in milliseconds, and after how long the page gets a turn. */
 const PATIENCE = 10_000;
 const TURN = 30;
-/** How many events are gone through at once. */
-const PART = 200;
+/** A line that says with which hash the run ended when it was saved. */
+const HASH = /^\s*(hash\s+\w|at\s[^;#]*(#\d+)?;)/;
 
 /**
  * Carries a script out, notes when each of its texts is told, and goes back to the beginning. Ends early once nobody wants it any more.
@@ -134,7 +134,7 @@ async function carryOut(lines: readonly string[], world: World, left: Way[], isW
   const until = performance.now() + PATIENCE;
   let turn = performance.now() + TURN;
   const rest = async () => {
-    if (performance.now() > until || !isWanted()) throw new RangeError("this script takes too long");
+    if (performance.now() > until || !isWanted()) throw Object.assign(new RangeError("this script takes too long"), { code: "too_slow" });
     if (performance.now() < turn) return;
     await new Promise((resolve) => setTimeout(resolve));
     turn = performance.now() + TURN;
@@ -153,8 +153,8 @@ async function carryOut(lines: readonly string[], world: World, left: Way[], isW
     const ahead = lines[line] ?? "";
     // A long way to a moment is gone in parts.
     const { at, events } = momentOf(ahead);
-    for (; world.now < at - 1; await rest()) advance(world, at - 1, performance.now() + TURN);
-    for (; world.eventCount < events; await rest()) world.seekEvent(Math.min(events, world.eventCount + PART));
+    while (!advance(world, at - 1, performance.now() + TURN)) await rest();
+    for (; world.eventCount < events; await rest()) world.seekEvent(Math.min(events, world.eventCount + SLICE));
     await rest();
     const mark = /^\s*back\s+(\S+)/.exec(ahead)?.[1];
     // What was so far stays as a branch.
@@ -183,7 +183,7 @@ async function carryOut(lines: readonly string[], world: World, left: Way[], isW
   }
   run.switchTo(ids[0]!);
   run.seekMoment(beginning);
-  const changed = report.failures.find(({ text }) => text.includes("this run has changed"))?.text;
+  const changed = report.failures.find(({ line }) => HASH.test(lines[line - 1] ?? ""))?.text;
   return { run, title: told(lines, "title"), chapters, timed: timed.join("\n"), changed, ok: report.ok, report: report.text, hash: report.hash };
 }
 

@@ -1,8 +1,6 @@
 //! The invariants of cluster members and acknowledged writes.
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use quorate::cluster::bus::{NodeFlags, NodeId, SlotSet};
@@ -12,7 +10,8 @@ use quorate::replication::{History, HistoryCause};
 use super::config::ClusterConfig;
 use super::member::{MAX_TICK_GAP, Member};
 use super::{Fact, machine};
-use crate::invariant::{Invariant, Violation};
+use crate::invariant::{Found, Invariant, Violations};
+use crate::message::Message;
 use crate::network::Address;
 use crate::payload::Effects;
 use crate::redis::{self, Redis, Write, WriteTracker, write_name};
@@ -45,7 +44,7 @@ pub(crate) struct Checker {
     /// When each slot was last seen migrating.
     open: BTreeMap<u16, Time>,
     /// The first violation of each invariant.
-    violations: Vec<Violation>,
+    violations: Violations,
 }
 
 impl Checker {
@@ -58,11 +57,11 @@ impl Checker {
             winners: BTreeMap::new(),
             votes: BTreeMap::new(),
             open: BTreeMap::new(),
-            violations: Vec::new(),
+            violations: Violations::default(),
         }
     }
 
-    pub(super) fn violations(&self) -> &[Violation] {
+    pub(super) fn violations(&self) -> &Violations {
         &self.violations
     }
 
@@ -75,17 +74,8 @@ impl Checker {
         self.winners.iter().map(|(epoch, node)| (*epoch, *node))
     }
 
-    fn add_violation(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, text: String) {
-        if self.violations.iter().any(|violation| violation.invariant == invariant) {
-            return;
-        }
-        self.violations.push(Violation {
-            invariant,
-            nodes,
-            term: epoch,
-            index: 0,
-            text,
-        });
+    fn add_violation(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, message: Message) {
+        self.violations.add(Found::new(invariant, &nodes, epoch, 0, message));
     }
 
     pub(super) fn check(
@@ -116,14 +106,16 @@ impl Checker {
                         self.check_window(member, history, now);
                     }
                 }
-                redis::Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, text.clone()),
+                redis::Fact::Broken(text) => {
+                    self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text))
+                }
                 _ => {}
             }
         }
         if !effects.redis.is_empty()
-            && let Some((nodes, text)) = self.tracker.record(node, effects, servers, now)
+            && let Some((nodes, message)) = self.tracker.record(node, effects, servers, now)
         {
-            self.add_violation(Invariant::LedgerTruth, nodes, 0, text);
+            self.add_violation(Invariant::LedgerTruth, nodes, 0, message);
         }
         for fact in &effects.cluster {
             match fact {
@@ -133,7 +125,7 @@ impl Checker {
                 Fact::BumpedEpoch { epoch } => _ = self.taken.insert((node, *epoch)),
                 Fact::TooManyRedirects { write, slot, since } => self.check_redirects(*write, *slot, *since),
                 Fact::Reassigns { slots, surveyed } => self.check_reassigned(slots, surveyed, servers, members),
-                Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, text.clone()),
+                Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text)),
             }
         }
     }
@@ -158,9 +150,12 @@ impl Checker {
         for server in others.into_iter().filter(|server| masters.contains(&server.id)) {
             if let Some(key) = server.data().keys().find(is_lost) {
                 let (key, slot, node) = (redis::text(key), key_slot(key), server.id);
-                let text =
-                    format!("a repair gives away slot {slot}, whose key {key} is on the unreachable node {node}");
-                self.add_violation(Invariant::Fence, Vec::from([node]), 0, text);
+                let message = Message::new(
+                    "repair-loses-key",
+                    "a repair gives away slot {}, whose key {} is on the unreachable node {}",
+                    &[&slot, &key, &node],
+                );
+                self.add_violation(Invariant::Fence, Vec::from([node]), 0, message);
             }
         }
     }
@@ -191,8 +186,12 @@ impl Checker {
             None => claims.push((node, slots.clone())),
         }
         if let Some((other, slot)) = twice {
-            let text = format!("nodes {other} and {node} both own slot {slot} since epoch {epoch}");
-            self.add_violation(Invariant::OneOwner, Vec::from([other, node]), epoch, text);
+            let message = Message::new(
+                "two-owners",
+                "nodes {} and {} both own slot {} since epoch {}",
+                &[&other, &node, &slot, &epoch],
+            );
+            self.add_violation(Invariant::OneOwner, Vec::from([other, node]), epoch, message);
         }
     }
 
@@ -202,16 +201,24 @@ impl Checker {
     fn won(&mut self, node: u64, epoch: u64) {
         let first = *self.winners.entry(epoch).or_insert(node);
         if first != node && self.votes.get(&(first, epoch)) != Some(&node) {
-            let text = format!("nodes {first} and {node} were both elected in epoch {epoch}");
-            self.add_violation(Invariant::OneWinner, Vec::from([first, node]), epoch, text);
+            let message = Message::new(
+                "two-winners",
+                "nodes {} and {} were both elected in epoch {}",
+                &[&first, &node, &epoch],
+            );
+            self.add_violation(Invariant::OneWinner, Vec::from([first, node]), epoch, message);
         }
     }
 
     fn voted(&mut self, node: u64, epoch: u64, to: u64) {
         let first = *self.votes.entry((node, epoch)).or_insert(to);
         if first != to {
-            let text = format!("node {node} voted for {first} and for {to} in epoch {epoch}");
-            self.add_violation(Invariant::OneVote, Vec::from([node]), epoch, text);
+            let message = Message::new(
+                "two-epoch-votes",
+                "node {} voted for {} and for {} in epoch {}",
+                &[&node, &first, &to, &epoch],
+            );
+            self.add_violation(Invariant::OneVote, Vec::from([node]), epoch, message);
         }
     }
 
@@ -221,8 +228,12 @@ impl Checker {
         if self.open.get(&slot).is_some_and(|open| *open >= since) {
             return;
         }
-        let text = format!("{} exceeded the redirect limit", write_name(write));
-        self.add_violation(Invariant::ReachesOwner, Vec::new(), 0, text);
+        let message = Message::new(
+            "redirect-limit",
+            "{} exceeded the redirect limit",
+            &[&write_name(write)],
+        );
+        self.add_violation(Invariant::ReachesOwner, Vec::new(), 0, message);
     }
 
     // ---- writes
@@ -257,13 +268,12 @@ impl Checker {
         if heard > masters / 2 {
             return;
         }
-        let text = format!(
-            "node {} accepted {}, but in the last {} heard from only {heard} of {masters} masters",
-            member.id,
-            write_name(write),
-            print_time(window)
+        let message = Message::new(
+            "late-write",
+            "node {} accepted {}, but in the last {} heard from only {} of {} masters",
+            &[&member.id, &write_name(write), &print_time(window), &heard, &masters],
         );
-        self.add_violation(Invariant::NoLateWrites, Vec::from([member.id]), 0, text);
+        self.add_violation(Invariant::NoLateWrites, Vec::from([member.id]), 0, message);
     }
 
     /// Checks that a replica that fails over automatically lacks no acknowledged write older than its data may be. The
@@ -280,13 +290,16 @@ impl Checker {
         let Some((write, acknowledged)) = oldest.filter(|(_, at)| now.saturating_sub(*at) > window) else {
             return;
         };
-        let text = format!(
+        let message = Message::new(
+            "lossy-takeover",
             "node {} took over without {}, which was acknowledged {} earlier; the limit is {}",
-            member.id,
-            write_name(write),
-            print_time(now - acknowledged),
-            print_time(window)
+            &[
+                &member.id,
+                &write_name(write),
+                &print_time(now - acknowledged),
+                &print_time(window),
+            ],
         );
-        self.add_violation(Invariant::BoundedLoss, Vec::from([member.id]), 0, text);
+        self.add_violation(Invariant::BoundedLoss, Vec::from([member.id]), 0, message);
     }
 }

@@ -16,7 +16,7 @@ use super::member::Member;
 use crate::action::Deed;
 use crate::config::Config;
 use crate::error::Error;
-use crate::invariant::Violation;
+use crate::invariant::Violations;
 use crate::network::Address;
 use crate::operation::{Op, Operation};
 use crate::payload::{Effects, Payload};
@@ -261,7 +261,7 @@ impl Scene for ClusterScene {
             .check(source, effects, &self.servers, &self.members, self.now);
     }
 
-    fn violations(&self) -> &[Violation] {
+    fn violations(&self) -> &Violations {
         self.checker.violations()
     }
 

@@ -51,7 +51,7 @@ impl Engine {
     }
 
     fn record_violations(&mut self, recorder: &mut Recorder) {
-        let found = self.scene.violations();
+        let found = self.scene.violations().list();
         for Violation { invariant, text, .. } in &found[self.recorded_violations.min(found.len())..] {
             self.record(
                 || What::Violated {

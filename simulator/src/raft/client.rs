@@ -6,7 +6,7 @@ use alloc::string::String;
 use super::config::RaftConfig;
 use super::store::{Outcome, Request};
 use crate::config::Config;
-use crate::invariant::Violation;
+use crate::invariant::Found;
 use crate::linearizable::History;
 use crate::operation::{Fate, Op};
 use crate::random::Random;
@@ -129,7 +129,7 @@ impl Client {
         config: &Config,
         history: &mut History,
         now: Time,
-    ) -> (Next, Option<Violation>) {
+    ) -> (Next, Option<Found>) {
         if token != self.token {
             return (Next::Idle, None);
         }
@@ -151,7 +151,7 @@ impl Client {
         outcome: Outcome,
         context: Context<'_>,
         history: &mut History,
-    ) -> (Next, Option<Violation>) {
+    ) -> (Next, Option<Found>) {
         let Context {
             now,
             config,
@@ -190,7 +190,7 @@ impl Client {
         config: &Config,
         history: &mut History,
         now: Time,
-    ) -> (Next, Option<Violation>) {
+    ) -> (Next, Option<Found>) {
         let Some(pending) = &mut self.pending else {
             return (Next::Idle, None);
         };

@@ -152,7 +152,7 @@ impl Exploration {
                     predecessors.push((*index, text));
                     found.states += 1;
                     next.count(&mut found);
-                    if let Some(violation) = next.checker.violations().first() {
+                    if let Some(violation) = next.checker.violations().list().first() {
                         found.violation = Some((violation.clone(), trace(&predecessors)));
                         found.complete = false;
                         return Ok(found);

@@ -16,7 +16,7 @@ use crate::action::Deed;
 use crate::config::Config;
 use crate::error::Error;
 use crate::event::What;
-use crate::invariant::Violation;
+use crate::invariant::{Found, Violations};
 use crate::linearizable::History;
 use crate::network::Address;
 use crate::operation::{Fate, Op, Operation};
@@ -107,7 +107,7 @@ impl Group {
         effects.wake = Some((self.clients[client as usize - 1].next_token(), wait));
     }
 
-    fn record_violation(&mut self, violation: Option<Violation>) {
+    fn record_violation(&mut self, violation: Option<Found>) {
         if let Some(violation) = violation {
             self.checker.add_violation(violation);
         }
@@ -251,7 +251,7 @@ impl Scene for Group {
         }
     }
 
-    fn violations(&self) -> &[Violation] {
+    fn violations(&self) -> &Violations {
         self.checker.violations()
     }
 

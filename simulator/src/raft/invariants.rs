@@ -4,7 +4,6 @@
 //! incrementally, so that the cost of a check depends only on the changes.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
 use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
@@ -13,7 +12,8 @@ use core::ops::RangeInclusive;
 use quorate::raft::{IdSet, Membership, Node, Role};
 
 use super::{Fact, Logged};
-use crate::invariant::{Invariant, Violation};
+use crate::invariant::{Found, Invariant, Violations};
+use crate::message::Message;
 
 /// The invariants of a Raft group.
 pub(crate) const ALL: [Invariant; 10] = [
@@ -94,8 +94,7 @@ pub(crate) struct Checker {
     committed: Vec<Committed>,
     applied: Vec<Applied>,
     configs: BTreeMap<u64, (Membership, u64)>,
-    /// The first violation of each kind.
-    violations: Vec<Violation>,
+    violations: Violations,
 }
 
 impl Checker {
@@ -116,33 +115,20 @@ impl Checker {
                 node: 0,
             }],
             configs: BTreeMap::new(),
-            violations: Vec::new(),
+            violations: Violations::default(),
         }
     }
 
-    pub(crate) fn violations(&self) -> &[Violation] {
+    pub(crate) fn violations(&self) -> &Violations {
         &self.violations
     }
 
-    pub(crate) fn add_violation(&mut self, violation: Violation) {
-        if !self
-            .violations
-            .iter()
-            .any(|other| other.invariant == violation.invariant)
-        {
-            self.violations.push(violation);
-        }
+    pub(crate) fn add_violation(&mut self, found: Found) {
+        self.violations.add(found);
     }
 
-    fn violate(&mut self, invariant: Invariant, nodes: &[u64], term: u64, index: u64, text: String) {
-        let nodes = nodes.to_vec();
-        self.add_violation(Violation {
-            invariant,
-            nodes,
-            term,
-            index,
-            text,
-        });
+    fn violate(&mut self, invariant: Invariant, nodes: &[u64], term: u64, index: u64, message: Message) {
+        self.add_violation(Found::new(invariant, nodes, term, index, message));
     }
 
     /// Checks the effects of one event on one node.
@@ -172,18 +158,20 @@ impl Checker {
         (shadow.is_leader, shadow.term) = (is_leader, hard.term);
         let known_last = shadow.last();
         if hard.commit < before || hard.commit > last.index {
-            let text = format!(
-                "node {id} moved its commit index from {before} to {}; its last index is {}",
-                hard.commit, last.index
+            let message = Message::new(
+                "commit-moved",
+                "node {} moved its commit index from {} to {}; its last index is {}",
+                &[&id, &before, &hard.commit, &last.index],
             );
-            self.violate(Invariant::CommitMonotone, &[id], hard.term, hard.commit, text);
+            self.violate(Invariant::CommitMonotone, &[id], hard.term, hard.commit, message);
         }
         if known_last != last.index {
-            let text = format!(
-                "node {id} has a log up to index {}, but wrote up to {known_last}",
-                last.index
+            let message = Message::new(
+                "log-length",
+                "node {} has a log up to index {}, but wrote up to {}",
+                &[&id, &last.index, &known_last],
             );
-            self.violate(Invariant::Fence, &[id], hard.term, last.index, text);
+            self.violate(Invariant::Fence, &[id], hard.term, last.index, message);
         }
         if hard.commit > before {
             self.check_committed(id, position, hard.term, before + 1..=hard.commit);
@@ -217,13 +205,17 @@ impl Checker {
             Fact::Loaded { index, state } => self.check_loaded(id, *index, *state),
             Fact::Configured { index, applied, config } => self.check_config(id, *index, *applied, config),
             Fact::StaleMembers { term } => {
-                let text = format!("node {id} campaigns in term {term} with two unapplied membership changes");
-                self.violate(Invariant::ConfigurationSafety, &[id], *term, 0, text);
+                let message = Message::new(
+                    "stale-members",
+                    "node {} campaigns in term {} with two unapplied membership changes",
+                    &[&id, &term],
+                );
+                self.violate(Invariant::ConfigurationSafety, &[id], *term, 0, message);
             }
             Fact::Unpolled(has_unpolled) => self.nodes[position].has_unpolled = *has_unpolled,
             Fact::Broken(text) => {
-                let text = format!("node {id}: {text}");
-                self.violate(Invariant::Fence, &[id], 0, 0, text);
+                let message = Message::new("node-fault", "node {}: {}", &[&id, &text]);
+                self.violate(Invariant::Fence, &[id], 0, 0, message);
             }
         }
     }
@@ -237,8 +229,12 @@ impl Checker {
         let mut previous_term = shadow.term_at(first.saturating_sub(1)).unwrap_or(0);
         shadow.log.extend_from_slice(entries);
         if is_leader && first <= last {
-            let text = format!("leader {id} overwrote its log from index {first} to {last}");
-            self.violate(Invariant::LeaderAppendOnly, &[id], term, first, text);
+            let message = Message::new(
+                "leader-overwrote",
+                "leader {} overwrote its log from index {} to {}",
+                &[&id, &first, &last],
+            );
+            self.violate(Invariant::LeaderAppendOnly, &[id], term, first, message);
         }
         for (entry, index) in entries.iter().zip(first..) {
             let seen = Seen {
@@ -248,15 +244,18 @@ impl Checker {
             };
             let known = *self.entries.entry((index, entry.term)).or_insert(seen);
             if known.entry != *entry || known.previous_term != previous_term {
-                let difference = match known.entry != *entry {
-                    true => "different contents",
-                    false => "a different previous term",
+                let (key, template) = match known.entry != *entry {
+                    true => (
+                        "contents-differ",
+                        "node {} has an entry of term {} at {}, but node {} had different contents",
+                    ),
+                    false => (
+                        "previous-terms-differ",
+                        "node {} has an entry of term {} at {}, but node {} had a different previous term",
+                    ),
                 };
-                let text = format!(
-                    "node {id} has an entry of term {} at {index}, but node {} had {difference}",
-                    entry.term, known.node
-                );
-                self.violate(Invariant::LogMatching, &[id, known.node], entry.term, index, text);
+                let message = Message::new(key, template, &[&id, &entry.term, &index, &known.node]);
+                self.violate(Invariant::LogMatching, &[id, known.node], entry.term, index, message);
             }
             previous_term = entry.term;
         }
@@ -268,33 +267,42 @@ impl Checker {
         }
         let first = *self.votes.entry((id, term)).or_insert(vote);
         if first != vote {
-            let text = format!("node {id} voted for {first} and for {vote} in term {term}");
-            self.violate(Invariant::OneVote, &[id, first, vote], term, 0, text);
+            let message = Message::new(
+                "two-votes",
+                "node {} voted for {} and for {} in term {}",
+                &[&id, &first, &vote, &term],
+            );
+            self.violate(Invariant::OneVote, &[id, first, vote], term, 0, message);
         }
     }
 
     /// Checks election safety and leader completeness.
     fn check_leader(&mut self, id: u64, position: usize, term: u64) {
         if self.leaders.get(&term) == Some(&id) {
-            let text = format!("node {id} was elected twice in term {term}");
-            self.violate(Invariant::ElectionSafety, &[id], term, 0, text);
+            let message = Message::new("elected-twice", "node {} was elected twice in term {}", &[&id, &term]);
+            self.violate(Invariant::ElectionSafety, &[id], term, 0, message);
         }
         let first = *self.leaders.entry(term).or_insert(id);
         if first != id {
-            let text = format!("nodes {first} and {id} were both elected in term {term}");
-            self.violate(Invariant::ElectionSafety, &[first, id], term, 0, text);
+            let message = Message::new(
+                "two-leaders",
+                "nodes {} and {} were both elected in term {}",
+                &[&first, &id, &term],
+            );
+            self.violate(Invariant::ElectionSafety, &[first, id], term, 0, message);
         }
         let shadow = &self.nodes[position];
         let missing = self.committed.iter().zip(1..).find(|(committed, index)| {
             *index > shadow.start.0 && committed.in_term < term && shadow.at(*index) != Some(committed.entry)
         });
         if let Some((committed, index)) = missing {
-            let text = format!(
-                "node {id} leads in term {term} without entry {index}, which node {} committed in term {}",
-                committed.node, committed.in_term
+            let message = Message::new(
+                "missing-entry",
+                "node {} leads in term {} without entry {}, which node {} committed in term {}",
+                &[&id, &term, &index, &committed.node, &committed.in_term],
             );
             let nodes = [id, committed.node];
-            self.violate(Invariant::LeaderCompleteness, &nodes, term, index, text);
+            self.violate(Invariant::LeaderCompleteness, &nodes, term, index, message);
         }
     }
 
@@ -311,11 +319,12 @@ impl Checker {
                 }),
                 Some(committed) if committed.entry != entry => {
                     let (node, theirs) = (committed.node, committed.entry.term);
-                    let text = format!(
-                        "node {id} committed an entry of term {} at {index}, node {node} one of term {theirs}",
-                        entry.term
+                    let message = Message::new(
+                        "commits-differ",
+                        "node {} committed an entry of term {} at {}, node {} one of term {}",
+                        &[&id, &entry.term, &index, &node, &theirs],
                     );
-                    self.violate(Invariant::StateMachineSafety, &[id, node], entry.term, index, text);
+                    self.violate(Invariant::StateMachineSafety, &[id, node], entry.term, index, message);
                 }
                 _ => {}
             }
@@ -327,17 +336,21 @@ impl Checker {
         match self.applied.get(index as usize - 1) {
             None if self.applied.len() as u64 + 1 == index => self.applied.push(applied),
             None => {
-                let text = format!("node {id} applied entry {index} before any node applied its predecessor");
-                self.violate(Invariant::StateMachineSafety, &[id], entry.term, index, text);
+                let message = Message::new(
+                    "applied-early",
+                    "node {} applied entry {} before any node applied its predecessor",
+                    &[&id, &index],
+                );
+                self.violate(Invariant::StateMachineSafety, &[id], entry.term, index, message);
             }
             Some(first) if first.entry != entry || first.state != state => {
                 let (node, theirs) = (first.node, first.entry.term);
-                let text = format!(
-                    "node {id} applied an entry of term {} at {index}, node {node} one of term {theirs}, and their states \
-                     differ",
-                    entry.term
+                let message = Message::new(
+                    "states-differ",
+                    "node {} applied an entry of term {} at {}, node {} one of term {}, and their states differ",
+                    &[&id, &entry.term, &index, &node, &theirs],
                 );
-                self.violate(Invariant::StateMachineSafety, &[id, node], entry.term, index, text);
+                self.violate(Invariant::StateMachineSafety, &[id, node], entry.term, index, message);
             }
             Some(_) => {}
         }
@@ -350,9 +363,12 @@ impl Checker {
         let known = self.applied.get(position).map(|applied| (applied.state, applied.node));
         if known.is_none_or(|(known, _)| known != state) {
             let node = known.map_or(id, |(_, node)| node);
-            let text =
-                format!("node {id} loaded a snapshot at {index} that differs from the state after entry {index}");
-            self.violate(Invariant::StateMachineSafety, &[id, node], 0, index, text);
+            let message = Message::new(
+                "snapshot-differs",
+                "node {} loaded a snapshot at {} that differs from the state after entry {}",
+                &[&id, &index, &index],
+            );
+            self.violate(Invariant::StateMachineSafety, &[id, node], 0, index, message);
         }
     }
 
@@ -367,17 +383,25 @@ impl Checker {
         let node = *node;
         if at == index || !applied {
             if known != config {
-                let text = format!("at {index} node {id} has the members {config}, but node {node} has {known}");
-                self.violate(Invariant::ConfigurationSafety, &[id, node], 0, index, text);
+                let message = Message::new(
+                    "members-differ",
+                    "at {} node {} has the members {}, but node {} has {}",
+                    &[&index, &id, &config, &node, &known],
+                );
+                self.violate(Invariant::ConfigurationSafety, &[id, node], 0, index, message);
             }
             return;
         }
         let disjoint = disjoint_quorums(known, config).map(|(first, second)| {
-            format!("from {known} to {config} at {index}: the quorums {first} and {second} do not intersect")
+            Message::new(
+                "disjoint-quorums",
+                "from {} to {} at {}: the quorums {} and {} do not intersect",
+                &[&known, &config, &index, &first, &second],
+            )
         });
         self.configs.insert(index, (config.clone(), id));
-        if let Some(text) = disjoint {
-            self.violate(Invariant::ConfigurationSafety, &[id], 0, index, text);
+        if let Some(message) = disjoint {
+            self.violate(Invariant::ConfigurationSafety, &[id], 0, index, message);
         }
     }
 

@@ -9,11 +9,12 @@ use quorate::replication::{Ledger, ReplicationId, Risk, WriteStatus};
 
 use super::{Fact, Redis, Write, write_name};
 use crate::event::What;
+use crate::message::Message;
 use crate::payload::Effects;
 use crate::time::{MILLISECOND, Time};
 
 /// An error of the ledger: the nodes involved and a description.
-pub(crate) type LedgerError = (Vec<u64>, String);
+pub(crate) type LedgerError = (Vec<u64>, Message);
 
 /// The most writes in one status string.
 const MAX_STATUSES: usize = 240;
@@ -156,13 +157,12 @@ impl WriteTracker {
             ))
         });
         let known: Vec<String> = known.collect();
-        let text = format!(
+        let message = Message::new(
+            "unrecorded-loss",
             "{} was acknowledged at {}, is on no server, and is not lost according to the ledger: {}",
-            write_name(write),
-            location.unwrap_or_default(),
-            known.join(", ")
+            &[&write_name(write), &location.unwrap_or_default(), &known.join(", ")],
         );
-        Some((Vec::new(), text))
+        Some((Vec::new(), message))
     }
 
     /// Checks that each newly lost write was acknowledged and is on no server, and emits a `loses` event.
@@ -195,13 +195,21 @@ impl WriteTracker {
                 return None;
             }
             if !self.acknowledged.contains_key(&write) {
-                let text = format!("the ledger reports {name} as lost, but it was never acknowledged");
-                return Some((Vec::new(), text));
+                let message = Message::new(
+                    "never-acknowledged",
+                    "the ledger reports {} as lost, but it was never acknowledged",
+                    &[&name],
+                );
+                return Some((Vec::new(), message));
             }
             let node = holders(write, servers).next()?;
             Some((
                 Vec::from([node]),
-                format!("the ledger reports {name} as lost, but node {node} has it"),
+                Message::new(
+                    "not-lost",
+                    "the ledger reports {} as lost, but node {} has it",
+                    &[&name, &node],
+                ),
             ))
         })
     }

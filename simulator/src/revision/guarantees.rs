@@ -2,7 +2,6 @@
 //! lease, and eventually all waiters are served, all events are delivered and the queues are empty.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -15,6 +14,7 @@ use super::watch_guarantees::{Finding, ReferenceStore};
 use super::{ELECTION, LOCK, owner};
 use crate::config::Config;
 use crate::invariant::Invariant;
+use crate::message::Message;
 use crate::time::{MILLISECOND, Time, print_time};
 
 /// A key in a queue.
@@ -93,11 +93,12 @@ impl ClientGuarantees {
     pub(super) fn check_grant(&self, client: u64, token: i64, now: Time) -> Option<Finding> {
         let since = now - *self.deleted_at.get(&token)?;
         (since > self.timeout).then(|| {
-            let text = format!(
-                "c{client} was granted token {token}, but its key was deleted {} earlier",
-                format_ms(since)
+            let message = Message::new(
+                "late-grant",
+                "c{} was granted token {}, but its key was deleted {} earlier",
+                &[&client, &token, &format_ms(since)],
             );
-            (Invariant::HoldsByKey, text)
+            (Invariant::HoldsByKey, message)
         })
     }
 
@@ -106,23 +107,24 @@ impl ClientGuarantees {
         let token = client.holds().filter(|_| client.may_act(now / MILLISECOND))?;
         let since = now - *self.deleted_at.get(&token)?;
         (since > self.max_unaware + MILLISECOND).then(|| {
-            let text = format!(
-                "c{} still uses token {token}, but its key was deleted {} earlier",
-                client.id,
-                format_ms(since)
+            let message = Message::new(
+                "stale-token",
+                "c{} still uses token {}, but its key was deleted {} earlier",
+                &[&client.id, &token, &format_ms(since)],
             );
-            (Invariant::HoldsByKey, text)
+            (Invariant::HoldsByKey, message)
         })
     }
 
     /// Checks that a session that failed early has really lost its lease.
     pub(super) fn check_session(client: u64, lease: i64, left: Time, reference: &ReferenceStore) -> Option<Finding> {
         reference.has_lease(lease).then(|| {
-            let text = format!(
-                "c{client} abandoned its session with {} left on its lease",
-                format_ms(left)
+            let message = Message::new(
+                "abandoned-session",
+                "c{} abandoned its session with {} left on its lease",
+                &[&client, &format_ms(left)],
             );
-            (Invariant::SessionLasts, text)
+            (Invariant::SessionLasts, message)
         })
     }
 
@@ -142,17 +144,29 @@ impl ClientGuarantees {
         for client in clients.iter().filter(|client| client.is_awake()) {
             let id = client.id;
             if waits(client) {
-                let text = format!("c{id} waits in a queue, and was not served within {within}");
-                found.push((Invariant::Served, text));
+                let message = Message::new(
+                    "not-served",
+                    "c{} waits in a queue, and was not served within {}",
+                    &[&id, &within],
+                );
+                found.push((Invariant::Served, message));
             }
             if let Some(missing) = reference.first_missing(id) {
-                let text = format!("c{id} did not receive revision {missing} within {within}");
-                found.push((Invariant::Reliable, text));
+                let message = Message::new(
+                    "not-received",
+                    "c{} did not receive revision {} within {}",
+                    &[&id, &missing, &within],
+                );
+                found.push((Invariant::Reliable, message));
             }
         }
         for QueueKey { token, client } in self.queue_keys.values() {
-            let text = format!("the key of c{client} with token {token} is still in a queue after {within}");
-            found.push((Invariant::CleanedUp, text));
+            let message = Message::new(
+                "key-remains",
+                "the key of c{} with token {} is still in a queue after {}",
+                &[&client, &token, &within],
+            );
+            found.push((Invariant::CleanedUp, message));
         }
         found
     }

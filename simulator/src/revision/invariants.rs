@@ -2,8 +2,6 @@
 //! guarantees of clients.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Fact;
@@ -13,7 +11,8 @@ use super::guarantees::ClientGuarantees;
 use super::keys::Keys;
 use super::watch_guarantees::ReferenceStore;
 use crate::config::Config;
-use crate::invariant::{Invariant, Violation};
+use crate::invariant::{Found, Invariant, Violations};
+use crate::message::Message;
 use crate::network::Address;
 use crate::payload::Effects;
 use crate::raft::RaftMachine;
@@ -72,7 +71,7 @@ impl Checker {
         }
     }
 
-    pub(super) fn violations(&self) -> &[Violation] {
+    pub(super) fn violations(&self) -> &Violations {
         self.raft.violations()
     }
 
@@ -89,18 +88,12 @@ impl Checker {
         self.guarantees.stop_clients(now);
     }
 
-    pub(super) fn add_violation(&mut self, violation: Violation) {
-        self.raft.add_violation(violation);
+    pub(super) fn add_violation(&mut self, found: Found) {
+        self.raft.add_violation(found);
     }
 
-    fn violate(&mut self, invariant: Invariant, nodes: Vec<u64>, text: String) {
-        self.add_violation(Violation {
-            invariant,
-            nodes,
-            term: 0,
-            index: 0,
-            text,
-        });
+    fn violate(&mut self, invariant: Invariant, nodes: Vec<u64>, message: Message) {
+        self.add_violation(Found::new(invariant, &nodes, 0, 0, message));
     }
 
     pub(super) fn check(
@@ -158,18 +151,20 @@ impl Checker {
                         .map(|(other, _)| {
                             (
                                 Invariant::OneHolder,
-                                format!(
-                                    "c{other} and c{client} generated IDs as worker {number} with overlapping times"
+                                Message::new(
+                                    "shared-worker",
+                                    "c{} and c{} generated IDs as worker {} with overlapping times",
+                                    &[&other, &client, &number],
                                 ),
                             )
                         })
                 }
-                (Fact::Broken(text), _) => Some((Invariant::Fence, text.clone())),
+                (Fact::Broken(text), _) => Some((Invariant::Fence, Message::fault(text))),
                 _ => None,
             };
-            if let Some((invariant, text)) = found {
+            if let Some((invariant, message)) = found {
                 let nodes = Vec::from_iter((node != 0).then_some(node));
-                self.violate(invariant, nodes, text);
+                self.violate(invariant, nodes, message);
             }
         }
         if self.guarantees.is_enabled() {
@@ -181,14 +176,14 @@ impl Checker {
         let client = clients.iter().find(|client| source == Address::Client(client.id));
         let stale = client.and_then(|client| self.guarantees.check_stale_token(client, now));
         let overdue = self.guarantees.check_deadline(clients, &self.reference, now);
-        for (invariant, text) in stale.into_iter().chain(overdue) {
-            self.violate(invariant, Vec::new(), text);
+        for (invariant, message) in stale.into_iter().chain(overdue) {
+            self.violate(invariant, Vec::new(), message);
         }
     }
 
     /// Checks that a token belongs to one client, and that at most one client with a locally valid session holds the
     /// lock.
-    fn check_holder(&mut self, client: u64, token: i64, clients: &[Client], now: Time) -> Option<(Invariant, String)> {
+    fn check_holder(&mut self, client: u64, token: i64, clients: &[Client], now: Time) -> Option<(Invariant, Message)> {
         let first = *self.tokens.entry(token).or_insert(client);
         if self.guarantees.is_enabled()
             && let Some(found) = self.guarantees.check_grant(client, token, now)
@@ -208,13 +203,19 @@ impl Checker {
             .filter(same_queue)
             .find_map(|other| Some((other.id, other.holds()?)));
         let other = other.filter(|_| !ours.is_empty());
-        let text = match other {
-            _ if first != client => format!("c{first} and c{client} both held the lock with token {token}"),
-            Some((other, theirs)) => {
-                format!("c{client} holds the lock with token {token} while c{other} may still use token {theirs}")
-            }
+        let message = match other {
+            _ if first != client => Message::new(
+                "shared-token",
+                "c{} and c{} both held the lock with token {}",
+                &[&first, &client, &token],
+            ),
+            Some((other, theirs)) => Message::new(
+                "two-holders",
+                "c{} holds the lock with token {} while c{} may still use token {}",
+                &[&client, &token, &other, &theirs],
+            ),
             None => return None,
         };
-        Some((Invariant::OneHolder, text))
+        Some((Invariant::OneHolder, message))
     }
 }

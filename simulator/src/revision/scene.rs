@@ -15,7 +15,7 @@ use super::watch_guarantees::ReferenceStore;
 use crate::action::Deed;
 use crate::config::Config;
 use crate::error::Error;
-use crate::invariant::Violation;
+use crate::invariant::{Found, Violations};
 use crate::linearizable::History;
 use crate::network::Address;
 use crate::operation::{Op, Operation};
@@ -97,7 +97,7 @@ impl RevisionScene {
     fn with_client<T>(
         &mut self,
         client: u64,
-        act: impl FnOnce(&mut Client, &mut History) -> (T, Option<Violation>),
+        act: impl FnOnce(&mut Client, &mut History) -> (T, Option<Found>),
     ) -> Option<T> {
         let state = self.clients.get_mut((client as usize).wrapping_sub(1))?;
         let (answer, found) = act(state, &mut self.history);
@@ -298,7 +298,7 @@ impl Scene for RevisionScene {
             .check(source, effects, &self.machines, &self.clients, self.now);
     }
 
-    fn violations(&self) -> &[Violation] {
+    fn violations(&self) -> &Violations {
         self.checker.violations()
     }
 

@@ -4,8 +4,6 @@
 //! The reference is one more store, to which each request is applied once, in log order.
 
 use alloc::collections::BTreeMap;
-use alloc::format;
-use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -14,6 +12,7 @@ use quorate::revision::{Config, Event, EventType, KeyValue, Output, RangeRequest
 use super::payload::changes;
 use super::{WORK, text};
 use crate::invariant::Invariant;
+use crate::message::Message;
 
 /// The notifications that a watcher has received.
 #[derive(Clone, Debug, Default)]
@@ -41,7 +40,7 @@ pub(super) struct ReferenceStore {
 }
 
 /// A violated invariant and its description.
-pub(super) type Finding = (Invariant, String);
+pub(super) type Finding = (Invariant, Message);
 
 impl ReferenceStore {
     pub(super) fn new() -> Self {
@@ -138,11 +137,12 @@ impl ReferenceStore {
         let before = self.token;
         self.token = before.max(token);
         (token < before).then(|| {
-            let text = format!(
-                "in revision {} a write used stale token {token}; the highest seen is {before}",
-                event.kv.mod_revision
+            let message = Message::new(
+                "stale-write",
+                "in revision {} a write used stale token {}; the highest seen is {}",
+                &[&event.kv.mod_revision, &token, &before],
             );
-            (Invariant::NoStaleWrites, text)
+            (Invariant::NoStaleWrites, message)
         })
     }
 
@@ -152,11 +152,12 @@ impl ReferenceStore {
             .received
             .iter()
             .find(|(_, received)| received.bookmark >= revision)?;
-        let text = format!(
-            "c{client} received progress up to {} before revision {revision} existed",
-            received.bookmark
+        let message = Message::new(
+            "early-progress",
+            "c{} received progress up to {} before revision {} existed",
+            &[&client, &received.bookmark, &revision],
         );
-        Some((Invariant::Bookmarkable, text))
+        Some((Invariant::Bookmarkable, message))
     }
 
     // ---- notifications of watchers
@@ -176,8 +177,12 @@ impl ReferenceStore {
             received.bookmark = received.bookmark.max(revision);
         }
         missing.map(|missing| {
-            let text = format!("c{client} received progress up to {revision} without revision {missing}");
-            (Invariant::Bookmarkable, text)
+            let message = Message::new(
+                "progress-skips",
+                "c{} received progress up to {} without revision {}",
+                &[&client, &revision, &missing],
+            );
+            (Invariant::Bookmarkable, message)
         })
     }
 
@@ -207,7 +212,11 @@ impl ReferenceStore {
         let last = received.last;
         let describe = || changes(events);
         if revision <= last {
-            let text = format!("c{client} received {} after revision {last}", describe());
+            let message = Message::new(
+                "out-of-order",
+                "c{} received {} after revision {}",
+                &[&client, &describe(), &last],
+            );
             // Either a duplicate, or an event that should have arrived earlier.
             let again = events.iter().all(|event| {
                 received
@@ -216,27 +225,35 @@ impl ReferenceStore {
                     .is_none_or(|known| *known >= event.kv.mod_revision)
             });
             let invariant = if again { Invariant::Unique } else { Invariant::Ordered };
-            return Some((invariant, text));
+            return Some((invariant, message));
         }
         if let Some(missing) = self.changed(last, revision - 1) {
-            let text = format!("c{client} received {} but missed revision {missing}", describe());
+            let message = Message::new(
+                "missed-revision",
+                "c{} received {} but missed revision {}",
+                &[&client, &describe(), &missing],
+            );
             let invariant = if received.lost {
                 Invariant::Resumable
             } else {
                 Invariant::Reliable
             };
-            return Some((invariant, text));
+            return Some((invariant, message));
         }
         let reference = self.at(revision);
         let same = |a: &Event, b: &Event| (a.kind, &a.kv) == (b.kind, &b.kv);
         if events.len() == reference.len() && events.iter().zip(reference).all(|(a, b)| same(a, b)) {
             return None;
         }
-        let text = format!("c{client} received {} instead of {}", describe(), changes(reference));
+        let message = Message::new(
+            "wrong-events",
+            "c{} received {} instead of {}",
+            &[&client, &describe(), &changes(reference)],
+        );
         let part = events
             .iter()
             .all(|event| reference.iter().any(|reference| same(event, reference)));
-        Some((if part { Invariant::Atomic } else { Invariant::Reliable }, text))
+        Some((if part { Invariant::Atomic } else { Invariant::Reliable }, message))
     }
 
     /// Checks that after a relist the watcher has exactly the keys of that revision.
@@ -253,12 +270,12 @@ impl ReferenceStore {
                 .iter()
                 .all(|kv: &KeyValue| received.keys.get(&kv.key) == Some(&kv.mod_revision));
         (!right).then(|| {
-            let text = format!(
-                "c{client} knows {} keys as of revision {revision}, but the store had {}",
-                received.keys.len(),
-                kvs.len()
+            let message = Message::new(
+                "wrong-keys",
+                "c{} knows {} keys as of revision {}, but the store had {}",
+                &[&client, &received.keys.len(), &revision, &kvs.len()],
             );
-            (Invariant::Reliable, text)
+            (Invariant::Reliable, message)
         })
     }
 }

@@ -9,7 +9,8 @@ use quorate::sentinel::EventKind;
 
 use super::machine::SentinelMachine;
 use super::{Fact, group_name, group_named, node_of};
-use crate::invariant::{Invariant, Violation};
+use crate::invariant::{Found, Invariant, Violations};
+use crate::message::Message;
 use crate::network::Address;
 use crate::payload::Effects;
 use crate::redis::{self, Redis, Write, WriteTracker, host, node_at, write_name};
@@ -42,7 +43,7 @@ pub(crate) struct Checker {
     votes: BTreeMap<(u64, u64, u64), String>,
     contacts: BTreeMap<u64, ReplicaContacts>,
     /// The first violation of each invariant.
-    violations: Vec<Violation>,
+    violations: Violations,
 }
 
 impl Checker {
@@ -54,11 +55,11 @@ impl Checker {
             configs: BTreeMap::new(),
             votes: BTreeMap::new(),
             contacts: BTreeMap::new(),
-            violations: Vec::new(),
+            violations: Violations::default(),
         }
     }
 
-    pub(super) fn violations(&self) -> &[Violation] {
+    pub(super) fn violations(&self) -> &Violations {
         &self.violations
     }
 
@@ -77,17 +78,8 @@ impl Checker {
         self.manual_failovers.insert((node, group, epoch));
     }
 
-    fn add_violation(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, text: String) {
-        if self.violations.iter().any(|violation| violation.invariant == invariant) {
-            return;
-        }
-        self.violations.push(Violation {
-            invariant,
-            nodes,
-            term: epoch,
-            index: 0,
-            text,
-        });
+    fn add_violation(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, message: Message) {
+        self.violations.add(Found::new(invariant, &nodes, epoch, 0, message));
     }
 
     pub(super) fn check(
@@ -110,20 +102,22 @@ impl Checker {
                 }
                 redis::Fact::Ticked => self.contacts.entry(node).or_default().ticked = now,
                 redis::Fact::ReplicasReset => self.contacts.entry(node).or_default().heard.clear(),
-                redis::Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, text.clone()),
+                redis::Fact::Broken(text) => {
+                    self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text))
+                }
                 _ => {}
             }
         }
         if !effects.redis.is_empty()
-            && let Some((nodes, text)) = self.tracker.record(node, effects, servers, now)
+            && let Some((nodes, message)) = self.tracker.record(node, effects, servers, now)
         {
-            self.add_violation(Invariant::LedgerTruth, nodes, 0, text);
+            self.add_violation(Invariant::LedgerTruth, nodes, 0, message);
         }
         for fact in &effects.sentinel {
             match fact {
                 Fact::Event { kind, group } => self.on_event(node, *kind, group.as_deref(), sentinels),
                 Fact::Voted { group, leader, epoch } => self.voted(node, *group, leader, *epoch),
-                Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, text.clone()),
+                Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text)),
             }
         }
     }
@@ -154,12 +148,20 @@ impl Checker {
         if last.is_some_and(|last| now - last <= window) {
             return;
         }
-        let since = last.map_or_else(|| "at all".into(), |last| format!("for {}", print_time(now - last)));
-        let text = format!(
-            "node {node} accepted {} without hearing from {needed} replicas {since}; the maximum lag is {lag}s",
-            write_name(write)
-        );
-        self.add_violation(Invariant::BoundedLoss, Vec::from([node]), 0, text);
+        let write = write_name(write);
+        let message = match last {
+            Some(last) => Message::new(
+                "replicas-silent",
+                "node {} accepted {} without hearing from {} replicas for {}; the maximum lag is {}s",
+                &[&node, &write, &needed, &print_time(now - last), &lag],
+            ),
+            None => Message::new(
+                "replicas-unheard",
+                "node {} accepted {} without hearing from {} replicas at all; the maximum lag is {}s",
+                &[&node, &write, &needed, &lag],
+            ),
+        };
+        self.add_violation(Invariant::BoundedLoss, Vec::from([node]), 0, message);
     }
 
     // ---- sentinels
@@ -205,8 +207,12 @@ impl Checker {
         let first = *self.leaders.entry((group, epoch)).or_insert(node);
         if first != node {
             let name = group_name(group);
-            let text = format!("sentinels {first} and {node} both lead the failover of {name} in epoch {epoch}");
-            self.add_violation(Invariant::OneLeader, Vec::from([first, node]), epoch, text);
+            let message = Message::new(
+                "two-failover-leaders",
+                "sentinels {} and {} both lead the failover of {} in epoch {}",
+                &[&first, &node, &name, &epoch],
+            );
+            self.add_violation(Invariant::OneLeader, Vec::from([first, node]), epoch, message);
         }
     }
 
@@ -214,10 +220,12 @@ impl Checker {
         let entry = self.configs.entry((group.into(), epoch));
         let (first, by) = entry.or_insert_with(|| (address.clone(), node)).clone();
         if first != address {
-            let text = format!(
-                "in epoch {epoch} the master of {group} is {first} for sentinel {by} and {address} for sentinel {node}"
+            let message = Message::new(
+                "two-masters",
+                "in epoch {} the master of {} is {} for sentinel {} and {} for sentinel {}",
+                &[&epoch, &group, &first, &by, &address, &node],
             );
-            self.add_violation(Invariant::ConfigAgreement, Vec::from([by, node]), epoch, text);
+            self.add_violation(Invariant::ConfigAgreement, Vec::from([by, node]), epoch, message);
         }
     }
 
@@ -229,13 +237,18 @@ impl Checker {
             .clone();
         if !first.eq_ignore_ascii_case(leader) {
             let node_label = |run_id: &str| node_of(run_id).unwrap_or(0);
-            let text = format!(
-                "sentinel {node} voted for {} and for {} in epoch {epoch} of {}",
-                node_label(&first),
-                node_label(leader),
-                group_name(group)
+            let message = Message::new(
+                "two-sentinel-votes",
+                "sentinel {} voted for {} and for {} in epoch {} of {}",
+                &[
+                    &node,
+                    &node_label(&first),
+                    &node_label(leader),
+                    &epoch,
+                    &group_name(group),
+                ],
             );
-            self.add_violation(Invariant::OneVote, Vec::from([node]), epoch, text);
+            self.add_violation(Invariant::OneVote, Vec::from([node]), epoch, message);
         }
     }
 }

@@ -16,7 +16,7 @@ use super::machine::SentinelMachine;
 use crate::action::Deed;
 use crate::config::Config;
 use crate::error::Error;
-use crate::invariant::Violation;
+use crate::invariant::Violations;
 use crate::network::Address;
 use crate::operation::{Op, Operation};
 use crate::payload::{Effects, Payload};
@@ -269,7 +269,7 @@ impl Scene for SentinelScene {
         }
     }
 
-    fn violations(&self) -> &[Violation] {
+    fn violations(&self) -> &Violations {
         self.checker.violations()
     }
 

@@ -7,7 +7,7 @@ use quorate::revision::client::{self, CallFailure, Output};
 use quorate::revision::{Error, ErrorClass, Event, Request, Response, WatchCreateRequest};
 
 use super::{Client, LeaseSource, MAX_RECENT_REVISIONS, State};
-use crate::invariant::Violation;
+use crate::invariant::Found;
 use crate::linearizable::History;
 use crate::network::Address;
 use crate::operation::{Fate, Op};
@@ -134,7 +134,7 @@ impl Client {
         context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
-    ) -> Option<Violation> {
+    ) -> Option<Found> {
         match &mut self.state {
             State::Awake => {}
             State::Asleep(backlog) => {
@@ -153,7 +153,7 @@ impl Client {
         context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
-    ) -> Option<Violation> {
+    ) -> Option<Found> {
         if let Some(relay) = &mut self.relay {
             relay.receive(payload, context.now / MILLISECOND, effects);
             return None;
@@ -214,7 +214,7 @@ impl Client {
         context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
-    ) -> Option<Violation> {
+    ) -> Option<Found> {
         match call.caller {
             Caller::Op if self.pending.as_ref().is_some_and(|pending| pending.attempts == 1) => {
                 self.end_op(Fate::Refused, context, history, effects)
@@ -230,7 +230,7 @@ impl Client {
         context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
-    ) -> Option<Violation> {
+    ) -> Option<Found> {
         match call.caller {
             Caller::Part(part, id) => {
                 if self.abandons_session(part, &answer) {
@@ -282,7 +282,7 @@ impl Client {
         context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
-    ) -> (bool, Option<Violation>) {
+    ) -> (bool, Option<Found>) {
         if token != self.wake_token || !self.is_awake() {
             return (false, None);
         }
@@ -294,7 +294,7 @@ impl Client {
         context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
-    ) -> Option<Violation> {
+    ) -> Option<Found> {
         self.wake_at = None;
         let mut found = None;
         let due = |at: Option<Time>| at.is_some_and(|at| at <= context.now);
@@ -356,7 +356,7 @@ impl Client {
         context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
-    ) -> Option<Violation> {
+    ) -> Option<Found> {
         let mut found = None;
         while let Some((part, output)) = self
             .parts
@@ -400,7 +400,7 @@ impl Client {
         context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
-    ) -> Option<Violation> {
+    ) -> Option<Found> {
         match output {
             Output::Call(call) => self.call(Caller::Part(part, call.id), call.request, context, effects),
             output if part == Part::Worker => self.on_worker_output(&output, effects),

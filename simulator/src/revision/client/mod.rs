@@ -28,7 +28,7 @@ use super::payload::Payload;
 use super::{ELECTION, Fact, LOCK, WORK, lease, text};
 use crate::config::Config;
 use crate::event::What;
-use crate::invariant::Violation;
+use crate::invariant::Found;
 use crate::linearizable::History;
 use crate::network::{Address, ConnectionIds};
 use crate::operation::{Fate, Op};
@@ -358,7 +358,7 @@ impl Client {
         context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
-    ) -> Option<Violation> {
+    ) -> Option<Found> {
         let State::Asleep(backlog) = &mut self.state else {
             return None;
         };
@@ -384,7 +384,7 @@ impl Client {
     }
 
     /// Ends the process without notifying any member.
-    pub(super) fn kill(&mut self, context: Context<'_>, history: &mut History) -> Option<Violation> {
+    pub(super) fn kill(&mut self, context: Context<'_>, history: &mut History) -> Option<Found> {
         self.state = State::Dead;
         self.parts.clear();
         self.calls.clear();
@@ -571,7 +571,7 @@ impl Client {
         context: Context<'_>,
         history: &mut History,
         effects: &mut Effects,
-    ) -> Option<Violation> {
+    ) -> Option<Found> {
         let pending = self.pending.take()?;
         self.parts.remove(&Part::Stm);
         let found = history.end(pending.history_index, fate, context.now);
