@@ -1,4 +1,4 @@
-//! `quorate.trace`: the checker of Raft traces. `python/quorate/trace.py` turns its results into dataclasses.
+//! `quorate.trace`: the checker of Raft traces. `python/quorate/trace` turns its results into dataclasses.
 
 use pyo3::prelude::*;
 use pyo3::types::PyBytes;

@@ -5,7 +5,7 @@ use std::collections::HashMap;
 use crate::check::Finding;
 use crate::completeness::Commit;
 use crate::event::{Change, Role};
-use crate::replay::Replay;
+use crate::replay::{Node, Replay};
 use crate::report::CauseKind;
 use crate::trace::Trace;
 
@@ -59,17 +59,16 @@ pub(crate) fn of_missing_entry(trace: &Trace, finding: &Finding, commit: Commit)
     }
     let removals = removals(trace, commit, *finding.events.iter().max()?);
     let leader = trace.records[*finding.events.last()?].stream;
-    let event = removals.get(&leader).or(removals.values().min())?.event;
-    let kind = match trace.records[event].change {
-        Change::Restart { .. } => CauseKind::LostInRestart,
-        _ => CauseKind::Truncation,
-    };
+    let first = removals.values().min_by_key(|removal| removal.event);
+    let (kind, event) = removals.get(&leader).or(first)?.cause?;
     Some((kind, vec![event]))
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy)]
 struct Removal {
     event: usize,
+    /// The mistake and the event that shows it, unless several mistakes look like this.
+    cause: Option<(CauseKind, usize)>,
     /// The index and term of the first entry that was removed.
     index: i64,
     term: Option<i64>,
@@ -78,8 +77,10 @@ struct Removal {
 /// Returns, by stream, the events up to `last` that removed the committed entry for good and without a conflict.
 fn removals(trace: &Trace, commit: Commit, last: usize) -> HashMap<usize, Removal> {
     let (mut removals, mut replay) = (HashMap::new(), Replay::new(trace));
+    // By stream: the latest event that changed its log.
+    let mut previous: Vec<Option<(Change, usize)>> = vec![None; trace.streams];
     for (event, record) in trace.records.iter().enumerate().take(last + 1) {
-        let log = &replay.node(record).log;
+        let Node { log, elected, .. } = replay.node(record);
         if let Change::Append { index, .. }
         | Change::Truncate { index }
         | Change::Restart {
@@ -90,8 +91,32 @@ fn removals(trace: &Trace, commit: Commit, last: usize) -> HashMap<usize, Remova
             let index = index + i64::from(matches!(record.change, Change::Restart { .. }));
             if index <= commit.index && log.contains(commit.index, commit.entry_term) == Some(true) {
                 let term = log.get(index).map(|entry| entry.term);
-                removals.insert(record.stream, Removal { event, index, term });
+                let cause = match (record.change, previous[record.stream]) {
+                    (Change::Restart { .. }, _) => Some((CauseKind::LostInRestart, event)),
+                    // This restart did not say where the log ends. Only a leader is sure to append at the end.
+                    (_, Some((Change::Restart { last_index: None, .. }, restart))) => {
+                        elected.map(|_| (CauseKind::LostInRestart, restart))
+                    }
+                    (Change::Truncate { .. }, Some((Change::Snapshot { index: end, .. }, _))) if index <= end + 1 => {
+                        Some((CauseKind::SnapshotTruncation, event))
+                    }
+                    _ => elected.is_none().then_some((CauseKind::Truncation, event)),
+                };
+                removals.insert(
+                    record.stream,
+                    Removal {
+                        event,
+                        cause,
+                        index,
+                        term,
+                    },
+                );
             }
+        }
+        if let Change::Append { .. } | Change::Truncate { .. } | Change::Snapshot { .. } | Change::Restart { .. } =
+            record.change
+        {
+            previous[record.stream] = Some((record.change, event));
         }
         let node = replay.step(record, event);
         if let (Change::Append { index, term, .. }, Some(removal)) = (record.change, removals.get(&record.stream)) {

@@ -5,17 +5,38 @@
 use std::collections::{HashMap, HashSet};
 use std::hash::Hash;
 
+use crate::applies;
 use crate::event::{Change, Record, Role, Symbol};
 use crate::replay::{Node, Replay};
+use crate::report::ViolationKind;
 use crate::trace::Trace;
 
 /// A violation, as event numbers. The fields are those of [`Violation`](crate::Violation).
-#[derive(Default)]
 pub(crate) struct Finding {
+    pub(crate) kind: ViolationKind,
     pub(crate) events: Vec<usize>,
     pub(crate) term: Option<i64>,
     pub(crate) index: Option<i64>,
-    pub(crate) differs_at: Option<i64>,
+    pub(crate) entry_term: Option<i64>,
+    pub(crate) other_index: Option<i64>,
+}
+
+impl Finding {
+    pub(crate) fn new(kind: ViolationKind, events: Vec<usize>) -> Self {
+        Self {
+            kind,
+            events,
+            term: None,
+            index: None,
+            entry_term: None,
+            other_index: None,
+        }
+    }
+
+    /// Returns the number of the event that completes the violation.
+    pub(crate) fn at(&self) -> usize {
+        self.events.iter().copied().max().unwrap_or_default()
+    }
 }
 
 /// The result for one property.
@@ -59,6 +80,12 @@ impl Checker {
             checker.check_log_matching(record.change, node, event);
             checker.check_state_machine(record.change, replay.step(record, event), event);
         }
+        let found = &mut checker.state_machine_safety.first;
+        *found = found
+            .take()
+            .into_iter()
+            .chain(applies::check(trace))
+            .min_by_key(Finding::at);
         checker
     }
 
@@ -74,9 +101,8 @@ impl Checker {
         self.election_safety.checks += 1;
         if let Comparison::Differs([other, _]) = self.leaders.compare(term, Some(record.node), [event; 2]) {
             self.election_safety.fail(Finding {
-                events: vec![other, event],
                 term: Some(term),
-                ..Finding::default()
+                ..Finding::new(ViolationKind::TwoLeaders, vec![other, event])
             });
         }
     }
@@ -92,10 +118,9 @@ impl Checker {
         let removed = index + i64::from(is_repeated);
         if node.log.reaches(removed) {
             self.leader_append_only.fail(Finding {
-                events: vec![elected, event],
                 term: node.term,
                 index: Some(removed),
-                differs_at: None,
+                ..Finding::new(ViolationKind::LeaderRemoved, vec![elected, event])
             });
         }
     }
@@ -113,38 +138,57 @@ impl Checker {
             .previous_terms
             .compare((index, term), previous.map(|entry| entry.term), events);
         self.log_matching.checks += usize::from(commands.is_made() || prefixes.is_made());
-        let (events, differs_at) = match (commands, prefixes) {
+        let (events, other_index) = match (commands, prefixes) {
             (Comparison::Differs([other, _]), _) => (vec![other, event], index),
             (_, Comparison::Differs([other, its_previous])) => (vec![other, event, its_previous, events[1]], index - 1),
             _ => return,
         };
         self.log_matching.fail(Finding {
-            events,
             term: Some(term),
             index: Some(index),
-            differs_at: Some(differs_at),
+            other_index: Some(other_index),
+            ..Finding::new(ViolationKind::LogsDiffer, events)
         });
     }
 
     /// A node applies what it commits, so a commit counts even if the trace ends before the apply.
     fn check_state_machine(&mut self, change: Change, node: &Node, event: usize) {
-        let Some(last) = change.committed_index() else { return };
+        let last = match change {
+            // The new entry takes the place of one that the node has committed.
+            Change::Append { index, .. } if Some(index) <= node.commit_index => Some(index),
+            _ => change.committed_index(),
+        };
+        let Some(last) = last else { return };
         let mut comparisons = Vec::new();
-        if let Change::Apply { command, .. } = change {
-            comparisons.push((last, self.applied_commands.compare(last, command, [event; 2])));
+        match change {
+            Change::Apply { command, .. } => {
+                comparisons.push((last, self.applied_commands.compare(last, command, [event; 2]), event));
+            }
+            Change::Snapshot { term, .. } if term > 0 && node.log.get(last).is_none() => {
+                comparisons.push((last, self.committed_terms.compare(last, Some(term), [event; 2]), event));
+            }
+            _ => {}
         }
         // The earlier entries are committed too. Each is compared once.
         let entries = (-1..=last).rev().map_while(|index| Some((index, node.log.get(index)?)));
         for (index, entry) in entries.take_while(|(_, entry)| entry.term > 0 && self.compared.insert(entry.event)) {
-            comparisons.push((index, self.committed_terms.compare(index, Some(entry.term), [event; 2])));
+            let comparison = self
+                .committed_terms
+                .compare(index, Some(entry.term), [event, entry.event]);
+            comparisons.push((index, comparison, entry.event));
         }
-        self.state_machine_safety.checks += usize::from(comparisons.iter().any(|(_, result)| result.is_made()));
-        for (index, comparison) in comparisons.into_iter().rev() {
-            if let Comparison::Differs([other, _]) = comparison {
+        self.state_machine_safety.checks += usize::from(comparisons.iter().any(|(_, result, _)| result.is_made()));
+        for (index, comparison, stored) in comparisons.into_iter().rev() {
+            if let Comparison::Differs([other, other_stored]) = comparison {
+                let mut events = vec![other, event];
+                events.extend(
+                    [other_stored, stored]
+                        .iter()
+                        .filter(|stored| ![other, event].contains(stored)),
+                );
                 self.state_machine_safety.fail(Finding {
-                    events: vec![other, event],
                     index: Some(index),
-                    ..Finding::default()
+                    ..Finding::new(ViolationKind::EntriesDiffer, events)
                 });
             }
         }

@@ -2,11 +2,12 @@
 //!
 //! The property is about terms, not about time, so a commit also binds the leaders that come earlier in the trace. By
 //! Log Matching, a leader that has the last committed entry has all of them, unless committed entries contradict each
-//! other, which violates State Machine Safety.
+//! other, which violates State Machine Safety. The last two are checked, since no log holds two entries at one index.
 
 use crate::check::{Finding, Outcome};
 use crate::event::Change;
 use crate::replay::Replay;
+use crate::report::ViolationKind;
 use crate::trace::Trace;
 
 /// An event that shows an entry to be committed.
@@ -37,7 +38,7 @@ pub(crate) fn check(trace: &Trace) -> (Outcome, Option<Commit>) {
     (Outcome { checks, first }, commit)
 }
 
-/// Returns the commits whose entry and term are known, sorted by term.
+/// Returns the commits whose entry and term are known, sorted so that the order of different nodes' events has no effect.
 fn commits(trace: &Trace) -> Vec<Commit> {
     let (mut commits, mut replay) = (Vec::new(), Replay::new(trace));
     for (event, record) in trace.records.iter().enumerate() {
@@ -56,7 +57,7 @@ fn commits(trace: &Trace) -> Vec<Commit> {
             });
         }
     }
-    commits.sort_by_key(|commit| commit.term);
+    commits.sort_by_key(|commit| (commit.term, commit.index, commit.entry_term));
     commits
 }
 
@@ -65,7 +66,9 @@ fn check_prefix(trace: &Trace, commits: &[Commit], len: usize) -> (usize, Option
     // Sorted by both term and index.
     let mut highest: Vec<Commit> = Vec::new();
     for commit in commits.iter().filter(|commit| commit.event < len) {
-        if highest.last().is_none_or(|last| commit.index > last.index) {
+        if highest.last().is_none_or(|last| {
+            commit.index > last.index || (commit.index == last.index && commit.entry_term != last.entry_term)
+        }) {
             highest.push(*commit);
         }
     }
@@ -75,18 +78,19 @@ fn check_prefix(trace: &Trace, commits: &[Commit], len: usize) -> (usize, Option
         // In a partial trace, a leader's log may be unknown until it appends.
         if let (Some(elected), Some(term)) = (node.elected, node.term)
             && (elected == event || matches!(record.change, Change::Append { .. }))
-            && let Some(&commit) = highest[..highest.partition_point(|commit| commit.term < term)].last()
-            && let Some(is_present) = node.log.contains(commit.index, commit.entry_term)
         {
-            checks += 1;
-            if !is_present {
+            let earlier = &highest[..highest.partition_point(|commit| commit.term < term)];
+            let is_present = |commit: &Commit| node.log.contains(commit.index, commit.entry_term);
+            let mut last_two = earlier.iter().rev().take(2);
+            checks += usize::from(earlier.last().and_then(is_present).is_some());
+            if let Some(&commit) = last_two.find(|commit| is_present(commit) == Some(false)) {
                 let mut events = vec![commit.event, elected, event];
                 events.dedup();
                 let finding = Finding {
-                    events,
                     term: Some(term),
                     index: Some(commit.index),
-                    differs_at: None,
+                    entry_term: Some(commit.entry_term),
+                    ..Finding::new(ViolationKind::MissingEntry, events)
                 };
                 return (checks, Some((finding, commit)));
             }

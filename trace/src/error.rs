@@ -15,7 +15,9 @@ pub enum Error {
         reason: String,
     },
     /// No line is an event.
-    #[error("the trace has no events: no line is a JSON object with the key \"raft\"")]
+    #[error(
+        "the trace has no events: no line is a JSON object with the key \"raft\", in lower case and not inside a JSON string"
+    )]
     Empty,
     /// The trace exceeds a limit.
     #[error("the trace has more than {limit} {unit}")]

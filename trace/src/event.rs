@@ -94,6 +94,8 @@ pub(crate) enum Change {
     Snapshot {
         index: i64,
         term: i64,
+        /// Whether the state machine was replaced by it.
+        is_loaded: bool,
     },
     Crash,
     Restart {

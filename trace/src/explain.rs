@@ -4,25 +4,36 @@ use std::fmt::{self, Display, Formatter};
 
 use crate::check::Finding;
 use crate::event::Event;
-use crate::report::{CauseKind, Property, Report};
+use crate::report::{CauseKind, Property, Report, ViolationKind};
 
-pub(crate) fn violation(property: Property, finding: &Finding, events: &[Event]) -> String {
+pub(crate) fn violation(finding: &Finding, events: &[Event]) -> String {
     let (a, b) = (node(events, 0), node(events, 1));
-    let [term, index, differs_at] = [finding.term, finding.index, finding.differs_at].map(Option::unwrap_or_default);
-    match property {
-        Property::ElectionSafety => format!("Node {a} and node {b} both became leader in term {term}."),
-        Property::LeaderAppendOnly => {
+    let [term, index, entry_term, other] =
+        [finding.term, finding.index, finding.entry_term, finding.other_index].map(Option::unwrap_or_default);
+    match finding.kind {
+        ViolationKind::TwoLeaders => format!("Node {a} and node {b} both became leader in term {term}."),
+        ViolationKind::LeaderRemoved => {
             format!("Node {a} removed or replaced entry {index} of its log while it was the leader of term {term}.")
         }
-        Property::LogMatching => format!(
-            "Node {a} and node {b} both stored entry {index} of term {term}, but their logs differ at index \
-             {differs_at}."
+        ViolationKind::LogsDiffer if a == b => {
+            format!("Node {a} stored entry {index} of term {term} twice, in logs that differ at index {other}.")
+        }
+        ViolationKind::LogsDiffer => format!(
+            "Node {a} and node {b} both stored entry {index} of term {term}, but their logs differ at index {other}."
         ),
-        Property::LeaderCompleteness => format!(
-            "Node {b} is the leader of term {term} without entry {index}, which node {a} committed in an earlier term."
+        ViolationKind::MissingEntry => format!(
+            "Node {b} is the leader of term {term} without entry {index} of term {entry_term}, which node {a} \
+             committed in an earlier term."
         ),
-        Property::StateMachineSafety => {
+        ViolationKind::EntriesDiffer if a == b => {
+            format!("Node {a} committed or applied an entry at index {index}, and later had a different one there.")
+        }
+        ViolationKind::EntriesDiffer => {
             format!("Node {a} and node {b} committed or applied different entries at index {index}.")
+        }
+        ViolationKind::ApplySkipped => format!("Node {a} skipped entry {other} when it applied entry {index}."),
+        ViolationKind::ApplyRepeated => {
+            format!("Node {a} applied entry {index}, although its state machine had already reached entry {other}.")
         }
     }
 }
@@ -42,6 +53,10 @@ pub(crate) fn cause(kind: CauseKind, finding: &Finding, events: &[Event]) -> Str
         CauseKind::Truncation => format!(
             "Node {node} removed entry {index}, although no new entry conflicted with its log. A delayed \
              AppendEntries must not shorten a log that it matches (§5.3)."
+        ),
+        CauseKind::SnapshotTruncation => format!(
+            "Node {node} removed entry {index} after a snapshot. If a log has the snapshot's last entry, the entries \
+             after it must stay (§7)."
         ),
         CauseKind::LostInRestart => format!(
             "Node {node} lost entry {index} in a restart. A node must save entries before it acknowledges them \

@@ -16,6 +16,7 @@
 //! ```
 #![forbid(unsafe_code)]
 
+mod applies;
 mod cause;
 mod check;
 mod completeness;
@@ -35,7 +36,7 @@ pub use error::Error;
 pub use event::{Event, EventKind, Role};
 pub use order::Order;
 pub use parse::check_size;
-pub use report::{Cause, CauseKind, Property, PropertyChecks, Report, Violation};
+pub use report::{Cause, CauseKind, Property, PropertyChecks, Report, Violation, ViolationKind};
 pub use trace::Trace;
 pub use view::{EntryView, MessageView, Milestone, NodeView, View};
 

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use memchr::{memchr_iter, memmem};
+use memchr::{memchr_iter, memmem, memrchr};
 use serde_json::{Deserializer, Map, Value};
 
 use crate::MAX_LINE_BYTES;
@@ -69,7 +69,13 @@ impl Scanner {
                 let object = match values.next().transpose() {
                     Ok(object) => object.unwrap_or_default(),
                     Err(error) if error.is_eof() && !line.ends_with(b"\n") => return Ok(objects),
-                    Err(error) => return Err(describe(&error)),
+                    Err(error) => match self.restart_after(rest, marker) {
+                        Some(restart) => {
+                            end = restart;
+                            break;
+                        }
+                        None => return Err(describe(&error)),
+                    },
                 };
                 end = start + values.byte_offset();
                 if object.get("raft").is_some_and(Value::is_string) {
@@ -79,6 +85,15 @@ impl Scanner {
             rest = &rest[end..];
         }
         Ok(objects)
+    }
+
+    /// Returns the start of a `restart` event that follows the event at `marker`. A process that is killed while it
+    /// prints leaves half a line, which the next process continues.
+    fn restart_after(&self, line: &[u8], marker: usize) -> Option<usize> {
+        let next = marker + 1 + self.markers(&line[marker + 1..]).next()?;
+        let start = marker + memrchr(b'{', &line[marker..next])?;
+        let mut values = Deserializer::from_slice(&line[start..]).into_iter::<Map<String, Value>>();
+        (values.next()?.ok()?.get("raft")? == "restart").then_some(start)
     }
 }
 

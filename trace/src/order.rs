@@ -14,7 +14,7 @@ use crate::event::{Change, Message, Record};
 pub enum Order {
     /// There is one file, whose lines keep their order.
     Lines,
-    /// Every event has a time, by which the files were merged.
+    /// Every event has a time, by which the files were merged. No message arrives before it is sent.
     Times,
     /// The files were merged by terms and messages. The real order may have been different.
     Estimated,
@@ -26,13 +26,33 @@ pub(crate) fn merge(records: Vec<Record>) -> (Vec<Record>, Order) {
         return (records, Order::Lines);
     }
     let has_times = records.iter().all(|record| record.time.is_some());
-    let order = if has_times { Order::Times } else { Order::Estimated };
+    let order = if has_times && !has_clock_skew(&records) {
+        Order::Times
+    } else {
+        Order::Estimated
+    };
     let mut merged = Vec::with_capacity(records.len());
     let mut merger = Merger::new(records, order);
     while let Some(record) = merger.pop(merged.len()) {
         merged.push(record);
     }
     (merged, order)
+}
+
+/// Returns whether some message is received earlier than it is first sent.
+fn has_clock_skew(records: &[Record]) -> bool {
+    let mut first_sends: HashMap<Message, usize> = HashMap::new();
+    for (event, record) in records.iter().enumerate() {
+        if let Change::Send(message) = record.change {
+            first_sends.entry(message).or_insert(event);
+        }
+    }
+    records.iter().any(|record| match record.change {
+        Change::Receive(message) => first_sends
+            .get(&message)
+            .is_some_and(|send| record.time < records[*send].time),
+        _ => false,
+    })
 }
 
 /// The rank of a file's next record: its time or term, when the file last had its turn, and the file.

@@ -131,6 +131,7 @@ impl Parsed {
             "snapshot" => Change::Snapshot {
                 index: fields.number("index")?,
                 term: fields.number("term")?,
+                is_loaded: fields.optional("loaded", Fields::boolean)? == Some(true),
             },
             "crash" => Change::Crash,
             "restart" => Change::Restart {
@@ -153,7 +154,8 @@ impl Parsed {
     }
 
     fn command(&mut self, mut fields: Fields) -> Option<Symbol> {
-        fields.0.remove("command").map(|command| self.intern_json(command))
+        let command = fields.0.remove("command")?;
+        Some(self.intern_json(whole_number(&command).map_or(command, Value::from)))
     }
 
     fn message(&mut self, mut fields: Fields, from: Symbol, to: Symbol) -> Result<Message, String> {
@@ -196,6 +198,10 @@ impl Fields {
 
     fn number(&mut self, key: &str) -> Result<i64, String> {
         self.take(key, "a whole number from -1 to 2^53 - 1", whole_number)
+    }
+
+    fn boolean(&mut self, key: &str) -> Result<bool, String> {
+        self.take(key, "true or false", Value::as_bool)
     }
 
     fn name(&mut self, key: &str) -> Result<String, String> {

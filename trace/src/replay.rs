@@ -35,7 +35,10 @@ impl Node {
             Change::Truncate { index } => self.log.truncate(index),
             Change::Commit { index } => self.commit_index = Some(index),
             Change::Apply { index, .. } => self.last_applied = Some(index),
-            Change::Snapshot { index, term } => {
+            Change::Snapshot { index, term, is_loaded } => {
+                if is_loaded {
+                    self.last_applied = Some(index);
+                }
                 self.log.install(index, Entry::of_term(term, event));
                 self.snapshot_index = Some(index);
             }

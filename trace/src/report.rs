@@ -22,7 +22,7 @@ pub enum Property {
     LogMatching,
     /// An entry that is committed in a term is in the log of every leader of a higher term.
     LeaderCompleteness,
-    /// All nodes commit and apply the same entry at an index.
+    /// All nodes commit and apply the same entry at an index, and apply entries in order.
     StateMachineSafety,
 }
 
@@ -62,20 +62,45 @@ pub struct PropertyChecks {
 pub struct Violation {
     /// The violated property.
     pub property: Property,
+    /// The way in which it is violated.
+    pub kind: ViolationKind,
     /// The number of the event that completes the violation.
     pub at: usize,
     /// The leader's term, or for Log Matching the shared entry's. `None` for State Machine Safety.
     pub term: Option<i64>,
     /// The entry's index. `None` for Election Safety.
     pub index: Option<i64>,
-    /// For Log Matching, the index at which the logs differ.
-    pub differs_at: Option<i64>,
+    /// For Leader Completeness, the missing entry's term.
+    pub entry_term: Option<i64>,
+    /// The index at which two logs differ, that an apply skipped, or that was applied before a repeated apply.
+    pub other_index: Option<i64>,
     /// The two events that contradict each other, then any that support them.
     pub events: Vec<Event>,
     /// The violation in English.
     pub explanation: String,
     /// The likely cause, if the trace shows a classic mistake.
     pub cause: Option<Cause>,
+}
+
+/// A way in which a property is violated.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ViolationKind {
+    /// Two nodes are leader in one term.
+    TwoLeaders,
+    /// A leader removed or replaced one of its entries.
+    LeaderRemoved,
+    /// Two logs, or one log at two moments, share an entry but differ before it or in its command.
+    LogsDiffer,
+    /// A leader lacks a committed entry.
+    MissingEntry,
+    /// Different entries are committed or applied at one index.
+    EntriesDiffer,
+    /// A node left out an entry that is applied elsewhere.
+    ApplySkipped,
+    /// A node applied an entry again, or after a later one.
+    ApplyRepeated,
 }
 
 /// The likely cause of a violation.
@@ -101,6 +126,8 @@ pub enum CauseKind {
     OldTermCommit,
     /// A node removed the entry, although no new entry conflicted with its log.
     Truncation,
+    /// A node removed the entry with a snapshot that ends before it.
+    SnapshotTruncation,
     /// A node lost the entry in a restart.
     LostInRestart,
     /// A node's term fell: it was not saved, or the trace holds several runs.
@@ -160,11 +187,13 @@ impl Trace {
         let events = events(&finding.events);
         Violation {
             property,
-            at: finding.events.iter().copied().max().unwrap_or_default(),
+            kind: finding.kind,
+            at: finding.at(),
             term: finding.term,
             index: finding.index,
-            differs_at: finding.differs_at,
-            explanation: explain::violation(property, finding, &events),
+            entry_term: finding.entry_term,
+            other_index: finding.other_index,
+            explanation: explain::violation(finding, &events),
             events,
             cause,
         }

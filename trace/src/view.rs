@@ -127,7 +127,11 @@ impl Trace {
 
     fn node_view(&self, name: Symbol, node: &Node, end: i64) -> NodeView {
         let entry = |index| {
-            let entry = node.log.get(index)?;
+            // An empty log is often described as ending with an entry of term 0.
+            let entry = node
+                .log
+                .get(index)
+                .filter(|entry| entry.term > 0 || entry.command.is_some())?;
             let command = entry.command.map(|command| self.excerpt(command));
             Some(EntryView {
                 index,

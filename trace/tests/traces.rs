@@ -17,6 +17,7 @@ fn lines(events: &str) -> String {
             ),
             ["apply", index, command] => ("apply", format!(r#","index":{index},"command":"{command}""#)),
             ["snapshot", index, term] => ("snapshot", format!(r#","index":{index},"term":{term}"#)),
+            ["loads", index, term] => ("snapshot", format!(r#","index":{index},"term":{term},"loaded":true"#)),
             ["restart", last] => ("restart", format!(r#","lastIndex":{last}"#)),
             ["restart", last, term] => ("restart", format!(r#","lastIndex":{last},"lastTerm":{term}"#)),
             ["send", to, name] => ("send", format!(r#","to":{to},"type":"{name}""#)),
@@ -106,7 +107,7 @@ fn log_matching() {
     // Node 3's earlier entries are unknown, which must not hide the difference between the other two.
     let prefixes = "3 append 2 3 z; 1 append 1 1 x; 1 append 2 3 z; 2 append 1 2 y; 2 append 2 3 z";
     assert_eq!(first(prefixes), Some((Property::LogMatching, vec![3, 5, 2, 4])));
-    assert_eq!(check(prefixes).violations[0].differs_at, Some(1));
+    assert_eq!(check(prefixes).violations[0].other_index, Some(1));
 }
 
 const COMMITTED: &str = "1 leader 1; 1 append 1 1 x; 1 append 2 1 y; 1 commit 2";
@@ -167,7 +168,7 @@ fn state_machine_safety() {
     );
     assert_eq!(
         first("1 append 1 1 x; 1 apply 1; 2 append 1 2 x; 2 apply 1"),
-        Some((Property::StateMachineSafety, vec![2, 4]))
+        Some((Property::StateMachineSafety, vec![2, 4, 1, 3]))
     );
 }
 
@@ -197,7 +198,7 @@ fn a_crash_may_undo_an_overwrite() {
     }
     // With the last entry's term, the trace shows that the overwrite was durable.
     let durable = first(&format!("{overwritten}; 1 restart 1 2; {committed}; 1 commit 1"));
-    assert_eq!(durable, Some((Property::StateMachineSafety, vec![9, 10])));
+    assert_eq!(durable, Some((Property::StateMachineSafety, vec![9, 10, 6, 4])));
     // Without an overwrite, the log stays known.
     assert!(
         first(&format!(
@@ -377,4 +378,104 @@ fn empty_and_oversized_traces_are_refused() {
     };
     assert!(nodes(MAX_NODES).is_ok());
     assert_eq!(nodes(MAX_NODES + 1).unwrap_err().code(), "trace_too_large");
+}
+
+fn explanation(events: &str) -> String {
+    check(events).violations.remove(0).explanation
+}
+
+#[test]
+fn entries_are_applied_in_order() {
+    for correct in [
+        "1 apply 1 a; 1 apply 3 c; 2 apply 1 a; 2 apply 3 c",
+        "1 apply 1 a; 1 apply 2 b; 1 restart; 1 apply 1 a",
+        "1 apply 1 a; 1 apply 2 b; 1 snapshot 1 1; 1 apply 3 c",
+        "1 apply 1 a; 1 snapshot 3 1; 1 apply 2 b; 1 apply 4 d; 2 apply 3 c",
+        "1 apply 2 b; 1 apply 3 c; 1 loads 1 1; 1 apply 2 b",
+    ] {
+        assert_eq!(first(correct), None, "{correct}");
+    }
+    assert_eq!(
+        explanation("1 apply 1 a; 1 apply 3 c; 2 apply 2 b"),
+        "Node 1 skipped entry 2 when it applied entry 3."
+    );
+    assert_eq!(
+        explanation("1 apply 2 b; 1 apply 1 a"),
+        "Node 1 applied entry 1, although its state machine had already reached entry 2."
+    );
+    for (wrong, lines) in [
+        ("1 apply 1 a; 1 apply 1 a", [1, 2]),
+        ("1 apply 2 b; 1 loads 1 1; 1 apply 3 c", [2, 3]),
+        ("1 loads 5 1; 1 apply 4 d", [1, 2]),
+    ] {
+        assert_eq!(first(wrong), Some((Property::StateMachineSafety, lines.to_vec())));
+    }
+}
+
+#[test]
+fn a_node_may_contradict_itself() {
+    let replaced = "1 append 1 1 a; 1 commit 1; 1 append 1 2 b";
+    assert_eq!(first(replaced), Some((Property::StateMachineSafety, vec![2, 3, 1])));
+    assert!(explanation(replaced).starts_with("Node 1 committed"));
+    assert!(explanation("1 append 1 1 a; 1 append 1 1 b").starts_with("Node 1 stored"));
+}
+
+#[test]
+fn snapshots_are_compared_without_logs() {
+    assert_eq!(first("1 snapshot 5 1; 2 snapshot 5 1"), None);
+    assert!(first("1 snapshot 5 1; 2 snapshot 5 2").is_some());
+}
+
+#[test]
+fn conflicting_commits_violate_completeness_in_either_order() {
+    let (one, two) = (
+        "1 follower 2; 1 append 1 1 a; 1 commit 1",
+        "2 follower 2; 2 append 1 2 b; 2 commit 1",
+    );
+    for events in [format!("{one}; {two}"), format!("{two}; {one}")] {
+        for leader in [1, 2] {
+            assert_eq!(check(&format!("{events}; {leader} leader 3")).violations.len(), 2);
+        }
+    }
+}
+
+#[test]
+fn only_an_append_entries_is_blamed_as_one() {
+    let after = |events: &str| {
+        cause(&format!(
+            "1 leader 1; 1 append 2 1 b; 1 commit 2; 2 follower 0; 2 append 1 1 a; 2 append 2 1 b; {events}"
+        ))
+    };
+    assert_eq!(
+        after("2 restart; 2 leader 2; 2 append 1 2 c"),
+        Some((CauseKind::LostInRestart, vec![7]))
+    );
+    assert_eq!(after("2 restart; 2 append 1 1 a; 2 leader 2"), None);
+    assert_eq!(
+        after("2 snapshot 1 1; 2 truncate 2; 2 leader 2"),
+        Some((CauseKind::SnapshotTruncation, vec![8]))
+    );
+}
+
+#[test]
+fn an_empty_log_has_no_entry_to_draw() {
+    assert_eq!(files(&["1 restart 0 0"]).view(0, None).nodes[0].log, []);
+}
+
+#[test]
+fn skewed_clocks_are_not_used() {
+    let order = |received: u32| {
+        let send = r#"{"raft":"send","node":1,"to":2,"type":"A","time":5}"#;
+        let receive = format!(r#"{{"raft":"receive","node":2,"from":1,"type":"A","time":{received}}}"#);
+        let trace = Trace::parse(&[("1", send.as_bytes()), ("2", receive.as_bytes())]);
+        trace.unwrap().check().order
+    };
+    assert_eq!([order(5), order(4)], [Order::Times, Order::Estimated]);
+}
+
+#[test]
+fn a_killed_process_may_leave_half_a_line() {
+    let cut = |next: &str| parse(format!("\n{{\"raft\":\"append\",\"node\":1,\"ind{}", lines(next)));
+    assert_eq!(cut("1 restart; 1 follower 1").unwrap().check().events, 2);
+    assert!(matches!(cut("1 commit 1"), Err(Error::InvalidLine { line: 2, .. })));
 }

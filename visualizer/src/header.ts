@@ -78,11 +78,11 @@ export class Header {
         <button @click=${() => this.#page.open([])}>${w.paste}</button>
         <button @click=${() => this.#page.lecture()}>${w.lecture}</button>
         <button @click=${() => this.#share(w)}>${w.share}</button>
-        ${lab.view === "resp" ? nothing : html`<button aria-expanded=${this.#sheet === "save"} @click=${() => this.toggle("save")}>${w.save}</button>`}
+        ${!this.#session ? nothing : html`<button aria-expanded=${this.#sheet === "save"} @click=${() => this.toggle("save")}>${w.save}</button>`}
         <button aria-expanded=${this.#sheet === "keys"} @click=${() => this.toggle("keys")}>${w.help}</button>
       </div>
       ${this.#sheet === "keys" ? html`<dl class="sheet keys">${w.keys.filter(([keys]) => lab.view !== "resp" || keys!.startsWith("PgDn")).map(([keys, text]) => html`<div><dt>${keys}</dt><dd>${text}</dd></div>`)}</dl>` : nothing}
-      ${this.#sheet === "save" ? this.#drawSaving(w) : nothing}
+      ${this.#sheet === "save" && this.#session ? this.#drawSaving(w) : nothing}
       ${this.#said ? html`<p class="said" role="status">${this.#said}</p>` : nothing}
     </header>`;
   }

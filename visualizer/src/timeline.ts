@@ -79,7 +79,8 @@ export function overview(canvas: HTMLCanvasElement, { width, height }: Size, run
     const isBad = event.what === "violated";
     if (!isBad && kind.rank(event) !== "fault") continue;
     context.fillStyle = color(isBad ? "bad" : "ink");
-    context.fillRect(x(event.at) - 1, 0, 2, height);
+    // A violation stays visible among many faults.
+    context.fillRect(x(event.at) - 2, isBad ? 0 : height * 0.2, isBad ? 4 : 2, isBad ? height : height * 0.6);
   }
   context.fillStyle = color("accent");
   for (const { why, from } of run.branches) if (why) context.fillRect(x(from) - 1, height * 0.75, 3, height * 0.25);

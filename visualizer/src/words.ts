@@ -26,7 +26,7 @@ export const words = deferredTexts(
     save: "Open and Save",
     openLogs: "Open logs",
     paste: "Paste",
-    noLink: "Your files stay in this browser, so there is no link to them. A report can be saved as Markdown.",
+    noLink: "Your files stay in this browser, so there is no link to them.",
     lecture: "Lecture",
     endLecture: "End lecture",
     loss: "Loss",

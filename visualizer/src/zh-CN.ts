@@ -29,7 +29,7 @@ export const words: Words = {
   save: "打开与保存",
   openLogs: "打开日志",
   paste: "粘贴",
-  noLink: "你的文件只留在这个浏览器中，所以没有链接。报告可以保存为 Markdown。",
+  noLink: "你的文件只留在这个浏览器中，所以没有链接。",
   lecture: "授课",
   endLecture: "结束授课",
   loss: "丢包",

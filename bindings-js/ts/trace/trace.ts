@@ -16,8 +16,8 @@ export interface TraceFile {
   readonly text: string | Uint8Array;
 }
 
-/** The content of one file, which is then named `trace`, or a list of files. */
-export type TraceInput = string | Uint8Array | Iterable<TraceFile>;
+/** The content of one file, which is then named `trace`, a list of files, or their contents by name. */
+export type TraceInput = string | Uint8Array | Iterable<TraceFile> | Readonly<Record<string, string | Uint8Array>>;
 
 const { ask, call, made, leftText } = callsOf(raw, instance);
 const encoder = new TextEncoder();
@@ -42,8 +42,7 @@ export class Trace {
 
   /** @throws {TraceError} if the trace cannot be read. */
   constructor(input: TraceInput) {
-    const files = typeof input === "string" || isBytes(input) ? [{ name: "trace", text: input }] : checkList(input, "input", "files");
-    const encoded = files.map(encode);
+    const encoded = filesOf(input).map(encode);
     this.#handle = new OwnedHandle(instance, "Trace", () => {
       call(() => raw.trace_check_size(encoded.reduce((sum, [, content]) => sum + content.length, 0)), traceError);
       return made(parse(encoded.flat()), traceError);
@@ -92,6 +91,12 @@ export class Trace {
 }
 
 if (Symbol.dispose) Trace.prototype[Symbol.dispose] = Trace.prototype.free;
+
+function filesOf(input: TraceInput): readonly unknown[] {
+  if (typeof input === "string" || isBytes(input)) return [{ name: "trace", text: input }];
+  const isRecord = typeof input === "object" && input !== null && !(Symbol.iterator in input);
+  return isRecord ? Object.entries(input).map(([name, text]) => ({ name, text })) : checkList(input, "input", "files");
+}
 
 function encode(file: TraceFile): [name: Uint8Array, content: Uint8Array] {
   checkObject(file, "a file");

@@ -30,14 +30,18 @@ export interface Report {
 export interface Violation {
   /** The violated property. */
   readonly property: Property;
+  /** The way in which it is violated. */
+  readonly kind: "two_leaders" | "leader_removed" | "logs_differ" | "missing_entry" | "entries_differ" | "apply_skipped" | "apply_repeated";
   /** The number of the event that completes the violation. */
   readonly at: number;
   /** The leader's term, or for Log Matching the shared entry's. `null` for State Machine Safety. */
   readonly term: number | null;
   /** The entry's index. `null` for Election Safety. */
   readonly index: number | null;
-  /** For Log Matching, the index at which the logs differ. */
-  readonly differsAt: number | null;
+  /** For Leader Completeness, the missing entry's term. */
+  readonly entryTerm: number | null;
+  /** The index at which two logs differ, that an apply skipped, or that was applied before a repeated apply. */
+  readonly otherIndex: number | null;
   /** The two events that contradict each other, then any that support them. */
   readonly events: readonly [Event, Event, ...Event[]];
   /** The violation in English. */
@@ -49,7 +53,7 @@ export interface Violation {
 /** The likely cause of a violation. */
 export interface Cause {
   /** The kind of mistake. */
-  readonly kind: "double_vote" | "old_term_commit" | "truncation" | "lost_in_restart" | "term_went_back";
+  readonly kind: "double_vote" | "old_term_commit" | "truncation" | "snapshot_truncation" | "lost_in_restart" | "term_went_back";
   /** The events that show it, all of the same node. */
   readonly events: readonly [Event, ...Event[]];
   /** The mistake and the rule against it, in English. */

@@ -67,7 +67,14 @@ class TraceElement extends LitElement {
     // Keeps the marked entry, or else the latest one, in sight.
     const logs = this.querySelector<HTMLElement>(".entries .scroll")!;
     const marked = logs.querySelector<HTMLElement>("th.marked");
-    logs.scrollLeft = marked ? marked.offsetLeft + 2 * marked.offsetWidth - logs.clientWidth : logs.scrollWidth;
+    const left = marked ? marked.offsetLeft + 2 * marked.offsetWidth - logs.clientWidth : logs.scrollWidth - logs.clientWidth;
+    // Starts at a whole column: half a term would read as another number.
+    const names = logs.querySelector<HTMLElement>("thead td")!.offsetWidth;
+    const first = [...logs.querySelectorAll<HTMLElement>("thead th")].find(({ offsetLeft }) => offsetLeft - names >= left);
+    logs.scrollLeft = left > 0 && first ? first.offsetLeft - names : 0;
+    const details = this.querySelector<HTMLElement>(".details")!;
+    const current = details.querySelector(".lines [aria-current]")!;
+    details.scrollTop += Math.max(current.getBoundingClientRect().bottom - details.getBoundingClientRect().bottom, 0);
   }
 
   #moment(): Moment {

@@ -4,8 +4,8 @@ import type { Language } from "../texts.js";
 
 type Files = readonly { readonly name: string; readonly text: string }[];
 
-/** A JSON object's key `"raft"` with a string. The checker decides whether the line is a valid event. */
-const EVENT = /[{,]\s*"raft"\s*:\s*"/;
+/** A JSON object's key `"raft"` with a string, even if it is misspelled or escaped. The checker says what is wrong with it. */
+const EVENT = /[{,]\s*\\?"raft\\?"\s*:\s*\\?"/i;
 
 /** Returns whether any of the files has an event of a trace. */
 export function isTrace(files: Files): boolean {

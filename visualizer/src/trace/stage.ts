@@ -32,7 +32,7 @@ export function drawNodes(moment: Moment, size: Size): TemplateResult {
   const selected = view.nodes.find(({ name }) => name === chosen);
   return html`<div class="floor">
       <svg class="stage" viewBox="0 0 ${layout.width} ${layout.height}" style="--unit:${(layout.width / size.width).toFixed(2)}" role="group" aria-label=${t.nodes} @keydown=${pressKey}>
-        ${drawStage({ figures, layout, kind: KIND, view: world, events: [], linger: 0, chosen: chosen && ids.get(chosen), hovered: undefined, isPlaying: true, moves: false, choose, hover: ignore, act: ignore })}
+        ${drawStage({ figures, layout, kind: KIND, view: world, events: [], linger: 0, name: shortName, chosen: chosen && ids.get(chosen), hovered: undefined, isPlaying: true, moves: false, choose, hover: ignore, act: ignore })}
       </svg>
     </div>
     ${selected ? html`<p class="hint variables">${variables(selected, t)}</p>` : nothing}`;
@@ -63,6 +63,10 @@ function variables({ name, term, votedFor, commitIndex, lastApplied }: NodeView,
 function flight({ from, to, name, fields, sent, received }: MessageView, ids: ReadonlyMap<string, string>): InFlight {
   const margin = ((received ?? sent) - sent + 1) / 4;
   return { id: sent, kind: name, from: ids.get(from) ?? "", to: ids.get(to) ?? "", sent: sent - margin, arrives: (received ?? sent) + margin, held: false, text: fields };
+}
+
+function shortName(kind: string): string {
+  return kind.length > 24 ? `${kind.slice(0, 23)}…` : kind;
 }
 
 /** Guesses a message's shape from its name, which the user's program chose. */

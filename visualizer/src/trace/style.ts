@@ -15,6 +15,7 @@ export const style = html`<style>
   .traced .entries { padding-block: 6px; }
   .traced .entries .scroll { position: relative; max-height: 32vh; }
   .traced .logs tr > :first-child { position: sticky; left: 0; min-width: 0; background: var(--panel); }
+  .traced .logs { margin-inline-end: 6em; }
   .traced .logs thead td { height: auto; }
   .traced .logs td { height: 28px; }
   .traced .logs .entry :is(b, span) { display: inline-block; margin-inline: 0.25em; vertical-align: middle; line-height: 1.2; }

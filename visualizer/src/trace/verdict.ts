@@ -31,10 +31,10 @@ export function drawProperties({ report, violation: shown, show, language }: Mom
     </ul>`;
 }
 
-function explain({ property, events, term, index, differsAt, cause }: Violation, moment: Moment): TemplateResult {
+function explain({ kind, events, cause, ...numbers }: Violation, moment: Moment): TemplateResult {
   const t = say(moment.language);
-  const facts = { a: events[0].node, b: events[1].node, term, index, differsAt };
-  return html`<p>${t.properties[property].violation(facts)}</p>
+  const facts = { a: events[0].node, b: events[1].node, ...numbers };
+  return html`<p>${t.violations[kind](facts)}</p>
     ${drawLines(events, moment)}
     ${cause ? html`<p><b>${t.likelyCause}</b> ${t.causes[cause.kind]({ ...facts, a: cause.events[0].node })}</p>${drawLines(cause.events, moment)}` : nothing}`;
 }

@@ -7,7 +7,8 @@ interface Facts {
   readonly b: string;
   readonly term: number | null;
   readonly index: number | null;
-  readonly differsAt: number | null;
+  readonly entryTerm: number | null;
+  readonly otherIndex: number | null;
 }
 
 export type Words = ReturnType<typeof say>;
@@ -51,33 +52,40 @@ export const say = texts(
       election_safety: {
         name: "Election Safety",
         rule: "A term has at most one leader.",
-        violation: ({ a, b, term }: Facts) => `Node ${a} and node ${b} both became leader in term ${term}.`,
       },
       leader_append_only: {
         name: "Leader Append-Only",
         rule: "A leader never removes or replaces entries of its own log.",
-        violation: ({ a, term, index }: Facts) => `Node ${a} removed or replaced entry ${index} of its log while it was the leader of term ${term}.`,
       },
       log_matching: {
         name: "Log Matching",
         rule: "Two logs that share an entry's index and term are equal up to that entry.",
-        violation: ({ a, b, term, index, differsAt }: Facts) => `Node ${a} and node ${b} both stored entry ${index} of term ${term}, but their logs differ at index ${differsAt}.`,
       },
       leader_completeness: {
         name: "Leader Completeness",
         rule: "An entry that is committed in a term is in the log of every leader of a higher term.",
-        violation: ({ a, b, term, index }: Facts) => `Node ${b} is the leader of term ${term} without entry ${index}, which node ${a} committed in an earlier term.`,
       },
       state_machine_safety: {
         name: "State Machine Safety",
-        rule: "All nodes commit and apply the same entry at an index.",
-        violation: ({ a, b, index }: Facts) => `Node ${a} and node ${b} committed or applied different entries at index ${index}.`,
+        rule: "All nodes commit and apply the same entry at an index, and apply entries in order.",
       },
+    },
+    violations: {
+      two_leaders: ({ a, b, term }: Facts) => `Node ${a} and node ${b} both became leader in term ${term}.`,
+      leader_removed: ({ a, term, index }: Facts) => `Node ${a} removed or replaced entry ${index} of its log while it was the leader of term ${term}.`,
+      logs_differ: ({ a, b, term, index, otherIndex }: Facts) =>
+        a === b ? `Node ${a} stored entry ${index} of term ${term} twice, in logs that differ at index ${otherIndex}.` : `Node ${a} and node ${b} both stored entry ${index} of term ${term}, but their logs differ at index ${otherIndex}.`,
+      missing_entry: ({ a, b, term, index, entryTerm }: Facts) => `Node ${b} is the leader of term ${term} without entry ${index} of term ${entryTerm}, which node ${a} committed in an earlier term.`,
+      entries_differ: ({ a, b, index }: Facts) =>
+        a === b ? `Node ${a} committed or applied an entry at index ${index}, and later had a different one there.` : `Node ${a} and node ${b} committed or applied different entries at index ${index}.`,
+      apply_skipped: ({ a, index, otherIndex }: Facts) => `Node ${a} skipped entry ${otherIndex} when it applied entry ${index}.`,
+      apply_repeated: ({ a, index, otherIndex }: Facts) => `Node ${a} applied entry ${index}, although its state machine had already reached entry ${otherIndex}.`,
     },
     causes: {
       double_vote: ({ a, term }: Facts) => `Node ${a} voted for both in term ${term}. A node must save votedFor before it replies, and keep it until its term changes (§5.2).`,
       old_term_commit: ({ a, index }: Facts) => `Node ${a} advanced commitIndex to entry ${index}, which is from an earlier term than its own. A leader may count replicas only for entries of its current term (§5.4.2).`,
       truncation: ({ a, index }: Facts) => `Node ${a} removed entry ${index}, although no new entry conflicted with its log. A delayed AppendEntries must not shorten a log that it matches (§5.3).`,
+      snapshot_truncation: ({ a, index }: Facts) => `Node ${a} removed entry ${index} after a snapshot. If a log has the snapshot's last entry, the entries after it must stay (§7).`,
       lost_in_restart: ({ a, index }: Facts) => `Node ${a} lost entry ${index} in a restart. A node must save entries before it acknowledges them (Figure 2).`,
       term_went_back: ({ a }: Facts) => `The term of node ${a} went back. If the trace holds several runs, check each one separately. Otherwise, a node must save currentTerm and never lower it (Figure 2).`,
     },
@@ -118,33 +126,39 @@ export const say = texts(
       election_safety: {
         name: "选举安全性",
         rule: "每个任期最多有一个领导者。",
-        violation: ({ a, b, term }) => `节点 ${a} 和节点 ${b} 都成为了任期 ${term} 的领导者。`,
       },
       leader_append_only: {
         name: "领导者只追加",
         rule: "领导者从不删除或替换自己日志中的条目。",
-        violation: ({ a, term, index }) => `节点 ${a} 在担任任期 ${term} 的领导者期间，删除或替换了自己日志中的条目 ${index}。`,
       },
       log_matching: {
         name: "日志匹配",
         rule: "两份日志若有索引和任期都相同的条目，则到该条目为止完全相同。",
-        violation: ({ a, b, term, index, differsAt }) => `节点 ${a} 和节点 ${b} 都存有任期 ${term} 的条目 ${index}，但两份日志在索引 ${differsAt} 处不同。`,
       },
       leader_completeness: {
         name: "领导者完整性",
         rule: "在某个任期提交的条目，存在于所有更高任期的领导者的日志中。",
-        violation: ({ a, b, term, index }) => `节点 ${b} 是任期 ${term} 的领导者，却缺少节点 ${a} 在更早的任期已提交的条目 ${index}。`,
       },
       state_machine_safety: {
         name: "状态机安全性",
-        rule: "所有节点在同一索引处提交并应用相同的条目。",
-        violation: ({ a, b, index }) => `节点 ${a} 和节点 ${b} 在索引 ${index} 处提交或应用了不同的条目。`,
+        rule: "所有节点在同一索引处提交并应用相同的条目，并且按顺序应用。",
       },
+    },
+    violations: {
+      two_leaders: ({ a, b, term }) => `节点 ${a} 和节点 ${b} 都成为了任期 ${term} 的领导者。`,
+      leader_removed: ({ a, term, index }) => `节点 ${a} 在担任任期 ${term} 的领导者期间，删除或替换了自己日志中的条目 ${index}。`,
+      logs_differ: ({ a, b, term, index, otherIndex }) =>
+        a === b ? `节点 ${a} 先后两次存入任期 ${term} 的条目 ${index}，而两次的日志在索引 ${otherIndex} 处不同。` : `节点 ${a} 和节点 ${b} 都存有任期 ${term} 的条目 ${index}，但两份日志在索引 ${otherIndex} 处不同。`,
+      missing_entry: ({ a, b, term, index, entryTerm }) => `节点 ${b} 是任期 ${term} 的领导者，却缺少节点 ${a} 在更早的任期已提交的条目 ${index}（属于任期 ${entryTerm}）。`,
+      entries_differ: ({ a, b, index }) => (a === b ? `节点 ${a} 在索引 ${index} 处提交或应用过一个条目，后来那里却成了另一个条目。` : `节点 ${a} 和节点 ${b} 在索引 ${index} 处提交或应用了不同的条目。`),
+      apply_skipped: ({ a, index, otherIndex }) => `节点 ${a} 应用条目 ${index} 时跳过了条目 ${otherIndex}。`,
+      apply_repeated: ({ a, index, otherIndex }) => `节点 ${a} 应用了条目 ${index}，而它的状态机已经到了条目 ${otherIndex}。`,
     },
     causes: {
       double_vote: ({ a, term }) => `节点 ${a} 在任期 ${term} 给两者都投了票。节点必须在回复之前持久化 votedFor，并保留到任期改变为止（§5.2）。`,
       old_term_commit: ({ a, index }) => `节点 ${a} 把 commitIndex 推进到了条目 ${index}，而该条目属于更早的任期。领导者只能通过清点副本来提交当前任期的条目（§5.4.2）。`,
       truncation: ({ a, index }) => `节点 ${a} 删除了条目 ${index}，但并没有新条目与它的日志冲突。迟到的 AppendEntries 不得缩短与它相符的日志（§5.3）。`,
+      snapshot_truncation: ({ a, index }) => `节点 ${a} 在快照之后删除了条目 ${index}。如果日志中有快照的最后一个条目，其后的条目必须保留（§7）。`,
       lost_in_restart: ({ a, index }) => `节点 ${a} 在重启时丢失了条目 ${index}。节点必须先持久化条目，再确认收到（论文图 2）。`,
       term_went_back: ({ a }) => `节点 ${a} 的任期变小了。如果跟踪包含多次运行，请分别检查。否则，节点必须持久化 currentTerm，并且不得减小它（论文图 2）。`,
     },

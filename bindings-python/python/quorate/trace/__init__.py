@@ -17,8 +17,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from ._errors import TraceError
-from ._quorate import check_trace
+from .._errors import TraceError
+from .._quorate import check_trace
 
 __all__ = ["Cause", "Event", "Report", "TraceError", "Violation", "check"]
 
@@ -49,7 +49,7 @@ class Event:
 class Cause:
     """The likely cause of a violation."""
 
-    kind: Literal["double_vote", "old_term_commit", "truncation", "lost_in_restart", "term_went_back"]
+    kind: Literal["double_vote", "old_term_commit", "truncation", "snapshot_truncation", "lost_in_restart", "term_went_back"]
     """The kind of mistake."""
     events: tuple[Event, ...]
     """The events that show it: at least one, all of the same node."""
@@ -63,14 +63,18 @@ class Violation:
 
     property: Literal["election_safety", "leader_append_only", "log_matching", "leader_completeness", "state_machine_safety"]
     """The violated property."""
+    kind: Literal["two_leaders", "leader_removed", "logs_differ", "missing_entry", "entries_differ", "apply_skipped", "apply_repeated"]
+    """The way in which it is violated."""
     at: int
     """The number of the event that completes the violation."""
     term: int | None
     """The leader's term, or for Log Matching the shared entry's. `None` for State Machine Safety."""
     index: int | None
     """The entry's index. `None` for Election Safety."""
-    differs_at: int | None
-    """For Log Matching, the index at which the logs differ."""
+    entry_term: int | None
+    """For Leader Completeness, the missing entry's term."""
+    other_index: int | None
+    """The index at which two logs differ, that an apply skipped, or that was applied before a repeated apply."""
     events: tuple[Event, ...]
     """The two events that contradict each other, then any that support them."""
     explanation: str
