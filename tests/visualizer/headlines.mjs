@@ -10,6 +10,7 @@ export function checkHeadline(headline, run) {
   /** The voters that a node knows: one group, or the new and the old one. */
   const groups = (node) => [...ask(`members ${node}`).replace(/learners.*/, "").matchAll(/\(([\d ]+)\)/g)].map(([, ids]) => ids.split(" "));
   const inContact = (node, group) => group.filter((peer) => running.includes(peer) && ask(`paused ${peer}`) === "no" && !run.view.machines[peer - 1].fenced && !isCut(node, peer)).length;
+  const following = (node, group) => inContact(node, group.filter((peer) => +ask(`term ${peer}`) <= +ask(`term ${node}`)));
   const isMajority = (count, group) => 2 * count > group.length;
   const isLeastMajority = (count, group) => isMajority(count, group) && !isMajority(count - 1, group);
   const votes = (node) => new Set([ask(`vote ${node}`), ...list(`votes ${node}`).filter((vote) => vote.endsWith("+")).map((vote) => vote.slice(0, -1))]).size;
@@ -22,11 +23,14 @@ export function checkHeadline(headline, run) {
 
   const claims = [
     [/^S(\d) leads\.$/, leads],
-    [/^S(\d) leads\. It needs (\d) of (\d) machines?, so (\d|none) may fail\.$/, (node, need, of, spare) => isPlain(node, need, of) && inContact(node, groups(node)[0]) === +of && of - need === (+spare || 0)],
-    [/^S(\d) leads\. It needs (\d) of (\d) machines and has (\d), so (\d|no) more may fail\.$/, (node, need, of, has, spare) => isPlain(node, need, of) && inContact(node, groups(node)[0]) === +has && has - need === (+spare || 0)],
+    [/^S(\d) leads\. It needs (\d) of (\d) machines?, so (\d|none) may fail\.$/, (node, need, of, spare) => isPlain(node, need, of) && following(node, groups(node)[0]) === +of && of - need === (+spare || 0)],
+    [/^S(\d) leads\. It needs (\d) of (\d) machines and has (\d), so (\d|no) more may fail\.$/, (node, need, of, has, spare) => isPlain(node, need, of) && following(node, groups(node)[0]) === +has && has - need === (+spare || 0)],
     [/^S(\d) leads\. It needs (\d) of the (\d) old members and (\d) of the (\d) new ones\.$/, (node, oldNeed, old, need, of) => leads(node) && groups(node).map(({ length }) => length).join() === `${of},${old}` && isLeastMajority(+need, groups(node)[0]) && isLeastMajority(+oldNeed, groups(node)[1])],
     [/^S(\d) still leads, but has lost contact with the majority\.$/, (node) => leads(node) && !isMajority(inContact(node, groups(node)[0]), groups(node)[0])],
-    [/^Two leaders\. S(\d) does not know that S(\d) has replaced it\.$/, (old, node) => list("leaders").includes(old) && ask("leader") === node && +ask(`term ${old}`) < +ask(`term ${node}`)],
+    [/^Two leaders\. S(\d) does not know that S(\d) has replaced it\.$/, (old, node) => list("leaders").length === 2 && list("leaders").includes(old) && ask("leader") === node && +ask(`term ${old}`) < +ask(`term ${node}`)],
+    [/^(\d) leaders\. S(\d) has the latest term\.$/, (count, node) => list("leaders").length === +count && ask("leader") === node],
+    [/^S(\d) still leads, but too many others are in a later term\.$/, (node) => leads(node) && !isMajority(following(node, groups(node)[0]), groups(node)[0])],
+    [/^S(\d) was removed, but still leads\.$/, (node) => leads(node) && !groups(node).flat().includes(node)],
     [/^Two leaders in term (\d+): S(\d) and S(\d)\./, (term, ...nodes) => nodes.every((node) => list("leaders").includes(node) && ask(`term ${node}`) === term)],
     [/^S(\d) wants to lead\. It has (\d) of the (\d) votes it needs\.$/, (node, has, need) => ask("leader") === "none" && hasRole("candidate").includes(node) && votes(node) === +has && groups(node).length === 1 && isLeastMajority(+need, groups(node)[0])],
     [/^S(\d) wants to lead\.$/, (node) => ask("leader") === "none" && hasRole("candidate").includes(node)],

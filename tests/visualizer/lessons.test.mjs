@@ -133,6 +133,39 @@ test("as many machines may fail as the headline says, and no more", async () => 
   }
 });
 
+test("headlines are true of unusual groups", async () => {
+  const page = await browser.open({ still: true });
+  const elected = "timers off;timeout 1;until leader == 1;run 100ms";
+  const replaced = `nodes 5;${elected};partition 1 | 2 3 4 5;timeout 2;until leader == 2;run 100ms`;
+  for (const [script, headline] of [
+    [`${replaced};partition 1 | 2 | 3 4 5;timeout 3;until leader == 3;run 100ms`, "3 leaders. S3 has the latest term."],
+    [`${replaced};crash 2;heal`, "S1 still leads, but too many others are in a later term."],
+    [`nodes 3;${elected};change 1 -1;run 200ms`, "S1 was removed, but still leads."],
+    [`nodes 3;spares 2;${elected};change 1 explicit +4 +5 -2 -3;run 300ms;crash 4;crash 5`, "No majority: 2 new members must reach each other, and 1 can."],
+  ]) {
+    await inLab(page, (lab, script) => lab.load(script, 3_600_000_000), `raft;${script}`.replaceAll(";", "\n"));
+    assert.equal(await page.locator(".headline h2").textContent(), headline);
+  }
+});
+
+test("in free play, a leader that is removed steps down", async () => {
+  const page = await browser.open({ still: true });
+  const [old, next] = await inLab(page, (lab) => {
+    lab.seek(2_000_000);
+    const old = lab.run.ask("leader");
+    lab.act(`change ${old} -${old}`);
+    lab.seek(5_000_000);
+    return [old, lab.run.ask("leaders")];
+  });
+  assert.match(next, new RegExp(`^[^${old}]$`));
+});
+
+test("a tour that names an unknown panel is told the choices", async () => {
+  const page = await browser.open({ still: true });
+  await inLab(page, (lab) => lab.load("raft\n# panel figure2\nsay en Look"));
+  assert.match(await page.locator(".wrong").innerText(), /figure2.*log, rules/);
+});
+
 test("a phone shows both masters of a split brain together with the text", async () => {
   const page = await browser.open({ hash: "#tour=sentinel/s04-split-brain-lost-writes", ...PHONE });
   for (let step = 0; step < 5; step++) await page.keyboard.press("PageDown");
@@ -256,6 +289,37 @@ test("Figure 2 highlights a rule exactly when the engine's state changes as that
   assert.deepEqual(seen, ["append", "apply", "campaign", "command", "commit", "conflict", "elected", "followCommit", "grant", "higherTerm"]);
 });
 
+test("Figure 2 shows the rules that answer a message, with the message's values", async () => {
+  const page = await browser.open({ still: true });
+  await press(page, "Figure 2");
+  const elected = "nodes 3;timers off;timeout 1;until leader == 1;run 100ms";
+  const diverged = `${elected};partition 1 | 2 3;propose 1 x=1;timeout 2;until leader == 2;propose 2 y=1;run 100ms`;
+  const behind = `${elected};partition 1 2 | 3;propose 1 x=1;run 100ms;heal`;
+  for (const [rule, script, values] of [
+    ["refuse", `${behind};timeout 3`, /^candidateId S3, lastLogIndex 2, lastLogTerm 2; votedFor –$/],
+    ["staleTerm", `${diverged};heal;propose 1 x=2`, /^term 2 < currentTerm 3$/],
+    ["mismatch", `${behind};timeout 2`, /^prevLogIndex 3, prevLogTerm 2; log\[3\]\.term –$/],
+    ["failure", `${behind};timeout 2`, /^nextIndex\[S3\] 4 → 3$/],
+    ["heartbeat", `${elected};propose 1 x=1`, /^currentTerm 2$/],
+    ["success", `${elected};propose 1 x=1`, /^matchIndex\[(S\d)\] 2 → 3, nextIndex\[\1\] 4$/],
+    ["concede", "nodes 3;timers off;rule drop Vote 2 *;rule drop VoteResp 2 *;timeout 1;timeout 2", /^leaderId S1, term 2$/],
+  ]) {
+    const shown = await inLab(page, async (lab, [rule, script]) => {
+      await lab.load(script, 3_600_000_000);
+      await lab.updateComplete;
+      lab.renderRoot.querySelector("[data-tab=rules]").click();
+      for (let step = 0; step < 120; step++) {
+        lab.step(1, "event");
+        await lab.updateComplete;
+        const found = lab.renderRoot.querySelector(`[data-rule=${rule}] code`);
+        if (found) return found.textContent;
+      }
+      return "never shown";
+    }, [rule, `raft;${script}`.replaceAll(";", "\n")]);
+    assert.match(shown, values, rule);
+  }
+});
+
 /** Presses Link, and opens the address in another page. */
 async function follow(page) {
   await press(page, "Link");
@@ -277,6 +341,12 @@ test("a teacher's own tour travels in a link, with its texts, questions, panels 
     const other = await follow(page);
     assert.deepEqual(await contents(other), await contents(page), file);
   }
+});
+
+test("a link to a tour's first step opens before the action that follows it", async () => {
+  const page = await browser.open({ still: true });
+  await inLab(page, (lab) => lab.load("raft\nnodes 3\ntimeout 1\nuntil leader == 1\nsay en S1 will crash\ncrash 1\nsay en It has"));
+  assert.equal(await inLab(await follow(page), (lab) => lab.run.ask("up 1")), "yes");
 });
 
 test("a link to a question opens the question, not the answer at the same moment", async () => {

@@ -135,7 +135,7 @@ export class Header {
 /** Returns the link to what is shown. Until the user changes a tour's world, that is the tour: by its name, or with its texts. */
 async function linkOf({ run, tour, chapter, place, isTold }: Session): Promise<string | undefined> {
   const at = run.now;
-  const step = isTold && place > 0 && chapter!.moment.at === at ? place + 1 : undefined;
+  const step = isTold && (place > 0 || at > 0) && chapter!.moment.at === at ? place + 1 : undefined;
   // A time alone is one on the tour's first branch.
   if (run.isTouched || !chapter || (!step && run.branch !== tour.chapters[0]!.branch)) return toLink({ script: run.toScript(), at });
   if (tour.name) return toLink({ tour: tour.name, at, step });

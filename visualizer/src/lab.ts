@@ -359,6 +359,9 @@ export class QuorumLab extends LitElement {
       const session = (this.#session = new Session(kind, { ...tour, name }, this.#page));
       Object.assign(this, { view: kind.kind, scenario: name ?? null });
       this.#shown = this.#wanted;
+      const panels = ["space", "feed", "lamps", ...kind.panels("en").map(({ id }) => id)];
+      const unknown = tour.chapters.find(({ panel }) => panel && !panels.includes(panel))?.panel;
+      if (unknown) this.#fail(new RangeError(`there is no panel ${unknown}, only ${panels.join(", ")}`));
       if (step && tour.chapters[step - 1]) session.tell(step - 1);
       else if (at) session.beginAt(at);
       else session.tell(0);

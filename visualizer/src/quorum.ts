@@ -8,20 +8,22 @@ export interface Tally {
   readonly have: number;
   readonly need: number;
   readonly of: number;
+  /** Which voters these are, during joint consensus. */
+  readonly side?: "new" | "old";
 }
 
 /** Counts the voters that a node knows. During joint consensus, a second tally counts the old voters. */
 export function tally({ members }: RaftNode, counts: (voter: number) => boolean): Tally[] {
   return [members.voters, members.outgoing]
     .filter(({ length }) => length > 0)
-    .map((voters) => ({ have: voters.filter(counts).length, need: (voters.length >> 1) + 1, of: voters.length }));
+    .map((voters, isOld) => ({ ...(members.outgoing.length > 0 && { side: isOld ? "old" : "new" }), have: voters.filter(counts).length, need: (voters.length >> 1) + 1, of: voters.length }));
 }
 
-/** Counts the voters that can answer a node: they are running, and the link works in both directions. */
-export function contacts(node: RaftNode, { machines, cuts }: View): Tally[] {
+/** Counts the voters that can answer a node: they are running, and the link works in both directions. Those past `term` are left out. */
+export function contacts(node: RaftNode, { machines, cuts }: View, term = Infinity): Tally[] {
   const id = String(node.node);
   const unreachable = new Set(cuts.flatMap(({ from, to }) => (from === id ? to : to === id ? from : [])));
-  const answers = (peer: MachineView) => peer.up && !peer.paused && !("fenced" in peer && peer.fenced) && !unreachable.has(String(peer.node));
+  const answers = (peer: MachineView) => peer.up && !peer.paused && (peer as RaftNode).term <= term && !("fenced" in peer && peer.fenced) && !unreachable.has(String(peer.node));
   return tally(node, (voter) => machines.some((peer) => peer.node === voter && answers(peer)));
 }
 
@@ -33,4 +35,9 @@ export function ballots(candidate: RaftNode): Tally[] {
 /** Returns the first tally that lacks a majority. */
 export function shortfall(tallies: readonly Tally[]): Tally | undefined {
   return tallies.find(({ have, need }) => have < need);
+}
+
+/** Returns whether a node's membership includes `member`. */
+export function isMember({ members }: RaftNode, member: number): boolean {
+  return [members.voters, members.outgoing, members.learners].some((some) => some.includes(member));
 }

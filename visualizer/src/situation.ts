@@ -2,7 +2,7 @@
 import { isolation } from "./deeds.js";
 import { deferredTexts } from "./deferred-texts.js";
 import type { Deed } from "./kinds/kind.js";
-import { type Tally, ballots, contacts, shortfall } from "./quorum.js";
+import { type Tally, ballots, contacts, isMember, shortfall } from "./quorum.js";
 import type { Run } from "./run.js";
 import { islandsOf } from "./stage/layout.js";
 import type { Language } from "./texts.js";
@@ -24,9 +24,12 @@ export const say = deferredTexts(
     candidates: (count: number, term: number) => `${count} candidates compete in term ${term}.`,
     noLeader: "No leader.",
     timers: " The first timer to run out starts an election.",
-    tooFew: ({ have, need }: Tally) => `No majority: ${need} machines must reach each other, and ${have} can.`,
+    tooFew: ({ have, need, side }: Tally) => `No majority: ${need} ${side ? `${side} members` : "machines"} must reach each other, and ${have} can.`,
     allDown: "No machine of the group is running.",
     leaders: (old: number, latest: number) => `Two leaders. S${old} does not know that S${latest} has replaced it.`,
+    manyLeaders: (count: number, latest: number) => `${count} leaders. S${latest} has the latest term.`,
+    outdated: (node: number) => `S${node} still leads, but too many others are in a later term.`,
+    removed: (node: number) => `S${node} was removed, but still leads.`,
     sameTerm: (one: number, other: number, term: number) => `Two leaders in term ${term}: S${one} and S${other}. Raft forbids this.`,
     alone: (node: number) => `S${node} still leads, but has lost contact with the majority.`,
     paused: (node: number) => `The leader, S${node}, is paused.`,
@@ -71,10 +74,11 @@ function restarting({ view }: Run, t: Said): Deed {
 function ofRaft(run: Run, t: Said, hidesAnswer: boolean): Situation {
   const { view } = run;
   const nodes = view.machines.flatMap((machine) => ("votes" in machine && machine.up && machine.members.voters.length ? machine : [])).sort((a, b) => b.term - a.term);
-  const [leader, old] = nodes.filter(({ role }) => role === "leader");
+  const leaders = nodes.filter(({ role }) => role === "leader");
+  const [leader, old] = leaders;
   const deed = { label: t.crashLeader, action: leader ? `crash ${leader.node}` : "" };
   const explain = (text: string) => (hidesAnswer ? "" : text);
-  if (leader && old) return { text: leader.term === old.term ? t.sameTerm(leader.node, old.node, old.term) : t.leaders(old.node, leader.node), isBad: true, deed };
+  if (leader && old) return { text: leader.term === old.term ? t.sameTerm(leader.node, old.node, old.term) : leaders.length > 2 ? t.manyLeaders(leaders.length, leader.node) : t.leaders(old.node, leader.node), isBad: true, deed };
   if (nodes.length === 0) return { text: t.allDown, isBad: true, deed: restarting(run, t) };
   const shortfalls = nodes.flatMap((node) => shortfall(contacts(node, view)) ?? []).sort((a, b) => b.have - a.have);
   if (shortfalls.length === nodes.length && !hidesAnswer) return { text: t.tooFew(shortfalls[0]!), isBad: true, deed: restarting(run, t) };
@@ -86,8 +90,9 @@ function ofRaft(run: Run, t: Said, hidesAnswer: boolean): Situation {
     return { text: rivals ? t.candidates(rivals + 1, candidate.term) : t.candidate(candidate.node) + explain(oldVotes ? t.joint(votes!, oldVotes) : t.votes(votes!)), deed };
   }
   if (leader.paused) return { text: t.paused(leader.node), isBad: true, deed };
-  const tallies = contacts(leader, view);
-  if (shortfall(tallies)) return { text: t.alone(leader.node), isBad: true, deed };
+  const tallies = contacts(leader, view, leader.term);
+  if (shortfall(tallies)) return { text: (shortfall(contacts(leader, view)) ? t.alone : t.outdated)(leader.node), isBad: true, deed };
+  if (!isMember(leader, leader.node)) return { text: t.removed(leader.node), isBad: true, deed };
   if (run.kind === "raft" || !run.ask("queue").includes("@")) return { text: t.leader(leader.node) + explain(tallies[1] ? t.joint(tallies[0]!, tallies[1]) : t.spare(tallies[0]!)), deed };
   const [holder, second] = view.clients.flatMap(({ client, doing }) => (doing.includes("holds") ? `c${client}` : []));
   return { text: second ? t.both : holder ? t.holds(holder) : t.free, isBad: Boolean(second), deed: { label: t.kill, action: holder ? `kill ${holder}` : "" } };

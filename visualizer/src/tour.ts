@@ -66,7 +66,7 @@ export async function scenario(name: string): Promise<string | undefined> {
 const TELLS = /^\s*(title|say|question|option|answer-is)\s+(\S+)\s+(.*?)\s*$/;
 
 /** A comment that chooses the panel for the steps after it. `# panel auto` returns to choosing by their text. */
-const PANEL = /^\s*# panel ([a-z]+)\s*$/;
+const PANEL = /^\s*# panel (\S+)\s*$/;
 /** Steps that only wait or check. */
 const WAITS = /^(run|events|until|never|expect|hash)\b/;
 

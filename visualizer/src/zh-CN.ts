@@ -159,6 +159,8 @@ export const words: Words = {
   violated: (text) => `不成立：${text}`,
 };
 
+const SIDES = { new: "新成员", old: "旧成员" };
+
 export const situation: ReturnType<typeof situationTexts> = {
   leader: (node) => `S${node} 是领导者。`,
   spare: ({ have, need, of }) => `${of} 台中需要 ${need} 台，${have === of ? "" : `现有 ${have} 台，还`}可容忍 ${have - need} 台故障。`,
@@ -168,9 +170,12 @@ export const situation: ReturnType<typeof situationTexts> = {
   candidates: (count, term) => `${count} 个候选者在任期 ${term} 竞选。`,
   noLeader: "没有领导者。",
   timers: "谁的定时器先到期，谁就发起选举。",
-  tooFew: ({ have, need }) => `没有多数派：需要 ${need} 台互通，现在只有 ${have} 台。`,
+  tooFew: ({ have, need, side }) => `${side ? `${SIDES[side]}中` : ""}没有多数派：需要 ${need} 台互通，现在只有 ${have} 台。`,
   allDown: "集群中没有正在运行的机器。",
   leaders: (old, latest) => `两个领导者。S${old} 不知道自己已被 S${latest} 取代。`,
+  manyLeaders: (count, latest) => `${count} 个领导者。S${latest} 的任期最新。`,
+  outdated: (node) => `S${node} 仍在领导，但太多机器已进入更新的任期。`,
+  removed: (node) => `S${node} 已被移除，却仍在领导。`,
   sameTerm: (one, other, term) => `任期 ${term} 有两个领导者：S${one} 和 S${other}。这违反了 Raft。`,
   alone: (node) => `S${node} 与多数派失去联系，却仍在领导。`,
   paused: (node) => `领导者 S${node} 已暂停。`,
@@ -226,7 +231,7 @@ export const raft: ReturnType<typeof raftTexts> = {
   remove: "移出集群",
   log: "日志",
   logHint: "每行一台机器，每列一个索引。实线边框表示已提交，点状边框表示尚未写入磁盘，▪ 表示在快照中。竖条是领导者的记录：每台机器的 matchIndex（蓝色）和 nextIndex（灰色）。",
-  tooFew: (index, count, of) => `条目 ${index} 未提交：已知 ${of} 台中有 ${count} 台拥有它。`,
+  tooFew: (index, { have, of, side }) => `条目 ${index} 未提交：已知 ${of} 台${side ? SIDES[side] : ""}中有 ${have} 台拥有它。`,
   notOnDisk: (node) => `S${node} 自己的磁盘上也还没有它。`,
   oldTerm: (index, term, now) => `条目 ${index} 虽被多数派拥有，仍未提交：它属于任期 ${term}，而领导者只为自己任期（${now}）的条目清点副本（§5.4.2）。`,
   stored: (count, of) => `${of} 台中有 ${count} 台`,
@@ -244,6 +249,7 @@ export const raft: ReturnType<typeof raftTexts> = {
   spares: "尚未加入的机器",
   prevote: "选举前先询问（pre-vote）",
   checkQuorum: "失去多数派时退位",
+  stepDown: "被移除时退位",
   electionTicks: "选举超时（滴答）",
   latency: "延迟",
   jitter: "抖动",

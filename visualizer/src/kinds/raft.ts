@@ -1,7 +1,7 @@
 /** A Raft group: roles, terms, votes, and logs with what keeps their entries from being committed. */
 import type { ClientView, Event, MachineView, View } from "quorate/sim/slim";
 import { html, nothing } from "lit";
-import { type RaftNode as Node, shortfall, tally } from "../quorum.js";
+import { type RaftNode as Node, type Tally, isMember, shortfall, tally } from "../quorum.js";
 import { messageName } from "../raft/messages.js";
 import { figure2Panel } from "../raft/panel.js";
 import type { Asked } from "../run.js";
@@ -42,7 +42,7 @@ export const say = deferredTexts(
     remove: "Remove from the cluster",
     log: "Logs",
     logHint: "Each cell shows an entry's term and command. Solid edge: committed. Dotted edge: not yet on disk. ▪: in a snapshot. The bars mark the leader's matchIndex (blue) and nextIndex (grey) for each machine.",
-    tooFew: (index: number, count: number, of: number) => `Entry ${index} is not committed: ${count} of ${of} are known to have it.`,
+    tooFew: (index: number, { have, of, side }: Tally) => `Entry ${index} is not committed: ${have} of ${of}${side ? ` ${side} members` : ""} are known to have it.`,
     notOnDisk: (node: number) => `S${node} does not have it on its own disk yet.`,
     oldTerm: (index: number, term: number, now: number) => `Entry ${index} is not committed, though a majority has it: it is of term ${term}, and the leader counts copies only of entries of its own term, ${now} (§5.4.2).`,
     stored: (count: number, of: number) => `on ${count} of ${of}`,
@@ -60,6 +60,7 @@ export const say = deferredTexts(
     spares: "Spare machines",
     prevote: "Pre-vote",
     checkQuorum: "Check quorum",
+    stepDown: "Step down when removed",
     electionTicks: "Election timeout, in ticks",
     latency: "Latency",
     jitter: "Jitter",
@@ -109,7 +110,7 @@ export function raftFigures(view: View, language: Parameters<typeof say>[0]): Fi
       shape: "circle",
       tone: node.up ? node.term : null,
       epoch: node.term,
-      role: node.up && node.members.voters.length === 0 ? t.spare : t[node.role],
+      role: node.up && !nodes.some((other) => other.up && isMember(other, node.node)) && node.role === "follower" ? t.spare : t[node.role],
       note: node.paused ? t.paused : "",
       standing: node.role === "leader" ? "leads" : isAsking ? "asks" : "follows",
       state: !node.up ? "down" : node.paused ? "paused" : "up",
@@ -123,7 +124,7 @@ export function raftFigures(view: View, language: Parameters<typeof say>[0]): Fi
 export const raft: KindOfWorld = {
   kind: "raft",
   // Just before its first election, with a client that takes its time.
-  story: "raft\nseed 7\nclients 1\nthink 400ms\nat 120ms",
+  story: "raft\nseed 7\nstep-down-on-removal on\nclients 1\nthink 400ms\nat 120ms",
   pace: 30_000,
   slow: 9_000,
   linger: 0,
@@ -149,6 +150,7 @@ export const raft: KindOfWorld = {
       { name: "election-ticks", label: t.electionTicks, values: ["15", "10", "20", "50"] },
       { name: "prevote", label: t.prevote, values: ["off", "on"] },
       { name: "check-quorum", label: t.checkQuorum, values: ["off", "on"] },
+      { name: "step-down-on-removal", label: t.stepDown, values: ["on", "off"] },
       { name: "clients", label: t.clients, values: ["0", "1", "2", "4"] },
       { name: "snapshot-every", label: t.snapshotEvery, values: ["0", "5", "10", "50"] },
     ];
@@ -210,15 +212,11 @@ export function raftDeeds(who: MachineView | ClientView, view: View, language: P
   if (!("node" in who) || !who.up) return [];
   const leader = leaderOf(view);
   return [
-    { label: t.elect, action: `timeout ${who.node}`, key: "t" },
+    ...(who.role === "leader" ? [] : [{ label: t.elect, action: `timeout ${who.node}`, key: "t" }]),
     ...(leader && leader.node !== who.node ? [{ label: t.transfer, action: `transfer ${leader.node} ${who.node}` }] : []),
     { label: t.snapshotNow, action: `snapshot ${who.node}` },
     ...(leader ? [isMember(leader, who.node) ? { label: t.remove, action: `change ${leader.node} -${who.node}` } : { label: t.add, action: `change ${leader.node} +${who.node}` }] : []),
   ];
-}
-
-function isMember({ members }: Node, node: number): boolean {
-  return [members.voters, members.outgoing, members.learners].some((some) => some.includes(node));
 }
 
 export function raftFacts(machine: MachineView, _world: Asked, language: Parameters<typeof say>[0]): Fact[] {
@@ -261,8 +259,10 @@ export function drawLogs({ run, view, language, chosen, choose, hidesAnswer }: S
     const reason = entry ? run.ask(`why ${leader.node} ${waiting}`) : "";
     const who = leaders.length > 1 ? `S${leader.node}: ` : "";
     const missing = reason === "too-few" && shortfall(copies(leader, waiting));
-    if (missing) return [`${who}${t.tooFew(waiting, missing.have, missing.of)}${waiting > leader.durable ? ` ${t.notOnDisk(leader.node)}` : ""}`];
-    return reason === "old-term" ? [who + t.oldTerm(waiting, entry!.term, leader.term)] : [];
+    if (missing) return [`${who}${t.tooFew(waiting, missing)}${waiting > leader.durable ? ` ${t.notOnDisk(leader.node)}` : ""}`];
+    // Of several such entries, the last says most: those before it are on the same machines.
+    const old = reason === "old-term" && leader.log.findLast(({ index, term }) => term < leader.term && !shortfall(copies(leader, index)));
+    return old ? [who + t.oldTerm(old.index, old.term, leader.term)] : [];
   });
   return html`
     <div class="scroll latest" tabindex="0" role="group" aria-label=${t.log}>
@@ -270,7 +270,7 @@ export function drawLogs({ run, view, language, chosen, choose, hidesAnswer }: S
         <thead>
           <tr>
             <td></td>
-            ${indices.map((index) => html`<th scope="col">${index}${leader && index > leader.commit ? copies(leader, index).map(({ have, of }) => html`<small title=${t.stored(have, of)}>${have}/${of}</small>`) : nothing}</th>`)}
+            ${indices.map((index) => html`<th scope="col">${index}${leader && index > leader.commit ? copies(leader, index).map(({ have, of }) => html`<small title=${t.stored(have, of)}>(${have}/${of})</small>`) : nothing}</th>`)}
           </tr>
         </thead>
         <tbody>

@@ -6,6 +6,7 @@ const NAMES: Readonly<Record<string, string>> = {
   PreVoteResp: "PreVote reply",
   App: "AppendEntries",
   AppResp: "AppendEntries reply",
+  Heartbeat: "AppendEntries (heartbeat)",
   HeartbeatResp: "Heartbeat reply",
   Snap: "InstallSnapshot",
   Prop: "Forwarded command",

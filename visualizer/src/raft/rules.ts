@@ -3,7 +3,7 @@ import type { Event, View } from "quorate/sim/slim";
 import type { RaftNode } from "../quorum.js";
 import type { Run } from "../run.js";
 
-export type Rule = "apply" | "higherTerm" | "campaign" | "elected" | "grant" | "refuse" | "staleTerm" | "mismatch" | "conflict" | "append" | "followCommit" | "heartbeat" | "command" | "success" | "failure" | "commit";
+export type Rule = "apply" | "higherTerm" | "campaign" | "elected" | "concede" | "grant" | "refuse" | "staleTerm" | "mismatch" | "conflict" | "append" | "followCommit" | "heartbeat" | "command" | "success" | "failure" | "commit";
 
 /** The rules that one node applied in one step, each with its values. */
 export interface Applied {
@@ -54,6 +54,7 @@ function rulesOf(before: RaftNode, after: RaftNode, step: readonly Event[]): Map
 
   if (after.term > before.term && after.term === term && after.role === "follower") rules.set("higherTerm", change("currentTerm", before.term, after.term));
   if (after.term > before.term && after.vote === after.node) rules.set("campaign", `${change("currentTerm", before.term, after.term)}, ${votedFor}`);
+  if (before.role === "candidate" && after.role === "follower" && after.term === before.term && after.lead) rules.set("concede", `leaderId S${after.lead}, term ${after.term}`);
   if (isLeader && !wasLeader) rules.set("elected", `currentTerm ${after.term}`);
   if ((kind === "Vote" || kind === "App" || kind === "Heartbeat") && term < before.term) rules.set("staleTerm", `term ${term} < currentTerm ${before.term}`);
   if (kind === "Vote" && (told("votes") || told("refuses"))) rules.set(told("votes") ? "grant" : "refuse", `candidateId S${message!.from}, lastLogIndex ${index}, lastLogTerm ${logTerm}; ${votedFor}`);
@@ -63,7 +64,7 @@ function rulesOf(before: RaftNode, after: RaftNode, step: readonly Event[]): Map
     if (added.index <= before.last) rules.set("conflict", change(`log[${added.index}].term`, termAt(before, added.index)!, added.term));
     rules.set("append", `log[${added.index}${after.last > added.index ? `…${after.last}` : ""}]`);
   }
-  if (added && wasLeader && isLeader) rules.set("command", `log[${added.index}] = ${added.text}`);
+  if (added && wasLeader && isLeader) rules.set("command", `log[${added.index}] = ${added.text.replace(/^c\d+#\d+ /, "")}`);
   if (step.some((event) => event.what === "sent" && event.from === id && event.kind === "Heartbeat")) rules.set("heartbeat", `currentTerm ${after.term}`);
   const [was, is] = [before, after].map(({ progress }) => progress.find(({ peer }) => String(peer) === message?.from));
   if (kind === "AppResp" && was && is) {

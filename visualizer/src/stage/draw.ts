@@ -153,7 +153,7 @@ function message(flight: InFlight, places: Places, state: StageState, labels: La
   // From edge to edge, and a little to the side, so that what goes both ways does not meet.
   const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
   const [ux, uy] = [(to.x - from.x) / length, (to.y - from.y) / length];
-  const along = from.size + share * (length - from.size - to.size - (hasArrived ? 22 : 0));
+  const along = from.size + 14 + share * (length - 14 - from.size - to.size - (hasArrived ? 22 : 0));
   const x = from.x + ux * along - uy * 7;
   const y = from.y + uy * along + ux * 7;
   const classes = `message ${kind.isQuiet(flight.kind) ? "quiet" : ""} ${flight.held ? "held" : ""} ${look.filled ? "filled" : "hollow"} ${look.mark === "-" ? "no" : ""} ${state.chosen === id ? "chosen" : ""} ${state.hovered === id ? "hovered" : ""}`;
@@ -167,7 +167,7 @@ function message(flight: InFlight, places: Places, state: StageState, labels: La
     ${state.moves ? nothing : svg`<line class="trace" x1=${(from.x + ux * from.size - x).toFixed(1)} y1=${(from.y + uy * from.size - y).toFixed(1)} x2="0" y2="0" />`}
     <circle class="reach" r="13" />
     <g class="sign" transform="scale(${kind.isQuiet(flight.kind) || isRoutine ? 1 : 1.7})">${sign(look)}</g>
-    ${hasLabel ? svg`<text class="label" x=${ux * shift} y=${uy * shift - 20}>${name}</text>` : nothing}
+    ${hasLabel ? svg`<path class="pointer" d="M0 0L${ux * shift} ${uy * shift - 16}" /><text class="label" x=${ux * shift} y=${uy * shift - 20}>${name}</text>` : nothing}
   </g>`;
 }
 

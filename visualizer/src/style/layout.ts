@@ -79,7 +79,7 @@ export const layout = css`
   /* One column: a step's text, then the picture that it is about. */
   @container (max-width: 899px) {
     .card { order: -2; scroll-margin-top: 6px; }
-    .panel-first .desk { order: -1; }
+    .panel-first .desk { order: -1; height: auto; min-height: 0; max-height: 420px; }
     .told .scene { height: clamp(360px, 100svh - 290px, 560px); }
     .told .headline { min-height: 2.6em; }
     .told .tabs { flex-wrap: nowrap; overflow-x: auto; white-space: nowrap; }
