@@ -109,3 +109,13 @@ fn the_way_to_a_violation_is_a_shortest_one() {
     assert_eq!(invariant, Invariant::LeaderCompleteness);
     assert_eq!(way.len(), 8, "{way:#?}");
 }
+
+#[test]
+fn a_violation_has_a_message_key_and_values() {
+    let script = include_str!("../corpus/raft/scenarios/broken/r17-lost-vote.txt");
+    let mut world = World::from_script(script).unwrap();
+    assert_eq!(world.ask("violation one-vote").unwrap(), "none");
+    world.run();
+    assert_eq!(world.ask("violation one-vote").unwrap(), "two-votes\t2\t1\t3\t2");
+    assert_eq!(world.violations()[0].text, "node 2 voted for 1 and for 3 in term 2");
+}

@@ -292,6 +292,20 @@ test("the Chinese page says in Chinese what happened, what is done and what is b
   await page.context().close();
 });
 
+test("each message key and error code of the simulator has a translation", () => {
+  const folder = new URL("../../simulator/src/", import.meta.url);
+  const read = (file) => readFileSync(new URL(file, folder), "utf8").split("#[cfg(test)]")[0];
+  const sources = readdirSync(folder, { recursive: true }).filter((file) => file.endsWith(".rs")).map(read).filter((text) => text.includes("Message::new"));
+  const messages = sources.flatMap((text) => [...text.matchAll(/\(\s*"([a-z-]+)",\s*"([^"]*\{\}[^"]*)"/g)].map(([, key, template]) => [key, template.split("{}").length - 1]));
+  const codes = [...read("error.rs").matchAll(/=> "(\w+)"/g)].map(([, code]) => [code, 0]);
+  assert.ok(messages.length > 40 && codes.length > 10);
+  const phrases = read("../../visualizer/src/phrases.ts");
+  for (const [key, count] of [...messages, ...codes]) {
+    const [, template] = new RegExp(`^  "?${key}"?: "(.*)",$`, "m").exec(phrases) ?? assert.fail(`${key} has no translation`);
+    for (const [, place] of template.matchAll(/[$@](\d)/g)) assert.ok(place <= count, `${key} has no value ${place}`);
+  }
+});
+
 test("a step never leaps over what it has nothing to say of", async () => {
   const page = await browser.open();
   const steps = await page.evaluate(() => {

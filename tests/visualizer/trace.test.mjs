@@ -56,6 +56,21 @@ for (const [title, expected, leaders] of [
   });
 }
 
+test("applies out of order are explained, messages are labelled, and nothing offers to save a world", async () => {
+  const apply = (node, index) => ({ raft: "apply", node, index });
+  const send = { raft: "send", node: 1, to: 2, type: "AppendEntries" };
+  assert.match(await open({ run: jsonLines([apply(2, 2), apply(1, 1), apply(1, 3), send]) }), /Node 1 skipped entry 2 when it applied entry 3/);
+  await click("Next event");
+  assert.equal(await page.locator(".message .label").textContent(), "AppendEntries");
+  assert.equal(await page.getByRole("button", { name: "Open and Save" }).count(), 0);
+});
+
+test("events in another letter case, or inside a JSON string, are refused with that cause", async () => {
+  for (const line of [{ Raft: "commit", Node: 1, Index: 1 }, { Output: jsonLines([{ raft: "commit", node: 1, index: 1 }]) }]) {
+    assert.match(await open({ run: jsonLines([line]) }), /in lower case and not inside a JSON string/);
+  }
+});
+
 test("evidence, properties and the timeline lead to their events", async () => {
   const lines = sample("stale-truncation").trimEnd().split("\n");
   const at = (line) => `${line} / ${lines.length}`;
