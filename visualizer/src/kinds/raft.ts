@@ -212,7 +212,7 @@ export function raftDeeds(who: MachineView | ClientView, view: View, language: P
   if (!("node" in who) || !who.up) return [];
   const leader = leaderOf(view);
   return [
-    ...(who.role === "leader" ? [] : [{ label: t.elect, action: `timeout ${who.node}`, key: "t" }]),
+    ...("role" in who && who.role === "leader" ? [] : [{ label: t.elect, action: `timeout ${who.node}`, key: "t" }]),
     ...(leader && leader.node !== who.node ? [{ label: t.transfer, action: `transfer ${leader.node} ${who.node}` }] : []),
     { label: t.snapshotNow, action: `snapshot ${who.node}` },
     ...(leader ? [isMember(leader, who.node) ? { label: t.remove, action: `change ${leader.node} -${who.node}` } : { label: t.add, action: `change ${leader.node} +${who.node}` }] : []),
