@@ -10,6 +10,7 @@ import { isCalm } from "./motion.js";
 import { type Language, texts } from "./texts.js";
 import { type Chapter, chaptersOf, inLanguage, scenario, titleOf, toursOf } from "./tour.js";
 import type { Words } from "./words.js";
+import { style } from "./style/resp.js";
 
 const say = texts(
   {
@@ -237,7 +238,7 @@ export class RespView {
       this.#set({ reads: sample.reads, ...change, text }, change.text === undefined ? arrived : bytesOf(text).length);
     };
     return html`${drawGuide(w, language, "resp", this.#name, (tour) => this.#lab.show(tour))}
-      <main class="resp${this.#pages.length ? " told" : ""}">
+      ${style}<main class="resp${this.#pages.length ? " told" : ""}">
       ${this.#pages.length ? this.#card(w) : nothing}
       <div class="work"><section class="panel" aria-label=${t.title}>
         <h2>${t.title}</h2>

@@ -1,5 +1,5 @@
 /** The Chinese texts of the first screen. They load on demand, so that other readers do not download them. */
-import { REFUSALS, type say as raftTexts } from "./kinds/raft.js";
+import type { say as raftTexts } from "./kinds/raft.js";
 import type { say as situationTexts } from "./situation.js";
 import type { Words } from "./words.js";
 
@@ -200,6 +200,15 @@ export const situation: ReturnType<typeof situationTexts> = {
   restart: "全部重启",
 };
 
+/** Why a vote is refused, by the engine's name for it. */
+const REFUSALS: Readonly<Record<string, string>> = {
+  voted_for_another: "这个任期它已投给别人",
+  leader_known: "它知道这个任期的领导者",
+  log_behind: "它自己的日志比候选者的新（§5.4.1）",
+  lower_priority: "它自己的优先级更高",
+  earlier_term: "那个任期已经过去",
+};
+
 export const raft: ReturnType<typeof raftTexts> = {
   follower: "跟随者",
   "pre-candidate": "预候选者",
@@ -217,7 +226,7 @@ export const raft: ReturnType<typeof raftTexts> = {
   told: {
     votes: (node, who, rest) => `S${node} 投票给 S${who}（${rest.replace("in term ", "任期 ")}）`,
     "would vote": (node, who) => `S${node} 愿意投票给 S${who}`,
-    refuses: (node, who, why) => `S${node} 拒绝投票给 S${who}：${REFUSALS[why]?.[1] ?? why}`,
+    refuses: (node, who, why) => `S${node} 拒绝投票给 S${who}：${REFUSALS[why] ?? why}`,
     ignores: (node, who) => `S${node} 不理会 S${who} 的拉票：它仍能收到领导者的消息`,
     rejects: (node, who, why) => `S${node} 拒绝 S${who} 的条目：与自己的日志接不上（${why.replace(/^term (\d+) at (\d+), has nothing/, "$2 处应为任期 $1，这里没有条目").replace(/^term (\d+) at (\d+), has term (\d+)/, "$2 处应为任期 $1，这里是任期 $3")}）`,
     drops: (node, index, terms) => `S${node} 丢弃条目 ${index} 及其后的日志：${terms.replace(/term (\d+), not (\d+)/, "那里是任期 $1 的条目，领导者的却属于任期 $2")}`,
@@ -257,4 +266,23 @@ export const raft: ReturnType<typeof raftTexts> = {
   clients: "持续请求的客户端",
   snapshotEvery: "每多少条目生成一次快照",
   snapshotTo: "在快照中",
+  goals: {
+    twoLeaders: { text: "让两台机器同时认为自己是领导者。", why: "它们属于不同的任期。旧的那台得不到多数派的回应，什么也提交不了。" },
+    unknownWrite: { text: "让一个客户端不知道自己的写入是否完成。", why: "没有得到回复，就什么都不知道。只有在重复请求无害时，才可以再试一次。" },
+    sameTerm: { text: "让同一个任期出现两个领导者。", why: "每台机器每个任期只投一票，并写入磁盘；而任意两个多数派总有一台共同的机器。" },
+    lostWrite: { text: "丢掉一次客户端已得到确认的写入。", why: "多数派已拥有它，没有其中一票谁也不能当选；而投票者会比较日志。" },
+  },
+  legend: ["角标是任期，颜色也代表任期。", "机器外圈是离参选还剩的时间。✓ ✗：谁投了票，谁拒绝了。", "◆ RequestVote，■ AppendEntries（□ 不带条目），● 是回复：+ 同意，− 拒绝。⬢ 是快照，▲ 属于客户端。", "客户端显示它得到的回复：✓ 完成，✗ 被拒绝，… 等待中，? 不知道结果。"],
+  invariants: {
+    "election-safety": "每个任期只有一个领导者",
+    "leader-append-only": "领导者只追加",
+    "log-matching": "相同条目之前的日志也相同",
+    "leader-completeness": "领导者拥有所有已提交的条目",
+    "state-machine-safety": "所有机器应用的内容相同",
+    "commit-monotone": "已提交的不会撤回",
+    "one-vote": "每个任期只投一票",
+    linearizable: "客户端看到同一个顺序",
+    "configuration-safety": "多数派总有交集",
+    fence: "没有机器收到不可能的消息",
+  },
 };

@@ -28,7 +28,7 @@ export const say = deferredTexts(
     told: {
       votes: (node: number, who: string, rest: string) => `S${node} votes for S${who} ${rest}`,
       "would vote": (node: number, who: string) => `S${node} would vote for S${who}`,
-      refuses: (node: number, who: string, why: string) => `S${node} refuses S${who} its vote: ${REFUSALS[why]?.[0] ?? why}`,
+      refuses: (node: number, who: string, why: string) => `S${node} refuses S${who} its vote: ${REFUSALS[why] ?? why}`,
       ignores: (node: number, who: string) => `S${node} ignores S${who}, which asks for votes: it hears from its leader`,
       rejects: (node: number, who: string, why: string) => `S${node} rejects AppendEntries from S${who}: the previous entry does not match (${why})`,
       drops: (node: number, index: string, terms: string) => `S${node} drops its log from entry ${index} on: it has ${terms.replace(", not", " there, and the leader has term")}`,
@@ -68,17 +68,36 @@ export const say = deferredTexts(
     clients: "Background clients",
     snapshotEvery: "Snapshot after entries",
     snapshotTo: "in the snapshot",
+    goals: {
+      twoLeaders: { text: "Have two machines believe that they lead.", why: "They lead in different terms. The older one cannot commit anything, for a majority no longer answers it." },
+      unknownWrite: { text: "Have a client not know whether its write was done.", why: "Whoever gets no answer knows nothing. It may ask again only if asking twice does no harm." },
+      sameTerm: { text: "Have two leaders in one term.", why: "Each machine votes once a term, on its disk, and two majorities always share a machine." },
+      lostWrite: { text: "Lose an acknowledged write.", why: "A majority has it, and nobody wins an election without a vote from there; who votes compares the logs." },
+    },
+    legend: ["The badge is currentTerm, and so is the colour.", "The ring around a machine is the time until it stands for election. ✓ ✗: who gave it a vote, and who refused.", "◆ RequestVote, ■ AppendEntries (□ without entries), ● reply: + success, − rejection. ⬢ InstallSnapshot, ▲ client request.", "A client shows what it was told: ✓ done, ✗ refused, … waits, ? does not know."],
+    invariants: {
+      "election-safety": "Election Safety: one leader per term",
+      "leader-append-only": "Leader Append-Only",
+      "log-matching": "Log Matching",
+      "leader-completeness": "Leader Completeness",
+      "state-machine-safety": "State Machine Safety",
+      "commit-monotone": "commitIndex never decreases",
+      "one-vote": "One vote per term",
+      linearizable: "Linearizability",
+      "configuration-safety": "Quorums overlap",
+      fence: "No impossible message arrives",
+    },
   },
   "raft",
 );
 
 /** Why a vote is refused, by the engine's name for it. */
-export const REFUSALS: { readonly [why: string]: readonly [english: string, chinese: string] } = {
-  voted_for_another: ["it voted for another in this term", "这个任期它已投给别人"],
-  leader_known: ["it knows who leads in this term", "它知道这个任期的领导者"],
-  log_behind: ["its own log is more up-to-date (§5.4.1)", "它自己的日志比候选者的新（§5.4.1）"],
-  lower_priority: ["its own priority is higher", "它自己的优先级更高"],
-  earlier_term: ["that term is over", "那个任期已经过去"],
+const REFUSALS: Readonly<Record<string, string>> = {
+  voted_for_another: "it voted for another in this term",
+  leader_known: "it knows who leads in this term",
+  log_behind: "its own log is more up-to-date (§5.4.1)",
+  lower_priority: "its own priority is higher",
+  earlier_term: "that term is over",
 };
 
 const QUIET = new Set(["Heartbeat", "HeartbeatResp"]);
@@ -157,20 +176,15 @@ export const raft: KindOfWorld = {
   },
   panels: (language) => [{ id: "log", title: say(language).log, about: /\b(logs?|entry|entries|commit\w*|snapshot|(match|next)Index)\b/i, wide: true, draw: drawLogs }, figure2Panel(language)],
   legend: raftLegend,
-  goals: (language) =>
-    language === "en"
-      ? [
-          { text: "Have two machines believe that they lead.", met: (run) => run.ask("leaders").includes(" "), why: "They lead in different terms. The older one cannot commit anything, for a majority no longer answers it." },
-          { text: "Have a client not know whether its write was done.", met: (run) => run.view.clients.some(({ last }) => last?.fate === "unknown"), why: "Whoever gets no answer knows nothing. It may ask again only if asking twice does no harm." },
-          { text: "Have two leaders in one term.", why: "Each machine votes once a term, on its disk, and two majorities always share a machine." },
-          { text: "Lose an acknowledged write.", why: "A majority has it, and nobody wins an election without a vote from there; who votes compares the logs." },
-        ]
-      : [
-          { text: "让两台机器同时认为自己是领导者。", met: (run) => run.ask("leaders").includes(" "), why: "它们属于不同的任期。旧的那台得不到多数派的回应，什么也提交不了。" },
-          { text: "让一个客户端不知道自己的写入是否完成。", met: (run) => run.view.clients.some(({ last }) => last?.fate === "unknown"), why: "没有得到回复，就什么都不知道。只有在重复请求无害时，才可以再试一次。" },
-          { text: "让同一个任期出现两个领导者。", why: "每台机器每个任期只投一票，并写入磁盘；而任意两个多数派总有一台共同的机器。" },
-          { text: "丢掉一次客户端已得到确认的写入。", why: "多数派已拥有它，没有其中一票谁也不能当选；而投票者会比较日志。" },
-        ],
+  goals(language) {
+    const { goals } = say(language);
+    return [
+      { ...goals.twoLeaders, met: (run) => run.ask("leaders").includes(" ") },
+      { ...goals.unknownWrite, met: (run) => run.view.clients.some(({ last }) => last?.fate === "unknown") },
+      goals.sameTerm,
+      goals.lostWrite,
+    ];
+  },
   invariants: raftInvariants,
 };
 
@@ -300,35 +314,9 @@ function cell(node: Node, index: number, leader: Node | undefined, snapshot: str
 }
 
 export function raftLegend(language: Parameters<typeof say>[0]): string[] {
-  return language === "en"
-    ? ["The badge is currentTerm, and so is the colour.", "The ring around a machine is the time until it stands for election. ✓ ✗: who gave it a vote, and who refused.", "◆ RequestVote, ■ AppendEntries (□ without entries), ● reply: + success, − rejection. ⬢ InstallSnapshot, ▲ client request.", "A client shows what it was told: ✓ done, ✗ refused, … waits, ? does not know."]
-    : ["角标是任期，颜色也代表任期。", "机器外圈是离参选还剩的时间。✓ ✗：谁投了票，谁拒绝了。", "◆ RequestVote，■ AppendEntries（□ 不带条目），● 是回复：+ 同意，− 拒绝。⬢ 是快照，▲ 属于客户端。", "客户端显示它得到的回复：✓ 完成，✗ 被拒绝，… 等待中，? 不知道结果。"];
+  return [...say(language).legend];
 }
 
 export function raftInvariants(language: Parameters<typeof say>[0]): { readonly [name: string]: string } {
-  return language === "en"
-    ? {
-        "election-safety": "Election Safety: one leader per term",
-        "leader-append-only": "Leader Append-Only",
-        "log-matching": "Log Matching",
-        "leader-completeness": "Leader Completeness",
-        "state-machine-safety": "State Machine Safety",
-        "commit-monotone": "commitIndex never decreases",
-        "one-vote": "One vote per term",
-        linearizable: "Linearizability",
-        "configuration-safety": "Quorums overlap",
-        fence: "No impossible message arrives",
-      }
-    : {
-        "election-safety": "每个任期只有一个领导者",
-        "leader-append-only": "领导者只追加",
-        "log-matching": "相同条目之前的日志也相同",
-        "leader-completeness": "领导者拥有所有已提交的条目",
-        "state-machine-safety": "所有机器应用的内容相同",
-        "commit-monotone": "已提交的不会撤回",
-        "one-vote": "每个任期只投一票",
-        linearizable: "客户端看到同一个顺序",
-        "configuration-safety": "多数派总有交集",
-        fence: "没有机器收到不可能的消息",
-      };
+  return say(language).invariants;
 }

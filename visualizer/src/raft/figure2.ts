@@ -75,10 +75,18 @@ const GROUPS: readonly (readonly Rule[])[] = [
   ["heartbeat", "command", "success", "failure", "commit"],
 ];
 
+const STYLE = html`<style>
+  .leaf.rules { font-size: var(--small); }
+  .applied { position: sticky; top: 0; min-height: 8em; margin-bottom: 6px; padding: 6px 10px; border-radius: 8px; background: var(--wash); }
+  .applied code { display: block; color: var(--accent); font-weight: 650; }
+  .rules li { padding: 1px 8px; border-radius: 4px; }
+  .rules li[aria-current="true"] { background: var(--accent); color: var(--on-accent); }
+</style>`;
+
 export function drawFigure2({ run, language }: Scene): TemplateResult {
   const t = say(language);
   const applied = lastApplied(run);
-  return html`<div class="applied" data-node=${applied?.node ?? ""}>
+  return html`${STYLE}<div class="applied" data-node=${applied?.node ?? ""}>
       <b>${applied ? t.applied(applied.node, time(applied.at)) : t.none}</b>
       ${[...(applied?.rules ?? [])].map(([rule, values]) => html`<p data-rule=${rule}>${t[rule]} <code>${values}</code></p>`)}
     </div>

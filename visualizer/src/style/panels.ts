@@ -42,11 +42,6 @@ export const panels = css`
   .latest tr > :first-child { position: sticky; left: 0; min-width: 0; background: var(--panel); }
   .logs tr.chosen th { background: var(--wash); }
 
-  .leaf.rules { font-size: var(--small); }
-  .applied { position: sticky; top: 0; min-height: 8em; margin-bottom: 6px; padding: 6px 10px; border-radius: 8px; background: var(--wash); }
-  .applied code { display: block; color: var(--accent); font-weight: 650; }
-  .rules li { padding: 1px 8px; border-radius: 4px; }
-  .rules li[aria-current="true"] { background: var(--accent); color: var(--on-accent); }
   main.lessons { grid-template-columns: repeat(auto-fill, minmax(280px, 1fr)); }
   .lessons > p { grid-column: 1 / -1; }
   .lessons button.plain, .guide .plain { color: var(--accent); min-height: 32px; }
@@ -84,19 +79,7 @@ export const panels = css`
   .queue .holder { border-color: var(--good); background: var(--wash); }
   .logs .entry.kept { background: none; color: var(--ink); border: 1px dotted var(--faint); }
 
-  .tokens td, .tokens th { padding: 2px 10px 2px 0; }
-  .typed { display: flex; flex-direction: column; align-items: stretch; gap: 2px; margin: 8px 0; }
   textarea { font: var(--small)/1.4 ui-monospace, Menlo, Consolas, monospace; color: inherit; background: var(--paper); border: 1px solid var(--line); border-radius: 6px; padding: 8px; resize: vertical; }
-  .bytes { display: flex; flex-wrap: wrap; gap: 3px; margin: 12px 0; font-size: 1.2em; }
-  .bytes span { width: 1.9em; text-align: center; border: 1px dashed var(--line); border-radius: 3px; line-height: 1.15; padding: 2px 0; color: var(--faint); }
-  .bytes .begins { margin-inline-start: 0.8em; }
-  .bytes small { display: block; font-size: 11px; color: inherit; }
-  .bytes .come { border-style: solid; border-color: var(--ink); color: var(--on-tone, var(--ink)); background: var(--tone, none); }
-  .bytes .fault, .fault { color: var(--bad); }
-  .bytes .fault { outline: 3px solid var(--bad); }
-  .values ol, .values ul { padding-inline-start: 20px; }
-  .values { font-family: ui-monospace, "Cascadia Mono", Menlo, Consolas, monospace; }
-  .values > li { padding: 6px 0; border-bottom: 1px solid var(--line); overflow-wrap: anywhere; }
 
   time { color: var(--faint); }
   .feed .turn { font-weight: 650; }
