@@ -79,6 +79,8 @@ export const panels = css`
   .queue .holder { border-color: var(--good); background: var(--wash); }
   .logs .entry.kept { background: none; color: var(--ink); border: 1px dotted var(--faint); }
 
+  .typed { display: flex; flex-direction: column; align-items: stretch; gap: 2px; margin: 8px 0; }
+  .fault { color: var(--bad); }
   textarea { font: var(--small)/1.4 ui-monospace, Menlo, Consolas, monospace; color: inherit; background: var(--paper); border: 1px solid var(--line); border-radius: 6px; padding: 8px; resize: vertical; }
 
   time { color: var(--faint); }

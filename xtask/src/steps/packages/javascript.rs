@@ -244,7 +244,8 @@ pub(super) fn wrap(step: Step, module: Module, to: &str, purpose: Purpose) -> St
     }
     let wasm = format!("{to}/{known_as}_bg.wasm");
     let level = if name == SMALL.name {
-        "-Oz --flatten --rereloop -Oz -Oz"
+        // The stack comes first and grows down, so only an overflow reaches the lowest 1,024 bytes.
+        "--low-memory-unused -Oz --flatten --rereloop -Oz -Oz"
     } else {
         "-O3"
     };
