@@ -107,7 +107,7 @@ impl Checker {
                     }
                 }
                 redis::Fact::Broken(text) => {
-                    self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text))
+                    self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text));
                 }
                 _ => {}
             }

@@ -103,7 +103,7 @@ impl Checker {
                 redis::Fact::Ticked => self.contacts.entry(node).or_default().ticked = now,
                 redis::Fact::ReplicasReset => self.contacts.entry(node).or_default().heard.clear(),
                 redis::Fact::Broken(text) => {
-                    self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text))
+                    self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text));
                 }
                 _ => {}
             }
