@@ -61,7 +61,7 @@ describe("outages", { concurrency: 3 }, () => {
   outage("a cluster replaces a dead master", cluster.failover, ({ old, next }) => ({ last: [`^${next} took over from ${old}$`], shown: `voted for ${next}[^]*state was fail for`, simulation: /3 masters/ }));
   outage("CLUSTER FAILOVER", cluster.planned, ({ old, next }) => ({ last: [`^${next} took over from ${old} in a planned`], inferred: "lost no acknowledged write", never: /Whether writes were lost/, simulation: /3 masters/ }));
   outage("two of three masters die", cluster.twoDeadMasters, () => ({ last: ["state was fail on(?![^]*[Mm]arked as failed)"], checks: "majority of the masters", never: /took over/ }));
-  outage("a master without a replica dies", cluster.noReplica, ({ old }) => ({ last: [`^${old} failed .* no election`], unknown: "had a replica", simulation: /master is down/ }));
+  outage("a master without a replica dies", cluster.noReplica, ({ old }) => ({ last: [`^${old} failed .* no election`], unknown: "had a replica", simulation: /^5,46[12] slots have no running master/ }));
   outage("a replica dies, then another shard's master", cluster.replicaThenOtherMaster, ({ replica, old, next }) => ({
     last: [`^The replica ${replica} was marked`, `^${next} took over from ${old}$`],
     never: new RegExp(`reach ${replica}`),
