@@ -112,7 +112,9 @@ def test_the_module_checks_files_and_exits_with_the_verdict(tmp_path):
     for node in (1, 2):
         (tmp_path / f"{node}").write_text(f'{{"raft": "state", "node": {node}, "term": 2, "role": "leader"}}')
     for files, code, text in [(["1"], 0, "passed"), (["1", "2"], 1, "both became leader"), (["3"], 2, "'3'")]:
-        run = subprocess.run([sys.executable, "-m", "quorate.trace", *files], cwd=tmp_path, capture_output=True, text=True, check=False)
+        run = subprocess.run(
+            [sys.executable, "-m", "quorate.trace", *files], cwd=tmp_path, capture_output=True, text=True, check=False
+        )
         assert run.returncode == code
         assert text in run.stdout + run.stderr
         assert "Warning" not in run.stderr

@@ -63,7 +63,9 @@ class Violation:
 
     property: Literal["election_safety", "leader_append_only", "log_matching", "leader_completeness", "state_machine_safety"]
     """The violated property."""
-    kind: Literal["two_leaders", "leader_removed", "logs_differ", "missing_entry", "entries_differ", "apply_skipped", "apply_repeated"]
+    kind: Literal[
+        "two_leaders", "leader_removed", "logs_differ", "missing_entry", "entries_differ", "apply_skipped", "apply_repeated"
+    ]
     """The way in which it is violated."""
     at: int
     """The number of the event that completes the violation."""
