@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use crate::check::Finding;
 use crate::completeness::Commit;
-use crate::event::{Change, Role};
+use crate::event::{Change, Role, Symbol};
 use crate::replay::{Node, Replay};
 use crate::report::CauseKind;
 use crate::trace::Trace;
@@ -127,4 +127,89 @@ fn removals(trace: &Trace, commit: Commit, last: usize) -> HashMap<usize, Remova
         }
     }
     removals
+}
+
+/// Finds a follower that committed the violation's index while its entry there was not its leader's.
+pub(crate) fn of_stale_commit(trace: &Trace, finding: &Finding) -> Option<Suspect> {
+    let index = finding.index?;
+    // By term: the term of its leader's entry at `index`.
+    let mut leaders_entries = HashMap::new();
+    // The event, the follower's term, and its entry's term.
+    let mut commits = Vec::new();
+    let mut replay = Replay::new(trace);
+    for (event, record) in trace.records.iter().enumerate() {
+        let was_committed = replay.node(record).commit_index >= Some(index);
+        let node = replay.step(record, event);
+        let (Some(term), Some(entry)) = (node.term, node.log.get(index)) else {
+            continue;
+        };
+        if node.elected.is_some() {
+            leaders_entries.insert(term, entry.term);
+        } else if !was_committed && node.commit_index >= Some(index) && finding.events.contains(&event) {
+            commits.push((event, term, entry.term));
+        }
+    }
+    let is_stale = |term, entry_term| leaders_entries.get(&term).is_some_and(|own| *own != entry_term);
+    let (event, ..) = commits.into_iter().find(|&(_, term, entry)| is_stale(term, entry))?;
+    Some((CauseKind::StaleCommit, vec![event]))
+}
+
+/// Finds a leader among the violation's events that too many nodes are known not to have voted for.
+pub(crate) fn of_too_few_votes(trace: &Trace, finding: &Finding) -> Option<Suspect> {
+    // A node that prints nothing still counts if messages name it.
+    let mut is_member = vec![false; trace.strings.len()];
+    let mut has_votes = false;
+    for record in &trace.records {
+        is_member[record.node] = true;
+        match record.change {
+            Change::State { voted_for, .. } => has_votes |= voted_for.is_some_and(|vote| vote != record.node),
+            Change::Send(message) => is_member[message.to] = true,
+            Change::Receive(message) => is_member[message.from] = true,
+            _ => {}
+        }
+    }
+    let members = is_member.iter().filter(|is_member| **is_member).count();
+    let lacks_majority = |&elected: &usize| non_voters(trace, elected) * 2 >= members;
+    let elected = finding.events.iter().copied().find(lacks_majority)?;
+    has_votes.then(|| (CauseKind::TooFewVotes, vec![elected]))
+}
+
+/// What a stream shows of its node's part in one election.
+#[derive(Clone, Copy, Default)]
+struct Voter {
+    node: Symbol,
+    /// Whether its lines start before the election's term.
+    starts_before: bool,
+    /// Whether its lines go on until its vote could no longer have counted.
+    ends_after: bool,
+    has_voted: bool,
+}
+
+/// Returns the number of nodes that are known not to have voted in an election, or 0 if the event is none.
+fn non_voters(trace: &Trace, elected: usize) -> usize {
+    let leader = &trace.records[elected];
+    let Change::State {
+        term: won,
+        role: Role::Leader,
+        ..
+    } = leader.change
+    else {
+        return 0;
+    };
+    let mut voters = vec![Voter::default(); trace.streams];
+    for (event, record) in trace.records.iter().enumerate() {
+        let is_same_file = record.file == leader.file;
+        if let Change::State { term, voted_for, .. } = record.change
+            && !(is_same_file && event > elected)
+        {
+            let voter = &mut voters[record.stream];
+            voter.node = record.node;
+            voter.starts_before |= term < won;
+            voter.ends_after |= is_same_file || term > won || (term == won && voted_for.is_some());
+            voter.has_voted |= record.node == leader.node || (term == won && voted_for == Some(leader.node));
+        }
+    }
+    voters.retain(|voter| voter.starts_before && voter.ends_after && !voter.has_voted);
+    let is_counted = |node: &&Symbol| voters.iter().any(|voter| voter.node == **node);
+    trace.nodes.iter().filter(is_counted).count()
 }

@@ -68,17 +68,30 @@ pub(crate) struct Checker {
     committed_terms: Facts<i64, i64>,
     /// The events whose entries have been compared with `committed_terms`.
     compared: HashSet<usize>,
+    /// By symbol: whether it is the command of an `append`.
+    is_appended: Vec<bool>,
 }
 
 impl Checker {
     pub(crate) fn run(trace: &Trace) -> Self {
         let (mut checker, mut replay) = (Self::default(), Replay::new(trace));
+        checker.is_appended = vec![false; trace.strings.len()];
+        for record in &trace.records {
+            if let Change::Append {
+                command: Some(command), ..
+            } = record.change
+            {
+                checker.is_appended[command] = true;
+            }
+        }
         for (event, record) in trace.records.iter().enumerate() {
             let node = replay.node(record);
             checker.check_election(record, event);
             checker.check_append_only(record.change, node, event);
             checker.check_log_matching(record.change, node, event);
-            checker.check_state_machine(record.change, replay.step(record, event), event);
+            let node = replay.step(record, event);
+            checker.check_state_machine(record.change, node, event);
+            checker.check_applied_command(record.change, node, event);
         }
         let found = &mut checker.state_machine_safety.first;
         *found = found
@@ -149,6 +162,24 @@ impl Checker {
             other_index: Some(other_index),
             ..Finding::new(ViolationKind::LogsDiffer, events)
         });
+    }
+
+    /// A program may print commands in another form when it applies them, so only a command that is appended somewhere
+    /// is compared with the log.
+    fn check_applied_command(&mut self, change: Change, node: &Node, event: usize) {
+        if let Change::Apply {
+            index,
+            command: Some(command),
+        } = change
+            && let Some(entry) = node.log.get(index)
+            && entry.command.is_some_and(|stored| stored != command)
+            && self.is_appended[command]
+        {
+            self.state_machine_safety.fail(Finding {
+                index: Some(index),
+                ..Finding::new(ViolationKind::ApplyDiffers, vec![entry.event, event])
+            });
+        }
     }
 
     /// A node applies what it commits, so a commit counts even if the trace ends before the apply.

@@ -35,6 +35,9 @@ pub(crate) fn violation(finding: &Finding, events: &[Event]) -> String {
         ViolationKind::ApplyRepeated => {
             format!("Node {a} applied entry {index}, although its state machine had already reached entry {other}.")
         }
+        ViolationKind::ApplyDiffers => {
+            format!("Node {a} applied another command at index {index} than its log has there.")
+        }
     }
 }
 
@@ -65,6 +68,14 @@ pub(crate) fn cause(kind: CauseKind, finding: &Finding, events: &[Event]) -> Str
         CauseKind::TermWentBack => format!(
             "The term of node {node} went back. If the trace holds several runs, check each one separately. \
              Otherwise, a node must save currentTerm and never lower it (Figure 2)."
+        ),
+        CauseKind::TooFewVotes => format!(
+            "Node {node} became leader in term {term} without the votes of a majority of the trace's nodes. A \
+             candidate must count each voter once, and only replies of its current term (§5.2)."
+        ),
+        CauseKind::StaleCommit => format!(
+            "Node {node} committed its own entry {index}, which is not its leader's. A follower may commit only as far \
+             as an AppendEntries has shown its log to match (Figure 2)."
         ),
     }
 }

@@ -101,6 +101,8 @@ pub enum ViolationKind {
     ApplySkipped,
     /// A node applied an entry again, or after a later one.
     ApplyRepeated,
+    /// A node applied another command than its log has at that index.
+    ApplyDiffers,
 }
 
 /// The likely cause of a violation.
@@ -132,6 +134,10 @@ pub enum CauseKind {
     LostInRestart,
     /// A node's term fell: it was not saved, or the trace holds several runs.
     TermWentBack,
+    /// A node became leader, although at least half of the nodes had not voted for it.
+    TooFewVotes,
+    /// A follower committed an entry that differs from its leader's.
+    StaleCommit,
 }
 
 impl Trace {
@@ -154,11 +160,16 @@ impl Trace {
                 checks: outcome.checks,
             });
             let Some(finding) = outcome.first else { continue };
-            let suspect = cause::of_any(self, &finding).or_else(|| match (property, commit) {
-                (Property::ElectionSafety, _) => cause::of_two_leaders(self, &finding),
-                (Property::LeaderCompleteness, Some(commit)) => cause::of_missing_entry(self, &finding, commit),
-                _ => None,
-            });
+            let too_few_votes = || cause::of_too_few_votes(self, &finding);
+            let suspect = cause::of_any(self, &finding)
+                .or_else(|| cause::of_stale_commit(self, &finding))
+                .or_else(|| match (property, commit) {
+                    (Property::ElectionSafety, _) => cause::of_two_leaders(self, &finding).or_else(too_few_votes),
+                    (Property::LeaderCompleteness, Some(commit)) => {
+                        cause::of_missing_entry(self, &finding, commit).or_else(too_few_votes)
+                    }
+                    _ => None,
+                });
             violations.push(self.violation(property, &finding, suspect));
         }
         violations.sort_by_key(|violation| violation.at);

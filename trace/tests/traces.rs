@@ -479,3 +479,52 @@ fn a_killed_process_may_leave_half_a_line() {
     assert_eq!(cut("1 restart; 1 follower 1").unwrap().check().events, 2);
     assert!(matches!(cut("1 commit 1"), Err(Error::InvalidLine { line: 2, .. })));
 }
+
+#[test]
+fn an_applied_command_is_compared_with_the_log() {
+    let log = "1 append 1 1 a; 1 append 2 1 b";
+    assert_eq!(
+        explanation(&format!("{log}; 1 apply 1 b")),
+        "Node 1 applied another command at index 1 than its log has there."
+    );
+    assert_eq!(
+        first(&format!("{log}; 1 apply 1 b")),
+        Some((Property::StateMachineSafety, vec![1, 3]))
+    );
+    assert_eq!(first(&format!("{log}; 1 apply 1 a; 1 apply 2 b")), None);
+    // A program may print its commands in one form when it appends them, and in another when it applies them.
+    assert_eq!(first(&format!("{log}; 1 apply 1 set-a")), None);
+}
+
+#[test]
+fn a_leader_without_a_majority_is_a_cause() {
+    let start = "1 follower 0; 2 follower 0; 3 follower 0; 2 votes 1 1; 1 leader 1";
+    assert_eq!(
+        cause(&format!("{start}; 3 candidate 1; 3 leader 1")),
+        Some((CauseKind::TooFewVotes, vec![7]))
+    );
+    // A vote that is cast after the election did not decide it.
+    let late = "1 follower 0; 2 follower 0; 3 follower 0; 3 leader 1; 2 votes 1 3; 1 leader 1";
+    assert_eq!(cause(late), Some((CauseKind::TooFewVotes, vec![4])));
+    // The votes are unknown: none is printed, a node's lines start later, or a node prints nothing.
+    for unknown in [
+        "1 follower 0; 2 follower 0; 3 follower 0; 1 leader 1; 3 leader 1",
+        "1 follower 0; 3 follower 0; 1 leader 1; 3 leader 1; 2 votes 2 1",
+        &format!("{start}; 3 send 4 Vote; 3 send 5 Vote; 3 leader 1"),
+    ] {
+        assert_eq!(cause(unknown), None, "{unknown}");
+    }
+    let stale = "1 follower 0; 2 follower 0; 2 votes 1 1; 1 leader 1; 1 append 1 1 a; 1 commit 1; 2 leader 2";
+    assert_eq!(cause(stale), Some((CauseKind::TooFewVotes, vec![7])));
+}
+
+#[test]
+fn a_follower_that_commits_a_stale_entry_is_a_cause() {
+    let start = "2 follower 1; 2 append 1 1 a; 1 leader 2; 1 append 1 2 b; 1 commit 1";
+    assert_eq!(
+        cause(&format!("{start}; 2 follower 2; 2 commit 1")),
+        Some((CauseKind::StaleCommit, vec![7]))
+    );
+    // In term 1, it may have followed a leader that committed this entry.
+    assert_eq!(cause(&format!("{start}; 2 commit 1")), None);
+}

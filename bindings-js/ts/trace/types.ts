@@ -31,7 +31,7 @@ export interface Violation {
   /** The violated property. */
   readonly property: Property;
   /** The way in which it is violated. */
-  readonly kind: "two_leaders" | "leader_removed" | "logs_differ" | "missing_entry" | "entries_differ" | "apply_skipped" | "apply_repeated";
+  readonly kind: "two_leaders" | "leader_removed" | "logs_differ" | "missing_entry" | "entries_differ" | "apply_skipped" | "apply_repeated" | "apply_differs";
   /** The number of the event that completes the violation. */
   readonly at: number;
   /** The leader's term, or for Log Matching the shared entry's. `null` for State Machine Safety. */
@@ -53,7 +53,7 @@ export interface Violation {
 /** The likely cause of a violation. */
 export interface Cause {
   /** The kind of mistake. */
-  readonly kind: "double_vote" | "old_term_commit" | "truncation" | "snapshot_truncation" | "lost_in_restart" | "term_went_back";
+  readonly kind: "double_vote" | "old_term_commit" | "truncation" | "snapshot_truncation" | "lost_in_restart" | "term_went_back" | "too_few_votes" | "stale_commit";
   /** The events that show it, all of the same node. */
   readonly events: readonly [Event, ...Event[]];
   /** The mistake and the rule against it, in English. */

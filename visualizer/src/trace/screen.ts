@@ -29,12 +29,13 @@ async function compile(): Promise<WebAssembly.Module> {
   return WebAssembly.compile(await response.arrayBuffer());
 }
 
-function errorScreen({ file, line, message }: TraceError): Screen {
+function errorScreen({ code, file, line, message }: TraceError): Screen {
   return (host) => {
     const t = say(host.language);
     return html`${style}<main class="unreadable">
       <section class="panel verdict violated" role="alert">
         <div class="title"><h2>${file !== undefined && line !== undefined ? t.badLine(file, line) : t.unreadable}</h2><button @click=${host.close}>${t.close}</button></div>
+        <p>${t.errors[code]}</p>
         <code lang="en">${message}</code>
       </section>
     </main>`;

@@ -32,6 +32,11 @@ export const say = texts(
     position: (at: number, of: number) => `Event ${at} of ${of}`,
     badLine: (file: string, line: number) => `Line ${line} of ${file} is not a valid event`,
     unreadable: "This trace cannot be opened",
+    errors: {
+      invalid_trace: "An event is a JSON object on one line, with the keys raft and node, and the fields of its kind.",
+      empty_trace: "",
+      trace_too_large: "Open a shorter run, or a part of this one.",
+    } as Readonly<Record<string, string>>,
     noViolation: "No violation found",
     onlyThisRun: "This covers only the events in the trace. Another run may still reveal a bug.",
     violated: (name: string) => `${name} is violated`,
@@ -80,6 +85,7 @@ export const say = texts(
         a === b ? `Node ${a} committed or applied an entry at index ${index}, and later had a different one there.` : `Node ${a} and node ${b} committed or applied different entries at index ${index}.`,
       apply_skipped: ({ a, index, otherIndex }: Facts) => `Node ${a} skipped entry ${otherIndex} when it applied entry ${index}.`,
       apply_repeated: ({ a, index, otherIndex }: Facts) => `Node ${a} applied entry ${index}, although its state machine had already reached entry ${otherIndex}.`,
+      apply_differs: ({ a, index }: Facts) => `Node ${a} applied another command at index ${index} than its log has there.`,
     },
     causes: {
       double_vote: ({ a, term }: Facts) => `Node ${a} voted for both in term ${term}. A node must save votedFor before it replies, and keep it until its term changes (§5.2).`,
@@ -88,6 +94,8 @@ export const say = texts(
       snapshot_truncation: ({ a, index }: Facts) => `Node ${a} removed entry ${index} after a snapshot. If a log has the snapshot's last entry, the entries after it must stay (§7).`,
       lost_in_restart: ({ a, index }: Facts) => `Node ${a} lost entry ${index} in a restart. A node must save entries before it acknowledges them (Figure 2).`,
       term_went_back: ({ a }: Facts) => `The term of node ${a} went back. If the trace holds several runs, check each one separately. Otherwise, a node must save currentTerm and never lower it (Figure 2).`,
+      too_few_votes: ({ a, term }: Facts) => `Node ${a} became leader in term ${term} without the votes of a majority of the trace's nodes. A candidate must count each voter once, and only replies of its current term (§5.2).`,
+      stale_commit: ({ a, index }: Facts) => `Node ${a} committed its own entry ${index}, which is not its leader's. A follower may commit only as far as an AppendEntries has shown its log to match (Figure 2).`,
     },
   },
   {
@@ -106,6 +114,11 @@ export const say = texts(
     position: (at, of) => `第 ${at} 个事件，共 ${of} 个`,
     badLine: (file, line) => `${file} 的第 ${line} 行不是有效的事件`,
     unreadable: "无法打开这份跟踪",
+    errors: {
+      invalid_trace: "事件是写在一行里的 JSON 对象，须有 raft、node 两个键和这种事件的字段。下面指出了语法错误，或缺失、无效的字段。",
+      empty_trace: "没有找到事件。键 raft 必须小写，而且不能嵌在 JSON 字符串里。",
+      trace_too_large: "跟踪超出了下面的上限。请打开较短的运行，或只打开其中一段。",
+    },
     noViolation: "未发现违反安全性质的情况",
     onlyThisRun: "结论只针对跟踪中的事件。换一次运行仍可能暴露错误。",
     violated: (name) => `违反了${name}`,
@@ -153,6 +166,7 @@ export const say = texts(
       entries_differ: ({ a, b, index }) => (a === b ? `节点 ${a} 在索引 ${index} 处提交或应用过一个条目，后来那里却成了另一个条目。` : `节点 ${a} 和节点 ${b} 在索引 ${index} 处提交或应用了不同的条目。`),
       apply_skipped: ({ a, index, otherIndex }) => `节点 ${a} 应用条目 ${index} 时跳过了条目 ${otherIndex}。`,
       apply_repeated: ({ a, index, otherIndex }) => `节点 ${a} 应用了条目 ${index}，而它的状态机已经到了条目 ${otherIndex}。`,
+      apply_differs: ({ a, index }) => `节点 ${a} 在索引 ${index} 处应用的命令，与它日志中的不同。`,
     },
     causes: {
       double_vote: ({ a, term }) => `节点 ${a} 在任期 ${term} 给两者都投了票。节点必须在回复之前持久化 votedFor，并保留到任期改变为止（§5.2）。`,
@@ -161,6 +175,8 @@ export const say = texts(
       snapshot_truncation: ({ a, index }) => `节点 ${a} 在快照之后删除了条目 ${index}。如果日志中有快照的最后一个条目，其后的条目必须保留（§7）。`,
       lost_in_restart: ({ a, index }) => `节点 ${a} 在重启时丢失了条目 ${index}。节点必须先持久化条目，再确认收到（论文图 2）。`,
       term_went_back: ({ a }) => `节点 ${a} 的任期变小了。如果跟踪包含多次运行，请分别检查。否则，节点必须持久化 currentTerm，并且不得减小它（论文图 2）。`,
+      too_few_votes: ({ a, term }) => `节点 ${a} 没有得到跟踪中多数节点的选票，就成为了任期 ${term} 的领导者。候选者对每个投票者只能计一票，而且只能计入当前任期的回复（§5.2）。`,
+      stale_commit: ({ a, index }) => `节点 ${a} 提交了自己的条目 ${index}，而它与领导者的不同。跟随者只能提交到 AppendEntries 已证实两份日志相符的位置（论文图 2）。`,
     },
   },
 );

@@ -49,7 +49,16 @@ class Event:
 class Cause:
     """The likely cause of a violation."""
 
-    kind: Literal["double_vote", "old_term_commit", "truncation", "snapshot_truncation", "lost_in_restart", "term_went_back"]
+    kind: Literal[
+        "double_vote",
+        "old_term_commit",
+        "truncation",
+        "snapshot_truncation",
+        "lost_in_restart",
+        "term_went_back",
+        "too_few_votes",
+        "stale_commit",
+    ]
     """The kind of mistake."""
     events: tuple[Event, ...]
     """The events that show it: at least one, all of the same node."""
@@ -64,7 +73,14 @@ class Violation:
     property: Literal["election_safety", "leader_append_only", "log_matching", "leader_completeness", "state_machine_safety"]
     """The violated property."""
     kind: Literal[
-        "two_leaders", "leader_removed", "logs_differ", "missing_entry", "entries_differ", "apply_skipped", "apply_repeated"
+        "two_leaders",
+        "leader_removed",
+        "logs_differ",
+        "missing_entry",
+        "entries_differ",
+        "apply_skipped",
+        "apply_repeated",
+        "apply_differs",
     ]
     """The way in which it is violated."""
     at: int
