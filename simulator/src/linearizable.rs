@@ -369,6 +369,7 @@ fn after(operation: &Operation, value: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::random::Random;
 
     /// Each line: `ask CLIENT OP`, `end CLIENT ANSWER` or `lose CLIENT`.
     fn is_linearizable(script: &str) -> bool {
@@ -422,60 +423,23 @@ mod tests {
         }
     }
 
-    /// Compares the checker with a brute-force search on random histories of six operations.
-    #[test]
-    fn agrees_with_brute_force() {
-        let mut random = crate::random::Random::new(7, 0);
-        let mut wrong = 0;
-        for _ in 0..3_000 {
-            let mut history = History::default();
-            let mut open: Vec<usize> = Vec::new();
-            let mut verdict = true;
-            for serial in 1..=6u64 {
-                let text = match random.below(3) {
-                    0 => format!("x={serial}"),
-                    1 => format!("x+={serial}"),
-                    _ => "x?".to_string(),
-                };
-                open.push(history.start(serial, 1, Op::parse(&text).expect("an operation"), 0));
-                while !open.is_empty() && random.below(2) == 0 {
-                    let index = open.remove(random.below(open.len() as u64) as usize);
-                    let op = &history.operations()[index].op;
-                    let answer = match op {
-                        Op::Put { .. } => String::new(),
-                        Op::Append { value, .. } if random.below(2) == 0 => value.clone(),
-                        Op::Append { value, .. } => format!("{}{value}", random.below(serial + 1)),
-                        Op::Get { .. } if random.below(2) == 0 => String::new(),
-                        Op::Get { .. } => random.below(serial + 1).to_string(),
-                    };
-                    verdict &= history.end(index, Fate::Done(answer), 0).is_none();
-                }
-            }
-            let all: Vec<&Operation> = history.operations().iter().collect();
-            let expected = every_order(&all, "");
-            assert_eq!(verdict, expected, "{:#?}", history.operations());
-            wrong += usize::from(!expected);
-        }
-        assert!((500..2_500).contains(&wrong), "both verdicts should occur: {wrong}");
-    }
-
-    /// The search skips orders by comparing prefixes, so these values repeat and are prefixes of each other.
-    #[test]
-    fn concurrent_repeated_values_agree_with_brute_force() {
-        let mut random = crate::random::Random::new(9, 0);
+    /// Compares the checker with a brute-force search on 5,000 random histories of six concurrent operations. The two
+    /// functions choose an operation and its outcome, given the number of operations so far.
+    fn compare_with_brute_force(
+        seed: u64,
+        choose_op: fn(&mut Random, u64) -> String,
+        choose_fate: fn(&mut Random, u64, &Op) -> Fate,
+    ) {
+        let mut random = Random::new(seed, 0);
         let mut wrong = 0;
         for _ in 0..5_000 {
             let (mut history, mut open, mut verdict) = (History::default(), Vec::new(), true);
             for serial in 1..=6 {
-                let text = ["x=1", "x=11", "x=0", "x+=1", "x?", "x?"][random.below(6) as usize];
-                open.push(history.start(serial, 1, Op::parse(text).expect("an operation"), 0));
+                let op = Op::parse(&choose_op(&mut random, serial)).expect("an operation");
+                open.push(history.start(serial, 1, op, 0));
                 while !open.is_empty() && random.below(2) == 0 {
                     let index = open.remove(random.below(open.len() as u64) as usize);
-                    let fate = match history.operations()[index].op {
-                        _ if random.below(5) == 0 => Fate::Unknown,
-                        Op::Put { .. } => Fate::Done(String::new()),
-                        _ => Fate::Done(["1", "11", "01"][random.below(3) as usize].into()),
-                    };
+                    let fate = choose_fate(&mut random, serial, &history.operations()[index].op);
                     verdict &= history.end(index, fate, 0).is_none();
                 }
             }
@@ -483,7 +447,37 @@ mod tests {
             assert_eq!(verdict, every_order(&all, ""), "{all:#?}");
             wrong += usize::from(!verdict);
         }
-        assert!((250..4_750).contains(&wrong), "both verdicts should occur: {wrong}");
+        assert!((850..4_150).contains(&wrong), "both verdicts should occur: {wrong}");
+    }
+
+    #[test]
+    fn agrees_with_brute_force() {
+        let choose_op = |random: &mut Random, serial| match random.below(3) {
+            0 => format!("x={serial}"),
+            1 => format!("x+={serial}"),
+            _ => "x?".to_string(),
+        };
+        compare_with_brute_force(7, choose_op, |random, serial, op| {
+            Fate::Done(match op {
+                Op::Put { .. } => String::new(),
+                Op::Append { value, .. } if random.below(2) == 0 => value.clone(),
+                Op::Append { value, .. } => format!("{}{value}", random.below(serial + 1)),
+                Op::Get { .. } if random.below(2) == 0 => String::new(),
+                Op::Get { .. } => random.below(serial + 1).to_string(),
+            })
+        });
+    }
+
+    /// The search skips orders by comparing prefixes, so these values repeat and are prefixes of each other.
+    #[test]
+    fn concurrent_repeated_values_agree_with_brute_force() {
+        let choose_op =
+            |random: &mut Random, _| ["x=1", "x=11", "x=0", "x+=1", "x?", "x?"][random.below(6) as usize].into();
+        compare_with_brute_force(9, choose_op, |random, _, op| match op {
+            _ if random.below(5) == 0 => Fate::Unknown,
+            Op::Put { .. } => Fate::Done(String::new()),
+            _ => Fate::Done(["1", "11", "01"][random.below(3) as usize].into()),
+        });
     }
 
     #[test]
@@ -504,7 +498,7 @@ mod tests {
     /// Shortens the window whenever it may, in sequential histories with unknown outcomes and repeated values.
     #[test]
     fn a_shortened_window_agrees_with_brute_force() {
-        let mut random = crate::random::Random::new(8, 0);
+        let mut random = Random::new(8, 0);
         let mut wrong = 0;
         for _ in 0..5_000 {
             let (mut history, mut verdict) = (History::default(), true);

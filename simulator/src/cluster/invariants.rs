@@ -74,10 +74,6 @@ impl Checker {
         self.winners.iter().map(|(epoch, node)| (*epoch, *node))
     }
 
-    fn add_violation(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, message: Message) {
-        self.violations.add(Found::new(invariant, &nodes, epoch, 0, message));
-    }
-
     pub(super) fn check(
         &mut self,
         source: Address,
@@ -107,7 +103,8 @@ impl Checker {
                     }
                 }
                 redis::Fact::Broken(text) => {
-                    self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text));
+                    self.violations
+                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));
                 }
                 _ => {}
             }
@@ -115,7 +112,8 @@ impl Checker {
         if !effects.redis.is_empty()
             && let Some((nodes, message)) = self.tracker.record(node, effects, servers, now)
         {
-            self.add_violation(Invariant::LedgerTruth, nodes, 0, message);
+            self.violations
+                .add(Found::new(Invariant::LedgerTruth, &nodes, 0, 0, message));
         }
         for fact in &effects.cluster {
             match fact {
@@ -125,7 +123,10 @@ impl Checker {
                 Fact::BumpedEpoch { epoch } => _ = self.taken.insert((node, *epoch)),
                 Fact::TooManyRedirects { write, slot, since } => self.check_redirects(*write, *slot, *since),
                 Fact::Reassigns { slots, surveyed } => self.check_reassigned(slots, surveyed, servers, members),
-                Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text)),
+                Fact::Broken(text) => {
+                    self.violations
+                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)))
+                }
             }
         }
     }
@@ -155,7 +156,8 @@ impl Checker {
                     "a repair gives away slot {}, whose key {} is on the unreachable node {}",
                     &[&slot, &key, &node],
                 );
-                self.add_violation(Invariant::Fence, Vec::from([node]), 0, message);
+                self.violations
+                    .add(Found::new(Invariant::Fence, &[node], 0, 0, message));
             }
         }
     }
@@ -191,7 +193,8 @@ impl Checker {
                 "nodes {} and {} both own slot {} since epoch {}",
                 &[&other, &node, &slot, &epoch],
             );
-            self.add_violation(Invariant::OneOwner, Vec::from([other, node]), epoch, message);
+            self.violations
+                .add(Found::new(Invariant::OneOwner, &[other, node], epoch, 0, message));
         }
     }
 
@@ -206,7 +209,8 @@ impl Checker {
                 "nodes {} and {} were both elected in epoch {}",
                 &[&first, &node, &epoch],
             );
-            self.add_violation(Invariant::OneWinner, Vec::from([first, node]), epoch, message);
+            self.violations
+                .add(Found::new(Invariant::OneWinner, &[first, node], epoch, 0, message));
         }
     }
 
@@ -218,7 +222,8 @@ impl Checker {
                 "node {} voted for {} and for {} in epoch {}",
                 &[&node, &first, &to, &epoch],
             );
-            self.add_violation(Invariant::OneVote, Vec::from([node]), epoch, message);
+            self.violations
+                .add(Found::new(Invariant::OneVote, &[node], epoch, 0, message));
         }
     }
 
@@ -233,7 +238,8 @@ impl Checker {
             "{} exceeded the redirect limit",
             &[&write_name(write)],
         );
-        self.add_violation(Invariant::ReachesOwner, Vec::new(), 0, message);
+        self.violations
+            .add(Found::new(Invariant::ReachesOwner, &[], 0, 0, message));
     }
 
     // ---- writes
@@ -273,7 +279,8 @@ impl Checker {
             "node {} accepted {}, but in the last {} heard from only {} of {} masters",
             &[&member.id, &write_name(write), &print_time(window), &heard, &masters],
         );
-        self.add_violation(Invariant::NoLateWrites, Vec::from([member.id]), 0, message);
+        self.violations
+            .add(Found::new(Invariant::NoLateWrites, &[member.id], 0, 0, message));
     }
 
     /// Checks that a replica that fails over automatically lacks no acknowledged write older than its data may be. The
@@ -300,6 +307,7 @@ impl Checker {
                 &print_time(window),
             ],
         );
-        self.add_violation(Invariant::BoundedLoss, Vec::from([member.id]), 0, message);
+        self.violations
+            .add(Found::new(Invariant::BoundedLoss, &[member.id], 0, 0, message));
     }
 }

@@ -78,10 +78,6 @@ impl Checker {
         self.manual_failovers.insert((node, group, epoch));
     }
 
-    fn add_violation(&mut self, invariant: Invariant, nodes: Vec<u64>, epoch: u64, message: Message) {
-        self.violations.add(Found::new(invariant, &nodes, epoch, 0, message));
-    }
-
     pub(super) fn check(
         &mut self,
         source: Address,
@@ -103,7 +99,8 @@ impl Checker {
                 redis::Fact::Ticked => self.contacts.entry(node).or_default().ticked = now,
                 redis::Fact::ReplicasReset => self.contacts.entry(node).or_default().heard.clear(),
                 redis::Fact::Broken(text) => {
-                    self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text));
+                    self.violations
+                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));
                 }
                 _ => {}
             }
@@ -111,13 +108,17 @@ impl Checker {
         if !effects.redis.is_empty()
             && let Some((nodes, message)) = self.tracker.record(node, effects, servers, now)
         {
-            self.add_violation(Invariant::LedgerTruth, nodes, 0, message);
+            self.violations
+                .add(Found::new(Invariant::LedgerTruth, &nodes, 0, 0, message));
         }
         for fact in &effects.sentinel {
             match fact {
                 Fact::Event { kind, group } => self.on_event(node, *kind, group.as_deref(), sentinels),
                 Fact::Voted { group, leader, epoch } => self.voted(node, *group, leader, *epoch),
-                Fact::Broken(text) => self.add_violation(Invariant::Fence, Vec::from([node]), 0, Message::fault(text)),
+                Fact::Broken(text) => {
+                    self.violations
+                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)))
+                }
             }
         }
     }
@@ -161,7 +162,8 @@ impl Checker {
                 &[&node, &write, &needed, &lag],
             ),
         };
-        self.add_violation(Invariant::BoundedLoss, Vec::from([node]), 0, message);
+        self.violations
+            .add(Found::new(Invariant::BoundedLoss, &[node], 0, 0, message));
     }
 
     // ---- sentinels
@@ -212,7 +214,8 @@ impl Checker {
                 "sentinels {} and {} both lead the failover of {} in epoch {}",
                 &[&first, &node, &name, &epoch],
             );
-            self.add_violation(Invariant::OneLeader, Vec::from([first, node]), epoch, message);
+            self.violations
+                .add(Found::new(Invariant::OneLeader, &[first, node], epoch, 0, message));
         }
     }
 
@@ -225,7 +228,8 @@ impl Checker {
                 "in epoch {} the master of {} is {} for sentinel {} and {} for sentinel {}",
                 &[&epoch, &group, &first, &by, &address, &node],
             );
-            self.add_violation(Invariant::ConfigAgreement, Vec::from([by, node]), epoch, message);
+            self.violations
+                .add(Found::new(Invariant::ConfigAgreement, &[by, node], epoch, 0, message));
         }
     }
 
@@ -248,7 +252,8 @@ impl Checker {
                     &group_name(group),
                 ],
             );
-            self.add_violation(Invariant::OneVote, Vec::from([node]), epoch, message);
+            self.violations
+                .add(Found::new(Invariant::OneVote, &[node], epoch, 0, message));
         }
     }
 }
