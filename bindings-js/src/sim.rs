@@ -245,6 +245,13 @@ fn write_report(report: &quorate_simulator::Report) {
 
 /// Returns the value, or reports the error.
 fn or_report<T>(result: Result<T, Error>) -> Option<T> {
-    let report = |error: Error| error::report_plain(error.code(), &error);
+    let report = |error: Error| {
+        error::report(error::Report {
+            code: error.code(),
+            message: error.to_string(),
+            details: error.subject().map(|number| number.to_string()).unwrap_or_default(),
+            ..error::Report::default()
+        });
+    };
     result.map_err(report).ok()
 }

@@ -86,6 +86,20 @@ pub enum Error {
 }
 
 impl Error {
+    /// Returns the number of the machine or client that the error is about, if it is about one.
+    pub fn subject(&self) -> Option<u64> {
+        match *self {
+            Self::UnknownNode(number)
+            | Self::UnknownClient(number)
+            | Self::Down(number)
+            | Self::Up(number)
+            | Self::Busy(number)
+            | Self::Refused { node: number, .. }
+            | Self::CannotStart { node: number, .. } => Some(number),
+            _ => None,
+        }
+    }
+
     /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {

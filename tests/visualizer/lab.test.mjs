@@ -265,7 +265,7 @@ test("the Chinese page says in Chinese what happened, what is done and what is b
   const page = await browser.open({ locale: "zh-CN" });
   // Some words are loaded when they are first needed.
   await page.evaluate(() => document.querySelector("quorum-lab").act("crash 9"));
-  await page.locator(".wrong", { hasText: /没有这台机器.*9/ }).waitFor();
+  await page.locator(".wrong", { hasText: "没有机器 S9" }).waitFor();
   const known = /[+-][a-z]+[a-z-]* |请求：|发送：/;
   for (const file of scenarioFiles(corpus)) {
     const name = file.replace("scenarios/", "").replace(/\.txt$/, "");

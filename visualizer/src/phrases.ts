@@ -117,27 +117,27 @@ const VIOLATIONS: Readonly<Record<string, Template>> = {
   "key-remains": "过了 $3，c$1 令牌为 $2 的键仍留在队列中",
 };
 
-/** The meaning of each error code. The English message follows it, because only that has the details. */
+/** The meaning of each error code. `$1` is the error's subject, and `$2` its English message, where only that has the details. */
 const ERRORS: Readonly<Record<string, string>> = {
-  unknown_kind: "没有这种世界",
-  unknown_setting: "这个设置不存在，或不能在此修改",
-  invalid_value: "设置的值无效",
-  invalid_config: "设置超出范围，或互相矛盾",
-  unknown_rule: "没有这条规则",
-  broken_rules_absent: "这个版本不能关闭规则",
-  unknown_node: "没有这台机器",
-  unknown_client: "没有这个客户端",
-  node_down: "这台机器已宕机",
-  node_up: "这台机器正在运行",
-  client_busy: "这个客户端还在等待回复",
-  no_such_message: "路上没有这样的消息",
-  refused: "这台机器拒绝了操作",
-  cannot_start: "这台机器无法启动",
-  invalid_script: "无法读懂脚本或操作",
-  invalid_question: "无法读懂这个问题",
-  no_such_moment: "没有这个时刻",
-  too_slow: "这个脚本耗时太长",
-  run_changed: "这次运行与保存时不同：如果脚本没有改动过，那就是之后有规则被修正了",
+  unknown_kind: "没有这种世界（$2）",
+  unknown_setting: "这个设置不存在，或不能在此修改（$2）",
+  invalid_value: "设置的值无效（$2）",
+  invalid_config: "设置超出范围，或互相矛盾（$2）",
+  unknown_rule: "没有这条规则（$2）",
+  broken_rules_absent: "这个版本不能关闭规则（$2）",
+  unknown_node: "没有机器 S$1",
+  unknown_client: "没有客户端 c$1",
+  node_down: "S$1 已宕机",
+  node_up: "S$1 正在运行",
+  client_busy: "c$1 还在等待回复",
+  no_such_message: "路上没有这样的消息（$2）",
+  refused: "S$1 拒绝了操作（$2）",
+  cannot_start: "S$1 无法启动（$2）",
+  invalid_script: "无法读懂脚本或操作（$2）",
+  invalid_question: "无法读懂这个问题（$2）",
+  no_such_moment: "没有这个时刻（$2）",
+  too_slow: "这个脚本耗时太长（$2）",
+  run_changed: "这次运行与保存时不同：如果脚本没有改动过，那就是之后有规则被修正了（$2）",
 };
 
 /** Returns an action of a script, such as `crash 3`, in words. */
@@ -162,9 +162,9 @@ export function violation({ invariant, text }: { readonly invariant: string; rea
 }
 
 /** Returns an error's message. */
-export function error({ code, message }: { readonly code?: string; readonly message: string }, language: Language): string {
+export function error({ code, message, subject }: { readonly code?: string; readonly message: string; readonly subject?: number }, language: Language): string {
   const meaning = language !== "en" && lookUp(ERRORS, String(code));
-  return meaning ? `${meaning}（${message}）` : message;
+  return meaning ? fill(meaning, [String(subject), message], language) : message;
 }
 
 function lookUp<T>(table: Readonly<Record<string, T>>, key: string): T | undefined {

@@ -7,7 +7,10 @@ import { QuorateError } from "../error.js";
  * `unknown_client`, `node_down`, `node_up`, `client_busy`, `no_such_message`, `refused`, `cannot_start`, `invalid_script`,
  * `invalid_question`, `no_such_moment`.
  */
-export class SimError extends QuorateError {}
+export class SimError extends QuorateError {
+  /** The number of the machine or client that the error is about, if it is about one. */
+  declare readonly subject?: number;
+}
 
 // The name is said as text, so that it survives a minifier.
 Object.defineProperty(SimError.prototype, "name", { value: "SimError", configurable: true, writable: true });

@@ -527,7 +527,8 @@ function made(world: raw.RawWorld | undefined): raw.RawWorld {
 }
 
 function simError(): SimError {
-  return new SimError(raw.error_code(), raw.error_message());
+  const subject = raw.error_details();
+  return Object.assign(new SimError(raw.error_code(), raw.error_message()), subject && { subject: Number(subject) });
 }
 
 function ask<T>(run: () => T): T {
