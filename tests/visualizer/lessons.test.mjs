@@ -35,7 +35,11 @@ const walk = (page, name) =>
       const bottom = Math.min(leaf.getBoundingClientRect().bottom, find("footer").getBoundingClientRect().top);
       const parts = [...leaf.querySelectorAll(".log tbody tr, .queue li, .counts, .meter, canvas")];
       const headline = find(".headline h2").textContent;
+      const boxes = (selector) => [...lab.renderRoot.querySelectorAll(selector)].map((text) => [text.textContent, text.getBoundingClientRect()]);
+      const labels = boxes(".message .label");
+      const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 2 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 2;
       const step = {
+        covered: labels.flatMap(([name, box], at) => [...labels.slice(0, at), ...boxes(".stage .role")].filter(([, other]) => overlap(box, other)).map(([other]) => `${name} covers ${other}`)),
         number: steps.length + 1,
         text: (question?.text ?? text).en,
         isQuestion: Boolean(question),
@@ -88,13 +92,14 @@ test("every step of every tour agrees with the engine, shows its panel on a 720p
   for (const name of TOURS) {
     const steps = await walk(page, name);
     count += steps.length;
-    for (const { number, text, isQuestion, headline, wrong, panel, cutOff, shown, marked } of steps) {
+    for (const { number, text, isQuestion, headline, wrong, panel, cutOff, shown, marked, covered } of steps) {
       const fault = (what) => faults.push(`${name}, step ${number}: ${what}`);
       if (wrong) fault(`"${headline}": ${wrong}`);
       const named = Object.entries(SUBJECTS[name.split("/")[0]]).filter(([, words]) => words.test(text));
       const implied = Object.entries(IMPLIED[name] ?? {}).filter(([, numbers]) => numbers.includes(number));
       const subjects = [...named, ...implied].map(([id]) => id);
       if (subjects.length > 0 && !subjects.includes(panel)) fault(`shows ${panel}, not ${subjects}`);
+      covered.forEach(fault);
       if (cutOff) fault(`${cutOff} parts of ${panel} are out of sight`);
       if (isQuestion && (marked || EXPLANATIONS.test(shown))) fault(`gives its answer away: ${shown.slice(0, 200)}`);
     }
@@ -108,6 +113,7 @@ test("Figure 8 explains the old term's entry after the question, and fits a lapt
     const page = await openForWalk(screen);
     const steps = await walk(page, "raft/r07-old-term-commit");
     assert.equal(steps.find(({ shown }) => /though a majority/.test(shown)).number, 7);
+    assert.deepEqual(steps.flatMap(({ covered }) => covered), []);
     // A phone starts at the page's header, and scrolls to the lesson with the first step.
     assert.deepEqual(steps.slice(screen === PHONE ? 1 : 0).filter(({ cutOff }) => cutOff).map(({ number }) => number), [], `${screen.width} px`);
   }
@@ -164,6 +170,33 @@ test("a tour that names an unknown panel is told the choices", async () => {
   const page = await browser.open({ still: true });
   await inLab(page, (lab) => lab.load("raft\n# panel figure2\nsay en Look"));
   assert.match(await page.locator(".wrong").innerText(), /figure2.*log, rules/);
+  await inLab(page, (lab) => lab.load("raft\n# panel goals\nsay en Look"));
+  assert.equal(await page.locator(".tabs [aria-pressed=true]").getAttribute("data-tab"), "goals");
+  assert.equal(await page.locator(".wrong").count(), 0);
+});
+
+test("while the world plays, the headline names the leader that the stage shows", async () => {
+  const page = await browser.open();
+  const frames = await inLab(page, async (lab) => {
+    const frames = [];
+    for (let elections = 0; elections < 3; ) {
+      await new Promise(requestAnimationFrame);
+      await lab.updateComplete;
+      const leader = lab.renderRoot.querySelector(".figure.leads:not(.down) .name")?.textContent;
+      frames.push([leader, /^(S\d) leads/.exec(lab.renderRoot.querySelector(".headline h2").textContent)?.[1]]);
+      if (!leader) continue;
+      elections++;
+      lab.act(`crash ${leader.slice(1)}\nrestart ${leader.slice(1)}`);
+      lab.play();
+    }
+    return frames;
+  });
+  assert.deepEqual(frames.filter(([stage, headline]) => stage !== headline), []);
+});
+
+test("the events show the reply to a tour's command", async () => {
+  const page = await browser.open({ hash: "#tour=cluster/c03-live-reshard&step=5", still: true });
+  assert.match(await page.locator(".feed li").first().innerText(), /mget foo \{foo\}1 → TRYAGAIN/);
 });
 
 test("a phone shows both masters of a split brain together with the text", async () => {

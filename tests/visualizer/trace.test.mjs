@@ -62,7 +62,9 @@ test("applies out of order are explained, messages are labelled, and nothing off
   assert.match(await open({ run: jsonLines([apply(2, 2), apply(1, 1), apply(1, 3), send]) }), /Node 1 skipped entry 2 when it applied entry 3/);
   await click("Next event");
   assert.equal(await page.locator(".message .label").textContent(), "AppendEntries");
-  assert.equal(await page.getByRole("button", { name: "Open and Save" }).count(), 0);
+  await click("Open and Save");
+  assert.deepEqual([await page.locator("header .sheet button").count(), await page.locator("header .sheet input[type=file]").count()], [0, 1]);
+  await click("Open and Save");
 });
 
 test("events in another letter case, or inside a JSON string, are refused with that cause", async () => {

@@ -61,6 +61,7 @@ export function drawFeed(w: Words, scene: Scene, kind: KindOfWorld, isPlaying: b
   // What clients ask of themselves, all the time, is no news.
   const busy = new Set(run.view.clients.filter(({ busy }) => busy).map(({ client }) => client));
   const lines: { event: Event; text: string }[] = [];
+  const commanded = new Set<string>();
   const { events } = run;
   for (let at = run.known() - 1; at >= 0 && lines.length < LINES; at--) {
     const event = events[at]!;
@@ -68,7 +69,10 @@ export function drawFeed(w: Words, scene: Scene, kind: KindOfWorld, isPlaying: b
     // Who leads knows first that an entry is committed; that the others learn of it is no news.
     if (event.what === "committed" && hasCommitted(events, at, event.index)) continue;
     const text = tell(events, at, kind, w, scene);
-    if (text) lines.push({ event, text });
+    // A cluster's node remembers only its reply to the last command.
+    const node = run.kind === "cluster" && event.what === "acted" ? /^(?:try )?command (\d+) /.exec(event.text)?.[1] : undefined;
+    const reply = node && !commanded.has(node) && commanded.add(node) && run.ask(`reply ${node}`);
+    if (text) lines.push({ event, text: reply ? `${text} → ${reply}` : text });
   }
   return html`<ol aria-live="off">${lines.map(({ event, text }) => html`<li class=${kind.rank(event) ?? event.what}><button class="plain" @click=${() => scene.seek(event.at)}><time>${time(event.at)}</time> ${text}</button></li>`)}</ol>
     <p class="unseen" aria-live="polite">${isPlaying ? "" : lines[0]?.text}</p>`;

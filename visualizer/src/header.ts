@@ -2,7 +2,6 @@
 import { type TemplateResult, html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import type { QuorumLab } from "./lab.js";
-import { LARGEST, LONGEST, isRun, toLink } from "./link.js";
 import type { RespView } from "./resp.js";
 import type { Session } from "./session.js";
 import { languageOf } from "./texts.js";
@@ -77,12 +76,12 @@ export class Header {
         </select>
         <button @click=${() => this.#page.open([])}>${w.paste}</button>
         <button @click=${() => this.#page.lecture()}>${w.lecture}</button>
-        <button @click=${() => this.#share(w)}>${w.share}</button>
-        ${!this.#session ? nothing : html`<button aria-expanded=${this.#sheet === "save"} @click=${() => this.toggle("save")}>${w.save}</button>`}
+        <button @click=${async () => this.say(await (await import("./share.js")).copyLink(this.#page.opened(), w))}>${w.share}</button>
+        <button aria-expanded=${this.#sheet === "save"} @click=${() => this.toggle("save")}>${w.save}</button>
         <button aria-expanded=${this.#sheet === "keys"} @click=${() => this.toggle("keys")}>${w.help}</button>
       </div>
       ${this.#sheet === "keys" ? html`<dl class="sheet keys">${w.keys.filter(([keys]) => lab.view !== "resp" || keys!.startsWith("PgDn")).map(([keys, text]) => html`<div><dt>${keys}</dt><dd>${text}</dd></div>`)}</dl>` : nothing}
-      ${this.#sheet === "save" && this.#session ? this.#drawSaving(w) : nothing}
+      ${this.#sheet === "save" ? this.#drawSaving(w) : nothing}
       ${this.#said ? html`<p class="said" role="status">${this.#said}</p>` : nothing}
     </header>`;
   }
@@ -94,54 +93,19 @@ export class Header {
   };
 
   #drawSaving(w: Words): TemplateResult {
+    const session = this.#session;
     const save = (what: "script" | "events" | "svg" | "png") => async () => {
       const { saveAs } = await import("./export.js");
-      const session = this.#session;
-      if (session) await saveAs(what, session, this.#lab.renderRoot.querySelector<HTMLElement>(".lab")!, this.#lab.theme);
+      // The user may have left the world while the code was loading.
+      if (session && session === this.#session) await saveAs(what, session, this.#lab.renderRoot.querySelector<HTMLElement>(".lab")!, this.#lab.theme);
     };
     return html`<div class="sheet">
-      <button @click=${save("script")}>${w.saveScript}</button>
-      <button @click=${save("events")}>${w.saveEvents}</button>
-      <button @click=${save("svg")}>${w.saveSvg}</button>
-      <button @click=${save("png")}>${w.savePng}</button>
-      <button @click=${() => this.#copyFrame(w)}>${w.frame}</button>
+      ${session && html`<button @click=${save("script")}>${w.saveScript}</button>
+        <button @click=${save("events")}>${w.saveEvents}</button>
+        <button @click=${save("svg")}>${w.saveSvg}</button>
+        <button @click=${save("png")}>${w.savePng}</button>
+        <button @click=${async () => this.say(await (await import("./share.js")).copyEmbedCode(session, w, languageOf(this.#lab.lang)))}>${w.frame}</button>`}
       <label class="file">${w.open}<input class="unseen" type="file" multiple @change=${this.#picked} /></label>
     </div>`;
   }
-
-  /** Copies the element that shows this in somebody's page. */
-  async #copyFrame(w: Words): Promise<void> {
-    const session = this.#session;
-    if (!session) return;
-    const link = await linkOf(session);
-    if (!link) return this.say(w.shareLong);
-    const address = `${location.href.split("#")[0]}${link}&frame=${languageOf(this.#lab.lang)}`;
-    const element = `<iframe src="${address}" title="${w.title}" width="100%" height="760" style="border:0"></iframe>`;
-    this.say((await isCopied(element)) ? w.frameCopied : element);
-  }
-
-  async #share(w: Words): Promise<void> {
-    const opened = this.#page.opened();
-    if (!opened) return this.say(w.noLink);
-    const link = await ("run" in opened ? linkOf(opened) : opened.link());
-    const isLong = "run" in opened && location.href.split("#")[0]!.length + (link?.length ?? 0) > LONGEST;
-    // A tour's texts often exceed the limit, and its author has the file already.
-    if (!link || (isLong && (opened.run.isTouched || !opened.chapter))) return this.say(w.shareLong);
-    history.replaceState(null, "", link);
-    this.say(`${(await isCopied(location.href)) ? w.copied : w.shared}${isLong ? w.longLink : ""}`);
-  }
-}
-
-/** Returns the link to what is shown. Until the user changes a tour's world, that is the tour: by its name, or with its texts. */
-async function linkOf({ run, tour, chapter, place, isTold }: Session): Promise<string | undefined> {
-  const at = run.now;
-  const step = isTold && (place > 0 || at > 0) && chapter!.moment.at === at ? place + 1 : undefined;
-  // A time alone is one on the tour's first branch.
-  if (run.isTouched || !chapter || (!step && run.branch !== tour.chapters[0]!.branch)) return toLink({ script: run.toScript(), at });
-  if (tour.name) return toLink({ tour: tour.name, at, step });
-  return isRun(tour.timed) && new Blob([tour.timed]).size <= LARGEST ? toLink({ script: tour.timed, at, step }) : undefined;
-}
-
-async function isCopied(text: string): Promise<boolean> {
-  return (await navigator.clipboard?.writeText(text).then(() => true, () => false)) ?? false;
 }

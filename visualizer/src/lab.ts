@@ -21,7 +21,7 @@ import { addressName } from "./stage/figures.js";
 import { Stage } from "./stage/stage.js";
 import { style } from "./style/index.js";
 import { drawBelow, drawHeadline } from "./surround.js";
-import { drawTabs } from "./tabs.js";
+import { drawTabs, panelNames } from "./tabs.js";
 import type { Sweeping } from "./sweep.js";
 import { type Language, languageOf, time } from "./texts.js";
 import { drawTimeline, overview } from "./timeline.js";
@@ -359,7 +359,7 @@ export class QuorumLab extends LitElement {
       const session = (this.#session = new Session(kind, { ...tour, name }, this.#page));
       Object.assign(this, { view: kind.kind, scenario: name ?? null });
       this.#shown = this.#wanted;
-      const panels = ["space", "feed", "lamps", ...kind.panels("en").map(({ id }) => id)];
+      const panels = panelNames(this.#words, kind);
       const unknown = tour.chapters.find(({ panel }) => panel && !panels.includes(panel))?.panel;
       if (unknown) this.#fail(new RangeError(`there is no panel ${unknown}, only ${panels.join(", ")}`));
       if (step && tour.chapters[step - 1]) session.tell(step - 1);
@@ -533,7 +533,7 @@ export class QuorumLab extends LitElement {
       <main class="world${session.chapter ? " told" : ""}${session.subject && !session.subject.isSecondary ? " panel-first" : ""}">
         ${this.#card(w, session)}
         <section class="panel scene" aria-label=${w.stage}>
-          ${calmly(() => drawHeadline(session, scene))} ${this.#stage.draw(session, scene, w)} ${calmly(() => drawBelow(w, session, scene, this.#dials))}
+          ${drawHeadline(session, scene)} ${this.#stage.draw(session, scene, w)} ${calmly(() => drawBelow(w, session, scene, this.#dials))}
         </section>
         ${calmly(() => drawTabs(w, session, scene, space, sweeps))}
       </main>

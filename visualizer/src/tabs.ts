@@ -2,7 +2,7 @@
 import { type TemplateResult, html, nothing } from "lit";
 import { drawGoals } from "./goals.js";
 
-import type { Scene } from "./kinds/kind.js";
+import type { KindOfWorld, Scene } from "./kinds/kind.js";
 import type { Session } from "./session.js";
 
 import type { Words } from "./words.js";
@@ -25,6 +25,11 @@ function tablesFor({ refresh }: Scene): typeof tables {
 /** The panel that is open: of what is chosen, or what somebody opened, or what the tour speaks of. */
 function openOf({ chosen, tab, chapter, subject }: Session): string {
   return chosen ? "inspector" : (tab ?? subject?.id ?? chapter?.panel ?? "space");
+}
+
+/** Returns the names by which a tour may choose a panel. The comparison is left out, because it needs a second branch. */
+export function panelNames(w: Words, kind: KindOfWorld): string[] {
+  return [...Object.keys(w.tabs).filter((id) => id !== "comparison"), ...kind.panels("en").map(({ id }) => id)];
 }
 
 export function drawTabs(w: Words, session: Session, scene: Scene, space: () => unknown, sweeps: () => unknown): TemplateResult {

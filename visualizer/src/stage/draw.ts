@@ -19,7 +19,8 @@ export interface StageState {
   readonly events: readonly Event[];
   /** How long a message is drawn at least, in time of the world. */
   readonly linger: number;
-
+  /** The stage's units per pixel. Text grows with it, so that it stays legible on a small screen. */
+  readonly unit: number;
   readonly chosen: string | undefined;
   readonly hovered: string | undefined;
   /** Whether the world goes on: else what has arrived is where it went to. */
@@ -39,10 +40,24 @@ function nearest<T>(all: readonly T[], distance: (one: T) => number): number {
   return distances.indexOf(Math.min(...distances));
 }
 
+/** The height of a line, as a multiple of the font size. */
+const LINE = 1.25;
+
+/** Returns an upper bound for the width of a text. Chinese characters are square. */
+function widthOf(text: string, font: number): number {
+  return text.length * font * (/^[ -~]*$/.test(text) ? 0.68 : 1);
+}
+
 export function drawStage(state: StageState): TemplateResult {
   const { kind, view, figures } = state;
   const { places, islands, height } = state.layout;
   const labels = new Labels();
+  for (const { id, role, standing } of figures) {
+    const { x, y, size } = places.get(id)!;
+    const font = Math.max(standing === "leads" ? 28 : 21, 12 * state.unit);
+    labels.reserve(x, y, size * 2, size * 2);
+    labels.reserve(x, y + size + (isClient(id) ? 18 : 26), widthOf(role, font), font * LINE);
+  }
   const groups = islands.length ? islands.map(({ ids }) => ids) : [[...places.keys()].filter((id) => !isClient(id))];
   return svg`${islands.map(({ x, width }) => svg`<rect class="island" x=${x + 2} y="2" width=${Math.max(width - 4, 0)} height=${height - 4} rx="44" />`)}
     <g class="links">
@@ -161,13 +176,15 @@ function message(flight: InFlight, places: Places, state: StageState, labels: La
   const isRoutine = kind.linger > 0 && (isClient(flight.from) || isClient(flight.to));
   // Near a machine, the label moves towards the middle of the link, where no figure covers it.
   const shift = Math.min(Math.max(along, length * 0.48), length * 0.6) - along;
-  const hasLabel = name !== undefined && !isRoutine && labels.claim(x + ux * shift, y + uy * shift, name.length * 12, 24);
+  const font = Math.max(16, 12 * state.unit);
+  // The label stands above the link if there is room, or else below it.
+  const rise = name === undefined || isRoutine ? undefined : [-1, 1, -2, 2].map((lines) => uy * shift + lines * (font + 10)).find((dy) => labels.claim(x + ux * shift, y + dy, widthOf(name, font), font * LINE));
   return svg`<g class=${classes} transform="translate(${x.toFixed(1)} ${y.toFixed(1)})" data-id=${id}>
     <title>${name ?? flight.kind} ${addressName(flight.from)} → ${addressName(flight.to)}: ${flight.text}</title>
     ${state.moves ? nothing : svg`<line class="trace" x1=${(from.x + ux * from.size - x).toFixed(1)} y1=${(from.y + uy * from.size - y).toFixed(1)} x2="0" y2="0" />`}
     <circle class="reach" r="13" />
     <g class="sign" transform="scale(${kind.isQuiet(flight.kind) || isRoutine ? 1 : 1.7})">${sign(look)}</g>
-    ${hasLabel ? svg`<path class="pointer" d="M0 0L${ux * shift} ${uy * shift - 16}" /><text class="label" x=${ux * shift} y=${uy * shift - 20}>${name}</text>` : nothing}
+    ${rise === undefined ? nothing : svg`<path class="pointer" d="M0 0L${ux * shift} ${rise}" /><text class="label" x=${ux * shift} y=${rise}>${name}</text>`}
   </g>`;
 }
 

@@ -31,10 +31,11 @@ export class Stage {
     const layout = this.#glide(layOut(figures, scene.view, this.size.width / this.size.height), session);
     const hover = (id: string | undefined) => ((session.hovered = id), this.redraw());
     const drag = this.#drag;
+    const unit = layout.width / this.size.width;
     return html`<div class="floor">
-      <svg class="stage" viewBox="0 0 ${layout.width} ${layout.height}" style="--unit:${(layout.width / this.size.width).toFixed(2)}" role="group" aria-label=${w.stage}
+      <svg class="stage" viewBox="0 0 ${layout.width} ${layout.height}" style="--unit:${unit.toFixed(2)}" role="group" aria-label=${w.stage}
         @pointerdown=${this.#press} @pointermove=${this.#move} @pointerup=${() => this.#release(layout, scene)} @pointercancel=${this.#cancel} @pointerleave=${this.#cancel}>
-        ${drawStage({ ...scene, kind, figures, layout, linger, hovered, isPlaying, hover, name: kind.name, events: scene.run.events, moves: !isCalm() })}
+        ${drawStage({ ...scene, kind, figures, layout, unit, linger, hovered, isPlaying, hover, name: kind.name, events: scene.run.events, moves: !isCalm() })}
         ${drag && distance(drag.from, drag.to) > DRAG ? svg`<path class=${drag.client ? "lead" : "knife"} d="M${drag.from.x} ${drag.from.y}L${drag.to.x} ${drag.to.y}" />` : nothing}
       </svg>
       ${this.#menu(layout, session, scene, w)}

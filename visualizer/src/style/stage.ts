@@ -60,7 +60,7 @@ export const stage = css`
   .note .no, .down .role { fill: var(--bad); font-weight: 650; }
   .message { cursor: pointer; }
   .message .pointer { stroke: var(--faint); stroke-dasharray: 2 3; pointer-events: none; }
-  .message .label { font-size: max(16px, calc(12px * var(--unit, 1))); fill: var(--ink); text-anchor: middle; paint-order: stroke; stroke: var(--panel); stroke-width: 4; pointer-events: none; }
+  .message .label { font-size: max(16px, calc(12px * var(--unit, 1))); fill: var(--ink); text-anchor: middle; dominant-baseline: central; paint-order: stroke; stroke: var(--panel); stroke-width: 4; pointer-events: none; }
   .notation { flex-basis: 100%; }
   .sign { fill: var(--accent); stroke: var(--accent); stroke-width: 1.8; stroke-linejoin: round; }
   .hollow .sign { fill: var(--panel); }

@@ -29,10 +29,11 @@ export function drawNodes(moment: Moment, size: Size): TemplateResult {
   const layout = layOut(figures, world, size.width / size.height);
   const choose = (id: string | undefined) => moment.choose([...ids].find(([, own]) => own === id)?.[0]);
   const ignore = () => {};
+  const unit = layout.width / size.width;
   const selected = view.nodes.find(({ name }) => name === chosen);
   return html`<div class="floor">
-      <svg class="stage" viewBox="0 0 ${layout.width} ${layout.height}" style="--unit:${(layout.width / size.width).toFixed(2)}" role="group" aria-label=${t.nodes} @keydown=${pressKey}>
-        ${drawStage({ figures, layout, kind: KIND, view: world, events: [], linger: 0, name: shortName, chosen: chosen && ids.get(chosen), hovered: undefined, isPlaying: true, moves: false, choose, hover: ignore, act: ignore })}
+      <svg class="stage" viewBox="0 0 ${layout.width} ${layout.height}" style="--unit:${unit.toFixed(2)}" role="group" aria-label=${t.nodes} @keydown=${pressKey}>
+        ${drawStage({ figures, layout, unit, kind: KIND, view: world, events: [], linger: 0, name: shortName, chosen: chosen && ids.get(chosen), hovered: undefined, isPlaying: true, moves: false, choose, hover: ignore, act: ignore })}
       </svg>
     </div>
     ${selected ? html`<p class="hint variables">${variables(selected, t)}</p>` : nothing}`;
