@@ -42,6 +42,11 @@ pub(crate) trait Scene: CloneScene + Send + Sync {
         &[]
     }
 
+    #[cfg(feature = "all-kinds")]
+    fn servers_mut(&mut self) -> &mut [crate::redis::Redis] {
+        &mut []
+    }
+
     /// Returns an etcd member's store, and the leader that the member knows.
     fn store(&self, _node: u64) -> Option<(&quorate::revision::Store, u64)> {
         None

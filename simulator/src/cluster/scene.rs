@@ -134,6 +134,11 @@ impl Scene for ClusterScene {
         &self.servers
     }
 
+    #[cfg(feature = "all-kinds")]
+    fn servers_mut(&mut self) -> &mut [Redis] {
+        &mut self.servers
+    }
+
     fn is_up(&self, node: u64) -> bool {
         self.server(node).is_some_and(|server| server.server().is_some())
     }

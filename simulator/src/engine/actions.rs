@@ -20,6 +20,12 @@ impl Engine {
         self.check_action(action)?;
         #[cfg(feature = "all-kinds")]
         if let Action::Guest(link, action) = action {
+            if let crate::GuestAction::Set(setting) = action {
+                for server in self.scene.servers_mut() {
+                    setting.apply_to(server, self.now);
+                }
+                return Ok(());
+            }
             self.guests
                 .act(*link, action, &*self.scene, context!(self), &mut recorder.effects);
             self.apply_effects(GUESTS, recorder);

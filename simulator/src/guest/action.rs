@@ -5,6 +5,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::{self, Write as _};
 
+#[cfg(feature = "all-kinds")]
+use super::setting::GuestSetting;
+
 /// An action of a guest (an external program) on a connection. As text: `guest 1 connect 4`,
 /// `guest 1 write PING%0d%0a`, `guest 1 close`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,6 +19,9 @@ pub enum GuestAction {
     Write(Vec<u8>),
     /// Closes the connection.
     Close,
+    /// Changes a setting for all guests. The connection's number is 0. As text: `guest 0 set password secret`.
+    #[cfg(feature = "all-kinds")]
+    Set(GuestSetting),
 }
 
 impl GuestAction {
@@ -25,6 +31,8 @@ impl GuestAction {
             ["write", text] => unescape(text)
                 .map(Self::Write)
                 .ok_or_else(|| "expected two hex digits after %".into()),
+            #[cfg(feature = "all-kinds")]
+            ["set", name, value] => GuestSetting::parse(name, value).map(Self::Set),
             ["close"] => Ok(Self::Close),
             _ => Err(format!("expected connect, write or close, found {words:?}")),
         }
@@ -37,6 +45,8 @@ impl fmt::Display for GuestAction {
             Self::Connect(node) => write!(f, "connect {node}"),
             Self::Write(bytes) => write!(f, "write {}", Escaped(bytes)),
             Self::Close => f.write_str("close"),
+            #[cfg(feature = "all-kinds")]
+            Self::Set(setting) => write!(f, "set {setting}"),
         }
     }
 }
@@ -55,7 +65,7 @@ impl fmt::Display for Escaped<'_> {
     }
 }
 
-fn unescape(text: &str) -> Option<Vec<u8>> {
+pub(super) fn unescape(text: &str) -> Option<Vec<u8>> {
     let mut parts = text.split('%');
     let mut bytes = Vec::from(parts.next()?);
     for part in parts {

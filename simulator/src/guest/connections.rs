@@ -104,6 +104,7 @@ impl Guests {
             GuestAction::Connect(node) if !(1..=config.setup.machines()).contains(node) => {
                 Err(Error::UnknownNode(*node))
             }
+            GuestAction::Set(_) if number == 0 => Ok(()),
             GuestAction::Connect(_) if number == self.last + 1 => Ok(()),
             GuestAction::Write(_) | GuestAction::Close if (1..=self.last).contains(&number) => Ok(()),
             _ => Err(Error::InvalidAction(format!(

@@ -40,6 +40,7 @@ impl EtcdConnection {
             GuestAction::Connect(_) => return self.node_changed(guest),
             GuestAction::Write(bytes) => self.front.received(bytes),
             GuestAction::Close => self.front.closed(),
+            GuestAction::Set(_) => {}
         }
         self.drain(guest)
     }

@@ -14,4 +14,6 @@ pub(crate) mod journal;
 #[cfg(feature = "all-kinds")]
 mod redis;
 #[cfg(feature = "all-kinds")]
+pub(crate) mod setting;
+#[cfg(feature = "all-kinds")]
 mod world;

@@ -47,6 +47,8 @@ pub(crate) enum Fact {
     Acknowledged(Write),
     /// A guest's command changed data.
     GuestWrote(Write),
+    /// A guest, or its script, used a command that real servers have and simulated ones lack.
+    Unsupported(String),
     /// A server's dataset was replaced. Holds the previous one.
     DataReplaced(data::Shared),
     /// A server's current replication ID and offset.

@@ -127,6 +127,11 @@ impl Scene for SentinelScene {
         &self.servers
     }
 
+    #[cfg(feature = "all-kinds")]
+    fn servers_mut(&mut self) -> &mut [Redis] {
+        &mut self.servers
+    }
+
     fn is_up(&self, node: u64) -> bool {
         match self.server(node) {
             Some(server) => server.server().is_some(),

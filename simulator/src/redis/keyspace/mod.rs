@@ -222,3 +222,11 @@ impl Entry {
 pub(super) fn unsupported(name: &str) -> String {
     alloc::format!("ERR unknown command '{name}': a simulated server does not have it, or not with these arguments")
 }
+
+/// Returns the name in an error from [`unsupported`].
+pub(super) fn missing_command(reply: &str) -> Option<&str> {
+    let (name, _) = reply
+        .strip_prefix("ERR unknown command '")?
+        .split_once("': a simulated server does not have it")?;
+    Some(name)
+}

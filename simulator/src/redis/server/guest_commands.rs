@@ -7,14 +7,21 @@ use alloc::vec::Vec;
 use quorate::cluster::{BeginSearch, CommandFlag, CommandInfo, FindKeys, RequestPolicy, ResponsePolicy, keys_of};
 use quorate::resp::{Bytes, Value};
 
+use super::databases::DATABASES;
 use super::session::CommandContext;
-use crate::redis::keyspace::{CommandResult, array, count, int, is, unsupported};
-use crate::redis::{bulk, ok, text};
-
-const DATABASES: u8 = 16;
+use crate::redis::keyspace::{CommandResult, array, count, int, is, missing_command, unsupported};
+use crate::redis::{Fact, bulk, ok, text};
 
 impl CommandContext<'_, '_> {
+    /// Executes a command that has passed the checks of `admit`, without blocking.
     pub(super) fn execute(&mut self, argv: &[Bytes]) -> CommandResult {
+        self.run_command(argv).inspect_err(|reply| {
+            let missing = missing_command(reply).map(|name| Fact::Unsupported(name.into()));
+            self.effects.redis.extend(missing);
+        })
+    }
+
+    fn run_command(&mut self, argv: &[Bytes]) -> CommandResult {
         let name = CommandInfo::find(argv).map_or("", |info| info.name);
         let words: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
         let clock = self.redis.clock_ms(self.now);
@@ -38,7 +45,10 @@ impl CommandContext<'_, '_> {
             ("client|getname", _) if self.session.name.is_empty() => Value::Null,
             ("client|getname", _) => Value::BulkString(self.session.name.clone()),
             ("client|id", _) => self.id(),
-            ("time", _) => array([clock / 1_000, clock % 1_000 * 1_000].map(|part| bulk(&part.to_string()))),
+            ("time", _) => {
+                let date = self.redis.date_ms(self.now);
+                array([date / 1_000, date % 1_000 * 1_000 + self.now % 1_000].map(|part| bulk(&part.to_string())))
+            }
             ("role", _) => self.redis.role(),
             ("info", sections) => Value::Verbatim {
                 format: *b"txt",
@@ -64,7 +74,7 @@ impl CommandContext<'_, '_> {
             (_, [word, ..]) if CommandInfo::find(&[name]).is_some_and(CommandInfo::has_subcommands) => {
                 return Err(unsupported(&format!("{name}|{:.64}", text(word))));
             }
-            (_, args) => self.on_keys(self.session.database, name, args)?,
+            (_, args) => self.on_data(name, args)?,
         })
     }
 
@@ -82,9 +92,6 @@ impl CommandContext<'_, '_> {
             ("select", [number]) => {
                 let number = u8::try_from(int(number)?).ok().filter(|number| *number < DATABASES);
                 self.session.database = number.ok_or("ERR DB index is out of range")?;
-            }
-            ("flushall", _) => {
-                (0..DATABASES).try_for_each(|database| self.on_keys(database, "flushdb", &[]).map(drop))?;
             }
             _ => return Ok(false),
         }

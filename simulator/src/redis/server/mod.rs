@@ -1,9 +1,11 @@
 //! The state of a simulated `redis-server`. Replication comes from [`quorate::replication::Server`]; the submodules add
 //! the rest.
 
+mod blocking;
 mod commands;
 mod config_set;
 mod connections;
+mod databases;
 mod disk;
 mod guest_commands;
 mod lifecycle;
@@ -142,6 +144,10 @@ pub(crate) struct Redis {
     starts: u64,
     /// The offset of its clock from the world's, in milliseconds.
     pub(crate) ahead_ms: i64,
+    /// The offset of the date that guests see from its clock, in milliseconds.
+    date_offset_ms: i64,
+    /// The password that guests need. Without one, any password is accepted.
+    pub(crate) password: Option<Bytes>,
     connection_ids: ConnectionIds,
     /// The history last reported to the invariant checkers.
     reported: Option<History>,
@@ -174,6 +180,8 @@ impl Redis {
             ahead_ms: Random::new(settings.replication.seed, 500 + id)
                 .below(1_000)
                 .cast_signed(),
+            date_offset_ms: 0,
+            password: None,
             connection_ids: ConnectionIds::of(Address::Node(id)),
             reported: None,
             key_load_delay: 0,
@@ -193,6 +201,16 @@ impl Redis {
 
     pub(crate) fn clock_ms(&self, now: Time) -> u64 {
         clock_ms(now, self.ahead_ms).max(0).cast_unsigned()
+    }
+
+    /// Returns the Unix time in milliseconds that guests see: in `TIME`, expiry and stream IDs.
+    fn date_ms(&self, now: Time) -> u64 {
+        self.clock_ms(now).saturating_add_signed(self.date_offset_ms)
+    }
+
+    /// Sets the date that guests see. Replication and failover keep their clock, so they notice no jump.
+    pub(crate) fn set_date(&mut self, now: Time, date_ms: i64) {
+        self.date_offset_ms = date_ms.saturating_sub_unsigned(self.clock_ms(now));
     }
 
     /// Returns the master's node number, if this server is a replica.

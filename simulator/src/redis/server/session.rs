@@ -4,20 +4,17 @@
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::format;
 use alloc::string::String;
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use quorate::cluster::{CommandFlag, CommandInfo};
 use quorate::replication::Access;
 use quorate::resp::{Bytes, Value};
-use quorate::saved;
 
 use super::Redis;
 use crate::network::GUESTS;
 use crate::payload::Effects;
-use crate::redis::data::{GUEST_WRITE, Stamp};
 use crate::redis::gate::{Gate, check_routing, writes};
-use crate::redis::keyspace::{CommandResult, array, float, int, wrong_arity};
+use crate::redis::keyspace::{CommandResult, array, wrong_arity};
 use crate::redis::payload::{Body, kind_of};
 use crate::redis::{Fact, Write, error, guest_write, ok, send, text};
 use crate::time::Time;
@@ -37,12 +34,12 @@ pub(super) struct Session {
     /// The commands queued since `MULTI`, and whether any was rejected.
     queued: Option<(Vec<Vec<Bytes>>, bool)>,
     /// The watched keys with their databases, and whether each existed at `WATCH`.
-    watched: BTreeMap<(u8, Vec<u8>), bool>,
-    is_touched: bool,
+    pub(super) watched: BTreeMap<(u8, Vec<u8>), bool>,
+    pub(super) is_touched: bool,
     /// The time since which the first command has been blocked.
-    blocked: Option<Time>,
+    pub(super) blocked: Option<Time>,
     /// The replication offset after the connection's last write.
-    offset: u64,
+    pub(super) offset: u64,
 }
 
 /// The context of a running command. Its session is removed from the server meanwhile.
@@ -54,7 +51,7 @@ pub(super) struct CommandContext<'a, 'b> {
     pub(super) now: Time,
     pub(super) effects: &'a mut Effects,
     /// Whether the command changed data, and whether it closes the connection.
-    wrote: bool,
+    pub(super) wrote: bool,
     pub(super) quits: bool,
 }
 
@@ -137,7 +134,7 @@ impl Redis {
 }
 
 impl CommandContext<'_, '_> {
-    fn write(&self) -> Write {
+    pub(super) fn write(&self) -> Write {
         guest_write(self.connection, self.session.answered + 1)
     }
 
@@ -253,10 +250,7 @@ impl CommandContext<'_, '_> {
                     self.session.watched.entry(key).or_insert(exists);
                 }
             }
-            ("wait", _) => return self.wait(int(&argv[1])?, int(&argv[2])?),
-            (name, _) if info.is(CommandFlag::Blocking) && name.starts_with('b') && !name.ends_with("mpop") => {
-                return self.block(argv);
-            }
+            (name, _) if name == "wait" || info.is(CommandFlag::Blocking) => return self.execute_blocking(name, argv),
             _ => return self.execute(argv).map(Some),
         }
         Ok(Some(ok()))
@@ -269,7 +263,7 @@ impl CommandContext<'_, '_> {
             .tables
             .get(database)
             .and_then(|table| table.get(&key[..]));
-        entry.is_some_and(|entry| entry.is_live(self.redis.clock_ms(self.now).cast_signed()))
+        entry.is_some_and(|entry| entry.is_live(self.redis.date_ms(self.now).cast_signed()))
     }
 
     pub(super) fn end_transaction(&mut self) -> (Vec<Vec<Bytes>>, bool) {
@@ -289,64 +283,5 @@ impl CommandContext<'_, '_> {
                 })))
             }
         }
-    }
-
-    /// Returns whether the command has been blocked for `seconds`; 0 means no timeout.
-    fn has_waited(&mut self, seconds: f64) -> Result<bool, &'static str> {
-        let waited = self.now - *self.session.blocked.get_or_insert(self.now);
-        (seconds >= 0.0)
-            .then_some(seconds > 0.0 && waited as f64 >= seconds * 1e6)
-            .ok_or("ERR timeout is negative")
-    }
-
-    fn block(&mut self, argv: &[Bytes]) -> Result<Option<Value>, String> {
-        let has_timed_out =
-            self.has_waited(float(&argv[argv.len() - 1]).or(Err("ERR timeout is not a float or out of range"))?)?;
-        Ok(match self.execute(argv)? {
-            Value::Null | Value::NullArray => has_timed_out.then_some(Value::NullArray),
-            reply => Some(reply),
-        })
-    }
-
-    fn wait(&mut self, replicas: i64, timeout_ms: i64) -> Result<Option<Value>, String> {
-        let (is_new, has_timed_out) = (
-            self.session.blocked.is_none(),
-            self.has_waited(timeout_ms as f64 / 1e3)?,
-        );
-        let clock = self.redis.clock_ms(self.now);
-        let primary = self
-            .redis
-            .process
-            .as_mut()
-            .map(|process| &mut process.server)
-            .filter(|server| server.is_primary());
-        let server = primary.ok_or("ERR WAIT cannot be used with replica instances.")?;
-        let have = server.count_acknowledged(self.session.offset).cast_signed();
-        if is_new && have < replicas {
-            server.propagate(0, &[b"REPLCONF", b"GETACK", b"*"], clock);
-        }
-        Ok((have >= replicas || has_timed_out).then_some(Value::Integer(have)))
-    }
-
-    /// Executes a keyspace command. Changes are propagated to replicas and abort the transactions that watch the keys.
-    pub(super) fn on_keys(&mut self, database: u8, name: &str, args: &[&[u8]]) -> CommandResult {
-        let stamp = Stamp {
-            write: self.write(),
-            database,
-            now_ms: self.redis.clock_ms(self.now),
-        };
-        let (answer, changed) = Arc::make_mut(&mut self.redis.data).run(stamp, self.session.resp3, name, args);
-        if let Some(process) = self.redis.process.as_mut().filter(|_| !changed.is_empty()) {
-            let head = [GUEST_WRITE, &saved::encode(&stamp), name.as_bytes()];
-            self.session.offset = process.server.propagate(0, &[&head, args].concat(), stamp.now_ms);
-            (self.wrote, self.redis.guests_wrote) = (true, true);
-            for session in process.guests.values_mut().chain([&mut self.session]) {
-                session.is_touched |= session
-                    .watched
-                    .keys()
-                    .any(|(of, key)| *of == database && changed.contains(key));
-            }
-        }
-        answer
     }
 }

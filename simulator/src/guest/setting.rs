@@ -1,0 +1,61 @@
+//! The settings that only guests notice. They are actions, so a script records them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt;
+
+use super::action::{Escaped, unescape};
+use crate::redis::Redis;
+use crate::time::Time;
+
+/// The latest date, in the year 9999. It leaves room for any expiry that Redis accepts.
+const MAX_DATE_MS: i64 = 253_402_300_799_999;
+
+/// A setting for all guests. In scripts, texts are percent-encoded.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum GuestSetting {
+    /// `date 1800000000000`: the present Unix time in milliseconds. Reports count their times from this moment.
+    Date(i64),
+    /// `password secret`: the password of the Redis servers. Sentinels need none.
+    Password(Vec<u8>),
+    /// `master-name mymaster`: the name by which guests know the master `m1`.
+    MasterName(String),
+}
+
+impl GuestSetting {
+    pub(super) fn parse(name: &str, value: &str) -> Result<Self, String> {
+        let bytes = unescape(value).ok_or("expected two hex digits after %")?;
+        match name {
+            "date" => (value.parse().ok())
+                .filter(|date| (0..=MAX_DATE_MS).contains(date))
+                .map(Self::Date)
+                .ok_or_else(|| format!("expected a Unix time in milliseconds, found {value:?}")),
+            "password" => Ok(Self::Password(bytes)),
+            "master-name" => (String::from_utf8(bytes).ok())
+                .filter(|name| name.bytes().all(|byte| byte.is_ascii_graphic() && byte != b','))
+                .map(Self::MasterName)
+                .ok_or_else(|| format!("expected a master's name without spaces or commas, found {value:?}")),
+            _ => Err(format!("expected date, password or master-name, found {name:?}")),
+        }
+    }
+
+    pub(crate) fn apply_to(&self, server: &mut Redis, now: Time) {
+        match self {
+            Self::Date(date_ms) => server.set_date(now, *date_ms),
+            Self::Password(password) => server.password = Some(password[..].into()),
+            Self::MasterName(_) => {}
+        }
+    }
+}
+
+impl fmt::Display for GuestSetting {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Date(date_ms) => write!(f, "date {date_ms}"),
+            Self::Password(password) => write!(f, "password {}", Escaped(password)),
+            Self::MasterName(name) => write!(f, "master-name {}", Escaped(name.as_bytes())),
+        }
+    }
+}
