@@ -224,6 +224,26 @@ impl RawWorld {
         write_json(&self.world.faults(seed as u64));
     }
 
+    pub fn aimed_faults(&self, seed: f64) {
+        write_json(&self.world.aimed_faults(seed as u64));
+    }
+
+    pub fn plans(&self) {
+        write_json(&self.world.plans());
+    }
+
+    pub fn keep_time(&mut self, passed: f64, may_lead: bool) -> f64 {
+        self.world.keep_time(passed as u64, may_lead) as f64
+    }
+
+    pub fn down_machines(&self) {
+        write_json(&self.world.down_machines());
+    }
+
+    pub fn guest_report(&self) {
+        write_json(&self.world.guest_report());
+    }
+
     pub fn findings(&self) {
         write_json(&self.world.findings());
     }

@@ -15,7 +15,7 @@ declare module "node:net" {
     buffer: Uint8Array;
     callback(length: number, buffer: Uint8Array): boolean;
   }
-  export function connect(options: { host: string; port: number; onread: OnRead; autoSelectFamily?: boolean }): Socket;
+  export function connect(options: { host: string; port: number; onread?: OnRead; autoSelectFamily?: boolean }): Socket;
   export interface Server {
     on(event: "error", listener: (error: Error) => void): this;
     listen(port: number, host: string, listens: () => void): this;

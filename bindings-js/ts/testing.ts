@@ -16,4 +16,4 @@
 import "./sim/inline.js";
 
 export { type Scenario, Servers, type ServersOptions, type System, withServers } from "./testing/servers.js";
-export { type StormOptions, type Trouble, storm } from "./testing/storm.js";
+export { NoFaultsError, type StormOptions, type Trouble, storm } from "./testing/storm.js";

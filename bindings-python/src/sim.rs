@@ -335,16 +335,51 @@ impl World {
         Ok(self.0.lock(py)?.faults(seed))
     }
 
-    /// Returns descriptions of the guests' commands that were ``"lost"``, ``"repeated"`` or ``"redirected"``, under
-    /// those keys.
+    /// Generates one to four faults for another run of the program that has just run in this world. Each starts at one
+    /// of its requests or during one of its waits, and most hit a machine that it used.
+    fn aimed_faults(&self, py: Python<'_>, seed: u64) -> PyResult<Vec<Vec<(Time, String)>>> {
+        Ok(self.0.lock(py)?.aimed_faults(seed))
+    }
+
+    /// Returns ``(after, action, applied)`` for each call of `plan`. ``after`` is `None` while the action waits for a
+    /// request.
+    fn plans(&self, py: Python<'_>) -> PyResult<Vec<(Option<Time>, String, bool)>> {
+        let plans = self.0.lock(py)?.plans().into_iter();
+        Ok(plans.map(|plan| (plan.after, plan.action, plan.applied)).collect())
+    }
+
+    /// Keeps the world's clock in step with a real one, on which `passed` microseconds have gone by since the last
+    /// call. Returns the real time after which to call it again. With `may_lead`, the world runs up to two milliseconds
+    /// ahead while guests are waiting.
+    fn keep_time(&self, py: Python<'_>, passed: Time, may_lead: bool) -> PyResult<Time> {
+        Ok(self.0.lock(py)?.keep_time(passed, may_lead))
+    }
+
+    /// Returns the machines that are down.
+    fn down_machines(&self, py: Python<'_>) -> PyResult<Vec<u64>> {
+        Ok(self.0.lock(py)?.down_machines())
+    }
+
+    /// Returns the faults, the failovers and the `findings` as text.
+    fn guest_report(&self, py: Python<'_>) -> PyResult<String> {
+        let mut world = self.0.lock(py)?;
+        let world = world.deref_mut();
+        Ok(py.detach(move || world.guest_report()))
+    }
+
+    /// Returns what became of the guests' commands, under the keys ``"lost"``, ``"endangered"``, ``"unanswered"``,
+    /// ``"repeated"``, ``"redirected"`` and ``"unsupported"``.
     fn findings(&self, py: Python<'_>) -> PyResult<std::collections::BTreeMap<&'static str, Vec<String>>> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
         let found = py.detach(move || world.findings());
         Ok([
             ("lost", found.lost),
+            ("endangered", found.endangered),
+            ("unanswered", found.unanswered),
             ("repeated", found.repeated),
             ("redirected", found.redirected),
+            ("unsupported", found.unsupported),
         ]
         .into())
     }

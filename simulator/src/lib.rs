@@ -129,7 +129,7 @@ pub use error::Error;
 pub use event::{Event, What};
 pub use guest::action::GuestAction;
 #[cfg(feature = "all-kinds")]
-pub use guest::{connections::GuestOutput, faults::Fault, journal::Findings, setting::GuestSetting};
+pub use guest::{connections::GuestOutput, faults::Fault, journal::Findings, schedule::Plan, setting::GuestSetting};
 pub use invariant::{Invariant, Violation};
 pub use kind::{Kind, Setup};
 pub use network::{Address, Loss, Rule, Selector};

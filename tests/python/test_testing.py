@@ -45,13 +45,11 @@ def test_a_session_with_one_server_that_restarts(redis_server, protocol):
     threading.Timer(0.02, client.rpush, ["jobs", "one"]).start()
     assert list(client.blpop("jobs")) == [b"jobs", b"one"]
     assert client.blpop("jobs", 0.1) is None
-    with pytest.raises(redis.ResponseError, match=r"(?i)xadd"):
-        client.xadd("stream", {"a": 1})
     client.set("brief", b"x" * 3_000_000, ex=60)
     assert len(client.get("brief")) == 3_000_000
     redis_server.advance("61s")
     redis_server.act("crash 1")
-    redis_server.after("3s", "restart 1")
+    redis_server.after("300ms", "restart 1")
     assert client.mget("n", "brief") == [b"1", None]
     assert redis_server.lost() == []
 
@@ -187,7 +185,9 @@ if __name__ == "__main__":
 
 def test_a_storm_that_finds_nothing_tries_every_seed():
     told = []
-    assert storm("redis", lambda servers: servers.advance("40s"), seeds=3, progress=lambda done, _: told.append(done)) is None
+    with pytest.warns(RuntimeWarning, match="never connected"):
+        trouble = storm("redis", lambda servers: servers.advance("40s"), seeds=3, progress=lambda done, _: told.append(done))
+    assert trouble is None
     assert told == [1, 2, 3]
 
 

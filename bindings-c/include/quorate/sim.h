@@ -25,7 +25,7 @@
  *     quorate_sim_world_serve_guests - Runs for `least` microseconds, and then for up to `most` more while guests are
  *         waiting.
  *     quorate_sim_world_poll_guests - Writes the next output for the guests to `output`.
- *     quorate_sim_world_findings - Returns the guests' lost, repeated and redirected commands.
+ *     quorate_sim_world_findings - Returns what became of the guests' commands.
  *     quorate_sim_world_seek - Seeks backwards or forwards to the time `at`.
  *     quorate_sim_world_seek_event - Seeks backwards or forwards to the point at which `events` events have been
  *         processed, including the actions applied there.
@@ -330,10 +330,10 @@ enum quorate_status quorate_sim_world_poll_guests(struct quorate_sim_world *worl
                                                   struct quorate_sim_guest_output *output);
 
 /**
- * Returns the guests' lost, repeated and redirected commands.
+ * Returns what became of the guests' commands.
  *
- * Lost writes show only after recovery, so this runs a copy of the world: for 30 seconds as it is, and then with all
- * faults healed and all machines up until they converge.
+ * A lost write shows only after recovery, so this runs two copies of the world until they converge. In one, all
+ * faults end now, and in the other after 30 seconds.
  *
  * `findings` is set to a JSON object with three arrays of sentences: "lost", "repeated" and "redirected".
  */

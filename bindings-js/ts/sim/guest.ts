@@ -11,6 +11,16 @@ export type Fault = readonly (readonly [after: number, action: string])[];
 /** {@core quorate_simulator::Findings} */
 export interface Findings {
   readonly lost: string[];
+  readonly endangered: string[];
+  readonly unanswered: string[];
   readonly repeated: string[];
   readonly redirected: string[];
+  readonly unsupported: string[];
+}
+
+/** {@core quorate_simulator::Plan} */
+export interface Plan {
+  readonly after: number | null;
+  readonly action: string;
+  readonly applied: boolean;
 }

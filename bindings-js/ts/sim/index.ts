@@ -31,4 +31,4 @@ export type {
 } from "./view.js";
 export { type CommonSettings, type ClusterSettings, type Duration, MILLISECOND, type RaftSettings, type RevisionSettings, SECOND, type SentinelSettings, type Settings, type Share, World } from "./world.js";
 export type { FailoverState, InstanceStatus, MasterStatus, ReplicaStatus, SentinelStatus, Status } from "../sentinel/status.js";
-export type { Fault, Findings, GuestOutput } from "./guest.js";
+export type { Fault, Findings, GuestOutput, Plan } from "./guest.js";

@@ -3,7 +3,7 @@
 import { ArgumentError, describe } from "../error.js";
 import { checkCount } from "../instance.js";
 import { SimError } from "./error.js";
-import type { Fault, Findings, GuestOutput } from "./guest.js";
+import type { Fault, Findings, GuestOutput, Plan } from "./guest.js";
 import { parse } from "../json.js";
 import { withoutNever } from "../sentinel/status.js";
 import type { Event, Kind, Moment, Operation, Report, View, Violation } from "./view.js";
@@ -498,6 +498,38 @@ export class World {
     const world = this.#handle.live;
     checkCount(seed, "seed");
     return shown(() => world.faults(seed));
+  }
+
+  /** {@core} Pass their actions to {@link plan}. */
+  aimedFaults(seed: number): Fault[] {
+    const world = this.#handle.live;
+    checkCount(seed, "seed");
+    return shown(() => world.aimed_faults(seed));
+  }
+
+  /** {@core} */
+  plans(): Plan[] {
+    const world = this.#handle.live;
+    return shown(() => world.plans());
+  }
+
+  /** {@core} */
+  keepTime(passed: number, mayLead: boolean): number {
+    const world = this.#handle.live;
+    checkCount(passed, "passed");
+    return ask(() => world.keep_time(passed, mayLead));
+  }
+
+  /** {@core} */
+  downMachines(): number[] {
+    const world = this.#handle.live;
+    return shown(() => world.down_machines());
+  }
+
+  /** {@core} */
+  guestReport(): string {
+    const world = this.#handle.live;
+    return shown(() => world.guest_report());
   }
 
   /** {@core} */

@@ -6,18 +6,14 @@ import { env } from "node:process";
 import { deflateRawSync } from "node:zlib";
 import type { World } from "../sim/world.js";
 
-const SHOWN = 10;
 /** The longest script that Quorum Lab takes from a link. */
 const LINKED = 200_000;
 
 export function report(world: World): string {
   const script = world.toScript();
-  const faults = script.split("\n").filter((line) => /^at \S+ (?!guest )/.test(line));
-  const parts = Object.entries({ faults, ...world.findings() }).filter(([, all]) => all.length > 0);
-  const lines = parts.flatMap(([name, all]) => [`${name} (${all.length}):`, ...all.slice(0, SHOWN).map((line) => `  ${line}`)]);
   const path = join(mkdtempSync(join(tmpdir(), "quorate-")), "run.txt");
   writeFileSync(path, script);
-  lines.push(`script: ${path}`);
+  const lines = [`${world.guestReport()}script: ${path}`];
   if (script.length <= LINKED) lines.push(`watch it: ${env["QUORATE_LAB"] ?? "http://127.0.0.1:4173/"}#run=${deflateRawSync(script).toString("base64url")}`);
   return lines.join("\n");
 }

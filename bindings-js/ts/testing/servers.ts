@@ -1,14 +1,26 @@
 /** A world behind ports of 127.0.0.1. */
+import { checkText } from "../check.js";
 import { ArgumentError, describe } from "../error.js";
+import type { Findings } from "../sim/guest.js";
 import { type Duration, MILLISECOND, SECOND, type Settings, World } from "../sim/world.js";
-import { Door, HOST } from "./door.js";
+import { Listener } from "./listener.js";
+import { HOST } from "./port.js";
 import { report } from "./report.js";
 
 /** One server; three servers and three sentinels; three masters with a replica each; three members. */
 export type System = "redis" | "sentinel" | "cluster" | "etcd";
 
-/** The settings of the world. With `realTime` its clock never runs ahead of the real one. */
-export type ServersOptions = Settings & { readonly realTime?: boolean };
+/** The settings of the world, and those of its ports. */
+export type ServersOptions = Settings & {
+  /** Whether to keep the world's clock from running even two milliseconds ahead of the real one. */
+  readonly realTime?: boolean;
+  /** The ports of the first machines. The others, and those given as 0, get free ports. */
+  readonly ports?: readonly number[];
+  /** The password of the Redis servers. Without it, any password is accepted. */
+  readonly password?: string;
+  /** The name under which the sentinels know the master, instead of `m1`. */
+  readonly masterName?: string;
+};
 
 /** Uses the servers, and throws if something is wrong. */
 export type Scenario = (servers: Servers) => unknown;
@@ -19,6 +31,8 @@ const WORLDS = {
   cluster: ["cluster", {}],
   etcd: ["revision", { nodes: 3 }],
 } as const;
+/** In microseconds. The clock follows real time, so the network is as fast as a loopback interface. */
+const NETWORK = { latency: 10, jitter: 5 };
 
 /** Simulated servers that any client can connect to. Machines count from 1. */
 export class Servers {
@@ -29,23 +43,36 @@ export class Servers {
     private readonly system: System,
     /** For its views and events. */
     readonly world: World,
-    private readonly door: Door,
+    private readonly listener: Listener,
+    /** The password of the Redis servers, if they have one. */
+    readonly password: string | undefined,
+    /** The name under which the sentinels know the master. */
+    readonly masterName: string,
   ) {}
 
   /** Starts them, ready to serve. {@link close} stops them. */
-  static async start(system: System, { realTime = false, ...settings }: ServersOptions = {}): Promise<Servers> {
+  static async start(system: System, { realTime = false, ports = [], password, masterName, ...settings }: ServersOptions = {}): Promise<Servers> {
     if (!Object.hasOwn(WORLDS, system)) throw new ArgumentError(`system must be one of ${Object.keys(WORLDS).join(", ")}, found ${describe(system)}`);
     const [kind, defaults] = WORLDS[system];
-    const world = new World(kind as "revision", { ...defaults, ...settings });
+    const world = new World(kind as "revision", { ...NETWORK, ...defaults, ...settings });
     world.until("converged == yes", 60 * SECOND);
-    const door = new Door(world, realTime);
-    await door.open().catch((error) => (door.close(), Promise.reject(error)));
-    return new Servers(system, world, door);
+    const { machines } = world.view();
+    if (!Array.isArray(ports) || ports.length > machines.length || !ports.every((port) => Number.isInteger(port) && port >= 0 && port < 65_536)) {
+      throw new ArgumentError(`ports must be at most ${machines.length} numbers from 0 to 65535, found ${describe(ports)}`);
+    }
+    for (const [name, value] of Object.entries({ password, "master-name": masterName })) {
+      if (value === undefined) continue;
+      checkText(value, name);
+      world.act(`guest 0 set ${name} ${encodeURIComponent(value)}`);
+    }
+    const listener = new Listener(world, realTime);
+    await listener.open(machines.map((_, index) => ports[index] ?? 0)).catch((error) => (listener.close(), Promise.reject(error)));
+    return new Servers(system, world, listener, password, masterName ?? "m1");
   }
 
   /** The port of each machine. */
   get ports(): readonly number[] {
-    return this.door.ports;
+    return this.listener.ports;
   }
 
   /** The port of machine 1. */
@@ -53,12 +80,13 @@ export class Servers {
     return this.ports[0] ?? 0;
   }
 
-  /** The URL of machine 1. */
+  /** The URL of machine 1, with the password. */
   get url(): string {
-    return `${this.system === "etcd" ? "http" : "redis"}://${HOST}:${this.port}`;
+    const credentials = this.password ? `:${encodeURIComponent(this.password)}@` : "";
+    return `${this.system === "etcd" ? "http" : "redis"}://${credentials}${HOST}:${this.port}`;
   }
 
-  /** The sentinels. They call their master `m1`. */
+  /** The sentinels' addresses. */
   get sentinels(): { host: string; port: number }[] {
     const { machines } = this.world.view();
     return this.ports.filter((_, place) => machines[place]?.kind === "sentinel").map((port) => ({ host: HOST, port }));
@@ -66,47 +94,67 @@ export class Servers {
 
   /** Does something now: `crash 1`, `partition 1 | 2 3`. */
   act(action: string): void {
-    this.door.turn(() => this.world.act(action));
+    this.listener.withWorld(() => this.world.act(action));
   }
 
-  /** Does something after a time of the world's clock. */
+  /** Does something after a time of the world's clock. With a prefix, as in `request 3: crash 1`, the time counts from the guests' third request for data. */
   after(duration: Duration, action: string): void {
-    this.door.turn(() => this.world.plan(microseconds(duration), action));
+    this.listener.withWorld(() => this.world.plan(microseconds(duration), action));
   }
 
   /** Lets a time pass at once. */
   advance(duration: Duration): void {
-    this.door.turn(() => this.world.serveGuests(microseconds(duration), 0));
+    this.listener.withWorld(() => this.world.serveGuests(microseconds(duration), 0));
   }
 
   /** Answers a question of scripts: `leader`, `masters`. */
   ask(question: string): string {
-    return this.world.ask(question);
+    return this.listener.withWorld(() => this.world.ask(question));
   }
 
-  /** Writes to Redis that were acknowledged, and that no master has once all is mended. */
+  /** Returns the acknowledged Redis writes that are gone, however the present faults end. */
   lost(): string[] {
-    return this.world.findings().lost;
+    return this.#findings().lost;
   }
 
-  /** Writes to Redis whose reply did not come, and that were done again. */
+  /** Returns the acknowledged Redis writes whose fate depends on how long the present faults last. */
+  endangered(): string[] {
+    return this.#findings().endangered;
+  }
+
+  /** Returns the Redis writes that changed data, and whose reply has not reached the client. */
+  unanswered(): string[] {
+    return this.#findings().unanswered;
+  }
+
+  /** Returns the unanswered Redis writes that seem to have been retried, and ran again. */
   repeated(): string[] {
-    return this.world.findings().repeated;
+    return this.#findings().repeated;
+  }
+
+  /** Returns the names of the commands that were used, and that the simulated servers lack. */
+  unsupported(): string[] {
+    return this.#findings().unsupported;
   }
 
   /** Commands that were answered with `MOVED` or `ASK`. */
   redirected(): string[] {
-    return this.world.findings().redirected;
+    return this.#findings().redirected;
   }
 
   /** The faults, what came of them, and a link to Quorum Lab. Writes the script to a temporary file, which it names. */
   report(): string {
-    return report(this.world);
+    return this.listener.withWorld(() => report(this.world));
   }
 
   /** Closes all ports. */
   close(): void {
-    this.door.close();
+    this.listener.withWorld(() => {});
+    this.listener.close();
+  }
+
+  #findings(): Findings {
+    return this.listener.withWorld(() => this.world.findings());
   }
 }
 

@@ -3875,6 +3875,11 @@ class World:
         keep it. Raises `SimError` if the action is invalid or impossible. The code ``refused`` means that a machine
         rejected it, which still counts as part of the run.
         """
+    def aimed_faults(self, /, seed: SupportsIndex) -> list[list[tuple[int, str]]]:
+        """
+        Generates one to four faults for another run of the program that has just run in this world. Each starts at one
+        of its requests or during one of its waits, and most hit a machine that it used.
+        """
     def announce(self, /, ports: SupportsGetItem[int, SupportsIndex]) -> None:
         """
         Sets the machines' ports on 127.0.0.1, in the order of their numbers.
@@ -3910,6 +3915,10 @@ class World:
         """
         Closes a guest's connection. Raises `SimError` if it was never opened.
         """
+    def down_machines(self, /) -> list[int]:
+        """
+        Returns the machines that are down.
+        """
     @property
     def event_count(self, /) -> int:
         """
@@ -3925,8 +3934,8 @@ class World:
         """
     def findings(self, /) -> dict[str, list[str]]:
         """
-        Returns descriptions of the guests' commands that were ``"lost"``, ``"repeated"`` or ``"redirected"``, under
-        those keys.
+        Returns what became of the guests' commands, under the keys ``"lost"``, ``"endangered"``, ``"unanswered"``,
+        ``"repeated"``, ``"redirected"`` and ``"unsupported"``.
         """
     @staticmethod
     def from_script(text: str) -> World:
@@ -3936,9 +3945,19 @@ class World:
         Raises `SimError` with code ``invalid_script`` and the line number, or with ``broken_rules_absent`` if the
         script breaks a safety rule and this build does not support that.
         """
+    def guest_report(self, /) -> str:
+        """
+        Returns the faults, the failovers and the `findings` as text.
+        """
     def history(self, /) -> list[Operation]:
         """
         Returns the clients' operations and their outcomes, each an `Operation`.
+        """
+    def keep_time(self, /, passed: SupportsIndex, may_lead: bool) -> int:
+        """
+        Keeps the world's clock in step with a real one, on which `passed` microseconds have gone by since the last
+        call. Returns the real time after which to call it again. With `may_lead`, the world runs up to two milliseconds
+        ahead while guests are waiting.
         """
     def moment(self, /) -> Moment:
         """
@@ -3953,6 +3972,11 @@ class World:
         """
         Schedules an action for `serve_guests` to apply `after` microseconds from now. Raises `SimError` if it is
         invalid.
+        """
+    def plans(self, /) -> list[tuple[int | None, str, bool]]:
+        """
+        Returns ``(after, action, applied)`` for each call of `plan`. ``after`` is `None` while the action waits for a
+        request.
         """
     def poll_guests(self, /) -> tuple[str, int, bytes] | None:
         """

@@ -24,6 +24,7 @@ impl Engine {
                 for server in self.scene.servers_mut() {
                     setting.apply_to(server, self.now);
                 }
+                self.guests.set(setting, self.now);
                 return Ok(());
             }
             self.guests
@@ -158,6 +159,8 @@ impl Engine {
                 self.config = config;
             }
         }
+        #[cfg(feature = "all-kinds")]
+        self.guests.acted(action, self.config.kind());
         Ok(())
     }
 

@@ -25,7 +25,7 @@ impl Engine {
             self.queue.push(self.now + wait, Task::Wake { client, token });
         }
         #[cfg(feature = "all-kinds")]
-        self.guests.observe(target, &effects);
+        self.guests.observe(target, &effects, self.now);
         self.scene.check_invariants(target, &mut effects);
         recorder.record_effects(&mut effects, self.events, self.now);
         self.record_violations(recorder);

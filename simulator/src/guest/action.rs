@@ -33,6 +33,8 @@ impl GuestAction {
                 .ok_or_else(|| "expected two hex digits after %".into()),
             #[cfg(feature = "all-kinds")]
             ["set", name, value] => GuestSetting::parse(name, value).map(Self::Set),
+            #[cfg(feature = "all-kinds")]
+            ["set", name] => Err(format!("{name} must not be empty")),
             ["close"] => Ok(Self::Close),
             _ => Err(format!("expected connect, write or close, found {words:?}")),
         }

@@ -3,17 +3,25 @@
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
+
+use quorate::replication::HistoryCause;
 
 use super::action::GuestAction;
 use super::addresses::Ports;
 use super::etcd::EtcdConnection;
+use super::faults::{Target, WINDOW};
 use super::journal::Journal;
 use super::redis::RedisConnection;
+use super::schedule::Schedule;
+use super::setting::GuestSetting;
+use crate::action::Action;
 use crate::error::Error;
 use crate::kind::Kind;
 use crate::network::{Address, ConnectionIds, GUESTS};
 use crate::payload::{Effects, Payload};
+use crate::redis::Fact;
 use crate::scene::{Context, Scene};
 use crate::time::{MILLISECOND, Time};
 
@@ -37,8 +45,9 @@ pub(crate) struct Guests {
     connections: BTreeMap<u64, (u64, Connection)>,
     pub(super) last: u64,
     pub(super) shared: Shared,
-    /// The scheduled actions, in order of time.
-    pub(super) planned: VecDeque<(Time, crate::action::Action)>,
+    pub(super) schedule: Schedule,
+    /// How far the world's clock is ahead of the real one.
+    pub(super) lead: Time,
 }
 
 #[derive(Clone, Debug)]
@@ -59,6 +68,26 @@ pub(super) struct Shared {
     /// The connection that each etcd stream belongs to.
     pub(super) streams: BTreeMap<u64, u64>,
     pub(super) last_stream: u64,
+    /// The outputs of each paused etcd member. Its gateway is part of its process, so that is paused too.
+    held: BTreeMap<u64, Vec<GuestOutput>>,
+    /// The name by which guests know the master `m1`, if they have their own.
+    pub(super) master_name: Option<String>,
+    /// The time at which the date was first set. Reports count from it.
+    pub(super) started_at: Time,
+    /// The number of requests for data, and the targets of the early ones.
+    pub(super) requests: u64,
+    pub(super) targets: Vec<Target>,
+    /// The times at which a machine became a master or the leader.
+    pub(super) promotions: Vec<(Time, u64)>,
+    /// The etcd members that led at their last tick.
+    leaders: Vec<u64>,
+}
+
+impl Shared {
+    /// Returns the time since the guests' start.
+    pub(super) fn elapsed(&self, now: Time) -> Time {
+        now.saturating_sub(self.started_at)
+    }
 }
 
 /// The context for handling one input to a connection.
@@ -76,11 +105,25 @@ impl GuestContext<'_> {
         let Some(outputs) = &mut self.shared.outputs else {
             return;
         };
+        // The host accepts connections for a paused process.
+        if let Some(held) = self.shared.held.get_mut(&self.node)
+            && !matches!(output, GuestOutput::Connected(_))
+        {
+            return held.push(output);
+        }
         match (outputs.back_mut(), output) {
             (Some(GuestOutput::Data(last, before)), GuestOutput::Data(number, bytes)) if *last == number => {
                 before.extend(bytes);
             }
             (_, output) => outputs.push_back(output),
+        }
+    }
+
+    /// Counts a request for data. In a cluster, `slot` is that of its first key.
+    pub(super) fn count_request(&mut self, slot: Option<u16>) {
+        self.shared.requests += 1;
+        if self.shared.elapsed(self.context.now) < WINDOW {
+            self.shared.targets.push(Target { node: self.node, slot });
         }
     }
 
@@ -104,13 +147,36 @@ impl Guests {
             GuestAction::Connect(node) if !(1..=config.setup.machines()).contains(node) => {
                 Err(Error::UnknownNode(*node))
             }
-            GuestAction::Set(_) if number == 0 => Ok(()),
+            GuestAction::Set(setting) if number == 0 => setting.check(config.kind()),
             GuestAction::Connect(_) if number == self.last + 1 => Ok(()),
             GuestAction::Write(_) | GuestAction::Close if (1..=self.last).contains(&number) => Ok(()),
             _ => Err(Error::InvalidAction(format!(
                 "invalid connection {number}; guests have opened {}",
                 self.last
             ))),
+        }
+    }
+
+    pub(crate) fn set(&mut self, setting: &GuestSetting, now: Time) {
+        match setting {
+            GuestSetting::Date(_) if self.shared.started_at == 0 => self.shared.started_at = now,
+            GuestSetting::MasterName(name) => self.shared.master_name = Some(name.clone()),
+            _ => {}
+        }
+    }
+
+    /// Called after an action that is not a guest's.
+    pub(crate) fn acted(&mut self, action: &Action, kind: Kind) {
+        match *action {
+            Action::Pause(node) if kind == Kind::Revision => _ = self.shared.held.entry(node).or_default(),
+            Action::Resume(node) | Action::Crash(node) => {
+                let held = self.shared.held.remove(&node).into_iter().flatten();
+                let is_sent = |output: &_| *action == Action::Resume(node) || matches!(output, GuestOutput::Closed(_));
+                if let Some(outputs) = &mut self.shared.outputs {
+                    outputs.extend(held.filter(is_sent));
+                }
+            }
+            _ => {}
         }
     }
 
@@ -167,6 +233,14 @@ impl Guests {
                 .busy_until
                 .max(context.now + context.config.latency + context.config.jitter);
         }
+        let is_leader = scene.store(node).is_some_and(|(_, leader)| leader == node);
+        let was_leader = self.shared.leaders.contains(&node);
+        if is_leader && !was_leader {
+            self.shared.leaders.push(node);
+            self.shared.promotions.push((context.now, node));
+        } else if !is_leader {
+            self.shared.leaders.retain(|leader| *leader != node);
+        }
         let at_node = self
             .connections
             .iter()
@@ -182,10 +256,14 @@ impl Guests {
         }
     }
 
-    pub(crate) fn observe(&mut self, target: Address, effects: &Effects) {
-        for fact in effects.redis.iter().filter(|_| target != GUESTS && self.last > 0) {
-            if let crate::redis::Fact::GuestWrote(write) = fact {
-                self.shared.journal.executed(*write);
+    pub(crate) fn observe(&mut self, target: Address, effects: &Effects, now: Time) {
+        let Address::Node(node) = target else { return };
+        for fact in &effects.redis {
+            match fact {
+                Fact::GuestWrote(write) => self.shared.journal.executed(*write),
+                Fact::Unsupported(name) => self.shared.journal.unsupported(&name.replace('|', " ").to_uppercase()),
+                Fact::HistoryChanged(_, HistoryCause::Promoted) => self.shared.promotions.push((now, node)),
+                _ => {}
             }
         }
     }
@@ -222,6 +300,7 @@ impl Guests {
             },
         ) {
             self.connections.remove(&number);
+            self.shared.journal.closed(number, self.shared.elapsed(context.now));
             self.shared.streams.retain(|_, of| *of != number);
         }
     }

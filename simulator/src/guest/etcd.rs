@@ -16,6 +16,8 @@ use crate::time::{MILLISECOND, SECOND, Time};
 
 /// etcd's request timeout (`ReqTimeout`).
 const TIMEOUT: Time = 7 * SECOND;
+/// The HTTP status for a call that etcd has and the simulated member lacks.
+const NOT_IMPLEMENTED: u16 = 501;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct EtcdConnection {
@@ -111,9 +113,17 @@ impl EtcdConnection {
             // The front end closes a watch that was refused.
             Ask::Close if self.watch.is_none() => return,
             Ask::Other { path, body } => {
-                return self
-                    .front
-                    .reply(gateway_stream, about(path, body, guest), now / MILLISECOND);
+                let reply = about(path, body, guest);
+                if matches!(
+                    reply,
+                    Reply::Other {
+                        status: NOT_IMPLEMENTED,
+                        ..
+                    }
+                ) {
+                    guest.shared.journal.unsupported(path);
+                }
+                return self.front.reply(gateway_stream, reply, now / MILLISECOND);
             }
             &Ask::Cancel(watch_id) => {
                 self.cancelled.insert(watch_id);
@@ -127,6 +137,7 @@ impl EtcdConnection {
                     .reply(gateway_stream, Reply::News(response), now / MILLISECOND);
             }
             Ask::Call(request) => {
+                guest.count_request(None);
                 let stream = open(guest);
                 self.calls
                     .insert(stream, (gateway_stream, request.clone(), now + TIMEOUT));

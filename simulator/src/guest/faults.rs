@@ -4,40 +4,110 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use crate::kind::Kind;
 use crate::network::GUESTS;
 use crate::random::Random;
-use crate::time::{MILLISECOND, Time};
+use crate::time::{MILLISECOND, SECOND, Time};
 use crate::world::World;
+
+/// The unit of the faults' times. It is coarse, so that a seed gives the same faults although a program's speed varies.
+const STEP: Time = 100 * MILLISECOND;
+/// Faults begin within this time of the guests' start.
+pub(super) const WINDOW: Time = 20 * SECOND;
 
 /// One fault, as actions for [`World::plan`] with their delays in microseconds: the first starts it and the second ends
 /// it.
 pub type Fault = Vec<(Time, String)>;
+
+/// The destination of a guest's request.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Target {
+    pub(super) node: u64,
+    pub(super) slot: Option<u16>,
+}
 
 impl World {
     /// Generates one to four faults from a seed. Each starts within 20 seconds and lasts up to 15. It crashes a
     /// machine, pauses it, partitions it from the others, or cuts off its replies to guests.
     pub fn faults(&self, seed: u64) -> Vec<Fault> {
         let mut random = Random::new(seed, 7);
-        let mut faults = Vec::from_iter((0..=random.below(4)).map(|_| self.fault(&mut random)));
+        let mut faults = Vec::from_iter((0..=random.below(4)).map(|_| {
+            let node = self.any_machine(&mut random);
+            let from = random.below(WINDOW / STEP) * STEP;
+            let until = from + (1 + random.below(150)) * STEP;
+            let [begins, ends] = self.fault_on(node, &mut random);
+            Vec::from([(from, begins), (until, ends)])
+        }));
         faults.sort();
         faults
     }
 
-    fn fault(&self, random: &mut Random) -> Fault {
-        let node = 1 + random.below(self.node_count());
-        let from = random.below(200) * 100 * MILLISECOND;
-        let until = from + (1 + random.below(150)) * 100 * MILLISECOND;
+    /// Generates one to four faults for another run of the program that has just run in this world.
+    ///
+    /// Each starts at one of the program's requests or during one of its waits, within its first 20 seconds, and lasts
+    /// up to 15. Most hit a machine that it used. In a cluster, some move a slot that it used.
+    pub fn aimed_faults(&self, seed: u64) -> Vec<Fault> {
+        let mut random = Random::new(seed, 8);
+        Vec::from_iter((0..=random.below(4)).map(|nth| self.aimed_fault(nth, &mut Random::new(seed, 9 + nth))))
+    }
+
+    fn aimed_fault(&self, nth: u64, random: &mut Random) -> Fault {
+        let shared = &self.engine.guests.shared;
+        // A fraction selects about the same request even if the number of requests varies.
+        let request = ((random.below(1 << 20) * shared.targets.len() as u64) >> 20) as usize;
+        let target = shared.targets.get(request);
+        // The first of these times that is within the run does not depend on the run's exact length.
+        let times: [Time; 16] = core::array::from_fn(|_| random.below(WINDOW / STEP) * STEP);
+        let time = times.into_iter().find(|time| time + STEP <= shared.elapsed(self.now()));
+        let (trigger, from) = match (time.filter(|_| random.below(2) == 0), target) {
+            (None, Some(_)) => (format!("request {}: ", request + 1), 0),
+            _ => (String::new(), time.unwrap_or(0)),
+        };
+        // A short fault tests retries, and a long one causes a failover.
+        let most = if random.below(2) == 0 { 15 } else { 150 };
+        let until = from + (1 + random.below(most)) * STEP;
+        let node = match target.filter(|_| random.below(4) > 0) {
+            Some(target) => target.node,
+            None => self.any_machine(random),
+        };
+        // A second move could begin before the nodes agree on the first, which no administrator's tool allows.
+        let slot_move = target
+            .filter(|_| nth == 0)
+            .and_then(|target| self.slot_move(*target, random));
+        let [begins, ends] = slot_move.unwrap_or_else(|| self.fault_on(node, random));
+        Vec::from([(from, format!("{trigger}{begins}")), (until, trigger + &ends)])
+    }
+
+    /// Chooses a machine. A sentinel has nothing to do if the only server has no replica, so it is left out then.
+    fn any_machine(&self, random: &mut Random) -> u64 {
+        let is_alone = self.kind() == Kind::Sentinel && self.engine.scene.servers().len() == 1;
+        1 + random.below(if is_alone { 1 } else { self.node_count() })
+    }
+
+    fn fault_on(&self, node: u64, random: &mut Random) -> [String; 2] {
+        let machines = match self.engine.scene.servers().len() {
+            1 => 1,
+            _ => self.node_count(),
+        };
         let others = Vec::from_iter(
-            (1..=self.node_count())
+            (1..=machines)
                 .filter(|other| *other != node)
                 .map(|other| other.to_string()),
         );
-        let (begins, ends) = match random.below(7) {
-            1 => (format!("pause {node}"), format!("resume {node}")),
-            2 => (format!("cut {node} {GUESTS}"), format!("mend {node} {GUESTS}")),
-            3 | 4 if !others.is_empty() => (format!("partition {node} | {}", others.join(" ")), "heal".into()),
-            _ => (format!("crash {node}"), format!("restart {node}")),
-        };
-        [(from, begins), (until, ends)].into()
+        match random.below(7) {
+            1 => [format!("pause {node}"), format!("resume {node}")],
+            2 => [format!("cut {node} {GUESTS}"), format!("mend {node} {GUESTS}")],
+            3 | 4 if !others.is_empty() => [format!("partition {node} | {}", others.join(" ")), "heal".into()],
+            _ => [format!("crash {node}"), format!("restart {node}")],
+        }
+    }
+
+    /// Moves the target's slot, in every second case. `fix` closes the slot if another fault has interrupted the move.
+    fn slot_move(&self, target: Target, random: &mut Random) -> Option<[String; 2]> {
+        let slot = target.slot.filter(|_| random.below(2) == 0)?;
+        let servers = self.engine.scene.servers().iter();
+        let masters = Vec::from_iter(servers.filter(|server| server.follows().is_none() && server.id != target.node));
+        let to = masters.get(random.below(masters.len().max(1) as u64) as usize)?.id;
+        Some([format!("move-slot {slot} {to}"), "fix".into()])
     }
 }

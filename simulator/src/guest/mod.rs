@@ -12,7 +12,13 @@ pub(crate) mod faults;
 #[cfg(feature = "all-kinds")]
 pub(crate) mod journal;
 #[cfg(feature = "all-kinds")]
+mod master_name;
+#[cfg(feature = "all-kinds")]
 mod redis;
+#[cfg(feature = "all-kinds")]
+mod report;
+#[cfg(feature = "all-kinds")]
+pub(crate) mod schedule;
 #[cfg(feature = "all-kinds")]
 pub(crate) mod setting;
 #[cfg(feature = "all-kinds")]

@@ -2,18 +2,20 @@
 
 use alloc::collections::VecDeque;
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::cluster::{CommandFlag, CommandInfo};
+use quorate::cluster::{CommandFlag, CommandInfo, key_slot, keys_of};
 use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 
-use super::action::{Escaped, GuestAction};
+use super::action::GuestAction;
 use super::connections::{GuestContext, GuestOutput, network_id};
 use super::journal::Request;
+use super::master_name;
+use crate::kind::Kind;
 use crate::network::Address;
 use crate::redis::payload::{Body, MESSAGE};
-use crate::redis::{Fact, error, guest_write, send, text};
+use crate::redis::{Fact, error, guest_write, missed_writes, send, text};
 
 #[derive(Clone, Debug)]
 pub(super) struct RedisConnection {
@@ -21,8 +23,9 @@ pub(super) struct RedisConnection {
     protocol: Protocol,
     sent: u64,
     pending: VecDeque<PendingCommand>,
-    /// The commands sent since `MULTI`, as text.
-    transaction: Option<String>,
+    /// The commands sent since `MULTI`.
+    transaction: Option<Vec<Vec<Bytes>>>,
+    database: u8,
     /// The protocol error to send after the last pending reply, if the guest sent an invalid request.
     protocol_error: Option<String>,
 }
@@ -33,6 +36,9 @@ struct PendingCommand {
     blocks: bool,
     names_machines: bool,
     switches_to: Option<Protocol>,
+    selects: Option<u8>,
+    /// Whether it is a write command, a script, or the `EXEC` of a transaction.
+    may_write: bool,
 }
 
 impl RedisConnection {
@@ -43,6 +49,7 @@ impl RedisConnection {
             sent: 0,
             pending: VecDeque::new(),
             transaction: None,
+            database: 0,
             protocol_error: None,
         }
     }
@@ -74,7 +81,7 @@ impl RedisConnection {
         *action != GuestAction::Close && self.stays_open(guest)
     }
 
-    fn command(&mut self, argv: Vec<Bytes>, guest: &mut GuestContext<'_>) {
+    fn command(&mut self, mut argv: Vec<Bytes>, guest: &mut GuestContext<'_>) {
         let info = CommandInfo::find(&argv);
         let name = info.map_or("", |info| info.name);
         self.pending.push_back(PendingCommand {
@@ -85,20 +92,32 @@ impl RedisConnection {
                 ("hello", Some(b"2")) | ("reset", _) => Some(Protocol::Resp2),
                 _ => None,
             },
+            selects: match (name, &argv[1..]) {
+                ("select", [number]) => text(number).parse().ok(),
+                _ => (name == "reset").then_some(0),
+            },
+            may_write: match self.transaction {
+                Some(_) => name == "exec",
+                None => matches!(name, "eval" | "evalsha") || info.is_some_and(|info| info.is(CommandFlag::Write)),
+            },
         });
-        let mut text = Vec::from_iter(argv.iter().map(|word| Escaped(word).to_string())).join(" ");
+        note_usage(name, info, &argv, guest);
+        let mut commands = Vec::from([argv.clone()]);
         match (name, &mut self.transaction) {
-            ("multi", _) => self.transaction = Some(text.clone()),
-            ("exec" | "discard", queued @ Some(_)) => text = format!("{}; {text}", queued.take().unwrap_or_default()),
-            (_, Some(queued)) => *queued += &format!("; {text}"),
+            ("multi", _) => self.transaction = Some(commands.clone()),
+            ("exec" | "discard", queued @ Some(_)) => drop(commands.splice(..0, queued.take().unwrap_or_default())),
+            (_, Some(queued)) => queued.push(argv.clone()),
             _ => {}
+        }
+        if let Some(name) = guest.shared.master_name.as_ref().filter(|_| is_sentinel(guest)) {
+            master_name::in_command(&mut argv, name.as_bytes());
         }
         self.sent += 1;
         let request = Request {
             connection: guest.number,
             node: guest.node,
-            at: guest.context.now,
-            text,
+            at: guest.shared.elapsed(guest.context.now),
+            commands,
         };
         guest.shared.journal.sent(guest_write(guest.number, self.sent), request);
         send_to_node(Body::Command(argv), guest);
@@ -132,11 +151,20 @@ impl RedisConnection {
         let code = refusal.split(' ').next().unwrap_or("");
         let redirect = matches!(code, "MOVED" | "ASK").then_some(&*refusal);
         match code {
-            "" => self.protocol = pending.switches_to.unwrap_or(self.protocol),
+            "" => {
+                self.protocol = pending.switches_to.unwrap_or(self.protocol);
+                self.database = pending.selects.unwrap_or(self.database);
+            }
             "CLUSTERDOWN" | "MASTERDOWN" | "NOREPLICAS" | "TRYAGAIN" => guest.back_off(),
             _ => {}
         }
         let write = guest_write(guest.number, self.sent - self.pending.len() as u64);
+        if pending.may_write && code.is_empty() {
+            let (servers, node, now) = (guest.scene.servers(), guest.node, guest.context.now);
+            let missed = |argv: &Vec<Bytes>| missed_writes(servers, node, self.database, argv, now);
+            let journal = &mut guest.shared.journal;
+            journal.acknowledged(write, |request| request.commands.iter().flat_map(missed).collect());
+        }
         if guest.shared.journal.answered(write, redirect) {
             guest.effects.redis.push(Fact::Acknowledged(write));
         }
@@ -144,8 +172,10 @@ impl RedisConnection {
     }
 
     fn emit_value(&self, value: &Value, names_machines: bool, guest: &mut GuestContext<'_>) {
-        let is_sentinel = guest.node > guest.scene.servers().len() as u64;
-        let announced = (names_machines || is_sentinel).then(|| guest.shared.ports.announce(value));
+        let mut announced = (names_machines || is_sentinel(guest)).then(|| guest.shared.ports.announce(value));
+        if let Some(name) = guest.shared.master_name.as_ref().filter(|_| is_sentinel(guest)) {
+            announced = announced.map(|value| master_name::in_reply(&value, name.as_bytes()));
+        }
         let mut encoder = Encoder::new(self.protocol);
         if let Err(cause) = encoder.value(announced.as_ref().unwrap_or(value)) {
             // This happens for an error that contains a line break, or a subscription inside a transaction.
@@ -169,6 +199,31 @@ impl RedisConnection {
         guest.emit(GuestOutput::Closed(guest.number));
         send_to_node(Body::Close, guest);
         false
+    }
+}
+
+fn is_sentinel(guest: &GuestContext<'_>) -> bool {
+    guest.node > guest.scene.servers().len() as u64
+}
+
+/// Notes what a command tells about the program: the data and the commands that it uses, and its name.
+fn note_usage(name: &str, info: Option<&CommandInfo>, argv: &[Bytes], guest: &mut GuestContext<'_>) {
+    if info.is_none() && CommandInfo::find(&argv[..1]).is_none() && !is_sentinel(guest) {
+        // It may belong to a module, or to a later version of Redis.
+        guest
+            .shared
+            .journal
+            .unsupported(&format!("{:.64}", text(&argv[0]).to_uppercase()));
+    }
+    if name == "publish" || info.is_some_and(|info| !info.keys.is_empty()) {
+        let keys = (guest.context.config.kind() == Kind::Cluster).then(|| keys_of(argv).unwrap_or_default());
+        let first = keys.and_then(|keys| argv.get(keys.first()?.index as usize));
+        guest.count_request(first.map(|key| key_slot(key)));
+    }
+    if matches!(name, "client|setname" | "hello")
+        && let Some(pair) = argv.windows(2).find(|pair| pair[0].eq_ignore_ascii_case(b"setname"))
+    {
+        guest.shared.journal.named(guest.number, pair[1].clone());
     }
 }
 

@@ -6,6 +6,8 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::action::{Escaped, unescape};
+use crate::error::Error;
+use crate::kind::Kind;
 use crate::redis::Redis;
 use crate::time::Time;
 
@@ -39,6 +41,15 @@ impl GuestSetting {
                 .ok_or_else(|| format!("expected a master's name without spaces or commas, found {value:?}")),
             _ => Err(format!("expected date, password or master-name, found {name:?}")),
         }
+    }
+
+    pub(super) fn check(&self, kind: Kind) -> Result<(), Error> {
+        let reason = match self {
+            Self::Password(_) if kind == Kind::Revision => "simulated etcd has no authentication",
+            Self::MasterName(_) if kind != Kind::Sentinel => "only a master with sentinels has a name",
+            _ => return Ok(()),
+        };
+        Err(Error::InvalidAction(reason.into()))
     }
 
     pub(crate) fn apply_to(&self, server: &mut Redis, now: Time) {

@@ -1,14 +1,17 @@
 //! The methods of `World` for guests.
 
 use alloc::format;
+use alloc::vec::Vec;
 
 use super::action::GuestAction;
 use super::connections::GuestOutput;
-use super::journal::Findings;
 use crate::action::Action;
 use crate::error::Error;
-use crate::time::{SECOND, Time};
+use crate::time::{MILLISECOND, SECOND, Time};
 use crate::world::World;
+
+/// The most that [`World::keep_time`] runs ahead of the real clock.
+const MAX_LEAD: Time = 2 * MILLISECOND;
 
 impl World {
     /// Connects a guest (an external program) to a machine, given its number or its simulated address. Returns the
@@ -76,21 +79,6 @@ impl World {
         self.engine.guests.shared.ports.0 = ports.into();
     }
 
-    /// Schedules an action for [`serve_guests`](Self::serve_guests) to apply `after` microseconds from now. It is
-    /// skipped if it is not possible by then, such as crashing a machine that is down.
-    ///
-    /// # Errors
-    /// [`Error::InvalidAction`], [`Error::UnknownNode`], [`Error::UnknownClient`].
-    pub fn plan(&mut self, after: Time, action: &str) -> Result<(), Error> {
-        let action = Action::parse(self.kind(), action).map_err(Error::InvalidAction)?;
-        if let Err(error @ (Error::UnknownNode(_) | Error::UnknownClient(_))) = self.engine.check_action(&action) {
-            return Err(error);
-        }
-        let (at, planned) = (self.now().saturating_add(after), &mut self.engine.guests.planned);
-        planned.insert(planned.partition_point(|(other, _)| *other <= at), (at, action));
-        Ok(())
-    }
-
     /// Runs for `least` microseconds, and then for up to `most` more while guests are waiting. Returns whether they
     /// still are.
     ///
@@ -100,17 +88,7 @@ impl World {
         let least = self.now().saturating_add(least);
         let most = least.saturating_add(most);
         loop {
-            while let Some((_, action)) = self
-                .engine
-                .guests
-                .planned
-                .front()
-                .filter(|(at, _)| *at <= self.now())
-                .cloned()
-            {
-                self.engine.guests.planned.pop_front();
-                let _ = self.apply(action);
-            }
+            self.apply_due_plans();
             let guests = &self.engine.guests;
             let wanted = if guests.has_pending_reply() {
                 Time::MAX
@@ -121,31 +99,36 @@ impl World {
             if until <= self.now() {
                 return wanted > self.now();
             }
-            let next = [self.next_moment(), guests.planned.front().map(|(at, _)| *at)];
-            self.run_until(next.into_iter().flatten().fold(until, Time::min));
+            self.run_until(self.next_for_guests().min(until));
         }
     }
 
-    /// Returns the guests' lost, repeated and redirected commands.
+    /// Keeps the world's clock in step with a real one, on which `passed` microseconds have gone by since the last call.
+    /// Returns the real time after which to call it again, unless a guest acts first.
     ///
-    /// Lost writes show only after recovery, so this runs a copy of the world: for 30 seconds as it is, and then with
-    /// all faults healed and all machines up until they converge.
-    pub fn findings(&self) -> Findings {
-        let (mut copy, journal) = (self.branch(), &self.engine.guests.shared.journal);
-        if journal.has_writes() {
-            copy.run_for(30 * SECOND);
-            crate::storm::heal_and_recover(&mut copy);
+    /// With `may_lead`, the world runs up to two milliseconds ahead while guests are waiting. That saves a timer for
+    /// each reply, and is too little for a timeout or an expiry to depend on.
+    pub fn keep_time(&mut self, passed: Time, may_lead: bool) -> Time {
+        let lead = self.engine.guests.lead;
+        self.serve_guests(passed.saturating_sub(lead), 0);
+        let (mut lead, now) = (lead.saturating_sub(passed), self.now());
+        if may_lead {
+            self.serve_guests(0, MAX_LEAD - lead);
+            lead += self.now() - now;
         }
-        let masters = copy
-            .engine
-            .scene
-            .servers()
-            .iter()
-            .filter(|server| server.follows().is_none());
-        journal.findings(|write| {
-            masters
-                .clone()
-                .any(|master| master.data().writes().contains_key(&write))
-        })
+        self.engine.guests.lead = lead;
+        let ahead = self.next_for_guests().saturating_sub(self.now());
+        ahead.saturating_add(lead).min(SECOND)
+    }
+
+    /// Returns the machines that are down. Their ports refuse connections.
+    pub fn down_machines(&self) -> Vec<u64> {
+        Vec::from_iter((1..=self.node_count()).filter(|node| !self.engine.scene.is_up(*node)))
+    }
+
+    /// Returns the time of the next event or planned action.
+    fn next_for_guests(&self) -> Time {
+        let times = [self.next_moment(), self.engine.guests.schedule.next_time()];
+        times.into_iter().flatten().min().unwrap_or(Time::MAX)
     }
 }

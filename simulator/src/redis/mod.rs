@@ -7,6 +7,8 @@ mod keyspace;
 pub(crate) mod payload;
 mod questions;
 mod server;
+#[cfg(feature = "all-kinds")]
+mod stale_master;
 mod tracker;
 pub(crate) mod view;
 mod whole_client;
@@ -27,6 +29,8 @@ pub(crate) use data::{Data, KeyChange};
 use payload::{Body, Payload};
 pub(crate) use questions::{answer, undone};
 pub(crate) use server::{Redis, Settings, role_name};
+#[cfg(feature = "all-kinds")]
+pub(crate) use stale_master::missed_writes;
 pub(crate) use tracker::{WriteTracker, server};
 pub(crate) use whole_client::{AnyClient, RedisClient, WholeClient};
 pub(crate) use workload::Workload;

@@ -11,6 +11,6 @@ The pytest fixtures ``redis_server``, ``redis_sentinel``, ``redis_cluster`` and 
 """
 
 from ._servers import Servers
-from ._storm import Trouble, storm
+from ._storm import NoFaultsError, Trouble, storm
 
-__all__ = ["Servers", "Trouble", "storm"]
+__all__ = ["NoFaultsError", "Servers", "Trouble", "storm"]

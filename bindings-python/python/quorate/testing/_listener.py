@@ -1,41 +1,48 @@
 """Moves bytes between real sockets and a simulated world, and advances the world's clock."""
 
 import contextlib
+import math
 import selectors
 import socket
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import partial
 
-from ..sim import MILLISECOND, SECOND, World
+from ..sim import SECOND, World
+from ._port import Port
 
-HOST = "127.0.0.1"
-# The simulated time that passes per real millisecond while a guest (a real client) waits for a reply.
-FAST_FORWARD_STEP = 100 * MILLISECOND
-# The seconds of silence after which guests count as idle. The world's clock then follows the real one.
-IDLE_SECONDS = 0.05
+# Tests freeze `time.monotonic` with freezegun, which would stop the servers too.
+read_clock = partial(time.clock_gettime, time.CLOCK_MONOTONIC) if hasattr(time, "CLOCK_MONOTONIC") else time.monotonic
+# The seconds between two attempts to write to a guest whose socket is full.
+RESEND_SECONDS = 0.001
 
 
 class Listener:
-    def __init__(self, world: World, real_time: bool) -> None:
-        self._world, self._real_time = world, real_time
+    def __init__(self, world: World, real_time: bool, ports: Sequence[int]) -> None:
+        """Listens for each machine on its entry of `ports`, or on a free port if that is 0."""
+        self._world, self._may_lead = world, not real_time
         self._lock = threading.Lock()
         self._sockets: dict[int, socket.socket] = {}
         self._unsent: dict[int, bytearray] = {}
         self._closing: set[int] = set()
-        self._advanced_at, self._is_guest_waiting, self._is_open = time.monotonic(), real_time, True
+        self._down: list[int] = []
+        self._is_open = True
         with contextlib.ExitStack() as owned:
             self._selector = owned.enter_context(selectors.DefaultSelector())
             self._waker, waker_reader = (owned.enter_context(end) for end in socket.socketpair())
-            self._selector.register(waker_reader, selectors.EVENT_READ, partial(waker_reader.recv, 1))
-            listeners = [owned.enter_context(socket.create_server((HOST, 0))) for _ in world.view()["machines"]]
-            for machine, listener in enumerate(listeners, 1):
-                listener.setblocking(False)
-                self._selector.register(listener, selectors.EVENT_READ, partial(self._accept, listener, machine))
+            self._waker.setblocking(False)
+            self._read_waker = partial(waker_reader.recv, 1 << 12)
+            self._selector.register(waker_reader, selectors.EVENT_READ, self._read_waker)
+            self._ports = [owned.enter_context(contextlib.closing(Port(number))) for number in ports]
             self._owned = owned.pop_all()
-        self.ports: list[int] = [listener.getsockname()[1] for listener in listeners]
+        for machine, port in enumerate(self._ports, 1):
+            if port.listener:
+                self._register(port.listener, machine)
+        self.ports = [port.number for port in self._ports]
         world.announce(self.ports)
+        world.act(f"guest 0 set date {math.ceil(time.time() * 1000)}")
+        self._clock, self._sleep_seconds = round(read_clock() * SECOND), 0.0
         self._thread = threading.Thread(target=self._serve, name="quorate.testing", daemon=True)
         self._thread.start()
 
@@ -45,37 +52,69 @@ class Listener:
         guests.
         """
         with self._lock:
-            passed = time.monotonic() - self._advanced_at
-            self._advanced_at += passed
-            if self._is_open and (self._real_time or passed >= IDLE_SECONDS):
-                self._world.serve_guests(round(passed * SECOND), 0)
-            for key, _ in self._selector.select(0) if self._is_open else ():
-                key.data()
-            yield self._world
-            if self._is_open:
-                if not self._real_time:
-                    self._is_guest_waiting = self._world.serve_guests(0, FAST_FORWARD_STEP)
-                    self._advanced_at = time.monotonic()
-                self._send_outputs()
+            self._receive()
+            try:
+                yield self._world
+            finally:
+                self._respond()
+                self._wake()
 
     def close(self) -> None:
         with self._lock:
+            self._wake()
             self._is_open = False
-        self._waker.close()
         self._thread.join()
 
     def _serve(self) -> None:
         try:
             while self._is_open:
-                ready = self._selector.select(0.001 if self._is_guest_waiting or self._unsent else IDLE_SECONDS)
-                if ready or self._is_guest_waiting or self._unsent or time.monotonic() - self._advanced_at >= IDLE_SECONDS:
-                    with self.lock_world():
-                        pass
+                self._selector.select(RESEND_SECONDS if self._unsent else self._sleep_seconds)
+                with self._lock:
+                    self._receive()
+                    self._respond()
         finally:
-            self._is_open = False
-            for guest in self._sockets.values():
-                guest.close()
-            self._owned.close()
+            with self._lock:
+                self._is_open = False
+                for guest in self._sockets.values():
+                    guest.close()
+                self._owned.close()
+
+    def _wake(self) -> None:
+        """Makes the thread look again at how long it may sleep, and at which sockets there are."""
+        if self._is_open:
+            with contextlib.suppress(BlockingIOError):
+                self._waker.send(b"!")
+
+    def _receive(self) -> None:
+        if self._is_open:
+            self._keep_time(may_lead=False)
+            for key, _ in self._selector.select(0):
+                # The waker's bytes are for the thread, which may not have seen them yet.
+                if key.data is not self._read_waker or threading.current_thread() is self._thread:
+                    key.data()
+
+    def _respond(self) -> None:
+        if self._is_open:
+            self._keep_time(self._may_lead)
+            self._update_ports()
+            self._send_outputs()
+
+    def _keep_time(self, may_lead: bool) -> None:
+        before, self._clock = self._clock, round(read_clock() * SECOND)
+        self._sleep_seconds = self._world.keep_time(self._clock - before, may_lead) / SECOND
+
+    def _update_ports(self) -> None:
+        down = self._world.down_machines()
+        for machine, port in enumerate(self._ports, 1) if down != self._down else ():
+            if machine in down and port.listener:
+                self._selector.unregister(port.listener)
+                port.refuse()
+            elif machine not in down and not port.listener:
+                self._register(port.reopen(), machine)
+        self._down = down
+
+    def _register(self, listener: socket.socket, machine: int) -> None:
+        self._selector.register(listener, selectors.EVENT_READ, partial(self._accept, listener, machine))
 
     def _accept(self, listener: socket.socket, machine: int) -> None:
         with contextlib.suppress(BlockingIOError, ConnectionError):

@@ -1,10 +1,14 @@
 """A simulated world that listens on ports of 127.0.0.1."""
 
 import re
+import sys
+from collections.abc import Sequence
 from typing import Self
+from urllib.parse import quote
 
 from ..sim import MILLISECOND, SECOND, Duration, World
-from ._listener import HOST, Listener
+from ._listener import Listener
+from ._port import HOST
 from ._report import report
 
 WORLDS: dict[str, tuple[str, dict[str, int]]] = {
@@ -13,6 +17,8 @@ WORLDS: dict[str, tuple[str, dict[str, int]]] = {
     "cluster": ("cluster", {}),
     "etcd": ("revision", {"nodes": 3}),
 }
+# In microseconds. The clock follows real time, so the network is as fast as a loopback interface.
+NETWORK = {"latency": 10, "jitter": 5}
 
 
 class Servers:
@@ -20,7 +26,10 @@ class Servers:
 
     - `system`: ``"redis"``, one server; ``"sentinel"``, three servers and three sentinels; ``"cluster"``, three masters with
       a replica each; ``"etcd"``, three members.
-    - `real_time`: whether to keep the world's clock from running ahead of the real one.
+    - `real_time`: whether to keep the world's clock from running even two milliseconds ahead of the real one.
+    - `ports`: the ports of the first machines. The others, and those given as 0, get free ports.
+    - `password`: the password of the Redis servers. Without it, any password is accepted.
+    - `master_name`: the name under which the sentinels know the master, instead of ``m1``.
     - `settings`: the settings of `quorate.sim.World`.
 
     An exception that leaves its ``with`` block gets the `report` as a note.
@@ -28,24 +37,43 @@ class Servers:
 
     host = HOST
 
-    def __init__(self, system: str, *, real_time: bool = False, **settings: bool | float | str) -> None:
+    def __init__(
+        self,
+        system: str,
+        *,
+        real_time: bool = False,
+        ports: Sequence[int] = (),
+        password: str | None = None,
+        master_name: str | None = None,
+        **settings: bool | float | str,
+    ) -> None:
         if system not in WORLDS:
             raise ValueError(f"system must be one of {', '.join(WORLDS)}, found {system!r}")
         kind, defaults = WORLDS[system]
-        self._world = World(kind, **{**defaults, **settings})
+        self._world = World(kind, **{**NETWORK, **defaults, **settings})
         self._world.until("converged == yes", 60 * SECOND)
         machines = self._world.view()["machines"]
-        self._listener = Listener(self._world, real_time)
+        if len(ports) > len(machines) or not all(isinstance(port, int) and 0 <= port < 1 << 16 for port in ports):
+            raise ValueError(f"ports must be at most {len(machines)} numbers from 0 to 65535, found {ports!r}")
+        for name, value in {"password": password, "master-name": master_name}.items():
+            if value is not None:
+                self._world.act(f"guest 0 set {name} {quote(value, safe='')}")
+        self._listener = Listener(self._world, real_time, [*ports, *[0] * (len(machines) - len(ports))])
+        self.password = password
+        """The password of the Redis servers, if they have one."""
+        self.master_name = master_name or "m1"
+        """The name under which the sentinels know the master."""
         self.ports = self._listener.ports
         """The port of each machine."""
         self.port = self.ports[0]
         """The port of machine 1."""
-        self.url = f"{'http' if system == 'etcd' else 'redis'}://{HOST}:{self.port}"
-        """The URL of machine 1."""
+        credentials = f":{quote(password, safe='')}@" if password else ""
+        self.url = f"{'http' if system == 'etcd' else 'redis'}://{credentials}{HOST}:{self.port}"
+        """The URL of machine 1, with the password."""
         self.sentinels = [
             (HOST, port) for port, machine in zip(self.ports, machines, strict=True) if machine["kind"] == "sentinel"
         ]
-        """The sentinels' addresses. They monitor the master name ``m1``."""
+        """The sentinels' addresses."""
 
     @property
     def world(self) -> World:
@@ -59,7 +87,10 @@ class Servers:
             world.act(action)
 
     def after(self, duration: Duration, action: str) -> None:
-        """Schedules an action to run after `duration` of simulated time."""
+        """Schedules an action to run after `duration` of simulated time.
+
+        With a prefix, as in ``"request 3: crash 1"``, the time counts from the guests' third request for data.
+        """
         with self._listener.lock_world() as world:
             world.plan(microseconds(duration), action)
 
@@ -74,11 +105,23 @@ class Servers:
             return world.ask(question)
 
     def lost(self) -> list[str]:
-        """Returns the acknowledged Redis writes that no master has after all faults are healed."""
+        """Returns the acknowledged Redis writes that are gone, however the present faults end."""
         return self._findings("lost")
 
+    def endangered(self) -> list[str]:
+        """Returns the acknowledged Redis writes whose fate depends on how long the present faults last."""
+        return self._findings("endangered")
+
+    def unanswered(self) -> list[str]:
+        """Returns the Redis writes that changed data, and whose reply has not reached the client."""
+        return self._findings("unanswered")
+
+    def unsupported(self) -> list[str]:
+        """Returns the names of the commands that were used, and that the simulated servers lack."""
+        return self._findings("unsupported")
+
     def repeated(self) -> list[str]:
-        """Returns the Redis writes that ran again after their reply was lost."""
+        """Returns the unanswered Redis writes that seem to have been retried, and ran again."""
         return self._findings("repeated")
 
     def redirected(self) -> list[str]:
@@ -97,16 +140,25 @@ class Servers:
         self._listener.close()
 
     def _findings(self, kind: str) -> list[str]:
-        with self._listener.lock_world() as world:
-            return world.findings()[kind]
+        # This takes a while, so it uses a copy, and the servers go on meanwhile.
+        return self.world.findings()[kind]
 
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
         self.close()
-        if isinstance(error, Exception):
+        if error is not None and is_failure(error):
             error.add_note(self.report())
+
+
+def is_failure(error: BaseException) -> bool:
+    """Returns whether an exception fails a test. That of ``pytest.fail`` is no `Exception`."""
+    pytest = sys.modules.get("pytest")
+    is_failed = (
+        pytest is not None and isinstance(error, pytest.fail.Exception) and not isinstance(error, pytest.xfail.Exception)
+    )
+    return is_failed or isinstance(error, Exception)
 
 
 def microseconds(duration: Duration) -> int:

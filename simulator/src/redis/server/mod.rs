@@ -204,13 +204,18 @@ impl Redis {
     }
 
     /// Returns the Unix time in milliseconds that guests see: in `TIME`, expiry and stream IDs.
-    fn date_ms(&self, now: Time) -> u64 {
+    pub(super) fn date_ms(&self, now: Time) -> u64 {
         self.clock_ms(now).saturating_add_signed(self.date_offset_ms)
     }
 
     /// Sets the date that guests see. Replication and failover keep their clock, so they notice no jump.
     pub(crate) fn set_date(&mut self, now: Time, date_ms: i64) {
         self.date_offset_ms = date_ms.saturating_sub_unsigned(self.clock_ms(now));
+    }
+
+    /// Returns whether two servers belong to one cluster or one replication group.
+    pub(super) fn shares_keys_with(&self, other: &Self) -> bool {
+        self.in_cluster || self.settings.founder == other.settings.founder
     }
 
     /// Returns the master's node number, if this server is a replica.

@@ -1,0 +1,63 @@
+/** A machine's port, which refuses connections while the machine is down. */
+import { type Server, type Socket, connect, createServer } from "node:net";
+
+export const HOST = "127.0.0.1";
+
+export class Port {
+  #server: Server | undefined;
+  #reservation: Socket[] = [];
+  #accept: (socket: Socket) => void;
+  #number = 0;
+
+  constructor(accept: (socket: Socket) => void) {
+    this.#accept = accept;
+  }
+
+  get number(): number {
+    return this.#number;
+  }
+
+  /** Listens on a port, or on a free one if `number` is 0. */
+  async open(number: number): Promise<void> {
+    const server = await new Promise<Server>((resolve, reject) => {
+      this.#listen(number, resolve).on("error", reject);
+    });
+    this.#number = server.address().port;
+    if (number !== 0) return;
+    // An open connection keeps the system from giving the port to someone else while nothing listens on it.
+    const accept = this.#accept;
+    await new Promise<void>((resolve, reject) => {
+      this.#accept = (socket) => {
+        this.#reservation.push(socket.on("error", reject));
+        resolve();
+      };
+      this.#reservation.push(connect({ host: HOST, port: this.#number }).on("error", reject));
+    });
+    this.#accept = accept;
+  }
+
+  /** Starts or stops listening. If another program has taken the port meanwhile, that is an uncaught error. */
+  setListening(isListening: boolean): void {
+    if (isListening && !this.#server) this.#listen(this.#number);
+    if (isListening) return;
+    this.#server?.close();
+    this.#server = undefined;
+  }
+
+  close(): void {
+    this.setListening(false);
+    for (const socket of this.#reservation.splice(0)) socket.destroy();
+  }
+
+  #listen(number: number, listening?: (server: Server) => void): Server {
+    const server = createServer((socket) => {
+      this.#accept(socket);
+    });
+    this.#server = server;
+    return server.listen(number, HOST, () => {
+      // It may have been closed before it was ready.
+      if (this.#server !== server) server.close();
+      listening?.(server);
+    });
+  }
+}

@@ -1,0 +1,87 @@
+//! The faults of a run and their effects on the guests' commands.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::journal::{Findings, seconds};
+use crate::action::Action;
+use crate::redis::Write;
+use crate::time::SECOND;
+use crate::world::World;
+
+/// The number of findings of each kind that a report shows.
+const SHOWN_FINDINGS: usize = 10;
+/// The number of faults and failovers that a report shows.
+const SHOWN_FAULTS: usize = 40;
+
+impl World {
+    /// Returns what became of the guests' commands.
+    ///
+    /// A lost write shows only after recovery, so this runs two copies of the world until they converge. In one, all
+    /// faults end now, and in the other after 30 seconds.
+    pub fn findings(&self) -> Findings {
+        let journal = &self.engine.guests.shared.journal;
+        if !journal.has_writes() {
+            return journal.findings(|_| [true; 2]);
+        }
+        let futures = [0, 30 * SECOND].map(|delay| {
+            let mut copy = self.branch();
+            copy.run_for(delay);
+            crate::storm::heal_and_recover(&mut copy);
+            copy
+        });
+        journal.findings(|write| futures.each_ref().map(|future| future.has_write(write)))
+    }
+
+    /// Returns the faults, the failovers and the [`findings`](Self::findings) as text, for the message of a failed
+    /// test.
+    pub fn guest_report(&self) -> String {
+        let found = self.findings();
+        let (faults, timeline) = self.timeline();
+        let mut text = String::new();
+        let mut section = |title: &str, count: usize, lines: &[String], most: usize| {
+            if !lines.is_empty() {
+                text += &format!("{title} ({count}):\n");
+                text.extend(lines.iter().take(most).map(|line| format!("  {line}\n")));
+                text += if lines.len() > most { "  ...\n" } else { "" };
+            }
+        };
+        section("faults", faults, &timeline, SHOWN_FAULTS);
+        for (title, lines, most) in [
+            ("commands that the simulator lacks", &found.unsupported, usize::MAX),
+            ("lost", &found.lost, SHOWN_FINDINGS),
+            ("endangered", &found.endangered, SHOWN_FINDINGS),
+            ("unanswered", &found.unanswered, SHOWN_FINDINGS),
+            ("repeated", &found.repeated, SHOWN_FINDINGS),
+            ("redirected", &found.redirected, SHOWN_FINDINGS),
+        ] {
+            section(title, lines.len(), lines, most);
+        }
+        text
+    }
+
+    fn has_write(&self, write: Write) -> bool {
+        let mut servers = self.engine.scene.servers().iter();
+        servers.any(|server| server.follows().is_none() && server.data().writes().contains_key(&write))
+    }
+
+    /// Returns the number of actions that were not the guests', and a line for each of those and for each failover.
+    fn timeline(&self) -> (usize, Vec<String>) {
+        let shared = &self.engine.guests.shared;
+        let actions = self.actions().iter();
+        let faults = actions.filter(|done| !matches!(done.action, Action::Guest(..)));
+        let mut lines = Vec::from_iter(faults.map(|done| (done.at, format!("{}", done.action))));
+        let count = lines.len();
+        let role = if self.engine.scene.servers().is_empty() {
+            "leader"
+        } else {
+            "master"
+        };
+        let promotions = shared.promotions.iter().filter(|(at, _)| *at > shared.started_at);
+        lines.extend(promotions.map(|(at, node)| (*at, format!("(machine {node} becomes {role})"))));
+        lines.sort_by_key(|(at, _)| *at);
+        let describe = |(at, text)| format!("at {} {text}", seconds(shared.elapsed(at)));
+        (count, lines.into_iter().map(describe).collect())
+    }
+}
