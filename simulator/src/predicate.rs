@@ -92,6 +92,10 @@ pub(crate) fn ask(world: &World, words: &[&str]) -> Result<String, String> {
 }
 
 fn check(kind: Kind, words: &[&str]) -> Result<(), String> {
+    #[cfg(feature = "all-kinds")]
+    if kind == Kind::Sentinel && crate::sentinel::questions::has_implied_group(words) {
+        return Ok(());
+    }
     let known = words.first().and_then(|name| {
         QUESTIONS
             .iter()

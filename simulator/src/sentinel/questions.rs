@@ -6,9 +6,9 @@ use alloc::string::{String, ToString};
 
 use quorate::sentinel::{EventKind, FailoverState, MasterStatus, Sentinel};
 
-use super::group_named;
 use super::machine::{SentinelMachine, voted_for};
 use super::scene::SentinelScene;
+use super::{group_name, group_named};
 use crate::predicate::{list, or_none, yes_or_no};
 use crate::redis::{self, Redis, node_at};
 
@@ -52,6 +52,12 @@ pub(crate) const QUESTIONS: [(&str, usize); 36] = [
     ("undone", 0),
 ];
 
+/// Returns whether `words` is a question that names no group: `leader` or `masters`.
+#[cfg(feature = "all-kinds")]
+pub(crate) fn has_implied_group(words: &[&str]) -> bool {
+    matches!(words, ["leader" | "masters"])
+}
+
 pub(crate) fn answer(scene: &SentinelScene, words: &[&str]) -> Option<String> {
     if let [question, sentinel, group] = words
         && let Some(answer) = of_group(scene, question, sentinel, group)
@@ -59,6 +65,8 @@ pub(crate) fn answer(scene: &SentinelScene, words: &[&str]) -> Option<String> {
         return answer;
     }
     Some(match words {
+        ["leader"] => or_none(leader(scene)),
+        ["masters"] => list(running_masters(scene).map(|node| node.to_string())),
         ["masters", group] => {
             group_of(scene, group)?;
             let masters = masters(scene, group);
@@ -66,9 +74,8 @@ pub(crate) fn answer(scene: &SentinelScene, words: &[&str]) -> Option<String> {
         }
         ["primaries", group] => {
             let group = group_of(scene, group)?;
-            let servers = scene.servers.iter().filter(|server| scene.group_of(server.id) == group);
-            let primaries = servers.filter(|server| server.server().is_some_and(|server| server.is_primary()));
-            list(primaries.map(|server| server.id.to_string()))
+            let primaries = running_masters(scene).filter(|node| scene.group_of(*node) == group);
+            list(primaries.map(|node| node.to_string()))
         }
         ["sdown", sentinel, node] => {
             let node = node.parse().ok()?;
@@ -146,6 +153,26 @@ fn flags(machine: &SentinelMachine, node: u64) -> Option<String> {
     });
     let mut found = instances.filter(|instance| node_at(instance.address.target()) == Some(node));
     found.next().map(|instance| instance.flags.join(","))
+}
+
+/// Returns the running servers that act as masters.
+fn running_masters(scene: &SentinelScene) -> impl Iterator<Item = u64> {
+    let is_master = |server: &&Redis| server.server().is_some_and(|server| server.is_primary());
+    scene.servers.iter().filter(is_master).map(|server| server.id)
+}
+
+/// Returns the running master of the first group. Of several, it is the one that sentinels know with the highest epoch.
+fn leader(scene: &SentinelScene) -> Option<u64> {
+    let known = masters(scene, &group_name(0));
+    let epoch = |node: &u64| {
+        known
+            .iter()
+            .rfind(|(master, _)| *master == Some(*node))
+            .map(|(_, epoch)| *epoch)
+    };
+    running_masters(scene)
+        .filter(|node| scene.group_of(*node) == 0)
+        .max_by_key(epoch)
 }
 
 /// Returns the distinct (master, config epoch) pairs that the running sentinels have for a group.
