@@ -3,7 +3,7 @@
 //! then the plan is abandoned and the cluster is fixed later.
 
 use alloc::collections::{BTreeSet, VecDeque};
-use alloc::string::{String, ToString};
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use quorate::cluster::planning::{
@@ -18,7 +18,7 @@ use super::{Fact, address, machine_at};
 use crate::network::{Address, ConnectionIds};
 use crate::payload::Effects;
 use crate::redis::payload::{Body, Payload};
-use crate::redis::{command, send, text};
+use crate::redis::{command, send};
 use crate::scene::Context;
 use crate::time::{MILLISECOND, SECOND, Time};
 
@@ -43,7 +43,7 @@ enum Task {
     Move {
         from: NodeAddress,
         to: NodeAddress,
-        keys: Vec<String>,
+        keys: Vec<Bytes>,
     },
     /// Lists the masters. `Inspect` then reads each one's slots, and `Count` its keys in the inconsistent slots.
     Survey {
@@ -259,8 +259,7 @@ impl Administrator {
             Task::Move { to, keys, .. } => {
                 let port = to.port.to_string();
                 let words = ["MIGRATE", &to.host, &port, "", "0", "1000", "REPLACE", "KEYS"];
-                let keys = keys.iter().map(String::as_str);
-                command(&words.into_iter().chain(keys).collect::<Vec<_>>())
+                [&command(&words)[..], keys].concat()
             }
             Task::Count { slot, .. } => command(&["CLUSTER", "COUNTKEYSINSLOT", &slot.to_string()]),
             Task::Step(_) => return None,
@@ -283,8 +282,8 @@ impl Administrator {
                 }
             }
             Task::Step(Step::MigrateKeys { slot, from, to }) => {
-                let keys: Vec<String> = match value {
-                    Value::Array(keys) => keys.iter().filter_map(Value::as_bytes).map(text).collect(),
+                let keys: Vec<Bytes> = match value {
+                    Value::Array(keys) => keys.iter().filter_map(Value::as_bytes).map(Bytes::from).collect(),
                     _ => Vec::new(),
                 };
                 if !keys.is_empty() {
