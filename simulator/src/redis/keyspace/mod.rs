@@ -39,7 +39,7 @@ pub(super) type Table = RedBlackTreeMapSync<Arc<[u8]>, Entry>;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Entry {
     object: Arc<Object>,
-    expires_ms: Option<i64>,
+    pub(super) expires_ms: Option<i64>,
 }
 
 /// A Redis data type.
