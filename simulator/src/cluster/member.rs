@@ -25,9 +25,9 @@ use crate::network::{Address, ConnectionIds};
 use crate::payload::Effects;
 use crate::random::Random;
 use crate::redis::gate::{self, Gate};
-use crate::redis::payload::{Body, Payload, kind_of};
+use crate::redis::payload::{Body, MESSAGE, Payload, kind_of};
 use crate::redis::worst_disk::WorstDisk;
-use crate::redis::{KeyChange, Redis, command, error, host, host_of, node_at, ok, send, text};
+use crate::redis::{KeyChange, Redis, Subscription, command, error, host, host_of, node_at, ok, send, text};
 use crate::time::{MILLISECOND, Time};
 
 /// A queued command, with its sender and connection.
@@ -251,6 +251,7 @@ impl Member {
         if let Some(ticket) = redis.durable(now, effects) {
             let tickets = self.worst_disk.as_mut().map(|disk| disk.synced(ticket));
             self.persisted(tickets.as_deref().unwrap_or(&[ticket]), effects);
+            redis.recheck_guests();
         }
         self.process_outputs(redis, now, effects);
     }
@@ -275,6 +276,9 @@ impl Member {
         effects: &mut Effects,
     ) {
         let (connection, clock) = (payload.connection, redis.clock_ms(now));
+        if from != GUESTS && payload.kind() != MESSAGE {
+            redis.recheck_guests();
+        }
         let Some(process) = &mut self.process else {
             return;
         };
@@ -369,6 +373,7 @@ impl Member {
         effects: &mut Effects,
     ) -> Option<Value> {
         let value = self.execute(redis, Address::Node(self.id), 0, argv, now, effects);
+        redis.recheck_guests();
         self.reply = value.as_ref().map_or_else(String::new, value_text);
         self.process_outputs(redis, now, effects);
         value
@@ -391,7 +396,8 @@ impl Member {
             let Some((_, connection, argv)) = process.waiting.get(index) else {
                 return;
             };
-            let waits = process.migration.is_some() || process.paused.is_some() && gate::writes(argv);
+            let is_paused = process.paused.is_some() && gate::writes(argv) || redis.holds(argv, now);
+            let waits = process.migration.is_some() || is_paused;
             if waits || held.contains(connection) {
                 held.insert(*connection);
                 index += 1;
@@ -401,6 +407,7 @@ impl Member {
                 return;
             };
             let kind = kind_of(&argv);
+            redis.recheck_guests();
             if let Some(value) = self.execute(redis, from, connection, &argv, now, effects) {
                 send(from, connection, Body::Reply(kind, value), effects);
             }
@@ -598,7 +605,18 @@ impl Member {
             }
             Output::DeleteAllKeys => redis.drop_keys(|_| true, now, effects),
             Output::PauseWrites { until } => process.paused = Some(until),
-            Output::Published { channel, message, .. } => _ = redis.publish(&channel, &message, effects),
+            Output::Published {
+                channel,
+                message,
+                sharded,
+            } => {
+                let kind = if sharded {
+                    Subscription::Shard
+                } else {
+                    Subscription::Channel
+                };
+                redis.publish(kind, &channel, &message, effects);
+            }
             Output::ResumeWrites => process.paused = None,
             Output::Trace(trace) => self.on_trace(&trace, effects),
             _ => {}

@@ -24,6 +24,7 @@ impl Gate<'_> {
             readonly,
             cluster_down: self.node.state() == ClusterState::Fail,
             allow_reads_when_down: self.allow_reads_when_down,
+            allow_pubsub_when_down: true,
             ..Asked::default()
         }
     }
@@ -51,12 +52,21 @@ pub(crate) fn check_routing(node: &Node, data: &Data, commands: &[&[Bytes]], ask
         missing_keys: keys.iter().filter(|key| !data.has(key)).count() as u32,
         several_slots: keys.iter().any(|key| key_slot(key) != slot),
         write: commands.iter().any(|argv| writes(argv)),
+        pubsub_shard: commands.iter().any(|argv| names_shard_channels(argv)),
         ..asked
     };
     match decide(slot, &node.serving(slot), &asked) {
         Decision::Serve => Ok(()),
         refusal => Err(refusal.to_string()),
     }
+}
+
+fn names_shard_channels(argv: &[Bytes]) -> bool {
+    let is = |word: &&str| {
+        argv.first()
+            .is_some_and(|name| name.eq_ignore_ascii_case(word.as_bytes()))
+    };
+    ["ssubscribe", "sunsubscribe", "spublish"].iter().any(is)
 }
 
 pub(crate) fn writes(argv: &[Bytes]) -> bool {

@@ -28,9 +28,11 @@ use crate::time::Time;
 pub(crate) use data::{Data, KeyChange};
 use payload::{Body, Payload};
 pub(crate) use questions::{answer, undone};
-pub(crate) use server::{Redis, Settings, role_name};
 #[cfg(feature = "all-kinds")]
 pub(crate) use stale_master::missed_writes;
+#[cfg(feature = "all-kinds")]
+pub(crate) use server::Interruption;
+pub(crate) use server::{Redis, Settings, Subscription, role_name};
 pub(crate) use tracker::{WriteTracker, server};
 pub(crate) use whole_client::{AnyClient, RedisClient, WholeClient};
 pub(crate) use workload::Workload;
@@ -75,6 +77,7 @@ pub(crate) enum Fact {
 
 // ---- addresses and clocks
 
+const VERSION: &str = "7.0.15";
 pub(crate) const SERVER_PORT: u16 = 6_379;
 /// The Unix time in milliseconds at which every world starts.
 const BEGINNING_MS: i64 = 1_700_000_000_000;
@@ -113,6 +116,15 @@ pub(crate) fn run_id(node: u64, incarnation: u64) -> String {
     format!(
         "{node:04x}{incarnation:04x}{hash:016x}{:016x}",
         hash.rotate_left(29) ^ 0x5bd1_e995
+    )
+}
+
+/// Returns the lines of `INFO server` that describe the process and its host, for servers and sentinels.
+pub(crate) fn host_fields(uptime: Time) -> String {
+    let seconds = uptime / crate::time::SECOND;
+    format!(
+        "os:Quorate\r\narch_bits:64\r\nprocess_id:1\r\nuptime_in_seconds:{seconds}\r\nuptime_in_days:{}\r\nhz:10\r\n",
+        seconds / 86_400
     )
 }
 

@@ -82,6 +82,9 @@ const VOTE: MessageKind = MessageKind(FIRST + 32);
 const UPDATE: MessageKind = MessageKind(FIRST + 33);
 const TAKEOVER: MessageKind = MessageKind(FIRST + 34);
 
+/// A reply that is a push with these items tells a guest's connection that `CLIENT REPLY` has suppressed the real one.
+pub(crate) const NO_REPLY: [Value; 0] = [];
+
 /// A message on a connection.
 #[derive(Clone, Debug)]
 pub(crate) struct Payload {

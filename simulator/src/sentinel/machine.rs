@@ -19,12 +19,12 @@ use crate::config::Config;
 use crate::error::Error;
 use crate::event::What;
 use crate::hash::{optional, quoted_list};
-use crate::network::{Address, ConnectionIds};
+use crate::network::{Address, ConnectionIds, GUESTS};
 use crate::payload::{Effects, MessageKind};
 use crate::random::Random;
-use crate::redis::payload::{self, ASK, Body, MESSAGE};
+use crate::redis::payload::{self, ASK, Body, INFO, MESSAGE};
 use crate::redis::worst_disk::WorstDisk;
-use crate::redis::{SERVER_PORT, clock_ms, host, node_at, run_id, send, text};
+use crate::redis::{SERVER_PORT, clock_ms, host, host_fields, node_at, run_id, send, text};
 use crate::sequence_map::SequenceMap;
 use crate::time::Time;
 
@@ -57,6 +57,7 @@ struct Process {
     operator_reply: Option<Value>,
     /// The names that are resolved at the next tick.
     lookups: Vec<String>,
+    started_at: Time,
 }
 
 /// A sentinel with its disk.
@@ -205,6 +206,7 @@ impl SentinelMachine {
             peers: BTreeMap::new(),
             operator_reply: None,
             lookups: Vec::new(),
+            started_at: now,
         });
         self.fault_free = FaultFree::new(self.config.down_after, now).filter(|_| self.starts == 1);
         self.process_outputs(now, effects);
@@ -476,7 +478,7 @@ impl SentinelMachine {
                     let _ = process.sentinel.persisted(ticket);
                 }
             }
-            Output::Reply { client, value } => self.reply(client, value, effects),
+            Output::Reply { client, value } => self.reply(client, value, now, effects),
             Output::Event(event) => self.on_event(event, effects),
             Output::Exit { .. } => self.stop(effects),
             Output::Resolve { host } if node_at(&host).is_some() => process.lookups.push(host),
@@ -485,7 +487,7 @@ impl SentinelMachine {
         }
     }
 
-    fn reply(&mut self, client: u64, value: Value, effects: &mut Effects) {
+    fn reply(&mut self, client: u64, mut value: Value, now: Time, effects: &mut Effects) {
         let Some(process) = &mut self.process else {
             return;
         };
@@ -512,6 +514,9 @@ impl SentinelMachine {
         {
             let (leader, epoch) = (text(leader), epoch.cast_unsigned());
             effects.sentinel.push(Fact::Voted { group, leader, epoch });
+        }
+        if (peer.address, kind) == (GUESTS, INFO) {
+            add_host_fields(&mut value, now - process.started_at);
         }
         send(peer.address, client, Body::Reply(kind, value), effects);
     }
@@ -609,6 +614,16 @@ impl SentinelMachine {
         for line in &self.lines {
             let _ = writeln!(into, "{line}");
         }
+    }
+}
+
+/// Adds the fields that only the host knows to the `Server` section of an `INFO` reply.
+fn add_host_fields(reply: &mut Value, uptime: Time) {
+    if let Value::BulkString(info) = reply {
+        let port = alloc::format!("tcp_port:{SENTINEL_PORT}\r\n");
+        *info = text(info)
+            .replacen(&port, &(port.clone() + &host_fields(uptime)), 1)
+            .into();
     }
 }
 

@@ -1,5 +1,6 @@
 //! Executes the commands of simulated clients, sentinels and operators.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,16 +8,17 @@ use alloc::vec::Vec;
 use quorate::replication::{Access, Error as ReplicationError, Refusal};
 use quorate::resp::{Bytes, Decoder, Value};
 
-use super::Redis;
+use super::{Redis, Subscription};
 use crate::payload::Effects;
 use crate::redis::data::is_write;
-use crate::redis::{Fact, SERVER_PORT, Write, bulk, error, ok, text, write_named};
+use crate::redis::{Fact, SERVER_PORT, VERSION, Write, bulk, error, ok, text, write_named};
 use crate::time::Time;
 
 impl Redis {
     /// Executes a command without a connection, as a local operator would.
     pub(crate) fn command(&mut self, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
         let value = self.execute(0, argv, now, effects);
+        self.recheck_guests();
         self.process_outputs(now, effects);
         value
     }
@@ -60,7 +62,7 @@ impl Redis {
         self.execute(connection, argv, now, effects)
     }
 
-    fn execute(&mut self, connection: u64, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
+    pub(super) fn execute(&mut self, connection: u64, argv: &[Bytes], now: Time, effects: &mut Effects) -> Value {
         let clock = self.clock_ms(now);
         if self.process.as_ref().is_some_and(|process| process.load_ends.is_some()) && !runs_while_loading(argv) {
             return error("LOADING Redis is loading the dataset in memory");
@@ -72,7 +74,7 @@ impl Redis {
             if let Some(process) = self.process.as_mut().filter(|process| process.server.is_primary()) {
                 process.server.propagate(0, &[name, channel, message], clock);
             }
-            return Value::Integer(self.publish(channel, message, effects));
+            return Value::Integer(self.publish(Subscription::Channel, channel, message, effects));
         }
         if let ([name, ..], Some(process)) = (argv, &self.process)
             && name.eq_ignore_ascii_case(b"PING")
@@ -134,14 +136,14 @@ impl Redis {
                 self.set(options, clock)
             }
             ("CONFIG", [subcommand]) if subcommand.eq_ignore_ascii_case("rewrite") => {
-                self.follows = self.follows();
+                self.rewrite_config();
                 ok()
             }
             ("CLIENT", [subcommand, kind, class, ..])
                 if subcommand.eq_ignore_ascii_case("kill") && kind.eq_ignore_ascii_case("type") =>
             {
                 let subscribers = class.eq_ignore_ascii_case("pubsub");
-                Value::Integer(self.kill(connection, subscribers, effects))
+                Value::Integer(self.kill(connection, subscribers, now, effects))
             }
             ("CLIENT", [subcommand, span, ..]) if subcommand.eq_ignore_ascii_case("pause") => match span.parse::<u32>()
             {
@@ -152,7 +154,13 @@ impl Redis {
                 Err(_) => error("ERR timeout is not an integer or out of range"),
             },
             ("CLIENT", [subcommand]) if subcommand.eq_ignore_ascii_case("unpause") => {
-                process.paused_until = 0;
+                process.unpause();
+                ok()
+            }
+            ("CLIENT", [subcommand, name]) if subcommand.eq_ignore_ascii_case("setname") => {
+                if let Some(peer) = process.peers.get_mut(&connection) {
+                    peer.client.name = (*name).into();
+                }
                 ok()
             }
             ("CLIENT", _) => ok(),
@@ -205,8 +213,17 @@ impl Redis {
 
     /// Deletes the matching keys, bypassing the checks on client writes, and propagates the deletion.
     pub(crate) fn drop_keys(&mut self, wanted: impl Fn(&[u8]) -> bool, now: Time, effects: &mut Effects) {
-        let keys = self.data.keys().filter(|key| wanted(key)).map(Bytes::from).collect();
-        let writes = self.data.writes().iter().filter(|(_, key)| wanted(key.as_bytes()));
+        let keys: Vec<Bytes> = self.data.keys().filter(|key| wanted(key)).map(Bytes::from).collect();
+        // Writes know their keys only as text, which has another slot if the key is not UTF-8.
+        let names = BTreeSet::from_iter(keys.iter().map(|key| text(key)));
+        let writes = self
+            .data
+            .writes()
+            .iter()
+            .filter(|(_, key)| match key.contains(char::REPLACEMENT_CHARACTER) {
+                true => names.contains(&***key),
+                false => wanted(key.as_bytes()),
+            });
         self.delete(keys, writes.map(|(write, _)| *write).collect(), now, effects);
     }
 
@@ -236,7 +253,7 @@ impl Redis {
             return String::new();
         };
         format!(
-            "# Server\r\nredis_version:7.0.15\r\nrun_id:{}\r\ntcp_port:{SERVER_PORT}\r\n# Replication\r\n{}",
+            "# Server\r\nredis_version:{VERSION}\r\nrun_id:{}\r\ntcp_port:{SERVER_PORT}\r\n# Replication\r\n{}",
             process.run_id,
             process.server.info()
         )

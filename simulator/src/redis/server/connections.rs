@@ -1,13 +1,17 @@
 //! Handles the messages on a server's connections, and holds commands back during a pause.
 
 use alloc::collections::VecDeque;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::{Peer, Redis};
+use quorate::cluster::CommandInfo;
+
+use super::clients::{Client, ClientType};
+use super::{Peer, Process, Redis};
 use crate::network::{Address, GUESTS};
 use crate::payload::Effects;
 use crate::redis::payload::{self, Body};
-use crate::redis::send;
+use crate::redis::{error, send};
 use crate::time::Time;
 
 impl Redis {
@@ -20,51 +24,55 @@ impl Redis {
     pub(crate) fn deliver(&mut self, from: Address, payload: payload::Payload, now: Time, effects: &mut Effects) {
         let (connection, kind) = (payload.connection, payload.kind());
         let clock = self.clock_ms(now);
+        let needs_password = self.required_password().is_some();
         let Some(process) = &mut self.process else {
             return;
         };
         let paused = process.is_paused(now) && from != GUESTS;
         if let (Body::Command(argv), Some(peer)) = (&payload.body, process.peers.get_mut(&connection))
-            && (!peer.held.is_empty() || (paused && peer.may_replicate(argv)))
+            && (!peer.held.is_empty() || (paused && (process.admin.holds_reads(now) || peer.may_replicate(argv))))
         {
             process.has_held_commands = true;
             return peer.held.push_back(payload);
         }
         let link = process.link.filter(|link| link.connection == connection);
+        process.note_activity(&payload, now);
         match payload.body {
+            Body::Connect if from == GUESTS && process.peers.len() as u64 >= process.admin.options.max_clients => {
+                process.admin.stats.counters.rejected_connections += 1;
+                let refusal = Body::Message(Arc::new(error("ERR max number of clients reached")));
+                for body in [Body::Accept, refusal, Body::Close] {
+                    send(from, connection, body, effects);
+                }
+            }
             Body::Connect => {
                 let peer = Peer {
                     address: from,
+                    client: Client::new(now, !needs_password),
                     subscribed: false,
                     queued: None,
                     requests: None,
                     held: VecDeque::new(),
                 };
                 process.peers.insert(connection, peer);
+                process.admin.stats.counters.connections += 1;
                 send(from, connection, Body::Accept, effects);
             }
             Body::Accept => match link {
-                Some(link) => drop(process.server.connected(link.attempt, clock)),
+                Some(link) => {
+                    process.link_client = Client::new(now, true);
+                    let _ = process.server.connected(link.attempt, clock);
+                }
                 None => send(from, connection, Body::Close, effects),
             },
-            Body::Close => {
-                if let Some(link) = link {
-                    process.link = None;
-                    let _ = process.server.closed(link.attempt, clock);
-                } else if process
-                    .peers
-                    .remove(&connection)
-                    .is_some_and(|peer| peer.requests.is_some())
-                {
-                    let _ = process.server.replica_closed(connection, clock);
-                }
-            }
+            Body::Close => drop(process.remove_connection(connection, clock)),
             Body::Stream(bytes) => match link {
                 Some(link) => drop(process.server.received(link.attempt, &bytes, clock)),
                 None => self.on_replica_bytes(from, connection, &bytes, now, effects),
             },
             Body::Command(argv) if from == GUESTS && process.peers.contains_key(&connection) => {
                 process.guests.entry(connection).or_default().inbox.push_back(argv);
+                process.schedule.add(connection);
             }
             Body::Command(argv) if process.peers.contains_key(&connection) => {
                 let value = self.handle_command(connection, &argv, now, effects);
@@ -72,6 +80,9 @@ impl Redis {
             }
             Body::Command(_) => send(from, connection, Body::Close, effects),
             Body::Reply(..) | Body::Message(_) | Body::ConnectBus | Body::Bus(..) => {}
+        }
+        if from != GUESTS {
+            self.recheck_guests();
         }
         self.process_outputs(now, effects);
     }
@@ -98,19 +109,63 @@ impl Redis {
     }
 
     /// Executes `CLIENT KILL TYPE`, which spares the caller. Replicas are a separate type.
-    pub(super) fn kill(&mut self, connection: u64, subscribers: bool, effects: &mut Effects) -> i64 {
-        let Some(process) = &mut self.process else {
+    pub(super) fn kill(&mut self, connection: u64, subscribers: bool, now: Time, effects: &mut Effects) -> i64 {
+        let Some(process) = &self.process else {
             return 0;
         };
-        let mut killed = 0;
-        process.peers.retain(|other, peer| {
-            if *other == connection || peer.requests.is_some() || peer.subscribed != subscribers {
-                return true;
+        let kind = if subscribers {
+            ClientType::Pubsub
+        } else {
+            ClientType::Normal
+        };
+        let others = process.peers.iter().filter(|(other, _)| **other != connection);
+        let matching = others.filter(|(other, peer)| peer.kind(process.guests.get(other)) == kind);
+        let killed = Vec::from_iter(matching.map(|(other, _)| *other));
+        for other in &killed {
+            self.disconnect(*other, now, effects);
+        }
+        killed.len() as i64
+    }
+
+    /// Closes a connection from the server's side.
+    pub(super) fn disconnect(&mut self, connection: u64, now: Time, effects: &mut Effects) {
+        let clock = self.clock_ms(now);
+        let process = self.process.as_mut();
+        if let Some(peer) = process.and_then(|process| process.remove_connection(connection, clock)) {
+            send(peer, connection, Body::Close, effects);
+        }
+    }
+}
+
+impl Process {
+    /// Drops all state of a connection. Returns its peer if it was open.
+    fn remove_connection(&mut self, connection: u64, clock: u64) -> Option<Address> {
+        if let Some(link) = self.link.take_if(|link| link.connection == connection) {
+            let _ = self.server.closed(link.attempt, clock);
+            return Some(Address::Node(link.node));
+        }
+        let peer = self.peers.remove(&connection)?;
+        if peer.requests.is_some() {
+            let _ = self.server.replica_closed(connection, clock);
+        }
+        if let Some(session) = self.guests.remove(&connection) {
+            self.subscribers.remove_all(connection, &session);
+            self.schedule.remove(connection);
+            self.watchers.remove(&connection);
+        }
+        Some(peer.address)
+    }
+
+    /// Updates the idle time and the last command that `CLIENT LIST` shows.
+    fn note_activity(&mut self, payload: &payload::Payload, now: Time) {
+        match (&payload.body, self.peers.get_mut(&payload.connection)) {
+            (Body::Command(argv), Some(peer)) => {
+                peer.client.active_at = now;
+                peer.client.last_command = CommandInfo::find(argv).map(|info| info.name);
             }
-            killed += 1;
-            send(peer.address, *other, Body::Close, effects);
-            false
-        });
-        killed
+            (Body::Stream(_), Some(peer)) => peer.client.active_at = now,
+            (Body::Stream(_), None) => self.link_client.active_at = now,
+            _ => {}
+        }
     }
 }

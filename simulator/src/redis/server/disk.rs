@@ -13,7 +13,10 @@ impl Redis {
         let writing = self.writing.pop_front()?;
         effects.record(|| What::Durable { node: self.id });
         match writing {
-            DiskWrite::Saved(data, stored) => self.saved = Some((data, stored)),
+            DiskWrite::Saved(data, stored) => {
+                self.saved = Some((data, stored));
+                self.record_save(now);
+            }
             DiskWrite::File { ticket, text } => {
                 self.file = Some(text);
                 return Some(ticket);

@@ -7,6 +7,8 @@ use alloc::vec::Vec;
 
 use quorate::replication::{Config as ServerConfig, PrimaryAddress, Server};
 
+use super::admin::Admin;
+use super::options::Options;
 use super::{DiskWrite, Process, Redis};
 use crate::error::Error;
 use crate::event::What;
@@ -26,7 +28,8 @@ impl Redis {
             host: host(node),
             port: SERVER_PORT,
         });
-        let config = self.server_config();
+        let (mut config, mut admin) = (self.server_config(), Admin::new(now));
+        admin.options = Options::restore(&self.rewritten, &mut config);
         let server = match &self.saved {
             Some((_, stored)) => Server::restore(config, *stored, primary, clock),
             None => Server::new(config, clock).map(|mut server| {
@@ -59,7 +62,12 @@ impl Redis {
             run_id: run_id(self.id, self.starts),
             peers: BTreeMap::new(),
             guests: BTreeMap::new(),
+            watchers: Default::default(),
+            schedule: Default::default(),
+            subscribers: Default::default(),
+            admin,
             link: None,
+            link_client: Default::default(),
             snapshot: Shared::default(),
             loading: Vec::new(),
             load_ends: None,
@@ -123,7 +131,7 @@ impl Redis {
     }
 
     pub(crate) fn tick(&mut self, now: Time, effects: &mut Effects) {
-        let clock = self.clock_ms(now);
+        let (clock, every) = (self.clock_ms(now), self.save_interval());
         let Some(process) = &mut self.process else {
             return;
         };
@@ -132,7 +140,6 @@ impl Redis {
         if core::mem::take(&mut self.guests_wrote) {
             self.key_changes = None;
         }
-        let every = self.settings.save_every;
         if every > 0 && now - process.saved_at >= every {
             process.saved_at = now;
             let stored = process.server.stored();
@@ -140,11 +147,14 @@ impl Redis {
             if old.is_none_or(|(data, old)| *old != stored || !Arc::ptr_eq(data, &self.data)) {
                 self.writing.push_back(DiskWrite::Saved(self.data.clone(), stored));
                 effects.writes += 1;
+                process.admin.unsaved_writes = 0;
             }
         }
         if process.load_ends.take_if(|ends| *ends <= now).is_some() {
             self.load_snapshot(now, effects);
         }
+        self.close_idle_guests(now, effects);
+        self.recheck_guests();
         self.process_outputs(now, effects);
     }
 }

@@ -1,19 +1,32 @@
 //! The state of a simulated `redis-server`. Replication comes from [`quorate::replication::Server`]; the submodules add
 //! the rest.
 
+mod admin;
+mod auth;
 mod blocking;
+mod catalog;
+mod client_list;
+mod clients;
+mod cluster_commands;
+mod command_info;
 mod commands;
 mod config_set;
 mod connections;
 mod databases;
 mod disk;
+mod errors;
 mod guest_commands;
+mod info;
 mod lifecycle;
+mod option_defaults;
+mod options;
 mod pubsub;
 mod replication;
+mod schedule;
 mod session;
+mod stats;
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
@@ -28,11 +41,15 @@ use crate::network::{Address, ConnectionIds};
 use crate::payload::Effects;
 use crate::random::Random;
 use crate::time::Time;
+pub(crate) use admin::Interruption;
+pub(crate) use pubsub::Subscription;
 
 /// An inbound connection.
 #[derive(Clone, Debug)]
 struct Peer {
     address: Address,
+    client: clients::Client,
+    /// Whether it is a sentinel that has subscribed to the hello channel.
     subscribed: bool,
     /// The commands queued since `MULTI`.
     queued: Option<Vec<Vec<Bytes>>>,
@@ -67,7 +84,14 @@ struct Process {
     peers: BTreeMap<u64, Peer>,
     /// Additional state for the peers that are guests.
     guests: BTreeMap<u64, session::Session>,
+    /// The guests that watch keys.
+    watchers: BTreeSet<u64>,
+    schedule: schedule::Schedule,
+    subscribers: pubsub::Subscribers,
+    admin: admin::Admin,
     link: Option<Link>,
+    /// The connection to the master, as `CLIENT LIST` shows it.
+    link_client: clients::Client,
     /// The snapshot that is sent to replicas.
     snapshot: Shared,
     /// The bytes of an incoming snapshot received so far.
@@ -86,7 +110,7 @@ struct Process {
 
 impl Process {
     fn is_paused(&self, now: Time) -> bool {
-        now < self.paused_until || self.server.is_failing_over()
+        now < self.paused_until || self.server.is_failing_over() || self.admin.holds_writes(now)
     }
 }
 
@@ -140,6 +164,10 @@ pub(crate) struct Redis {
     pub(crate) in_cluster: bool,
     /// `replicaof` in the configuration file.
     follows: Option<u64>,
+    /// The options that guests have changed in the configuration file.
+    rewritten: options::Changes,
+    /// The request that the engine has to carry out after the present input.
+    interruption: Option<Interruption>,
     writing: VecDeque<DiskWrite>,
     starts: u64,
     /// The offset of its clock from the world's, in milliseconds.
@@ -174,6 +202,8 @@ impl Redis {
             guests_wrote: false,
             in_cluster: false,
             follows: settings.follows,
+            rewritten: options::Changes::new(),
+            interruption: None,
             writing: VecDeque::new(),
             starts: 0,
             // Stagger the clocks, so that they do not all reach the next second together.
@@ -193,6 +223,14 @@ impl Redis {
 
     pub(crate) fn server(&self) -> Option<&Server> {
         self.process.as_ref().map(|process| &process.server)
+    }
+
+    fn running(&self) -> Result<&Process, &'static str> {
+        self.process.as_ref().ok_or("ERR down")
+    }
+
+    fn running_mut(&mut self) -> Result<&mut Process, &'static str> {
+        self.process.as_mut().ok_or("ERR down")
     }
 
     pub(crate) fn data(&self) -> &Shared {

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use quorate::replication::Output;
 
-use super::{DiskWrite, Link, Redis, role_name};
+use super::{DiskWrite, Link, Redis, Subscription, role_name};
 use crate::event::What;
 use crate::network::Address;
 use crate::payload::Effects;
@@ -164,10 +164,16 @@ impl Redis {
                 };
                 process.in_transaction = is("MULTI") || (process.in_transaction && !is("EXEC"));
                 if let [_, channel, message] = &args[..]
-                    && is("PUBLISH")
+                    && (is("PUBLISH") || is("SPUBLISH"))
                 {
-                    self.publish(channel, message, effects);
+                    let kind = if is("PUBLISH") {
+                        Subscription::Channel
+                    } else {
+                        Subscription::Shard
+                    };
+                    self.publish(kind, channel, message, effects);
                 } else if args.first().is_some_and(|name| name[..] == *GUEST_WRITE) {
+                    process.admin.unsaved_writes += 1;
                     self.guests_wrote = true;
                     Arc::make_mut(&mut self.data).replay(&args[1..]);
                 } else if ["SET", "APPEND", "DEL", "RESTORE-ASKING"].into_iter().any(is) {

@@ -10,13 +10,15 @@ use quorate::cluster::{CommandFlag, CommandInfo};
 use quorate::replication::Access;
 use quorate::resp::{Bytes, Value};
 
-use super::Redis;
+use super::catalog::find_command;
+use super::errors::unknown_command;
+use super::{Process, Redis};
 use crate::network::GUESTS;
 use crate::payload::Effects;
 use crate::redis::gate::{Gate, check_routing, writes};
 use crate::redis::keyspace::{CommandResult, array, wrong_arity};
 use crate::redis::payload::{Body, kind_of};
-use crate::redis::{Fact, Write, error, guest_write, ok, send, text};
+use crate::redis::{Fact, Write, error, guest_write, ok, send};
 use crate::time::Time;
 
 #[derive(Clone, Debug, Default)]
@@ -29,10 +31,10 @@ pub(super) struct Session {
     pub(super) name: Bytes,
     pub(super) asking: bool,
     pub(super) readonly: bool,
-    /// The subscribed channels and patterns, in that order.
-    pub(super) subscribed: [BTreeSet<Vec<u8>>; 2],
+    /// The subscribed channels, patterns and shard channels, in that order.
+    pub(super) subscribed: [BTreeSet<Vec<u8>>; 3],
     /// The commands queued since `MULTI`, and whether any was rejected.
-    queued: Option<(Vec<Vec<Bytes>>, bool)>,
+    pub(super) queued: Option<(Vec<Vec<Bytes>>, bool)>,
     /// The watched keys with their databases, and whether each existed at `WATCH`.
     pub(super) watched: BTreeMap<(u8, Vec<u8>), bool>,
     pub(super) is_touched: bool,
@@ -55,32 +57,20 @@ pub(super) struct CommandContext<'a, 'b> {
     pub(super) quits: bool,
 }
 
-impl Redis {
-    /// Executes all guest commands that are not blocked. Returns whether it executed any.
-    pub(crate) fn serve_guests(&mut self, mut gate: Option<Gate<'_>>, now: Time, effects: &mut Effects) -> bool {
-        let mut any = false;
-        while let Some(process) = self.process.as_mut().filter(|process| !process.guests.is_empty()) {
-            process
-                .guests
-                .retain(|connection, _| process.peers.contains_key(connection));
-            // The longest-blocked connection goes first.
-            let asking = process.guests.iter().filter(|(_, session)| !session.inbox.is_empty());
-            let asking: BTreeSet<_> = asking
-                .map(|(connection, session)| (session.blocked.unwrap_or(Time::MAX), *connection))
-                .collect();
-            let served = asking
-                .iter()
-                .any(|&(_, connection)| self.serve_guest(connection, gate.as_mut(), now, effects).is_some());
-            self.replicate(now, effects);
-            if !served {
-                break;
+impl Process {
+    /// Calls `visit` on each session that watches keys, except the one whose command is running.
+    pub(super) fn for_each_watcher(&mut self, mut visit: impl FnMut(&mut Session)) {
+        for connection in &self.watchers {
+            if let Some(session) = self.guests.get_mut(connection) {
+                visit(session);
             }
-            any = true;
         }
-        any
     }
+}
 
-    fn serve_guest(
+impl Redis {
+    /// Executes a connection's first command. Returns `None` if it has to wait.
+    pub(super) fn serve_guest(
         &mut self,
         connection: u64,
         gate: Option<&mut Gate<'_>>,
@@ -110,24 +100,32 @@ impl Redis {
             },
         ) = (context.write(), context);
         let process = self.process.as_mut()?;
-        let Some(reply) = reply else {
+        let Some(mut reply) = reply else {
             session.inbox.push_front(argv);
             process.guests.insert(connection, session);
             return None;
         };
         if wrote {
+            process.schedule.note_command(&argv, true);
+            process.admin.unsaved_writes += 1;
             let (id, offset) = (process.server.history().id, session.offset);
             effects.redis.push(Fact::GuestWrote(write));
             effects
                 .redis
                 .extend(process.server.backlog().map(|_| Fact::Executed { write, id, offset }));
         }
+        match session.watched.is_empty() {
+            true => process.watchers.remove(&connection),
+            false => process.watchers.insert(connection),
+        };
         (session.answered, session.blocked) = (session.answered + 1, None);
+        if let Some(peer) = process.peers.get_mut(&connection) {
+            (reply, peer.client.active_at) = (peer.client.filter_reply(reply), now);
+        }
         send(GUESTS, connection, Body::Reply(kind_of(&argv), reply), effects);
         process.guests.insert(connection, session);
         if quits {
-            process.peers.remove(&connection);
-            send(GUESTS, connection, Body::Close, effects);
+            self.disconnect(connection, now, effects);
         }
         Some(())
     }
@@ -140,6 +138,9 @@ impl CommandContext<'_, '_> {
 
     /// Returns the reply, or `None` if the command has to wait.
     fn process(&mut self, argv: &[Bytes]) -> Result<Option<Value>, String> {
+        if let Some(reply) = self.take_unblocked_reply(argv)? {
+            return Ok(Some(reply));
+        }
         let info = self
             .admit(argv)
             .inspect_err(|_| match argv[0].eq_ignore_ascii_case(b"exec") {
@@ -159,7 +160,12 @@ impl CommandContext<'_, '_> {
         {
             return Ok(None);
         }
-        let reply = info.and_then(|info| self.dispatch(info, argv));
+        if info.is_ok() && self.session.blocked.is_none() && self.redis.holds(argv, self.now) {
+            return Ok(None);
+        }
+        let reply = info
+            .inspect_err(|refusal| self.count_rejection(argv, refusal))
+            .and_then(|info| self.counted(argv, |context| context.dispatch(info, argv)));
         if reply != Ok(None) && self.session.queued.is_none() {
             self.session.asking = argv[0].eq_ignore_ascii_case(b"asking");
         }
@@ -168,21 +174,12 @@ impl CommandContext<'_, '_> {
 
     /// Runs the checks that precede both execution and queuing.
     fn admit(&self, argv: &[Bytes]) -> Result<&'static CommandInfo, String> {
-        let info = CommandInfo::find(argv).ok_or_else(|| {
-            let args: String = argv[1..]
-                .iter()
-                .take(8)
-                .map(|word| format!("'{:.64}' ", text(word)))
-                .collect();
-            format!(
-                "ERR unknown command '{:.128}', with args beginning with: {args}",
-                text(&argv[0])
-            )
-        })?;
+        let info = find_command(argv).ok_or_else(|| unknown_command(argv))?;
         let min_args = usize::from(info.arity.unsigned_abs());
         if argv.len() < min_args || (info.arity > 0 && argv.len() > min_args) {
             return Err(wrong_arity(info.name));
         }
+        self.check_state(info)?;
         let commands: Vec<&[Bytes]> = match (&self.session.queued, info.name) {
             (Some((queued, _)), "exec") => queued.iter().map(Vec::as_slice).collect(),
             _ => [argv].into(),
@@ -208,7 +205,9 @@ impl CommandContext<'_, '_> {
             Some((_, false)) if self.session.blocked.is_some() => Err(
                 "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)".into(),
             ),
-            Some((Err(refusal), _)) => Err(refusal.reply().into()),
+            Some((Err(refusal), _)) if access == Access::Write || !info.is(CommandFlag::Stale) => {
+                Err(refusal.reply().into())
+            }
             _ if self.is_subscriber_only()
                 && !info.name.ends_with("subscribe")
                 && !matches!(info.name, "ping" | "quit" | "reset") =>
@@ -230,15 +229,7 @@ impl CommandContext<'_, '_> {
             ("exec" | "discard", None) => return Err(format!("ERR {} without MULTI", info.name.to_uppercase())),
             ("discard", _) => drop(self.end_transaction()),
             ("exec", _) => return self.exec().map(Some),
-            ("reset", _) => {
-                let Session { inbox, answered, .. } = core::mem::take(&mut self.session);
-                self.session = Session {
-                    inbox,
-                    answered,
-                    ..Session::default()
-                };
-                return Ok(Some(Value::SimpleString("RESET".into())));
-            }
+            ("reset", _) => return self.reset().map(Some),
             (name, Some((queued, _))) if name != "quit" => {
                 queued.push(argv.into());
                 return Ok(Some(Value::SimpleString("QUEUED".into())));
@@ -250,6 +241,7 @@ impl CommandContext<'_, '_> {
                     self.session.watched.entry(key).or_insert(exists);
                 }
             }
+            ("shutdown", _) => return self.shutdown(&argv[1..]),
             (name, _) if name == "wait" || info.is(CommandFlag::Blocking) => return self.execute_blocking(name, argv),
             _ => return self.execute(argv).map(Some),
         }
@@ -277,11 +269,7 @@ impl CommandContext<'_, '_> {
         match self.end_transaction() {
             (_, true) => Err("EXECABORT Transaction discarded because of previous errors.".into()),
             _ if is_touched => Ok(Value::NullArray),
-            (queued, _) => {
-                Ok(array(queued.iter().map(|argv| {
-                    self.execute(argv).unwrap_or_else(|refusal| error(&refusal))
-                })))
-            }
+            (queued, _) => Ok(array(queued.iter().map(|argv| self.execute_queued(argv)))),
         }
     }
 }
