@@ -4,7 +4,7 @@ use alloc::sync::Arc;
 
 use quorate::saved;
 
-use super::session::CommandContext;
+use super::session::{CommandContext, Session};
 use crate::redis::data::{GUEST_WRITE, Stamp};
 use crate::redis::keyspace::CommandResult;
 use crate::redis::ok;
@@ -36,12 +36,14 @@ impl CommandContext<'_, '_> {
             let head = [GUEST_WRITE, &saved::encode(&stamp), name.as_bytes()];
             self.session.offset = process.server.propagate(0, &[&head, args].concat(), clock);
             (self.wrote, self.redis.guests_wrote) = (true, true);
-            for session in process.guests.values_mut().chain([&mut self.session]) {
+            let touch = |session: &mut Session| {
                 session.is_touched |= session
                     .watched
                     .keys()
                     .any(|(of, key)| *of == database && changed.contains(key));
-            }
+            };
+            touch(&mut self.session);
+            process.for_each_watcher(touch);
         }
         answer
     }
