@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use quorate::replication::HistoryCause;
 
 use super::action::GuestAction;
-use super::addresses::Ports;
+use super::addresses::{Ports, RecordedPorts};
 use super::etcd::EtcdConnection;
 use super::faults::{Target, WINDOW};
 use super::journal::Journal;
@@ -62,6 +62,7 @@ pub(super) struct Shared {
     /// `None` in a replay, where no program polls the outputs.
     pub(super) outputs: Option<VecDeque<GuestOutput>>,
     pub(super) ports: Ports,
+    pub(super) recorded_ports: RecordedPorts,
     pub(super) journal: Journal,
     /// The time until which the guests count as waiting, even if no reply is pending.
     pub(super) busy_until: Time,
@@ -261,7 +262,7 @@ impl Guests {
         for fact in &effects.redis {
             match fact {
                 Fact::GuestWrote(write) => self.shared.journal.executed(*write),
-                Fact::Unsupported(name) => self.shared.journal.unsupported(&name.replace('|', " ").to_uppercase()),
+                Fact::Unsupported(name) => self.shared.journal.unsupported(name),
                 Fact::HistoryChanged(_, HistoryCause::Promoted) => self.shared.promotions.push((now, node)),
                 _ => {}
             }

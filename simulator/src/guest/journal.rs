@@ -1,6 +1,6 @@
 //! The outcomes of the guests' Redis commands.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -110,7 +110,7 @@ pub(super) struct Journal {
     unanswered: usize,
     clients: BTreeMap<u64, Client>,
     redirected: Vec<String>,
-    unsupported: Vec<String>,
+    unsupported: BTreeSet<String>,
 }
 
 impl Journal {
@@ -165,10 +165,12 @@ impl Journal {
         self.clients.entry(connection).or_default().closed_at = Some(at);
     }
 
+    /// Records a missing Redis command, such as `client|tracking`, or a missing path of etcd's gateway.
     pub(super) fn unsupported(&mut self, name: &str) {
-        if let Err(position) = self.unsupported.binary_search_by(|other| other.as_str().cmp(name)) {
-            self.unsupported.insert(position, name.into());
-        }
+        self.unsupported.insert(match name.contains('/') {
+            true => name.into(),
+            false => name.replace('|', " ").to_uppercase(),
+        });
     }
 
     pub(super) fn has_writes(&self) -> bool {
@@ -179,7 +181,7 @@ impl Journal {
     pub(super) fn findings(&self, survives: impl Fn(Write) -> [bool; 2]) -> Findings {
         let mut findings = Findings {
             redirected: self.redirected.clone(),
-            unsupported: self.unsupported.clone(),
+            unsupported: self.unsupported.iter().cloned().collect(),
             ..Findings::default()
         };
         let mut writes = Vec::from_iter(&self.writes);

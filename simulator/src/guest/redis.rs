@@ -9,12 +9,13 @@ use quorate::cluster::{CommandFlag, CommandInfo, key_slot, keys_of};
 use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 
 use super::action::GuestAction;
+use super::addresses::names_machines;
 use super::connections::{GuestContext, GuestOutput, network_id};
 use super::journal::Request;
 use super::master_name;
 use crate::kind::Kind;
 use crate::network::Address;
-use crate::redis::payload::{Body, MESSAGE};
+use crate::redis::payload::{Body, MESSAGE, NO_REPLY};
 use crate::redis::{Fact, error, guest_write, missed_writes, send, text};
 
 #[derive(Clone, Debug)]
@@ -84,9 +85,10 @@ impl RedisConnection {
     fn command(&mut self, mut argv: Vec<Bytes>, guest: &mut GuestContext<'_>) {
         let info = CommandInfo::find(&argv);
         let name = info.map_or("", |info| info.name);
+        guest.shared.recorded_ports.translate(name, &mut argv);
         self.pending.push_back(PendingCommand {
             blocks: name != "wait" && info.is_some_and(|info| info.is(CommandFlag::Blocking)),
-            names_machines: name.starts_with("cluster") || matches!(name, "info" | "role"),
+            names_machines: names_machines(name),
             switches_to: match (name, argv.get(1).map(|word| &word[..])) {
                 ("hello", Some(b"3")) => Some(Protocol::Resp3),
                 ("hello", Some(b"2")) | ("reset", _) => Some(Protocol::Resp2),
@@ -155,8 +157,19 @@ impl RedisConnection {
                 self.protocol = pending.switches_to.unwrap_or(self.protocol);
                 self.database = pending.selects.unwrap_or(self.database);
             }
-            "CLUSTERDOWN" | "MASTERDOWN" | "NOREPLICAS" | "TRYAGAIN" => guest.back_off(),
+            "CLUSTERDOWN" | "LOADING" | "MASTERDOWN" | "NOREPLICAS" | "TRYAGAIN" => guest.back_off(),
             _ => {}
+        }
+        // The command may also belong to a module, or to a later version of Redis.
+        if let Some((name, _)) = refusal
+            .strip_prefix("ERR unknown command '")
+            .and_then(|rest| rest.split_once('\''))
+            && !is_sentinel(guest)
+        {
+            guest.shared.journal.unsupported(name);
+        }
+        if matches!(value, Value::Push(items) if items[..] == NO_REPLY) {
+            return;
         }
         let write = guest_write(guest.number, self.sent - self.pending.len() as u64);
         if pending.may_write && code.is_empty() {
@@ -172,13 +185,15 @@ impl RedisConnection {
     }
 
     fn emit_value(&self, value: &Value, names_machines: bool, guest: &mut GuestContext<'_>) {
-        let mut announced = (names_machines || is_sentinel(guest)).then(|| guest.shared.ports.announce(value));
+        let mut announced =
+            (names_machines || is_sentinel(guest)).then(|| guest.shared.ports.announce(value, guest.node));
         if let Some(name) = guest.shared.master_name.as_ref().filter(|_| is_sentinel(guest)) {
             announced = announced.map(|value| master_name::in_reply(&value, name.as_bytes()));
         }
+        let announced = announced.or_else(|| guest.shared.ports.announce_in_transaction(value, guest.node));
         let mut encoder = Encoder::new(self.protocol);
         if let Err(cause) = encoder.value(announced.as_ref().unwrap_or(value)) {
-            // This happens for an error that contains a line break, or a subscription inside a transaction.
+            // This happens for an error that contains a line break.
             return self.emit_value(
                 &error(&format!(
                     "ERR the simulated server cannot encode its reply: {}",
@@ -206,15 +221,8 @@ fn is_sentinel(guest: &GuestContext<'_>) -> bool {
     guest.node > guest.scene.servers().len() as u64
 }
 
-/// Notes what a command tells about the program: the data and the commands that it uses, and its name.
+/// Notes what a command tells about the program: the data that it uses, and its name.
 fn note_usage(name: &str, info: Option<&CommandInfo>, argv: &[Bytes], guest: &mut GuestContext<'_>) {
-    if info.is_none() && CommandInfo::find(&argv[..1]).is_none() && !is_sentinel(guest) {
-        // It may belong to a module, or to a later version of Redis.
-        guest
-            .shared
-            .journal
-            .unsupported(&format!("{:.64}", text(&argv[0]).to_uppercase()));
-    }
     if name == "publish" || info.is_some_and(|info| !info.keys.is_empty()) {
         let keys = (guest.context.config.kind() == Kind::Cluster).then(|| keys_of(argv).unwrap_or_default());
         let first = keys.and_then(|keys| argv.get(keys.first()?.index as usize));

@@ -24,6 +24,9 @@ pub enum GuestSetting {
     Password(Vec<u8>),
     /// `master-name mymaster`: the name by which guests know the master `m1`.
     MasterName(String),
+    /// `ports 7001,7002`: the machines' ports on 127.0.0.1, as guests' commands name them. A world adds this action
+    /// itself, before the first command that may contain such a port.
+    Ports(Vec<u16>),
 }
 
 impl GuestSetting {
@@ -39,7 +42,10 @@ impl GuestSetting {
                 .filter(|name| name.bytes().all(|byte| byte.is_ascii_graphic() && byte != b','))
                 .map(Self::MasterName)
                 .ok_or_else(|| format!("expected a master's name without spaces or commas, found {value:?}")),
-            _ => Err(format!("expected date, password or master-name, found {name:?}")),
+            "ports" => (value.split(',').map(str::parse).collect::<Result<_, _>>())
+                .map(Self::Ports)
+                .or(Err(format!("expected ports separated by commas, found {value:?}"))),
+            _ => Err(format!("expected date, password, master-name or ports, found {name:?}")),
         }
     }
 
@@ -56,7 +62,7 @@ impl GuestSetting {
         match self {
             Self::Date(date_ms) => server.set_date(now, *date_ms),
             Self::Password(password) => server.password = Some(password[..].into()),
-            Self::MasterName(_) => {}
+            Self::MasterName(_) | Self::Ports(_) => {}
         }
     }
 }
@@ -66,6 +72,11 @@ impl fmt::Display for GuestSetting {
         match self {
             Self::Date(date_ms) => write!(f, "date {date_ms}"),
             Self::Password(password) => write!(f, "password {}", Escaped(password)),
+            Self::Ports(ports) => write!(
+                f,
+                "ports {}",
+                Vec::from_iter(ports.iter().map(|port| format!("{port}"))).join(",")
+            ),
             Self::MasterName(name) => write!(f, "master-name {}", Escaped(name.as_bytes())),
         }
     }

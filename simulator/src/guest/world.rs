@@ -54,6 +54,7 @@ impl World {
     /// # Errors
     /// [`Error::InvalidAction`] if the connection was never opened.
     pub fn write(&mut self, link: u64, bytes: &[u8]) -> Result<(), Error> {
+        self.record_ports(link, bytes)?;
         match bytes {
             [] => Ok(()),
             _ => self.apply(Action::Guest(link, GuestAction::Write(bytes.into()))),

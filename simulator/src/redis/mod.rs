@@ -29,10 +29,10 @@ pub(crate) use data::{Data, KeyChange};
 use payload::{Body, Payload};
 pub(crate) use questions::{answer, undone};
 #[cfg(feature = "all-kinds")]
-pub(crate) use stale_master::missed_writes;
-#[cfg(feature = "all-kinds")]
 pub(crate) use server::Interruption;
 pub(crate) use server::{Redis, Settings, Subscription, role_name};
+#[cfg(feature = "all-kinds")]
+pub(crate) use stale_master::missed_writes;
 pub(crate) use tracker::{WriteTracker, server};
 pub(crate) use whole_client::{AnyClient, RedisClient, WholeClient};
 pub(crate) use workload::Workload;
