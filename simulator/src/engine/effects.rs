@@ -30,6 +30,8 @@ impl Engine {
         recorder.record_effects(&mut effects, self.events, self.now);
         self.record_violations(recorder);
         recorder.recycle(effects);
+        #[cfg(feature = "all-kinds")]
+        self.interrupt(target, recorder);
     }
 
     /// Schedules a crash shortly before or after the time at which a write started now would complete.

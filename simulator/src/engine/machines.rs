@@ -46,6 +46,8 @@ impl Engine {
         self.apply_effects(Address::Node(node), recorder);
         #[cfg(feature = "all-kinds")]
         self.notify_guests(node, recorder);
+        #[cfg(feature = "all-kinds")]
+        self.end_sleep(node);
         for task in backlog {
             if let Task::Deliver { flight } = task {
                 self.lose(flight, Loss::Down, recorder);

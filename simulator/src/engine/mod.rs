@@ -44,6 +44,9 @@ pub(crate) struct Engine {
     pub(crate) scene: Box<dyn Scene>,
     #[cfg(feature = "all-kinds")]
     pub(crate) guests: crate::guest::connections::Guests,
+    /// When each machine that a guest has put to sleep wakes.
+    #[cfg(feature = "all-kinds")]
+    sleepers: alloc::collections::BTreeMap<Address, Time>,
     /// The number of violations that were already recorded as events.
     recorded_violations: usize,
 }
@@ -62,6 +65,8 @@ macro_rules! context {
 // Declared after `context!`, which they use.
 mod actions;
 mod effects;
+#[cfg(feature = "all-kinds")]
+mod interruptions;
 mod machines;
 mod messages;
 mod queries;
@@ -89,6 +94,8 @@ impl Engine {
             recorded_violations: 0,
             #[cfg(feature = "all-kinds")]
             guests: Default::default(),
+            #[cfg(feature = "all-kinds")]
+            sleepers: Default::default(),
             config,
         };
         for id in 1..=machines {
@@ -127,6 +134,10 @@ impl Engine {
 
     /// Runs a task. Returns whether it counts as an event; one that is stale or deferred does not.
     fn run_task(&mut self, task: Task, recorder: &mut Recorder) -> bool {
+        #[cfg(feature = "all-kinds")]
+        if self.postpone(task) {
+            return false;
+        }
         if let Some(node) = self.paused_receiver(task) {
             let backlog = &mut self.hosts[node as usize - 1].backlog;
             // However long the pause, the machine catches up on one tick only. The comparison includes the incarnation,
