@@ -37,6 +37,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 tests under valgrind, and the comparison of cluster plans with redis-cli.
   interop sentinel PATH         Run the Sentinel tests of the Redis or Valkey source tree at PATH against
                                 examples/sentinel. Requires tclsh.
+  interop redis-py PATH         Run the command tests of the redis-py source tree at PATH against a real and a
+                                simulated server, and list the differences.
   dist [--only PART | --lab | --check]
                                 Build the release artifacts: dist/*.whl, dist/*.tgz, dist/c, dist/visualizer and
                                 dist/reference.

@@ -46,7 +46,8 @@ pub(crate) fn interop(args: Arguments) -> Result<bool, String> {
     match &args::rest(args)?[..] {
         [] => Ok(run(plan::select(steps(), |step| step.is_interop))),
         [suite, source] if suite == "sentinel" => Ok(run(sentinel_suite(source))),
-        _ => Err("interop takes no arguments, or `sentinel PATH` with a Redis or Valkey source tree".into()),
+        [suite, source] if suite == "redis-py" => Ok(run(redis_py_suite(source))),
+        _ => Err("interop takes no arguments, `sentinel PATH` or `redis-py PATH`; PATH is a source tree".into()),
     }
 }
 
@@ -61,6 +62,20 @@ fn sentinel_suite(source: &str) -> Vec<Step> {
             .within(Duration::from_secs(60 * 60))
             .run(cmd("python3 tests/interop/sentinel_suite.py").arg(source).arg(program)),
     ]
+}
+
+fn redis_py_suite(source: &str) -> Vec<Step> {
+    const SUITE: &str = "redis-py suite";
+    let command = cmd(format!("{} tests/interop/redis_py_suite.py", tested_python())).arg(source);
+    let suite = Step::new(Language::Python, SUITE, Count::Lines).after(&[PYTHON_WHEEL]);
+    let mut steps = steps();
+    steps.push(
+        suite
+            .needs(&[Tool::Python, Tool::Redis])
+            .summary(str::to_owned)
+            .run(command),
+    );
+    plan::select(steps, |step| step.name == SUITE)
 }
 
 /// Returns whether no test failed.
