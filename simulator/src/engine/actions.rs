@@ -25,7 +25,6 @@ impl Engine {
                     setting.apply_to(server, self.now);
                 }
                 self.guests.set(setting, self.now);
-                self.guests.note_ports(setting);
                 return Ok(());
             }
             self.guests

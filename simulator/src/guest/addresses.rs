@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 use quorate::resp::{Bytes, Value};
 
 use super::action::GuestAction;
-use super::connections::Guests;
 use super::setting::GuestSetting;
 use crate::action::Action;
 use crate::error::Error;
@@ -139,7 +138,7 @@ impl Ports {
 /// The ports that the script has recorded. Commands are translated with these, so that a replay does the same.
 #[derive(Clone, Debug, Default)]
 pub(super) struct RecordedPorts {
-    ports: Vec<u16>,
+    pub(super) ports: Vec<u16>,
     /// The last bytes of each connection whose latest write ended inside a line.
     partial_words: BTreeMap<u64, Vec<u8>>,
 }
@@ -198,14 +197,6 @@ impl World {
         }
         let setting = GuestSetting::Ports(announced.clone());
         self.apply(Action::Guest(0, GuestAction::Set(setting)))
-    }
-}
-
-impl Guests {
-    pub(crate) fn note_ports(&mut self, setting: &GuestSetting) {
-        if let GuestSetting::Ports(ports) = setting {
-            self.shared.recorded_ports.ports.clone_from(ports);
-        }
     }
 }
 

@@ -162,6 +162,7 @@ impl Guests {
         match setting {
             GuestSetting::Date(_) if self.shared.started_at == 0 => self.shared.started_at = now,
             GuestSetting::MasterName(name) => self.shared.master_name = Some(name.clone()),
+            GuestSetting::Ports(ports) => self.shared.recorded_ports.ports.clone_from(ports),
             _ => {}
         }
     }
