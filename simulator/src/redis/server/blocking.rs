@@ -7,6 +7,13 @@ use quorate::resp::{Bytes, Value};
 use super::session::CommandContext;
 use crate::redis::keyspace::{float, int};
 
+/// The state of a server when a command first ran. It is only valid while that command is blocked.
+#[derive(Clone, Debug, Default)]
+pub(super) struct BlockedAt {
+    /// A read may block on a replica. On a master, it is unblocked when the server becomes a replica.
+    pub(super) on_replica: bool,
+}
+
 impl CommandContext<'_, '_> {
     /// Executes a command that may block. Returns `None` while it has to wait.
     pub(super) fn execute_blocking(&mut self, name: &str, argv: &[Bytes]) -> Result<Option<Value>, String> {

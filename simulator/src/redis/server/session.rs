@@ -40,6 +40,7 @@ pub(super) struct Session {
     pub(super) is_touched: bool,
     /// The time since which the first command has been blocked.
     pub(super) blocked: Option<Time>,
+    pub(super) blocked_at: super::blocking::BlockedAt,
     /// The replication offset after the connection's last write.
     pub(super) offset: u64,
 }
@@ -202,7 +203,7 @@ impl CommandContext<'_, '_> {
             .server()
             .map(|server| (server.check(access), server.is_primary()))
         {
-            Some((_, false)) if self.session.blocked.is_some() => Err(
+            Some((_, false)) if self.session.blocked.is_some() && !self.session.blocked_at.on_replica => Err(
                 "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)".into(),
             ),
             Some((Err(refusal), _)) if access == Access::Write || !info.is(CommandFlag::Stale) => {
