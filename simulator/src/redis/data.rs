@@ -6,7 +6,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
-use super::keyspace::{CommandResult, Db, Table};
+use super::keyspace::{Changes, CommandResult, Db, Impact, Table, Transfer};
 use super::{Write, write_name, write_named};
 use quorate::cluster::key_slot;
 use quorate::resp::Bytes;
@@ -50,17 +50,21 @@ const GUEST_MARKER: u8 = 0xff;
 
 impl Data {
     /// Executes a guest's command. Returns the reply and the changed keys.
-    pub(super) fn run(
-        &mut self,
-        stamp: Stamp,
-        resp3: bool,
-        name: &str,
-        args: &[&[u8]],
-    ) -> (CommandResult, Vec<Vec<u8>>) {
-        let table = self.tables.entry(stamp.database).or_default();
-        let (answer, changed) = Db::new(table, stamp.now_ms.cast_signed(), stamp.write, resp3).run(name, args);
+    pub(super) fn run(&mut self, stamp: Stamp, resp3: bool, name: &str, args: &[&[u8]]) -> (CommandResult, Changes) {
+        let now_ms = stamp.now_ms.cast_signed();
+        let (answer, changed) = match Transfer::parse(name, args, stamp.database) {
+            Ok(Some(transfer)) => transfer.run(&mut self.tables, now_ms),
+            Ok(None) => Db::new(
+                self.tables.entry(stamp.database).or_default(),
+                now_ms,
+                stamp.write,
+                resp3,
+            )
+            .run(name, args),
+            Err(error) => (Err(error.into()), Changes::default()),
+        };
         self.tables.retain(|_, table| !table.is_empty());
-        if let Some(key) = changed.first() {
+        if let Some(key) = changed.first().filter(|_| changed.impact >= Impact::Write) {
             self.add_write(stamp.write, String::from_utf8_lossy(key).into());
         }
         (answer, changed)
@@ -76,7 +80,7 @@ impl Data {
     }
 
     pub(super) fn len(&self) -> usize {
-        self.keys.size() + self.tables.get(&0).map_or(0, Table::size)
+        self.keys.size() + self.tables.get(&0).map_or(0, |table| table.size())
     }
 
     /// Executes `SET` or `APPEND` (key, value, write name), `RESTORE-ASKING` (key, value, the names of all writes to
@@ -91,7 +95,7 @@ impl Data {
         let key: Arc<str> = word(1).into();
         let dumped = bytes(2).strip_prefix(&[GUEST_MARKER]);
         if let Some(Ok(entry)) = dumped.map(saved::decode) {
-            self.tables.entry(0).or_default().insert_mut(bytes(1).into(), entry);
+            self.tables.entry(0).or_default().insert(bytes(1).into(), entry);
         } else if word(0).eq_ignore_ascii_case("append")
             && let Some(value) = self.keys.get_mut(&key)
         {
@@ -108,7 +112,7 @@ impl Data {
     /// Deletes a key and its writes.
     fn delete(&mut self, key: &[u8]) -> impl Iterator<Item = KeyChange> + use<> {
         let count = self.count(key);
-        self.tables.entry(0).and_modify(|table| _ = table.remove_mut(key));
+        self.tables.entry(0).and_modify(|table| table.remove(key));
         self.tables.retain(|_, table| !table.is_empty());
         let name: Arc<str> = String::from_utf8_lossy(key).into();
         self.keys.remove_mut(&name);
@@ -141,7 +145,7 @@ impl Data {
 
     /// Returns the keys of the simulated clients in order, then those of guests in database 0.
     pub(crate) fn keys(&self) -> impl Iterator<Item = &[u8]> {
-        let guest_keys = self.tables.get(&0).into_iter().flat_map(Table::keys);
+        let guest_keys = self.tables.get(&0).into_iter().flat_map(|table| table.keys());
         self.keys
             .keys()
             .map(|key| key.as_bytes())

@@ -7,30 +7,27 @@ use quorate::resp::Value;
 use quorate::text::glob;
 
 use super::convert::*;
-use super::{CommandResult, Db};
+use super::{CommandResult, Db, Entry, Impact, sort};
 use crate::redis::{ok, text};
 
 pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<Value>, String> {
     Ok(Some(match (name, args) {
         ("del" | "unlink", keys) => count(keys.iter().filter_map(|key| db.remove(key)).count()),
         ("exists" | "touch", keys) => count(keys.iter().filter_map(|key| db.entry(key)).count()),
-        ("type", [key]) => Value::SimpleString(db.entry(key).map_or("none", |entry| entry.object.type_name()).into()),
-        ("keys", [pattern]) => array(
-            db.entries()
-                .filter(|(key, _)| glob(pattern, key))
-                .map(|(key, _)| bulk(key)),
-        ),
-        ("dbsize", []) => count(db.entries().count()),
-        ("randomkey", []) => bulk_or_null(
-            db.entries()
-                .nth(db.random_index(db.entries().count()))
-                .map(|(key, _)| key),
-        ),
-        ("flushdb", _) => {
+        ("type", [key]) => Value::SimpleString(db.entry(key).map_or("none", Entry::type_name).into()),
+        ("keys", [pattern]) => array(db.keys().into_iter().filter(|key| glob(pattern, key)).map(bulk)),
+        ("dbsize", []) => count(db.table.count_live(db.now_ms)),
+        ("randomkey", []) => {
+            let index = db.random_index(db.table.count_live(db.now_ms));
+            bulk_or_null(db.table.live_keys(db.now_ms, index).next())
+        }
+        ("flushdb", mode) => {
+            check_flush_mode(mode)?;
             db.opened = core::mem::take(db.table).keys().map(|key| key.to_vec()).collect();
-            db.changed = true;
+            db.record(Impact::Watched);
             ok()
         }
+        ("sort" | "sort_ro", [key, options @ ..]) => sort::run(db, name, key, options)?,
         ("rename" | "renamenx", [from, to]) => {
             let entry = db.entry(from).ok_or("ERR no such key")?.clone();
             let is_done = from != to && (name == "rename" || db.entry(to).is_none());
@@ -57,6 +54,15 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
         }
         _ => return Ok(None),
     }))
+}
+
+/// Checks the arguments of `FLUSHDB` or `FLUSHALL`.
+pub(in crate::redis) fn check_flush_mode(args: &[&[u8]]) -> Result<(), &'static str> {
+    match args {
+        [] => Ok(()),
+        [mode] => either(mode, "sync", "async").map(drop),
+        _ => Err(SYNTAX),
+    }
 }
 
 /// Returns the command's time unit in milliseconds.

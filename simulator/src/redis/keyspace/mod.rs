@@ -1,40 +1,89 @@
-//! The keyspace of guests and its commands. `tests/live/python/test_guest_commands.py` compares the replies with those
-//! of `redis-server`.
+//! The keyspace of guests and its commands. `tests/live/python/test_guest_*.py` compare the replies with those of
+//! `redis-server`.
 //!
 //! A command depends only on the keys, a time and a seed, so a replica that receives the time and seed gets the same
 //! result as its master.
 
+mod bitfields;
+mod bitmaps;
+mod collections;
 mod convert;
+mod doubles;
+mod geo;
 mod hashes;
+mod hyperloglogs;
 mod keys;
+mod lcs;
 mod lists;
+mod objects;
+mod random;
 mod scan;
 mod sets;
+mod sort;
 mod sorted_sets;
+mod streams;
 mod strings;
+mod table;
+mod transfer;
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
+use core::ops::Deref;
 
 use quorate::resp::Value;
-use rpds::RedBlackTreeMapSync;
 use serde::{Deserialize, Serialize};
 
-pub(super) use convert::{array, count, float, int, is, wrong_arity};
+use collections::{Sequence, SortedMap};
+pub(super) use convert::{array, count, int, is, timeout, wrong_arity};
+pub(crate) use doubles::encode_reply;
+pub(super) use keys::check_flush_mode;
+pub(super) use sort::check_sort_in_cluster;
 use sorted_sets::SortedSet;
+use streams::Stream;
+pub(super) use streams::{StreamRead, StreamWait};
+pub(super) use table::Table;
+pub(super) use transfer::Transfer;
+
+pub(super) const DATABASES: u8 = 16;
 
 /// A reply, or the text of an error.
 pub(super) type CommandResult = Result<Value, String>;
 
 type Text = Vec<u8>;
-type Hash = BTreeMap<Text, Text>;
-type List = VecDeque<Text>;
-type Set = BTreeSet<Text>;
+/// A key or an element. Copying a node of a collection does not copy its bytes.
+type Item = Arc<[u8]>;
+type Hash = SortedMap<Item, Item>;
+type List = Sequence<Item>;
+type Set = SortedMap<Item>;
 
-/// The keys of one database. Expired keys are hidden, and stay until they are overwritten.
-pub(super) type Table = RedBlackTreeMapSync<Arc<[u8]>, Entry>;
+/// The effect of a command. It dereferences to the changed keys.
+#[derive(Debug, Default)]
+pub(super) struct Changes {
+    keys: Vec<Text>,
+    pub(super) impact: Impact,
+}
+
+/// How much a change matters. Each level includes the one before it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Impact {
+    #[default]
+    None,
+    /// Replicas must follow, but no client would miss the change: a consumer was seen.
+    Replicated,
+    /// It is a write that can be lost or repeated, such as a change to a consumer group.
+    Write,
+    /// It also aborts the transactions that watch the keys.
+    Watched,
+}
+
+impl Deref for Changes {
+    type Target = [Text];
+
+    fn deref(&self) -> &[Text] {
+        &self.keys
+    }
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Entry {
@@ -58,10 +107,6 @@ macro_rules! types {
             fn type_name(&self) -> &'static str {
                 match self { $(Self::$type(_) => $name),+ }
             }
-
-            fn is_empty(&self) -> bool {
-                match self { $(Self::$type(value) => value.is_empty()),+ }
-            }
         }
 
         $(impl Type for $type {
@@ -80,13 +125,28 @@ macro_rules! types {
     };
 }
 
+// State hashes cover the position of each type, so add new ones at the end.
 types!(
     Text = "string",
     Hash = "hash",
     List = "list",
     Set = "set",
-    SortedSet = "zset"
+    SortedSet = "zset",
+    Stream = "stream"
 );
+
+impl Object {
+    /// Returns whether this is an empty collection, whose key is deleted.
+    fn is_spent(&self) -> bool {
+        match self {
+            Self::Text(_) | Self::Stream(_) => false,
+            Self::Hash(hash) => hash.is_empty(),
+            Self::List(list) => list.is_empty(),
+            Self::Set(set) => set.is_empty(),
+            Self::SortedSet(set) => set.len() == 0,
+        }
+    }
+}
 
 const WRONG_TYPE: &str = "WRONGTYPE Operation against a key holding the wrong kind of value";
 
@@ -96,9 +156,9 @@ pub(super) struct Db<'a> {
     now_ms: i64,
     seed: u64,
     resp3: bool,
-    /// The keys that were opened for writing, and whether anything changed.
+    /// The keys that were opened for writing.
     opened: Vec<Text>,
-    changed: bool,
+    impact: Impact,
 }
 
 impl<'a> Db<'a> {
@@ -109,12 +169,12 @@ impl<'a> Db<'a> {
             seed,
             resp3,
             opened: Vec::new(),
-            changed: false,
+            impact: Impact::None,
         }
     }
 
     /// Executes a command; `name` is in lower case. Returns the reply and the changed keys.
-    pub(super) fn run(mut self, name: &str, args: &[&[u8]]) -> (CommandResult, Vec<Text>) {
+    pub(super) fn run(mut self, name: &str, args: &[&[u8]]) -> (CommandResult, Changes) {
         let families = [
             strings::run,
             keys::run,
@@ -122,30 +182,36 @@ impl<'a> Db<'a> {
             lists::run,
             sets::run,
             sorted_sets::run,
+            streams::run,
             scan::run,
+            bitmaps::run,
+            hyperloglogs::run,
+            geo::run,
+            objects::run,
         ];
         let answer = families.iter().find_map(|run| run(&mut self, name, args).transpose());
         for key in &self.opened {
-            if self
-                .entry(key)
-                .is_some_and(|entry| entry.object.is_empty() && Text::of(&entry.object).is_none())
-            {
-                self.table.remove_mut(&key[..]);
+            if self.entry(key).is_some_and(|entry| entry.object.is_spent()) {
+                self.table.remove(key);
             }
         }
-        self.opened.retain(|_| self.changed);
-        (answer.unwrap_or_else(|| Err(unsupported(name))), self.opened)
+        self.opened.retain(|_| self.impact > Impact::None);
+        let changes = Changes {
+            keys: self.opened,
+            impact: self.impact,
+        };
+        (answer.unwrap_or_else(|| Err(unsupported(name))), changes)
     }
 
     fn entry(&self, key: &[u8]) -> Option<&Entry> {
         self.table.get(key).filter(|entry| entry.is_live(self.now_ms))
     }
 
-    fn entries(&self) -> impl Iterator<Item = (&[u8], &Entry)> {
-        self.table
-            .iter()
-            .filter(|(_, entry)| entry.is_live(self.now_ms))
-            .map(|(key, entry)| (&**key, entry))
+    /// Returns the keys that have not expired, in order.
+    fn keys(&self) -> Vec<&[u8]> {
+        let mut keys = Vec::from_iter(self.table.live_keys(self.now_ms, 0));
+        keys.sort();
+        keys
     }
 
     fn get<T: Type>(&self, key: &[u8]) -> Result<Option<&T>, &'static str> {
@@ -157,39 +223,51 @@ impl<'a> Db<'a> {
     /// Opens a value for writing, and creates it if it is missing. The caller must record any change.
     fn open<T: Type>(&mut self, key: &[u8]) -> Result<&mut T, &'static str> {
         if self.get::<T>(key)?.is_none() {
-            self.table.insert_mut(key.into(), Entry::of(T::default(), None));
+            self.table.insert(key.into(), Entry::of(T::default(), None));
         }
         self.opened.push(key.into());
-        self.table
-            .get_mut(key)
-            .and_then(|entry| T::of_mut(Arc::make_mut(&mut entry.object)))
-            .ok_or(WRONG_TYPE)
+        self.table.object_mut(key).and_then(T::of_mut).ok_or(WRONG_TYPE)
     }
 
     /// Opens a value for writing and marks the database as changed.
     fn change<T: Type>(&mut self, key: &[u8]) -> Result<&mut T, &'static str> {
         self.get::<T>(key)?;
-        self.changed = true;
+        self.record(Impact::Watched);
         self.open(key)
+    }
+
+    fn record(&mut self, impact: Impact) {
+        self.impact = self.impact.max(impact);
     }
 
     /// Records that `amount` items changed, and returns that number as the reply.
     fn changes(&mut self, amount: usize) -> Value {
-        self.changed |= amount > 0;
+        if amount > 0 {
+            self.record(Impact::Watched);
+        }
         count(amount)
     }
 
     fn put(&mut self, key: &[u8], entry: Entry) {
-        self.table.insert_mut(key.into(), entry);
+        self.table.insert(key.into(), entry);
         self.opened.push(key.into());
-        self.changed = true;
+        self.record(Impact::Watched);
+    }
+
+    /// Replaces a key with a command's result of `len` items, or deletes it if there are none. Returns `len`.
+    fn store(&mut self, key: &[u8], len: usize, value: impl Type) -> Value {
+        self.remove(key);
+        if len > 0 {
+            self.put(key, Entry::of(value, None));
+        }
+        count(len)
     }
 
     fn remove(&mut self, key: &[u8]) -> Option<Entry> {
         let entry = self.entry(key)?.clone();
         self.opened.push(key.into());
-        self.changed = true;
-        self.table.remove_mut(key);
+        self.record(Impact::Watched);
+        self.table.remove(key);
         Some(entry)
     }
 
@@ -197,11 +275,6 @@ impl<'a> Db<'a> {
         if let Some(entry) = self.remove(key) {
             self.put(key, Entry { expires_ms, ..entry });
         }
-    }
-
-    /// Returns a pseudo-random index below `len`, or 0 if `len` is 0.
-    fn random_index(&self, len: usize) -> usize {
-        crate::random::Random::new(self.seed, 0).below(len.max(1) as u64) as usize
     }
 }
 
@@ -215,6 +288,14 @@ impl Entry {
 
     pub(super) fn is_live(&self, now_ms: i64) -> bool {
         self.expires_ms.is_none_or(|at| now_ms < at)
+    }
+
+    pub(super) fn type_name(&self) -> &'static str {
+        self.object.type_name()
+    }
+
+    fn deadline(&self) -> i64 {
+        self.expires_ms.unwrap_or(i64::MAX)
     }
 }
 

@@ -8,6 +8,7 @@ use quorate::resp::Value;
 use quorate::text::glob;
 
 use super::convert::*;
+use super::doubles::format_double;
 use super::{Db, Hash, Set, SortedSet};
 
 /// Bounds the number of pages of a scan, because each page visits every element.
@@ -24,7 +25,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
         match &option.to_ascii_lowercase()[..] {
             b"match" => pattern = value,
             b"count" if int(value)? > 0 => limit = amount(value)?,
-            b"type" if name == "scan" => kind = Some(value),
+            b"type" if name == "scan" => kind = Some(*value),
             _ => return Err(SYNTAX.into()),
         }
     }
@@ -32,26 +33,28 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
         "hscan" => db
             .get::<Hash>(key)?
             .into_iter()
-            .flatten()
+            .flat_map(|hash| hash.iter())
             .map(|(field, value)| (&field[..], Some(bulk(value))))
             .collect(),
         "sscan" => db
             .get::<Set>(key)?
             .into_iter()
-            .flatten()
+            .flat_map(Set::keys)
             .map(|member| (&member[..], None))
             .collect(),
         "zscan" => {
             let members = db.get(key)?.into_iter().flat_map(SortedSet::iter);
             members
-                .map(|(member, score)| (&member[..], Some(bulk(score.to_string()))))
+                .map(|(score, member)| (&member[..], Some(bulk(format_score(score)))))
                 .collect()
         }
         _ => {
+            let has_type = |key, kind| db.entry(key).is_some_and(|entry| is(kind, entry.type_name()));
             let wanted = db
-                .entries()
-                .filter(|(_, entry)| kind.is_none_or(|kind| is(kind, entry.object.type_name())));
-            wanted.map(|(key, _)| (key, None)).collect()
+                .keys()
+                .into_iter()
+                .filter(|key| kind.is_none_or(|kind| has_type(*key, kind)));
+            wanted.map(|key| (key, None)).collect()
         }
     };
     let position = |name: &[u8]| i64::from(crate::hash::hash(name) as u32);
@@ -68,4 +71,12 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
         .filter(|(name, _)| (cursor..next.unwrap_or(i64::MAX)).contains(&position(name)) && glob(pattern, name));
     let page = page.flat_map(|(name, value)| [Some(bulk(name)), value]).flatten();
     Ok(Some(array([bulk(next.unwrap_or(0).to_string()), array(page)])))
+}
+
+/// Formats a score as a small sorted set stores it: large integers have no exponent.
+fn format_score(score: f64) -> String {
+    match score.abs() {
+        1e17..4.6e18 => (score as i64).to_string(),
+        _ => format_double(score),
+    }
 }

@@ -6,14 +6,14 @@ use alloc::string::{String, ToString};
 use quorate::resp::Value;
 
 use super::convert::*;
-use super::{CommandResult, Db, Entry, Text};
+use super::{CommandResult, Db, Entry, Impact, Text, lcs};
 use crate::redis::ok;
 
 pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<Value>, String> {
     Ok(Some(match (name, args) {
         ("get", [key]) => bulk_or_null(db.get::<Text>(key)?),
         ("mget", keys) => values(keys.iter().map(|key| db.get::<Text>(key).ok().flatten()))?,
-        ("getrange", [key, start, stop]) => {
+        ("getrange" | "substr", [key, start, stop]) => {
             let (start, stop) = (int(start)?, int(stop)?);
             let text = db.get::<Text>(key)?.map_or(&[][..], AsRef::as_ref);
             // Unlike in a list, a negative end that precedes the start of the string selects the first byte.
@@ -24,6 +24,8 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
                     .unwrap_or_default(),
             )
         }
+        ("setrange", [key, offset, value]) => set_range(db, key, int(offset)?, value)?,
+        ("lcs", [first, second, options @ ..]) => lcs::run(db, [first, second], options)?,
         ("strlen", [key]) => count(db.get(key)?.map_or(0, Text::len)),
         ("set", [key, value, options @ ..]) => set(db, name, key, value, options)?,
         ("setnx", [key, value]) => count(set(db, name, key, value, &[b"nx"])? != Value::Null),
@@ -39,18 +41,12 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
                 .for_each(|[key, value]| db.put(key, Entry::of(value.to_vec(), None)));
             if name == "mset" { ok() } else { count(is_done) }
         }
-        ("getdel" | "getex", [key, options @ ..]) => {
+        ("getdel", [key]) => {
             let value = bulk_or_null(db.get::<Text>(key)?);
-            match options {
-                _ if value == Value::Null => {}
-                _ if name == "getdel" => drop(db.remove(key)),
-                [] => {}
-                [word] if is(word, "persist") => db.set_expiry(key, None),
-                [unit, time] => db.set_expiry(key, Some(deadline(db, name, unit, time)?)),
-                _ => return Err(SYNTAX.into()),
-            }
+            db.remove(key);
             value
         }
+        ("getex", [key, options @ ..]) => get_and_expire(db, key, options)?,
         ("append", [key, more]) => {
             let text = db.change::<Text>(key)?;
             text.extend(*more);
@@ -75,18 +71,80 @@ fn increment(db: &mut Db<'_>, key: &[u8], by: i64) -> CommandResult {
     Ok(Value::Integer(sum))
 }
 
-fn set(db: &mut Db<'_>, name: &str, key: &[u8], value: &[u8], mut options: &[&[u8]]) -> CommandResult {
-    let (mut must_exist, mut gets, mut keeps, mut expiry) = (None, false, false, None);
-    while let Some(word) = options.split_off_first() {
-        match &word.to_ascii_lowercase()[..] {
-            b"nx" if must_exist != Some(true) => must_exist = Some(false),
-            b"xx" if must_exist != Some(false) => must_exist = Some(true),
-            b"get" => gets = true,
-            b"keepttl" if expiry.is_none() => keeps = true,
-            _ if !keeps && expiry.is_none() => expiry = Some((word, options.split_off_first().ok_or(SYNTAX)?)),
-            _ => return Err(SYNTAX.into()),
-        }
+fn set_range(db: &mut Db<'_>, key: &[u8], offset: i64, value: &[u8]) -> CommandResult {
+    let offset = u64::try_from(offset).or(Err("ERR offset is out of range"))?;
+    let (len, end) = (db.get(key)?.map_or(0, Text::len), offset + value.len() as u64);
+    if value.is_empty() {
+        return Ok(count(len));
+    } else if end > 512 << 20 {
+        return Err("ERR string exceeds maximum allowed size (proto-max-bulk-len)".into());
     }
+    let len = padded_len(end, len)?;
+    let text = db.change::<Text>(key)?;
+    text.resize(len, 0);
+    text[offset as usize..end as usize].copy_from_slice(value);
+    Ok(count(len))
+}
+
+/// The options of `SET` and `GETEX`.
+#[derive(Default)]
+struct Options<'a> {
+    must_exist: Option<bool>,
+    gets: bool,
+    keeps: bool,
+    persists: bool,
+    /// The unit and the time.
+    expiry: Option<(&'a [u8], &'a [u8])>,
+}
+
+impl<'a> Options<'a> {
+    fn parse(name: &str, mut words: &[&'a [u8]]) -> Result<Self, &'static str> {
+        let (mut options, sets) = (Self::default(), name != "getex");
+        while let Some(word) = words.split_off_first() {
+            let is_same_unit = options.expiry.is_none_or(|(unit, _)| unit.eq_ignore_ascii_case(word));
+            match &word.to_ascii_lowercase()[..] {
+                b"nx" if sets && options.must_exist != Some(true) => options.must_exist = Some(false),
+                b"xx" if sets && options.must_exist != Some(false) => options.must_exist = Some(true),
+                b"get" if sets => options.gets = true,
+                b"keepttl" if sets && options.expiry.is_none() => options.keeps = true,
+                b"persist" if !sets && options.expiry.is_none() => options.persists = true,
+                b"ex" | b"px" | b"exat" | b"pxat" if is_same_unit && !options.keeps && !options.persists => {
+                    options.expiry = Some((word, words.split_off_first().ok_or(SYNTAX)?));
+                }
+                _ => return Err(SYNTAX),
+            }
+        }
+        Ok(options)
+    }
+}
+
+fn get_and_expire(db: &mut Db<'_>, key: &[u8], options: &[&[u8]]) -> CommandResult {
+    let options = Options::parse("getex", options)?;
+    let Some(value) = db.get::<Text>(key)?.map(bulk) else {
+        return Ok(Value::Null);
+    };
+    let expires = db.entry(key).is_some_and(|entry| entry.expires_ms.is_some());
+    match options.expiry {
+        Some((unit, time)) => db.set_expiry(key, Some(deadline(db, "getex", unit, time)?)),
+        None if options.persists && expires => db.set_expiry(key, None),
+        // Nothing changes, but the state hashes of released scripts count a write.
+        None if options.persists => {
+            db.opened.push(key.into());
+            db.record(Impact::Write);
+        }
+        None => {}
+    }
+    Ok(value)
+}
+
+fn set(db: &mut Db<'_>, name: &str, key: &[u8], value: &[u8], options: &[&[u8]]) -> CommandResult {
+    let Options {
+        must_exist,
+        gets,
+        keeps,
+        expiry,
+        ..
+    } = Options::parse(name, options)?;
     let expires_ms = expiry.map(|(unit, time)| deadline(db, name, unit, time)).transpose()?;
     let before = if gets {
         bulk_or_null(db.get::<Text>(key)?)

@@ -6,16 +6,19 @@ use quorate::saved;
 
 use super::session::{CommandContext, Session};
 use crate::redis::data::{GUEST_WRITE, Stamp};
-use crate::redis::keyspace::CommandResult;
+pub(super) use crate::redis::keyspace::DATABASES;
+use crate::redis::keyspace::{Changes, CommandResult, Impact, Transfer, check_flush_mode, check_sort_in_cluster};
 use crate::redis::ok;
-
-pub(super) const DATABASES: u8 = 16;
 
 impl CommandContext<'_, '_> {
     /// Executes a command on the data. `name` is in lower case.
     pub(super) fn on_data(&mut self, name: &str, args: &[&[u8]]) -> CommandResult {
+        if self.gate.is_some() {
+            check_in_cluster(name, args)?;
+        }
         match name {
             "flushall" => {
+                check_flush_mode(args)?;
                 (0..DATABASES).try_for_each(|database| self.on_keys(database, "flushdb", &[]).map(drop))?;
                 Ok(ok())
             }
@@ -34,17 +37,48 @@ impl CommandContext<'_, '_> {
         let (answer, changed) = Arc::make_mut(&mut self.redis.data).run(stamp, self.session.resp3, name, args);
         if let Some(process) = self.redis.process.as_mut().filter(|_| !changed.is_empty()) {
             let head = [GUEST_WRITE, &saved::encode(&stamp), name.as_bytes()];
-            self.session.offset = process.server.propagate(0, &[&head, args].concat(), clock);
-            (self.wrote, self.redis.guests_wrote) = (true, true);
-            let touch = |session: &mut Session| {
-                session.is_touched |= session
-                    .watched
-                    .keys()
-                    .any(|(of, key)| *of == database && changed.contains(key));
-            };
-            touch(&mut self.session);
-            process.for_each_watcher(touch);
+            let offset = process.server.propagate(0, &[&head, args].concat(), clock);
+            self.redis.guests_wrote = true;
+            if changed.impact >= Impact::Write {
+                (self.wrote, self.session.offset) = (true, offset);
+            }
+            if changed.impact == Impact::Watched {
+                self.touch_watchers(stamp, &changed, Transfer::parse(name, args, database)?);
+            }
         }
         answer
+    }
+
+    /// Aborts the transactions that watch a key which a command changed.
+    fn touch_watchers(&mut self, stamp: Stamp, changed: &Changes, transfer: Option<Transfer<'_>>) {
+        let tables = &self.redis.data.tables;
+        let touch = |session: &mut Session| {
+            session.is_touched |= session.watched.keys().any(|(database, key)| match &transfer {
+                Some(transfer) => transfer.affects((*database, key), tables, stamp.now_ms.cast_signed()),
+                None => *database == stamp.database && changed.contains(key),
+            });
+        };
+        touch(&mut self.session);
+        if let Some(process) = &mut self.redis.process {
+            process.for_each_watcher(touch);
+        }
+    }
+}
+
+/// Refuses the commands that need another database, or keys of other slots.
+fn check_in_cluster(name: &str, args: &[&[u8]]) -> Result<(), &'static str> {
+    match (name, args) {
+        ("move", _) => Err("ERR MOVE is not allowed in cluster mode"),
+        ("swapdb", _) => Err("ERR SWAPDB is not allowed in cluster mode"),
+        ("copy", _)
+            if matches!(
+                Transfer::parse(name, args, 0)?,
+                Some(Transfer::Copy { to: (1.., _), .. })
+            ) =>
+        {
+            Err("ERR Copying to another database is not allowed in cluster mode")
+        }
+        ("sort" | "sort_ro", [_, options @ ..]) => check_sort_in_cluster(name, options),
+        _ => Ok(()),
     }
 }
