@@ -87,8 +87,10 @@ impl RedisConnection {
         let name = info.map_or("", |info| info.name);
         guest.shared.recorded_ports.translate(name, &mut argv);
         self.pending.push_back(PendingCommand {
-            blocks: name != "wait" && info.is_some_and(|info| info.is(CommandFlag::Blocking)),
             names_machines: names_machines(name),
+            blocks: name != "wait"
+                && (!name.starts_with("xread") || argv.iter().any(|word| word.eq_ignore_ascii_case(b"block")))
+                && info.is_some_and(|info| info.is(CommandFlag::Blocking)),
             switches_to: match (name, argv.get(1).map(|word| &word[..])) {
                 ("hello", Some(b"3")) => Some(Protocol::Resp3),
                 ("hello", Some(b"2")) | ("reset", _) => Some(Protocol::Resp2),
@@ -192,7 +194,7 @@ impl RedisConnection {
         }
         let announced = announced.or_else(|| guest.shared.ports.announce_in_transaction(value, guest.node));
         let mut encoder = Encoder::new(self.protocol);
-        if let Err(cause) = encoder.value(announced.as_ref().unwrap_or(value)) {
+        if let Err(cause) = crate::redis::encode_reply(announced.as_ref().unwrap_or(value), &mut encoder) {
             // This happens for an error that contains a line break.
             return self.emit_value(
                 &error(&format!(

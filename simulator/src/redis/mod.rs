@@ -26,6 +26,7 @@ use crate::network::Address;
 use crate::payload::Effects;
 use crate::time::Time;
 pub(crate) use data::{Data, KeyChange};
+pub(crate) use keyspace::encode_reply;
 use payload::{Body, Payload};
 pub(crate) use questions::{answer, undone};
 #[cfg(feature = "all-kinds")]
