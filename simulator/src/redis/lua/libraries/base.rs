@@ -1,0 +1,281 @@
+//! The global functions.
+
+use alloc::vec::Vec;
+
+use lua_types::{LuaError, LuaValue};
+
+use super::{library, raw_view};
+use crate::redis::lua::api::{Api, Function, Lua, Returns, Table, number_of, until_nul};
+use crate::redis::lua::budget::{self, BYTES_PER_STEP, Budget, STRING_BYTES};
+use crate::redis::lua::{compile, number, tables};
+
+/// `LUA_MULTRET`.
+const ALL_RESULTS: i32 = -1;
+
+/// The globals that are taken from the interpreter. None of its others, such as `loadfile`, is reachable.
+const INHERITED: [&str; 6] = ["_VERSION", "error", "getfenv", "ipairs", "setfenv", "type"];
+
+const FUNCTIONS: [(&str, Function); 17] = [
+    ("assert", assert),
+    ("collectgarbage", collect_garbage),
+    ("gcinfo", |lua| lua.give_number((budget::allocated() >> 10) as f64)),
+    ("getmetatable", get_metatable),
+    ("load", load),
+    ("loadstring", load_string),
+    ("next", next),
+    ("pcall", pcall),
+    ("rawequal", raw_equal),
+    ("rawget", raw_get),
+    ("rawset", raw_set),
+    ("select", select),
+    ("setmetatable", set_metatable),
+    ("tonumber", to_number),
+    ("tostring", to_string),
+    ("unpack", unpack),
+    ("xpcall", xpcall),
+];
+
+pub(super) fn open(lua: &mut Lua) -> Result<Table, LuaError> {
+    lua_stdlib::base::open(lua)?;
+    let original = *lua.pop().as_table().ok_or(LuaError::Error)?;
+    let globals = library(lua, &FUNCTIONS)?;
+    let inherited = INHERITED.map(|name| (name, original.get_str_bytes(name.as_bytes())));
+    tables::extend(lua, globals, &inherited)?;
+    let pairs = lua.closure(pairs, &[globals.get_str_bytes(b"next")])?;
+    tables::extend(lua, globals, &[("pairs", pairs)])?;
+    Ok(globals)
+}
+
+fn assert(lua: &mut Lua) -> Returns {
+    if lua.any_arg(1)?.is_truthy() {
+        return Ok(lua.arg_count() as usize);
+    }
+    if lua.at(2).is_nil() {
+        return Err(lua.fail("assertion failed!"));
+    }
+    let message = lua.string_arg(2)?;
+    Err(lua.fail(until_nul(message.as_bytes())))
+}
+
+/// Accepts the options of `collectgarbage`, but collects nothing.
+fn collect_garbage(lua: &mut Lua) -> Returns {
+    if lua.at(1).is_nil() {
+        return lua.give_number(0.0);
+    }
+    match lua.string_arg(1)?.as_bytes() {
+        b"count" => lua.give_number(budget::allocated() as f64 / 1024.0),
+        b"step" => lua.give(LuaValue::Bool(true)),
+        b"setpause" | b"setstepmul" => lua.give_number(200.0),
+        b"collect" | b"stop" | b"restart" => lua.give_number(0.0),
+        other => Err(lua.bad_arg(1, &alloc::format!("invalid option '{}'", crate::redis::text(other)))),
+    }
+}
+
+fn get_metatable(lua: &mut Lua) -> Returns {
+    let metatable = match lua.any_arg(1)? {
+        LuaValue::Table(table) => match tables::protected_content(table).map(|content| content.metatable()) {
+            // The real metatable of the globals would let a script write to them.
+            Some(Some(_)) => {
+                return lua
+                    .table()
+                    .and_then(|empty| tables::protect(lua, empty))
+                    .and_then(|view| lua.give(view));
+            }
+            Some(None) => None,
+            None => table.metatable(),
+        },
+        LuaValue::Str(_) => lua.global().mt[lua_types::LuaType::String as usize],
+        _ => None,
+    };
+    lua.give(metatable.map_or(
+        LuaValue::Nil,
+        |metatable| match metatable.get_str_bytes(b"__metatable") {
+            LuaValue::Nil => LuaValue::Table(metatable),
+            substitute => substitute,
+        },
+    ))
+}
+
+fn set_metatable(lua: &mut Lua) -> Returns {
+    let table = lua.table_arg(1)?;
+    let metatable = lua.at(2).as_table().copied();
+    if metatable.is_none() && (lua.arg_count() < 2 || !lua.at(2).is_nil()) {
+        return Err(lua.bad_arg(2, "nil or table expected"));
+    }
+    if table
+        .metatable()
+        .is_some_and(|old| !old.get_str_bytes(b"__metatable").is_nil())
+    {
+        return Err(lua.fail("cannot change a protected metatable"));
+    }
+    tables::check_writable(table)?;
+    table.set_metatable(metatable);
+    lua.give(LuaValue::Table(table))
+}
+
+fn load(lua: &mut Lua) -> Returns {
+    let reader = lua.function_arg(1)?;
+    let mut source = Vec::new();
+    loop {
+        let piece = lua.invoke(reader, &[])?;
+        match lua.as_text(piece)? {
+            Some(piece) if !piece.is_empty() => {
+                lua.allocate(piece.len() as u64)?;
+                source.extend(piece.as_bytes());
+            }
+            None if !piece.is_nil() => return give_failure(lua, lua.fail("reader function must return a string")),
+            _ => return compile_chunk(lua, &source, b"=(load)"),
+        }
+    }
+}
+
+fn load_string(lua: &mut Lua) -> Returns {
+    let source = lua.string_arg(1)?;
+    compile_chunk(lua, source.as_bytes(), source.as_bytes())
+}
+
+/// Returns a function, or nil and the compiler's message. The second argument may name the chunk.
+fn compile_chunk(lua: &mut Lua, source: &[u8], default_name: &[u8]) -> Returns {
+    let name = (!lua.at(2).is_nil()).then(|| lua.string_arg(2)).transpose()?;
+    let name = until_nul(name.as_ref().map_or(default_name, |name| name.as_bytes()));
+    lua.allocate(1_024 + 32 * source.len() as u64 + name.len() as u64)?;
+    lua.spend(100 + 4 * source.len())?;
+    compile::load_source(lua, source, name).map_or_else(|failure| give_failure(lua, failure), |()| Ok(1))
+}
+
+fn give_failure(lua: &mut Lua, failure: LuaError) -> Returns {
+    let message = caught(lua, failure)?;
+    lua.give_all(&[LuaValue::Nil, message])
+}
+
+fn next(lua: &mut Lua) -> Returns {
+    let table = lua.table_arg(1).and_then(|table| raw_view(lua, table))?;
+    let key = lua.at(2);
+    match tables::next(lua, table, key)? {
+        Some((key, value)) => lua.give_all(&[key, value]),
+        None => lua.give(LuaValue::Nil),
+    }
+}
+
+fn pairs(lua: &mut Lua) -> Returns {
+    let (next, table) = (lua.upvalue(0), lua.table_arg(1)?);
+    lua.give_all(&[next, LuaValue::Table(table), LuaValue::Nil])
+}
+
+/// As in Redis, an error table is replaced by its message.
+fn pcall(lua: &mut Lua) -> Returns {
+    lua.any_arg(1)?;
+    let args = lua.arg_count() - 1;
+    lua.push(LuaValue::Bool(true));
+    lua.insert(1)?;
+    let Err(failure) = lua.protected_call(args, ALL_RESULTS, 0) else {
+        return Ok(lua.arg_count() as usize);
+    };
+    let raised = caught(lua, failure)?;
+    let message = raised.as_table().map(|table| table.get_str_bytes(b"err"));
+    let message = message.filter(|message| message.as_string().is_some() || number_of(*message).is_some());
+    lua.give_all(&[LuaValue::Bool(false), message.unwrap_or(raised)])
+}
+
+fn xpcall(lua: &mut Lua) -> Returns {
+    let (function, handler) = (lua.at(1), lua.any_arg(2)?);
+    lua_vm::api::set_top(lua, 0)?;
+    lua.give_all(&[handler, LuaValue::Bool(true), function])?;
+    let Err(failure) = lua.protected_call(0, ALL_RESULTS, 1) else {
+        return Ok(lua.arg_count() as usize - 1);
+    };
+    let raised = caught(lua, failure)?;
+    lua.give_all(&[LuaValue::Bool(false), raised])
+}
+
+/// Returns the value of a caught error, and charges for its message. Fails if a limit is exceeded.
+fn caught(lua: &mut Lua, failure: LuaError) -> Result<LuaValue, LuaError> {
+    lua.spend(20)?;
+    lua.allocate(STRING_BYTES + failure.message_bytes().map_or(0, |message| message.len() as u64))?;
+    match failure {
+        LuaError::Error => lua.text(b"error in error handling"),
+        _ => Ok(failure.into_value()),
+    }
+}
+
+fn raw_equal(lua: &mut Lua) -> Returns {
+    let (left, _) = (lua.any_arg(1)?, lua.any_arg(2)?);
+    lua.spend(left.as_string().map_or(0, |text| text.len() / BYTES_PER_STEP))?;
+    lua.give(LuaValue::Bool(lua_vm::api::raw_equal(lua, 1, 2)))
+}
+
+fn raw_get(lua: &mut Lua) -> Returns {
+    let (table, key) = (lua.table_arg(1)?, lua.any_arg(2)?);
+    lua.spend(key.as_string().map_or(0, |text| text.len() / BYTES_PER_STEP))?;
+    let value = raw_view(lua, table)?.get(&key);
+    lua.give(value)
+}
+
+fn raw_set(lua: &mut Lua) -> Returns {
+    let (table, key, value) = (lua.table_arg(1)?, lua.any_arg(2)?, lua.any_arg(3)?);
+    tables::set(lua, table, key, value)?;
+    lua.give(LuaValue::Table(table))
+}
+
+fn select(lua: &mut Lua) -> Returns {
+    let count = i64::from(lua.arg_count());
+    if lua
+        .at(1)
+        .as_string()
+        .is_some_and(|text| text.as_bytes().starts_with(b"#"))
+    {
+        return lua.give_number((count - 1) as f64);
+    }
+    let index = i64::from(lua.integer_arg(1)? as i32);
+    match if index < 0 { count + index } else { index.min(count) } {
+        ..1 => Err(lua.bad_arg(1, "index out of range")),
+        index => Ok((count - index) as usize),
+    }
+}
+
+fn to_number(lua: &mut Lua) -> Returns {
+    let number = match lua.integer_arg_or(2, 10)? as i32 {
+        10 => lua.any_arg(1).and_then(|value| lua.as_number(value))?,
+        base => {
+            let text = lua.string_arg(1)?;
+            if !(2..=36).contains(&base) {
+                return Err(lua.bad_arg(2, "base out of range"));
+            }
+            lua.spend(text.len() / 4)?;
+            parse_unsigned(until_nul(text.as_bytes()), base as u32).map(|number| number as f64)
+        }
+    };
+    lua.give(number.map_or(LuaValue::Nil, LuaValue::Float))
+}
+
+/// Parses a whole string as `strtoul` does: a minus wraps around, and an overflow gives the maximum.
+fn parse_unsigned(text: &[u8], base: u32) -> Option<u64> {
+    let (is_negative, text) = number::split_sign(number::skip_spaces(text));
+    let text = number::strip_word(text, "0x").filter(|_| base == 16).unwrap_or(text);
+    let (digits, rest) = number::split_while(text, |byte| char::from(*byte).is_digit(base));
+    if digits.is_empty() || !rest.iter().all(number::is_space) {
+        return None;
+    }
+    let value = u64::from_str_radix(core::str::from_utf8(digits).ok()?, base);
+    Some(value.map_or(u64::MAX, |value| if is_negative { value.wrapping_neg() } else { value }))
+}
+
+fn to_string(lua: &mut Lua) -> Returns {
+    let value = lua.any_arg(1)?;
+    let metatable = value.as_table().and_then(|table| table.metatable());
+    match metatable.map(|metatable| metatable.get_str_bytes(b"__tostring")) {
+        Some(method) if !method.is_nil() => lua.invoke(method, &[value]).and_then(|text| lua.give(text)),
+        _ if value.as_string().is_some() => lua.give(value),
+        _ => lua.give_text(&tables::display(value)),
+    }
+}
+
+fn unpack(lua: &mut Lua) -> Returns {
+    let table = lua.table_arg(1)?;
+    let first = i64::from(lua.integer_arg_or(2, 1)? as i32);
+    let last = i64::from(lua.integer_arg_or(3, table.getn().cast_signed())? as i32);
+    if !lua.has_room(usize::try_from((last - first + 1).max(0)).unwrap_or(usize::MAX)) {
+        return Err(lua.fail("too many results to unpack"));
+    }
+    lua.give_all(&Vec::from_iter((first..=last).map(|index| table.get_int(index))))
+}
