@@ -67,6 +67,7 @@
 //!
 //! # Features
 //! - `all-kinds`, on by default: worlds of Sentinel, Redis Cluster and etcd in addition to Raft.
+//! - `lua`: Lua scripts (`EVAL`) on the simulated Redis servers. It needs `std`.
 //! - `serde`: `Serialize` for [`View`], [`Event`], [`Report`], [`Violation`] and [`Operation`].
 //! - `broken-rules`: lets you disable protocol rules, to see what each protects against. No released artifact has it.
 #![cfg_attr(
@@ -81,6 +82,8 @@
 )]
 
 extern crate alloc;
+#[cfg(feature = "lua")]
+extern crate std;
 
 mod action;
 mod checkpoint;

@@ -4,6 +4,8 @@
 mod data;
 pub(crate) mod gate;
 mod keyspace;
+#[cfg(feature = "lua")]
+mod lua;
 pub(crate) mod payload;
 mod questions;
 mod server;

@@ -43,6 +43,10 @@ impl CommandContext<'_, '_> {
 
     fn run_command(&mut self, argv: &[Bytes]) -> CommandResult {
         let name = CommandInfo::find(argv).map_or("", |info| info.name);
+        #[cfg(feature = "lua")]
+        if let Some(reply) = self.script_command(name, argv) {
+            return reply;
+        }
         let words: Vec<&[u8]> = argv.iter().map(|word| &word[..]).collect();
         if let Some(reply) = self.run_family(name, &words) {
             return reply;

@@ -75,6 +75,8 @@ impl Redis {
             saved_at: now,
             paused_until: 0,
             has_held_commands: false,
+            #[cfg(feature = "lua")]
+            scripts: Default::default(),
         });
         self.process_outputs(now, effects);
         Ok(())

@@ -23,6 +23,8 @@ mod options;
 mod pubsub;
 mod replication;
 mod schedule;
+#[cfg(feature = "lua")]
+mod scripts;
 mod session;
 mod stats;
 
@@ -106,6 +108,8 @@ struct Process {
     paused_until: Time,
     /// Whether any command is held back by a pause.
     has_held_commands: bool,
+    #[cfg(feature = "lua")]
+    scripts: scripts::Scripts,
 }
 
 impl Process {

@@ -154,6 +154,10 @@ impl CommandContext<'_, '_> {
                 .process
                 .as_ref()
                 .is_some_and(|process| process.is_paused(self.now));
+        #[cfg(feature = "lua")]
+        if is_paused && info.is_ok() && self.is_script_that_may_write(argv) {
+            return Ok(None);
+        }
         if is_paused
             && info
                 .as_ref()
