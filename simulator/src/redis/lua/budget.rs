@@ -15,11 +15,16 @@ use super::RUN;
 use super::api::Lua;
 
 /// An instruction is one step. Library functions spend steps in proportion to their work.
-const MAX_STEPS: u64 = 20_000_000;
+const MAX_STEPS: u64 = 10_000_000;
 /// The total size of all values that a script creates, including garbage.
 const MAX_BYTES: u64 = 256 << 20;
 /// The interpreter's own measure of its heap, in case an allocation escapes the fixed costs.
 const MAX_HEAP_BYTES: usize = 1 << 30;
+
+/// The nesting of calls that recurse in native code: `pcall`, metamethods, callbacks and coroutines. Lua allows 200,
+/// which overflows the stack that JavaScript engines give to WebAssembly.
+const MAX_NATIVE_DEPTH: u32 = 32;
+const INTERPRETER_NATIVE_DEPTH: u32 = 200;
 
 pub(super) const STRING_BYTES: u64 = 64;
 pub(super) const TABLE_BYTES: u64 = 128;
@@ -55,8 +60,9 @@ impl Budget for Lua {
     }
 }
 
-/// Starts counting steps.
+/// Starts counting steps and nested calls.
 pub(super) fn start(lua: &mut Lua) {
+    lua.n_ccalls += INTERPRETER_NATIVE_DEPTH - MAX_NATIVE_DEPTH;
     lua.install_sandbox_limits(1, Some(MAX_STEPS), Some(MAX_HEAP_BYTES));
 }
 

@@ -30,7 +30,7 @@ use scoped_tls_hkt::scoped_thread_local;
 use sha1::{Digest, Sha1};
 
 use super::text;
-use api::{Api, Lua, Returns, until_nul};
+use api::{Api, Lua, Returns, Table, until_nul};
 pub(super) use compile::Program;
 pub(super) use libraries::Settings;
 
@@ -63,6 +63,8 @@ struct Run {
     settings: Cell<Settings>,
     options: Cell<CallOptions>,
     memory: budget::Memory,
+    /// The table behind the read-only `_G`.
+    globals: Cell<Option<Table>>,
     tables: RefCell<tables::Registry>,
     /// The source and line of the uncaught error.
     error_location: RefCell<Option<String>>,
@@ -94,6 +96,8 @@ fn with_interpreter<T>(body: impl Fn(&mut Lua) -> Result<T, LuaError>) -> Result
     lua.global_mut().lua_version = LuaVersion::V51;
     lua.global_mut().parser_hook = Some(compile::parse);
     lua_vm::api::gc(&mut lua, GcArgs::Stop);
+    // Above this threshold even a stopped collector would visit every coroutine at each allocation.
+    lua.global().heap.set_threshold_bytes(usize::MAX);
     let mut result = Err(LuaError::Error);
     // An error value would not outlive the interpreter, so only its text is kept.
     let mut store = |lua: &mut Lua| {

@@ -1,49 +1,65 @@
 //! The global functions.
 
+use alloc::format;
 use alloc::vec::Vec;
 
 use lua_types::{LuaError, LuaValue};
 
-use super::{library, raw_view};
-use crate::redis::lua::api::{Api, Function, Lua, Returns, Table, number_of, until_nul};
+use super::{Global, raw_view, string_metatable};
+use crate::redis::lua::api::{Api, Lua, Returns, Table, number_of, until_nul};
 use crate::redis::lua::budget::{self, BYTES_PER_STEP, Budget, STRING_BYTES};
 use crate::redis::lua::{compile, number, tables};
+use crate::redis::text;
 
 /// `LUA_MULTRET`.
 const ALL_RESULTS: i32 = -1;
 
-/// The globals that are taken from the interpreter. None of its others, such as `loadfile`, is reachable.
-const INHERITED: [&str; 6] = ["_VERSION", "error", "getfenv", "ipairs", "setfenv", "type"];
-
-const FUNCTIONS: [(&str, Function); 17] = [
-    ("assert", assert),
-    ("collectgarbage", collect_garbage),
-    ("gcinfo", |lua| lua.give_number((budget::allocated() >> 10) as f64)),
-    ("getmetatable", get_metatable),
-    ("load", load),
-    ("loadstring", load_string),
-    ("next", next),
-    ("pcall", pcall),
-    ("rawequal", raw_equal),
-    ("rawget", raw_get),
-    ("rawset", raw_set),
-    ("select", select),
-    ("setmetatable", set_metatable),
-    ("tonumber", to_number),
-    ("tostring", to_string),
-    ("unpack", unpack),
-    ("xpcall", xpcall),
+/// Like Redis with its security updates, this omits `getfenv`, `setfenv` and `newproxy`.
+pub(super) const GLOBALS: [(&str, Global); 22] = [
+    ("_VERSION", Global::Other(|lua| lua.text(b"Lua 5.1"))),
+    ("assert", Global::Function(assert)),
+    ("collectgarbage", Global::Function(collect_garbage)),
+    ("error", Global::Function(error)),
+    ("gcinfo", Global::Function(allocated_kilobytes)),
+    ("getmetatable", Global::Function(get_metatable)),
+    ("ipairs", Global::Other(create_ipairs)),
+    ("load", Global::Function(load)),
+    ("loadstring", Global::Function(load_string)),
+    ("next", Global::Function(next)),
+    ("pairs", Global::Other(create_pairs)),
+    ("pcall", Global::Function(pcall)),
+    ("rawequal", Global::Function(raw_equal)),
+    ("rawget", Global::Function(raw_get)),
+    ("rawset", Global::Function(raw_set)),
+    ("select", Global::Function(select)),
+    ("setmetatable", Global::Function(set_metatable)),
+    ("tonumber", Global::Function(to_number)),
+    ("tostring", Global::Function(to_string)),
+    ("type", Global::Function(type_name)),
+    ("unpack", Global::Function(unpack)),
+    ("xpcall", Global::Function(xpcall)),
 ];
 
-pub(super) fn open(lua: &mut Lua) -> Result<Table, LuaError> {
-    lua_stdlib::base::open(lua)?;
-    let original = *lua.pop().as_table().ok_or(LuaError::Error)?;
-    let globals = library(lua, &FUNCTIONS)?;
-    let inherited = INHERITED.map(|name| (name, original.get_str_bytes(name.as_bytes())));
-    tables::extend(lua, globals, &inherited)?;
-    let pairs = lua.closure(pairs, &[globals.get_str_bytes(b"next")])?;
-    tables::extend(lua, globals, &[("pairs", pairs)])?;
-    Ok(globals)
+fn allocated_kilobytes(lua: &mut Lua) -> Returns {
+    lua.give_number((budget::allocated() >> 10) as f64)
+}
+
+fn error(lua: &mut Lua) -> Returns {
+    let (raised, level) = (lua.at(1), lua.integer_arg_or(2, 1)? as i32);
+    let Some(message) = lua.as_text(raised)?.filter(|_| level > 0) else {
+        return Err(LuaError::Runtime(raised));
+    };
+    // Finding a frame takes time in proportion to its level.
+    lua.spend((level as usize).min(lua.top_idx().0 as usize) / 4)?;
+    lua_stdlib::auxlib::push_where(lua, level)?;
+    let position = tables::display(lua.pop());
+    Err(LuaError::Runtime(lua.text(&[&position, message.as_bytes()].concat())?))
+}
+
+fn type_name(lua: &mut Lua) -> Returns {
+    // The names are interned, so they cost no memory.
+    let name = lua.any_arg(1)?.type_name();
+    lua.push_string(name.as_bytes()).map(|()| 1)
 }
 
 fn assert(lua: &mut Lua) -> Returns {
@@ -67,33 +83,28 @@ fn collect_garbage(lua: &mut Lua) -> Returns {
         b"step" => lua.give(LuaValue::Bool(true)),
         b"setpause" | b"setstepmul" => lua.give_number(200.0),
         b"collect" | b"stop" | b"restart" => lua.give_number(0.0),
-        other => Err(lua.bad_arg(1, &alloc::format!("invalid option '{}'", crate::redis::text(other)))),
+        other => Err(lua.bad_arg(1, &format!("invalid option '{}'", text(other)))),
     }
 }
 
 fn get_metatable(lua: &mut Lua) -> Returns {
-    let metatable = match lua.any_arg(1)? {
-        LuaValue::Table(table) => match tables::protected_content(table).map(|content| content.metatable()) {
-            // The real metatable of the globals would let a script write to them.
-            Some(Some(_)) => {
-                return lua
-                    .table()
-                    .and_then(|empty| tables::protect(lua, empty))
-                    .and_then(|view| lua.give(view));
-            }
-            Some(None) => None,
-            None => table.metatable(),
+    let built_in = match lua.any_arg(1)? {
+        LuaValue::Str(_) => Some(string_metatable(lua)?),
+        LuaValue::Table(table) => match tables::protected_content(table) {
+            Some(content) => content.metatable(),
+            None => return lua.give(table.metatable().map_or(LuaValue::Nil, visible_metatable)),
         },
-        LuaValue::Str(_) => lua.global().mt[lua_types::LuaType::String as usize],
         _ => None,
     };
-    lua.give(metatable.map_or(
-        LuaValue::Nil,
-        |metatable| match metatable.get_str_bytes(b"__metatable") {
-            LuaValue::Nil => LuaValue::Table(metatable),
-            substitute => substitute,
-        },
-    ))
+    let view = built_in.map(|metatable| tables::protect(lua, metatable)).transpose()?;
+    lua.give(view.unwrap_or_default())
+}
+
+fn visible_metatable(metatable: Table) -> LuaValue {
+    match metatable.get_str_bytes(b"__metatable") {
+        LuaValue::Nil => LuaValue::Table(metatable),
+        substitute => substitute,
+    }
 }
 
 fn set_metatable(lua: &mut Lua) -> Returns {
@@ -157,9 +168,28 @@ fn next(lua: &mut Lua) -> Returns {
     }
 }
 
-fn pairs(lua: &mut Lua) -> Returns {
-    let (next, table) = (lua.upvalue(0), lua.table_arg(1)?);
-    lua.give_all(&[next, LuaValue::Table(table), LuaValue::Nil])
+fn create_pairs(lua: &mut Lua) -> Result<LuaValue, LuaError> {
+    let next = lua.function(next);
+    lua.closure(start_loop, &[next, LuaValue::Nil])
+}
+
+fn create_ipairs(lua: &mut Lua) -> Result<LuaValue, LuaError> {
+    let next = lua.function(next_index);
+    lua.closure(start_loop, &[next, LuaValue::Float(0.0)])
+}
+
+/// Returns the captured iterator, the table, and the captured initial key.
+fn start_loop(lua: &mut Lua) -> Returns {
+    let results = [lua.upvalue(0), LuaValue::Table(lua.table_arg(1)?), lua.upvalue(1)];
+    lua.give_all(&results)
+}
+
+fn next_index(lua: &mut Lua) -> Returns {
+    let (index, table) = (i64::from(lua.integer_arg(2)? as i32) + 1, lua.table_arg(1)?);
+    match table.get_int(index) {
+        LuaValue::Nil => Ok(0),
+        item => lua.give_all(&[LuaValue::Float(index as f64), item]),
+    }
 }
 
 /// As in Redis, an error table is replaced by its message.

@@ -21,21 +21,27 @@ use lua_types::{LuaError, LuaType, LuaValue};
 use quorate::resp::Bytes;
 
 use super::api::{Api, Function, Lua, Returns, Table, until_nul};
+use super::budget::Budget;
 use super::{RUN, compile, tables};
 
-/// Creates a library's table.
-type Opener = fn(&mut Lua) -> Result<Table, LuaError>;
+/// How a global is created. That happens at its first use, because creating all takes longer than most scripts do.
+#[derive(Clone, Copy)]
+enum Global {
+    Function(Function),
+    Library(fn(&mut Lua) -> Result<Table, LuaError>),
+    Other(fn(&mut Lua) -> Result<LuaValue, LuaError>),
+}
 
-/// The libraries that are created at their first use, because that takes longer than running a small script.
-const LAZY: [(&str, Opener); 8] = [
-    ("bit", bit::open),
-    ("cjson", cjson::open),
-    ("cmsgpack", cmsgpack::open),
-    ("coroutine", coroutine::open),
-    ("math", math::open),
-    ("redis", redis::open),
-    ("struct", structs::open),
-    ("table", table::open),
+const LIBRARIES: [(&str, Global); 9] = [
+    ("bit", Global::Library(bit::open)),
+    ("cjson", Global::Library(cjson::open)),
+    ("cmsgpack", Global::Library(cmsgpack::open)),
+    ("coroutine", Global::Library(coroutine::open)),
+    ("math", Global::Library(math::open)),
+    ("redis", Global::Library(redis::open)),
+    ("string", Global::Library(string::open)),
+    ("struct", Global::Library(structs::open)),
+    ("table", Global::Library(table::open)),
 ];
 
 /// The state of the libraries that outlives a script, as it does in Redis.
@@ -63,22 +69,19 @@ fn change_settings<T>(change: impl FnOnce(&mut Settings) -> T) -> T {
 
 /// Creates the read-only globals.
 pub(super) fn open(lua: &mut Lua, keys: &[Bytes], args: &[Bytes]) -> Result<(), LuaError> {
-    let globals = base::open(lua)?;
-    let strings = string::open(lua)?;
-    let fields = [
-        ("_G", tables::protect(lua, globals)?),
-        ("string", tables::protect(lua, strings)?),
-        ("KEYS", list(lua, keys)?),
-        ("ARGV", list(lua, args)?),
-    ];
-    tables::extend(lua, globals, &fields)?;
+    let globals = lua.table()?;
+    globals.resize(0, 16)?;
     globals.set_metatable(Some(library(lua, &[("__index", missing_global)])?));
-    let of_strings = tables::record(lua, &[("__index", fields[1].1)])?;
+    RUN.with(|run| run.globals.set(Some(globals)));
+    let view = tables::protect(lua, globals)?;
+    let fields = [("_G", view), ("KEYS", list(lua, keys)?), ("ARGV", list(lua, args)?)];
+    tables::extend(lua, globals, &fields)?;
+    let of_strings = library(lua, &[("__index", first_string_method)])?;
     let of_booleans = library(lua, &[("__pow", compile::right_operand)])?;
-    let mut global = lua.global_mut();
-    global.globals = fields[0].1;
-    global.mt[LuaType::String as usize] = Some(of_strings);
-    global.mt[LuaType::Boolean as usize] = Some(of_booleans);
+    let mut state = lua.global_mut();
+    state.globals = view;
+    state.mt[LuaType::String as usize] = Some(of_strings);
+    state.mt[LuaType::Boolean as usize] = Some(of_booleans);
     Ok(())
 }
 
@@ -101,35 +104,65 @@ fn list(lua: &mut Lua, words: &[Bytes]) -> Result<LuaValue, LuaError> {
     Ok(LuaValue::Table(table))
 }
 
+fn definitions() -> impl Iterator<Item = &'static (&'static str, Global)> {
+    LIBRARIES.iter().chain(&base::GLOBALS)
+}
+
+/// Returns a global, and creates it if necessary. Returns nil if there is none of this name.
+fn global(lua: &mut Lua, name: &[u8]) -> Result<LuaValue, LuaError> {
+    let globals = RUN.with(|run| run.globals.get()).ok_or(LuaError::Error)?;
+    let existing = globals.get_str_bytes(name);
+    let Some((name, definition)) = definitions().find(|(known, _)| existing.is_nil() && known.as_bytes() == name)
+    else {
+        return Ok(existing);
+    };
+    let created = match definition {
+        Global::Function(function) => lua.function(*function),
+        Global::Library(open) => open(lua).and_then(|library| tables::protect(lua, library))?,
+        Global::Other(create) => create(lua)?,
+    };
+    tables::extend(lua, globals, &[(name, created)]).map(|()| created)
+}
+
 /// The `__index` metamethod of the globals.
 fn missing_global(lua: &mut Lua) -> Returns {
-    let (globals, key) = (lua.table_arg(1)?, lua.at(2));
+    let key = lua.at(2);
     let Some(name) = lua.as_text(key)? else {
         return Err(lua.fail("Second argument to luaProtectedTableError must be a string or number"));
     };
-    let Some(library) = LAZY.iter().find(|(known, _)| known.as_bytes() == name.as_bytes()) else {
-        let name = until_nul(name.as_bytes());
-        return Err(lua.fail([b"Script attempted to access nonexistent global variable '", name, b"'"].concat()));
-    };
-    let opened = open_lazy(lua, globals, library)?;
-    lua.give(opened)
+    match global(lua, name.as_bytes())? {
+        LuaValue::Nil => {
+            let name = until_nul(name.as_bytes());
+            Err(lua.fail([b"Script attempted to access nonexistent global variable '", name, b"'"].concat()))
+        }
+        value => lua.give(value),
+    }
 }
 
-fn open_lazy(lua: &mut Lua, globals: Table, (name, open): &(&str, Opener)) -> Result<LuaValue, LuaError> {
-    let library = open(lua).and_then(|library| tables::protect(lua, library))?;
-    tables::extend(lua, globals, &[(name, library)]).map(|()| library)
+/// The `__index` metamethod of strings, until the `string` library takes its place.
+fn first_string_method(lua: &mut Lua) -> Returns {
+    let (text, name) = (lua.at(1), lua.at(2));
+    string_metatable(lua)?;
+    lua.give_all(&[text, name])?;
+    lua_vm::api::get_table(lua, -2).map(|_| 1)
 }
 
-/// Returns the table that raw reads of `table` see. For the globals, that includes the lazy libraries.
+/// Returns the metatable of strings, with the `string` library in place.
+fn string_metatable(lua: &mut Lua) -> Result<Table, LuaError> {
+    let metatable = lua.global().mt[LuaType::String as usize].ok_or(LuaError::Error)?;
+    let methods = global(lua, b"string")?;
+    tables::extend(lua, metatable, &[("__index", methods)]).map(|()| metatable)
+}
+
+/// Returns the table that raw reads of `table` see. For the globals, that includes those not yet used.
 fn raw_view(lua: &mut Lua, table: Table) -> Result<Table, LuaError> {
     let Some(content) = tables::protected_content(table) else {
         return Ok(table);
     };
     // Only the globals have a metatable of their own.
-    for library in LAZY.iter().filter(|_| content.has_metatable()) {
-        if content.get_str_bytes(library.0.as_bytes()).is_nil() {
-            open_lazy(lua, content, library)?;
-        }
+    if content.has_metatable() {
+        lua.spend(100)?;
+        definitions().try_for_each(|(name, _)| global(lua, name.as_bytes()).map(drop))?;
     }
     Ok(content)
 }

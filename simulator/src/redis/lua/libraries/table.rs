@@ -110,10 +110,10 @@ fn insert(lua: &mut Lua) -> Returns {
 
 fn max_index(lua: &mut Lua) -> Returns {
     let table = lua.table_arg(1)?;
-    let indexes = tables::entries(lua, table)?
+    let mut indexes = tables::entries(lua, table)?
         .into_iter()
         .filter_map(|(key, _)| number_of(key));
-    lua.give_number(indexes.filter(|index| *index > 0.0).next_back().unwrap_or(0.0))
+    lua.give_number(indexes.rfind(|index| *index > 0.0).unwrap_or(0.0))
 }
 
 fn remove(lua: &mut Lua) -> Returns {
