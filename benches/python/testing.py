@@ -12,6 +12,13 @@ from quorate.testing import Servers
 from redis.backoff import NoBackoff
 from redis.retry import Retry
 
+# The usual script of a rate limiter.
+SCRIPT = """
+local count = redis.call('incr', KEYS[1])
+if count == 1 then redis.call('pexpire', KEYS[1], ARGV[1]) end
+return count
+"""
+
 
 def pipeline(client: redis.Redis) -> object:
     pipe = client.pipeline(transaction=False)
@@ -38,4 +45,6 @@ def testing(line: Callable[..., None]) -> None:
         clients = [redis.Redis(port=port) for port in (servers.port, peer.server_address[1])]
         line("testing", "INCR", "command", 1, "fakeredis", *(partial(client.incr, "n") for client in clients))
         line("testing", "pipelines of 100", "command", 100, "fakeredis", *(partial(pipeline, client) for client in clients))
+        scripts = [partial(client.evalsha, client.script_load(SCRIPT), 1, "limit", 60_000) for client in clients]
+        line("testing", "EVALSHA", "script", 1, "fakeredis", *scripts)
         peer.shutdown()
