@@ -56,7 +56,7 @@ pub(super) fn symmetric_int(word: &[u8]) -> Result<i64, &'static str> {
 }
 
 /// Parses a double. A number that would round to infinity or to zero is refused.
-pub(super) fn float(word: &[u8]) -> Result<f64, &'static str> {
+pub(in crate::redis) fn float(word: &[u8]) -> Result<f64, &'static str> {
     let mut mantissa = word.iter().take_while(|byte| !b"eE".contains(byte));
     let is_nonzero_number = mantissa.any(|byte| (b'1'..=b'9').contains(byte));
     rounded_float(word)

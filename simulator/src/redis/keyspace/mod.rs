@@ -35,7 +35,7 @@ use quorate::resp::Value;
 use serde::{Deserialize, Serialize};
 
 use collections::{Sequence, SortedMap};
-pub(super) use convert::{array, count, int, is, timeout, wrong_arity};
+pub(super) use convert::{array, count, float, int, is, timeout, wrong_arity};
 pub(crate) use doubles::encode_reply;
 pub(super) use keys::check_flush_mode;
 pub(super) use sort::check_sort_in_cluster;
