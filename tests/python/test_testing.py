@@ -61,6 +61,7 @@ def test_a_cluster_fails_over_and_moves_a_slot(redis_cluster, protocol):
     client.hset("b", "f", 1)
     redis_cluster.advance("1s")
     redis_cluster.act("crash 1")
+    redis_cluster.advance("10s")
     assert client.hincrby("b", "f") == 2
     assert "1" not in redis_cluster.ask("masters").split()
     redis_cluster.act("restart 1")
