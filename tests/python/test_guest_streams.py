@@ -1,11 +1,9 @@
 """Streams and blocking commands on simulated servers: waiting, replication, failover, restarts and migration."""
 
 import pytest
-from quorate.resp import NEED_MORE, Decoder
+from guest_world import WAITING, Guests
 from quorate.sim import SECOND, World
 
-MOMENT = SECOND // 20
-WAITING = "no reply yet"
 # Leaves trimmed and deleted entries, two groups, and pending entries that were claimed and delivered again.
 HISTORY = [
     *(f"XADD b MAXLEN ~ 120 * n {nth}" for nth in range(250)),
@@ -20,46 +18,15 @@ HISTORY = [
 ]
 
 
-class Guests:
-    """Connections to the machines of a world, without sockets."""
-
-    def __init__(self, system="sentinel", **settings):
-        self.world, self.decoders = World(system, **settings), {}
-        self.world.run_for(10 * SECOND)
-
-    def connect(self, machine=1):
-        link = self.world.connect(str(machine))
-        self.decoders[link] = Decoder()
-        return link
-
-    def call(self, link, *commands):
-        """Sends commands, and returns the last reply that arrives in a moment. An error becomes its text."""
-        self.world.write(link, "".join(f"{command}\r\n" for command in commands))
-        self.world.run_for(MOMENT)
-        for _, to, data in iter(self.world.poll_guests, None):
-            self.decoders[to].feed(data)
-        *_, reply = WAITING, *iter(self.decoders[link].poll, NEED_MORE)
-        return str(reply) if isinstance(reply, Exception) else reply
-
-    def once(self, machine, *commands):
-        return self.call(self.connect(machine), *commands)
-
-    def describe(self, machine):
-        described = self.once(machine, "XINFO STREAM b FULL COUNT 0")
-        assert isinstance(described, list), described
-        return described
-
-    def act(self, action, then_seconds=0):
-        self.world.act(action)
-        self.world.run_for(then_seconds * SECOND)
-
-    def findings(self, kind):
-        return [line.split(" (connection")[0] for line in self.world.findings()[kind]]
-
-
 @pytest.fixture
 def guests():
     return Guests()
+
+
+def describe(guests, machine):
+    described = guests.once(machine, "XINFO STREAM b FULL COUNT 0")
+    assert isinstance(described, list), described
+    return described
 
 
 def entry(identifier):
@@ -151,17 +118,17 @@ def test_a_stream_survives_a_restart_a_full_resync_and_a_failover(guests):
     guests.act("crash 3")
     guests.act("wipe 3")
     guests.once(1, *HISTORY)
-    expected = guests.describe(1)
-    assert guests.describe(2) == expected
+    expected = describe(guests, 1)
+    assert describe(guests, 2) == expected
     guests.act("restart 3", 20)
-    assert guests.describe(3) == expected
+    assert describe(guests, 3) == expected
     guests.act("crash 1")
     guests.act("restart 1", 1)
-    assert guests.describe(1) == expected
+    assert describe(guests, 1) == expected
     guests.act("crash 1", 30)
     master = guests.world.ask("masters m1")
     assert master != "1"
-    assert guests.describe(master) == expected
+    assert describe(guests, master) == expected
     assert guests.once(master, "XADD b * f v") == b"9999999999999-2"
     assert guests.findings("lost") == []
     assert World.from_script(guests.world.to_script()).run().hash == guests.world.state_hash()
@@ -170,10 +137,10 @@ def test_a_stream_survives_a_restart_a_full_resync_and_a_failover(guests):
 def test_a_stream_moves_with_its_slot():
     guests = Guests("cluster")
     guests.once(1, *HISTORY)
-    expected = guests.describe(1)
+    expected = describe(guests, 1)
     guests.act("move-slot 3300 2", 5)
     assert guests.once(1, "XLEN b").startswith("MOVED 3300")
-    assert guests.describe(2) == expected
+    assert describe(guests, 2) == expected
     assert guests.findings("lost") == []
 
 
@@ -190,7 +157,7 @@ def test_deliveries_and_acknowledgements_can_be_lost_but_empty_reads_cannot(gues
     guests.act("partition 1 | 2 3 4 5 6")
     writes = ["XREADGROUP GROUP g c STREAMS s >", "XACK s g 1-1", "XADD s 2-1 f v"]
     guests.call(client, "XREADGROUP GROUP g c STREAMS s 0", *writes[:2], *writes)
-    guests.act("crash 1", 30)
+    assert guests.world.until("masters m1 != 1", 300 * SECOND)
     assert guests.findings("lost") == writes
 
 

@@ -3,7 +3,7 @@
 import random
 
 import pytest
-from guest_twin import SEEDS, compare, random_commands, sort_replies_of
+from guest_twin import SEEDS, compare, connect, random_commands, sort_replies_of
 
 pytestmark = pytest.mark.parametrize("seed", SEEDS)
 
@@ -59,8 +59,9 @@ def test_strings_and_bitmaps(port, protocol, seed):
     templates = """
     SET k v, SET k v, GET k, GET k, DEL k, LPUSH k v, SETRANGE k i v, SUBSTR k i i, APPEND k v, SETBIT k at bit, GETBIT k at,
     BITCOUNT k, BITCOUNT k i, BITCOUNT k i i unit, BITPOS k bit, BITPOS k bit i, BITPOS k bit i i unit, BITOP op k k,
-    BITOP op k k k k, BITFIELD k, BITFIELD k GET type at, BITFIELD k overflow SET type at n GET type at, BITFIELD k INCRBY type,
-    BITFIELD k overflow INCRBY type at n overflow INCRBY type at n, BITFIELD_RO k GET type at, BITFIELD_RO k SET type at n,
+    BITOP op k k k k, BITFIELD k, BITFIELD k GET type at, BITFIELD k SET type at n GET type at, BITFIELD k INCRBY type,
+    BITFIELD k INCRBY u2 0 1 overflow INCRBY type at n overflow INCRBY type at n, BITFIELD_RO k GET type at,
+    BITFIELD k INCRBY u2 0 1 overflow SET type at n, BITFIELD_RO k SET type at n,
     LCS k k, LCS k k lcs lcs lcs, GETEX k expiry, SET k v expiry expiry, EXPIRETIME k
     """
     check(
@@ -92,6 +93,19 @@ def test_hyperloglogs(port, protocol, seed):
     counts = ("PFCOUNT a", "PFCOUNT b c", "PFCOUNT d")
     counted = (each for command in commands for each in (command, *(counts if command == "EXEC" else ())))
     compare(port, protocol, counted)
+
+
+@pytest.mark.parametrize("size", [100, 5_000], ids=["sparse", "dense"])
+def test_hyperloglogs_can_be_exchanged_with_a_real_server(port, seed, size):
+    with connect(port, 2) as twin:
+        twin.send("PFADD a " + " ".join(f"{seed}:{nth}" for nth in range(size)))
+        counts = set(twin.send("PFCOUNT a"))
+        for reply in twin.send("GET a"):
+            value = reply.split(b"\r\n", 1)[1][:-2]
+            twin.send('SET b "' + "".join(f"\\x{byte:02x}" for byte in value) + '"')
+            counts |= set(twin.send("PFCOUNT b"))
+    [count] = counts
+    assert int(count[1:]) == pytest.approx(size, rel=0.05)
 
 
 @redis_7_0
@@ -184,7 +198,7 @@ def test_sorted_sets(port, protocol, seed):
         v="w x y z",
         f="1 2 3 -1.5 0.1 1e308 1e-5 1e16 1e17 123456789.125 inf -inf 1e400",
         n="2 2 2 2 1 0 3 9 x",
-        combine="_ WITHSCORES WITHSCORES WEIGHTS_2_0.5 WEIGHTS_1_3 WEIGHTS_1 WEIGHTS_1_x AGGREGATE_MIN AGGREGATE_MAX AGGREGATE_x",
+        combine="_ WITHSCORES WEIGHTS_2_0.5 WEIGHTS_1_3 WEIGHTS_1 WEIGHTS_1_x AGGREGATE_MIN AGGREGATE_MAX AGGREGATE_x",
         limit="_ LIMIT_0 LIMIT_1 LIMIT_-1 WITHSCORES",
         end="MIN MAX MIN MAX x",
         count="_ COUNT_2 COUNT_0",

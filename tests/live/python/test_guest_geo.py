@@ -7,12 +7,13 @@ import pytest
 from guest_twin import SEEDS, compare, random_commands
 
 TEMPLATES = """
-GEOADD k at m at m at m, GEOADD k at m at m, GEOADD k add add at m, GEOADD k bad m, GEOADD k at m 1, GEOPOS k m m, GEOHASH k m m,
-GEODIST k m m, GEODIST k m m unit, GEODIST k m m km km, ZRANGE k 0 -1 WITHSCORES, ZRANGE out 0 -1, SET b x, DEL b,
-GEORADIUS k at size unit option option option, GEORADIUS k bad 1 m, GEORADIUS_RO k at size unit option store,
-GEORADIUS k at size unit option store, GEORADIUSBYMEMBER k m size unit option store, GEORADIUSBYMEMBER_RO k m size unit option,
-GEOSEARCH k from by option option, GEOSEARCH k by from option, GEOSEARCH k from from by, GEOSEARCH k from by by,
-GEOSEARCH k from ASC ASC ASC, GEOSEARCH k by ASC ASC, GEOSEARCHSTORE out k from by option, GEOSEARCHSTORE out k from by STOREDIST
+GEOADD k at m at m at m, GEOADD k at m at m, GEOADD k add add at m, GEOADD k bad m, GEOADD k at m 1, GEOPOS k m m,
+GEOHASH k m m, GEODIST k m m, GEODIST k m m unit, GEODIST k m m km km, ZRANGE k 0 -1 WITHSCORES, ZRANGE out 0 -1, SET b x,
+DEL b, GEORADIUS k at size unit option option option, GEORADIUS k bad 1 m, GEORADIUS_RO k at size unit option store,
+GEORADIUS k at size unit option store, GEORADIUSBYMEMBER k m size unit option store,
+GEORADIUSBYMEMBER_RO k m size unit option, GEOSEARCH k from by option option, GEOSEARCH k by from option,
+GEOSEARCH k from from by, GEOSEARCH k from by by, GEOSEARCH k from ASC ASC ASC, GEOSEARCH k by ASC ASC,
+GEOSEARCHSTORE out k from by option, GEOSEARCHSTORE out k from by STOREDIST
 """
 
 

@@ -32,11 +32,12 @@ WORDS = {
 }
 TEMPLATES = """
 XADD k new f v, XADD k new f v, XADD k new f v, XADD k new f v f w, XADD k trim trim new f v, XADD k NOMKSTREAM new f v,
-XADD k new f v f, XADD k MAXLEN 1 new, XTRIM k trim trim, XDEL k id id, XLEN k, XRANGE k from to count, XREVRANGE k to from count,
-XRANGE k - + x, XREAD count STREAMS k after, XREAD STREAMS k k after after, XREAD STREAMS k k after, XREAD maybe count k after x,
-XREAD GROUP g c STREAMS k 0, XREAD BLOCK x STREAMS k 0, XREAD BLOCK -1 STREAMS k 0, XREADGROUP COUNT 1 NOACK STREAMS k >,
-XGROUP CREATE k g start read, XGROUP CREATE k g 0 read read, XGROUP SETID k g start read, XGROUP CREATECONSUMER k g c,
-XGROUP DELCONSUMER b g c, XGROUP DESTROY b g, XREADGROUP GROUP g c count maybe STREAMS k next, XREADGROUP GROUP g c STREAMS k k >,
+XADD k new f v f, XADD k MAXLEN 1 new, XTRIM k trim trim, XDEL k id id, XLEN k, XRANGE k from to count,
+XREVRANGE k to from count, XRANGE k - + x, XREAD count STREAMS k after, XREAD STREAMS k k after after,
+XREAD STREAMS k k after, XREAD maybe count k after x, XREAD GROUP g c STREAMS k 0, XREAD BLOCK x STREAMS k 0,
+XREAD BLOCK -1 STREAMS k 0, XREADGROUP COUNT 1 NOACK STREAMS k >, XGROUP CREATE k g start read, XGROUP CREATE k g 0 read read,
+XGROUP SETID k g start read, XGROUP CREATECONSUMER k g c, XGROUP DELCONSUMER b g c, XGROUP DESTROY b g,
+XREADGROUP GROUP g c count maybe STREAMS k next, XREADGROUP GROUP g c STREAMS k k >,
 XREADGROUP GROUP g c COUNT 2 STREAMS k next, XREADGROUP GROUP g c count STREAMS k k next next, XACK k g id id, XPENDING k g,
 XPENDING k g from to n, XPENDING k g from to n c, XPENDING k g IDLE idle - + n, XPENDING k g - +, XPENDING k g IDLE 0 - +,
 XCLAIM k g c idle id id claim claim, XCLAIM k g c 0 id id id claim, XAUTOCLAIM k g c idle from count,

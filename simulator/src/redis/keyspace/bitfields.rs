@@ -22,9 +22,8 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, key: &[u8], words: &[&[u8]]) -> C
     }
     let before = db.get(key)?.map_or(0, Text::len);
     let len = padded_len(needed, before)?;
-    // The string grows even if every operation fails, but that does not abort a transaction.
-    db.record(if len > before { Impact::Write } else { Impact::None });
-    let (text, mut changed) = (db.open::<Text>(key)?, false);
+    // The string grows even if every operation fails.
+    let (text, mut changed) = (db.open::<Text>(key)?, len > before);
     text.resize(len, 0);
     let reply = array(operations.iter().map(|(field, action)| {
         let old = field.read(text);
@@ -39,7 +38,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, key: &[u8], words: &[&[u8]]) -> C
             return Value::Null;
         };
         field.write(text, new);
-        changed |= new != old || len > before;
+        changed |= new != old;
         Value::Integer(if matches!(action, Action::Set(_)) { old } else { new })
     }));
     if changed {

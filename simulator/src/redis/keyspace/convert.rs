@@ -196,11 +196,10 @@ pub(super) fn values(found: impl Iterator<Item = Option<impl AsRef<[u8]>>>) -> R
 }
 
 /// Limits a reply with parts of these sizes, because a short command may name one large value many times.
-pub(super) fn check_reply_size(sizes: impl Iterator<Item = usize>) -> Result<(), &'static str> {
-    match sizes.map(|size| size as u64).sum::<u64>() > MAX_REPLY {
-        true => Err("ERR the reply exceeds a simulated server's limit of 512 MiB"),
-        false => Ok(()),
-    }
+pub(super) fn check_reply_size(mut sizes: impl Iterator<Item = usize>) -> Result<(), &'static str> {
+    let room = sizes.try_fold(MAX_REPLY, |room, size| room.checked_sub(size as u64));
+    room.map(drop)
+        .ok_or("ERR the reply exceeds a simulated server's limit of 512 MiB")
 }
 
 /// Returns the reply to a command's `HELP`: its subcommands.

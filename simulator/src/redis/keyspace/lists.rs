@@ -119,7 +119,7 @@ fn position(list: Result<&List, &'static str>, value: &[u8], mut options: &[&[u8
             b"rank" => {
                 rank = Some(symmetric_int(number)?)
                     .filter(|rank| *rank != 0)
-                    .ok_or(ZERO_RANK)?
+                    .ok_or(ZERO_RANK)?;
             }
             b"count" => limit = Some(at_least(number, 0, "ERR COUNT can't be negative")?),
             b"maxlen" => most = at_least(number, 0, "ERR MAXLEN can't be negative")?,

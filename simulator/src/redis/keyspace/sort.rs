@@ -60,7 +60,7 @@ impl<'a> Options<'a> {
                 (b"desc", _) => options.descending = true,
                 (b"alpha", _) => options.alpha = true,
                 (b"limit", [skip, limit, rest @ ..]) => {
-                    (options.limit, words) = (Some([int(skip)?, int(limit)?]), rest)
+                    (options.limit, words) = (Some([int(skip)?, int(limit)?]), rest);
                 }
                 (b"store", [key, rest @ ..]) if name == "sort" => (options.store, words) = (Some(*key), rest),
                 (b"by", [pattern, rest @ ..]) => (options.by, words) = (Some(*pattern), rest),

@@ -43,20 +43,25 @@ impl CommandContext<'_, '_> {
                 (self.wrote, self.session.offset) = (true, offset);
             }
             if changed.impact == Impact::Watched {
-                self.touch_watchers(stamp, &changed, Transfer::parse(name, args, database)?);
+                self.touch_watchers(stamp, name, &changed, Transfer::parse(name, args, database)?);
             }
         }
         answer
     }
 
     /// Aborts the transactions that watch a key which a command changed.
-    fn touch_watchers(&mut self, stamp: Stamp, changed: &Changes, transfer: Option<Transfer<'_>>) {
+    fn touch_watchers(&mut self, stamp: Stamp, name: &str, changed: &Changes, transfer: Option<Transfer<'_>>) {
         let tables = &self.redis.data.tables;
         let touch = |session: &mut Session| {
-            session.is_touched |= session.watched.keys().any(|(database, key)| match &transfer {
-                Some(transfer) => transfer.affects((*database, key), tables, stamp.now_ms.cast_signed()),
-                None => *database == stamp.database && changed.contains(key),
-            });
+            session.is_touched |= session
+                .watched
+                .iter()
+                .any(|((database, key), existed)| match &transfer {
+                    Some(transfer) => transfer.affects((*database, key), tables, stamp.now_ms.cast_signed()),
+                    // A flush also reports keys that had expired.
+                    None if name == "flushdb" && !existed => false,
+                    None => *database == stamp.database && changed.contains(key),
+                });
         };
         touch(&mut self.session);
         if let Some(process) = &mut self.redis.process {

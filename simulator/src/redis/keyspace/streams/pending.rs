@@ -10,7 +10,7 @@ use super::super::convert::*;
 use super::super::{CommandResult, Db, Impact};
 use super::group::{Delivery, Group};
 use super::id::Id;
-use super::stream::entry_reply;
+use super::stream::{entry_reply, reply_size};
 use super::{Stream, quote};
 
 /// How many pending entries `XAUTOCLAIM` examines for each that it may claim.
@@ -77,7 +77,7 @@ fn summary(group: &Group) -> Value {
 /// Executes `XCLAIM`. `args` are IDs, then options.
 pub(super) fn claim(db: &mut Db<'_>, claimant: Claimant<'_>, min_idle: &[u8], args: &[&[u8]]) -> CommandResult {
     let [key, name, _] = claimant;
-    let group_id = db.group(key, name)?.1.last_id;
+    let (stream, group) = db.group(key, name)?;
     let min_idle = int(min_idle).or(Err("ERR Invalid min-idle-time argument for XCLAIM"))?;
     let ids = Vec::from_iter(args.iter().map_while(|word| Id::parse(word).ok()));
     let (mut claim, mut last_id) = (Claim::new(claimant, min_idle, db.now_ms), Id::MIN);
@@ -88,7 +88,7 @@ pub(super) fn claim(db: &mut Db<'_>, claimant: Claimant<'_>, min_idle: &[u8], ar
             (b"force", _) => claim.force = true,
             (b"justid", _) => claim.just_id = true,
             (b"idle", [ms, rest @ ..]) => {
-                (claim.at_ms, options) = (db.now_ms.saturating_sub(number(ms, "IDLE")?), rest)
+                (claim.at_ms, options) = (db.now_ms.saturating_sub(number(ms, "IDLE")?), rest);
             }
             (b"time", [ms, rest @ ..]) => (claim.at_ms, options) = (number(ms, "TIME")?, rest),
             (b"retrycount", [count, rest @ ..]) => {
@@ -101,7 +101,9 @@ pub(super) fn claim(db: &mut Db<'_>, claimant: Claimant<'_>, min_idle: &[u8], ar
     if !(0..=db.now_ms).contains(&claim.at_ms) {
         claim.at_ms = db.now_ms;
     }
-    if last_id > group_id {
+    let entries = ids.iter().filter_map(|id| stream.entries.get(id));
+    check_reply_size(entries.filter(|_| !claim.just_id).map(reply_size))?;
+    if last_id > group.last_id {
         db.change_group(key, name, Impact::Write)?.last_id = last_id;
     }
     for id in ids {

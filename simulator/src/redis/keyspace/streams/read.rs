@@ -10,7 +10,7 @@ use super::super::convert::*;
 use super::super::{CommandResult, Db, Impact, Item, Table, Text, Type};
 use super::group::Delivery;
 use super::id::Id;
-use super::stream::entry_reply;
+use super::stream::{entry_reply, reply_size};
 use super::{Stream, no_key_or_group};
 
 /// The most entries that a blocked read without `COUNT` gets when it wakes.
@@ -133,6 +133,8 @@ impl<'a> StreamRead<'a> {
         let starts = self.streams.iter().map(|[key, id]| self.start(db, key, id));
         let starts = starts.collect::<Result<Vec<_>, _>>()?;
         let (limit, mut found) = (self.limit.unwrap_or(usize::MAX), Vec::new());
+        let keys = self.streams.iter().zip(&starts);
+        check_reply_size(keys.map(|([key, _], after)| self.size_of_reread(db, key, *after, limit)))?;
         for ([key, _], after) in self.streams.iter().zip(starts) {
             let entries = match self.group {
                 None => {
@@ -170,6 +172,27 @@ impl<'a> StreamRead<'a> {
             (_, b">") => Ok(Id::MAX),
             _ => Ok(Id::parse(id)?),
         }
+    }
+
+    /// Returns the size of the entries that a read would return again if it named the key twice.
+    fn size_of_reread(&self, db: &Db<'_>, key: &[u8], after: Id, limit: usize) -> usize {
+        let (Ok(Some(stream)), Some(first)) = (db.get::<Stream>(key), after.next()) else {
+            return 0;
+        };
+        let Some([group, consumer]) = self.group else {
+            return stream
+                .after(after)
+                .take(limit)
+                .map(|(_, fields)| reply_size(fields))
+                .fold(0, usize::saturating_add);
+        };
+        let groups = stream.groups.get(group).into_iter();
+        let pending = groups
+            .flat_map(|group| group.pending_of(consumer, first, Id::MAX))
+            .take(limit);
+        pending
+            .map(|(id, _)| stream.entries.get(&id).map_or(64, reply_size))
+            .fold(0, usize::saturating_add)
     }
 
     /// Delivers the entries that the group has not read.

@@ -152,3 +152,8 @@ impl Stream {
 pub(super) fn entry_reply((id, fields): &(Id, Fields)) -> Value {
     array([id.reply(), array(fields.iter().map(bulk))])
 }
+
+/// Returns roughly the bytes that an entry takes in a reply.
+pub(super) fn reply_size(fields: &Fields) -> usize {
+    fields.iter().map(|field| field.len() + 32).sum()
+}
