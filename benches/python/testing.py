@@ -38,6 +38,7 @@ def testing(line: Callable[..., None]) -> None:
         client.incr("n")
         began = time.process_time()
         servers.act("crash 1")
+        servers.advance("20s")
         client.incr("n")
         print(f"a failover under redis-py takes {(time.process_time() - began) * 1e3:.0f} ms of CPU time", file=sys.stderr)
     with Servers("redis") as servers, Peer(("127.0.0.1", 0)) as peer:
