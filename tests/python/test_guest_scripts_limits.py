@@ -121,6 +121,10 @@ def test_no_arguments_crash_a_library_function(guest):
         assert reply == ":1" or "simulated server's limit" in reply, name
 
 
+def test_an_error_table_without_a_message_gets_one(guest):
+    assert guest.eval("error({err = {}})").startswith("-ERR unknown error script:")
+
+
 def test_large_but_finite_work_succeeds(guest):
     assert guest.eval("return #('a'):rep(1e5):match(('a?'):rep(1e5))") == ":100000"
     assert (

@@ -158,8 +158,11 @@ fn error_message(failure: LuaError) -> Vec<u8> {
     };
     match raised {
         LuaValue::Table(table) => match table.get_str_bytes(b"err") {
-            LuaValue::Nil => b"ERR unknown error".into(),
-            message => until_nul(&tables::display(message)).into(),
+            message @ (LuaValue::Str(_) | LuaValue::Float(_) | LuaValue::Int(_)) => {
+                until_nul(&tables::display(message)).into()
+            }
+            // Redis 7.0 crashes here.
+            _ => b"ERR unknown error".into(),
         },
         _ => [b"ERR ", until_nul(&tables::display(raised))].concat(),
     }
