@@ -126,3 +126,20 @@ def test_expired_keys_are_not_listed_before_or_after_a_full_resync(guests):
         assert keys == [b"kept", b"longer", b"spared"]
         assert (guests.call(client, "DBSIZE"), guests.call(client, "SCAN 0")) == (3, [b"0", keys])
         assert {guests.call(client, "RANDOMKEY") for _ in range(40)} == set(keys)
+
+
+@pytest.mark.parametrize("third", ["INCR n", "EVAL \"return redis.call('incr', 'n')\" 0"])
+def test_a_replica_never_has_half_of_a_transaction(third):
+    seen = set()
+    for seed in range(10):
+        guests = Guests(seed=seed, jitter="20ms")
+        commands = ["MULTI", "INCR n", "INCR n", third, "INCR n", "INCR n", "EXEC"]
+        guests.world.write(guests.connect(), "".join(f"{command}\r\n" for command in commands))
+        reader = guests.connect(2)
+        for _ in range(150):
+            guests.world.write(reader, "GET n\r\n")
+            guests.world.run_for(1_000)
+        guests.world.run_for(100_000)
+        replies = b"".join(data for _, link, data in iter(guests.world.poll_guests, None) if link == reader)
+        seen.update(replies.split())
+    assert seen == {b"$-1", b"$1", b"5"}

@@ -159,6 +159,16 @@ def test_a_retry_that_changes_nothing_is_a_repeat(redis_server, command):
     assert commands(redis_server.repeated()) == [command]
 
 
+def test_a_script_that_is_retried_by_its_hash_is_a_repeat(redis_server):
+    client, source = connect(redis_server, socket_timeout=0.3), "return redis.call('incr', KEYS[1])"
+    digest = client.script_load(source)
+    with reply_is_lost(redis_server):
+        client.eval(source, 1, "n")
+    assert (client.evalsha(digest, 1, "other"), redis_server.repeated()) == (1, [])
+    assert client.evalsha(digest, 1, "n") == 2
+    assert len(redis_server.repeated()) == 1
+
+
 @pytest.mark.parametrize(("name", "later", "repeats"), [("one", "1s", 1), ("other", "1s", 0), ("one", "600s", 0)])
 def test_another_clients_write_is_no_repeat(redis_server, name, later, repeats):
     client = connect(redis_server, socket_timeout=0.3, client_name="one")

@@ -10,7 +10,36 @@ pub(super) use crate::redis::keyspace::DATABASES;
 use crate::redis::keyspace::{Changes, CommandResult, Impact, Transfer, check_flush_mode, check_sort_in_cluster};
 use crate::redis::ok;
 
+/// The state of a transaction or a script, whose writes replicas must apply together.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Batch {
+    Empty,
+    /// `MULTI` has been sent to the replicas.
+    Open,
+}
+
 impl CommandContext<'_, '_> {
+    /// Sends all writes of `run` to the replicas between one `MULTI` and one `EXEC`.
+    pub(super) fn atomically<T>(&mut self, run: impl FnOnce(&mut Self) -> T) -> T {
+        if self.batch.is_some() {
+            return run(self);
+        }
+        self.batch = Some(Batch::Empty);
+        let result = run(self);
+        let clock = self.redis.clock_ms(self.now);
+        if self.batch.take() == Some(Batch::Open)
+            && let Some(process) = self
+                .redis
+                .process
+                .as_mut()
+                .filter(|process| process.server.is_primary())
+        {
+            let offset = process.server.propagate(0, &[b"EXEC"], clock);
+            self.session.offset = if self.wrote { offset } else { self.session.offset };
+        }
+        result
+    }
+
     /// Executes a command on the data. `name` is in lower case.
     pub(super) fn on_data(&mut self, name: &str, args: &[&[u8]]) -> CommandResult {
         if self.gate.is_some() {
@@ -36,6 +65,10 @@ impl CommandContext<'_, '_> {
         };
         let (answer, changed) = Arc::make_mut(&mut self.redis.data).run(stamp, self.session.resp3, name, args);
         if let Some(process) = self.redis.process.as_mut().filter(|_| !changed.is_empty()) {
+            if self.batch == Some(Batch::Empty) && process.server.is_primary() {
+                self.batch = Some(Batch::Open);
+                process.server.propagate(0, &[b"MULTI"], clock);
+            }
             let head = [GUEST_WRITE, &saved::encode(&stamp), name.as_bytes()];
             let offset = process.server.propagate(0, &[&head, args].concat(), clock);
             self.redis.guests_wrote = true;

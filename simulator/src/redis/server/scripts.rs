@@ -140,13 +140,6 @@ impl CommandContext<'_, '_> {
         }
         let (database, resp3) = (self.session.database, self.session.resp3);
         let mut settings = self.scripts()?.settings;
-        let mut client = ScriptClient {
-            is_read_only: is_read_only || script.flags.is_some_and(|flags| flags.no_writes),
-            needs_one_slot: script.flags.is_some_and(|flags| !flags.allow_cross_slot_keys),
-            slot: keys.first().map(|key| key_slot(key)),
-            has_written: false,
-            context: self,
-        };
         let invocation = Invocation {
             program: &script.program,
             sha: &sha,
@@ -154,11 +147,15 @@ impl CommandContext<'_, '_> {
             args,
             resp3,
         };
-        let reply = lua::run(&invocation, &mut settings, &mut client);
-        if client.has_written {
-            let offset = self.propagate_marker(b"EXEC");
-            self.session.offset = if self.wrote { offset } else { self.session.offset };
-        }
+        let reply = self.atomically(|context| {
+            let mut client = ScriptClient {
+                is_read_only: is_read_only || script.flags.is_some_and(|flags| flags.no_writes),
+                needs_one_slot: script.flags.is_some_and(|flags| !flags.allow_cross_slot_keys),
+                slot: keys.first().map(|key| key_slot(key)),
+                context,
+            };
+            lua::run(&invocation, &mut settings, &mut client)
+        });
         (self.session.database, self.session.resp3) = (database, resp3);
         self.scripts()?.settings = settings;
         Ok(reply)
@@ -194,19 +191,6 @@ impl CommandContext<'_, '_> {
             check_routing(gate.node, self.redis.data(), &[argv], asked)
         })
     }
-
-    /// Sends `MULTI` or `EXEC` to the replicas, which apply the writes between them together. Returns the offset.
-    fn propagate_marker(&mut self, marker: &[u8]) -> u64 {
-        let clock = self.redis.clock_ms(self.now);
-        let primary = self
-            .redis
-            .process
-            .as_mut()
-            .filter(|process| process.server.is_primary());
-        primary.map_or(self.session.offset, |process| {
-            process.server.propagate(0, &[marker], clock)
-        })
-    }
 }
 
 /// Executes the commands of one running script.
@@ -216,8 +200,6 @@ struct ScriptClient<'c, 'a, 'b> {
     needs_one_slot: bool,
     /// The slot of the first key that the script declared or used.
     slot: Option<u16>,
-    /// Whether a write command has passed the checks.
-    has_written: bool,
 }
 
 impl Host for ScriptClient<'_, '_, '_> {
@@ -242,9 +224,6 @@ impl Host for ScriptClient<'_, '_, '_> {
             let missing = "redis.set_repl";
             self.context.effects.redis.push(Fact::Unsupported(missing.into()));
             return Err(unsupported(missing));
-        }
-        if writes && !core::mem::replace(&mut self.has_written, true) {
-            self.context.propagate_marker(b"MULTI");
         }
         self.context.session.resp3 = options.resp3;
         self.context.execute(argv)

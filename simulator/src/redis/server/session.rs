@@ -11,6 +11,7 @@ use quorate::replication::Access;
 use quorate::resp::{Bytes, Value};
 
 use super::catalog::find_command;
+use super::databases::Batch;
 use super::errors::unknown_command;
 use super::{Process, Redis};
 use crate::network::GUESTS;
@@ -56,6 +57,7 @@ pub(super) struct CommandContext<'a, 'b> {
     /// Whether the command changed data, and whether it closes the connection.
     pub(super) wrote: bool,
     pub(super) quits: bool,
+    pub(super) batch: Option<Batch>,
 }
 
 impl Process {
@@ -89,6 +91,7 @@ impl Redis {
             effects,
             wrote: false,
             quits: false,
+            batch: None,
         };
         let reply = context.process(&argv).unwrap_or_else(|refusal| Some(error(&refusal)));
         let (
@@ -274,7 +277,7 @@ impl CommandContext<'_, '_> {
         match self.end_transaction() {
             (_, true) => Err("EXECABORT Transaction discarded because of previous errors.".into()),
             _ if is_touched => Ok(Value::NullArray),
-            (queued, _) => Ok(array(queued.iter().map(|argv| self.execute_queued(argv)))),
+            (queued, _) => Ok(self.atomically(|context| array(queued.iter().map(|argv| context.execute_queued(argv))))),
         }
     }
 }
