@@ -125,7 +125,7 @@ impl Checker {
                 Fact::Reassigns { slots, surveyed } => self.check_reassigned(slots, surveyed, servers, members),
                 Fact::Broken(text) => {
                     self.violations
-                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)))
+                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));
                 }
             }
         }

@@ -117,7 +117,7 @@ impl Checker {
                 Fact::Voted { group, leader, epoch } => self.voted(node, *group, leader, *epoch),
                 Fact::Broken(text) => {
                     self.violations
-                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)))
+                        .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));
                 }
             }
         }
