@@ -1,5 +1,5 @@
 //! Translation of the machines' addresses in replies to guests, and in their commands. Only this boundary knows the
-//! real ports, so a run does not depend on them.
+//! real ports. A run depends on them only if a command names one, and then its script has them.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
