@@ -236,6 +236,10 @@ impl RawWorld {
         self.world.keep_time(passed as u64, may_lead) as f64
     }
 
+    pub fn has_served_guests(&self) -> bool {
+        self.world.has_served_guests()
+    }
+
     pub fn down_machines(&self) {
         write_json(&self.world.down_machines());
     }

@@ -355,6 +355,12 @@ impl World {
         Ok(self.0.lock(py)?.keep_time(passed, may_lead))
     }
 
+    /// Returns whether one of the guests' requests for data has succeeded or, if they sent none, a command that does
+    /// more than set up a connection.
+    fn has_served_guests(&self, py: Python<'_>) -> PyResult<bool> {
+        Ok(self.0.lock(py)?.has_served_guests())
+    }
+
     /// Returns the machines that are down.
     fn down_machines(&self, py: Python<'_>) -> PyResult<Vec<u64>> {
         Ok(self.0.lock(py)?.down_machines())
@@ -368,7 +374,7 @@ impl World {
     }
 
     /// Returns what became of the guests' commands, under the keys ``"lost"``, ``"endangered"``, ``"unanswered"``,
-    /// ``"repeated"``, ``"redirected"`` and ``"unsupported"``.
+    /// ``"repeated"``, ``"late"``, ``"redirected"`` and ``"unsupported"``.
     fn findings(&self, py: Python<'_>) -> PyResult<std::collections::BTreeMap<&'static str, Vec<String>>> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
@@ -378,6 +384,7 @@ impl World {
             ("endangered", found.endangered),
             ("unanswered", found.unanswered),
             ("repeated", found.repeated),
+            ("late", found.late),
             ("redirected", found.redirected),
             ("unsupported", found.unsupported),
         ]

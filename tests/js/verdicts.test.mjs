@@ -84,8 +84,9 @@ test("a storm hits a program that ends at once, and repeats one seed", async () 
   assert.deepEqual(others, []);
   assert.match(trouble.report, new RegExp(`^seed ${trouble.seed}: .*\\nfaults \\(1\\):\\n  at \\d\\.\\d{3}s ${action}\\n`));
   const runs = [];
-  const again = await storm("redis", fragile, { seed: trouble.seed, progress: (...run) => runs.push(run) });
-  assert.deepEqual([runs, again.seed, again.faults[0][0][1]], [[[1, 1]], trouble.seed, action]);
+  const again = await storm("redis", fragile, { seed: trouble.seed, jobs: 1, progress: (...run) => runs.push(run) });
+  assert.deepEqual([runs, again.seed, again.faults[0][0][1]], [[[1, 10]], trouble.seed, action]);
+  assert.ok(trouble.recurred);
 });
 
 test("a storm that passes counts its faults, and one without any fails", async () => {
@@ -94,6 +95,17 @@ test("a storm that passes counts its faults, and one without any fails", async (
   const [[runs, faults]] = summaries;
   assert.equal(runs, 8);
   assert.ok(Object.values(faults).reduce((sum, count) => sum + count) >= 8);
+  await assert.rejects(storm("redis", function* () { yield; }), /generator/);
   let calls = 0;
-  await assert.rejects(storm("redis", (servers) => calls++ === 0 && fragile(servers), { seed: 1 }), NoFaultsError);
+  await assert.rejects(storm("redis", (servers) => calls++ === 0 && fragile(servers), { seeds: 1 }), NoFaultsError);
+  await assert.rejects(storm("redis", (servers) => servers.advance("30s"), { seeds: 2 }), { name: "NoFaultsError", message: /none of the scenario's commands succeeded/ });
+});
+
+test("a failure that does not recur is called one", async () => {
+  let runs = 0;
+  const trouble = await storm("redis", async (servers) => {
+    await fragile(servers).catch(() => {});
+    assert.ok(runs++ !== 1);
+  }, { seeds: 1 });
+  assert.deepEqual([trouble.recurred, /did not recur/.test(trouble.report)], [false, true]);
 });

@@ -186,9 +186,13 @@ if __name__ == "__main__":
 
 def test_a_storm_that_finds_nothing_tries_every_seed():
     told = []
-    with pytest.warns(RuntimeWarning, match="never connected"):
-        trouble = storm("redis", lambda servers: servers.advance("40s"), seeds=3, progress=lambda done, _: told.append(done))
-    assert trouble is None
+
+    def waits(servers):
+        with contextlib.suppress(redis.RedisError):
+            redis.Redis(port=servers.port, **ONCE).ping()
+        servers.advance("40s")
+
+    assert storm("redis", waits, seeds=3, progress=lambda done, _: told.append(done)) is None
     assert told == [1, 2, 3]
 
 

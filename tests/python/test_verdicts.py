@@ -1,10 +1,13 @@
 """A program gets from simulated servers the verdict that real servers would give, and the findings are facts."""
 
 import contextlib
+import itertools
+import os
 import pickle
 import random
 import re
 import socket
+import sys
 import time
 
 import pytest
@@ -108,6 +111,23 @@ def test_a_crashed_server_refuses_connections_until_it_restarts(system):
             socket.create_connection((servers.host, servers.port)).close()
 
 
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux lets a process shut down a listener that it shares")
+@pytest.mark.filterwarnings("ignore:.*multi-threaded:DeprecationWarning")
+def test_a_forked_worker_does_not_keep_a_crashed_port_open(redis_server):
+    if (worker := os.fork()) == 0:
+        time.sleep(60)
+        os._exit(0)
+    try:
+        redis_server.act("crash 1")
+        with pytest.raises(ConnectionRefusedError):
+            socket.create_connection((redis_server.host, redis_server.port)).close()
+        redis_server.act("restart 1")
+        assert connect(redis_server).ping()
+    finally:
+        os.kill(worker, 9)
+        os.waitpid(worker, 0)
+
+
 # ---- settings
 
 
@@ -138,6 +158,8 @@ def test_a_program_keeps_its_master_name_and_port():
         ("sentinel", {"master_name": "my master"}, SimError, "without spaces"),
         ("cluster", {"ports": [0] * 7}, ValueError, "at most 6"),
         ("cluster", {"ports": [70_000]}, ValueError, "65535"),
+        ("redis", {"ports": 6379}, TypeError, "ports must be a list"),
+        ("redis", {"password": 1}, TypeError, "password must be a str"),
     ],
 )
 def test_invalid_settings_are_refused(system, settings, error, message):
@@ -216,6 +238,26 @@ def test_moving_slots_loses_no_write(seed):
         assert (servers.lost(), servers.endangered(), servers.unanswered()) == ([], [], [])
 
 
+def test_a_late_reply_is_listed_but_a_blocking_pop_is_not(redis_server):
+    client = connect(redis_server)
+    client.ping()
+    redis_server.act("pause 1")
+    redis_server.after("300ms", "resume 1")
+    client.rpush("jobs", "one")
+    with socket.create_connection((redis_server.host, redis_server.port)) as link:
+        link.sendall(b"BLPOP other 0\r\n")
+        redis_server.advance("1s")
+        client.rpush("other", "two")
+        assert b"two" in link.recv(100)
+    assert commands(redis_server.world.findings()["late"]) == ["RPUSH jobs one"]
+
+
+def test_a_limit_of_the_simulator_is_reported(redis_server):
+    with pytest.raises(redis.ResponseError, match="limit"):
+        connect(redis_server).eval("string.rep('x', 2^29)", 0)
+    assert redis_server.unsupported() == ["EVAL PAST A LIMIT"]
+
+
 def test_the_report_has_readable_times_the_failover_and_missing_commands(redis_sentinel):
     client = connect(redis_sentinel)
     client.pipeline().execute_command("FCALL", "f", 0).execute(raise_on_error=False)
@@ -248,7 +290,8 @@ def test_a_storm_hits_a_program_that_ends_at_once_and_repeats_one_seed():
     assert (second, third.endswith(action)) == ("faults (1):", True)
     runs = []
     again = storm("redis", fragile, seed=trouble.seed, progress=lambda done, seeds: runs.append((done, seeds)))
-    assert (runs, again.seed, again.faults[0][0][1]) == ([(1, 1)], trouble.seed, action)
+    assert (runs, again.seed, again.faults[0][0][1]) == ([(1, 10)], trouble.seed, action)
+    assert trouble.recurred
     assert pickle.loads(pickle.dumps(trouble)) == trouble
 
 
@@ -295,15 +338,54 @@ def test_a_storm_in_which_no_fault_took_effect_fails():
             connect(servers).incr("n")
 
     with pytest.raises(NoFaultsError, match="in 1 runs"):
-        storm("redis", works_once, seed=1)
+        storm("redis", works_once, seeds=1)
 
 
-def test_an_async_scenario_is_refused():
-    async def never_runs(_):
+@pytest.mark.parametrize("command", [None, ("GET", "k"), ("FCALL", "f", 0)])
+def test_a_storm_of_a_program_that_is_never_served_fails(command):
+    def swallows_errors(servers):
+        with contextlib.suppress(redis.RedisError):
+            if command:
+                connect(servers, password="secret" if "FCALL" in command else None).execute_command(*command)
+        servers.advance("30s")
+
+    with pytest.raises(NoFaultsError, match="none of the scenario's commands succeeded"):
+        storm("redis", swallows_errors, seeds=2, password="secret")
+
+
+def test_a_storm_that_passes_warns_of_missing_commands():
+    def tolerant(servers):
+        with contextlib.suppress(redis.RedisError):
+            fragile(servers)
+            connect(servers).execute_command("FCALL", "f", 0)
+
+    with pytest.warns(RuntimeWarning, match="lacks: FCALL"):
+        assert storm("redis", tolerant, seeds=2) is None
+
+
+def test_a_failure_that_does_not_recur_is_called_one():
+    runs = itertools.count()
+
+    def fails_once(servers):
+        with contextlib.suppress(redis.RedisError):
+            fragile(servers)
+        assert next(runs) != 1
+
+    trouble = storm("redis", fails_once, seeds=1)
+    assert not trouble.recurred
+    assert "did not recur" in trouble.report
+
+
+def test_a_scenario_that_would_not_run_is_refused():
+    async def coroutine(_):
         pytest.fail("it ran")
 
-    with pytest.raises(TypeError, match=r"asyncio\.run"):
-        storm("redis", never_runs)
+    def generator(_):
+        yield
+
+    for scenario in (coroutine, generator):
+        with pytest.raises(TypeError, match=r"asyncio\.run"):
+            storm("redis", scenario)
 
 
 def test_a_storm_that_passes_counts_its_faults():

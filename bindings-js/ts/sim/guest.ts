@@ -14,6 +14,7 @@ export interface Findings {
   readonly endangered: string[];
   readonly unanswered: string[];
   readonly repeated: string[];
+  readonly late: string[];
   readonly redirected: string[];
   readonly unsupported: string[];
 }

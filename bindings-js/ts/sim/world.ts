@@ -521,6 +521,12 @@ export class World {
   }
 
   /** {@core} */
+  hasServedGuests(): boolean {
+    const world = this.#handle.live;
+    return ask(() => world.has_served_guests());
+  }
+
+  /** {@core} */
   downMachines(): number[] {
     const world = this.#handle.live;
     return shown(() => world.down_machines());

@@ -5,9 +5,9 @@ import type { Fault } from "../sim/guest.js";
 import type { World } from "../sim/world.js";
 import { type Scenario, Servers, type ServersOptions, type System } from "./servers.js";
 
-/** How to search, and the settings of the worlds. With `seed`, only that seed is run. */
+/** How to search, and the settings of the worlds. With `seed`, every run has that seed. */
 export type StormOptions = ServersOptions & {
-  /** The number of runs. Default 1000. */
+  /** The number of runs. Default 1000, or 10 with `seed`. */
   readonly seeds?: number;
   /** The number of runs at a time, on this thread. Default 8, or 1 with fixed ports. */
   readonly jobs?: number;
@@ -28,13 +28,19 @@ export interface Trouble {
   /** Repeats the run without the program. */
   readonly script: string;
   readonly report: string;
+  /** Whether the scenario failed again under these faults. If not, they may not be the cause. */
+  readonly recurred: boolean;
 }
 
-/** A storm proved nothing, because no fault took effect while its scenario was running. `code` is `no_faults`. */
+/** A storm proved nothing, because no fault took effect while its scenario was using the servers. `code` is `no_faults`. */
 export class NoFaultsError extends QuorateError {}
 
 // The name is a string, so that it survives a minifier.
 Object.defineProperty(NoFaultsError.prototype, "name", { value: "NoFaultsError", configurable: true, writable: true });
+
+// A program's timing varies, so a failure may need several runs to show again.
+const RERUNS = 10;
+const CONFIRMATIONS = 3;
 
 /** A finished run. Its world is not freed yet. */
 interface Run {
@@ -53,26 +59,26 @@ type Attempt = (seed: number, planned: readonly Fault[]) => Promise<Run>;
  *
  * A first run without faults shows when and where the scenario uses the servers, and the faults aim at that.
  *
- * @throws {NoFaultsError} if no fault took effect.
+ * @throws {NoFaultsError} if no fault took effect, or if none of the scenario's commands succeeded.
  */
 export async function storm(system: System, scenario: Scenario, options: StormOptions = {}): Promise<Trouble | undefined> {
   const hasFixedPorts = Array.isArray(options.ports) && options.ports.some(Boolean);
-  const { seeds = 1000, seed, jobs = hasFixedPorts ? 1 : 8, progress = printProgress, summary = printSummary, ...settings } = options;
+  const { seed: onlySeed, seeds = onlySeed === undefined ? 1000 : RERUNS, jobs = hasFixedPorts ? 1 : 8, progress = printProgress, summary = printSummary, ...settings } = options;
   if (!(seeds >= 1 && jobs >= 1)) throw new ArgumentError(`seeds and jobs must be at least 1, found ${String(seeds)} and ${String(jobs)}`);
   if (hasFixedPorts && jobs > 1) throw new ArgumentError("runs on fixed ports need jobs to be 1");
-  const [first, count] = seed === undefined ? [1, Math.floor(seeds)] : [Number(seed), 1];
+  const count = Math.floor(seeds);
   const attempt: Attempt = async (seed, planned) => runScenario(await Servers.start(system, { ...settings, seed }), scenario, seed, planned);
   const probe = await attempt(1, []);
-  if (probe.failure) return troubleOf(probe);
+  if (probe.failure) return troubleOf(probe, true);
   const { world } = probe.servers;
-  if (!world.toScript().includes("guest 1 connect")) emitWarning("the scenario never connected to the simulated servers");
 
   const kinds: Record<string, number> = {};
   const failures: Run[] = [];
   let [started, done] = [0, 0];
   const work = async (): Promise<void> => {
     while (started < count && failures.length === 0) {
-      const seed = first + started++;
+      started++;
+      const seed = Number(onlySeed ?? started);
       const run = await attempt(seed, world.aimedFaults(seed));
       progress(++done, count);
       for (const kind of run.faults.map(kindOf)) kinds[kind] = (kinds[kind] ?? 0) + 1;
@@ -81,9 +87,15 @@ export async function storm(system: System, scenario: Scenario, options: StormOp
     }
   };
   await Promise.all(Array.from({ length: Math.min(jobs, count) }, work));
+  const [isServed, { unsupported }, probeReport] = [world.hasServedGuests(), world.findings(), world.guestReport()];
   world.free();
   const [failed] = failures.sort((a, b) => a.seed - b.seed);
-  if (failed) return troubleOf(await shrink(failed, attempt));
+  if (failed) {
+    const smallest = await shrink(failed, attempt);
+    return troubleOf(smallest, await recurs(smallest, attempt));
+  }
+  if (!isServed) throw new NoFaultsError("no_faults", `none of the scenario's commands succeeded, even without faults\n${probeReport}`.trim());
+  if (unsupported.length > 0) emitWarning(`the scenario uses commands that the simulator lacks: ${unsupported.join(", ")}`);
   if (Object.keys(kinds).length === 0) throw new NoFaultsError("no_faults", `no fault took effect in ${String(count)} runs: the scenario ended before each of them`);
   summary(count, kinds);
   return undefined;
@@ -91,14 +103,16 @@ export async function storm(system: System, scenario: Scenario, options: StormOp
 
 async function runScenario(servers: Servers, scenario: Scenario, seed: number, planned: readonly Fault[]): Promise<Run> {
   let failure: Run["failure"];
+  let result: unknown;
   try {
     for (const [after, action] of planned.flat()) servers.after(after, action);
-    await scenario(servers);
+    result = await scenario(servers);
   } catch (error) {
     failure = { error };
   } finally {
     servers.close();
   }
+  if (Object.prototype.toString.call(result).endsWith("Generator]")) throw new ArgumentError("a scenario must not be a generator");
   return { seed, planned, faults: appliedFaults(servers.world, planned.length), servers, failure };
 }
 
@@ -119,11 +133,21 @@ async function shrink(failed: Run, attempt: Attempt): Promise<Run> {
   return failed;
 }
 
-function troubleOf({ seed, faults, servers, failure }: Run): Trouble {
+async function recurs({ seed, planned }: Run, attempt: Attempt): Promise<boolean> {
+  for (let tries = 0; tries < CONFIRMATIONS; tries++) {
+    const { servers, failure } = await attempt(seed, planned);
+    servers.world.free();
+    if (failure) return true;
+  }
+  return false;
+}
+
+function troubleOf({ seed, faults, servers, failure }: Run, recurred: boolean): Trouble {
   const error = failure?.error;
-  const remark = faults.length === 0 ? "The scenario fails without any fault.\n" : "";
+  let remark = faults.length === 0 ? "The scenario fails without any fault.\n" : "";
+  if (!recurred) remark = `The failure did not recur in ${String(CONFIRMATIONS)} more runs, so the faults may not be its cause.\n`;
   const report = `seed ${String(seed)}: ${String(error)}\n${remark}${servers.report()}\nrepeat it: storm(..., { seed: ${String(seed)} })`;
-  return { seed, faults, error, script: servers.world.toScript(), report };
+  return { seed, faults, error, script: servers.world.toScript(), report, recurred };
 }
 
 function kindOf([start]: Fault): string {

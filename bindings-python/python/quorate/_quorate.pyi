@@ -3935,7 +3935,7 @@ class World:
     def findings(self, /) -> dict[str, list[str]]:
         """
         Returns what became of the guests' commands, under the keys ``"lost"``, ``"endangered"``, ``"unanswered"``,
-        ``"repeated"``, ``"redirected"`` and ``"unsupported"``.
+        ``"repeated"``, ``"late"``, ``"redirected"`` and ``"unsupported"``.
         """
     @staticmethod
     def from_script(text: str) -> World:
@@ -3948,6 +3948,11 @@ class World:
     def guest_report(self, /) -> str:
         """
         Returns the faults, the failovers and the `findings` as text.
+        """
+    def has_served_guests(self, /) -> bool:
+        """
+        Returns whether one of the guests' requests for data has succeeded or, if they sent none, a command that does
+        more than set up a connection.
         """
     def history(self, /) -> list[Operation]:
         """

@@ -11,7 +11,7 @@ use quorate::replication::HistoryCause;
 use super::action::GuestAction;
 use super::addresses::{Ports, RecordedPorts};
 use super::etcd::EtcdConnection;
-use super::faults::{Target, WINDOW};
+use super::faults::{Purpose, Target, WINDOW};
 use super::journal::Journal;
 use super::redis::RedisConnection;
 use super::schedule::Schedule;
@@ -78,6 +78,7 @@ pub(super) struct Shared {
     /// The number of requests for data, and the targets of the early ones.
     pub(super) requests: u64,
     pub(super) targets: Vec<Target>,
+    pub(super) best_success: Purpose,
     /// The times at which a machine became a master or the leader.
     pub(super) promotions: Vec<(Time, u64)>,
     /// The etcd members that led at their last tick.
@@ -126,6 +127,10 @@ impl GuestContext<'_> {
         if self.shared.elapsed(self.context.now) < WINDOW {
             self.shared.targets.push(Target { node: self.node, slot });
         }
+    }
+
+    pub(super) fn note_success(&mut self, purpose: Purpose) {
+        self.shared.best_success = self.shared.best_success.max(purpose);
     }
 
     /// Lets time advance for the guest's backoff, after a failure that it can only wait out.

@@ -9,6 +9,7 @@ use quorate::revision::{Ask, Error, Reply, Request, Served, WatchResponse};
 
 use super::action::GuestAction;
 use super::connections::{GuestContext, GuestOutput, network_id};
+use super::faults::Purpose;
 use crate::network::Address;
 use crate::revision::keys::send;
 use crate::revision::payload::Body;
@@ -79,6 +80,9 @@ impl EtcdConnection {
                 if !matches!(body, Body::Response(_)) {
                     guest.back_off();
                 }
+                if matches!(body, Body::Response(Ok(_))) {
+                    guest.note_success(Purpose::Data);
+                }
                 self.front.reply(gateway_stream, body.into_reply(), now);
             }
             (_, Body::WatchResponse(response), _) if self.cancelled.contains(&response.watch_id) => {}
@@ -104,6 +108,9 @@ impl EtcdConnection {
         let requires_leader = self.front.requires_leader();
         let is_leaderless = guest.scene.store(guest.node).is_some_and(|(_, leader)| leader == 0);
         let opens_stream = matches!(ask, Ask::Call(_)) || matches!(ask, Ask::Watch(_)) && self.watch.is_none();
+        if !matches!(ask, Ask::Call(_)) {
+            guest.note_success(Purpose::Other);
+        }
         let stream = match &ask {
             _ if requires_leader && is_leaderless && opens_stream => {
                 guest.back_off();

@@ -14,10 +14,21 @@ use crate::world::World;
 const STEP: Time = 100 * MILLISECOND;
 /// Faults begin within this time of the guests' start.
 pub(super) const WINDOW: Time = 20 * SECOND;
+/// A shorter run may owe its length to a busy machine, and not to its waits.
+const MIN_WAITING: Time = SECOND;
 
 /// One fault, as actions for [`World::plan`] with their delays in microseconds: the first starts it and the second ends
 /// it.
 pub type Fault = Vec<(Time, String)>;
+
+/// The reason for a guest's command, in the order of what its success proves.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Purpose {
+    #[default]
+    Handshake,
+    Other,
+    Data,
+}
 
 /// The destination of a guest's request.
 #[derive(Clone, Copy, Debug)]
@@ -51,28 +62,43 @@ impl World {
         Vec::from_iter((0..=random.below(4)).map(|nth| self.aimed_fault(nth, &mut Random::new(seed, 9 + nth))))
     }
 
+    /// Returns whether the guests got any work done: one of their requests for data has succeeded or, if they sent none,
+    /// a command that does more than set up a connection.
+    pub fn has_served_guests(&self) -> bool {
+        let shared = &self.engine.guests.shared;
+        shared.best_success
+            >= if shared.requests > 0 {
+                Purpose::Data
+            } else {
+                Purpose::Other
+            }
+    }
+
     fn aimed_fault(&self, nth: u64, random: &mut Random) -> Fault {
         let shared = &self.engine.guests.shared;
         // A fraction selects about the same request even if the number of requests varies.
         let request = ((random.below(1 << 20) * shared.targets.len() as u64) >> 20) as usize;
         let target = shared.targets.get(request);
-        // The first of these times that is within the run does not depend on the run's exact length.
+        // Every choice is drawn, even if it is not used, so that the others do not depend on the run's length.
         let times: [Time; 16] = core::array::from_fn(|_| random.below(WINDOW / STEP) * STEP);
-        let time = times.into_iter().find(|time| time + STEP <= shared.elapsed(self.now()));
-        let (trigger, from) = match (time.filter(|_| random.below(2) == 0), target) {
-            (None, Some(_)) => (format!("request {}: ", request + 1), 0),
-            _ => (String::new(), time.unwrap_or(0)),
+        let [prefers_request, hits_any, moves_slot] = [2, 4, 2].map(|choices| random.below(choices) == 0);
+        let elapsed = shared.elapsed(self.now());
+        let time = times.into_iter().find(|time| time + STEP <= elapsed);
+        let (trigger, from) = match (time, target) {
+            (Some(time), Some(_)) if !prefers_request && elapsed >= MIN_WAITING => (String::new(), time),
+            (_, Some(_)) => (format!("request {}: ", request + 1), 0),
+            (_, None) => (String::new(), time.unwrap_or(0)),
         };
         // A short fault tests retries, and a long one causes a failover.
         let most = if random.below(2) == 0 { 15 } else { 150 };
         let until = from + (1 + random.below(most)) * STEP;
-        let node = match target.filter(|_| random.below(4) > 0) {
+        let node = match target.filter(|_| !hits_any) {
             Some(target) => target.node,
             None => self.any_machine(random),
         };
         // A second move could begin before the nodes agree on the first, which no administrator's tool allows.
         let slot_move = target
-            .filter(|_| nth == 0)
+            .filter(|_| nth == 0 && moves_slot)
             .and_then(|target| self.slot_move(*target, random));
         let [begins, ends] = slot_move.unwrap_or_else(|| self.fault_on(node, random));
         Vec::from([(from, format!("{trigger}{begins}")), (until, trigger + &ends)])
@@ -102,9 +128,9 @@ impl World {
         }
     }
 
-    /// Moves the target's slot, in every second case. `fix` closes the slot if another fault has interrupted the move.
+    /// Moves the target's slot. `fix` closes the slot if another fault has interrupted the move.
     fn slot_move(&self, target: Target, random: &mut Random) -> Option<[String; 2]> {
-        let slot = target.slot.filter(|_| random.below(2) == 0)?;
+        let slot = target.slot?;
         let servers = self.engine.scene.servers().iter();
         let masters = Vec::from_iter(servers.filter(|server| server.follows().is_none() && server.id != target.node));
         let to = masters.get(random.below(masters.len().max(1) as u64) as usize)?.id;

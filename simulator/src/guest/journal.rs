@@ -15,6 +15,8 @@ use crate::time::{MILLISECOND, SECOND, Time};
 const RETRY_WITHIN: Time = 120 * SECOND;
 /// A retry may be noticed this much earlier than the close of the first attempt's connection.
 const CLOSE_DELAY: Time = 100 * MILLISECOND;
+/// A reply is late from this delay on. Few clients have a shorter timeout.
+const LATE: Time = 100 * MILLISECOND;
 /// The number of bytes of a script that a finding shows.
 const SHOWN_SCRIPT: usize = 40;
 /// The number of bytes of a command that a finding shows.
@@ -33,6 +35,8 @@ pub struct Findings {
     pub unanswered: Vec<String>,
     /// Unanswered writes that ran again. This is a guess, because another client may send an equal command.
     pub repeated: Vec<String>,
+    /// Writes whose reply took 100 ms or more. A client may have timed out and retried on the same connection.
+    pub late: Vec<String>,
     /// Commands that were answered with `MOVED` or `ASK`.
     pub redirected: Vec<String>,
     /// The names of the commands that guests used and the simulated servers lack.
@@ -109,6 +113,7 @@ pub(super) struct Journal {
     /// The number of unanswered writes. While there is none, a write that changes nothing cannot be a retry.
     unanswered: usize,
     clients: BTreeMap<u64, Client>,
+    late: Vec<String>,
     redirected: Vec<String>,
     unsupported: BTreeSet<String>,
 }
@@ -157,6 +162,18 @@ impl Journal {
         true
     }
 
+    pub(super) fn check_delay(&mut self, write: Write, answered_at: Time) {
+        if let Some((request, _)) = self
+            .writes
+            .get(&write)
+            .filter(|(request, _)| answered_at >= request.at + LATE)
+        {
+            let delay = seconds(answered_at - request.at);
+            self.late
+                .push(format!("{}: answered after {delay}", request.describe()));
+        }
+    }
+
     pub(super) fn named(&mut self, connection: u64, name: Bytes) {
         self.clients.entry(connection).or_default().name = Some(name);
     }
@@ -180,6 +197,7 @@ impl Journal {
     /// `survives` returns whether a write is kept if the faults end now, and whether it is if they end later.
     pub(super) fn findings(&self, survives: impl Fn(Write) -> [bool; 2]) -> Findings {
         let mut findings = Findings {
+            late: self.late.clone(),
             redirected: self.redirected.clone(),
             unsupported: self.unsupported.iter().cloned().collect(),
             ..Findings::default()

@@ -11,6 +11,7 @@ use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 use super::action::GuestAction;
 use super::addresses::names_machines;
 use super::connections::{GuestContext, GuestOutput, network_id};
+use super::faults::Purpose;
 use super::journal::Request;
 use super::master_name;
 use crate::kind::Kind;
@@ -34,12 +35,14 @@ pub(super) struct RedisConnection {
 /// A command that is waiting for its reply.
 #[derive(Clone, Debug)]
 struct PendingCommand {
+    name: &'static str,
     blocks: bool,
     names_machines: bool,
     switches_to: Option<Protocol>,
     selects: Option<u8>,
     /// Whether it is a write command, a script, or the `EXEC` of a transaction.
     may_write: bool,
+    purpose: Purpose,
 }
 
 impl RedisConnection {
@@ -88,6 +91,7 @@ impl RedisConnection {
         guest.shared.recorded_ports.translate(name, &mut argv);
         self.pending.push_back(PendingCommand {
             names_machines: names_machines(name),
+            name,
             blocks: name != "wait"
                 && (!name.starts_with("xread") || argv.iter().any(|word| word.eq_ignore_ascii_case(b"block")))
                 && info.is_some_and(|info| info.is(CommandFlag::Blocking)),
@@ -104,6 +108,7 @@ impl RedisConnection {
                 Some(_) => name == "exec",
                 None => matches!(name, "eval" | "evalsha") || info.is_some_and(|info| info.is(CommandFlag::Write)),
             },
+            purpose: purpose_of(info),
         });
         note_usage(name, info, &argv, guest);
         let mut commands = Vec::from([argv.clone()]);
@@ -156,6 +161,7 @@ impl RedisConnection {
         let redirect = matches!(code, "MOVED" | "ASK").then_some(&*refusal);
         match code {
             "" => {
+                guest.note_success(pending.purpose);
                 self.protocol = pending.switches_to.unwrap_or(self.protocol);
                 self.database = pending.selects.unwrap_or(self.database);
             }
@@ -170,6 +176,12 @@ impl RedisConnection {
         {
             guest.shared.journal.unsupported(name);
         }
+        if refusal.contains("a simulated server's limit") {
+            guest
+                .shared
+                .journal
+                .unsupported(&format!("{} past a limit", pending.name));
+        }
         if matches!(value, Value::Push(items) if items[..] == NO_REPLY) {
             return;
         }
@@ -181,6 +193,12 @@ impl RedisConnection {
             journal.acknowledged(write, |request| request.commands.iter().flat_map(missed).collect());
         }
         if guest.shared.journal.answered(write, redirect) {
+            if !pending.blocks {
+                guest
+                    .shared
+                    .journal
+                    .check_delay(write, guest.shared.elapsed(guest.context.now));
+            }
             guest.effects.redis.push(Fact::Acknowledged(write));
         }
         self.emit_value(value, pending.names_machines || redirect.is_some(), guest);
@@ -223,9 +241,18 @@ fn is_sentinel(guest: &GuestContext<'_>) -> bool {
     guest.node > guest.scene.servers().len() as u64
 }
 
+fn purpose_of(info: Option<&CommandInfo>) -> Purpose {
+    match info.map_or(("", false), |info| (info.name, !info.keys.is_empty())) {
+        ("publish", _) | (_, true) => Purpose::Data,
+        ("hello" | "auth" | "select", _) => Purpose::Handshake,
+        (name, _) if name.starts_with("client|") => Purpose::Handshake,
+        _ => Purpose::Other,
+    }
+}
+
 /// Notes what a command tells about the program: the data that it uses, and its name.
 fn note_usage(name: &str, info: Option<&CommandInfo>, argv: &[Bytes], guest: &mut GuestContext<'_>) {
-    if name == "publish" || info.is_some_and(|info| !info.keys.is_empty()) {
+    if purpose_of(info) == Purpose::Data {
         let keys = (guest.context.config.kind() == Kind::Cluster).then(|| keys_of(argv).unwrap_or_default());
         let first = keys.and_then(|keys| argv.get(keys.first()?.index as usize));
         guest.count_request(first.map(|key| key_slot(key)));

@@ -54,6 +54,7 @@ impl World {
             ("endangered", &found.endangered, SHOWN_FINDINGS),
             ("unanswered", &found.unanswered, SHOWN_FINDINGS),
             ("repeated", &found.repeated, SHOWN_FINDINGS),
+            ("late", &found.late, SHOWN_FINDINGS),
             ("redirected", &found.redirected, SHOWN_FINDINGS),
         ] {
             section(title, lines.len(), lines, most);

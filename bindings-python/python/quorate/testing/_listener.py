@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from functools import partial
 
 from ..sim import SECOND, World
-from ._port import Port
+from ._port import Port, close
 
 # Tests freeze `time.monotonic` with freezegun, which would stop the servers too.
 read_clock = partial(time.clock_gettime, time.CLOCK_MONOTONIC) if hasattr(time, "CLOCK_MONOTONIC") else time.monotonic
@@ -76,7 +76,7 @@ class Listener:
             with self._lock:
                 self._is_open = False
                 for guest in self._sockets.values():
-                    guest.close()
+                    close(guest)
                 self._owned.close()
 
     def _wake(self) -> None:

@@ -27,7 +27,7 @@ class Port:
 
     def refuse(self) -> None:
         if self.listener:
-            self.listener.close()
+            close(self.listener)
         self.listener = None
 
     def close(self) -> None:
@@ -38,3 +38,9 @@ class Port:
 def listen(port: int) -> socket.socket:
     # The default backlog of 128 would make a burst of connections wait for a retransmission.
     return socket.create_server((HOST, port), backlog=socket.SOMAXCONN)
+
+
+def close(end: socket.socket) -> None:
+    """Closes a socket, also for forked processes that have inherited it."""
+    with end, contextlib.suppress(OSError):
+        end.shutdown(socket.SHUT_RDWR)

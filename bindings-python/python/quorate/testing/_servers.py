@@ -53,9 +53,13 @@ class Servers:
         self._world = World(kind, **{**NETWORK, **defaults, **settings})
         self._world.until("converged == yes", 60 * SECOND)
         machines = self._world.view()["machines"]
+        if not isinstance(ports, Sequence):
+            raise TypeError(f"ports must be a list, found {ports!r}")
         if len(ports) > len(machines) or not all(isinstance(port, int) and 0 <= port < 1 << 16 for port in ports):
             raise ValueError(f"ports must be at most {len(machines)} numbers from 0 to 65535, found {ports!r}")
         for name, value in {"password": password, "master-name": master_name}.items():
+            if not isinstance(value, str | None):
+                raise TypeError(f"{name.replace('-', '_')} must be a str, found {value!r}")
             if value is not None:
                 self._world.act(f"guest 0 set {name} {quote(value, safe='')}")
         self._listener = Listener(self._world, real_time, [*ports, *[0] * (len(machines) - len(ports))])

@@ -8,7 +8,7 @@ import warnings
 from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import Executor, ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from itertools import chain
 from typing import Any
@@ -21,10 +21,13 @@ Scenario = Callable[[Servers], object]
 Faults = list[list[tuple[int, str]]]
 # The runs mostly wait, for timeouts and failovers.
 THREADS = 8
+# A program's timing varies, so a failure may need several runs to show again.
+RERUNS = 10
+CONFIRMATIONS = 3
 
 
 class NoFaultsError(AssertionError):
-    """A storm proved nothing, because no fault took effect while its scenario was running."""
+    """A storm proved nothing, because no fault took effect while its scenario was using the servers."""
 
 
 @dataclass(frozen=True, repr=False)
@@ -41,6 +44,8 @@ class Trouble:
     """A simulator script that replays the run without the program under test."""
     cause: str = ""
     """The scenario's exception, without its traceback."""
+    recurred: bool = True
+    """Whether the scenario failed again under these faults. If not, they may not be the cause."""
 
     @cached_property
     def report(self) -> str:
@@ -48,6 +53,8 @@ class Trouble:
         world = World.from_script(self.script)
         world.run()
         remark = "" if self.faults else "The scenario fails without any fault.\n"
+        if not self.recurred:
+            remark = f"The failure did not recur in {CONFIRMATIONS} more runs, so the faults may not be its cause.\n"
         return (
             f"seed {self.seed}: {self.cause}\n{remark}{report(world)}\nrepeat it: storm(..., seed={self.seed})\n\n{self.error}"
         )
@@ -79,7 +86,7 @@ def storm(
     system: str,
     scenario: Scenario,
     *,
-    seeds: int = 1000,
+    seeds: int | None = None,
     seed: int | None = None,
     pool: Executor | None = None,
     progress: Callable[[int, int], object] = print_progress,
@@ -90,25 +97,24 @@ def storm(
 
     A first run without faults shows when and where the scenario uses the servers, and the faults aim at that. Returns the
     failing run with its unnecessary faults removed, or `None` if all runs pass. Raises `NoFaultsError` if no fault took
-    effect.
+    effect, or if none of the scenario's commands succeeded.
 
-    - `seed`: the only seed to run, such as that of a `Trouble`.
+    - `seeds`: the number of runs. The default is 1,000, or 10 with `seed`.
+    - `seed`: the seed of every run, such as that of a `Trouble`.
     - `pool`: the executor for the runs, such as a `ProcessPoolExecutor`. The default has eight threads.
     - `summary`: called after a storm that passed, with the number of runs, and of each kind of fault that took effect.
     - `settings`: those of `Servers`.
     """
-    if seeds < 1:
+    if seeds is not None and seeds < 1:
         raise ValueError(f"seeds must be at least 1, found {seeds}")
     has_fixed_ports = any(settings.get("ports", ()))
     if pool and has_fixed_ports:
         raise ValueError("runs on fixed ports cannot use a pool")
-    numbers = range(1, seeds + 1) if seed is None else range(seed, seed + 1)
+    numbers = list(range(1, (seeds or 1000) + 1)) if seed is None else [seed] * (seeds or RERUNS)
     with Servers(system, **settings) as servers:
         if trouble := run_scenario(servers, scenario, 1, []).trouble:
             return trouble
         probe = servers.world
-    if "guest 1 connect" not in probe.to_script():
-        warnings.warn("the scenario never connected to the simulated servers", RuntimeWarning, stacklevel=2)
     run, kinds = partial(attempt, system, scenario, settings), Counter[str]()
     with contextlib.nullcontext(pool) if pool else ThreadPoolExecutor(1 if has_fixed_ports else THREADS) as workers:
         for done, outcome in enumerate(workers.map(run, numbers, map(probe.aimed_faults, numbers)), 1):
@@ -118,6 +124,12 @@ def storm(
                 break
     if trouble:
         return shrink(trouble, probe.aimed_faults(trouble.seed), partial(run, trouble.seed))
+    if not probe.has_served_guests():
+        raise NoFaultsError(f"none of the scenario's commands succeeded, even without faults\n{probe.guest_report()}".strip())
+    if missing := probe.findings()["unsupported"]:
+        warnings.warn(
+            f"the scenario uses commands that the simulator lacks: {', '.join(missing)}", RuntimeWarning, stacklevel=2
+        )
     if not kinds:
         raise NoFaultsError(f"no fault took effect in {len(numbers)} runs: the scenario ended before each of them")
     summary(len(numbers), dict(kinds.most_common()))
@@ -125,7 +137,7 @@ def storm(
 
 
 def shrink(trouble: Trouble, faults: Faults, run: Callable[[Faults], Outcome]) -> Trouble:
-    """Removes faults one at a time, as long as the scenario still fails."""
+    """Removes faults one at a time, as long as the scenario still fails. Then checks that the failure recurs."""
     index = 0
     while index < len(faults):
         fewer = faults[:index] + faults[index + 1 :]
@@ -133,7 +145,7 @@ def shrink(trouble: Trouble, faults: Faults, run: Callable[[Faults], Outcome]) -
             trouble, faults, index = smaller, fewer, 0
         else:
             index += 1
-    return trouble
+    return replace(trouble, recurred=any(run(faults).trouble for _ in range(CONFIRMATIONS)))
 
 
 def attempt(system: str, scenario: Scenario, settings: dict[str, Any], seed: int, faults: Faults) -> Outcome:
@@ -153,7 +165,8 @@ def run_scenario(servers: Servers, scenario: Scenario, seed: int, faults: Faults
         failure = error
     if inspect.iscoroutine(result):
         result.close()
-        raise TypeError("a scenario must not be async: call asyncio.run in it")
+    if inspect.iscoroutine(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
+        raise TypeError("a scenario must be a plain function, not a generator; to use async code, call asyncio.run in it")
     world = servers.world
     # The scenario's own plans follow those of the faults.
     plans = world.plans()[: 2 * len(faults)]
