@@ -76,7 +76,7 @@ export class Header {
         </select>
         <button @click=${() => this.#page.open([])}>${w.paste}</button>
         <button @click=${() => this.#page.lecture()}>${w.lecture}</button>
-        <button @click=${async () => this.say(await (await import("./share.js")).copyLink(this.#page.opened(), w))}>${w.share}</button>
+        <button @click=${async () => this.say(await (await import("./share.js")).copyLink(this.#page.opened(), language))}>${w.share}</button>
         <button aria-expanded=${this.#sheet === "save"} @click=${() => this.toggle("save")}>${w.save}</button>
         <button aria-expanded=${this.#sheet === "keys"} @click=${() => this.toggle("keys")}>${w.help}</button>
       </div>
@@ -104,7 +104,7 @@ export class Header {
         <button @click=${save("events")}>${w.saveEvents}</button>
         <button @click=${save("svg")}>${w.saveSvg}</button>
         <button @click=${save("png")}>${w.savePng}</button>
-        <button @click=${async () => this.say(await (await import("./share.js")).copyEmbedCode(session, w, languageOf(this.#lab.lang)))}>${w.frame}</button>`}
+        <button @click=${async () => this.say(await (await import("./share.js")).copyEmbedCode(session, w.title, languageOf(this.#lab.lang)))}>${w.frame}</button>`}
       <label class="file">${w.open}<input class="unseen" type="file" multiple @change=${this.#picked} /></label>
     </div>`;
   }
