@@ -7,7 +7,7 @@ import { type Scenario, Servers, type ServersOptions, type System } from "./serv
 
 /** How to search, and the settings of the worlds. With `seed`, every run has that seed. */
 export type StormOptions = ServersOptions & {
-  /** The number of runs. Default 1000, or 10 with `seed`. */
+  /** The number of runs. Default 1000. With `seed`, there are at most ten. */
   readonly seeds?: number;
   /** The number of runs at a time, on this thread. Default 8, or 1 with fixed ports. */
   readonly jobs?: number;
@@ -63,10 +63,10 @@ type Attempt = (seed: number, planned: readonly Fault[]) => Promise<Run>;
  */
 export async function storm(system: System, scenario: Scenario, options: StormOptions = {}): Promise<Trouble | undefined> {
   const hasFixedPorts = Array.isArray(options.ports) && options.ports.some(Boolean);
-  const { seed: onlySeed, seeds = onlySeed === undefined ? 1000 : RERUNS, jobs = hasFixedPorts ? 1 : 8, progress = printProgress, summary = printSummary, ...settings } = options;
+  const { seed: onlySeed, seeds = 1000, jobs = hasFixedPorts ? 1 : 8, progress = printProgress, summary = printSummary, ...settings } = options;
   if (!(seeds >= 1 && jobs >= 1)) throw new ArgumentError(`seeds and jobs must be at least 1, found ${String(seeds)} and ${String(jobs)}`);
   if (hasFixedPorts && jobs > 1) throw new ArgumentError("runs on fixed ports need jobs to be 1");
-  const count = Math.floor(seeds);
+  const count = Math.floor(onlySeed === undefined ? seeds : Math.min(seeds, RERUNS));
   const attempt: Attempt = async (seed, planned) => runScenario(await Servers.start(system, { ...settings, seed }), scenario, seed, planned);
   const probe = await attempt(1, []);
   if (probe.failure) return troubleOf(probe, true);

@@ -86,7 +86,7 @@ def storm(
     system: str,
     scenario: Scenario,
     *,
-    seeds: int | None = None,
+    seeds: int = 1000,
     seed: int | None = None,
     pool: Executor | None = None,
     progress: Callable[[int, int], object] = print_progress,
@@ -99,18 +99,18 @@ def storm(
     failing run with its unnecessary faults removed, or `None` if all runs pass. Raises `NoFaultsError` if no fault took
     effect, or if none of the scenario's commands succeeded.
 
-    - `seeds`: the number of runs. The default is 1,000, or 10 with `seed`.
+    - `seeds`: the number of runs. With `seed`, there are at most ten.
     - `seed`: the seed of every run, such as that of a `Trouble`.
     - `pool`: the executor for the runs, such as a `ProcessPoolExecutor`. The default has eight threads.
     - `summary`: called after a storm that passed, with the number of runs, and of each kind of fault that took effect.
     - `settings`: those of `Servers`.
     """
-    if seeds is not None and seeds < 1:
+    if seeds < 1:
         raise ValueError(f"seeds must be at least 1, found {seeds}")
     has_fixed_ports = any(settings.get("ports", ()))
     if pool and has_fixed_ports:
         raise ValueError("runs on fixed ports cannot use a pool")
-    numbers = list(range(1, (seeds or 1000) + 1)) if seed is None else [seed] * (seeds or RERUNS)
+    numbers = list(range(1, seeds + 1)) if seed is None else [seed] * min(seeds, RERUNS)
     with Servers(system, **settings) as servers:
         if trouble := run_scenario(servers, scenario, 1, []).trouble:
             return trouble
