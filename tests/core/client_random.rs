@@ -55,11 +55,15 @@ impl Run {
             4 => client.submit_nodes([Nodes::All, Nodes::Primaries][choice % 2], now),
             5 => client.submit(&["BLPOP", "bar", "1"], now),
             6 => Ok(client.subscribe(Channels::Named, b"c", now)),
+            13 => net
+                .submit_by_reference(&format!("SET foo {mark}"), &[2])
+                .map(Option::unwrap),
             _ => {
                 match (action, link) {
                     (7, _) => {
                         if let Some(request) = self.pending.pop_last() {
                             client.cancel(request, now).unwrap();
+                            net.arguments.remove(&(request, 2));
                         }
                     }
                     (8, Some(link)) => {
@@ -135,7 +139,7 @@ proptest! {
     fn every_request_ends_once_and_every_connection_is_accounted_for(
         url in prop::sample::select(&URLS[..]),
         has_provider: bool,
-        steps in prop::collection::vec((0..13_u8, 0..12_usize, 0..900_u64, servers()), 0..60),
+        steps in prop::collection::vec((0..14_u8, 0..12_usize, 0..900_u64, servers()), 0..60),
     ) {
         let mut config = Config::from_url(&format!("{url}&timeout_ms=3000")).unwrap().for_driver(1);
         config.explains_timeouts = true;
@@ -152,6 +156,7 @@ proptest! {
         run.wait(4_000, Servers::Healthy);
         prop_assert_eq!(&run.pending, &BTreeSet::new());
         prop_assert!(run.writes.values().all(|count| *count == 1), "{:?}", run.writes);
+        prop_assert!(!run.writes.contains_key(""), "a placeholder was sent");
 
         run.restart_servers();
         run.wait(0, Servers::Down);

@@ -29,6 +29,10 @@ pub(crate) struct Net {
     pub(crate) endpoints: Vec<(String, bool, ConnectOptions)>,
     pub(crate) events: Vec<Event>,
     pub(crate) credential_requests: usize,
+    /// The arguments that were passed by reference, by request and index, until the request ends.
+    pub(crate) arguments: BTreeMap<(u64, usize), String>,
+    /// The start of a write that an argument interrupts.
+    unfinished: Vec<u8>,
 }
 
 impl Net {
@@ -46,12 +50,27 @@ impl Net {
             endpoints: Vec::new(),
             events: Vec::new(),
             credential_requests: 0,
+            arguments: BTreeMap::new(),
+            unfinished: Vec::new(),
         }
     }
 
     pub(crate) fn submit(&mut self, command: &str) -> u64 {
         let argv: Vec<&str> = command.split(' ').collect();
         self.client.submit(&argv, self.now).expect("a command")
+    }
+
+    /// Submits a command whose arguments at `indexes` are passed by reference.
+    pub(crate) fn submit_by_reference(&mut self, command: &str, indexes: &[usize]) -> Result<Option<u64>, Error> {
+        let mut argv: Vec<&str> = command.split(' ').collect();
+        let held: Vec<_> = indexes.iter().map(|&at| (at, std::mem::take(&mut argv[at]))).collect();
+        let references: Vec<_> = held.iter().map(|(index, value)| (*index, value.len())).collect();
+        let request = self.client.submit_by_reference(&argv, &references, self.now)?;
+        for (index, value) in held {
+            self.arguments
+                .extend(request.map(|request| ((request, index), value.into())));
+        }
+        Ok(request)
     }
 
     /// Lets everything happen that does so without the clock; says how requests ended.
@@ -61,9 +80,24 @@ impl Net {
             let mut opened = None;
             let mut written = None;
             match self.client.poll() {
-                None => return ended,
+                None => {
+                    let has_ended = |request: &u64| ended.iter().any(|(other, _)| other == request);
+                    self.arguments.retain(|(request, _), _| !has_ended(request));
+                    return ended;
+                }
                 Some(Output::Connect { link, address, tls }) => opened = Some((link, address.to_string(), tls)),
-                Some(Output::Send { link, bytes }) => written = Some((link, bytes.to_vec())),
+                Some(Output::Send { link, bytes }) => {
+                    self.unfinished.extend_from_slice(bytes);
+                    let mut decoder = Decoder::default();
+                    decoder.feed(&self.unfinished);
+                    decoder.poll_all().expect("commands");
+                    if decoder.buffered() == 0 {
+                        written = Some((link, std::mem::take(&mut self.unfinished)));
+                    }
+                }
+                Some(Output::SendArgument { request, index, .. }) => {
+                    self.unfinished.extend(self.arguments[&(request, index)].bytes());
+                }
                 Some(Output::Close { link }) => _ = self.links.remove(&link),
                 Some(Output::Done { request, reply }) => ended.push((request, Ok(reply.to_string()))),
                 Some(Output::Failed { request, error }) => ended.push((request, Err(error))),

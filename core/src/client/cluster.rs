@@ -106,6 +106,13 @@ impl Cluster {
         Some(pending)
     }
 
+    /// Ends the request of a send whose reply needs no merging, and returns the caller's ID for it. Otherwise changes
+    /// nothing.
+    pub(super) fn answered(&mut self, send: u64, now: u64) -> Option<u64> {
+        let router_request = self.router.answered(send, now)?;
+        Some(self.finish(router_request)?.request)
+    }
+
     /// Cancels a request in the router, and returns it if it was there.
     pub(super) fn cancel(&mut self, request: u64) -> Option<PendingRequest> {
         let (router_request, _) = *self.router_requests.get(&request)?;
@@ -263,13 +270,15 @@ impl Client {
                 readonly,
             } => {
                 let Some(cluster) = &self.cluster else { return };
-                let needs_request = self.cache.is_some() || self.is_scanning();
+                let needs_request = self.cache.is_some() || self.is_scanning() || !self.references.is_empty();
                 let request = needs_request.then(|| cluster.request_of(id)).flatten();
+                let has_references = request.is_some_and(|pending| pending.has_references);
                 let request = request.map_or(INTERNAL, |pending| pending.request);
                 let index = self.node_connection(node, readonly, cluster.router.is_blocking(id));
                 let pending = PendingRequest {
                     request: id,
                     skip: replies.saturating_sub(1),
+                    has_references,
                     ..PendingRequest::internal(RequestKind::Command)
                 };
                 self.identify_server_for(index, request);
@@ -478,9 +487,8 @@ impl Client {
         let Some(cluster) = &mut self.cluster else {
             return Processed::Continue;
         };
-        if !is_error && let Some(request) = cluster.router.answered(send, self.now) {
-            let pending = cluster.finish(request);
-            return pending.map_or(Processed::Continue, |pending| Processed::Reply(pending.request));
+        if !is_error && let Some(request) = cluster.answered(send, self.now) {
+            return Processed::Reply(request);
         }
         let reply = self.connections[index].socket.decoder.last().next();
         if let Some(reply) = reply.map(|reply| reply.to_value()) {

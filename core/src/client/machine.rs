@@ -15,6 +15,7 @@ use super::diagnosis::Survey;
 use super::endpoint::{ConnectOptions, Endpoint};
 use super::error::Error;
 use super::events::{Event, Level};
+use super::large_values::References;
 use super::maintenance::Maintenance;
 use super::nodes::{NodeLists, list_nodes};
 use super::output::Output;
@@ -35,6 +36,9 @@ use crate::sorted_map::SortedMap;
 #[derive(Clone, Debug)]
 pub(super) enum Queued {
     Connect(u64, Box<Endpoint>),
+    Send(u64, Vec<u8>),
+    /// The link, the request and the argument's index.
+    SendArgument(u64, u64, usize),
     Close(u64),
     Failed(u64, Error),
     /// An encoded reply that was cached, held back, or merged from several nodes.
@@ -107,6 +111,7 @@ pub struct Client {
     pub(super) scans: Scans,
     pub(super) cluster_scans: ClusterScans,
     pub(super) scripts: Scripts,
+    pub(super) references: References,
     pub(super) node_lists: NodeLists,
     pub(super) provider: Provider,
     pub(super) maintenance: Maintenance,
@@ -155,6 +160,7 @@ impl Client {
             scans: Scans::default(),
             cluster_scans: ClusterScans::default(),
             scripts: Scripts::new(),
+            references: References::default(),
             node_lists: NodeLists::new(),
             provider: Provider::default(),
             maintenance: Maintenance::default(),
@@ -325,6 +331,7 @@ impl Client {
                             None => cache.cancel(request),
                         }
                     }
+                    self.references.remove(request);
                     self.counters.replies += 1;
                     return Some(Output::Done { request, reply });
                 }
@@ -358,7 +365,7 @@ impl Client {
     }
 
     /// Returns whether a request's caller may get something other than the server's reply.
-    fn may_replace_reply(&self, request: u64) -> bool {
+    pub(super) fn may_replace_reply(&self, request: u64) -> bool {
         self.scans.contains(request) || self.scripts.contains_key(&request) || self.node_lists.contains_key(&request)
     }
 
@@ -381,11 +388,18 @@ impl Client {
                 }
                 let reply = self.output_buffers.decoder.last().next()?;
                 self.cluster_scans.forget(request);
+                self.references.remove(request);
                 if let Some(cache) = &mut self.cache {
                     cache.cancel(request);
                 }
                 Output::Done { request, reply }
             }
+            Queued::Send(link, bytes) => {
+                self.output_buffers.bytes = bytes;
+                let bytes = &self.output_buffers.bytes;
+                Output::Send { link, bytes }
+            }
+            Queued::SendArgument(link, request, index) => Output::SendArgument { link, request, index },
             Queued::Close(link) => Output::Close { link },
             Queued::Failed(request, error) => {
                 self.forget(request);
@@ -438,7 +452,7 @@ impl Client {
             .iter()
             .filter(|other| !matches!(other.purpose, Purpose::Node { .. }));
         let queued: usize = others.map(|connection| connection.queue.waiting()).sum();
-        queued + self.cluster.as_ref().map_or(0, Cluster::waiting)
+        (queued + self.cluster.as_ref().map_or(0, Cluster::waiting)).saturating_add(self.references.bytes)
     }
 
     fn index_of(&self, link: u64) -> Result<usize, Error> {
@@ -448,6 +462,7 @@ impl Client {
     /// Drops the state that is kept for the reply to a request that ends without one.
     pub(super) fn forget(&mut self, request: u64) {
         self.scripts.remove(&request);
+        self.references.remove(request);
         self.node_lists.remove(&request);
         self.scans.forget(request);
         self.cluster_scans.forget(request);

@@ -52,6 +52,7 @@
 //!   finds the node that serves a key.
 //! - **Addresses**: the driver resolves host names, and [`Attempts`] orders the resulting addresses.
 //! - **Timers**: deadlines, unresponsive and idle connections, health checks, and the age of cached replies.
+//! - **Large values**: [`Client::submit_by_reference`] and [`Client::partial_string`] let a driver avoid all copies.
 //! - **Observation**: [`Client::stats`], and [`Event`] outputs after [`Client::set_event_level`].
 //!
 //! # The states of a connection
@@ -91,6 +92,7 @@ mod events;
 mod handshake;
 mod health;
 mod labels;
+mod large_values;
 mod machine;
 mod maintenance;
 mod nodes;
@@ -122,6 +124,7 @@ pub use endpoint::{AddressMapping, ConnectOptions};
 pub use error::Error;
 pub use events::{Event, EventKind, Level};
 pub use labels::{command_name, is_server_error_code};
+pub use large_values::LARGE_VALUE;
 pub use machine::Client;
 pub use maintenance::EndpointType;
 pub use nodes::Nodes;

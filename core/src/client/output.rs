@@ -84,4 +84,14 @@ pub enum Output<'a> {
     /// [`credentials_failed`](super::Client::credentials_failed). Emitted only with
     /// [`Config::with_credential_provider`](super::Config::with_credential_provider).
     CredentialsNeeded,
+    /// Write an argument that was [passed by reference](super::Client::submit_by_reference), as if a
+    /// [`Send`](Self::Send) had its bytes.
+    SendArgument {
+        /// The connection ID.
+        link: u64,
+        /// The request ID that was returned on submission.
+        request: u64,
+        /// The argument's index in the command.
+        index: usize,
+    },
 }

@@ -58,6 +58,8 @@ pub(super) struct PendingRequest {
     pub(super) may_block: bool,
     /// Whether it was sent on an earlier socket, which was lost before the reply.
     pub(super) may_have_run: bool,
+    /// Whether its bytes lack arguments that the driver holds.
+    pub(super) has_references: bool,
 }
 
 impl PendingRequest {
@@ -76,6 +78,7 @@ impl PendingRequest {
             is_idempotent: false,
             may_block: false,
             may_have_run: false,
+            has_references: false,
         }
     }
 
@@ -127,6 +130,8 @@ pub(super) struct RequestQueue {
     indexed: u64,
     /// The bytes of unsent, cancelled commands that are still in the buffer.
     cancelled: u64,
+    /// Whether an unsent command may have references.
+    pub(super) has_references: bool,
 }
 
 /// Returns the encoded size of a command in bytes.
@@ -145,6 +150,7 @@ impl RequestQueue {
         if pending.deadline < self.next_deadline.unwrap_or(u64::MAX) {
             self.next_deadline = Some(pending.deadline);
         }
+        self.has_references |= pending.has_references;
         self.pending.push_back(PendingRequest { start, end, ..pending });
         (end - start) as usize
     }
@@ -163,6 +169,13 @@ impl RequestQueue {
 
     pub(super) fn iter(&self) -> impl Iterator<Item = &PendingRequest> {
         self.pending.iter()
+    }
+
+    /// Iterates over the requests from this index of the buffer on.
+    pub(super) fn starting_at(&self, index: usize) -> impl Iterator<Item = &PendingRequest> {
+        let offset = self.start + index as u64;
+        let first = self.pending.partition_point(|pending| pending.start < offset);
+        self.pending.range(first..)
     }
 
     pub(super) fn next_deadline(&self) -> Option<u64> {
@@ -299,6 +312,7 @@ impl RequestQueue {
         let in_flight = self.count_sent();
         for pending in self.pending.range_mut(..in_flight) {
             pending.may_have_run = true;
+            self.has_references |= pending.has_references;
         }
         let sent = core::mem::take(&mut self.sent);
         let removed = self.retain(0, |pending| keep(pending, pending.start < sent));

@@ -70,6 +70,9 @@ impl Client {
                 let range = connection.queue.send();
                 return if range.is_empty() {
                     Processed::Idle
+                } else if core::mem::take(&mut connection.queue.has_references) {
+                    self.send_with_references(index, range);
+                    Processed::Continue
                 } else {
                     Processed::Send(range)
                 };
