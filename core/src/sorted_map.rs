@@ -6,6 +6,7 @@
 
 use alloc::vec::Vec;
 use core::borrow::Borrow;
+use core::cmp::Ordering;
 use core::fmt::{self, Debug};
 
 use crate::hash::{Pinned, Text};
@@ -45,6 +46,12 @@ impl<K, V> SortedMap<K, V> {
 
     pub(crate) fn key_at(&self, index: usize) -> Option<&K> {
         self.0.get(index).map(|(key, _)| key)
+    }
+
+    /// Returns the value whose key `compare` finds equal. It must order keys as the map does.
+    pub(crate) fn get_by(&self, compare: impl Fn(&K) -> Ordering) -> Option<&V> {
+        let index = self.0.binary_search_by(|(key, _)| compare(key)).ok()?;
+        Some(&self.0[index].1)
     }
 
     pub(crate) fn values(&self) -> impl Iterator<Item = &V> + Clone {

@@ -1,15 +1,14 @@
 //! Arguments and replies that stay in the driver's memory.
 
-use quorate::client::{Client, Config, Error, LARGE_VALUE};
+use quorate::client::{Error, LARGE_VALUE};
 
-use crate::client_guarantees::LOADING;
+use crate::client_guarantees::{LOADING, net};
 use crate::client_servers::{Net, OK, cluster};
 
 const URLS: [&str; 2] = ["redis://b:1", "redis-cluster://a:1"];
 
 fn connected(url: &str) -> Net {
-    let mut net = Net::new(url);
-    net.client = Client::new(Config::from_url(url).unwrap().for_driver(1));
+    let mut net = net(url);
     net.submit("GET foo");
     net.settle(&mut cluster);
     net.asked.clear();

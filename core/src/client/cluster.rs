@@ -1,6 +1,5 @@
 //! Cluster support: the router assigns commands to nodes, and each node has its own connections.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -12,6 +11,7 @@ use super::error::Error;
 use super::machine::{Client, Queued};
 use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
 use super::replies::{Processed, error_text};
+use super::routed::Routed;
 use super::scan::is_scan;
 use super::timers::earlier;
 use super::topology::{MAP_REQUEST, Topology};
@@ -19,23 +19,18 @@ use super::transaction::Outcome;
 use crate::cluster::{
     Address, CommandName, MergeError, PlanError, Redirect, RouteError, Router, RouterConfig, RouterOutput, SlotMap,
 };
-use crate::resp::Value;
+use crate::resp::{Value, encode_command, with_slices};
 use crate::sorted_map::SortedMap;
 
 #[derive(Clone, Debug)]
 pub(super) struct Cluster {
-    pub(super) router: Router,
+    pub(super) routed: Routed,
     pub(super) topology: Topology,
     /// The latest map as a node gave it. The router's own also follows redirects.
     pub(super) fetched_map: SlotMap,
     pub(super) pipelines: Pipelines,
     /// The shared connections, by node and by whether the node is read from as a replica.
     connections: SortedMap<(Address, bool), usize>,
-    /// The callers' requests by router request ID, and the reverse map, which also has each request's size in bytes.
-    requests: BTreeMap<u64, PendingRequest>,
-    router_requests: BTreeMap<u64, (u64, usize)>,
-    /// The sum of those sizes.
-    routed_bytes: usize,
     /// The time and cause of the latest node failure.
     last_failure: Option<(u64, String)>,
 }
@@ -64,44 +59,37 @@ impl Cluster {
         router.learn();
         router.set_first_turn(config.seed as u32);
         Some(Self {
-            router,
+            routed: Routed::new(router),
             topology: Topology::default(),
             fetched_map: SlotMap::new(),
             pipelines: Pipelines::default(),
             connections: SortedMap::new(),
-            requests: BTreeMap::new(),
-            router_requests: BTreeMap::new(),
-            routed_bytes: 0,
             last_failure: None,
         })
     }
 
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
         let topology_timer = earlier(self.topology.deadline, self.topology.refresh_at);
-        earlier(self.router.next_tick_ms(), topology_timer)
+        earlier(self.routed.next_tick_ms(), topology_timer)
     }
 
     pub(super) fn count_requests(&self) -> usize {
-        self.requests.len() + self.pipelines.count_held_back()
+        self.routed.len() + self.pipelines.count_held_back()
     }
 
     /// Returns the size in bytes of the commands that are in the router or held back by pipelines.
     pub(super) fn waiting(&self) -> usize {
-        self.routed_bytes + self.pipelines.held_bytes
+        self.routed.bytes() + self.pipelines.held_bytes
     }
 
     /// Returns the caller's request that a send belongs to, if the caller still waits.
     pub(super) fn request_of(&self, send: u64) -> Option<&PendingRequest> {
-        self.requests.get(&self.router.request_of(send)?)
+        self.routed.request_of(send)
     }
 
     /// Forgets a request that the router has finished.
     fn finish(&mut self, router_request: u64) -> Option<PendingRequest> {
-        let pending = self.requests.remove(&router_request)?;
-        self.routed_bytes -= self
-            .router_requests
-            .remove(&pending.request)
-            .map_or(0, |(_, size)| size);
+        let pending = self.routed.finish(router_request)?;
         self.pipelines.finished(&pending);
         Some(pending)
     }
@@ -109,43 +97,28 @@ impl Cluster {
     /// Ends the request of a send whose reply needs no merging, and returns the caller's ID for it. Otherwise changes
     /// nothing.
     pub(super) fn answered(&mut self, send: u64, now: u64) -> Option<u64> {
-        let router_request = self.router.answered(send, now)?;
-        Some(self.finish(router_request)?.request)
+        let pending = self.routed.answered(send, now)?;
+        self.pipelines.finished(&pending);
+        Some(pending.request)
     }
 
     /// Cancels a request in the router, and returns it if it was there.
     pub(super) fn cancel(&mut self, request: u64) -> Option<PendingRequest> {
-        let (router_request, _) = *self.router_requests.get(&request)?;
-        _ = self.router.cancel(router_request);
-        let pending = self.finish(router_request)?;
+        let pending = self.routed.cancel(request)?;
+        self.pipelines.finished(&pending);
         self.pipelines.cancelled(&pending);
         Some(pending)
     }
 
-    /// Expires a request without a deadline if its attempts have reached no node for too long. Call this after each
-    /// failed attempt.
-    fn limit_outage(&mut self, send: u64, has_reached_node: bool, config: &Config, now: u64) {
-        if let Some(request) = self.router.request_of(send)
-            && let Some(pending) = self.requests.get_mut(&request)
-            && pending.deadline == u64::MAX
-        {
-            if has_reached_node {
-                pending.queued_at = now;
-            } else if config.is_outage_too_long(now.saturating_sub(pending.queued_at)) {
-                _ = self.router.deadline(request, now);
-            }
-        }
-    }
-
     /// Reports to the router that a send will get no reply. Returns the command's name if it is sent again.
     fn lost(&mut self, send: u64, was_sent: bool, config: &Config, now: u64) -> Option<CommandName> {
-        self.limit_outage(send, was_sent, config, now);
+        self.routed.limit_outage(send, was_sent, config, now);
         let pending = self.request_of(send).copied();
         if let Some(pending) = &pending {
-            self.pipelines.delayed(pending, &self.router, send);
+            self.pipelines.delayed(pending, self.routed.router_mut(), send);
         }
         let may_have_run = was_sent && !pending.is_some_and(|pending| pending.can_resend());
-        _ = self.router.lost(send, may_have_run, now);
+        _ = self.routed.router_mut().lost(send, may_have_run, now);
         Some(pending?.name).filter(|_| !may_have_run || config.retry_writes)
     }
 }
@@ -161,7 +134,10 @@ impl Client {
         argv: &[A],
     ) -> Result<(), Error> {
         let cluster = self.cluster.as_mut().ok_or(Error::NoServers)?;
-        match cluster.pipelines.admit(pending, is_blocking, argv, &cluster.router) {
+        match cluster
+            .pipelines
+            .admit(pending, is_blocking, argv, cluster.routed.router())
+        {
             true => self.route_admitted(pending, argv),
             false => {
                 self.waiting_upper_bound = self.waiting_upper_bound.saturating_add(command_size(argv));
@@ -172,11 +148,42 @@ impl Client {
 
     pub(super) fn route_admitted<A: AsRef<[u8]>>(&mut self, pending: PendingRequest, argv: &[A]) -> Result<(), Error> {
         let (now, size) = (self.now, command_size(argv));
-        // A replica would miss the pipeline's writes, and does not know the cursors of other nodes.
-        match pending.pipeline().is_some() || is_scan(pending.name) {
+        if with_slices(argv, |argv| self.send_directly(pending, argv, size)) {
+            return Ok(());
+        }
+        match pending.needs_primary() {
             true => self.route(pending, size, |router| router.submit_to_primary(argv, now)),
             false => self.route(pending, size, |router| router.submit(argv, now)),
         }
+    }
+
+    /// Queues a command on its primary's connection, if it needs no decision of the router. Returns whether it did.
+    fn send_directly(&mut self, pending: PendingRequest, argv: &[&[u8]], size: usize) -> bool {
+        let is_plain = !pending.may_block && !is_scan(pending.name) && self.cache.is_none();
+        let Some(cluster) = self.cluster.as_mut().filter(|_| is_plain) else {
+            return false;
+        };
+        let node = cluster.routed.router().direct_node(argv, pending.needs_primary());
+        let connection = |node| {
+            let compare = |(address, is_reader): &(Address, bool)| (address, *is_reader).cmp(&(node, false));
+            cluster.connections.get_by(compare)
+        };
+        let Some(&index) = node.and_then(connection) else {
+            return false;
+        };
+        let mut bytes = Vec::new();
+        encode_command(argv, &mut bytes);
+        let queued_at = self.now;
+        let send = PendingRequest {
+            request: cluster
+                .routed
+                .submit_direct(PendingRequest { queued_at, ..pending }, bytes),
+            has_references: pending.has_references,
+            ..PendingRequest::internal(RequestKind::Command)
+        };
+        self.waiting_upper_bound = self.waiting_upper_bound.saturating_add(size);
+        self.push(index, send, |buffer| encode_command(argv, buffer));
+        true
     }
 
     /// Submits a request to the router. Call [`poll_router`](Self::poll_router) afterwards.
@@ -187,17 +194,9 @@ impl Client {
         submit: impl FnOnce(&mut Router) -> Result<u64, RouteError>,
     ) -> Result<(), Error> {
         let cluster = self.cluster.as_mut().ok_or(Error::NoServers)?;
-        let router_request = submit(&mut cluster.router).map_err(Error::Cluster)?;
-        if pending.deadline != u64::MAX {
-            // The router has just accepted it.
-            _ = cluster.router.deadline(router_request, pending.deadline);
-        }
         let queued_at = self.now;
-        cluster
-            .requests
-            .insert(router_request, PendingRequest { queued_at, ..pending });
-        cluster.router_requests.insert(pending.request, (router_request, size));
-        cluster.routed_bytes += size;
+        let pending = PendingRequest { queued_at, ..pending };
+        cluster.routed.submit(pending, size, submit).map_err(Error::Cluster)?;
         self.waiting_upper_bound = self.waiting_upper_bound.saturating_add(size);
         Ok(())
     }
@@ -205,10 +204,8 @@ impl Client {
     /// Takes a request's unsent commands out of their nodes' queues. Cancel the request afterwards.
     pub(super) fn withdraw_sends(&mut self, request: u64) {
         let cluster = self.cluster.as_mut().filter(|_| !self.config.has_legacy_rules);
-        if let Some(cluster) = cluster
-            && let Some(&(router_request, _)) = cluster.router_requests.get(&request)
-        {
-            cluster.router.withdraw_sends(router_request, |send, node| {
+        if let Some(cluster) = cluster {
+            cluster.routed.withdraw_sends(request, |send, node| {
                 let connections = self.connections.iter_mut();
                 let mut of_node = connections.filter(|other| !other.has_callers() && other.address == *node);
                 of_node.any(|connection| connection.queue.cancel_unsent(send))
@@ -240,10 +237,10 @@ impl Client {
 
     pub(super) fn tick_router(&mut self) {
         let Some(cluster) = &mut self.cluster else { return };
-        cluster.router.tick(self.now);
+        cluster.routed.router_mut().tick(self.now);
         if cluster.topology.refresh_at.is_some_and(|at| at <= self.now) {
             cluster.topology.refresh_at = Some(self.now.saturating_add(self.config.refresh_ms));
-            cluster.router.refresh(self.now);
+            cluster.routed.router_mut().refresh(self.now);
         }
         self.outputs.extend(self.cluster_scans.take_due_pages(self.now));
         if cluster.topology.deadline.is_some_and(|deadline| deadline <= self.now) {
@@ -254,7 +251,7 @@ impl Client {
 
     #[inline]
     pub(super) fn poll_router(&mut self) {
-        while let Some(output) = self.cluster.as_mut().and_then(|cluster| cluster.router.poll()) {
+        while let Some(output) = self.cluster.as_mut().and_then(|cluster| cluster.routed.poll()) {
             self.handle_router_output(output);
         }
     }
@@ -274,7 +271,7 @@ impl Client {
                 let request = needs_request.then(|| cluster.request_of(id)).flatten();
                 let has_references = request.is_some_and(|pending| pending.has_references);
                 let request = request.map_or(INTERNAL, |pending| pending.request);
-                let index = self.node_connection(node, readonly, cluster.router.is_blocking(id));
+                let index = self.node_connection(node, readonly, cluster.routed.router().is_blocking(id));
                 let pending = PendingRequest {
                     request: id,
                     skip: replies.saturating_sub(1),
@@ -400,7 +397,7 @@ impl Client {
     pub(super) fn pass_to_router(&mut self, send: u64, reply: Value) {
         if let Some(cluster) = &mut self.cluster {
             // The router rejects replies to sends that it has abandoned.
-            _ = cluster.router.reply(send, reply, self.now);
+            _ = cluster.routed.router_mut().reply(send, reply, self.now);
         }
     }
 
@@ -420,7 +417,7 @@ impl Client {
             cluster.last_failure = Some((self.now, cause));
         }
         if redirect.is_some() {
-            cluster.limit_outage(send, true, &self.config, self.now);
+            cluster.routed.limit_outage(send, true, &self.config, self.now);
         }
         connection.pop();
         let is_fast_path = !is_error && cluster.pipelines.is_in_order() && !self.is_scanning();
@@ -506,7 +503,7 @@ impl Client {
         let sends = connection
             .queue
             .iter()
-            .filter(|send| !cluster.router.is_split(send.request));
+            .filter(|send| !cluster.routed.router().is_split(send.request));
         let requests = sends.filter_map(|send| cluster.request_of(send.request));
         for pending in requests.copied().collect::<Vec<_>>() {
             if self.cancel_routed(pending.request) {
@@ -524,7 +521,12 @@ impl Client {
             cluster.last_failure = Some((self.now, format!("{}: {cause}", connection.address)));
         }
         let (lost, address) = (connection.queue.rewind(|_, _| false), connection.address.clone());
-        let is_member = cluster.router.map().find_address(&connection.address).is_some();
+        let is_member = cluster
+            .routed
+            .router()
+            .map()
+            .find_address(&connection.address)
+            .is_some();
         if connection.is_retired || connection.is_dedicated() || !(is_member || connection.skips_hello) {
             cluster.connections.retain(|_, shared| *shared != index);
             self.release(index);
@@ -541,7 +543,7 @@ impl Client {
         let can_resend =
             |send: u64| send == MAP_REQUEST || cluster.request_of(send).is_some_and(PendingRequest::can_resend);
         let moved = queue.extract(|send, is_sent| !is_sent || can_resend(send.request));
-        cluster.router.refresh(self.now);
+        cluster.routed.router_mut().refresh(self.now);
         self.report_lost_sends(&address, moved.into_iter().map(|(send, _)| (send, false)).collect());
     }
 

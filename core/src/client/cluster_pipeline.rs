@@ -230,7 +230,7 @@ impl Client {
         let Some(held) = self
             .cluster
             .as_mut()
-            .and_then(|cluster| cluster.pipelines.next(&cluster.router))
+            .and_then(|cluster| cluster.pipelines.next(cluster.routed.router()))
         else {
             return false;
         };
@@ -246,14 +246,14 @@ impl Client {
     pub(super) fn check_order(&mut self, pending: &PendingRequest, send: u64, is_rejected: bool) -> Option<Value> {
         let cluster = self.cluster.as_mut()?;
         if is_rejected {
-            cluster.pipelines.delayed(pending, &cluster.router, send);
+            cluster.pipelines.delayed(pending, cluster.routed.router_mut(), send);
             return None;
         }
-        if !cluster.pipelines.succeeded(pending, &cluster.router, send) {
+        if !cluster.pipelines.succeeded(pending, cluster.routed.router_mut(), send) {
             return None;
         }
         if pending.is_idempotent {
-            cluster.pipelines.delayed(pending, &cluster.router, send);
+            cluster.pipelines.delayed(pending, cluster.routed.router_mut(), send);
             return Some(Value::SimpleError(b"TRYAGAIN".to_vec().into()));
         }
         cluster.cancel(pending.request);
@@ -266,7 +266,7 @@ impl Client {
         let mut failed = Vec::from([pending.request]);
         if let (Some(first), Some(cluster)) = (pending.pipeline(), &mut self.cluster) {
             // Without a map, no command was sent.
-            if !error.may_be_done() && !cluster.router.map().nodes().is_empty() {
+            if !error.may_be_done() && !cluster.routed.router().map().nodes().is_empty() {
                 error = Error::Pipeline(Box::new(error));
             }
             if let Some((requests, held_back)) = cluster.pipelines.remove(first) {

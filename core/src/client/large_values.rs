@@ -169,7 +169,9 @@ impl Client {
         let first = queue.first().filter(|first| queue.is_sent(first) && first.skip == 0)?;
         let is_direct = match (connection.purpose, &self.cluster) {
             (Purpose::Node { .. }, Some(cluster)) => {
-                cluster.pipelines.is_in_order() && !cluster.router.is_split(first.request) && !self.is_scanning()
+                cluster.pipelines.is_in_order()
+                    && !cluster.routed.router().is_split(first.request)
+                    && !self.is_scanning()
             }
             (Purpose::Shared | Purpose::Reader | Purpose::Dedicated | Purpose::Session(_) | Purpose::Direct, _) => true,
             _ => false,

@@ -205,7 +205,7 @@ impl Client {
         self.scans.inherit(&previous.scans);
         self.cluster_scans.inherit(&previous.cluster_scans);
         if let (Some(cluster), Some(map)) = (&mut self.cluster, previous.map().filter(|map| !map.nodes().is_empty())) {
-            cluster.router.topology(map.clone(), now);
+            cluster.routed.router_mut().topology(map.clone(), now);
             self.poll_router();
         }
     }
@@ -441,7 +441,7 @@ impl Client {
 
     /// Returns the latest known slot map, or `None` if this is not a cluster client.
     pub fn map(&self) -> Option<&SlotMap> {
-        self.cluster.as_ref().map(|cluster| cluster.router.map())
+        self.cluster.as_ref().map(|cluster| cluster.routed.router().map())
     }
 
     /// Returns the total size in bytes of the commands awaiting replies. A driver can use it for backpressure.

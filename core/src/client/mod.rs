@@ -105,6 +105,7 @@ mod reconnect;
 mod replies;
 mod requests;
 mod retries;
+mod routed;
 mod scan;
 mod scan_progress;
 mod scripts;

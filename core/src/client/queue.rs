@@ -4,6 +4,7 @@ use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::scan::is_scan;
 use crate::cluster::{CommandName, CommandTraits, Waits};
 
 /// The request number of a command that no caller waits for. Callers' requests are numbered from 1.
@@ -96,6 +97,12 @@ impl PendingRequest {
     /// the writes that follow it.
     pub(super) fn can_resend(&self) -> bool {
         self.is_idempotent && !matches!(self.kind, RequestKind::Pipeline { .. })
+    }
+
+    /// Returns whether a cluster's replica must not answer it. A replica would miss a pipeline's writes, and does not
+    /// know the cursors of other nodes.
+    pub(super) fn needs_primary(&self) -> bool {
+        self.pipeline().is_some() || is_scan(self.name)
     }
 
     pub(super) fn pipeline(&self) -> Option<u64> {

@@ -78,12 +78,13 @@ impl Client {
         result.map(|()| requests)
     }
 
-    /// Withdraws the commands of a pipeline that the router has rejected. None of them has left the router yet.
+    /// Withdraws the commands of a pipeline that the router has rejected. None of them has been sent yet.
     fn withdraw(&mut self, requests: Range<u64>) {
         if let Some(cluster) = &mut self.cluster {
             cluster.pipelines.remove(requests.start);
         }
         for request in requests.clone() {
+            self.withdraw_sends(request);
             self.cancel_routed(request);
             self.forget(request);
         }

@@ -90,7 +90,7 @@ impl Client {
     /// Makes the router request a new slot map. Call [`poll_router`](Self::poll_router) afterwards.
     pub(super) fn refresh_map(&mut self) {
         if let Some(cluster) = &mut self.cluster {
-            cluster.router.refresh(self.now);
+            cluster.routed.router_mut().refresh(self.now);
         }
     }
 
@@ -123,7 +123,7 @@ impl Client {
         let topology = &mut cluster.topology;
         let Some(node) = topology.candidates.pop_front() else {
             topology.deadline = None;
-            cluster.router.topology_failed(self.now);
+            cluster.routed.router_mut().topology_failed(self.now);
             for index in core::mem::take(&mut topology.waiting) {
                 self.connections[index].state = State::Disconnected { retry_at: self.now };
                 self.fail_all(index, &self.no_map_error());
@@ -163,9 +163,9 @@ impl Client {
         };
         let waiting = core::mem::take(topology).waiting;
         topology.refresh_at = (self.config.refresh_ms > 0).then(|| self.now.saturating_add(self.config.refresh_ms));
-        let gone = &addresses(cluster.router.map()) - &addresses(&map);
+        let gone = &addresses(cluster.routed.router().map()) - &addresses(&map);
         let change = MapChange::between(&core::mem::replace(&mut cluster.fetched_map, map.clone()), &map);
-        cluster.router.topology(map, self.now);
+        cluster.routed.router_mut().topology(map, self.now);
         self.answer_node_lists(index);
         if let Some(change) = change {
             self.record_map_change(index, &change);

@@ -83,7 +83,7 @@ pub use routing::{
     merge, plan,
 };
 #[cfg(feature = "client")]
-pub(crate) use routing::{scan_cursor, scan_restart_cursor};
+pub(crate) use routing::{IDS_PER_COMMAND, scan_cursor, scan_restart_cursor};
 pub use slots::{
     SLOTS, SlotGroups, SlotGroupsIter, SlotsError, group_by_slot, hash_tag, key_slot, key_slot_const, key_slots,
     key_slots_into,

@@ -11,7 +11,7 @@ pub use merge::{Expected, MergeError, PartFailure, merge};
 pub use plan::{Part, Plan, PlanError, Scope, plan};
 pub use pubsub::{ShardSubscriptions, SubscriptionOutput};
 pub use read::{ReadPolicy, ReadRouter};
-pub use router::{RouteError, Router, RouterConfig, RouterOutput};
 #[cfg(feature = "client")]
-pub(crate) use router::{scan_cursor, scan_restart_cursor};
+pub(crate) use router::{IDS_PER_COMMAND, scan_cursor, scan_restart_cursor};
+pub use router::{RouteError, Router, RouterConfig, RouterOutput};
 pub use serve::{Asked, Decision, Owner, SlotServing, decide};

@@ -1,13 +1,56 @@
-//! The router methods that [`Client`](crate::client::Client) needs to keep pipelines in order and scans on one node.
+//! The router methods that [`Client`](crate::client::Client) needs to send commands directly, and to keep
+//! pipelines in order and scans on one node.
 
 use alloc::vec::Vec;
 
 use super::request::Part;
 use super::{NO_REQUEST, RouteError, Router};
-use crate::cluster::command::keys_of;
-use crate::cluster::{Address, key_slot};
+use crate::cluster::command::{CommandInfo, keys_of, known_keys};
+use crate::cluster::{Address, ReadPolicy, key_slot};
+
+/// A command that is sent once takes a request ID and then a send ID.
+pub(crate) const IDS_PER_COMMAND: u64 = 2;
 
 impl Router {
+    /// Returns the primary to which a submission would at once send this whole command, if that needs no state of the
+    /// router. The command must not block. It may then be sent with an ID from [`reserve_send`](Self::reserve_send).
+    pub(crate) fn direct_node<A: AsRef<[u8]>>(&self, argv: &[A], needs_primary: bool) -> Option<&Address> {
+        if *self.answer_timeout_ms > 0 || !self.outputs.is_empty() {
+            return None;
+        }
+        let info = CommandInfo::find(argv)?;
+        if info.is_readonly() && !needs_primary && self.config.reads != ReadPolicy::Primary {
+            return None;
+        }
+        let keys = known_keys(info, argv).ok()?;
+        let mut slots = keys.iter().map(|key| key_slot(argv[key.index as usize].as_ref()));
+        let slot = slots.next().filter(|first| slots.all(|slot| slot == *first))?;
+        let primary = self.map.node(self.map.shard_for_slot(slot)?.primary?)?;
+        primary.address.as_ref().filter(|node| !self.is_avoided(node))
+    }
+
+    /// Reserves the IDs of a command that goes to its [`direct_node`](Self::direct_node), and returns the send ID.
+    pub(crate) fn reserve_send(&mut self) -> u64 {
+        self.next += IDS_PER_COMMAND;
+        self.next - 1
+    }
+
+    /// Takes over a command that was sent at `sent_at` with a reserved ID, and returns its request ID. Call this before
+    /// any input that could change where the command goes.
+    pub(crate) fn register(&mut self, send: u64, argv: &[&[u8]], needs_primary: bool, sent_at: u64) -> u64 {
+        let request = send - 1;
+        let next = core::mem::replace(&mut self.next, request);
+        let outputs = self.outputs.len();
+        // `direct_node` has ruled out every error.
+        _ = match needs_primary {
+            true => self.submit_to_primary(argv, sent_at),
+            false => self.submit(argv, sent_at),
+        };
+        self.outputs.truncate(outputs);
+        self.next = next;
+        request
+    }
+
     /// Sets the starting point of round-robin reads, so that clients do not all choose the same node first.
     pub(crate) fn set_first_turn(&mut self, turn: u32) {
         *self.reads.first_turn = turn;

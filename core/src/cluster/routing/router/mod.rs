@@ -15,6 +15,8 @@ use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 pub use config::RouterConfig;
+#[cfg(feature = "client")]
+pub(crate) use for_client::IDS_PER_COMMAND;
 use learning::Learning;
 use liveness::Liveness;
 pub use output::{RouteError, RouterOutput};
