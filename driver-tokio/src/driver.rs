@@ -3,7 +3,7 @@
 use std::future::Future;
 use std::pin::Pin;
 use std::sync::Arc;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use quorate::client::{Channels, Event, Level, Output};
@@ -12,12 +12,13 @@ use tokio::time::Sleep;
 
 use crate::credentials::Provider;
 use crate::events::{trace, traced_level};
+use crate::large_values::LargeReply;
 use crate::link::{Link, Target, Tls};
 use crate::messages::Message;
 use crate::shared::{Phase, Shared, State};
 
 /// The size of the read buffer in bytes.
-const READ_BUFFER_SIZE: usize = 8 << 10;
+const READ_BUFFER_SIZE: usize = 32 << 10;
 
 const MAX_SLEEP_MS: u64 = 24 * 3_600_000;
 
@@ -45,7 +46,7 @@ impl Driver {
             provider,
             provider_calls: JoinSet::new(),
             events: Vec::new(),
-            buffer: vec![0; READ_BUFFER_SIZE],
+            buffer: Vec::with_capacity(READ_BUFFER_SIZE),
             timer: Box::pin(tokio::time::sleep(Duration::ZERO)),
         }
     }
@@ -65,22 +66,12 @@ impl Driver {
                 // A server may reply and close before it has read everything, so a failed write is reported after the
                 // reads.
                 let flushed = link.poll_flush(context);
-                while let Poll::Ready(length) = link.poll_read(context, buffer) {
-                    let length = length?;
+                if poll_receive(link, state, buffer, now, context)?.is_ready() {
                     has_input = true;
-                    _ = state
-                        .client
-                        .received(link.id, buffer.get(..length).unwrap_or_default(), now);
-                    // With TLS, a short read does not mean that the socket is drained.
-                    if length < READ_BUFFER_SIZE && !link.is_encrypted() {
-                        break;
-                    }
+                } else if let Poll::Ready(flushed) = flushed {
+                    flushed?;
                 }
-                if let Poll::Ready(flushed) = flushed {
-                    flushed
-                } else {
-                    Ok(())
-                }
+                Ok(())
             };
             let Err(error) = poll_link() else { return true };
             has_input = true;
@@ -115,7 +106,13 @@ impl Driver {
                 }
                 Output::Send { link, bytes } => {
                     if let Some(link) = self.links.iter_mut().find(|known| known.id == link) {
-                        link.outgoing.extend_from_slice(bytes);
+                        link.outgoing.push(bytes);
+                    }
+                }
+                Output::SendArgument { link, request, index } => {
+                    let link = self.links.iter_mut().find(|known| known.id == link);
+                    if let Some((link, argument)) = link.zip(state.argument(request, index)) {
+                        link.outgoing.push_argument(argument);
                     }
                 }
                 Output::Close { link } => self.links.retain(|known| known.id != link),
@@ -171,6 +168,36 @@ impl Driver {
             self.provider_calls.spawn(provider.ask(Arc::clone(&self.shared)));
         }
     }
+}
+
+/// Reads once from a connection, and passes the bytes on. Call this only after the client's outputs have been processed.
+fn poll_receive(
+    link: &mut Link,
+    state: &mut State,
+    buffer: &mut Vec<u8>,
+    now: u64,
+    context: &mut Context<'_>,
+) -> Poll<std::io::Result<()>> {
+    let large = link.large_reply.take();
+    let Some(mut large) = large.or_else(|| LargeReply::begin(&state.client, link.id)) else {
+        buffer.clear();
+        ready!(link.poll_read(context, buffer, READ_BUFFER_SIZE))?;
+        _ = state.client.received(link.id, buffer, now);
+        return Poll::Ready(Ok(()));
+    };
+    let mut result = Poll::Pending;
+    while let missing @ 1.. = large.missing() {
+        if link.poll_read(context, &mut large.bytes, missing)?.is_pending() {
+            link.large_reply = Some(large);
+            return result;
+        }
+        if result.is_pending() {
+            _ = state.client.received(link.id, &[], now);
+            result = Poll::Ready(Ok(()));
+        }
+    }
+    large.finish(state, link.id, now);
+    result
 }
 
 /// Ends all waiting calls: when the last client is dropped, and also when the runtime shuts down before that.

@@ -11,9 +11,11 @@ mod error;
 #[cfg(feature = "etcd")]
 pub mod etcd;
 mod events;
+mod large_values;
 mod link;
 mod messages;
 mod operations;
+mod outgoing;
 mod shared;
 mod subscribers;
 #[cfg(feature = "tls")]
@@ -102,7 +104,9 @@ impl Redis {
     /// [`Error::Reply`] for an error reply; [`Error::Client`] or [`Error::Unreachable`] if there is no reply.
     /// [`Error::may_be_done`] returns whether the command may have run.
     pub async fn call<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
-        self.submit(|client, now| client.submit(argv, now))?.await
+        let mut large = large_values::copy_large(argv);
+        let submit = |client: &mut Client, now| Ok((large_values::submit(client, argv, &mut large, now)?, large));
+        ReplyFuture::new(&self.0.0, self.0.0.submit(submit)?).await
     }
 
     /// Sends a command like [`call`](Self::call), and converts the reply to `T`: a number, string, `Option`, list, map,
@@ -126,6 +130,7 @@ impl Redis {
                 PipelineFuture {
                     shared: &self.0.0,
                     pipeline,
+                    is_complete: false,
                 }
                 .await
             }
@@ -260,13 +265,17 @@ impl<'a> ReplyFuture<'a> {
         shared: &'a Shared,
         submit: impl FnOnce(&mut Client, u64) -> Result<u64, quorate::client::Error>,
     ) -> Result<Self, Error> {
-        let (request, reply) = shared.submit(submit)?;
-        Ok(Self {
+        let submitted = shared.submit(|client, now| Ok((submit(client, now)?, Vec::new())))?;
+        Ok(Self::new(shared, submitted))
+    }
+
+    fn new(shared: &'a Shared, (request, reply): (u64, oneshot::Receiver<Reply>)) -> Self {
+        Self {
             shared,
             request,
             reply,
             is_complete: false,
-        })
+        }
     }
 
     fn poll_reply(&mut self, context: &mut Context<'_>) -> Poll<Result<Value, Error>> {
@@ -292,6 +301,7 @@ impl Future for ReplyFuture<'_> {
 struct PipelineFuture<'a> {
     shared: &'a Shared,
     pipeline: (u64, oneshot::Receiver<Replies>),
+    is_complete: bool,
 }
 
 impl Future for PipelineFuture<'_> {
@@ -299,14 +309,16 @@ impl Future for PipelineFuture<'_> {
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
         let replies = Pin::new(&mut self.pipeline.1).poll(context);
+        self.is_complete = replies.is_ready();
         replies.map(|replies| replies.map_err(|_| Error::Closed)?)
     }
 }
 
 impl Drop for PipelineFuture<'_> {
     fn drop(&mut self) {
-        // This does nothing if the pipeline has completed.
-        self.shared.cancel_all(self.pipeline.0);
+        if !self.is_complete {
+            self.shared.cancel_all(self.pipeline.0);
+        }
     }
 }
 

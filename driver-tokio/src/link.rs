@@ -2,14 +2,15 @@
 
 use std::future::Future;
 use std::io;
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::task::{Context, Poll, ready};
 
 use quorate::client::ConnectOptions;
 use quorate::cluster::Address;
-use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::net::TcpStream;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite};
 
+use crate::large_values::LargeReply;
+use crate::outgoing::Outgoing;
 #[cfg(feature = "tls")]
 use crate::tls;
 
@@ -19,46 +20,11 @@ pub(crate) type Tls = tls::Settings;
 #[derive(Clone, Default)]
 pub(crate) struct Tls {}
 
-enum Stream {
-    Plain(TcpStream),
-    #[cfg(unix)]
-    Unix(tokio::net::UnixStream),
-    #[cfg(feature = "tls")]
-    Encrypted(Box<tokio_rustls::client::TlsStream<TcpStream>>),
-}
+trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
 
-impl Stream {
-    fn poll_write(&mut self, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        match self {
-            Self::Plain(stream) => Pin::new(stream).poll_write(context, bytes),
-            #[cfg(unix)]
-            Self::Unix(stream) => Pin::new(stream).poll_write(context, bytes),
-            #[cfg(feature = "tls")]
-            Self::Encrypted(stream) => Pin::new(stream).poll_write(context, bytes),
-        }
-    }
+impl<S: AsyncRead + AsyncWrite + Send + Unpin> Socket for S {}
 
-    /// Flushes any data that the stream has buffered.
-    fn poll_flush(&mut self, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        match self {
-            Self::Plain(stream) => Pin::new(stream).poll_flush(context),
-            #[cfg(unix)]
-            Self::Unix(stream) => Pin::new(stream).poll_flush(context),
-            #[cfg(feature = "tls")]
-            Self::Encrypted(stream) => Pin::new(stream).poll_flush(context),
-        }
-    }
-
-    fn poll_read(&mut self, context: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        match self {
-            Self::Plain(stream) => Pin::new(stream).poll_read(context, buffer),
-            #[cfg(unix)]
-            Self::Unix(stream) => Pin::new(stream).poll_read(context, buffer),
-            #[cfg(feature = "tls")]
-            Self::Encrypted(stream) => Pin::new(stream).poll_read(context, buffer),
-        }
-    }
-}
+type Stream = Box<dyn Socket>;
 
 type Opening = Pin<Box<dyn Future<Output = io::Result<Stream>> + Send>>;
 
@@ -70,9 +36,8 @@ enum State {
 pub(crate) struct Link {
     pub(crate) id: u64,
     state: State,
-    /// The outgoing bytes, of which the first `written` have been written.
-    pub(crate) outgoing: Vec<u8>,
-    written: usize,
+    pub(crate) outgoing: Outgoing,
+    pub(crate) large_reply: Option<LargeReply>,
 }
 
 /// Where and how to connect.
@@ -88,7 +53,7 @@ async fn open(target: Target) -> io::Result<Stream> {
     if target.options.is_unix {
         return match target.tls {
             #[cfg(unix)]
-            None => tokio::net::UnixStream::connect(host).await.map(Stream::Unix),
+            None => Ok(Box::new(tokio::net::UnixStream::connect(host).await?)),
             _ => Err(io::Error::new(
                 io::ErrorKind::Unsupported,
                 "Unix sockets need a Unix system, and have no TLS",
@@ -97,11 +62,9 @@ async fn open(target: Target) -> io::Result<Stream> {
     }
     let stream = crate::connect::connect(&host, port, target.timeout_ms, target.options.keepalive_ms).await?;
     match target.tls {
-        None => Ok(Stream::Plain(stream)),
+        None => Ok(Box::new(stream)),
         #[cfg(feature = "tls")]
-        Some(tls) => tls::encrypt(stream, target.options.tls_name, tls)
-            .await
-            .map(Stream::Encrypted),
+        Some(tls) => Ok(tls::encrypt(stream, target.options.tls_name, tls).await?),
         #[cfg(not(feature = "tls"))]
         Some(Tls {}) => {
             let reason = "TLS requires the `tls` feature of quorate-tokio";
@@ -115,13 +78,9 @@ impl Link {
         Self {
             id,
             state: State::Opening(Box::pin(open(target))),
-            outgoing: Vec::new(),
-            written: 0,
+            outgoing: Outgoing::default(),
+            large_reply: None,
         }
-    }
-
-    pub(crate) fn is_encrypted(&self) -> bool {
-        !matches!(self.state, State::Up(Stream::Plain(_)))
     }
 
     /// Polls the connection attempt. Returns `Ready` only once, when the attempt completes.
@@ -138,30 +97,37 @@ impl Link {
         let State::Up(stream) = &mut self.state else {
             return Poll::Pending;
         };
-        if self.outgoing.is_empty() {
+        if self.outgoing.is_unused() {
             return Poll::Ready(Ok(()));
         }
-        while self.written < self.outgoing.len() {
-            let rest = self.outgoing.get(self.written..).unwrap_or_default();
-            self.written += ready!(stream.poll_write(context, rest))?;
+        let mut stream = Pin::new(stream);
+        loop {
+            let written = match self.outgoing.slices() {
+                [bytes, argument, _] if bytes.is_empty() && argument.is_empty() => break,
+                [bytes, argument, _] if argument.is_empty() => stream.as_mut().poll_write(context, &bytes),
+                slices => stream.as_mut().poll_write_vectored(context, &slices),
+            };
+            self.outgoing.advance(ready!(written)?);
         }
         ready!(stream.poll_flush(context))?;
         self.outgoing.clear();
-        self.outgoing.shrink_to(64 << 10);
-        self.written = 0;
         Poll::Ready(Ok(()))
     }
 
-    /// Reads into `buffer`, and returns the number of bytes read. End of stream is an error.
-    pub(crate) fn poll_read(&mut self, context: &mut Context<'_>, buffer: &mut [u8]) -> Poll<io::Result<usize>> {
+    /// Reads once, and appends up to `limit` bytes to `buffer`. End of stream is an error.
+    pub(crate) fn poll_read(
+        &mut self,
+        context: &mut Context<'_>,
+        buffer: &mut Vec<u8>,
+        limit: usize,
+    ) -> Poll<io::Result<()>> {
         let State::Up(stream) = &mut self.state else {
             return Poll::Pending;
         };
-        let mut buffer = ReadBuf::new(buffer);
-        ready!(stream.poll_read(context, &mut buffer))?;
-        match buffer.filled().len() {
+        let mut limited = stream.take(limit as u64);
+        match ready!(pin!(limited.read_buf(buffer)).poll(context))? {
             0 => Poll::Ready(Err(io::Error::new(io::ErrorKind::UnexpectedEof, "connection closed"))),
-            length => Poll::Ready(Ok(length)),
+            _ => Poll::Ready(Ok(())),
         }
     }
 }

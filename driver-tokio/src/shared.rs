@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::hash::{BuildHasherDefault, Hasher};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Waker;
 
 use quorate::client::{Client, Error, Event};
@@ -10,6 +11,7 @@ use quorate::resp::Value;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 
+use crate::large_values::Arguments;
 use crate::subscribers::Subscribers;
 
 pub(crate) type Reply = Result<Value, crate::Error>;
@@ -25,7 +27,7 @@ pub(crate) enum Phase {
 
 pub(crate) struct State {
     pub(crate) client: Client,
-    waiting: HashMap<u64, oneshot::Sender<Reply>>,
+    waiting: HashMap<u64, (oneshot::Sender<Reply>, Arguments), BuildHasherDefault<IdHasher>>,
     /// Pipelines by their first request ID. A pipeline's IDs are consecutive.
     pipelines: BTreeMap<u64, Pipeline>,
     pub(crate) subscribers: Subscribers,
@@ -37,6 +39,24 @@ pub(crate) struct State {
     /// Wakes the driver.
     pub(crate) driver: Option<Waker>,
     pub(crate) phase: Phase,
+}
+
+/// Hashes request IDs. The client chooses them, so they need no protection from collisions.
+#[derive(Default)]
+struct IdHasher(u64);
+
+impl Hasher for IdHasher {
+    fn write(&mut self, bytes: &[u8]) {
+        bytes.iter().for_each(|byte| self.write_u64((*byte).into()));
+    }
+
+    fn write_u64(&mut self, id: u64) {
+        self.0 = (self.0 ^ id).wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    }
+
+    fn finish(&self) -> u64 {
+        self.0
+    }
 }
 
 /// A pipeline whose replies are collected and returned together.
@@ -61,7 +81,7 @@ impl Shared {
     pub(crate) fn new(client: Client) -> Self {
         let state = State {
             client,
-            waiting: HashMap::new(),
+            waiting: HashMap::default(),
             pipelines: BTreeMap::new(),
             subscribers: Subscribers::default(),
             monitors: BTreeMap::new(),
@@ -98,16 +118,19 @@ impl Shared {
         result
     }
 
+    /// Submits a request. `submit` returns its ID, and the arguments that it has passed by reference.
     pub(crate) fn submit(
         &self,
-        submit: impl FnOnce(&mut Client, u64) -> Result<u64, Error>,
+        submit: impl FnOnce(&mut Client, u64) -> Result<(u64, Arguments), Error>,
     ) -> Result<(u64, oneshot::Receiver<Reply>), crate::Error> {
         self.locked(|state, now| {
             if state.phase != Phase::Open {
                 return Err(crate::Error::Closed);
             }
-            let request = submit(&mut state.client, now)?;
-            Ok((request, state.wait(request)))
+            let (request, arguments) = submit(&mut state.client, now)?;
+            let (sender, receiver) = oneshot::channel();
+            state.waiting.insert(request, (sender, arguments));
+            Ok((request, receiver))
         })
     }
 
@@ -159,10 +182,11 @@ impl Shared {
 }
 
 impl State {
-    fn wait(&mut self, request: u64) -> oneshot::Receiver<Reply> {
-        let (sender, receiver) = oneshot::channel();
-        self.waiting.insert(request, sender);
-        receiver
+    /// Returns an argument that a waiting request has passed by reference.
+    pub(crate) fn argument(&self, request: u64, index: usize) -> Option<Arc<[u8]>> {
+        let (_, arguments) = self.waiting.get(&request)?;
+        let position = arguments.binary_search_by_key(&index, |(index, _)| *index).ok()?;
+        Some(Arc::clone(&arguments[position].1))
     }
 
     pub(crate) fn monitor(&mut self, session: u64, limit: usize) -> mpsc::Receiver<Vec<u8>> {
@@ -172,7 +196,7 @@ impl State {
     }
 
     pub(crate) fn complete(&mut self, request: u64, reply: Reply, now: u64) {
-        if let Some(waiting) = self.waiting.remove(&request) {
+        if let Some((waiting, _)) = self.waiting.remove(&request) {
             // The caller may have dropped its receiver.
             _ = waiting.send(reply);
             return;
