@@ -6,6 +6,7 @@ mod client_cache;
 mod client_cluster_scan;
 mod client_deployments;
 mod client_direct_sends;
+mod client_failover_time;
 mod client_guarantees;
 mod client_large_values;
 mod client_observation;

@@ -312,7 +312,8 @@ fn silence_does_not_end_a_write_before_its_deadline_nor_hold_up_others() {
         net.client.received(1, b"+OK\r\n+old\r\n", net.now).unwrap();
         assert_eq!(net.settle(&mut cluster), [(write, Ok("\"OK\"".into()))], "{url}");
         net.wait(20_000, &mut cluster);
-        assert_eq!((net.links.len(), net.client.next_tick_ms()), (1, None), "{url}");
+        let links = net.links.values().filter(|address| *address == "a:1");
+        assert_eq!((links.count(), net.client.next_tick_ms()), (1, None), "{url}");
     }
 }
 
@@ -431,12 +432,9 @@ fn without_a_timeout_a_read_ends_when_its_server_accepts_connections_and_never_a
         let mut net = connected(&format!("{url}?timeout_ms=0"));
         net.hello = "";
         net.submit("GET bar");
-        assert_eq!(net.wait(60_000, &mut server(|_, _| None)), [], "{url}");
-        assert_eq!(
-            results(net.wait(30_000, &mut server(|_, _| None))),
-            ["timed_out"],
-            "{url}"
-        );
+        let mut silent = |_: &str, command: &str| command.is_empty().then(String::new);
+        assert_eq!(net.wait(60_000, &mut silent), [], "{url}");
+        assert_eq!(results(net.wait(30_000, &mut silent)), ["timed_out"], "{url}");
     }
 }
 

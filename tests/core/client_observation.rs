@@ -284,7 +284,8 @@ fn a_timeout_names_the_silent_server() {
             let message = timeout_of(&mut net, command, &mut server(|_, _| None));
             assert!(message.ends_with(expected), "{message}");
             let lines = log(&mut net);
-            assert!(lines[0].ends_with(&format!(" timed out{expected}")), "{lines:?}");
+            let warning = lines.iter().find(|line| line.starts_with("warning")).unwrap();
+            assert!(warning.ends_with(&format!(" timed out{expected}")), "{lines:?}");
             assert_eq!(net.client.stats().timeouts, 1);
         }
     }

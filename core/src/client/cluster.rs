@@ -13,6 +13,7 @@ use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
 use super::replies::{Processed, error_text};
 use super::routed::Routed;
 use super::scan::is_scan;
+use super::suspicion::LOOKUP_INTERVAL_MS;
 use super::timers::earlier;
 use super::topology::{MAP_REQUEST, Topology};
 use super::transaction::Outcome;
@@ -50,6 +51,10 @@ impl Cluster {
             reads: config.reads.clone(),
             retry_writes: config.retry_writes,
             seed: config.seed,
+            refresh_every_ms: match config.has_legacy_rules {
+                true => defaults.refresh_every_ms,
+                false => LOOKUP_INTERVAL_MS,
+            },
             // Retries are limited only by the request's deadline.
             max_retries: u32::MAX - 1,
             ..defaults

@@ -132,6 +132,8 @@ pub(super) struct Socket {
     pub(super) is_announced: bool,
     /// Until when a maintenance excuses the server's silence.
     pub(super) may_be_silent_until: u64,
+    /// If a failover has replaced its server, and no bytes have come since: until when it stays open in any case.
+    pub(super) kept_until: Option<u64>,
 }
 
 impl Socket {
@@ -147,6 +149,7 @@ impl Socket {
             has_failed: false,
             is_announced: false,
             may_be_silent_until: 0,
+            kept_until: None,
         }
     }
 }

@@ -132,6 +132,8 @@ pub struct Client {
     /// An upper bound on [`waiting`](Self::waiting), so that a submission need not visit every connection.
     pub(super) waiting_upper_bound: usize,
     pub(super) last_health_check: u64,
+    /// When a silent connection last made the client look up the primary.
+    pub(super) last_lookup: u64,
     /// Incremented whenever the credentials change.
     pub(super) credentials_version: u64,
     /// Whether a handshake has ever succeeded. Until then, requests do not wait for a second attempt.
@@ -176,6 +178,7 @@ impl Client {
             last_link: 0,
             waiting_upper_bound: 0,
             last_health_check: 0,
+            last_lookup: 0,
             credentials_version: 0,
             was_connected: false,
             is_tick_deferred: false,
@@ -234,6 +237,7 @@ impl Client {
         let index = self.index_of(link)?;
         let connection = &mut self.connections[index];
         (connection.last_activity, connection.last_received) = (now, now);
+        connection.socket.kept_until = None;
         connection.socket.decoder.feed(bytes);
         self.schedule(index);
         Ok(())
@@ -284,6 +288,7 @@ impl Client {
         for index in 0..self.connections.len() {
             self.tick_connection(index);
         }
+        self.tick_lookup();
         self.tick_survey();
         self.tick_discovery();
         self.tick_router();

@@ -113,6 +113,7 @@ mod sentinel;
 mod session;
 mod stats;
 mod subscriptions;
+mod suspicion;
 mod timers;
 mod topology;
 mod transaction;

@@ -174,6 +174,10 @@ impl RequestQueue {
         self.pending.front()
     }
 
+    pub(super) fn last(&self) -> Option<&PendingRequest> {
+        self.pending.back()
+    }
+
     pub(super) fn iter(&self) -> impl Iterator<Item = &PendingRequest> {
         self.pending.iter()
     }

@@ -11,6 +11,7 @@ use super::error::Error;
 use super::events::{Event, EventKind, Level};
 use super::machine::Client;
 use super::queue::{PendingRequest, RequestKind};
+use super::suspicion::LOOKUP_INTERVAL_MS;
 use crate::cluster::Address;
 use crate::resp::{Value, encode_command};
 use crate::sentinel::discovery::{self, Discovery, Failure, Output, ReadPreference};
@@ -47,6 +48,7 @@ impl Sentinels {
         settings.node_timeout_ms = settings.sentinel_timeout_ms.saturating_mul(2);
         let (backoff_ms, max_backoff_ms) = config.changed_backoff();
         settings.backoff_ms = backoff_ms.map_or(settings.backoff_ms, |ms| millis(ms.max(1)));
+        let max_backoff_ms = max_backoff_ms.or((!config.has_legacy_rules).then_some(LOOKUP_INTERVAL_MS));
         settings.max_backoff_ms = max_backoff_ms.map_or(settings.max_backoff_ms, millis);
         let mut discovery = Discovery::new(settings).ok()?;
         if config.has_legacy_rules {
@@ -119,6 +121,11 @@ impl Client {
 
     pub(super) fn tick_discovery(&mut self) {
         self.feed_discovery(Discovery::tick);
+    }
+
+    /// Asks the sentinels whether the master has changed.
+    pub(super) fn check_master(&mut self) {
+        self.feed_discovery(Discovery::check);
     }
 
     pub(super) fn discovery_connected(&mut self, link: u64) {
@@ -308,7 +315,10 @@ impl Client {
         connection.socket.discovery_link = None;
         match connection.is_retired || connection.queue.first().is_some_and(|first| first.may_block) {
             true => self.close(index),
-            false => self.drain(index),
+            false => {
+                self.limit_wait(index);
+                self.drain(index);
+            }
         }
     }
 }

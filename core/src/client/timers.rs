@@ -28,7 +28,9 @@ impl Client {
             State::Ready | State::Draining => self.silent_at(connection).or_else(|| self.idle_at(connection)),
         };
         let request_timer = earlier(connection.queue.next_deadline(), connection.retries.due_at());
-        earlier(earlier(state_timer, request_timer), self.health_check_at(connection))
+        let suspicion_timer = earlier(self.lookup_at(connection), self.abandon_at(connection));
+        let server_timer = earlier(suspicion_timer, self.health_check_at(connection));
+        earlier(earlier(state_timer, request_timer), server_timer)
     }
 
     pub(super) fn tick_connection(&mut self, index: usize) {
@@ -37,6 +39,9 @@ impl Client {
         let connection = &self.connections[index];
         let limit = self.config.connect_timeout_ms;
         match connection.state {
+            _ if is_due(self.abandon_at(connection)) => {
+                self.close_with_cause(index, "no reply, and a failover has replaced the server".into());
+            }
             State::Connecting { deadline } if deadline <= now => {
                 self.unresponsive(index, format!("not connected within {limit} ms"));
             }

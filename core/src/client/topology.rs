@@ -111,6 +111,7 @@ impl Client {
     }
 
     pub(super) fn fetch_map(&mut self, candidates: Vec<Address>) {
+        let candidates = self.suspected_last(candidates);
         if let Some(cluster) = &mut self.cluster {
             cluster.topology.candidates = candidates.into();
             self.query_next_node();
@@ -169,6 +170,9 @@ impl Client {
         self.answer_node_lists(index);
         if let Some(change) = change {
             self.record_map_change(index, &change);
+            for replaced in self.indexes(|other| change.failovers.iter().any(|(from, _)| *from == other.address)) {
+                self.limit_wait(replaced);
+            }
         }
         for index in waiting {
             self.connections[index].state = State::Disconnected { retry_at: self.now };

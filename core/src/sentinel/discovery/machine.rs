@@ -714,6 +714,14 @@ impl Discovery {
         (handed && !checks).then(|| self.checked_at.saturating_add(every))
     }
 
+    /// Checks now whether the primary has changed.
+    #[cfg(feature = "client")]
+    pub(crate) fn check(&mut self, now: Millis) {
+        self.now = now;
+        self.check_primary();
+        self.advance();
+    }
+
     /// Starts a check of whether the primary has changed, unless one is in progress.
     pub(super) fn check_primary(&mut self) {
         self.checked_at = self.now;

@@ -1,0 +1,124 @@
+//! How soon the client leaves a frozen primary that has been replaced, with the default timeouts.
+
+use crate::client_guarantees::{connected, net, results};
+use crate::client_servers::{Net, OK, cluster, sentinel};
+
+/// A cluster whose node `a:1` answers nothing. After the failover, its replica `c:1` has its slots.
+fn frozen_cluster(has_failed_over: bool) -> impl FnMut(&str, &str) -> Option<String> {
+    move |address, command| match (address, command) {
+        ("a:1", _) => command.is_empty().then(String::new),
+        (_, "CLUSTER SLOTS") => Some(slots(if has_failed_over { &["c"] } else { &["a", "c"] })),
+        _ => cluster(address, command),
+    }
+}
+
+fn slots(first_shard: &[&str]) -> String {
+    let node = |host: &&str| format!("*3\r\n+{host}\r\n:1\r\n+{}\r\n", host.repeat(40));
+    let nodes: String = first_shard.iter().map(node).collect();
+    let second = format!("*3\r\n:8192\r\n:16383\r\n{}", node(&"b"));
+    format!("*2\r\n*{}\r\n:0\r\n:8191\r\n{nodes}{second}", 2 + first_shard.len())
+}
+
+fn lookups(net: &Net) -> usize {
+    let is_lookup = |asked: &&String| asked.contains("CLUSTER SLOTS") || asked.contains("GET-MASTER-ADDR");
+    net.asked.iter().filter(is_lookup).count()
+}
+
+#[test]
+fn a_cluster_client_leaves_a_frozen_primary_within_a_second_of_its_replacement() {
+    // By the later times, the first connection has been replaced, and the next one waits for its handshake.
+    for frozen_ms in [1_500, 4_200, 12_300, 21_700] {
+        let mut net = connected("redis-cluster://a:1");
+        net.shows_handshakes = true;
+        net.submit("SET bar 1");
+        net.submit("GET bar");
+        assert_eq!(net.wait(frozen_ms, &mut frozen_cluster(false)), []);
+        assert!(lookups(&net) as u64 <= frozen_ms / 400, "{:?}", net.asked);
+        let ended = net.wait(1_000, &mut frozen_cluster(true));
+        assert_eq!(results(ended), ["unknown_outcome", "c"], "{frozen_ms}");
+    }
+}
+
+#[test]
+fn a_sentinel_client_leaves_a_frozen_master_within_a_second_of_its_replacement() {
+    let frozen = |master: &'static str| {
+        move |address: &str, command: &str| sentinel(address, command, master).filter(|_| address != "m1:1")
+    };
+    for frozen_ms in [1_500, 4_200] {
+        let mut net = net("redis-sentinel://s1?master=orders");
+        net.submit("GET a");
+        net.settle(&mut |address, command| sentinel(address, command, "m1:1"));
+        net.submit("SET a 1");
+        net.submit("GET a");
+        assert_eq!(net.wait(frozen_ms, &mut frozen("m1:1")), []);
+        let ended = net.wait(1_000, &mut frozen("m2:1"));
+        assert_eq!(results(ended), ["unknown_outcome", "OK"], "{frozen_ms}");
+    }
+}
+
+#[test]
+fn a_sentinel_client_finds_the_successor_of_a_dead_master_within_a_second() {
+    for down_ms in [3_000, 7_700, 30_100, 31_000] {
+        let mut net = net("redis-sentinel://s1?master=orders");
+        net.submit("GET a");
+        net.settle(&mut |address, command| sentinel(address, command, "m1:1"));
+        let link = *net.links.iter().find(|(_, address)| *address == "m1:1").unwrap().0;
+        net.client.closed(link, 0).unwrap();
+        net.submit("SET a 1");
+        let mut dead = |address: &str, command: &str| sentinel(address, command, "m1:1").filter(|_| address != "m1:1");
+        assert_eq!(net.wait(down_ms, &mut dead), []);
+        let ended = net.wait(1_000, &mut |address, command| sentinel(address, command, "m2:1"));
+        assert_eq!(results(ended), ["OK"], "{down_ms}");
+    }
+}
+
+#[test]
+fn a_slow_write_on_a_primary_that_stays_gets_its_reply() {
+    let mut net = connected("redis-cluster://a:1");
+    net.submit("SET bar 1");
+    assert_eq!(net.wait(8_000, &mut frozen_cluster(false)), []);
+    let link = *net.links.iter().find(|(_, address)| *address == "a:1").unwrap().0;
+    net.client.received(link, OK.as_bytes(), net.now).unwrap();
+    assert_eq!(results(net.settle(&mut cluster)), ["OK"]);
+    net.asked.clear();
+    net.wait(60_000, &mut cluster);
+    assert!(lookups(&net) <= 1, "{:?}", net.asked);
+}
+
+#[test]
+fn a_write_that_a_manual_failover_has_paused_follows_its_redirect() {
+    let mut net = connected("redis-cluster://a:1");
+    net.submit("SET bar 1");
+    net.wait(1_200, &mut frozen_cluster(false));
+    while net.client.stats().failovers == 0 {
+        assert_eq!(net.wait(10, &mut frozen_cluster(true)), []);
+    }
+    let link = *net.links.iter().find(|(_, address)| *address == "a:1").unwrap().0;
+    net.client.received(link, b"-MOVED 5061 c:1\r\n", net.now).unwrap();
+    assert_eq!(results(net.settle(&mut frozen_cluster(true))), ["OK"]);
+}
+
+#[test]
+fn a_replaced_node_that_has_answered_since_may_be_slow_again() {
+    let servers = |first_shard: &'static [&'static str]| {
+        move |address: &str, command: &str| match (address, command) {
+            ("a:1", _) => None,
+            (_, "CLUSTER SLOTS") => Some(slots(first_shard)),
+            (_, "SET bar 2") if first_shard[0] == "a" => Some("-MOVED 5061 a:1\r\n".into()),
+            _ => cluster(address, command),
+        }
+    };
+    let mut net = connected("redis-cluster://a:1");
+    net.submit("SET bar 1");
+    net.wait(1_200, &mut servers(&["a", "c"]));
+    while net.client.stats().failovers == 0 {
+        assert_eq!(net.wait(10, &mut servers(&["c", "a"])), []);
+    }
+    let link = *net.links.iter().find(|(_, address)| *address == "a:1").unwrap().0;
+    net.client.received(link, OK.as_bytes(), net.now).unwrap();
+    assert_eq!(results(net.settle(&mut servers(&["c", "a"]))), ["OK"]);
+
+    net.submit("SET bar 2");
+    assert_eq!(net.wait(8_000, &mut servers(&["a", "c"])), []);
+    assert!(net.asked.contains(&"a:1: SET bar 2".into()));
+}
