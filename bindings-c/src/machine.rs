@@ -215,6 +215,15 @@ pub(crate) unsafe fn update<H: MachineHandle>(
 
 // ---- outputs and queries
 
+/// Returns the storage behind a machine's outputs.
+///
+/// # Safety
+/// `handle` is NULL or a live handle, which is not used otherwise while the result is.
+pub(crate) unsafe fn views<'a, H: MachineHandle + 'a>(handle: *mut H) -> Result<&'a mut H::Views, quorate_status> {
+    // SAFETY: the caller guarantees that `handle` is NULL or a live handle.
+    Ok(&mut unsafe { H::get_mut(handle) }?.machine_mut().views)
+}
+
 /// Writes the result of `make_view` to `out`. If there is none, returns QUORATE_NOTHING and leaves `out` unchanged.
 ///
 /// # Safety

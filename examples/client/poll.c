@@ -128,10 +128,15 @@ static void write_later(link_t *link, const quorate_bytes *wire) {
     link->length += wire->len;
 }
 
-/* Queues bytes, encrypted if need be, with whatever TLS has to say itself. */
+/* Writes or queues bytes, encrypted if need be, with whatever TLS has to say itself. */
 static void say(link_t *link, const quorate_bytes *wire) {
     if (link->tls == NULL) {
-        write_later(link, wire);
+        /* Only what the socket does not take at once is copied. After an error, the next write reports it. */
+        ssize_t sent = link->is_up && link->length == 0 ? send(link->socket, wire->data, wire->len, MSG_NOSIGNAL | MSG_DONTWAIT) : 0;
+        size_t done = sent > 0 ? (size_t)sent : 0;
+        if (done < wire->len) {
+            write_later(link, &(quorate_bytes){wire->data + done, wire->len - done});
+        }
         return;
     }
 #ifdef WITH_TLS

@@ -215,7 +215,44 @@ static void scripts_and_chosen_nodes(void) {
     quorate_client_free(client);
 }
 
+static void large_values(void) {
+    static uint8_t value[40000];
+    quorate_client *client = made("redis://db:7");
+    quorate_client_output output;
+    quorate_client_partial_string string;
+    quorate_bytes args[3] = {bytes_of("SET"), bytes_of("k"), {value, sizeof value}};
+    uint64_t request = 0, answered = 0;
+    CHECK_STATUS(quorate_client_submit_by_reference(client, args, 3, 0, &request), QUORATE_OK);
+    uint64_t link = greet(client);
+    output = next(client, QUORATE_CLIENT_SEND);
+    CHECK_BYTES(output.as.send.wire.data, output.as.send.wire.len, "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$40000\r\n");
+    /* A command that is partly written is completed. */
+    CHECK_STATUS(quorate_client_cancel(client, request, 0), QUORATE_OK);
+    output = next(client, QUORATE_CLIENT_SEND);
+    CHECK(output.as.send.link == link && output.as.send.wire.data == value && output.as.send.wire.len == sizeof value);
+    output = next(client, QUORATE_CLIENT_SEND);
+    CHECK_BYTES(output.as.send.wire.data, output.as.send.wire.len, "\r\n");
+
+    /* A read takes no references, so its argument is copied. */
+    args[0] = bytes_of("HGET");
+    CHECK_STATUS(quorate_client_submit_by_reference(client, args, 3, 0, &request), QUORATE_OK);
+    CHECK_INT(next(client, QUORATE_CLIENT_SEND).as.send.wire.len, 31 + sizeof value);
+    CHECK_STATUS(quorate_client_get_partial_string(client, link, &string), QUORATE_NOTHING);
+    receive(client, link, "+OK\r\n$50000\r\nabc");
+    CHECK_STATUS(quorate_client_poll(client, &output), QUORATE_NOTHING);
+    CHECK_STATUS(quorate_client_get_partial_string(client, link, &string), QUORATE_OK);
+    CHECK_INT(string.len, 50000);
+    CHECK_BYTES(string.start.data, string.start.len, "abc");
+    CHECK_STATUS(quorate_client_string_received(client, link, NULL, 1, &answered), QUORATE_ERR_NULL);
+    CHECK_STATUS(quorate_client_string_received(client, link, (const uint8_t *)"xx", 1, &answered), QUORATE_NOTHING);
+    CHECK_STATUS(quorate_client_string_received(client, link, (const uint8_t *)"\r\n", 1, &answered), QUORATE_OK);
+    CHECK_INT(answered, request);
+    CHECK_INT(quorate_client_waiting(client), 0);
+    quorate_client_free(client);
+}
+
 int main(void) {
+    large_values();
     events_and_statistics();
     a_provider_and_connect_options();
     scripts_and_chosen_nodes();

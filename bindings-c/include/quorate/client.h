@@ -33,6 +33,13 @@
  *     quorate_client_next_tick - Sets `at` to the time in milliseconds at which quorate_client_tick is next due.
  *     quorate_client_waiting - Returns the total size in bytes of the commands awaiting replies.
  *
+ * Large arguments and replies, which stay in the caller's memory.
+ *     quorate_client_submit_by_reference - Submits a command like quorate_client_submit, but does not copy the
+ *         arguments of 32 KiB or more of a write to a single key.
+ *     quorate_client_get_partial_string - Writes the string reply that a connection is receiving to `string`, if at
+ *         least 32 KiB of it are missing.
+ *     quorate_client_string_received - Call this when you have read the rest of a partial string.
+ *
  * Operating a client: events, statistics, connect options, the credential provider and chosen nodes.
  *     quorate_client_set_event_level - Sets the lowest level of the QUORATE_CLIENT_EVENT outputs.
  *     quorate_client_get_stats - Writes the client's statistics to `stats`.
@@ -445,6 +452,20 @@ typedef struct quorate_client_output {
 } quorate_client_output;
 
 /**
+ * A string reply of which only the start has been received.
+ */
+typedef struct quorate_client_partial_string {
+    /**
+     * The length of the whole string, without its CR LF.
+     */
+    size_t len;
+    /**
+     * The bytes that the client has. They are valid until its next input or poll.
+     */
+    struct quorate_bytes start;
+} quorate_client_partial_string;
+
+/**
  * A snapshot of a client's gauges, and of its counters since it was created.
  */
 typedef struct quorate_client_stats {
@@ -753,6 +774,43 @@ enum quorate_status quorate_client_next_tick(const struct quorate_client *client
  * Returns the total size in bytes of the commands awaiting replies. A driver can use it for backpressure.
  */
 size_t quorate_client_waiting(const struct quorate_client *client);
+
+/* ---- Large arguments and replies, which stay in the caller's memory. ---- */
+
+/**
+ * Submits a command like quorate_client_submit, but does not copy the arguments of 32 KiB or more of a write to a
+ * single key. QUORATE_CLIENT_SEND outputs point into them instead. Keep them valid and unchanged until the request has
+ * ended or was cancelled, and quorate_client_poll has returned QUORATE_NOTHING. The array `args` is not kept.
+ */
+enum quorate_status quorate_client_submit_by_reference(struct quorate_client *client,
+                                                       const struct quorate_bytes *args,
+                                                       size_t count,
+                                                       uint64_t now,
+                                                       uint64_t *request);
+
+/**
+ * Writes the string reply that a connection is receiving to `string`, if at least 32 KiB of it are missing. Otherwise
+ * returns QUORATE_NOTHING. Call this after quorate_client_poll has returned QUORATE_NOTHING.
+ *
+ * You may then read the rest and its CR LF into your own memory, and call quorate_client_string_received. Meanwhile,
+ * report progress by passing no bytes to quorate_client_received.
+ */
+enum quorate_status quorate_client_get_partial_string(const struct quorate_client *client,
+                                                      uint64_t link,
+                                                      struct quorate_client_partial_string *string);
+
+/**
+ * Call this when you have read the rest of a partial string. `terminator` points to the two bytes that follow it. Sets
+ * `request` to the request that the string answers, which gets no QUORATE_CLIENT_DONE.
+ *
+ * Returns QUORATE_NOTHING if the client needs the string after all, as when the request has timed out. Then pass
+ * everything that you held back to quorate_client_received.
+ */
+enum quorate_status quorate_client_string_received(struct quorate_client *client,
+                                                   uint64_t link,
+                                                   const uint8_t *terminator,
+                                                   uint64_t now,
+                                                   uint64_t *request);
 
 /* ---- Operating a client: events, statistics, connect options, the credential provider and chosen nodes. ---- */
 

@@ -1,5 +1,6 @@
 //! A Redis and Valkey client that does no IO, for a standalone server, Sentinel or a cluster.
 
+pub mod large_values;
 pub mod operations;
 pub mod output;
 
@@ -13,7 +14,9 @@ use crate::boundary;
 use crate::bytes::{checked, quorate_bytes, slice};
 use crate::error::*;
 use crate::lifecycle::lifecycle;
-use crate::machine::{Machine, coded, machine, make, query, submit, try_update, update, write_answer, write_view};
+use crate::machine::{
+    Machine, coded, machine, make, query, submit, try_update, update, views, write_answer, write_view,
+};
 use crate::resp::command::{quorate_resp_command, words};
 use crate::text::{read, read_optional};
 
@@ -113,7 +116,11 @@ pub unsafe extern "C" fn quorate_client_poll(
     // SAFETY: the header requires that `client` is NULL or a live handle, and `output` is NULL or writable.
     boundary::status(|| unsafe {
         write_view(client, output, |client, polled| {
-            client.poll().map(|next| polled.keep(&next))
+            let next = client.poll().map(|next| polled.keep(&next));
+            if next.is_none() {
+                polled.drained();
+            }
+            next
         })
     })
 }
@@ -280,7 +287,11 @@ fn channels(kind: u8) -> Result<Channels, quorate_status> {
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_client_cancel(client: *mut quorate_client, request: u64, now: u64) -> quorate_status {
     // SAFETY: the header requires that `client` is NULL or a live handle.
-    boundary::status(|| unsafe { try_update(client, |client| client.cancel(request, now)) })
+    boundary::status(|| unsafe {
+        try_update(client, |client| client.cancel(request, now))?;
+        views(client)?.cancelled.push(request);
+        Ok(QUORATE_OK)
+    })
 }
 
 /// {@core client::Client::login}

@@ -2,6 +2,7 @@
 
 use core::ffi::c_char;
 use core::ptr::null;
+use std::collections::BTreeMap;
 
 use quorate::client::Output;
 
@@ -157,16 +158,30 @@ pub(crate) struct Polled {
     event: Option<Box<quorate_client_event>>,
     /// The strings of the last connect options.
     pub(super) option_texts: Texts,
+    /// The arguments in the caller's memory with their indexes, by request. They are passed on, and never read.
+    pub(super) arguments: BTreeMap<u64, Vec<(usize, quorate_bytes)>>,
+    /// The requests that were cancelled since the outputs last ran out. A command may still be partly written.
+    pub(super) cancelled: Vec<u64>,
 }
 
 const NONE: quorate_bytes = quorate_bytes { data: null(), len: 0 };
 
 impl Polled {
+    /// Call this when there are no more outputs.
+    pub(super) fn drained(&mut self) {
+        while let Some(request) = self.cancelled.pop() {
+            self.arguments.remove(&request);
+        }
+    }
+
     /// Converts `output`, and stores the data that is not in the client's own memory, replacing that of the last one.
     pub(super) fn keep(&mut self, output: &Output<'_>) -> quorate_client_output {
         use quorate_client_output_as as As;
 
         let some = |bytes: &Option<&[u8]>| bytes.map_or(NONE, quorate_bytes::of);
+        if let Output::Done { request, .. } | Output::Failed { request, .. } = output {
+            self.arguments.remove(request);
+        }
         let (kind, data) = match output {
             Output::Connect { link, address, tls } => {
                 self.texts.clear();
@@ -179,6 +194,13 @@ impl Polled {
             }
             Output::Send { link, bytes } => {
                 let wire = quorate_bytes::of(bytes);
+                let send = quorate_client_send { link: *link, wire };
+                (QUORATE_CLIENT_SEND, As { send })
+            }
+            Output::SendArgument { link, request, index } => {
+                let arguments = self.arguments.get(request).map_or(&[][..], Vec::as_slice);
+                let position = arguments.binary_search_by_key(index, |(index, _)| *index);
+                let wire = position.map_or(NONE, |position| arguments[position].1);
                 let send = quorate_client_send { link: *link, wire };
                 (QUORATE_CLIENT_SEND, As { send })
             }
