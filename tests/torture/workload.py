@@ -66,6 +66,11 @@ class Lane:
         write = ["MSET", keys[0], self.tag(), keys[1], self.tag()]
         await self.run("call", self.random.choice([write, ["MGET", *keys]]))
 
+    async def swap_large_value(self) -> None:
+        """The value is large enough to be passed by reference, in both directions."""
+        value = f"{self.tag()}:".ljust(self.random.randint(110_000, 200_000), "x")
+        await self.run("call", ["SET", self.key("large"), value, "GET"])
+
     async def call_in_child(self) -> None:
         await self.worker.execute(self.number, "fork" if self.worker.driver == "blocking" else "call", [self._command()])
 
@@ -159,6 +164,7 @@ MIXED: dict[Action, float] = {
     Lane.session: 1,
     Lane.script: 1.5,
     Lane.call_on_node: 0.5,
+    Lane.swap_large_value: 1,
 }
 LONE: dict[Action, float] = {
     **MIXED,

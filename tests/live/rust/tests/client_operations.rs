@@ -295,3 +295,24 @@ fn a_subscription_can_be_changed_and_polled() {
         Ok(())
     });
 }
+
+#[test]
+fn a_frozen_primary_is_left_long_before_its_silence_counts_as_a_failure() {
+    if port("a_frozen_primary_is_left_long_before_its_silence_counts_as_a_failure").is_none() {
+        return;
+    }
+    let cluster = Cluster::of_six(600_000);
+    let primary = cluster.owner(quorate::cluster::key_slot(b"key"));
+    let replica = cluster.replicas(primary)[0];
+    run(async {
+        let options = "silence_ms=600000&timeout_ms=600000";
+        let redis = connect(&format!("redis-cluster://{}?{options}", cluster.addresses[primary]))?;
+        redis.call(&["GET", "key"]).await?;
+        cluster.stand_still(primary);
+        cluster.tell(replica, &["CLUSTER", "FAILOVER", "TAKEOVER"]);
+        let lost = redis.call(&["INCR", "key"]).await;
+        assert!(lost.as_ref().is_err_and(Error::may_be_done), "{lost:?}");
+        assert_eq!(redis.call(&["INCR", "key"]).await?, Value::Integer(1));
+        Ok(())
+    });
+}

@@ -6,6 +6,7 @@ mod cluster_net;
 mod corpus;
 
 mod client;
+mod client_large_values;
 mod client_operations;
 mod client_stories;
 mod cluster_client;
