@@ -19,7 +19,8 @@ use std::path::Path;
 use std::process::ExitCode;
 
 const USAGE: &str = "usage: quorate-benches client|cluster|raft|resp|revision|sentinel|simulator|slots [--json]
-       quorate-benches gen DIR";
+       quorate-benches gen DIR
+       quorate-benches writer CLIENT cluster PORTS KEY";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
@@ -33,6 +34,7 @@ fn main() -> ExitCode {
         ["sentinel"] | ["sentinel", "--json"] => sentinel::run(),
         ["simulator"] | ["simulator", "--json"] => simulator::run(),
         ["slots"] | ["slots", "--json"] => slots::run(),
+        ["writer", client, "cluster", ports, key] => client::writer::run(client, ports, key),
         ["gen", dir] => {
             if let Err(error) = workloads::write(Path::new(dir)) {
                 eprintln!("cannot write the workloads to {dir}: {error}");

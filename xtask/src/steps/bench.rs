@@ -10,7 +10,7 @@ use serde_json::Value;
 use pico_args::Arguments;
 
 use super::consumer::{C_TOOLS, c_program, run_c};
-use super::packages::{C_LIBRARY, Purpose, VISUALIZER, npm_tools, visualizer};
+use super::packages::{C_LIBRARY, Purpose, VISUALIZER, WHEEL, install, install_wheel, npm_tools, visualizer};
 use super::{target, test};
 use crate::args;
 use crate::board::Progress;
@@ -29,6 +29,8 @@ const SUITES: &[(&str, &[Language])] = &[
     ("cluster", &[Language::Rust, Language::Python, Language::JavaScript]),
     (DROP_INS, &[Language::Python, Language::JavaScript, Language::C]),
     ("etcd", &[Language::Python, Language::JavaScript]),
+    // One program runs the clients of all languages.
+    (FAILOVER, &[]),
     ("growth", &[Language::Python, Language::JavaScript]),
     ("raft", &[Language::Rust]),
     ("resp", &[Language::Rust, Language::Python, Language::JavaScript]),
@@ -43,6 +45,10 @@ const SUITES: &[(&str, &[Language])] = &[
 /// The suites that need a server.
 const CLIENT: &str = "client";
 const DROP_INS: &str = "drop-ins";
+const FAILOVER: &str = "failover";
+/// Runs a program beside real servers, each side on a core of its own.
+const WITH_SERVERS: &str = "python3 benches/servers.py --pin";
+const PYTHON_PEERS: &str = "benches/python/requirements.txt";
 /// The suites that need neither the Rust benchmarks nor the workloads that those generate.
 const WITHOUT_RUST: [&str; 2] = ["etcd", "growth"];
 /// The timeout for all suites of one language.
@@ -51,7 +57,7 @@ const LIMIT: Duration = Duration::from_secs(2 * 60 * 60);
 const FIELDS: [&str; 8] = [
     "suite", "workload", "language", "peer", "unit", "ours_ns", "peer_ns", "ratio",
 ];
-/// Further columns, which only the suite `growth` has.
+/// Further columns, which only rows about memory have.
 const MEMORY_FIELDS: [&str; 2] = ["megabytes", "memory_ratio"];
 
 pub(crate) fn bench(mut args: Arguments) -> Result<bool, String> {
@@ -109,10 +115,22 @@ fn benches(suites: &[&str]) -> Vec<Step> {
                 .run(cmd(format!("{rust} gen {data}"))),
         );
     }
-    if !wanted(Language::Python).is_empty() {
-        built.push(test::PYTHON_WHEEL);
+    let (environment, has_failover) = (target("consumer/bench"), suites.contains(&FAILOVER));
+    let python = format!("{environment}/bin/python");
+    if has_failover || !wanted(Language::Python).is_empty() {
+        built.push("wheel for benches");
+        steps.extend([
+            Step::build(Language::Python, "peers of python")
+                .needs(&[Tool::Python])
+                .stamp(format!("{environment}/.quorate-stamp"), &[PYTHON_PEERS])
+                .run(cmd(format!("python3 -m venv --clear {environment}")))
+                .run(install(&python, &format!("-r {PYTHON_PEERS}"))),
+            Step::build(Language::Python, "wheel for benches")
+                .after(&[WHEEL, "peers of python"])
+                .run(install_wheel(&python, Purpose::Release)),
+        ]);
     }
-    if !wanted(Language::JavaScript).is_empty() {
+    if has_failover || !wanted(Language::JavaScript).is_empty() {
         built.extend([test::NODE_PACKAGE, "peers of node"]);
         steps.push(npm_tools("peers of node", "benches/js"));
     }
@@ -137,16 +155,27 @@ fn benches(suites: &[&str]) -> Vec<Step> {
         let compile = |(suite, files): &(&str, &str)| c_program(files, &program(suite), Purpose::Release);
         steps.push(wanted().map(compile).fold(build, Step::run));
         let run = Step::build(Language::C, "c bench")
-            .live()
+            .needs(&[Tool::Python, Tool::Redis])
             .after(&built)
             .exclusive("the machine");
         steps.push(
             wanted()
-                .map(|(suite, _)| run_c(&program(suite), Purpose::Release))
+                .map(|(suite, _)| run_c(&format!("{WITH_SERVERS} {}", program(suite)), Purpose::Release))
                 .fold(run, Step::run),
         );
     }
-    let python = format!("{} benches/python/bench.py", test::tested_python());
+    if has_failover {
+        let rust_benches = target("release/quorate-benches");
+        steps.push(
+            Step::build(Language::Python, "failover bench")
+                .needs(&[Tool::Redis])
+                .after(&built)
+                .exclusive("the machine")
+                .within(LIMIT)
+                .run(cmd(format!("{python} benches/failover/run.py {rust_benches}"))),
+        );
+    }
+    let python = format!("{python} benches/python/bench.py");
     let with_data = format!("--data {data}");
     for (language, name, program, rest) in [
         (Language::Rust, "rust bench", rust, "--json"),
@@ -167,13 +196,22 @@ fn benches(suites: &[&str]) -> Vec<Step> {
         if !suites.is_empty() {
             // Keep glibc from returning memory to the system, which can take longer than the measured work.
             let kept = "glibc.malloc.trim_threshold=1000000000000:glibc.malloc.mmap_threshold=1000000000000";
-            let line = |suite: &&str| cmd(format!("{program} {suite} {rest}")).env("GLIBC_TUNABLES", kept);
+            let line = |suite: &&str| match *suite {
+                // Clients run with the allocator as users have it.
+                CLIENT => cmd(format!("{WITH_SERVERS} {program} {suite} {rest}")),
+                DROP_INS => cmd(format!("{WITH_SERVERS} {program} {suite} {rest}")).env("GLIBC_TUNABLES", kept),
+                _ => cmd(format!("{program} {suite} {rest}")).env("GLIBC_TUNABLES", kept),
+            };
             let step = if suites.contains(&"etcd") {
                 step.needs(&[Tool::Etcd])
             } else {
                 step
             };
-            let step = if needs_server { step.live() } else { step };
+            let step = if needs_server {
+                step.needs(&[Tool::Python, Tool::Redis])
+            } else {
+                step
+            };
             steps.push(suites.iter().map(line).fold(step.within(LIMIT), Step::run));
         }
     }
