@@ -2,16 +2,15 @@
 
 use std::fmt;
 use std::future::Future;
-#[cfg(feature = "tls")]
 use std::sync::Arc;
 
 use quorate::client::Config;
 
 use crate::credentials::{Credentials, Provider};
 use crate::link::Tls;
-use crate::{Error, Redis};
+use crate::{Error, Owner, Redis};
 
-/// Creates a client with TLS settings or a credential provider. Unlike with [`connect`](crate::connect), its timeouts
+/// Creates a client with TLS settings, a credential provider or telemetry. Unlike with [`connect`](crate::connect), its timeouts
 /// say what the client saw meanwhile, as the `cause` of [`Error::Unreachable`].
 #[derive(Clone)]
 #[must_use]
@@ -20,6 +19,8 @@ pub struct Builder {
     tls: Option<Tls>,
     sentinel_tls: Option<Tls>,
     provider: Option<Provider>,
+    #[cfg(feature = "opentelemetry")]
+    telemetry: Option<crate::Telemetry>,
 }
 
 impl fmt::Debug for Builder {
@@ -39,6 +40,8 @@ impl Builder {
             tls: None,
             sentinel_tls: None,
             provider: None,
+            #[cfg(feature = "opentelemetry")]
+            telemetry: None,
         }
     }
 
@@ -76,6 +79,13 @@ impl Builder {
         self
     }
 
+    /// Gives each command, script, pipeline and transaction a span and a duration, and exports the statistics.
+    #[cfg(feature = "opentelemetry")]
+    pub fn telemetry(mut self, telemetry: crate::Telemetry) -> Self {
+        self.telemetry = Some(telemetry);
+        self
+    }
+
     /// Creates the client. It connects on the first command.
     ///
     /// # Errors
@@ -90,6 +100,12 @@ impl Builder {
         }
         let tls = self.tls.unwrap_or_default();
         let sentinel_tls = self.sentinel_tls.unwrap_or_else(|| tls.clone());
-        Ok(Redis::spawn_driver(config, tls, sentinel_tls, self.provider))
+        #[allow(unused_mut, reason = "only one feature changes it")]
+        let mut owner = Owner::spawn_driver(config, tls, sentinel_tls, self.provider);
+        #[cfg(feature = "opentelemetry")]
+        if let Some(telemetry) = self.telemetry {
+            owner.1 = Some(telemetry.attach(&owner.0));
+        }
+        Ok(Redis(Arc::new(owner)))
     }
 }

@@ -3,6 +3,22 @@
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 #![doc = include_str!("../README.md")]
 
+/// Awaits a call, within a span if the client has telemetry.
+macro_rules! observed {
+    ($redis:expr, $kind:ident $arguments:tt, $call:expr) => {{
+        #[cfg(feature = "opentelemetry")]
+        let observer = $redis.0.1.as_ref();
+        #[cfg(feature = "opentelemetry")]
+        let span = observer.map(|observer| observer.start($crate::telemetry::Operation::$kind $arguments));
+        let result = async { $call }.await;
+        #[cfg(feature = "opentelemetry")]
+        if let Some(mut span) = span {
+            span.record(&result);
+        }
+        result
+    }};
+}
+
 mod builder;
 mod connect;
 mod credentials;
@@ -18,6 +34,8 @@ mod operations;
 mod outgoing;
 mod shared;
 mod subscribers;
+#[cfg(feature = "opentelemetry")]
+mod telemetry;
 #[cfg(feature = "tls")]
 mod tls;
 
@@ -40,6 +58,8 @@ pub use error::Error;
 use link::Tls;
 pub use messages::{Message, Messages};
 use shared::{Replies, Reply, Shared};
+#[cfg(feature = "opentelemetry")]
+pub use telemetry::Telemetry;
 #[cfg(feature = "tls")]
 pub use tokio_rustls::rustls;
 
@@ -61,7 +81,23 @@ pub struct Redis(Arc<Owner>);
 
 /// Stops the driver task when the last clone of the client is dropped.
 #[derive(Debug)]
-struct Owner(Arc<Shared>);
+struct Owner(
+    Arc<Shared>,
+    #[cfg(feature = "opentelemetry")] Option<telemetry::Observer>,
+);
+
+impl Owner {
+    fn spawn_driver(config: Config, tls: Tls, sentinel_tls: Tls, provider: Option<Provider>) -> Self {
+        let config = config.for_driver(RandomState::new().hash_one(std::process::id()));
+        let shared = Arc::new(Shared::new(Client::new(config)));
+        tokio::spawn(Driver::new(Arc::clone(&shared), tls, sentinel_tls, provider));
+        Self(
+            shared,
+            #[cfg(feature = "opentelemetry")]
+            None,
+        )
+    }
+}
 
 impl Drop for Owner {
     fn drop(&mut self) {
@@ -76,7 +112,7 @@ impl Redis {
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
     pub fn new(config: Config) -> Self {
         let tls = Tls::default();
-        Self::spawn_driver(config, tls.clone(), tls, None)
+        Self(Arc::new(Owner::spawn_driver(config, tls.clone(), tls, None)))
     }
 
     /// Creates a client that uses TLS with the given rustls settings, regardless of [`Config::tls`].
@@ -87,14 +123,7 @@ impl Redis {
     pub fn with_tls(mut config: Config, tls: Arc<rustls::ClientConfig>) -> Self {
         config.tls = true;
         let tls = Tls::from(tls);
-        Self::spawn_driver(config, tls.clone(), tls, None)
-    }
-
-    fn spawn_driver(config: Config, tls: Tls, sentinel_tls: Tls, provider: Option<Provider>) -> Self {
-        let config = config.for_driver(RandomState::new().hash_one(std::process::id()));
-        let shared = Arc::new(Shared::new(Client::new(config)));
-        tokio::spawn(Driver::new(Arc::clone(&shared), tls, sentinel_tls, provider));
-        Self(Arc::new(Owner(shared)))
+        Self(Arc::new(Owner::spawn_driver(config, tls.clone(), tls, None)))
     }
 
     /// Sends a command, given as its name and arguments, and returns the reply. Dropping the future cancels the
@@ -106,7 +135,11 @@ impl Redis {
     pub async fn call<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
         let mut large = large_values::copy_large(argv);
         let submit = |client: &mut Client, now| Ok((large_values::submit(client, argv, &mut large, now)?, large));
-        ReplyFuture::new(&self.0.0, self.0.0.submit(submit)?).await
+        observed!(
+            self,
+            command(argv),
+            ReplyFuture::new(&self.0.0, self.0.0.submit(submit)?).await
+        )
     }
 
     /// Sends a command like [`call`](Self::call), and converts the reply to `T`: a number, string, `Option`, list, map,
@@ -124,17 +157,17 @@ impl Redis {
     /// # Errors
     /// [`Error::Client`] or [`Error::Unreachable`] as soon as one command fails without a reply.
     pub async fn pipeline<A: AsRef<[u8]>>(&self, commands: &[Vec<A>]) -> Result<Vec<Value>, Error> {
-        match self.0.0.submit_all(commands)? {
-            None => Ok(Vec::new()),
-            Some(pipeline) => {
-                PipelineFuture {
-                    shared: &self.0.0,
-                    pipeline,
-                    is_complete: false,
-                }
-                .await
-            }
-        }
+        observed!(self, batch("PIPELINE", commands), {
+            let Some(pipeline) = self.0.0.submit_all(commands)? else {
+                return Ok(Vec::new());
+            };
+            let replies = PipelineFuture {
+                shared: &self.0.0,
+                pipeline,
+                is_complete: false,
+            };
+            replies.await
+        })
     }
 
     /// Runs an `EVAL` or `EVAL_RO` command by its script's hash, and sends the source only to a server that lacks it.
@@ -142,7 +175,8 @@ impl Redis {
     /// # Errors
     /// The same as for [`call`](Self::call).
     pub async fn call_script<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
-        self.submit(|client, now| client.submit_script(argv, now))?.await
+        let submit = |client: &mut Client, now| client.submit_script(argv, now);
+        observed!(self, script(argv), self.submit(submit)?.await)
     }
 
     /// Runs commands as a transaction, and returns the reply of `EXEC`, which includes the errors of individual
@@ -151,8 +185,8 @@ impl Redis {
     /// # Errors
     /// The same as for [`call`](Self::call).
     pub async fn transaction<A: AsRef<[u8]>>(&self, commands: &[Vec<A>]) -> Result<Value, Error> {
-        self.submit(|client, now| client.submit_transaction(commands, now))?
-            .await
+        let submit = |client: &mut Client, now| client.submit_transaction(commands, now);
+        observed!(self, batch("MULTI", commands), self.submit(submit)?.await)
     }
 
     /// Subscribes to a channel or a pattern until the returned [`Messages`] is dropped. Up to `limit` unread messages
@@ -222,7 +256,7 @@ impl Session {
     /// The same as for [`Redis::call`].
     pub async fn call<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
         let submit = |client: &mut Client, now| client.submit_in(self.id, argv, now);
-        self.redis.submit(submit)?.await
+        observed!(self.redis, command(argv), self.redis.submit(submit)?.await)
     }
 }
 

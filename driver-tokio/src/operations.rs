@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use quorate::client::{Event, Level, Nodes, Stats};
+use quorate::client::{Client, Event, Level, Nodes, Stats};
 use quorate::resp::Value;
 use tokio::sync::{mpsc, oneshot};
 
@@ -25,12 +25,7 @@ impl Redis {
 
     /// Returns the current statistics.
     pub fn stats(&self) -> Stats {
-        let state = self.0.0.lock();
-        let mut stats = state.client.stats();
-        if state.phase == Phase::Closed {
-            (stats.connections, stats.in_flight, stats.in_flight_bytes) = (0, 0, 0);
-        }
-        stats
+        self.0.0.stats()
     }
 
     /// Returns the addresses of the current servers, sorted.
@@ -47,7 +42,8 @@ impl Redis {
     /// # Errors
     /// The same as for [`call`](Self::call). Blocking commands are refused.
     pub async fn call_on<A: AsRef<[u8]>>(&self, node: &str, argv: &[A]) -> Result<Value, Error> {
-        self.submit(|client, now| client.submit_to(node, argv, now))?.await
+        let submit = |client: &mut Client, now| client.submit_to(node, argv, now);
+        observed!(self, on_node(node, argv), self.submit(submit)?.await)
     }
 
     /// Sends a command to each of the current servers at once, and returns their results by address.
@@ -68,7 +64,8 @@ impl Redis {
         }
         let mut results = BTreeMap::new();
         for (call, node) in calls {
-            results.insert(node, async { call?.await }.await);
+            let result = observed!(self, on_node(&node, argv), call?.await);
+            results.insert(node, result);
         }
         Ok(results)
     }

@@ -6,7 +6,7 @@ use std::hash::{BuildHasherDefault, Hasher};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Waker;
 
-use quorate::client::{Client, Error, Event};
+use quorate::client::{Client, Error, Event, Stats};
 use quorate::resp::Value;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
@@ -174,6 +174,15 @@ impl Shared {
             // The request may have completed already.
             _ = state.client.cancel(request, now);
         });
+    }
+
+    pub(crate) fn stats(&self) -> Stats {
+        let state = self.lock();
+        let mut stats = state.client.stats();
+        if state.phase == Phase::Closed {
+            (stats.connections, stats.in_flight, stats.in_flight_bytes) = (0, 0, 0);
+        }
+        stats
     }
 
     pub(crate) fn close(&self) {

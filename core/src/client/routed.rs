@@ -1,7 +1,7 @@
 //! The callers' requests in a cluster, and the router that decides what happens to them.
 //!
-//! Most commands go straight to the primary of their slot and succeed. Registering one with the router costs ten times
-//! as much as the rest of its work, so that is put off: it only gets its IDs, and is registered before the router next
+//! Most commands go straight to the primary of their slot and succeed. Registering one with the router costs more
+//! than all the rest of its work, so that is put off: it only gets its IDs, and is registered before the router next
 //! changes. The router then decides exactly as if it had known the command from the start.
 
 use alloc::collections::{BTreeMap, VecDeque};

@@ -9,6 +9,7 @@ mod client;
 mod client_large_values;
 mod client_operations;
 mod client_stories;
+mod client_telemetry;
 mod cluster_client;
 mod cluster_planning;
 mod cluster_pubsub;
