@@ -1,4 +1,4 @@
-// Measures the npm package beside ioredis, redis-parser, @redis/client and cluster-key-slot.
+// Measures the npm package beside ioredis, valkey-glide, redis-parser, @redis/client and cluster-key-slot.
 //
 //     node bench.mjs client|cluster|drop-ins|etcd|growth|resp|simulator|slots|visualizer [--data DIR]
 //
@@ -44,11 +44,15 @@ const UNITS = {
 /** What the loops leave behind, so that no work can be dropped as useless. */
 let sink;
 
-async function quorate(name) {
+function quorate(name) {
+  return import(urlOf(name));
+}
+
+function urlOf(name) {
   const places = [import.meta.url, new URL("../../tests/", import.meta.url)];
   for (const place of places) {
     try {
-      return await import(pathToFileURL(createRequire(place).resolve(name)).href);
+      return pathToFileURL(createRequire(place).resolve(name)).href;
     } catch (error) {
       if (error.code !== "MODULE_NOT_FOUND" || place === places.at(-1)) throw error;
     }
@@ -200,9 +204,9 @@ function resp(dir) {
       }
       // As this peer makes maps: to plain objects.
       const maps = { maps: "object" };
-      compare("strings", maps, "@redis/client 6.3", () => redisClient({}));
+      compare("strings", maps, "@redis/client 6.4", () => redisClient({}));
       if (name !== "w5") {
-        compare("bytes", bytes, "@redis/client 6.3", () => redisClient({ [BLOB_STRING]: Buffer, [SIMPLE_STRING]: Buffer }));
+        compare("bytes", bytes, "@redis/client 6.4", () => redisClient({ [BLOB_STRING]: Buffer, [SIMPLE_STRING]: Buffer }));
       }
     }
     const mine = ours({});
@@ -222,7 +226,7 @@ function encode(dir) {
   // This peer leaves it to the socket to make bytes of its strings, so that is done here.
   const theirs = (command) => Buffer.from(redisEncode(command).join(""));
   for (const command of commands) assert.ok(theirs(command).equals(encodeCommand(command)));
-  line("resp", "w7 one by one", unit, "@redis/client 6.3 encodeCommand", () => {
+  line("resp", "w7 one by one", unit, "@redis/client 6.4 encodeCommand", () => {
     for (const command of commands) sink = encodeCommand(command);
   }, () => {
     for (const command of commands) sink = theirs(command);
@@ -231,7 +235,7 @@ function encode(dir) {
   for (let at = 0; at < commands.length; at += 100) hundreds.push(commands.slice(at, at + 100));
   const joined = (hundred) => Buffer.from(hundred.map((command) => redisEncode(command).join("")).join(""));
   for (const hundred of hundreds) assert.ok(joined(hundred).equals(encodePipeline(hundred)));
-  line("resp", "w7 by the hundred", unit, "@redis/client 6.3 encodeCommand", () => {
+  line("resp", "w7 by the hundred", unit, "@redis/client 6.4 encodeCommand", () => {
     for (const hundred of hundreds) sink = encodePipeline(hundred);
   }, () => {
     for (const hundred of hundreds) sink = joined(hundred);
@@ -272,7 +276,7 @@ const { positionals, values } = parseArgs({
   options: { data: { type: "string" }, json: { type: "boolean" } },
 });
 const suites = {
-  client: async () => client(await quorate("quorate/node"), require, { microseconds, median, print }),
+  client: () => client(urlOf("quorate/node"), require, { microseconds, median, print }),
   cluster: async (dir) => cluster(dir, await quorate("quorate/cluster"), require, { line, keep: (value) => (sink = value) }),
   "drop-ins": async (dir) => {
     await dropIns({ dir, load: quorate, require, piecesOf, pieces: PIECES, units: UNITS, line, assertSame });

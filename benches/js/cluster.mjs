@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-const PEER = "@redis/client 6.3";
+const PEER = "@redis/client 6.4";
 
 /** `line` compares ours with theirs; `keep` is what the loops leave behind. */
 export function cluster(dir, { SlotMap, groupBySlot, plan }, require, { line, keep }) {
