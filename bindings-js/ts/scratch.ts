@@ -11,7 +11,10 @@ const encoder = new TextEncoder();
 /** The size of a slab. A result of more than half of it gets memory of its own. */
 const SLAB = 8192;
 /** Up to this length, copying text byte by byte is faster than calling an encoder. */
-const SHORT = 32;
+const SHORT = 24;
+/** The most bytes that RESP puts around a string. */
+const MAX_FRAMING = 22;
+const BULK = 0x24;
 
 type Bytes = Uint8Array<ArrayBuffer> & { utf8Write?(text: string, at: number, length: number): number };
 
@@ -65,13 +68,15 @@ function use(bytes: Bytes): void {
 }
 
 function room(size: number): void {
-  if (length + size > buffer.length) {
-    const used = length - start;
-    const larger = allocate(used + size <= SLAB ? SLAB : Math.max(2 * used, used + size));
-    larger.set(buffer.subarray(start, length));
-    use(larger);
-    length = used;
-  }
+  if (length + size > buffer.length) grow(size);
+}
+
+function grow(size: number): void {
+  const used = length - start;
+  const larger = allocate(used + size <= SLAB ? SLAB : Math.max(2 * used, used + size));
+  larger.set(buffer.subarray(start, length));
+  use(larger);
+  length = used;
 }
 
 /** Puts one byte. */
@@ -129,96 +134,89 @@ export function putSized(content: Uint8Array | string): void {
   room(4 + content.length * 3);
   const at = length;
   putU32(content.length);
-  if (content.length <= SHORT && putAscii(content)) return;
+  if (content.length <= SHORT && writeAscii(buffer, length, content)) {
+    length += content.length;
+    return;
+  }
   putText(content);
   data.setUint32(at, length - at - 4, true);
 }
 
 /** Puts text as UTF-8, with U+FFFD for lone surrogates. */
 export function putText(text: string): void {
-  const most = text.length * 3;
-  room(most);
-  length += buffer.utf8Write ? buffer.utf8Write(text, length, most) : encoder.encodeInto(text, buffer.subarray(length)).written;
+  room(text.length * 3);
+  length += writeText(buffer, length, text);
 }
 
 /** Puts a RESP header line: a type byte, a count, CR LF. */
 export function putHeader(type: number, count: number): void {
-  room(20);
-  length = header(length, type, count, digits(count));
+  room(MAX_FRAMING);
+  length = header(buffer, length, type, count);
 }
 
 /** Puts a RESP bulk string. */
 export function putBulk(content: Uint8Array | string): void {
-  if (typeof content !== "string") {
-    putHeader(BULK, content.length);
-    putBytes(content);
-  } else if (content.length > SHORT || !putShort(content)) {
-    putLong(content);
-  }
-  room(2);
-  buffer[length] = 13;
-  buffer[length + 1] = 10;
-  length += 2;
-}
-
-/** Puts the header and the text, if it is ASCII: its length in bytes is known beforehand only then. */
-function putShort(text: string): boolean {
-  const size = text.length;
-  room(20 + size);
-  const before = length;
-  putHeader(BULK, size);
-  if (putAscii(text)) return true;
-  length = before;
-  return false;
-}
-
-/** Puts the text where there is room for it, if it is ASCII. */
-function putAscii(text: string): boolean {
-  const at = length;
-  const size = text.length;
+  const isText = typeof content === "string";
+  const size = content.length;
+  room(MAX_FRAMING + (isText ? 3 * size : size));
   const target = buffer;
-  for (let i = 0; i < size; i += 1) {
-    const code = text.charCodeAt(i);
-    if (code > 127) return false;
-    target[at + i] = code;
+  // The header is right for bytes and for ASCII, and is corrected for other text.
+  const at = header(target, length, BULK, size);
+  let end = at + size;
+  if (!isText) {
+    target.set(content, at);
+  } else if (size > SHORT || !writeAscii(target, at, content)) {
+    const written = writeText(target, at, content);
+    if (written !== size) end = correctHeader(at, written);
   }
-  length = at + size;
-  return true;
+  target[end] = 13;
+  target[end + 1] = 10;
+  length = end + 2;
 }
 
-/** Puts the text behind the place of a header that fits it if it is ASCII, and moves it if it turns out longer. */
-function putLong(text: string): void {
-  room(20 + 3 * text.length);
-  const before = length;
-  const guess = before + 3 + digits(text.length);
-  length = guess;
-  putText(text);
-  const size = length - guess;
-  const at = before + 3 + digits(size);
-  if (at !== guess) buffer.copyWithin(at, guess, length);
-  header(before, BULK, size, digits(size));
-  length = at + size;
+/** Rewrites the header before the `size` bytes at `at`, and moves them if it grows. Returns where they end. */
+function correctHeader(at: number, size: number): number {
+  const moved = length + 3 + digits(size);
+  if (moved !== at) buffer.copyWithin(moved, at, at + size);
+  return header(buffer, length, BULK, size) + size;
 }
 
-const BULK = 0x24;
+// These write where there is room.
+
+/** Returns false if the text is not ASCII. */
+function writeAscii(target: Bytes, at: number, text: string): boolean {
+  let all = 0;
+  for (let i = 0; i < text.length; i += 1) all |= target[at + i] = text.charCodeAt(i);
+  return all < 128;
+}
+
+/** Returns the number of bytes. */
+function writeText(target: Bytes, at: number, text: string): number {
+  return target.utf8Write ? target.utf8Write(text, at, text.length * 3) : encoder.encodeInto(text, target.subarray(at)).written;
+}
+
+/** Writes a header line, and returns where it ends. */
+function header(target: Bytes, at: number, type: number, count: number): number {
+  target[at] = type;
+  let end = at + 2;
+  if (count < 10) {
+    target[at + 1] = 48 + count;
+  } else {
+    end = at + 1 + digits(count);
+    for (let place = end - 1, rest = count; place > at; place -= 1) {
+      const digit = rest % 10;
+      target[place] = 48 + digit;
+      rest = (rest - digit) / 10;
+    }
+  }
+  target[end] = 13;
+  target[end + 1] = 10;
+  return end + 2;
+}
 
 /** How many decimal digits a count has. */
 function digits(count: number): number {
   let digits = 1;
   for (let power = 10; count >= power; power *= 10) digits += 1;
   return digits;
-}
-
-/** Writes a header line at `at`, where there is room, and returns where it ends. */
-function header(at: number, type: number, count: number, width: number): number {
-  buffer[at] = type;
-  let rest = count;
-  for (let place = at + width; place > at; place -= 1) {
-    const next = Math.floor(rest / 10);
-    buffer[place] = 48 + (rest - next * 10);
-    rest = next;
-  }
-  buffer[at + width + 1] = 13;
-  buffer[at + width + 2] = 10;
-  return at + width + 3;
 }
