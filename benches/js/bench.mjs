@@ -214,7 +214,30 @@ function resp(dir) {
       sink = Buffer.from(whole);
     });
   }
+  largeArray(readFileSync(join(dir, "w3.resp")));
   encode(dir);
+}
+
+/** Compares a large array as bytes with the least that creates the same result, since allocation and garbage collection take most of the time. */
+function largeArray(whole) {
+  const pieces = piecesOf(whole, PIECES["64 KiB"]);
+  const [, count] = UNITS.w3;
+  const [first, size, step] = [`*${count}\r\n$32\r\n`.length, 32, "$32\r\n\r\n".length + 32];
+  const { buffer, byteOffset } = whole;
+  const [View, bytes] = [Buffer[Symbol.species], new Uint8Array(buffer, byteOffset, whole.length)];
+  for (const [kind, strings, make] of [
+    ["bytes", "buffer", (at) => new View(buffer, byteOffset + at, size)],
+    ["bytes with their own memory", "bytes", (at) => bytes.slice(at, at + size)],
+  ]) {
+    const mine = ours({ strings });
+    const limit = () => {
+      const items = new Array(count);
+      for (let index = 0; index < count; index++) items[index] = make(first + index * step);
+      return (sink = items);
+    };
+    assertSame(all(mine, pieces), [limit()], kind);
+    line("resp", `w3 ${kind} 64 KiB`, UNITS.w3, "limit: creating the result", () => mine(pieces, (value) => (sink = value)), limit);
+  }
 }
 
 function encode(dir) {

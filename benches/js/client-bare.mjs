@@ -9,33 +9,37 @@ const OK = "+OK\r\n";
 /** Returns a `get` and a `set` that work only for `key`, and for an ASCII value of `size` bytes. */
 export async function bareSocket({ port, ca, isBytes }, key, size) {
   const header = `$${size}\r\n`;
+  const [start, end] = [header.length, header.length + size];
   const getCommand = Buffer.from(`*2\r\n$3\r\nGET\r\n$${key.length}\r\n${key}\r\n`);
   const setStart = `*3\r\n$3\r\nSET\r\n$${key.length}\r\n${key}\r\n${header}`;
   const setCommand = Buffer.from(`${setStart}${"v".repeat(size)}\r\n`);
-  const reused = Buffer.allocUnsafeSlow(header.length + size + 2);
-  let [memory, received, expected, finish] = [reused, 0, 0, undefined];
-  /** Whether the next reply is kept by the caller, and so needs its own memory. */
-  let isKept = false;
+  // The caller keeps bytes, so each reply is read into its own memory. Text is joined from chunks, which is faster than decoding it at once.
+  let memory = Buffer.allocUnsafeSlow(isBytes ? end + 2 : 1 << 16);
+  let [text, received, isGet, finish] = ["", 0, false, undefined];
+
+  function takeResult() {
+    const result = isBytes ? memory.subarray(start, end) : text;
+    if (isBytes) memory = Buffer.allocUnsafeSlow(end + 2);
+    text = "";
+    return result;
+  }
 
   const onread = {
-    buffer: () => (received === 0 ? memory : memory.subarray(received)),
+    buffer: () => (isBytes ? memory.subarray(received) : memory),
     callback(length) {
+      if (isGet && !isBytes && received < end) text += memory.latin1Slice(Math.max(start - received, 0), Math.min(end - received, length));
       received += length;
-      if (received < expected) return true;
-      const reply = memory;
+      if (received < (isGet ? end + 2 : OK.length)) return true;
       received = 0;
-      if (isKept) memory = Buffer.allocUnsafeSlow(reused.length);
-      if (expected === OK.length) finish("OK");
-      else finish(isKept ? reply.subarray(header.length, header.length + size) : reply.latin1Slice(header.length, header.length + size));
+      finish(isGet ? takeResult() : "OK");
       return true;
     },
   };
   const socket = (ca ? connectTls : connectTcp)({ host: "127.0.0.1", port, ca, onread }).setNoDelay(true);
   await once(socket, ca ? "secureConnect" : "connect");
 
-  function ask(command, replySize) {
-    expected = replySize;
-    isKept = isBytes && command === getCommand;
+  function ask(command) {
+    isGet = command === getCommand;
     return new Promise((resolve) => {
       finish = resolve;
       socket.write(command);
@@ -43,11 +47,11 @@ export async function bareSocket({ port, ca, isBytes }, key, size) {
   }
 
   return {
-    get: () => ask(getCommand, reused.length),
+    get: () => ask(getCommand),
     set(_, value) {
       // A socket takes only bytes, so text has to be copied once.
       if (!isBytes) setCommand.latin1Write(value, setStart.length);
-      return ask(setCommand, OK.length);
+      return ask(setCommand);
     },
     plain: (result) => result,
     close: () => socket.destroy(),
