@@ -1,15 +1,18 @@
 //! The Redis client, for standalone servers, Sentinel and Cluster. Inputs and outputs are binary, without JSON.
 #![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
-use quorate::client::{Channels, Client, Config, ConnectOptions, Error, Event, Level, Nodes, Output};
+use quorate::client::{Channels, Client, Config, ConnectOptions, Error, Event, LARGE_VALUE, Level, Nodes, Output};
 use wasm_bindgen::prelude::wasm_bindgen;
 
+use crate::ascii::is_ascii;
 use crate::marshal::Arguments;
-use crate::wire::{put_reply, put_sized};
+use crate::wire::put_sized;
 use crate::{error, exchange};
 
 /// Returned instead of a request ID on failure.
 const REFUSED: f64 = -1.0;
+/// Returned instead of a request ID or a length if the core has none. No error is reported.
+const NONE: f64 = -2.0;
 
 /// The Redis client.
 #[wasm_bindgen]
@@ -46,6 +49,12 @@ pub fn client_of(
 #[wasm_bindgen]
 pub fn command_name(len: usize) -> String {
     Arguments::read(len, |argv| quorate::client::command_name(&argv.collect::<Vec<_>>())).unwrap_or_default()
+}
+
+/// Returns the size in bytes from which a value is passed by reference.
+#[wasm_bindgen]
+pub fn large_value() -> usize {
+    LARGE_VALUE
 }
 
 /// The inbox holds the word.
@@ -97,8 +106,18 @@ impl RawClient {
     pub fn submit(&mut self, len: usize, now: f64) -> f64 {
         let client = &mut self.client;
         request_id(Arguments::read(len, |argv| {
-            client.submit(&argv.collect::<Vec<_>>(), now as u64)
+            argv.with_command(|argv| client.submit(argv, now as u64))
         }))
+    }
+
+    /// The inbox holds the index and the length of each of the `count` references, then the command.
+    pub fn submit_by_reference(&mut self, count: usize, len: usize, now: f64) -> f64 {
+        let result = Arguments::read(len, |arguments| {
+            let reference = |_| (arguments.number() as usize, arguments.number() as usize);
+            let references: Vec<_> = (0..count).map(reference).collect();
+            arguments.with_command(|argv| self.client.submit_by_reference(argv, &references, now as u64))
+        });
+        result.transpose().map_or(NONE, request_id)
     }
 
     /// The inbox holds the commands, each prefixed with its argument count. Returns the first of their consecutive
@@ -218,6 +237,20 @@ impl RawClient {
             client.received(link as u64, bytes, now as u64)
         }))
         .is_some()
+    }
+
+    /// Returns the string's length, and writes its received start to the outbox.
+    pub fn partial_string(&self, link: f64) -> f64 {
+        self.client.partial_string(link as u64).map_or(NONE, |(length, start)| {
+            exchange::write(|bytes| bytes.extend_from_slice(start));
+            length as f64
+        })
+    }
+
+    /// `first` and `second` are the bytes that followed the string.
+    pub fn string_received(&mut self, link: f64, first: u8, second: u8, now: f64) -> f64 {
+        let request = self.client.string_received(link as u64, [first, second], now as u64);
+        request.map_or(NONE, |request| request as f64)
     }
 
     /// The inbox holds the cause.
@@ -357,12 +390,13 @@ const MONITORED: u8 = 8;
 const ENDED: u8 = 9;
 const EVENT: u8 = 10;
 const CREDENTIALS_NEEDED: u8 = 11;
+const SEND_ARGUMENT: u8 = 12;
 
 /// Appends an output. Returns false for a kind that the wrapper does not know.
 fn put(output: &Output<'_>, bytes: &mut Vec<u8>) -> bool {
     let mut begin = |kind: u8, number: u64| {
         bytes.push(kind);
-        bytes.extend((number as f64).to_le_bytes());
+        bytes.extend_from_slice(&(number as f64).to_le_bytes());
     };
     match output {
         Output::Connect { link, address, tls } => {
@@ -375,10 +409,17 @@ fn put(output: &Output<'_>, bytes: &mut Vec<u8>) -> bool {
             begin(SEND, *link);
             put_sized(data, bytes);
         }
+        Output::SendArgument { link, request, index } => {
+            begin(SEND_ARGUMENT, *link);
+            bytes.extend((*request as f64).to_le_bytes());
+            bytes.extend((*index as u32).to_le_bytes());
+        }
         Output::Close { link } => begin(CLOSE, *link),
         Output::Done { request, reply } => {
             begin(DONE, *request);
-            put_reply(reply, bytes);
+            let raw = reply.raw();
+            bytes.push(u8::from(is_ascii(raw)));
+            bytes.extend_from_slice(raw);
         }
         Output::Failed { request, error } => {
             begin(FAILED, *request);

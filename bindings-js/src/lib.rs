@@ -14,6 +14,8 @@
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
 #![deny(unsafe_code)]
 
+#[cfg(any(feature = "resp", feature = "client"))]
+mod ascii;
 #[cfg(feature = "client")]
 pub mod client;
 #[cfg(any(feature = "resp", feature = "cluster", feature = "node"))]

@@ -30,12 +30,33 @@ impl<'a> Arguments<'a> {
         u32::from_le_bytes(*number)
     }
 
+    /// Calls `use_command` with the remaining arguments. A short command needs no allocation.
+    pub(crate) fn with_command<T>(&mut self, use_command: impl FnOnce(&[&[u8]]) -> T) -> T {
+        let (mut first, mut count): ([&[u8]; 8], _) = ([&[]; 8], 0);
+        while count < first.len()
+            && let Some(argument) = self.next()
+        {
+            first[count] = argument;
+            count += 1;
+        }
+        let all: Vec<&[u8]>;
+        use_command(if self.is_empty() {
+            &first[..count]
+        } else {
+            all = first.into_iter().chain(self).collect();
+            &all
+        })
+    }
+
     /// Reads the remaining input as commands, each prefixed with its argument count.
     pub(crate) fn commands(&mut self) -> Vec<Vec<&'a [u8]>> {
         let mut commands = Vec::new();
         while !self.is_empty() {
             let count = self.number() as usize;
-            commands.push(self.by_ref().take(count).collect());
+            // The wrapper wrote that many arguments.
+            let mut command = Vec::with_capacity(count);
+            command.extend(self.by_ref().take(count));
+            commands.push(command);
         }
         commands
     }

@@ -21,14 +21,23 @@ export function sentFor(argument: CommandArgument, what = "an argument"): string
   throw new ArgumentError(`${what} must be a string, a Uint8Array, a number or a bigint, found ${describe(argument)}`);
 }
 
-/** A command in one piece, as what is sent for each of its arguments. Nothing of a caller's runs while they are put together. */
-export function sentForAll(argv: Iterable<CommandArgument>, what: string): (string | Uint8Array)[] {
-  const all = checkList(argv, what, "strings, Uint8Arrays and numbers");
+/**
+ * A command in one piece, as what is sent for each of its arguments. Nothing of a caller's runs while they are put together.
+ *
+ * Errors call it `what`, or `what[index]`.
+ */
+export function sentForAll(argv: Iterable<CommandArgument>, what: string, index?: number): (string | Uint8Array)[] {
+  const all = Array.isArray(argv) ? [...(argv as CommandArgument[])] : checkList(argv, nameOf(what, index), "strings, Uint8Arrays and numbers");
   for (let at = 0; at < all.length; at += 1) {
     const argument = all[at]!;
-    if (typeof argument !== "string") all[at] = sentFor(argument, `${what}[${at}]`);
+    if (typeof argument === "number") all[at] = decimal(argument);
+    else if (typeof argument !== "string" && !isBytes(argument)) all[at] = sentFor(argument, `${nameOf(what, index)}[${at}]`);
   }
   return all as (string | Uint8Array)[];
+}
+
+function nameOf(what: string, index: number | undefined): string {
+  return index === undefined ? what : `${what}[${index}]`;
 }
 
 /** Checks that a command has its name: nobody answers one without, and every later answer would seem to be that of the command before. */

@@ -20,7 +20,7 @@ import "./client/inline.js";
 import { type CommandArgument, sentForAll } from "./argument.js";
 import { checkList } from "./check.js";
 import { checkSignal } from "./client/abort.js";
-import type { Driver, Input, Signals } from "./client/driver.js";
+import type { Driver, Signals } from "./client/driver.js";
 import type { ClientError, ClientStats, EventLevel, Nodes, Reply, ReplyError } from "./client/index.js";
 import type { ClientListener } from "./client/listeners.js";
 import { Messages } from "./client/messages.js";
@@ -110,8 +110,8 @@ export class Redis extends Sender {
   }
 
   /** @internal */
-  [SEND]<T>(argv: CommandArgument[]): Promise<T> {
-    return this.#send(argv);
+  [SEND]<T>(argv: CommandArgument[], flattensMap: boolean): Promise<T> {
+    return this.#send(argv, flattensMap);
   }
 
   /** Returns a builder of a pipeline. */
@@ -176,7 +176,8 @@ export class Redis extends Sender {
 
   /** Sends a command to the server at `host:port`, and returns its own reply. Nothing is redirected or retried, and blocking commands are refused. */
   callOn<T = Reply>(node: string, ...argv: CommandArgument[]): Promise<T> {
-    return this.#ask(argv, (client, now) => client.submitTo(node, argv, now), node);
+    const run = (): Promise<T> => this.#driver.ask((client, now) => client.submitTo(node, argv, now), this.#signals);
+    return this.#telemetry ? this.#telemetry.command(argv, run, node) : run();
   }
 
   /** Sends a command to several servers at once, and returns each one's reply or error by its address. It rejects if they cannot be listed. */
@@ -281,20 +282,15 @@ export class Redis extends Sender {
     this.#driver.close();
   }
 
-  #send<T>(argv: CommandArgument[]): Promise<T> {
-    return this.#ask(argv, (client, now) => client.submit(argv, now));
-  }
-
-  /** Submits a request, which telemetry records as the command `argv`. */
-  #ask<T>(argv: CommandArgument[], submit: Input<number>, node?: string): Promise<T> {
-    if (this.#telemetry === undefined) return this.#driver.ask(submit, this.#signals);
-    return this.#telemetry.command(argv, () => this.#driver.ask(submit, this.#signals), node);
+  #send<T>(argv: CommandArgument[], flattensMap = false): Promise<T> {
+    if (this.#telemetry === undefined) return this.#driver.send(argv, this.#signals, flattensMap);
+    return this.#telemetry.command(argv, () => this.#driver.send(argv, this.#signals, flattensMap));
   }
 
   #batch(kind: "PIPELINE" | "MULTI", commands: Iterable<Iterable<CommandArgument>>, run: (all: typeof commands) => Promise<Reply[]>): Promise<Reply[]> {
     if (this.#telemetry === undefined) return run(commands);
     // An iterator can be read only once.
-    const all = checkList(commands, "commands", "commands").map((argv, index) => sentForAll(argv, `commands[${index}]`));
+    const all = checkList(commands, "commands", "commands").map((argv, index) => sentForAll(argv, "commands", index));
     return this.#telemetry.batch(kind, all, () => run(all));
   }
 }

@@ -1,10 +1,9 @@
-/** What goes into a module in one piece, and replies that come out of it. */
+/** What goes into a module in one piece. */
 import { type CommandArgument, sentForAll } from "./argument.js";
 import { type Data, checkList } from "./check.js";
 import { ArgumentError, describe, isBytes } from "./error.js";
-import { Buffer, checkData } from "./instance.js";
-import { type ReplyShape, mapOf, setOf } from "./resp/shape.js";
-import { Attributed, Pairs, Push, type Reply, ReplyError, Verbatim, bigNumber, replyError } from "./resp/value.js";
+import { checkData } from "./instance.js";
+import { Attributed, Pairs, Push, type Reply, ReplyError, Verbatim } from "./resp/value.js";
 import * as scratch from "./scratch.js";
 
 /** What `put` puts together, good until the next call. Whatever it throws is the caller's own. */
@@ -26,7 +25,7 @@ export function packedCommand(argv: Iterable<CommandArgument>, what: string): Ui
 
 /** Commands, each after how many arguments it has. */
 export function packedCommands(commands: Iterable<Iterable<CommandArgument>>): Uint8Array {
-  const all = checkList(commands, "commands", "commands").map((argv, at) => sentForAll(argv, `commands[${at}]`));
+  const all = checkList(commands, "commands", "commands").map((argv, at) => sentForAll(argv, "commands", at));
   return packed(() => {
     for (const argv of all) {
       scratch.putU32(argv.length);
@@ -120,189 +119,3 @@ function line(text: string): void {
 }
 
 const encoder = new TextEncoder();
-const lossy = new TextDecoder("utf-8", { ignoreBOM: true });
-const strict = new TextDecoder("utf-8", { ignoreBOM: true, fatal: true });
-
-// A view of the bytes themselves would take them out of the engine's own heap, which costs more than reading them.
-const number = new Float64Array(1);
-const eight = new Uint8Array(number.buffer);
-
-/**
- * Reads bytes that a module wrote: numbers, what has its length before it, and replies in RESP3, which become what a `Decoder` of the same
- * options makes of them. They are right, so nothing is checked.
- */
-export class Reader {
-  readonly #bytes: Uint8Array;
-  readonly #shape: ReplyShape;
-  #at: number;
-
-  constructor(bytes: Uint8Array, shape: ReplyShape = {}, at = 0) {
-    this.#shape = shape;
-    this.#bytes = bytes;
-    this.#at = at;
-  }
-
-  byte(): number {
-    this.#at += 1;
-    return this.#bytes[this.#at - 1]!;
-  }
-
-  u32(): number {
-    const number = this.#length();
-    this.#at += 4;
-    return number;
-  }
-
-  /** What stands there, without going on. */
-  #length(): number {
-    const [bytes, at] = [this.#bytes, this.#at];
-    return (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0;
-  }
-
-  f64(): number {
-    for (let at = 0; at < 8; at += 1) eight[at] = this.#bytes[this.#at + at]!;
-    this.#at += 8;
-    return number[0]!;
-  }
-
-  /** Bytes of their own. */
-  bytes(): Uint8Array {
-    const start = this.#at + 4;
-    this.#at = start + this.#length();
-    return this.#bytes.slice(start, this.#at);
-  }
-
-  /** Bytes to be written to a socket: small ones share memory, as what `encodeCommand` gives does. */
-  piece(): Uint8Array {
-    const start = this.#at + 4;
-    this.#at = start + this.#length();
-    scratch.begin();
-    scratch.putPart(this.#bytes, start, this.#at);
-    return scratch.finish();
-  }
-
-  text(): string {
-    const start = this.#at + 4;
-    this.#at = start + this.#length();
-    return this.#text(start, this.#at);
-  }
-
-  /** Text, or bytes of their own where it is not UTF-8. */
-  word(): string | Uint8Array {
-    const start = this.#at + 4;
-    this.#at = start + this.#length();
-    return this.#word(start, this.#at);
-  }
-
-  /** Reads a string in the form that the `strings` option asks for. */
-  string(): string | Uint8Array {
-    return this.#shape.strings === "bytes" ? this.bytes() : this.word();
-  }
-
-  #text(start: number, end: number): string {
-    return Buffer ? Buffer.prototype.utf8Slice.call(this.#bytes, start, end) : lossy.decode(this.#bytes.subarray(start, end));
-  }
-
-  #word(start: number, end: number): string | Uint8Array {
-    let ascii = 0;
-    for (let at = start; at < end; at += 1) ascii |= this.#bytes[at]!;
-    if (ascii < 128) return Buffer ? Buffer.prototype.latin1Slice.call(this.#bytes, start, end) : lossy.decode(this.#bytes.subarray(start, end));
-    try {
-      return strict.decode(this.#bytes.subarray(start, end));
-    } catch {
-      return this.#bytes.slice(start, end);
-    }
-  }
-
-  /** Up to the end of the line. */
-  #line(): [start: number, end: number] {
-    const start = this.#at;
-    const end = this.#bytes.indexOf(13, start);
-    this.#at = end + 2;
-    return [start, end];
-  }
-
-  #number(): number {
-    let number = 0;
-    for (let digit = this.byte(); digit !== 13; digit = this.byte()) number = number * 10 + digit - 48;
-    this.#at += 1;
-    return number;
-  }
-
-  #sized(): [start: number, end: number] {
-    const length = this.#number();
-    const start = this.#at;
-    this.#at = start + length + 2;
-    return [start, start + length];
-  }
-
-  #error([start, end]: [start: number, end: number]): ReplyError {
-    const word = this.#word(start, end);
-    return typeof word === "string" ? replyError(word, undefined) : replyError(lossy.decode(word), word);
-  }
-
-  /** A string, as the options have it. */
-  #string([start, end]: [start: number, end: number], isKey = false): string | Uint8Array {
-    return this.#shape.strings === "bytes" && !isKey ? this.#bytes.slice(start, end) : this.#word(start, end);
-  }
-
-  #many(count: number): Reply[] {
-    const values: Reply[] = [];
-    for (let left = count; left > 0; left -= 1) values.push(this.reply());
-    return values;
-  }
-
-  #pairs(): Reply {
-    const { maps = "map" } = this.#shape;
-    const flat: Reply[] = [];
-    for (let left = this.#number(); left > 0; left -= 1) flat.push(this.reply(maps !== "pairs"), this.reply());
-    return mapOf(flat, maps);
-  }
-
-  reply(isKey = false): Reply {
-    const type = String.fromCharCode(this.byte());
-    switch (type) {
-      case "+":
-        return this.#string(this.#line(), isKey);
-      case "$":
-        return this.#string(this.#sized(), isKey);
-      case ":": {
-        const digits = this.#text(...this.#line());
-        const value = Number(digits);
-        return Number.isSafeInteger(value) ? value : BigInt(digits);
-      }
-      case "#":
-        return this.#text(...this.#line()) === "t";
-      case ",": {
-        const digits = this.#text(...this.#line());
-        return digits.endsWith("inf") ? (digits.startsWith("-") ? -Infinity : Infinity) : Number(digits);
-      }
-      case "(":
-        return bigNumber(this.#text(...this.#line()));
-      case "-":
-        return this.#error(this.#line());
-      case "!":
-        return this.#error(this.#sized());
-      case "=": {
-        const [start, end] = this.#sized();
-        return new Verbatim(String.fromCharCode(...this.#bytes.subarray(start, start + 3)), this.#string([start + 4, end]));
-      }
-      case "*":
-        return this.#many(this.#number());
-      case "~":
-        return setOf(this.#many(this.#number()), this.#shape.sets ?? "array");
-      case ">":
-        return Push.from(this.#many(this.#number()));
-      case "%":
-        return this.#pairs();
-      case "|": {
-        const attributes = this.#pairs();
-        return new Attributed(this.reply(), attributes);
-      }
-      default:
-        // `_`, the only null of RESP3.
-        this.#line();
-        return null;
-    }
-  }
-}

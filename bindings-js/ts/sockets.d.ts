@@ -5,14 +5,18 @@ declare module "node:net" {
     on(event: "error", listener: (error: Error) => void): this;
     on(event: "data", listener: (data: Uint8Array) => void): this;
     end(): this;
-    write(data: Uint8Array): boolean;
+    write(data: Uint8Array | string, encoding?: "latin1"): boolean;
+    cork(): void;
+    uncork(): void;
+    readonly writableLength: number;
     setNoDelay(is: boolean): this;
     setKeepAlive(enable: boolean, idleMs: number): this;
     destroy(): this;
   }
   /** Where what comes is put, and who is told so; no `data` event is then. */
   export interface OnRead {
-    buffer: Uint8Array;
+    /** Called before each read. */
+    buffer(): Uint8Array;
     callback(length: number, buffer: Uint8Array): boolean;
   }
   export function connect(options: ({ host: string; port: number } | { path: string }) & { onread?: OnRead; autoSelectFamily?: boolean }): Socket;
@@ -24,6 +28,20 @@ declare module "node:net" {
   }
   export function createServer(accept: (socket: Socket) => void): Server;
   export function isIP(text: string): number;
+}
+declare module "node:buffer" {
+  export interface Buffer extends Uint8Array {
+    write(text: string, encoding?: "latin1"): number;
+    toString(encoding?: "latin1"): string;
+  }
+  export const Buffer: {
+    allocUnsafeSlow(size: number): Buffer;
+    byteLength(text: string): number;
+    from(memory: ArrayBufferLike, offset: number, length: number): Buffer;
+  };
+  export const constants: { readonly MAX_STRING_LENGTH: number };
+  export function isAscii(bytes: Uint8Array): boolean;
+  export function isUtf8(bytes: Uint8Array): boolean;
 }
 declare module "node:tls" {
   import type { Socket } from "node:net";

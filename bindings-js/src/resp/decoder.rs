@@ -4,6 +4,7 @@ use quorate::resp::{Decoder, Kind, Limits, RawToken, Token};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 use super::text;
+use crate::ascii::is_ascii;
 use crate::error::{self, report_protocol};
 use crate::exchange;
 
@@ -104,7 +105,7 @@ impl RawDecoder {
         }
         self.classes.clear();
         let has_text = !as_bytes || tape.iter().any(|token| is_text_in_bytes(token.kind()));
-        if has_text && !text::is_ascii(bytes) {
+        if has_text && !is_ascii(bytes) {
             self.classes.extend(tape.iter().map(|token| class(token, bytes)));
         }
         let classes = if self.classes.is_empty() {

@@ -31,8 +31,10 @@ export interface ConnectionOptions {
  */
 export interface ConnectionEvents {
   connected(link: number): void;
-  /** `bytes` is valid only during the call. */
-  received(link: number, bytes: Uint8Array): void;
+  /** Returns the memory that a connection should read into next, unless it is the shared buffer. */
+  space(link: number): Uint8Array | undefined;
+  /** The first `length` bytes of `buffer` were read. The shared buffer is valid only during the call. */
+  received(link: number, buffer: Uint8Array, length: number): void;
   /** `description` is empty if the server closed the connection in an orderly way. */
   closed(link: number, description: string, cause: unknown): void;
 }
@@ -82,8 +84,17 @@ export class Connections {
       );
   }
 
-  write(link: number, bytes: Uint8Array): void {
-    this.#sockets.get(link)?.write(bytes);
+  /** Writes bytes, or a string with one character for each. The bytes must stay unchanged while {@link isWriting}. */
+  write(link: number, data: Uint8Array | string): void {
+    this.#sockets.get(link)?.write(data, "latin1");
+  }
+
+  /** Collects the writes of `run`, so that each socket needs one system call. */
+  gatherWrites(run: () => void): void {
+    const sockets = [...this.#sockets.values()];
+    for (const socket of sockets) socket.cork();
+    run();
+    for (const socket of sockets) socket.uncork();
   }
 
   close(link: number): void {
@@ -95,6 +106,11 @@ export class Connections {
   closeAll(): void {
     for (const link of this.#sockets.keys()) this.close(link);
     this.#pending.clear();
+  }
+
+  /** Whether a socket holds bytes that the system has not taken yet. */
+  get isWriting(): boolean {
+    return [...this.#sockets.values()].some((socket) => socket.writableLength > 0);
   }
 
   /** The number of sockets, each of which keeps the process alive. */
@@ -114,9 +130,9 @@ export class Connections {
   #open(target: ConnectWithOptions): void {
     const { link } = target;
     const onread: OnRead = {
-      buffer: (this.#readBuffer ??= new Uint8Array(READ_BUFFER_BYTES)),
+      buffer: () => this.#events.space(link) ?? (this.#readBuffer ??= new Uint8Array(READ_BUFFER_BYTES)),
       callback: (length, buffer) => {
-        if (this.#sockets.has(link)) this.#events.received(link, buffer.subarray(0, length));
+        if (this.#sockets.has(link)) this.#events.received(link, buffer, length);
         return true;
       },
     };

@@ -8,9 +8,11 @@ import { Causes } from "./causes.js";
 import { type ConnectionOptions, Connections } from "./connections.js";
 import { type CredentialProvider, providerOf } from "./credentials.js";
 import { ClientError } from "./error.js";
+import { LargeArguments } from "./large-arguments.js";
 import type { Listeners } from "./listeners.js";
-import type { AnyClientOutput, Client } from "./machine.js";
+import type { Client, DriverOutput } from "./machine.js";
 import type { Messages } from "./messages.js";
+import { Receiver } from "./receiver.js";
 import { CLOSED_GAUGES, type ClientStats, type EventLevel } from "./reports.js";
 import { Subscribers } from "./subscribers.js";
 import { Timer } from "./timer.js";
@@ -35,12 +37,17 @@ export class Driver {
   readonly #causes = new Causes();
   readonly #timer = new Timer((now) => this.#handle((client) => client.tick(now), now));
   readonly #waiting = new Map<number, Waiting>();
+  readonly #flattensMap = (request: number): boolean => this.#waiting.get(request)?.flattensMap === true;
+  readonly #largeArguments = new LargeArguments();
+  readonly #receiver: Receiver;
   readonly #askProvider: (() => void) | undefined;
   readonly #onClosed: ((stats: ClientStats | undefined) => void)[] = [];
   #state: "open" | "draining" | "closed" = "open";
   #finalStats: ClientStats | undefined;
   #eventLevel: EventLevel | undefined;
   #isDue = false;
+  /** Whether the last turn answered several callers, who will probably all ask again. */
+  #expectsSeveral = false;
   /** When the first cache hit since the event loop last ran was delivered. */
   #firstHitAt: number | undefined;
   /** The number of writes to sockets so far. */
@@ -51,14 +58,17 @@ export class Driver {
   constructor(client: Client, listeners: Listeners, options: ConnectionOptions, credentials: CredentialProvider | undefined) {
     this.#client = client;
     this.listeners = listeners;
+    this.#receiver = new Receiver(client, (request, reply) => this.#take(request)?.answered(reply, request));
     const settings = client.settings();
     if (credentials !== undefined) this.#askProvider = providerOf(credentials, this.#causes, (input) => this.#handle(input, this.#timer.now()));
     this.#connections = new Connections(
       {
         connected: (link) => this.#handle((client, now) => client.connected(link, now), this.#timer.now()),
-        received: (link, bytes) => this.#handle((client, now) => client.received(link, bytes, now), this.#timer.now()),
+        space: (link) => this.#receiver.space(link),
+        received: (link, buffer, length) => this.#received(link, buffer, length),
         closed: (link, description, cause) => {
           this.#causes.add(description, cause);
+          this.#receiver.forget(link);
           this.#handle((client, now) => client.closed(link, now, description), this.#timer.now());
         },
       },
@@ -75,11 +85,16 @@ export class Driver {
     checkNotAborted(signals);
   }
 
+  /** Submits a command, and returns its reply. With `flattensMap`, a map comes as an array of its keys and values. */
+  send<T>(argv: readonly CommandArgument[], signals: Signals, flattensMap: boolean): Promise<T> {
+    return this.ask((client, now) => this.#largeArguments.submit(client, argv, now), signals, flattensMap);
+  }
+
   /** Submits a request, and returns its reply. */
-  ask<T>(submit: Input<number>, signals: Signals): Promise<T> {
+  ask<T>(submit: Input<number>, signals: Signals, flattensMap = false): Promise<T> {
     return new Promise((resolve, reject) => {
       this.check(signals);
-      this.#start(submit, signals, resolve, reject);
+      this.#start(submit, signals, resolve, reject, flattensMap);
     });
   }
 
@@ -148,14 +163,16 @@ export class Driver {
   #take(request: number): Waiting | undefined {
     const waiting = this.#waiting.get(request);
     this.#waiting.delete(request);
+    this.#largeArguments.end(request);
     return waiting;
   }
 
-  #start(submit: Input<number>, signals: Signals, resolve: (reply: never) => void, reject: (error: Error) => void): void {
+  #start(submit: Input<number>, signals: Signals, resolve: (reply: never) => void, reject: (error: Error) => void, flattensMap = false): void {
     const request = submit(this.#client, this.#beforeInput());
-    this.#waiting.set(request, signals.length === 0 ? new Call(resolve, reject) : new Call(...this.#abortable([request], signals, resolve, reject)));
+    if (signals.length === 0) this.#waiting.set(request, new Call(resolve, reject, flattensMap));
+    else this.#waiting.set(request, new Call(...this.#abortable([request], signals, resolve, reject), flattensMap));
     // If nobody else asks, it need not wait for the end of the turn.
-    if (this.#waiting.size === 1) this.#flush();
+    if (this.#waiting.size === 1 && !this.#expectsSeveral) this.#flush();
     else this.#soon();
   }
 
@@ -192,6 +209,8 @@ export class Driver {
     this.#state = "closed";
     this.#timer.stop();
     this.#connections.closeAll();
+    this.#largeArguments.clear();
+    this.#receiver.clear();
     const message = failure ? `the client was closed by an internal error: ${String(failure.cause)}` : "the client was closed";
     for (const messages of [...this.subscribers.all(), ...this.monitors.values()]) {
       if (failure) messages.putError(new ClientError("closed", message, false, failure));
@@ -246,6 +265,15 @@ export class Driver {
     });
   }
 
+  #received(link: number, buffer: Uint8Array, length: number): void {
+    this.#handle((_, now) => this.#receiver.received(link, buffer, length, now), this.#timer.now());
+    try {
+      if (this.#state !== "closed") this.#receiver.takeOver(link, length);
+    } catch (cause) {
+      this.close({ cause });
+    }
+  }
+
   /** Passes an event of a socket, the timer or the credential provider to the client, and acts on the result. */
   #handle(input: Input, now: number): void {
     if (this.#state === "closed") return;
@@ -264,7 +292,14 @@ export class Driver {
     this.#isDue = false;
     if (this.#state === "closed") return;
     try {
-      for (const output of this.#client.drainAll()) this.#carryOut(output);
+      const before = this.#waiting.size;
+      if (this.#largeArguments.isEmpty) {
+        this.#carryOutAll();
+      } else {
+        this.#connections.gatherWrites(() => this.#carryOutAll());
+        this.#largeArguments.release(this.#connections.isWriting);
+      }
+      this.#expectsSeveral = before - this.#waiting.size > 1;
       // A socket keeps the process alive by itself. Between connections, the timer has to.
       const isInUse = this.#waiting.size > 0 || this.subscribers.size > 0 || this.monitors.size > 0;
       this.#timer.schedule(this.#client.nextTickMs, isInUse && this.#connections.size === 0);
@@ -275,19 +310,27 @@ export class Driver {
     this.#closeIfDrained();
   }
 
-  #carryOut(output: AnyClientOutput): void {
+  #carryOutAll(): void {
+    for (const output of this.#client.drainForDriver(this.#flattensMap)) this.#carryOut(output);
+  }
+
+  #carryOut(output: DriverOutput): void {
     switch (output.kind) {
       case "done": {
         const { reply, request } = output;
         // What `INFO` and its like say is text, whatever its format is called.
         return this.#take(request)?.answered(reply instanceof Verbatim ? reply.content : reply, request);
       }
+      case "send_text":
+        return this.#write(output.link, output.text);
       case "send":
-        this.#writes += 1;
-        return this.#connections.write(output.link, output.bytes);
+        return this.#write(output.link, output.bytes);
+      case "send_argument":
+        return this.#write(output.link, this.#largeArguments.get(output.request, output.index));
       case "connect":
         return this.#connections.open(output);
       case "close":
+        this.#receiver.forget(output.link);
         return this.#connections.close(output.link);
       case "failed":
         return this.#fail(output.request, output.error);
@@ -307,6 +350,11 @@ export class Driver {
       case "credentials_needed":
         return this.#askProvider?.();
     }
+  }
+
+  #write(link: number, data: Uint8Array | string): void {
+    this.#writes += 1;
+    this.#connections.write(link, data);
   }
 
   #fail(request: number, error: ClientError): void {

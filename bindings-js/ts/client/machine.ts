@@ -1,13 +1,14 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** The client as a machine. */
 import { type CommandArgument, sentForAll } from "../argument.js";
-import { type Data, checkFlag, checkList, checkText, checkWord } from "../check.js";
+import { type Data, checkFlag, checkText, checkWord } from "../check.js";
 import { ArgumentError } from "../error.js";
 import { checkCount, checkData } from "../instance.js";
-import { Reader, packedCommand, packedCommands } from "../packed.js";
+import { Reader } from "../reader.js";
 import { type ReplyShape, checkShape } from "../resp/shape.js";
 import type { Reply } from "../resp/value.js";
 import { ClientError, clientError } from "./error.js";
+import { type Checked, checkedCommand, checkedCommands, putCommand, putCommands } from "./inbox.js";
 import { checkCredential, checkOptions } from "./options.js";
 import { type ClientEvent, type ClientStats, type EventLevel, LEVELS, type Settings, readRecord } from "./reports.js";
 import { Handle, ask, call, made, memory, raw, refusal, toInbox } from "./wasm.js";
@@ -116,6 +117,33 @@ export interface CredentialsNeeded {
 /** An output of {@link Client.drainAll}. Later versions may add kinds, which appear only if you enable them. */
 export type AnyClientOutput = Exclude<ClientOutput, Connect> | ConnectWithOptions | EventOutput | CredentialsNeeded;
 
+/** @internal A {@link Send} whose bytes are a string in Latin-1, which a socket writes without allocating a buffer. */
+export interface SendText {
+  readonly kind: "send_text";
+  readonly link: number;
+  readonly text: string;
+}
+
+/** @internal Write an argument that was passed by reference. */
+export interface SendArgument {
+  readonly kind: "send_argument";
+  readonly link: number;
+  readonly request: number;
+  readonly index: number;
+}
+
+/** @internal An output of {@link Client.drainForDriver}. */
+export type DriverOutput = AnyClientOutput | SendText | SendArgument;
+
+/** @internal An argument that the driver holds: its index in the command, and its length in bytes. */
+export interface Reference {
+  readonly index: number;
+  readonly length: number;
+}
+
+/** @internal Returns whether a request's reply should be an array of keys and values if it is a map. */
+export type FlattensMap = (request: number) => boolean;
+
 /** The settings of a {@link Client} that a URL cannot express. All are false by default. */
 export interface ClientOptions {
   /** Turns TLS on, whatever the URL's scheme. */
@@ -151,7 +179,13 @@ const enum Kind {
   Ended = 9,
   Event = 10,
   CredentialsNeeded = 11,
+  SendArgument = 12,
 }
+
+/** What the module returns where the core has no request ID or length. */
+const NONE = -2;
+/** The most bytes of a {@link SendText}. A much longer string costs more than a buffer. */
+const MAX_TEXT = 1 << 16;
 
 /**
  * A client of Redis or Valkey without its sockets: of one server, of the master that sentinels name, or of a cluster.
@@ -200,13 +234,19 @@ export class Client {
 
   /** Returns the outputs as {@link drain} does, but with events, requests for credentials, and the options of each connection. */
   drainAll(): AnyClientOutput[] {
+    return this.drainForDriver(undefined) as AnyClientOutput[];
+  }
+
+  /** @internal Returns the outputs in the forms that cost the Node driver least. Without `flattensMap`, they are those of {@link drainAll}. */
+  drainForDriver(flattensMap: FlattensMap | undefined): DriverOutput[] {
     const client = this.#handle.live;
-    const outputs: AnyClientOutput[] = [];
     const count = ask(() => client.drain());
-    if (count === 0) return outputs;
+    if (count === 0) return [];
     // It is read where it stands: nothing else is called meanwhile.
-    const reader = new Reader(memory().u8, this.#replies, raw.outbox());
-    while (outputs.length < count) outputs.push(read(reader));
+    const start = raw.outbox();
+    const reader = new Reader(memory().u8, this.#replies, start, start + raw.outbox_length());
+    const outputs = new Array<DriverOutput>(count);
+    for (let index = 0; index < count; index += 1) outputs[index] = read(reader, flattensMap);
     return outputs;
   }
 
@@ -220,17 +260,24 @@ export class Client {
   submit(argv: Iterable<CommandArgument>, now: number): number {
     const client = this.#handle.live;
     checkCount(now, "now");
-    const inbox = packedCommand(argv, "argv");
-    return request(() => client.submit(toInbox(inbox), now));
+    const command = checkedCommand(argv, "argv");
+    return request(() => client.submit(putCommand(command), now));
+  }
+
+  /** @internal Submits a command whose referenced arguments are empty. Returns `undefined`, and submits nothing, if it cannot take references. */
+  submitByReference(argv: Checked, references: readonly Reference[], now: number): number | undefined {
+    const client = this.#handle.live;
+    const numbers = references.flatMap(({ index, length }) => [index, length]);
+    const id = ask(() => client.submit_by_reference(references.length, putCommand(argv, numbers), now));
+    return id === NONE ? undefined : request(() => id);
   }
 
   /** {@core} */
   submitAll(commands: Iterable<Iterable<CommandArgument>>, now: number): number[] {
     const client = this.#handle.live;
     checkCount(now, "now");
-    const all = checkList(commands, "commands", "commands");
-    const inbox = packedCommands(all);
-    const first = request(() => client.submit_all(toInbox(inbox), now));
+    const all = checkedCommands(commands);
+    const first = request(() => client.submit_all(putCommands(all), now));
     return all.map((_, place) => first + place);
   }
 
@@ -238,16 +285,16 @@ export class Client {
   submitTransaction(commands: Iterable<Iterable<CommandArgument>>, now: number): number {
     const client = this.#handle.live;
     checkCount(now, "now");
-    const inbox = packedCommands(commands);
-    return request(() => client.submit_transaction(toInbox(inbox), now));
+    const all = checkedCommands(commands);
+    return request(() => client.submit_transaction(putCommands(all), now));
   }
 
   /** {@core} */
   submitScript(argv: Iterable<CommandArgument>, now: number): number {
     const client = this.#handle.live;
     checkCount(now, "now");
-    const inbox = packedCommand(argv, "argv");
-    return request(() => client.submit_script(toInbox(inbox), now));
+    const command = checkedCommand(argv, "argv");
+    return request(() => client.submit_script(putCommand(command), now));
   }
 
   /** {@core} */
@@ -263,8 +310,8 @@ export class Client {
     const client = this.#handle.live;
     checkText(node, "node");
     checkCount(now, "now");
-    const inbox = packedCommand([node, ...sentForAll(argv, "argv")], "argv");
-    return request(() => client.submit_to(toInbox(inbox), now));
+    const command = checkedCommand([node, ...sentForAll(argv, "argv")], "argv");
+    return request(() => client.submit_to(putCommand(command), now));
   }
 
   /** {@core} */
@@ -278,8 +325,8 @@ export class Client {
     const client = this.#handle.live;
     checkCount(session, "session");
     checkCount(now, "now");
-    const inbox = packedCommand(argv, "argv");
-    return request(() => client.submit_in(session, toInbox(inbox), now));
+    const command = checkedCommand(argv, "argv");
+    return request(() => client.submit_in(session, putCommand(command), now));
   }
 
   /** {@core} */
@@ -373,6 +420,22 @@ export class Client {
     call(() => client.received(link, toInbox(bytes), now), clientError);
   }
 
+  /** @internal Returns the large string that a connection is receiving, if the driver may read the rest. `start` is valid until the next call. */
+  partialString(link: number): { length: number; start: Uint8Array; wantsText: boolean } | undefined {
+    const client = this.#handle.live;
+    const length = ask(() => client.partial_string(link));
+    if (length === NONE) return undefined;
+    const at = raw.outbox();
+    return { length, start: memory().u8.subarray(at, at + raw.outbox_length()), wantsText: this.#replies.strings !== "bytes" };
+  }
+
+  /** @internal Returns the request that a {@link partialString} answers, or `undefined` if the client needs the bytes that were held back. */
+  stringReceived(link: number, [first = 0, second = 0]: readonly number[], now: number): number | undefined {
+    const client = this.#handle.live;
+    const id = ask(() => client.string_received(link, first, second, now));
+    return id === NONE ? undefined : id;
+  }
+
   /** {@core} `cause` is the system's or TLS library's message, which errors then quote. */
   closed(link: number, now: number, cause = ""): void {
     const client = this.#handle.live;
@@ -453,8 +516,15 @@ export type Nodes = (typeof NODES)[number];
 export function commandName(argv: Iterable<CommandArgument>): string | undefined {
   // No name is this long, so a large value need not be copied.
   const words = sentForAll(argv, "argv").slice(0, 2).map((word) => word.slice(0, 64));
-  const inbox = packedCommand(words, "argv");
-  return ask(() => raw.command_name(toInbox(inbox))) || undefined;
+  const command = checkedCommand(words, "argv");
+  // This starts the module, if it has not been used yet.
+  memory();
+  return ask(() => raw.command_name(putCommand(command))) || undefined;
+}
+
+/** @internal Returns the size in bytes from which a value is passed by reference. A client must have been made. */
+export function largeValue(): number {
+  return raw.large_value();
 }
 
 /** @internal Returns whether the first word of an error reply is one of the servers' own codes. */
@@ -481,10 +551,15 @@ function request(submit: () => number): number {
   return request;
 }
 
-function read(reader: Reader): AnyClientOutput {
+function read(reader: Reader, flattensMap: FlattensMap | undefined): DriverOutput {
   const kind = reader.byte() as Kind;
   const number = reader.f64();
   switch (kind) {
+    case Kind.Done: {
+      const isAscii = reader.byte() === 1;
+      const isFlat = flattensMap !== undefined && reader.isMapNext() && flattensMap(number);
+      return { kind: "done", request: number, reply: reader.reply(isAscii, isFlat) };
+    }
     case Kind.Connect: {
       const tls = reader.byte() === 1;
       const port = reader.u32();
@@ -493,11 +568,12 @@ function read(reader: Reader): AnyClientOutput {
       return { kind: "connect", link: number, host, port, tls, options };
     }
     case Kind.Send:
+      if (flattensMap !== undefined && reader.peekLength() <= MAX_TEXT) return { kind: "send_text", link: number, text: reader.latin1() };
       return { kind: "send", link: number, bytes: reader.piece() };
+    case Kind.SendArgument:
+      return { kind: "send_argument", link: number, request: reader.f64(), index: reader.u32() };
     case Kind.Close:
       return { kind: "close", link: number };
-    case Kind.Done:
-      return { kind: "done", request: number, reply: reader.reply() };
     case Kind.Failed: {
       const mayBeDone = reader.byte() === 1;
       return { kind: "failed", request: number, error: new ClientError(reader.text(), reader.text(), mayBeDone) };

@@ -1,5 +1,5 @@
 /** What a client reports about itself: events, statistics and settings. */
-import type { Reader } from "../packed.js";
+import type { Reader } from "../reader.js";
 
 /** From the lowest to the highest, in the order of `src/client.rs`. */
 export const LEVELS = ["debug", "info", "warning"] as const;

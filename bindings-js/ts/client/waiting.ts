@@ -5,6 +5,8 @@ import { type Reply, ReplyError } from "../resp/value.js";
 export interface Waiting {
   /** All of them, if there are several. */
   readonly requests?: readonly number[];
+  /** Whether a reply that is a map should be an array of its keys and values. */
+  readonly flattensMap?: boolean;
   answered(reply: Reply, request: number): void;
   readonly reject: (error: Error) => void;
 }
@@ -13,8 +15,10 @@ export interface Waiting {
 export class Call implements Waiting {
   readonly #resolve: (reply: never) => void;
   readonly reject: (error: Error) => void;
+  readonly flattensMap: boolean;
 
-  constructor(resolve: (reply: never) => void, reject: (error: Error) => void) {
+  constructor(resolve: (reply: never) => void, reject: (error: Error) => void, flattensMap: boolean) {
+    this.flattensMap = flattensMap;
     this.#resolve = resolve;
     this.reject = reject;
   }

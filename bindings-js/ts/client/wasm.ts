@@ -6,7 +6,7 @@ import { OwnedHandle, instanceOf } from "../instance.js";
 export { raw };
 
 const instance = instanceOf(raw, "quorate/client/slim");
-export const { startSync, start, memory, toInbox } = instance;
+export const { startSync, start, memory, toInbox, writeUtf8 } = instance;
 export const { refusal, ask, call, made } = callsOf(raw, instance);
 
 /** What owns memory of the instance. */

@@ -3,7 +3,8 @@
 import { type Data, checkList, checkObject, checkText } from "../check.js";
 import { ArgumentError, describe } from "../error.js";
 import { checkCount } from "../instance.js";
-import { Reader, packed, packedArguments, putReply } from "../packed.js";
+import { packed, packedArguments, putReply } from "../packed.js";
+import { Reader } from "../reader.js";
 import type { Reply } from "../resp/value.js";
 import * as scratch from "../scratch.js";
 import { type Setting, seed, text } from "../settings.js";

@@ -2,6 +2,7 @@
 import { checkNoExtra, checkOptions, isFromMap } from "../client/options.js";
 import { ArgumentError } from "../error.js";
 import { COMMANDS, type Commands, ITERATORS, type ScanIterators } from "./generated.js";
+import { record } from "./replies.js";
 import type { Argument, Conversion, Definition, IteratorDefinition } from "./types.js";
 
 /** @internal The method of a client or a session that sends a command. It takes a list, because a call's arguments are limited. */
@@ -20,10 +21,12 @@ const NO_OPTIONS = Object.freeze({});
 
 for (const [name, definition] of Object.entries(COMMANDS)) {
   const { convert } = definition;
-  install(Sender, name, function (this: { [SEND](argv: Argument[]): Promise<never> }, ...given: unknown[]) {
+  // Building a `Map` only to turn it into an object would double the cost.
+  const flattensMap = convert === record;
+  install(Sender, name, function (this: { [SEND](argv: Argument[], flattensMap: boolean): Promise<never> }, ...given: unknown[]) {
     try {
       const argv = commandOf(name, definition, given);
-      const reply = this[SEND](argv);
+      const reply = this[SEND](argv, flattensMap);
       return convert === undefined ? reply : reply.then((value) => convert(value, argv));
     } catch (error) {
       return Promise.reject(error);

@@ -59,11 +59,12 @@ export function array(reply: Reply[] | Set<Reply>): Reply[] {
 /** Returns an object, or a `Map` if a name is not UTF-8 and so cannot be a property. */
 export function record(reply: Paired): Fields {
   if (!Array.isArray(reply) && !(reply instanceof Map)) return reply;
-  const all = reply instanceof Map ? reply : pairs(reply);
+  const flat = reply instanceof Map || Array.isArray(reply[0]) ? alternating(reply as Iterable<[Reply, Reply]>) : reply;
   const object: Record<string, Reply> = {};
-  for (const [field, value] of all) {
-    const name = text(field);
-    if (typeof name !== "string") return new Map(Array.from(all, ([field, value]) => [text(field), value]));
+  for (let index = 0; index < flat.length; index += 2) {
+    const name = text(flat[index]!);
+    const value = flat[index + 1]!;
+    if (typeof name !== "string") return new Map(pairs(reply).map(([field, value]) => [text(field), value]));
     // Assigning to this one name would set the prototype instead.
     if (name === "__proto__") Object.defineProperty(object, name, { value, writable: true, enumerable: true, configurable: true });
     else object[name] = value;
@@ -158,6 +159,12 @@ function entry(reply: Reply): Entry<Fields | null> | null {
   if (reply === null) return null;
   const [id, message] = reply as [Reply, Paired | null];
   return { id: text(id), message: message && record(message) };
+}
+
+function alternating(all: Iterable<[Reply, Reply]>): Reply[] {
+  const flat: Reply[] = [];
+  for (const [first, second] of all) flat.push(first, second);
+  return flat;
 }
 
 function pairs(reply: Paired): [Reply, Reply][] {

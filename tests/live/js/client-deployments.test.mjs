@@ -174,6 +174,8 @@ describe("deployments", { skip, timeout: 180_000, concurrency: true }, () => {
       const { message, ...redirect } = events.find(({ kind }) => kind === "redirect");
       assert.deepEqual(redirect, { kind: "redirect", level: "debug", address: nodes[0].announced, target: nodes[1].announced, command: "EVALSHA", slot: 3300, cause: "MOVED" });
       assert.equal(message, `${nodes[0].announced} redirected EVALSHA for slot 3300 to ${nodes[1].announced}: MOVED`);
+      const { level, count } = await until("the new map", () => events.find(({ kind }) => kind === "map_change"));
+      assert.deepEqual([level, count], ["info", 1]);
     });
 
     test("gives a dead node's error beside the others' replies", async (t) => {

@@ -10,6 +10,7 @@ import { setImmediate as nextIteration } from "node:timers/promises";
 import { Client } from "quorate/client";
 import { ArgumentError, connect } from "quorate/node";
 import { freePort, until } from "./cluster-net.mjs";
+import { scriptedServer } from "./scripted-server.mjs";
 import { Servers, eventsOf, failureOf, open, runProgram, skip } from "./servers.mjs";
 
 describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
@@ -41,6 +42,41 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       await until("the disconnect", () => warnings.length > 0);
       await redis.call("PING");
       assert.deepEqual([all.length, warnings.map(({ kind, address }) => [kind, address])], [1, [["disconnect", server.address]]]);
+    });
+
+    test("report a retry, with its first command", async (t) => {
+      const scripted = await scriptedServer(t);
+      const redis = open(t, scripted.url);
+      const events = eventsOf(redis, { level: "info" });
+      const reply = redis.get("key");
+      (await scripted.next()).socket.destroy();
+      (await scripted.next()).socket.write("_\r\n");
+      await reply;
+      const retries = events.filter(({ kind }) => kind === "retry");
+      assert.deepEqual(retries.map(({ level, address, command, count }) => [level, address, command, count]), [["info", scripted.address, "GET", 1]]);
+    });
+
+    test("report a flush of the cache", async (t) => {
+      const redis = open(t, `${server.url}?cache_mb=1`);
+      const events = eventsOf(redis, { level: "info" });
+      await Promise.all([redis.get("first"), redis.get("second")]);
+      await server.call("FLUSHALL");
+      const { kind, level, count } = await until("the flush", () => events[0]);
+      assert.deepEqual([kind, level, count], ["cache_flush", "info", 2]);
+    });
+
+    test("report a maintenance notice, and go to the endpoint that it names", async (t) => {
+      const [old, next] = [await scriptedServer(t), await scriptedServer(t)];
+      const redis = open(t, `${old.url}?maintenance_notices=internal-ip`);
+      const events = eventsOf(redis, { level: "info" });
+      const first = redis.call("PING");
+      (await old.next()).socket.write(`>4\r\n+MOVING\r\n:1\r\n:60\r\n+${next.address}\r\n+OLD\r\n`);
+      assert.equal(await first, "OLD");
+      const { level, address, target, cause } = await until("the notice", () => events.find(({ kind }) => kind === "maintenance"));
+      assert.deepEqual([level, address, target, cause], ["info", old.address, next.address, "MOVING"]);
+      const second = redis.call("PING");
+      (await next.next()).socket.write("+NEW\r\n");
+      assert.equal(await second, "NEW");
     });
 
     test("the machine builds them only while the channel has a subscriber, even a late one", async (t) => {
@@ -87,6 +123,19 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
     await pending;
     redis.close();
     assert.deepEqual(redis.stats(), { ...counters, replies: 5, connections: 0, inFlight: 0, inFlightBytes: 0, cacheEntries: 0, cacheBytes: 0 });
+  });
+
+  test("callers that were answered together send their next commands in one write", async (t) => {
+    const redis = open(t, server.url);
+    await Promise.all([redis.get("first"), redis.get("second")]);
+    await nextIteration();
+    let write;
+    await Promise.all(["first", "second", "third"].map(async (key) => {
+      await redis.get(key);
+      write ??= t.mock.method(net.Socket.prototype, "write");
+      await redis.get(key);
+    }));
+    assert.equal(write.mock.calls.filter((call) => call.this.remotePort === server.port).length, 1);
   });
 
   describe("connections", () => {

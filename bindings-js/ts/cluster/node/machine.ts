@@ -3,7 +3,8 @@
 import { ALL } from "../../call.js";
 import { type Data, checkFlag, checkObject, checkText } from "../../check.js";
 import { checkCount, checkData } from "../../instance.js";
-import { Reader, packedArguments } from "../../packed.js";
+import { packedArguments } from "../../packed.js";
+import { Reader } from "../../reader.js";
 import type { Reply } from "../../resp/value.js";
 import { count, flag, millis, object, port, seed, text, word } from "../../settings.js";
 import type { Slots } from "../types.js";
