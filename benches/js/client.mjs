@@ -9,7 +9,6 @@ import { fileURLToPath } from "node:url";
 import { bareSocket } from "./client-bare.mjs";
 import { peers, quorate } from "./client-peers.mjs";
 
-const WARM_UP_ROUNDS = 5;
 const ROUNDS = 15;
 /** The least CPU time of a turn. It is long enough for most garbage to be collected in the turn that made it. */
 const TURN_US = 30_000;
@@ -22,13 +21,13 @@ const numbered = (name, count) => Array.from({ length: count }, (_, index) => `$
 
 /** Runs both in turns, and prints the medians and that of the turns' ratios. */
 export async function line(workload, count, peer, ours, theirs, tools) {
-  await compare(workload, "command", cpuTime(ours, count, tools), { [peer]: cpuTime(theirs, count, tools) }, tools);
+  await compare(workload, "command", cpuTime(ours, count, tools), { [peer]: cpuTime(theirs, count, tools) }, { ...tools, warmUpRounds: 5 });
 }
 
 /** Lets all take turns, and prints a line for each peer. Each is a function that measures once. */
-async function compare(workload, unit, ours, others, { median, print, suite = "client" }) {
+async function compare(workload, unit, ours, others, { median, print, suite = "client", warmUpRounds = 1, rounds = ROUNDS }) {
   const all = [ours, ...Object.values(others)].map((measure) => ({ measure, figures: [] }));
-  for (let round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
+  for (let round = -warmUpRounds; round < rounds; round++) {
     // The order changes, so that none always inherits the same one's garbage.
     const order = round % 2 ? all.toReversed() : all;
     for (let turn = 0; turn < all.length; turn++) {
@@ -77,20 +76,21 @@ function inParallel(callers, commands, send) {
   return Promise.all(Array.from({ length: callers }, caller));
 }
 
-/** `send` is called `commands` times in a run, and sends `batch` commands. `bare` is the key and the value's size for a bare socket. */
+/** `send` is called `warmUp` times at first, then `commands` times in each run, and sends `batch` commands. `bare` is the key and the value's size for a bare socket. */
 function workloads() {
   const short = (client, index) => client.get(SHORT_KEYS[index % SHORT_KEYS.length]);
-  const many = { send: short, callers: 50, commands: 5_000 };
-  const large = { send: (client) => client.get("large"), commands: 10, bare: ["large", LARGE.length] };
+  const many = { send: short, callers: 50, commands: 2_500 };
+  // V8 collects buffers after dozens of megabytes. A run has to be longer, or it would pay for the garbage of others.
+  const large = { send: (client) => client.get("large"), commands: 128, warmUp: 100, rounds: 5, bare: ["large", LARGE.length] };
   const text = LARGE.toString();
   const inBothTypes = (name, workload, asBytes) => [
     { name: `${name}, as text`, ...workload },
     { name: `${name}, as bytes`, ...workload, isBytes: true, ...asBytes },
   ];
   return [
-    { name: "GET, 1 caller", send: short, commands: 200, bare: [SHORT_KEYS[0], SHORT.length] },
+    { name: "GET, 1 caller", send: short, commands: 200, warmUp: 20_000, bare: [SHORT_KEYS[0], SHORT.length] },
     { name: "GET, 50 callers", ...many },
-    { name: "GET, 1000 callers", ...many, callers: 1_000 },
+    { name: "GET, 1000 callers", ...many, callers: 1_000, commands: 5_000 },
     { name: "GET, pipelines of 100", send: (client) => client.pipeline(SHORT_KEYS), commands: 10, batch: SHORT_KEYS.length },
     ...inBothTypes("HGETALL of 100 fields", { send: (client) => client.hash("hash"), commands: 50 }),
     ...inBothTypes("LRANGE of 1000 items", { send: (client) => client.list("list"), commands: 20 }),
@@ -133,16 +133,18 @@ function comparable(value) {
 }
 
 async function run(workload, ours, others, tools) {
-  const { name, send, callers = 1, commands, batch = 1, isLatency } = workload;
+  const { name, send, callers = 1, commands, batch = 1, warmUp = 10 * commands, rounds, isLatency } = workload;
   const resultOf = async (client) => comparable(client.plain(await send(client, 0)));
   const expected = await resultOf(ours);
   for (const [peer, client] of Object.entries(others)) assert.deepStrictEqual(await resultOf(client), expected, `${name}: ${peer}`);
+  // The compiler's threads count as CPU time too, so it has to be done with each client.
+  for (const client of [ours, ...Object.values(others)]) await inParallel(callers, warmUp, (index) => send(client, index));
   const measure = (client) => {
     const sendOne = (index) => send(client, index);
     return isLatency ? percentile(sendOne, workload) : cpuTime(() => inParallel(callers, commands, sendOne), commands * batch, tools);
   };
   const measures = Object.fromEntries(Object.entries(others).map(([peer, client]) => [peer, measure(client)]));
-  await compare(name, isLatency ? "p99" : "command", measure(ours), measures, tools);
+  await compare(name, isLatency ? "p99" : "command", measure(ours), measures, { ...tools, rounds });
 }
 
 /** Prints the memory after a million commands, and its ratio to that after a tenth of them. */
@@ -161,14 +163,18 @@ export async function client(url, require, tools) {
   const module = await import(url);
   const servers = serversOf(process.env);
   await fill(module, servers);
+  // Workloads share their clients, because new ones make the compiler discard code.
+  const clients = new Map();
   for (const workload of workloads().filter(({ name }) => isSelected(name))) {
-    const target = { ...servers[workload.server ?? "plain"], isBytes: workload.isBytes };
-    const ours = quorate(module, target);
-    const others = await peers(require, target);
+    const { server = "plain", isBytes = false } = workload;
+    const [target, key] = [{ ...servers[server], isBytes }, `${server} ${isBytes}`];
+    if (!clients.has(key)) clients.set(key, { ours: quorate(module, target), ...(await peers(require, target)) });
+    const { ours, ...others } = clients.get(key);
     if (workload.bare) others[BARE] = await bareSocket(target, ...workload.bare);
     await run(workload, ours, others, tools);
-    for (const each of [ours, ...Object.values(others)]) each.close();
+    others[BARE]?.close();
   }
+  for (const each of [...clients.values()].flatMap(Object.values)) each.close();
   const name = "memory after 1,000,000 commands";
   if (isSelected(name)) memory(name, url);
 }

@@ -108,6 +108,10 @@ export class Connections {
     this.#pending.clear();
   }
 
+  isOpen(link: number): boolean {
+    return this.#sockets.has(link);
+  }
+
   /** Whether a socket holds bytes that the system has not taken yet. */
   get isWriting(): boolean {
     return [...this.#sockets.values()].some((socket) => socket.writableLength > 0);

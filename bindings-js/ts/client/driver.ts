@@ -14,6 +14,7 @@ import type { Client, DriverOutput } from "./machine.js";
 import type { Messages } from "./messages.js";
 import { Receiver } from "./receiver.js";
 import { CLOSED_GAUGES, type ClientStats, type EventLevel } from "./reports.js";
+import { RequestTable } from "./request-table.js";
 import { Subscribers } from "./subscribers.js";
 import { Timer } from "./timer.js";
 import { Call, Calls, type Waiting } from "./waiting.js";
@@ -36,7 +37,7 @@ export class Driver {
   readonly #connections: Connections;
   readonly #causes = new Causes();
   readonly #timer = new Timer((now) => this.#handle((client) => client.tick(now), now));
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new RequestTable<Waiting>();
   readonly #flattensMap = (request: number): boolean => this.#waiting.get(request)?.flattensMap === true;
   readonly #largeArguments = new LargeArguments();
   readonly #receiver: Receiver;
@@ -105,7 +106,7 @@ export class Driver {
       const requests = this.#client.submitAll(commands, this.#beforeInput());
       if (requests.length === 0) return resolve([]);
       const calls = new Calls(requests, ...this.#abortable(requests, signals, resolve, reject));
-      for (const request of requests) this.#waiting.set(request, calls);
+      for (const request of requests) this.#waiting.add(request, calls);
       this.#soon();
     });
   }
@@ -153,7 +154,7 @@ export class Driver {
   }
 
   isPending(request: number): boolean {
-    return this.#waiting.has(request);
+    return this.#waiting.get(request) !== undefined;
   }
 
   stats(): ClientStats {
@@ -161,16 +162,14 @@ export class Driver {
   }
 
   #take(request: number): Waiting | undefined {
-    const waiting = this.#waiting.get(request);
-    this.#waiting.delete(request);
     this.#largeArguments.end(request);
-    return waiting;
+    return this.#waiting.take(request);
   }
 
   #start(submit: Input<number>, signals: Signals, resolve: (reply: never) => void, reject: (error: Error) => void, flattensMap = false): void {
     const request = submit(this.#client, this.#beforeInput());
-    if (signals.length === 0) this.#waiting.set(request, new Call(resolve, reject, flattensMap));
-    else this.#waiting.set(request, new Call(...this.#abortable([request], signals, resolve, reject), flattensMap));
+    if (signals.length === 0) this.#waiting.add(request, new Call(resolve, reject, flattensMap));
+    else this.#waiting.add(request, new Call(...this.#abortable([request], signals, resolve, reject), flattensMap));
     // If nobody else asks, it need not wait for the end of the turn.
     if (this.#waiting.size === 1 && !this.#expectsSeveral) this.#flush();
     else this.#soon();
@@ -216,9 +215,7 @@ export class Driver {
       if (failure) messages.putError(new ClientError("closed", message, false, failure));
       messages.close();
     }
-    const waiting = new Set(this.#waiting.values());
-    this.#waiting.clear();
-    for (const { reject } of waiting) reject(new ClientError("closed", message, true, failure));
+    for (const { reject } of new Set(this.#waiting.takeAll())) reject(new ClientError("closed", message, true, failure));
     try {
       this.#finalStats = { ...this.#client.stats(), ...CLOSED_GAUGES };
     } catch {
@@ -266,12 +263,15 @@ export class Driver {
   }
 
   #received(link: number, buffer: Uint8Array, length: number): void {
-    this.#handle((_, now) => this.#receiver.received(link, buffer, length, now), this.#timer.now());
+    const portion = this.#receiver.firstPortion(link, buffer, length);
+    this.#handle((_, now) => this.#receiver.received(link, buffer, portion, now), this.#timer.now());
     try {
-      if (this.#state !== "closed") this.#receiver.takeOver(link, length);
+      if (this.#state !== "closed") this.#receiver.takeOver(link, portion);
     } catch (cause) {
       this.close({ cause });
     }
+    if (portion === length || !this.#connections.isOpen(link)) return;
+    this.#received(link, buffer.subarray(portion), length - portion);
   }
 
   /** Passes an event of a socket, the timer or the credential provider to the client, and acts on the result. */

@@ -138,6 +138,19 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
     assert.equal(write.mock.calls.filter((call) => call.this.remotePort === server.port).length, 1);
   });
 
+  test("calls that wait for long are found among thousands of later ones", async (t) => {
+    const redis = open(t, server.url);
+    const [popped, never] = [redis.call("BLPOP", "late", 0), failureOf(redis.call("BLPOP", "never", 0))];
+    for (const count of [20, 20, 20, 20, 5_000, 20]) {
+      const words = Array.from({ length: count }, (_, index) => `word ${index}`);
+      assert.deepEqual(await Promise.all(words.map((word) => redis.call("ECHO", word))), words);
+    }
+    await redis.rPush("late", "job");
+    assert.deepEqual(await popped, ["late", "job"]);
+    redis.close();
+    assert.equal((await never).code, "closed");
+  });
+
   describe("connections", () => {
     test("a Unix socket", async (t) => {
       const redis = open(t, `unix://${socketPath}?db=2`);
