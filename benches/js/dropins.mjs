@@ -6,11 +6,10 @@ import { line as runs } from "./client.mjs";
 
 const PIPELINE = 10_000;
 
-/** A pipeline through each client: what it reads with is chosen when it connects, or when it is loaded. */
+/** A pipeline through each client: what it reads with is chosen when it connects. */
 export async function pipelines(load, require, tools) {
   const port = Number(process.env.QUORATE_REDIS_PORT);
   const nodeRedis = await load("quorate/compat/node-redis");
-  const redisParser = await load("quorate/compat/redis-parser");
   const noderedis = async () => {
     const client = require("@redis/client").createClient({ url: `redis://127.0.0.1:${port}` });
     await client.connect();
@@ -32,15 +31,12 @@ export async function pipelines(load, require, tools) {
     };
     return [run, () => client.disconnect()];
   };
-  for (const [peer, make, install] of [
-    ["ioredis 5 with redis-parser", ioredis, () => {
-      for (const path of Object.keys(require.cache)) if (/[\\/](ioredis|redis-parser)[\\/]/.test(path)) delete require.cache[path];
-      redisParser.install("ioredis", new URL(import.meta.url).pathname);
-    }],
-    ["node-redis 6 with its own", noderedis, () => nodeRedis.install("@redis/client", new URL(import.meta.url).pathname)],
+  for (const [peer, make, name] of [
+    ["ioredis 6 with its own", ioredis, "ioredis"],
+    ["node-redis 6 with its own", noderedis, "@redis/client"],
   ]) {
     const [theirs, closeTheirs] = await make();
-    install();
+    nodeRedis.install(name, new URL(import.meta.url).pathname);
     const [ours, closeOurs] = await make();
     await runs(`a pipeline of ${PIPELINE}`, PIPELINE, peer, ours, theirs, { ...tools, suite: "drop-ins" });
     closeOurs();
