@@ -108,8 +108,8 @@ pub struct Config {
     /// The initial reconnect backoff in milliseconds. It doubles with each failed attempt. Default 8; while that is
     /// unchanged, sentinels are asked again after 100.
     pub backoff_ms: u64,
-    /// The maximum reconnect backoff in milliseconds. Default 1,000; while that is unchanged, it is 2,000 for asking
-    /// sentinels and 512 for the commands of a cluster.
+    /// The maximum reconnect backoff in milliseconds. Default 1,000; while that is unchanged, it is 512 for the
+    /// commands of a cluster, and 2,000 for asking sentinels, or 400 after [`for_driver`](Self::for_driver).
     pub max_backoff_ms: u64,
     /// Whether a write with an unknown outcome is retried, at the risk of running twice. Default false.
     pub retry_writes: bool,
