@@ -2,7 +2,7 @@
 
     python bench.py client|cluster|drop-ins|etcd|growth|resp|slots|testing [--data DIR]
 
-Requires `quorate`, `hiredis` and `redis`. The workloads come from `quorate-benches gen`, which is run unless --data
+Requires `quorate` and `requirements.txt`. The workloads come from `quorate-benches gen`, which is run unless --data
 names a directory that already has them. Results are JSON lines in the same format as the Rust benchmarks'.
 """
 
@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any
 
 import hiredis
-from client import client, under_redis_py
+from client import client
 from cluster import cluster
 from etcd import etcd
 from growth import growth
@@ -29,6 +29,7 @@ from quorate.compat import hiredis as compat
 from quorate.resp import Decoder, encode_command, encode_pipeline
 from redis.crc import key_slot as redis_key_slot
 from testing import testing
+from under_redis_py import under_redis_py
 
 WINDOW_NS = 8_000_000
 PAIRS = 21
@@ -58,8 +59,8 @@ def line(
     The default clock is the thread's CPU time, so other programs do not count. Runs over 300 ms get only three pairs.
     """
     gc.collect()
-    our_repeats, our_run = repeats(ours)
-    peer_repeats, peer_run = repeats(theirs)
+    our_repeats, our_run = repeats(ours, clock)
+    peer_repeats, peer_run = repeats(theirs, clock)
     pairs = 3 if max(our_run, peer_run) > 300_000_000 else PAIRS
     our_times, peer_times = [], []
     for pair in range(pairs):
@@ -80,16 +81,16 @@ def line(
     print(json.dumps(result), flush=True)
 
 
-def repeats(call: Callable[[], object]) -> tuple[int, float]:
+def repeats(call: Callable[[], object], clock: Callable[[], int]) -> tuple[int, float]:
     """Returns the number of runs that fill a window, and the nanoseconds per run."""
     call()
-    run = measure(1, call)
+    run = measure(1, call, clock)
     if run < WINDOW_NS / 10:
-        run = measure(10, call)
+        run = measure(10, call, clock)
     return max(1, round(WINDOW_NS / max(run, 1))), run
 
 
-def measure(runs: int, call: Callable[[], object], clock: Callable[[], int] = time.thread_time_ns) -> float:
+def measure(runs: int, call: Callable[[], object], clock: Callable[[], int]) -> float:
     """Returns the nanoseconds per run."""
     start = clock()
     for _ in range(runs):
@@ -207,8 +208,8 @@ def slots(data: Path) -> None:
             # redis-py encodes text before it hashes it.
             ("str", texts, partial(each, lambda key: redis_key_slot(key.encode()), texts)),
         ]:
-            compare(f"slot {name} {kind}", peer="redis-py 8.1 key_slot", ours=partial(each, key_slot, given), theirs=theirs)
-            compare(f"batch {name} {kind}", peer="redis-py 8.1 key_slot", ours=partial(key_slots, given), theirs=theirs)
+            compare(f"slot {name} {kind}", peer="redis-py 8.2 key_slot", ours=partial(each, key_slot, given), theirs=theirs)
+            compare(f"batch {name} {kind}", peer="redis-py 8.2 key_slot", ours=partial(key_slots, given), theirs=theirs)
         # The standard library's CRC, without the hash tag scan, shows the cost of a call into C.
         compare(
             f"slot {name} bytes",
@@ -236,7 +237,7 @@ def main() -> None:
     parser.add_argument("--json", action="store_true", help="has no effect: the output is always JSON")
     args = parser.parse_args()
     suites = {
-        "client": lambda _: client(line),
+        "client": lambda _: client(partial(line, clock=time.process_time_ns)),
         "etcd": lambda _: etcd(partial(line, clock=time.process_time_ns)),
         "growth": lambda _: growth(),
         "testing": lambda _: testing(partial(line, clock=time.process_time_ns)),

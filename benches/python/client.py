@@ -1,114 +1,220 @@
-"""Benchmarks `quorate.aio` and `quorate.blocking` against redis-py, on the real server at `QUORATE_REDIS_PORT`.
+"""Benchmarks `quorate.aio` and `quorate.blocking` against redis-py and valkey-glide, on the servers of `benches/servers.py`.
 
-Each command is a ``GET`` of a 20-byte value. Either N concurrent callers each send one command at a time, or one
-caller sends pipelines."""
+`QUORATE_BENCH_ONLY` selects the workloads whose names contain it.
+"""
 
 from __future__ import annotations
 
 import asyncio
+import json
 import os
-import sys
-from collections.abc import Awaitable, Callable, Coroutine
+import resource
+import statistics
+import time
+from collections.abc import Callable
+from contextlib import AsyncExitStack, ExitStack
+from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
-import redis
-import redis.asyncio
-from quorate import aio, blocking
-from quorate.compat import hiredis
+import client_memory
+import client_peers as peers
+from bare_socket import BARE, BlockingSocket, LoopSocket
+from client_peers import GLIDE, PIPELINE, REDIS_PY, Setup
+from quorate import blocking
+from quorate.resp import encode_command
 
-PEER = "redis-py 8.1 with hiredis"
-CALLERS = [1, 50, 1_000]
-COMMANDS = 1_000
-PIPELINE = 100
+SHORT = "v" * 20
+LARGE = "v" * 1_000_000
+HASH = {f"field:{number}": f"{number:020}" for number in range(100)}
+LIST = [f"{number:020}" for number in range(1_000)]
+# They cover all of a cluster's primaries.
+KEYS = [f"short:{number}" for number in range(10)]
 
 
-async def callers(get: Callable[[str], Awaitable[object]], count: int) -> None:
-    """Splits the commands among `count` concurrent callers."""
+@dataclass(frozen=True)
+class Workload:
+    name: str
+    setup: Setup
+    method: str
+    """The field of `client_peers.Commands`."""
+    keys: list[str]
+    value: Any
+    """The result of a read, or the argument of ``SET``, as text."""
+    rounds: int
+    """The number of calls that each caller makes in one run."""
 
+    @property
+    def commands(self) -> int:
+        return self.setup.callers * self.rounds * (PIPELINE if self.method == "pipeline" else 1)
+
+    def typed_value(self) -> Any:
+        return self.value if self.setup.is_text else encoded(self.value)
+
+    def calls(self) -> list[tuple[object, ...]]:
+        """Returns the arguments of one caller's calls."""
+        rest = [self.typed_value()] if self.method == "set" else []
+        return [(self.keys[number % len(self.keys)], *rest) for number in range(self.rounds)]
+
+    def exchange(self) -> tuple[bytes, bytes | None] | None:
+        """Returns the command and the value of the reply, if a bare socket can do this workload."""
+        if self.setup.callers > 1 or self.setup.server == "cluster":
+            return None
+        if self.method == "set":
+            return encode_command("SET", self.keys[0], self.value), None
+        return (encode_command("GET", self.keys[0]), encoded(self.value)) if self.method == "get" else None
+
+    def check(self, client: str, result: object) -> None:
+        assert self.method == "set" or result == self.typed_value(), f"{client} has a wrong result in {self.name}"
+
+
+def encoded(value: Any) -> Any:
+    if isinstance(value, dict):
+        return {field.encode(): item.encode() for field, item in value.items()}
+    return [item.encode() for item in value] if isinstance(value, list) else value.encode()
+
+
+def short_gets(name: str, setup: Setup) -> Workload:
+    return Workload(name, setup, "get", KEYS, SHORT, 200 if setup.callers == 1 else 2 if setup.callers > 100 else 10)
+
+
+def workloads(callers: int) -> list[Workload]:
+    """Returns the workloads that both drivers have, with `callers` for the cluster and TLS."""
+    who = "1 caller" if callers == 1 else f"{callers} callers"
+    typed = [
+        Workload("HGETALL of 100 fields", Setup(), "hgetall", ["hash"], HASH, 50),
+        Workload("LRANGE of 1000 items", Setup(), "lrange", ["list"], LIST, 20),
+        Workload("GET of 1 MB", Setup(is_large=True), "get", ["large"], LARGE, 10),
+        Workload("SET of 1 MB", Setup(is_large=True), "set", ["written"], LARGE, 10),
+    ]
+    return [
+        Workload("GET, pipelines of 100", Setup(), "pipeline", KEYS, [SHORT] * PIPELINE, 10),
+        *(
+            replace(one, name=f"{one.name}, {kind}", setup=replace(one.setup, is_text=kind == "text"))
+            for one in typed
+            for kind in ("text", "bytes")
+        ),
+        short_gets(f"cluster GET, {who}", Setup("cluster", callers)),
+        short_gets(f"TLS GET, {who}", Setup("tls", callers)),
+        Workload("TLS GET of 1 MB", Setup("tls", is_large=True), "get", ["large"], LARGE, 5),
+    ]
+
+
+def fill() -> None:
+    with blocking.connect(f"redis://{peers.HOST}:{Setup().port}") as server:
+        server.mset(dict.fromkeys(KEYS, SHORT) | {"large": LARGE})
+        server.delete("hash", "list")
+        server.hset("hash", mapping=HASH)
+        server.rpush("list", *LIST)
+    with blocking.connect(f"redis-cluster://{peers.HOST}:{Setup('cluster').port}") as cluster:
+        cluster.pipeline(["SET", key, SHORT] for key in KEYS)
+
+
+async def open_async_clients(workload: Workload, stack: AsyncExitStack) -> dict[str, Callable[..., Any]]:
+    """Returns each client's function for a workload, Quorate's first."""
+    setup = workload.setup
+    clients = {
+        "Quorate": peers.quorate_aio(setup, stack),
+        REDIS_PY: await peers.redis_py_aio(setup, stack),
+        GLIDE: await peers.glide_aio(setup, stack),
+    }
+    functions = {name: getattr(commands, workload.method) for name, commands in clients.items()}
+    if exchange := workload.exchange():
+        bare = LoopSocket(setup, *exchange, asyncio.get_running_loop())
+        stack.callback(bare.close)
+        functions[BARE] = bare.call
+    for name, function in functions.items():
+        workload.check(name, await function(*workload.calls()[0]))
+    return functions
+
+
+async def run_callers(function: Callable[..., Any], calls: list[tuple[object, ...]], callers: int) -> None:
     async def caller() -> None:
-        for _ in range(COMMANDS // count):
-            await get("k")
+        for arguments in calls:
+            await function(*arguments)
 
-    await asyncio.gather(*(caller() for _ in range(count)))
-
-
-class Bare(asyncio.Protocol):
-    """The minimal client: writes a command, and treats the next received bytes as its reply."""
-
-    def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        assert isinstance(transport, asyncio.Transport)
-        self.transport = transport
-
-    def data_received(self, data: bytes) -> None:
-        self.reply.set_result(data)
-
-    def get(self, key: str) -> asyncio.Future[bytes]:
-        self.reply = asyncio.get_running_loop().create_future()
-        self.transport.write(b"*2\r\n$3\r\nGET\r\n$1\r\nk\r\n")
-        return self.reply
+    await asyncio.gather(*(caller() for _ in range(callers)))
 
 
-async def their_pipeline(client: redis.asyncio.Redis) -> object:
-    pipeline = client.pipeline(transaction=False)
-    for _ in range(PIPELINE):
-        pipeline.get("k")
-    return await pipeline.execute()
+def compare_async(line: Callable[..., None], runner: asyncio.Runner, workload: Workload) -> None:
+    stack, calls, loop = AsyncExitStack(), workload.calls(), runner.get_loop()
+
+    def run(function: Callable[..., Any]) -> None:
+        loop.run_until_complete(run_callers(function, calls, workload.setup.callers))
+
+    try:
+        (_, ours), *others = runner.run(open_async_clients(workload, stack)).items()
+        for peer, theirs in others:
+            line("client", workload.name, "command", workload.commands, peer, partial(run, ours), partial(run, theirs))
+    finally:
+        runner.run(stack.aclose())
+
+
+def compare_blocking(line: Callable[..., None], workload: Workload) -> None:
+    setup, calls = workload.setup, workload.calls()
+
+    def run(function: Callable[..., Any]) -> None:
+        for arguments in calls:
+            function(*arguments)
+
+    with ExitStack() as stack:
+        clients = {"Quorate": peers.quorate_blocking, REDIS_PY: peers.redis_py_blocking, GLIDE: peers.glide_blocking}
+        functions = {name: getattr(connect(setup, stack), workload.method) for name, connect in clients.items()}
+        if exchange := workload.exchange():
+            bare = BlockingSocket(setup, *exchange)
+            stack.callback(bare.close)
+            functions[BARE] = bare.call
+        for name, function in functions.items():
+            workload.check(name, function(*calls[0]))
+        (_, ours), *others = functions.items()
+        for peer, theirs in others:
+            line("client", workload.name, "command", workload.commands, peer, partial(run, ours), partial(run, theirs))
+
+
+async def percentile_99(function: Callable[..., Any], workload: Workload) -> float:
+    """Returns the 99th percentile of the calls' wall-clock nanoseconds."""
+    latencies: list[int] = []
+
+    async def timed(key: str) -> None:
+        start = time.perf_counter_ns()
+        await function(key)
+        latencies.append(time.perf_counter_ns() - start)
+
+    await run_callers(timed, workload.calls(), workload.setup.callers)
+    return statistics.quantiles(latencies, n=100)[-1]
+
+
+async def compare_latency(workload: Workload) -> None:
+    async with AsyncExitStack() as stack:
+        (_, ours), *others = (await open_async_clients(workload, stack)).items()
+        for peer, theirs in others:
+            # The first pair opens the connections.
+            pairs = [(await percentile_99(ours, workload), await percentile_99(theirs, workload)) for _ in range(8)][1:]
+            ours_ns, peer_ns = map(statistics.median, zip(*pairs, strict=True))
+            row = {"suite": "client", "workload": workload.name, "language": "python", "peer": peer, "unit": "p99"}
+            ratio = round(statistics.median(our / their for our, their in pairs), 4)
+            print(json.dumps(row | {"ours_ns": round(ours_ns), "peer_ns": round(peer_ns), "ratio": ratio}), flush=True)
+
+
+def selected(driver: str, candidates: list[Workload]) -> list[Workload]:
+    named = [replace(one, name=f"{driver}, {one.name}") for one in candidates]
+    return [one for one in named if os.environ.get("QUORATE_BENCH_ONLY", "") in one.name]
 
 
 def client(line: Callable[..., None]) -> None:
-    url = f"redis://127.0.0.1:{os.environ['QUORATE_REDIS_PORT']}"
-    loop = asyncio.new_event_loop()
-
-    def run(program: Callable[..., Coroutine[Any, Any, object]], *arguments: object) -> Callable[[], object]:
-        return lambda: loop.run_until_complete(program(*arguments))
-
-    ours, theirs = aio.connect(url), redis.asyncio.Redis.from_url(url, decode_responses=True, max_connections=1_100)
-    run(ours.set, "k", "v" * 20)()
-    for count in CALLERS:
-        pair = run(callers, ours.get, count), run(callers, theirs.get, count)
-        line("client", f"asyncio, {count} callers", "command", COMMANDS, PEER, *pair)
-    # The lower bound for a single caller: write, wait and read.
-    link = loop.run_until_complete(loop.create_connection(Bare, "127.0.0.1", int(os.environ["QUORATE_REDIS_PORT"])))[1]
-    pair = run(callers, ours.get, 1), run(callers, link.get, 1)
-    line("client", "asyncio, 1 callers", "command", COMMANDS, "limit: a bare socket", *pair)
-    pipeline = [["GET", "k"]] * PIPELINE
-    pair = run(ours.pipeline, pipeline), run(their_pipeline, theirs)
-    line("client", "asyncio, pipelines of 100", "command", PIPELINE, PEER, *pair)
-    run(theirs.aclose)()
-    run(ours.aclose)()
-
-    with blocking.connect(url) as mine, redis.Redis.from_url(url, decode_responses=True) as other:
-
-        def pipe() -> object:
-            pipeline = other.pipeline(transaction=False)
-            for _ in range(PIPELINE):
-                pipeline.get("k")
-            return pipeline.execute()
-
-        line("client", "blocking, 1 caller", "command", 1, PEER, partial(mine.get, "k"), partial(other.get, "k"))
-        line("client", "blocking, pipelines of 100", "command", PIPELINE, PEER, partial(mine.pipeline, pipeline), pipe)
-
-
-def under_redis_py(line: Callable[..., None]) -> None:
-    """A pipeline of 10,000 commands through redis-py, on the drop-in and on hiredis."""
-    port = int(os.environ["QUORATE_REDIS_PORT"])
-
-    def pipeline(client: redis.Redis) -> Callable[[], object]:
-        client.set("k", "v" * 20)  # Connects now, with the reader that is currently installed.
-
-        def run() -> object:
-            pipe = client.pipeline(transaction=False)
-            for _ in range(10_000):
-                pipe.get("k")
-            return pipe.execute()
-
-        return run
-
-    theirs = pipeline(redis.Redis(port=port))
-    replaced = sys.modules["hiredis"], redis.connection.hiredis
-    hiredis.install()
-    redis.connection.hiredis = sys.modules["hiredis"]
-    ours = pipeline(redis.Redis(port=port))
-    line("drop-ins", "a pipeline of 10,000 through redis-py", "command", 10_000, "hiredis 3.5", ours, theirs)
-    sys.modules["hiredis"], redis.connection.hiredis = replaced
+    # redis-py needs a socket for each of 1,000 callers.
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, 4_096), hard))
+    fill()
+    lone = short_gets("GET, 1 caller", Setup())
+    crowds = [short_gets(f"GET, {callers} callers", Setup(callers=callers)) for callers in (50, 1_000)]
+    with asyncio.Runner() as runner:
+        for workload in selected("asyncio", [lone, *crowds, *workloads(50)]):
+            compare_async(line, runner, workload)
+        for workload in selected("asyncio", [replace(crowds[0], name="p99 of GET, 50 callers", rounds=100)]):
+            runner.run(compare_latency(workload))
+    for workload in selected("blocking", [lone, *workloads(1)]):
+        compare_blocking(line, workload)
+    for driver in client_memory.DRIVERS:
+        for workload in selected(driver, [replace(lone, name="memory after 1,000,000 commands")]):
+            client_memory.report(workload.name, driver, KEYS[0])

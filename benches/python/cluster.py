@@ -18,7 +18,7 @@ from redis._parsers import Encoder
 from redis.cluster import ClusterNode, NodesManager
 
 ASKED = ("10.0.0.1", 6379)
-REDIS = "redis-py 8.1"
+REDIS = "redis-py 8.2"
 
 
 class Nodes(NodesManager):
