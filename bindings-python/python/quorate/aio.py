@@ -84,7 +84,8 @@ def connect(
     refuses its last answer, and before that expires. Unless it is ``async``, it runs on a thread of its own.
 
     `address_map` takes the ``(host, port)`` of each connection attempt, and returns the one to connect to, as redis-py's
-    ``address_remap`` does. It runs on the event loop, after the URL's ``address_map``. If it raises, that attempt fails.
+    ``address_remap`` does. It runs on the event loop, after the URL's ``address_map``. With `None` the address stays.
+    If it raises, that attempt fails.
     """
     return Redis(url, encoding=encoding, tls=tls, sentinel_tls=sentinel_tls, credentials=credentials, address_map=address_map)
 

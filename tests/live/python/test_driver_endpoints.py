@@ -107,13 +107,17 @@ def test_cluster_behind_an_address_map(connect, hidden_ports, form):
     assert redis.call_on_each("all", "CONFIG", "GET", "port") == real_ports
 
 
+def test_an_address_map_that_returns_none_keeps_the_address(connect, server):
+    assert connect(server.url, address_map=lambda address: None).call("PING") == "PONG"
+
+
 def test_an_address_map_that_fails(connect, server):
     answers = {}
     redis = connect(f"redis://127.0.0.1:{(port := free_port())}", address_map=lambda address: answers[address.port])
     error = failure(redis)
     assert str(error) == f"127.0.0.1:{port} cannot be reached: address_map failed for 127.0.0.1:{port}: KeyError: {port}"
     assert type(error.__cause__) is KeyError
-    for answers[port] in (None, "127.0.0.1:1", ("127.0.0.1", 70_000), ("", server.port)):
+    for answers[port] in (False, "127.0.0.1:1", ("127.0.0.1", 70_000), ("", server.port)):
         assert "expected a host and a port" in str(failure(redis))
     answers[port] = "localhost", server.port
     assert redis.call("PING") == "PONG"

@@ -15,7 +15,7 @@ from .._client import ConnectOptions
 from .._sentinel import Address
 from . import sockets
 
-AddressMap: TypeAlias = Callable[[Address], tuple[str, int]]
+AddressMap: TypeAlias = Callable[[Address], tuple[str, int] | None]
 
 _MAX_UNIX_PATH = 107 if sys.platform == "linux" else 103
 
@@ -37,7 +37,8 @@ class Endpoint:
         if address_map is None:
             return self
         try:
-            address = _checked(address_map(self.address))
+            result = address_map(self.address)
+            address = self.address if result is None else _checked(result)
         except Exception as error:
             message = f"address_map failed for {self.address}: {type(error).__name__}: {error}"
             raise AddressMapError(socket.EAI_FAIL, message) from error
