@@ -2306,6 +2306,37 @@ class RedisClient:
     """
     def __new__(cls, /, url: str, *, encoding: str | None = None, errors: str = "strict", maps: Literal["dict", "pairs"] = ..., sets: Literal["list", "set"] = ..., attributes: bool = False, tls: bool = False, sentinel_tls: bool = False, credential_provider: bool = False, explains_timeouts: bool = False) -> RedisClient: ...
     def __repr__(self, /) -> str: ...
+    def _drain(self, /) -> list[Any]:
+        """
+        Returns all pending outputs like `drain_all`, with one `Write` in place of consecutive `Send` outputs.
+        """
+    def _filled(self, /, link: SupportsIndex, count: SupportsIndex, now: SupportsIndex) -> None:
+        """
+        Call this when `count` bytes were read into `_unfilled`.
+        """
+    def _only_reply(self, /, link: SupportsIndex, buffer: Buffer | str, count: SupportsIndex, now: SupportsIndex) -> tuple[int, Any] | None:
+        """
+        Passes the first `count` bytes of `buffer` to `_received`. Returns the request and the reply of a `Done`, if that
+        is then the only pending output. Otherwise call `_drain`.
+        """
+    def _only_send(self, /) -> tuple[int, Any, int | None] | None:
+        """
+        Returns the link and the data of a `Send`, and `next_tick_ms`, if that is the only pending output. Otherwise
+        call `_drain`.
+        """
+    def _received(self, /, link: SupportsIndex, data: Buffer | str, now: SupportsIndex) -> None:
+        """
+        Call this with the bytes that were read from a connection, unless they were read into `_unfilled`.
+        """
+    def _submit(self, /, argv: Iterable[Any], now: SupportsIndex) -> int:
+        """
+        Submits a command like `submit`, but keeps large `bytes` and `str` arguments instead of copying them.
+        """
+    def _unfilled(self, /, link: SupportsIndex) -> memoryview | None:
+        """
+        Returns the missing end of the large string that a connection is receiving, if any. Read into it, then drop it
+        and call `_filled`.
+        """
     def cancel(self, /, request: SupportsIndex, now: SupportsIndex) -> None:
         """
         Cancels a request, so that it gets neither a `Done` nor a `Failed`. If it is still unsent, it never will be

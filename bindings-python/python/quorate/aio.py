@@ -125,7 +125,7 @@ class Redis(AsyncCommands, Observable):
         # `_execute`, written out: this is the hot path.
         driver = self._current_driver()
         future, now = driver.loop.create_future(), now_ms()
-        request = driver.machine.submit(argv, now)
+        request = driver.machine._submit(argv, now)
         driver.pending[request] = future
         try:
             if not driver.is_flush_scheduled:

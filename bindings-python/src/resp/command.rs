@@ -14,16 +14,16 @@ use crate::data::{self, Data, typed_result};
 use crate::error;
 
 /// One argument of a command, as bytes.
-enum Argument<'a> {
+pub(crate) enum Argument<'a> {
     Data(Data<'a>),
     /// The digits of a number, and their count.
     Short([u8; 24], u8),
     Long(Vec<u8>),
 }
 
-impl Argument<'_> {
+impl AsRef<[u8]> for Argument<'_> {
     #[inline]
-    fn as_slice(&self) -> &[u8] {
+    fn as_ref(&self) -> &[u8] {
         match self {
             Self::Data(data) => data.as_slice(),
             Self::Short(text, length) => &text[..usize::from(*length)],
@@ -140,11 +140,18 @@ pub(crate) fn with_arguments<R>(arguments: &Bound<'_, PyTuple>, callback: impl F
     if slices.len() == count {
         return Ok(callback(&slices));
     }
-    let held = (0..count)
-        .map(|index| Argument::extract(arguments.get_borrowed_item(index)?))
-        .collect::<PyResult<Vec<_>>>()?;
-    let slices: Vec<&[u8]> = held.iter().map(Argument::as_slice).collect();
+    let held = borrowed(arguments)?;
+    let slices: Vec<&[u8]> = held.iter().map(Argument::as_ref).collect();
     Ok(callback(&slices))
+}
+
+/// Returns the bytes of each argument, without copying strings or buffers.
+pub(crate) fn borrowed<'a>(arguments: &'a Bound<'_, PyTuple>) -> PyResult<Vec<Argument<'a>>> {
+    let mut held = Vec::with_capacity(arguments.len());
+    for argument in arguments.iter_borrowed() {
+        held.push(Argument::extract(argument)?);
+    }
+    Ok(held)
 }
 
 /// Calls `write` with a reused thread-local buffer, and returns its contents as `bytes`.
@@ -243,12 +250,15 @@ impl<'py> FromPyObject<'_, 'py> for Argv<'py> {
     );
 
     fn extract(object: Borrowed<'_, 'py, PyAny>) -> PyResult<Self> {
-        if Data::get(object)?.is_some() {
-            return Err(PyTypeError::new_err(
-                "expected a command as its name and arguments, found one string",
-            ));
-        }
-        let argv = data::Keys(object.to_owned()).to_tuple()?;
+        let argv = match object.cast_exact::<PyTuple>() {
+            Ok(tuple) => tuple.to_owned(),
+            Err(_) if Data::get(object)?.is_some() => {
+                return Err(PyTypeError::new_err(
+                    "expected a command as its name and arguments, found one string",
+                ));
+            }
+            Err(_) => data::Keys(object.to_owned()).to_tuple()?,
+        };
         check_not_empty(&argv)?;
         Ok(Self(argv))
     }

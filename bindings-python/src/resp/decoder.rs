@@ -464,7 +464,7 @@ impl<'py> Replies<'py> {
 }
 
 /// `list[Any]`
-pub(crate) struct List<'py>(Bound<'py, PyList>);
+pub(crate) struct List<'py>(pub(crate) Bound<'py, PyList>);
 
 typed_result!(
     List,

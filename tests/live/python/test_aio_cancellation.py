@@ -129,7 +129,7 @@ def test_cache_hits_do_not_starve_the_loop(run, server):
     run(main())
 
 
-@pytest.mark.parametrize("function", ["recv", "drain_all"])
+@pytest.mark.parametrize("function", ["recv_into", "_drain"])
 def test_keyboard_interrupt_inside_the_loop(server, function):
     def interrupt(frame, event, argument):
         if event == "c_return" and argument.__name__ == function:

@@ -106,7 +106,14 @@ def write_while_subscribed(redis, token):
         assert next(messages).payload == token
 
 
-OPERATIONS = [write, write_in_pipeline, write_in_session, write_while_subscribed]
+def write_large_value(redis, token):
+    value = token.ljust(150_000)
+    redis.set("large", value)
+    assert redis.get("large") == value
+    write(redis, token)
+
+
+OPERATIONS = [write, write_large_value, write_in_pipeline, write_in_session, write_while_subscribed]
 
 
 def assert_clean(server):
@@ -368,9 +375,11 @@ with redis.subscribe("news") as messages:
     reader = gevent.spawn(next, messages)
     redis.pipeline([["RPUSH", "jobs", "job"], ["PUBLISH", "news", "hello"]])
     print(pop.get()[1], reader.get().payload)
+redis.set("large", "x" * 10_000_000)
+print(len(redis.get("large")))
 redis.close()
 """
-    assert run_program(source, server.url) == ["True", "job", "hello"]
+    assert run_program(source, server.url) == ["True", "job", "hello", "10000000"]
 
 
 def test_select_replaces_a_missing_poll(server, monkeypatch):

@@ -181,7 +181,7 @@ def test_the_provider_survives_a_fork_and_an_interrupt(server, monkeypatch):
         check()
         vault.rotate()
         in_child(check)
-        monkeypatch.setattr(Connection, "write", interrupt)
+        monkeypatch.setattr(Connection, "write_one", interrupt)
         # The I/O thread turns the exception into an error of the call.
         with pytest.raises((RuntimeError, ClientError)):
             redis.call("PING")

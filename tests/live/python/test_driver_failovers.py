@@ -123,6 +123,22 @@ def test_chosen_nodes(connect, group):
     assert redis.stats().in_flight == 0
 
 
+def test_a_large_value_follows_a_redirect(connect, group):
+    slot, value = key_slot("large"), "é" * 200_000
+    source = group.owner(slot)
+    target = next(member for member in group.members if member is not source and member.call("ROLE")[0] == b"master")
+    redis = connect(f"redis-cluster://{name(source)}")
+    target.tell("CLUSTER", "SETSLOT", slot, "IMPORTING", source.id)
+    source.tell("CLUSTER", "SETSLOT", slot, "MIGRATING", target.id)
+    try:
+        redis.set("large", value)
+        assert redis.get("large") == value
+        assert (redis.delete("large"), redis.stats().redirects) == (1, 3)
+    finally:
+        for member in (source, target):
+            member.tell("CLUSTER", "SETSLOT", slot, "STABLE")
+
+
 def test_a_paused_node_delays_no_other(connect, group):
     redis = connect(f"redis-cluster://{name(group.members[-1])}")
     paused, *others = sorted(group.members, key=name)

@@ -24,7 +24,6 @@ from .._client import (
     Message,
     Monitored,
     Nodes,
-    Send,
     Stats,
 )
 from .._errors import ClientError, ReplyError
@@ -32,7 +31,9 @@ from . import sockets, statistics
 from .endpoint import AddressMapError, Endpoint
 from .events import Listener
 from .messages import Channel, MessageQueue, channel_of, ended_error
+from .outputs import Parts, Write
 from .provider import Answer, AsyncProvider, ProviderCalls
+from .reading import READ_SIZE, RECORD_SIZE, Source
 from .settings import Settings
 
 Argv: TypeAlias = Sequence[str | bytes | float]
@@ -121,6 +122,7 @@ class Driver(ABC):
         self.provider_calls = ProviderCalls()
         self.earlier_stats = Stats()
         """The counters of replaced machines that this one has not inherited."""
+        self.read_buffer = memoryview(bytearray(READ_SIZE))
         self._idle_waiters: list[Waiter] = []
         # The last exception of a connection and of the provider, each with the text that the machine got for it.
         self._causes: dict[str, tuple[str, BaseException]] = {}
@@ -128,7 +130,7 @@ class Driver(ABC):
     # Operations. The caller flushes afterwards.
 
     def submit(self, waiter: Waiter, argv: Argv, now: int) -> Sequence[int]:
-        request = self.machine.submit(argv, now)
+        request = self.machine._submit(argv, now)
         self.pending[request] = waiter
         return (request,)
 
@@ -332,7 +334,7 @@ class Driver(ABC):
 
     def flush(self) -> None:
         """Handles the machine's outputs until there are none."""
-        while not self.is_closed and (outputs := self.machine.drain_all()):
+        while not self.is_closed and (outputs := self.machine._drain()):
             pending = self.pending
             for output in outputs:
                 if type(output) is Done:
@@ -353,8 +355,8 @@ class Driver(ABC):
                         target.set_result(reply)
                     # Only now: after an interrupt, `close` ends the waiters that are still pending.
                     pending.pop(request, None)
-                elif type(output) is Send:
-                    self._send(output.link, output.data)
+                elif type(output) is Write:
+                    self._send(output.link, output.parts)
                 else:
                     self._handle(output)
         if self._idle_waiters and not self.pending:
@@ -443,6 +445,16 @@ class Driver(ABC):
 
     # Connections.
 
+    def receive(self, link: int, source: Source, now: int) -> int:
+        """Reads once, and returns the number of bytes. After a flush, the rest of a large string is read in place."""
+        unfilled = self.machine._unfilled(link)
+        if unfilled is None or len(unfilled) < RECORD_SIZE:
+            if count := source.read_into(self.read_buffer):
+                self.machine._received(link, self.read_buffer[:count], now)
+        elif count := source.read_into(unfilled):
+            self.machine._filled(link, count, now)
+        return count
+
     def report_closed(self, link: int, cause: BaseException | None) -> None:
         """Reports to the machine that a connection ended or could not be established."""
         text = None
@@ -477,7 +489,7 @@ class Driver(ABC):
     def _connect(self, link: int, endpoint: Endpoint) -> None: ...
 
     @abstractmethod
-    def _send(self, link: int, data: bytes) -> None: ...
+    def _send(self, link: int, parts: Parts) -> None: ...
 
     @abstractmethod
     def _disconnect(self, link: int) -> None: ...

@@ -8,17 +8,20 @@ import os
 import socket
 import ssl
 import sys
+from collections import deque
 from collections.abc import Callable
+from itertools import islice
 from typing import Protocol, TypeAlias
 
 from . import sockets
 from .base import is_own_error
 from .endpoint import AddressMap, Endpoint
+from .outputs import Parts
 from .poller import READ, WRITE, Poller
+from .reading import RECORD_SIZE
 
-_READ_SIZE = 1 << 16
-# A connection that always has more data must not starve the others and the timers.
-_READS_PER_POLL = 64
+# POSIX guarantees that sendmsg(2) takes this many.
+_PARTS_PER_WRITE = 16
 _WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
 
 _Plan: TypeAlias = Callable[[list[sockets.AddressInfo]], tuple[list[sockets.AddressInfo], int]]
@@ -184,54 +187,83 @@ class Connection:
         self.socket = established
         self.is_lost = False
         self.error: OSError | None = None
+        self.has_more = False
+        self.only_readable = [(established.fileno(), READ)]
+        """What a poller returns if this connection has data, and nothing else has happened."""
+        self.reads_all_records = True
+        """Whether a read of TLS goes on after a short record. Finding that no other follows costs an exception."""
         self._poller = poller
         self._is_tls = hasattr(established, "do_handshake")
-        self._unsent = bytearray()
+        self._can_gather = not self._is_tls and hasattr(established, "sendmsg")
+        self._is_read_to_end = False
+        self._unsent: deque[bytes | memoryview] = deque()
         poller.watch(established, READ, self)
 
-    def write(self, data: bytes) -> None:
-        if self._unsent:
-            self._unsent += data
-        elif (sent := self._send(data)) < len(data):
-            self._unsent += memoryview(data)[sent:]
+    def write(self, parts: Parts) -> None:
+        if len(parts) == 1:
+            self.write_one(parts[0])
+            return
+        was_waiting = bool(self._unsent)
+        self._unsent += parts
+        if not was_waiting and not self._send():
             self._poller.watch(self.socket, READ | WRITE, self)
 
+    def write_one(self, data: bytes | memoryview) -> None:
+        sent = 0
+        try:
+            if not self._unsent and (sent := self.socket.send(data)) == len(data):
+                return
+        except _WOULD_BLOCK:
+            pass
+        except OSError as error:
+            self._fail(error)
+        self._unsent.append(memoryview(data)[sent:])
+        self._poller.watch(self.socket, READ | WRITE, self)
+
     def write_unsent(self) -> None:
-        while self._unsent and (sent := self._send(self._unsent)):
-            del self._unsent[:sent]
-        if not self._unsent:
+        if self._send():
             self._poller.watch(self.socket, READ, self)
 
-    def read(self) -> bytes:
-        """Returns the bytes that have arrived, also if the connection ends after them."""
-        chunks: list[bytes] = []
+    def read_into(self, buffer: memoryview, /) -> int:
+        count, last_start = 0, len(buffer) - RECORD_SIZE
         try:
-            while len(chunks) < _READS_PER_POLL:
-                data = self.socket.recv(_READ_SIZE)
-                if not data:
-                    self.is_lost = True
-                    break
-                chunks.append(data)
+            while not self._is_read_to_end:
+                size = self.socket.recv_into(buffer[count:] if count else buffer)
+                count += size
+                if not size:
+                    self.is_lost = self._is_read_to_end = True
                 # TLS returns one record at a time, so a short read does not mean that the socket is drained.
-                if len(data) < _READ_SIZE and not self._is_tls:
+                elif not self._is_tls or count > last_start or not (size == RECORD_SIZE or self.reads_all_records):
                     break
         except _WOULD_BLOCK:
             pass
         except OSError as error:
             self._fail(error)
-        return b"".join(chunks)
+            self._is_read_to_end = True
+        self.has_more = count > last_start
+        return count
 
     def close(self) -> None:
         self._poller.close_socket(self.socket)
 
-    def _send(self, data: bytes | bytearray) -> int:
+    def _send(self) -> bool:
+        """Writes as much as the socket takes. Returns whether that was everything."""
+        unsent = self._unsent
         try:
-            return self.socket.send(data)
+            while unsent:
+                if len(unsent) > 1 and self._can_gather:
+                    sent = self.socket.sendmsg(list(islice(unsent, _PARTS_PER_WRITE)))
+                else:
+                    sent = self.socket.send(unsent[0])
+                while unsent and sent >= len(unsent[0]):
+                    sent -= len(unsent.popleft())
+                if sent:
+                    unsent[0] = memoryview(unsent[0])[sent:]
         except _WOULD_BLOCK:
             pass
         except OSError as error:
             self._fail(error)
-        return 0
+        return not unsent
 
     def _fail(self, error: OSError) -> None:
         if not sockets.is_system_error(error):

@@ -41,23 +41,36 @@ _CHECK_SECONDS = 1.0
 class Call:
     """An operation and its outcome."""
 
-    # Defaults, so that the fast path need not set them.
-    requests: Sequence[int] = ()
-    result: Any = None
-    error: Exception | None = None
-    is_done = False
-    is_abandoned = False
-    is_driving = False
-    """Whether its thread may be in the middle of changing the driver."""
-    deadline = _NEVER
-    """When its thread stops waiting for it."""
-    _signal: _thread.LockType | None = None
+    __slots__ = (
+        "_signal",
+        "argument",
+        "deadline",
+        "error",
+        "is_abandoned",
+        "is_done",
+        "is_driving",
+        "operation",
+        "requests",
+        "result",
+        "session",
+        "thread",
+    )
 
     def __init__(self, operation: Operation, argument: Any = None, session: SessionState | None = None) -> None:
         self.operation = operation
         self.argument = argument
         self.session = session
         self.thread = _thread.get_ident()
+        self.requests: Sequence[int] = ()
+        self.result: Any = None
+        self.error: Exception | None = None
+        self.is_done = False
+        self.is_abandoned = False
+        self.is_driving = False
+        """Whether its thread may be in the middle of changing the driver."""
+        self.deadline = _NEVER
+        """When its thread stops waiting for it."""
+        self._signal: _thread.LockType | None = None
 
     def done(self) -> bool:
         return self.is_done
@@ -181,21 +194,28 @@ class Dispatcher:
 
     def _run_directly(self, call: Call) -> None:
         driver, queued = self.driver, self._queue
-        if queued or self._settings.is_closed or not driver.is_unused_but_for(call.session):
+        # An interrupt closes all connections, which must affect nothing but this call and its session.
+        is_shared = driver.is_busy() or (driver.sessions and list(driver.sessions.values()) != [call.session])
+        if queued or is_shared or self._settings.is_closed:
             queued[call] = True
-        else:
-            call.is_driving = True
+            self._release(driver.is_busy())
+            return
+        call.is_driving = True
+        now = now_ms()
+        if now != driver.polled_at:
+            driver.catch_up()
             now = now_ms()
-            if now != driver.polled_at:
-                driver.catch_up()
-                now = now_ms()
-            self._start(call, now)
-            driver.flush()
-            until = now + _DIRECT_MS
-            while not call.is_done and not queued and driver.polled_at < until:
-                driver.poll(until, queued)
+        self._start(call, now)
+        until = now + _DIRECT_MS
+        if call.operation is Driver.submit and not call.is_done and driver.exchange(call, now, until, queued):
             call.is_driving = False
-        self._release()
+            self._release(False)
+            return
+        driver.flush()
+        while not call.is_done and not queued and driver.polled_at < until:
+            driver.poll(until, queued)
+        call.is_driving = False
+        self._release(driver.is_busy())
 
     def _wait(self, call: Call, seconds: float) -> bool:
         io_thread = self._io_thread.get(0)
@@ -247,9 +267,9 @@ class Dispatcher:
                 raise
             call.set_exception(error)
 
-    def _release(self) -> None:
+    def _release(self, is_busy: bool) -> None:
         driver = self.driver
-        due = 0 if driver.is_busy() else None if driver.is_closed else driver.machine.next_tick_ms
+        due = 0 if is_busy else None if driver.is_closed else driver.machine.next_tick_ms
         self._due = _NEVER if due is None else due
         del self._owner[0]
         if self._queue or self._due < self._thread_wakes_at:
@@ -272,7 +292,7 @@ class Dispatcher:
                 raise
         finally:
             owner.is_driving = False
-            self._release()
+            self._release(self.driver.is_busy())
         return True
 
     def _serve_queue(self, owner: Call) -> None:

@@ -19,6 +19,8 @@ from .connection import start_thread
 from .endpoint import Endpoint
 from .events import Listener
 from .loop_connections import LoopConnection, open_connection
+from .outputs import Parts
+from .reading import Source
 from .settings import Settings
 
 # An exception from a signal handler can make the loop drop a callback. A watchdog timer recovers after this delay.
@@ -158,13 +160,17 @@ class EventLoopDriver(Driver):
         """Closes the driver: bytes or outputs may be lost, and with them the order of replies."""
         self.close("an exception interrupted the client, which closed its connections", error)
 
+    def on_readable(self, link: int, source: Source) -> int:
+        """Reads once, and returns the number of bytes."""
+        if link not in self._connections:
+            return 0
+        if count := self.receive(link, source, self._note_poll()):
+            self.flush()
+        return count
+
     def on_received(self, link: int, data: bytes) -> None:
         if link in self._connections:
-            now = self._polled_at = now_ms()
-            if now != self._followed_at:
-                self._followed_at = now
-                self.follow_listeners()
-            self.report(self.machine.received, link, data, now)
+            self.machine._received(link, data, self._note_poll())
             self.flush()
 
     def on_closed(self, link: int, cause: BaseException | None) -> None:
@@ -172,6 +178,14 @@ class EventLoopDriver(Driver):
             self._disconnect(link)
             self.report_closed(link, cause)
             self.flush()
+
+    def _note_poll(self) -> int:
+        """Records that the loop has just polled its sockets, and returns the time."""
+        now = self._polled_at = now_ms()
+        if now != self._followed_at:
+            self._followed_at = now
+            self.follow_listeners()
+        return now
 
     # Outputs of the machine.
 
@@ -187,9 +201,9 @@ class EventLoopDriver(Driver):
     def _connect(self, link: int, endpoint: Endpoint) -> None:
         self._opening[link] = self._track(self.loop.create_task(self._open(link, endpoint)))
 
-    def _send(self, link: int, data: bytes) -> None:
+    def _send(self, link: int, parts: Parts) -> None:
         if connection := self._connections.get(link):
-            connection.write(data)
+            connection.write(parts)
 
     def _disconnect(self, link: int) -> None:
         if task := self._opening.pop(link, None):

@@ -8,24 +8,24 @@ from __future__ import annotations
 
 import asyncio
 import socket
-import ssl
 from abc import ABC, abstractmethod
 from typing import TYPE_CHECKING, cast
 
 from .connection import Connection
 from .endpoint import Endpoint
+from .outputs import Parts
 from .poller import WRITE
+from .reading import READS_PER_POLL
+from .tls import Tls
 
 if TYPE_CHECKING:
     from .event_loop import EventLoopDriver
-
-_RECORD_SIZE = 1 << 14
 
 
 async def open_connection(driver: EventLoopDriver, link: int, connected: socket.socket, endpoint: Endpoint) -> None:
     """Wraps a connected socket in a `LoopConnection`, and passes it to the driver."""
     try:
-        tls = None if endpoint.context is None else _Tls(endpoint.context, endpoint.options.tls_name)
+        tls = None if endpoint.context is None else Tls(endpoint.context, endpoint.options.tls_name)
     except BaseException:
         connected.close()
         raise
@@ -37,45 +37,10 @@ async def open_connection(driver: EventLoopDriver, link: int, connected: socket.
         await driver.loop.create_connection(lambda: _TransportConnection(driver, link, connected, tls), sock=connected)
 
 
-class _Tls:
-    """A TLS session without a socket."""
-
-    def __init__(self, context: ssl.SSLContext, host: str) -> None:
-        self.incoming, self.outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
-        self.is_established = False
-        self.is_ended = False
-        self.error: ssl.SSLError | None = None
-        self._session = context.wrap_bio(self.incoming, self.outgoing, server_hostname=host)
-
-    def read(self) -> bytes:
-        """Continues the handshake. Returns the data that has arrived, also if the session ends after it."""
-        chunks = []
-        try:
-            if not self.is_established:
-                self._session.do_handshake()
-                self.is_established = True
-            while chunk := self._session.read(_RECORD_SIZE):
-                chunks.append(chunk)
-            self.is_ended = True
-        except ssl.SSLWantReadError:
-            pass
-        except ssl.SSLError as error:
-            self.is_ended, self.error = True, error
-        return b"".join(chunks)
-
-    def write(self, data: bytes) -> None:
-        unwritten = memoryview(data)
-        try:
-            while unwritten and not self.is_ended:
-                unwritten = unwritten[self._session.write(unwritten) :]
-        except ssl.SSLError as error:
-            self.is_ended, self.error = True, error
-
-
 class LoopConnection(ABC):
     """A connection, with or without TLS, that reports its events to the driver."""
 
-    def __init__(self, driver: EventLoopDriver, link: int, connected: socket.socket, tls: _Tls | None) -> None:
+    def __init__(self, driver: EventLoopDriver, link: int, connected: socket.socket, tls: Tls | None) -> None:
         self.link = link
         self.socket = connected
         self._driver = driver
@@ -84,33 +49,30 @@ class LoopConnection(ABC):
     def start(self) -> None:
         self._driver.on_opened(self)
         if self._tls:
-            self._received(b"")
+            self._decrypt(self._tls, b"")
         else:
             self._driver.on_connected(self.link)
 
-    def write(self, data: bytes) -> None:
+    def write(self, parts: Parts) -> None:
         if tls := self._tls:
-            tls.write(data)
-            data = tls.outgoing.read()
+            tls.write(parts)
+            parts = [tls.outgoing.read()]
             if tls.error:
                 self._driver.loop.call_soon(self._driver.on_closed, self.link, tls.error)
-        self._send(data)
+        self._send(parts)
 
-    def _received(self, data: bytes) -> None:
-        driver, tls = self._driver, self._tls
-        if tls is None:
-            driver.on_received(self.link, data)
-            return
-        was_established = tls.is_established
+    def _decrypt(self, tls: Tls, data: bytes | memoryview) -> None:
+        driver = self._driver
         tls.incoming.write(data)
-        data = tls.read()
-        # The first command leaves with the end of the handshake. A second write could fail before the server's alert is read.
-        if tls.is_established and not was_established:
-            driver.on_connected(self.link)
+        if not tls.is_established:
+            tls.continue_handshake()
+            # The first command leaves with the handshake's end. A second write could fail before the server's alert is read.
+            if tls.is_established:
+                driver.on_connected(self.link)
+        while tls.is_established and not tls.is_ended and driver.on_readable(self.link, tls) and tls.has_more:
+            pass
         if tls.outgoing.pending:
-            self._send(tls.outgoing.read())
-        if data:
-            driver.on_received(self.link, data)
+            self._send([tls.outgoing.read()])
         if tls.is_ended:
             driver.on_closed(self.link, tls.error)
 
@@ -119,11 +81,11 @@ class LoopConnection(ABC):
         """Closes the connection at once, without an event."""
 
     @abstractmethod
-    def _send(self, data: bytes) -> None: ...
+    def _send(self, parts: Parts) -> None: ...
 
 
 class _SelectorConnection(LoopConnection):
-    def __init__(self, driver: EventLoopDriver, link: int, connected: socket.socket, tls: _Tls | None) -> None:
+    def __init__(self, driver: EventLoopDriver, link: int, connected: socket.socket, tls: Tls | None) -> None:
         super().__init__(driver, link, connected, tls)
         self._connection = Connection(self, link, connected)
         driver.loop.add_reader(connected, self._on_ready, False)
@@ -144,20 +106,21 @@ class _SelectorConnection(LoopConnection):
         self._driver.loop.remove_writer(watched)
         watched.close()
 
-    def _send(self, data: bytes) -> None:
+    def _send(self, parts: Parts) -> None:
         # After a failure the socket is readable, and the server's remaining bytes are read first.
         if not self._connection.is_lost:
-            self._connection.write(data)
+            self._connection.write(parts)
 
     def _on_ready(self, is_writable: bool) -> None:
         connection = self._connection
         try:
             if is_writable:
                 connection.write_unsent()
-            while data := connection.read():
-                self._received(data)
+            reads = 0
+            while self._read() and self.socket.fileno() >= 0:
+                reads += 1
                 # If a write has failed meanwhile, read on: the server's last bytes explain the failure better.
-                if not connection.is_lost or self.socket.fileno() < 0:
+                if not connection.is_lost and (not connection.has_more or reads >= READS_PER_POLL):
                     break
             if connection.is_lost:
                 self._driver.on_closed(self.link, connection.error)
@@ -165,15 +128,23 @@ class _SelectorConnection(LoopConnection):
             self._driver.on_interrupt(error)
             raise
 
+    def _read(self) -> int:
+        if self._tls is None:
+            return self._driver.on_readable(self.link, self._connection)
+        buffer = self._driver.read_buffer
+        if count := self._connection.read_into(buffer):
+            self._decrypt(self._tls, buffer[:count])
+        return count
+
 
 class _TransportConnection(LoopConnection, asyncio.Protocol):
     def abort(self) -> None:
         self._transport.abort()
 
-    def _send(self, data: bytes) -> None:
+    def _send(self, parts: Parts) -> None:
         # uvloop raises for a transport that is closing. Its `connection_lost` is about to be called.
         if not self._transport.is_closing():
-            self._transport.write(data)
+            self._transport.writelines(parts)
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         # uvloop's transports do not inherit from asyncio's.
@@ -182,7 +153,10 @@ class _TransportConnection(LoopConnection, asyncio.Protocol):
 
     def data_received(self, data: bytes) -> None:
         try:
-            self._received(data)
+            if self._tls:
+                self._decrypt(self._tls, data)
+            else:
+                self._driver.on_received(self.link, data)
         except BaseException as error:
             self._driver.on_interrupt(error)
             raise

@@ -6,13 +6,16 @@ from collections import deque
 from collections.abc import Sized
 
 from .._client import Event
+from .._errors import ReplyError
 from . import provider, sockets
-from .base import Driver, SessionState, now_ms
+from .base import Driver, Waiter, now_ms
 from .connection import Connection, Connector, Lookup, start_thread
 from .endpoint import Endpoint
 from .event_thread import EventThread
 from .events import Listener
+from .outputs import Parts
 from .poller import WRITE, Poller
+from .reading import READS_PER_POLL
 from .settings import Settings
 
 
@@ -39,10 +42,6 @@ class PollingDriver(Driver):
             self.pending or self.subscriptions or self.monitors or self._unanswered or self._connectors or self._is_asking
         )
 
-    def is_unused_but_for(self, session: SessionState | None) -> bool:
-        """Returns whether closing all connections would affect nothing but `session`."""
-        return not self.is_busy() and (not self.sessions or list(self.sessions.values()) == [session])
-
     def catch_up(self) -> None:
         """Reads what arrived while no thread polled. It takes two reads to see a close that follows data."""
         if self.poll(0, ()):
@@ -68,16 +67,23 @@ class PollingDriver(Driver):
         if now != self.polled_at:
             self.polled_at = now
             self.follow_listeners()
+        unread = []
         for descriptor, events in ready:
             target = self.poller.handlers[descriptor]
             if type(target) is Connection:
                 if events & WRITE:
                     target.write_unsent()
+                # A lone caller's reply is usually one record, and if not, the next poll finds the others.
+                target.reads_all_records = until <= started or len(self.pending) != 1
                 self._read(target, now)
+                if target.has_more:
+                    unread.append(target)
             elif target is None:
                 self.poller.clear_waker()
             else:
                 target.ready.append(descriptor)
+        if unread:
+            self._read_on(unread)
         while self._answers:
             self.report_answer(*self._answers.popleft())
             self._is_asking = self.provider_calls.is_waiting()
@@ -90,14 +96,65 @@ class PollingDriver(Driver):
         self.flush()
         return bool(ready)
 
+    def exchange(self, waiter: Waiter, started: int, until: int, new_calls: Sized) -> bool:
+        """Does `flush` and `poll` for the usual command of a lone caller: one write, then one read with the reply.
+
+        Returns false at the first thing that differs. `flush` and `poll` then go on from there.
+        """
+        send = self.machine._only_send()
+        if send is None:
+            return False
+        link, data, due = send
+        connection = self._connections.get(link)
+        if connection is None:
+            return False
+        connection.write_one(data)
+        if due is not None and due < until:
+            until = due
+        self.is_polling = True
+        ready = self.poller.wait(0 if new_calls or until < started or connection.is_lost else until - started)
+        self.is_polling = False
+        connection.reads_all_records = False
+        if ready == connection.only_readable and (count := connection.read_into(self.read_buffer)):
+            now = now_ms()
+            if now != self.polled_at:
+                self.polled_at = now
+                self.follow_listeners()
+            if done := self.machine._only_reply(link, self.read_buffer, count, now):
+                request, reply = done
+                if type(reply) is ReplyError:
+                    waiter.set_exception(reply)
+                else:
+                    waiter.set_result(reply)
+                del self.pending[request]
+                if not connection.is_lost:
+                    return True
+        else:
+            self._unanswered.add(link)
+        if connection.is_lost:
+            self._read(connection, now_ms())
+        return False
+
     def _read(self, connection: Connection, now: int) -> None:
         link = connection.link
-        if data := connection.read():
+        while self.receive(link, connection, now):
             self._unanswered.discard(link)
-            self.report(self.machine.received, link, data, now)
+            if not connection.is_lost:
+                return
         if connection.is_lost:
             self._disconnect(link)
             self.report_closed(link, connection.error)
+
+    def _read_on(self, connections: list[Connection]) -> None:
+        """Reads from connections that have filled the buffer. Each flush may find the start of a large string."""
+        for connection in connections:
+            for _ in range(READS_PER_POLL):
+                self.flush()
+                if connection.link not in self._connections:
+                    break
+                self._read(connection, now_ms())
+                if not connection.has_more:
+                    break
 
     def _advance(self, link: int) -> None:
         try:
@@ -135,10 +192,10 @@ class PollingDriver(Driver):
         self._connectors[link] = Connector(self.poller, self._lookups[endpoint], self.plan_attempts)
         self._advance(link)
 
-    def _send(self, link: int, data: bytes) -> None:
+    def _send(self, link: int, parts: Parts) -> None:
         if connection := self._connections.get(link):
             self._unanswered.add(link)
-            connection.write(data)
+            connection.write(parts)
             if connection.is_lost:
                 # The server's last bytes, such as a TLS alert, explain the failure better than the write error.
                 self._read(connection, now_ms())

@@ -1,38 +1,29 @@
 //! `quorate.client.Client`.
 
+mod driver;
+mod large_arguments;
+mod large_replies;
+mod memory;
+mod outputs;
+
 use std::borrow::Cow;
 
 use pyo3::exceptions::PyBaseException;
 use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;
-use pyo3::types::{PyBytes, PyList};
+use pyo3::types::PyList;
 use pyo3::{IntoPyObjectExt, type_hint_identifier, type_hint_subscript};
-use quorate::client::{self, Output};
+use quorate::client;
 
+use self::large_arguments::LargeArguments;
+use self::large_replies::LargeReplies;
+use self::outputs::Records;
 use crate::data::{Data, convert_to_python, typed_result};
 use crate::error;
 use crate::lock::Lock;
-use crate::record::{make, records};
-use crate::resp::command::{Argv, with_arguments};
+use crate::resp::command::{self, Argument, Argv, with_arguments};
 use crate::resp::decoder::{Maps, Sets};
 use crate::resp::value::{Replies, Settings};
-
-records!("quorate._client" {
-    connect = "Connect",
-    send = "Send",
-    close = "Close",
-    done = "Done",
-    failed = "Failed",
-    message = "Message",
-    interrupted = "Interrupted",
-    invalidated = "Invalidated",
-    monitored = "Monitored",
-    ended = "Ended",
-    connect_options = "ConnectOptions",
-    credentials_needed = "CredentialsNeeded",
-    event = "Event",
-    stats = "Stats",
-});
 
 /// A Redis or Valkey client that does no IO, for a standalone server, Sentinel or a cluster.
 ///
@@ -78,11 +69,15 @@ struct Machine {
     replies: Replies,
     has_events: bool,
     has_credential_provider: bool,
+    large_arguments: LargeArguments,
+    large_replies: LargeReplies,
+    /// The requests whose large arguments, if any, are about to be released.
+    ended: Vec<u64>,
+    polled: Vec<driver::Polled>,
 }
 
-fn owned(commands: &[Argv<'_>]) -> PyResult<Vec<Vec<Vec<u8>>>> {
-    let owned = |argv: &Argv<'_>| with_arguments(&argv.0, |argv| argv.iter().map(|arg| arg.to_vec()).collect());
-    commands.iter().map(owned).collect()
+fn borrowed<'a>(commands: &'a [Argv<'_>]) -> PyResult<Vec<Vec<Argument<'a>>>> {
+    commands.iter().map(|argv| command::borrowed(&argv.0)).collect()
 }
 
 pub(crate) struct Outputs<'py>(Bound<'py, PyList>);
@@ -208,6 +203,10 @@ impl RedisClient {
             replies: Replies::new(py, settings)?,
             has_events: false,
             has_credential_provider: credential_provider,
+            large_arguments: LargeArguments::default(),
+            large_replies: LargeReplies::default(),
+            ended: Vec::new(),
+            polled: Vec::new(),
         })))
     }
 
@@ -225,7 +224,7 @@ impl RedisClient {
     ///
     /// Raises `ClientError`, like `submit`.
     fn submit_all(&self, py: Python<'_>, commands: Vec<Argv<'_>>, now: u64) -> PyResult<Vec<u64>> {
-        let taken = self.0.lock(py)?.client.submit_all(&owned(&commands)?, now);
+        let taken = self.0.lock(py)?.client.submit_all(&borrowed(&commands)?, now);
         taken.map(Iterator::collect).map_err(|refused| error::client(&refused))
     }
 
@@ -233,7 +232,7 @@ impl RedisClient {
     ///
     /// Pass the commands without ``MULTI`` and ``EXEC``. Raises `ClientError`, like `submit`.
     fn submit_transaction(&self, py: Python<'_>, commands: Vec<Argv<'_>>, now: u64) -> PyResult<u64> {
-        let taken = self.0.lock(py)?.client.submit_transaction(&owned(&commands)?, now);
+        let taken = self.0.lock(py)?.client.submit_transaction(&borrowed(&commands)?, now);
         taken.map_err(|refused| error::client(&refused))
     }
 
@@ -389,8 +388,11 @@ impl RedisClient {
     ///
     /// Raises `ClientError` (code ``unknown_request``) if the request is unknown or already complete.
     fn cancel(&self, py: Python<'_>, request: u64, now: u64) -> PyResult<()> {
-        let cancelled = self.0.lock(py)?.client.cancel(request, now);
-        cancelled.map_err(|refused| error::client(&refused))
+        let machine = &mut *self.0.lock(py)?;
+        let cancelled = machine.client.cancel(request, now);
+        cancelled.map_err(|refused| error::client(&refused))?;
+        machine.note_end(request);
+        Ok(())
     }
 
     /// Call this when the connection that a `Connect` requested is established.
@@ -415,8 +417,9 @@ impl RedisClient {
     /// `ClientError` (code ``unknown_link``) if the connection is unknown or already closed.
     #[pyo3(signature = (link, now, cause=None))]
     fn closed(&self, py: Python<'_>, link: u64, now: u64, cause: Option<&str>) -> PyResult<()> {
-        let client = &mut self.0.lock(py)?.client;
-        let taken = client.closed_with_cause(link, cause.unwrap_or_default(), now);
+        let machine = &mut *self.0.lock(py)?;
+        machine.large_replies.forget(link);
+        let taken = machine.client.closed_with_cause(link, cause.unwrap_or_default(), now);
         taken.map_err(|refused| error::client(&refused))
     }
 
@@ -521,88 +524,12 @@ pub(crate) fn is_server_error_code(word: Data<'_>) -> bool {
 
 impl Machine {
     fn drain<'py>(&mut self, py: Python<'py>) -> PyResult<Bound<'py, PyList>> {
-        let Self {
-            client,
-            replies,
-            has_events,
-            ..
-        } = self;
-        let records = Records::get(py)?;
-        let mut outputs = Vec::new();
-        while let Some(output) = client.poll() {
-            outputs.push(match output {
-                Output::Connect { link, address, tls } => {
-                    let address = crate::cluster::address(py, address)?;
-                    let (options, config) = (client.connect_options(), client.config());
-                    let fixed_name = if options.is_sentinel {
-                        &config.sentinel_tls_name
-                    } else {
-                        &config.tls_name
-                    };
-                    let options = make!(
-                        records.connect_options,
-                        py,
-                        options.is_unix,
-                        options.is_sentinel,
-                        &options.tls_name,
-                        options.keepalive_ms,
-                        fixed_name.is_some()
-                    )?;
-                    make!(records.connect, py, link, address, tls, options)?
-                }
-                Output::Send { link, bytes } => make!(records.send, py, link, PyBytes::new(py, bytes))?,
-                Output::Close { link } => make!(records.close, py, link)?,
-                Output::Done { request, reply } => match replies.read(py, &reply) {
-                    Ok(reply) => make!(records.done, py, request, reply)?,
-                    Err(failed) => make!(records.failed, py, request, failed.into_value(py))?,
-                },
-                Output::Message {
-                    channel,
-                    pattern,
-                    payload,
-                    is_sharded,
-                } => {
-                    let text = |bytes| replies.text(py, bytes);
-                    make!(
-                        records.message,
-                        py,
-                        text(channel)?,
-                        pattern.map(text).transpose()?,
-                        text(payload)?,
-                        is_sharded
-                    )?
-                }
-                Output::Interrupted => make!(records.interrupted, py)?,
-                Output::Invalidated { key } => {
-                    let key = key.map(|key| replies.text(py, key)).transpose()?;
-                    make!(records.invalidated, py, key)?
-                }
-                Output::Monitored { session, line } => make!(records.monitored, py, session, replies.text(py, line)?)?,
-                Output::Ended { session } => make!(records.ended, py, session)?,
-                Output::Failed { request, error } => {
-                    make!(records.failed, py, request, error::client(&error).into_value(py))?
-                }
-                // It was queued before events were turned off.
-                Output::Event(_) if !*has_events => continue,
-                Output::Event(event) => make!(
-                    records.event,
-                    py,
-                    event.kind.as_str(),
-                    event.level.as_str(),
-                    event.to_string(),
-                    event.address.as_ref().map(ToString::to_string),
-                    event.target.as_ref().map(ToString::to_string),
-                    event.command.as_deref(),
-                    event.channel.as_deref(),
-                    event.slot,
-                    event.count,
-                    event.cause.as_deref()
-                )?,
-                Output::CredentialsNeeded => make!(records.credentials_needed, py)?,
-                _ => continue,
-            });
+        let mut records = Vec::new();
+        while let Some(output) = self.client.poll() {
+            let converted = outputs::convert(py, output, &mut self.replies, self.has_events)?;
+            records.extend(converted.into_record(&self.client)?);
         }
-        PyList::new(py, outputs)
+        PyList::new(py, records)
     }
 }
 

@@ -1,0 +1,73 @@
+//! Large arguments, which go from the caller's object to the socket without a copy.
+
+use std::collections::BTreeMap;
+
+use pyo3::prelude::*;
+use pyo3::types::{PyBytes, PyString, PyTuple};
+use quorate::client::{Client, LARGE_VALUE};
+
+use super::memory;
+use crate::resp::command::with_arguments;
+use crate::{data, error};
+
+/// The large arguments of the requests in flight, each with its index.
+#[derive(Default)]
+pub(super) struct LargeArguments(BTreeMap<u64, Vec<(usize, Py<PyAny>)>>);
+
+impl LargeArguments {
+    /// Submits a command, and keeps those of its arguments that the client takes by reference.
+    pub(super) fn submit(&mut self, client: &mut Client, argv: &Bound<'_, PyTuple>, now: u64) -> PyResult<u64> {
+        with_arguments(argv, |words| {
+            if words.iter().any(|word| word.len() >= LARGE_VALUE)
+                && let Some(request) = self.submit_by_reference(client, argv, words, now)?
+            {
+                return Ok(request);
+            }
+            client.submit(words, now).map_err(|refused| error::client(&refused))
+        })?
+    }
+
+    /// Returns the bytes that a `SendArgument` asks for.
+    pub(super) fn get<'py>(&self, py: Python<'py>, request: u64, index: usize) -> PyResult<Bound<'py, PyAny>> {
+        let kept = self.0.get(&request).into_iter().flatten().find(|kept| kept.0 == index);
+        let missing = || super::invalid_argument(format!("request {request} has no large argument {index}"));
+        memory::as_buffer(kept.ok_or_else(missing)?.1.bind(py))
+    }
+
+    pub(super) fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Releases the arguments of a request that has ended. The client must have no outputs left.
+    pub(super) fn release(&mut self, request: u64) {
+        self.0.remove(&request);
+    }
+
+    #[cold]
+    fn submit_by_reference(
+        &mut self,
+        client: &mut Client,
+        argv: &Bound<'_, PyTuple>,
+        words: &[&[u8]],
+        now: u64,
+    ) -> PyResult<Option<u64>> {
+        let mut words = words.to_vec();
+        let (mut references, mut kept) = (Vec::new(), Vec::new());
+        for (index, (word, value)) in words.iter_mut().zip(argv).enumerate() {
+            // Other buffers may change, and releasing a subclass may run a finalizer while the machine is locked.
+            let is_immutable = value.is_exact_instance_of::<PyBytes>() || value.is_exact_instance_of::<PyString>();
+            if word.len() >= LARGE_VALUE && is_immutable && data::fixed(value.as_borrowed())?.is_some() {
+                references.push((index, std::mem::take(word).len()));
+                kept.push((index, value.unbind()));
+            }
+        }
+        // The client must see the command's name and key to check it.
+        if references.first().is_none_or(|&(index, _)| index < 2) {
+            return Ok(None);
+        }
+        let submitted = client.submit_by_reference(&words, &references, now);
+        let request = submitted.map_err(|refused| error::client(&refused))?;
+        self.0.extend(request.map(|request| (request, kept)));
+        Ok(request)
+    }
+}
