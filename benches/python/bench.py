@@ -26,7 +26,7 @@ from etcd import etcd
 from growth import growth
 from quorate.cluster import key_slot, key_slots
 from quorate.compat import hiredis as compat
-from quorate.resp import Decoder, encode_command, encode_pipeline
+from quorate.resp import NEED_MORE, Decoder, encode_command, encode_pipeline
 from redis.crc import key_slot as redis_key_slot
 from testing import testing
 from under_redis_py import under_redis_py
@@ -111,6 +111,13 @@ def ours_decode(decoder: Decoder, pieces: list[bytes]) -> None:
 def ours_poll(decoder: Decoder, pieces: list[bytes]) -> None:
     for piece in pieces:
         decoder.feed(piece)
+        while decoder.poll() is not NEED_MORE:
+            pass
+
+
+def ours_iterate(decoder: Decoder, pieces: list[bytes]) -> None:
+    for piece in pieces:
+        decoder.feed(piece)
         for _ in decoder:
             pass
 
@@ -154,8 +161,9 @@ def resp(data: Path) -> None:
                     f"{name} {kind} {how}", peer="hiredis 3.5 Reader", ours=partial(ours_decode, decoder, pieces), theirs=theirs
                 )
                 if how == "16 KiB" and len(pieces) < count:
-                    one_by_one = partial(ours_poll, decoder, pieces)
-                    compare(f"{name} {kind} {how}, one by one", peer="hiredis 3.5 Reader", ours=one_by_one, theirs=theirs)
+                    for way, decode in {"one by one": ours_iterate, "Decoder.poll": ours_poll}.items():
+                        ours = partial(decode, decoder, pieces)
+                        compare(f"{name} {kind} {how}, {way}", peer="hiredis 3.5 Reader", ours=ours, theirs=theirs)
         ours = partial(ours_decode, Decoder(), [whole])
         line("resp", f"{name} bytes whole", unit, count, "limit: memcpy", ours, partial(bytearray, whole))
     encode(data)

@@ -424,6 +424,21 @@ class TestPolling:
         assert [token.offset for token in decoder.last_tokens()] == [0, 4, 8, 17]
         assert decoder.tokens() == []
 
+    def test_last_tokens_of_single_polls(self) -> None:
+        data = b"+OK\r\n:-12\r\n$10\r\n0123456789\r\n*1\r\n:1\r\n$0\r\n\r\n_\r\n$-1\r\n+\r\n"
+        single, batched = Decoder(), Decoder()
+        single.feed(data)
+        batched.feed(data)
+        for _ in range(9):
+            single.poll()
+            batched.poll_up_to(1)
+            assert (single.last_tokens(), single.state_hash()) == (batched.last_tokens(), batched.state_hash())
+        for forget in (lambda: single.feed(b""), lambda: single.reserve(1), single.reset, single.poll_all):
+            single.feed(b":1\r\n")
+            single.poll()
+            forget()
+            assert single.last_tokens() == []
+
     def test_state_hash(self) -> None:
         one, other = Decoder(), Decoder()
         assert one.state_hash() == other.state_hash()

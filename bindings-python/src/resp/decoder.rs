@@ -58,6 +58,8 @@ struct Machine {
     /// The rest of a batch in which a reply could not be built.
     pending: Option<Pending>,
     loan: Option<Loan>,
+    /// The token and the size of the latest poll's reply, if that has bypassed the core's tape.
+    last_leaf: Option<(resp::RawToken, usize)>,
 }
 
 /// Replies that were polled from the core, but not yet returned to Python.
@@ -100,6 +102,7 @@ impl Decoder {
                 }),
                 pending: None,
                 loan: None,
+                last_leaf: None,
             }),
             limits: limits.unbind(),
             reply_error,
@@ -111,7 +114,9 @@ impl Decoder {
     /// After a `ProtocolError`, input is discarded until `reset`. Raises `BufferError` while a buffer from `reserve` is
     /// in use.
     fn feed(&self, py: Python<'_>, data: Data<'_>) -> PyResult<()> {
-        self.machine(py)?.core.feed(data.as_slice());
+        let mut machine = self.machine(py)?;
+        machine.last_leaf = None;
+        machine.core.feed(data.as_slice());
         Ok(())
     }
 
@@ -138,6 +143,7 @@ impl Decoder {
             loan.end(slf.py())?;
         }
         machine.loan = None;
+        machine.last_leaf = None;
         let (loan, view) = Loan::new(slf.as_any().clone(), machine.core.reserve(n))?;
         machine.loan = Some(loan);
         Ok(view)
@@ -201,6 +207,7 @@ impl Decoder {
         let mut machine = self.machine(py)?;
         machine.core.reset();
         machine.pending = None;
+        machine.last_leaf = None;
         Ok(())
     }
 
@@ -223,8 +230,7 @@ impl Decoder {
     ///
     /// The list is empty after `feed`, `reserve` or `reset`.
     fn last_tokens<'py>(&self, py: Python<'py>) -> PyResult<Tokens<'py>> {
-        let last = |machine: &Machine| machine.core.last().flat_map(|reply| reply.tokens()).collect();
-        let tokens: Vec<resp::Token> = last(&*self.machine(py)?);
+        let tokens = self.machine(py)?.last_tokens();
         Tokens::of(py, &tokens)
     }
 
@@ -313,6 +319,17 @@ impl Machine {
         if self.pending.is_some() {
             return Ok(self.poll_up_to(py, 1, decode)?.iter().next());
         }
+        if let Some((token, bytes)) = self.core.poll_leaf() {
+            self.last_leaf = Some((token, bytes.len()));
+            return self.builder.build_leaf(py, &token, bytes, decode).map(Some);
+        }
+        self.poll_tape(py, decode)
+    }
+
+    /// Kept out of [`poll`](Self::poll), whose cost for a short reply is mostly that of the call.
+    #[inline(never)]
+    fn poll_tape<'py>(&mut self, py: Python<'py>, decode: bool) -> PyResult<Option<Bound<'py, PyAny>>> {
+        self.last_leaf = None;
         let batch = self.core.poll_up_to(1).map_err(|error| error::protocol(&error))?;
         if batch.tape().is_empty() {
             return Ok(None);
@@ -346,6 +363,7 @@ impl Machine {
             }
         }
         while replies.room() > 0 {
+            self.last_leaf = None;
             let batch = match self.core.poll_up_to(replies.room()) {
                 Ok(batch) => batch,
                 Err(error) if replies.is_empty() => return Err(error::protocol(&error)),
@@ -372,6 +390,22 @@ impl Machine {
             }
         }
         replies.into_list()
+    }
+
+    fn last_tokens(&self) -> Vec<resp::Token> {
+        let Some((token, size)) = self.last_leaf else {
+            return self.core.last().flat_map(|reply| reply.tokens()).collect();
+        };
+        vec![resp::Token {
+            kind: token.kind(),
+            streamed: false,
+            offset: self.core.offset() - size as u64,
+            depth: 0,
+            header: token.position() as u32,
+            length: (size - token.position() - 2) as u64,
+            elements: 0,
+            size: size as u64,
+        }]
     }
 }
 
