@@ -64,7 +64,7 @@ async def listen(name: str, messages: aio.Messages[Any]) -> None:
 
 
 async def main() -> None:
-    lines = asyncio.StreamReader()
+    lines = asyncio.StreamReader(limit=1 << 24)
     await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
     async with asyncio.TaskGroup() as tasks, contextlib.AsyncExitStack() as subscriptions, login.connect(aio) as redis:
         worker = Worker(redis, tasks, subscriptions)

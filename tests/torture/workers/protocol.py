@@ -2,15 +2,23 @@
 
 from __future__ import annotations
 
+import fcntl
 import json
 import os
 import re
 import sys
+import tempfile
+import threading
 import zlib
+from collections import defaultdict
 from typing import Any, NamedTuple
 
 from quorate.client import ClientError, Credentials
 from quorate.resp import ReplyError
+
+# By process, because a child may inherit a lock that is held.
+_thread_locks = defaultdict[int, Any](threading.Lock)
+_process_lock = tempfile.TemporaryFile()  # noqa: SIM115
 
 
 class Request(NamedTuple):
@@ -47,8 +55,12 @@ def parse(line: str) -> Request:
 
 
 def report(**event: Any) -> None:
-    """Writes an event in one system call, which keeps the lines of threads and forked children apart."""
-    os.write(1, json.dumps(event, default=lambda error: {"error": str(error)}).encode() + b"\n")
+    """Writes an event. Without the locks, a pipe would mix the long lines of threads and forked children."""
+    line = json.dumps(event, default=lambda error: {"error": str(error)}).encode() + b"\n"
+    with _thread_locks[os.getpid()]:
+        fcntl.lockf(_process_lock, fcntl.LOCK_EX)
+        os.write(1, line)
+        fcntl.lockf(_process_lock, fcntl.LOCK_UN)
 
 
 def outcome_of(error: Exception) -> dict[str, Any]:
