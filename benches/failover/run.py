@@ -125,7 +125,12 @@ def main(rust_benches: str) -> None:
                 for peer in names[1:]:
                     ours, theirs = medians[key_of(language, OURS)], medians[key_of(language, peer)]
                     row = {"suite": "failover", "workload": f"{kind}, primary {fault}", "language": language, "peer": peer}
-                    figures = {"unit": "failover", "ours_ns": ours, "peer_ns": theirs, "ratio": ours / theirs if theirs else None}
+                    figures = {
+                        "unit": "failover",
+                        "ours_ns": ours,
+                        "peer_ns": theirs,
+                        "ratio": ours / theirs if theirs else None,
+                    }
                     print(json.dumps(row | figures), flush=True)
 
 

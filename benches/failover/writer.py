@@ -51,7 +51,5 @@ async def main(client: str, kind: str, ports: str, key: str) -> None:
 
 
 if __name__ == "__main__":
-
-
     logging.disable()
     asyncio.run(main(*sys.argv[1:]))
