@@ -97,7 +97,7 @@ pub unsafe extern "C" fn quorate_client_string_received(
         };
         let mut answered = None;
         update(client, |client| {
-            answered = client.string_received(link, terminator, now)
+            answered = client.string_received(link, terminator, now);
         })?;
         let Some(id) = answered else {
             return Ok(QUORATE_NOTHING);
