@@ -55,8 +55,7 @@ class LoopConnection(ABC):
 
     def write(self, parts: Parts) -> None:
         if tls := self._tls:
-            tls.write(parts)
-            parts = [tls.outgoing.read()]
+            parts = tls.encrypt(parts)
             if tls.error:
                 self._driver.loop.call_soon(self._driver.on_closed, self.link, tls.error)
         self._send(parts)

@@ -7,6 +7,9 @@ import ssl
 from .outputs import Parts
 from .reading import RECORD_SIZE
 
+# A `MemoryBIO` never shrinks, so it is emptied after this many bytes.
+_PIECE_SIZE = 1 << 18
+
 
 class Tls:
     """A TLS session. Its methods record a failure in `is_ended` and `error`."""
@@ -46,11 +49,17 @@ class Tls:
         self.has_more = count > last_start and incoming.pending > 0
         return count
 
-    def write(self, parts: Parts) -> None:
+    def encrypt(self, parts: Parts) -> Parts:
+        """Returns the bytes to send."""
+        encrypted: Parts = []
         try:
             for part in parts:
                 unwritten = memoryview(part)
                 while unwritten and not self.is_ended:
-                    unwritten = unwritten[self._session.write(unwritten) :]
+                    if self.outgoing.pending >= _PIECE_SIZE:
+                        encrypted.append(self.outgoing.read())
+                    unwritten = unwritten[self._session.write(unwritten[:_PIECE_SIZE]) :]
         except ssl.SSLError as error:
             self.is_ended, self.error = True, error
+        encrypted.append(self.outgoing.read())
+        return encrypted
