@@ -38,6 +38,7 @@ declare module "node:buffer" {
     allocUnsafeSlow(size: number): Buffer;
     byteLength(text: string): number;
     from(memory: ArrayBufferLike, offset: number, length: number): Buffer;
+    from(text: string, encoding: "latin1"): Buffer;
   };
   export const constants: { readonly MAX_STRING_LENGTH: number };
   export function isAscii(bytes: Uint8Array): boolean;

@@ -1,4 +1,5 @@
 /** The Node driver's sockets: TCP, TLS and Unix connections, and the reasons why they fail. */
+import { Buffer } from "node:buffer";
 import { connect as connectTcp, type OnRead, type Socket } from "node:net";
 import { nextTick } from "node:process";
 import { connect as connectTls } from "node:tls";
@@ -8,6 +9,7 @@ import { checkFunction, checkOptions } from "./options.js";
 import type { Settings } from "./reports.js";
 import { type TlsOptions, TlsSettings } from "./tls.js";
 
+const NOT_ASCII = /[\x80-\xff]/;
 const READ_BUFFER_BYTES = 1 << 16;
 /** The system counts the keepalive time in whole seconds, and Linux refuses more than these. */
 const MAX_KEEPALIVE_SECONDS = 32_767;
@@ -86,7 +88,8 @@ export class Connections {
 
   /** Writes bytes, or a string with one character for each. The bytes must stay unchanged while {@link isWriting}. */
   write(link: number, data: Uint8Array | string): void {
-    this.#sockets.get(link)?.write(data, "latin1");
+    // Deno's TLS sometimes writes a string as UTF-8, whatever encoding is asked for. Only ASCII is the same in both.
+    this.#sockets.get(link)?.write(typeof data === "string" && NOT_ASCII.test(data) ? Buffer.from(data, "latin1") : data, "latin1");
   }
 
   /** Collects the writes of `run`, so that each socket needs one system call. */

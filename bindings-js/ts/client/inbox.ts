@@ -1,12 +1,15 @@
 /** Writes commands to the client's module. */
 import { type CommandArgument, sentForAll } from "../argument.js";
 import { type Data, checkList } from "../check.js";
+import { ClientError } from "./error.js";
 import { memory, raw, writeUtf8 } from "./wasm.js";
 
 /** Up to this length, copying text in a loop is faster than calling an encoder. */
 const SHORT = 32;
 /** From this length on, text is measured before room is made for it. The module's memory never shrinks. */
 const LONG = 1 << 14;
+/** The most bytes of one call. The module holds up to five copies of them in its 4 GiB, and running out would end all its clients. */
+const MAX_CALL = 768 << 20;
 
 const encoder = new TextEncoder();
 
@@ -15,12 +18,22 @@ export type Checked = readonly Data[];
 
 /** Checks a command, and returns what is sent for its arguments. */
 export function checkedCommand(argv: Iterable<CommandArgument>, what: string): Checked {
-  return withLongTextEncoded(sentForAll(argv, what));
+  const command = withTextEncoded(sentForAll(argv, what), LONG);
+  if (maxSize(command) > MAX_CALL) checkSize([command]);
+  return command;
 }
 
 /** Checks the commands of a pipeline or a transaction. */
 export function checkedCommands(commands: Iterable<Iterable<CommandArgument>>): Checked[] {
-  return checkList(commands, "commands", "commands").map((argv, index) => withLongTextEncoded(sentForAll(argv, "commands", index)));
+  const all = checkList(commands, "commands", "commands").map((argv, index) => withTextEncoded(sentForAll(argv, "commands", index), LONG));
+  if (totalMaxSize(all) > MAX_CALL) checkSize(all);
+  return all;
+}
+
+/** Encodes all text, which makes the size exact, and refuses a call that is too large. */
+function checkSize(commands: Data[][]): void {
+  const size = totalMaxSize(commands.map((argv) => withTextEncoded(argv, 0)));
+  if (size > MAX_CALL) throw new ClientError("full", `a call of ${size} bytes exceeds the limit of ${MAX_CALL}; split it`);
 }
 
 /** Writes `numbers`, then each argument after its length. Returns the number of bytes. */
@@ -34,21 +47,25 @@ export function putCommand(argv: Checked, numbers?: readonly number[]): number {
 
 /** Writes each command after its number of arguments. Returns the number of bytes. */
 export function putCommands(commands: readonly Checked[]): number {
-  let size = 0;
-  for (const argv of commands) size += 4 + maxSize(argv);
-  const start = raw.inbox(size);
+  const start = raw.inbox(totalMaxSize(commands));
   const { u8 } = memory();
   let at = start;
   for (const argv of commands) at = putArguments(argv, u8, putNumber(argv.length, u8, at));
   return at - start;
 }
 
-function withLongTextEncoded(argv: Data[]): Data[] {
+function withTextEncoded(argv: Data[], minLength: number): Data[] {
   for (let index = 0; index < argv.length; index += 1) {
     const argument = argv[index]!;
-    if (typeof argument === "string" && argument.length >= LONG) argv[index] = encoder.encode(argument);
+    if (typeof argument === "string" && argument.length >= minLength) argv[index] = encoder.encode(argument);
   }
   return argv;
+}
+
+function totalMaxSize(commands: readonly Checked[]): number {
+  let size = 0;
+  for (const argv of commands) size += 4 + maxSize(argv);
+  return size;
 }
 
 function maxSize(argv: Checked): number {

@@ -69,9 +69,11 @@ export class CommandSession extends Sender {
   /** Waits for each reply: after a refused `MULTI`, commands that were sent with it would run on their own. */
   async #transact(commands: CommandArgument[][]): Promise<Reply[] | null> {
     this.#checkNotQueueing();
+    // The caller may reuse its buffers while the earlier commands wait.
+    const copies = commands.map((argv) => argv.map((argument) => (argument instanceof Uint8Array ? new Uint8Array(argument) : argument)));
     await this.call("MULTI");
     try {
-      for (const argv of commands) await this.#submit(argv);
+      for (const argv of copies) await this.#submit(argv);
     } catch (error) {
       // If this fails too, the connection is lost, and the first error says why.
       await this.call("DISCARD").catch(() => {});

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { Buffer } from "node:buffer";
 import { randomBytes } from "node:crypto";
+import { Socket } from "node:net";
 import { after, before, describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client } from "quorate/client";
@@ -64,6 +65,36 @@ describe("large values on a real server", { skip, timeout: 120_000 }, () => {
       }
     });
   }
+
+  test("leave other text intact where a socket ignores the encoding of a string, as Deno's TLS does", async (t) => {
+    const { write } = Socket.prototype;
+    t.mock.method(Socket.prototype, "write", function (data) {
+      return write.call(this, data);
+    });
+    const redis = open(t, server.url);
+    const replies = await Promise.all([redis.set("large", ascii()), redis.set("é", "你好世界"), redis.get("é"), redis.call("ECHO", "last")]);
+    assert.deepEqual(replies.slice(2), ["你好世界", "last"]);
+  });
+
+  test("are refused if one call would exhaust the module's memory, and other clients go on", async (t) => {
+    const [redis, other] = [open(t, server.url), open(t, server.url)];
+    const commands = Array(1_100).fill(["SET", "huge", new Uint8Array(1 << 20)]);
+    for (const call of [redis.pipeline(commands), redis.transaction(commands), redis.call("MSET", ...commands.flatMap((argv) => argv.slice(1)))]) {
+      await assert.rejects(call, { code: "full", mayBeDone: false });
+    }
+    assert.deepEqual([await redis.exists("huge"), await other.call("PING")], [0, "PONG"]);
+  });
+
+  test("are copied when a session's transaction is executed", async (t) => {
+    const redis = open(t, server.url);
+    const value = Buffer.alloc(SIZE, "a");
+    await redis.session((session) => {
+      const result = session.transaction().set("reused", value).exec();
+      value.fill("b");
+      return result;
+    });
+    assertSame(await redis.get("reused"), "a".repeat(SIZE));
+  });
 
   test("stay outside the module", async (t) => {
     const redis = open(t, server.url);
