@@ -83,6 +83,8 @@ def interrupt_the_loop(url, context, argv, is_due):
     with asyncio.Runner() as runner:
         redis = aio.connect(url + "?timeout_ms=5000", tls=context)
         runner.run(redis.call("PING"))
+        # After a pause, the loop writes the command. Otherwise the task would, and get the interrupt itself.
+        time.sleep(0.005)
         interrupted = runner.get_loop().create_task(redis.call(*argv))
         sys.setprofile(interrupt)
         try:

@@ -9,7 +9,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
-enum { LANES = 16, MAX_COMMANDS = 16, MAX_WORDS = 128, MAX_LINE = 2048, MAX_REPLY = 16384, MAX_SUBSCRIPTIONS = 3 };
+enum { LANES = 16, MAX_COMMANDS = 16, MAX_WORDS = 128, MAX_LINE = 1 << 18, MAX_REPLY = 1 << 18, MAX_SUBSCRIPTIONS = 3 };
 
 /* The alarm repeats at this interval. */
 enum { ALARM_US = 250000 };
