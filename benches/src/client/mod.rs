@@ -55,8 +55,9 @@ fn callers<const TIMED: bool>(
             latencies
         })
     };
-    let tasks: Vec<_> = (0..callers).map(spawn).collect();
     runtime.block_on(async {
+        // From outside the runtime, each spawn would cost a system call.
+        let tasks: Vec<_> = (0..callers).map(spawn).collect();
         let mut latencies = Vec::new();
         for task in tasks {
             latencies.extend(task.await.expect("a caller"));
