@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import math
+import pickle
 from unittest.mock import create_autospec
 
 import pytest
@@ -78,3 +79,12 @@ def test_a_mock_of_the_asyncio_client_can_be_awaited(method: str) -> None:
     mock = getattr(create_autospec(aio.Redis, instance=True), method)
     mock.return_value = ["PONG"]
     assert asyncio.run(mock([["PING"]])) == ["PONG"]
+
+
+def test_a_connect_that_was_pickled_without_options_gets_the_defaults():
+    address = Address("db", 7)
+    old = Connect.__new__(Connect)
+    old.__setstate__([1, address, True])
+    assert (old, old.options) == (Connect(1, address, True), ConnectOptions())
+    new = Connect(1, address, True, options=ConnectOptions(tls_name="name"))
+    assert pickle.loads(pickle.dumps(new)).options.tls_name == "name"

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
+from ._cluster import _set_state
 from ._sentinel import Address
 
 # Written as unions, because stubtest refuses an alias of one `Literal` with several values.
@@ -59,6 +60,10 @@ class Connect:  # {@core client::Output::Connect}
     """Whether to use TLS. The server's certificate must be valid for the ``tls_name`` of `options`."""
     options: ConnectOptions = field(default=ConnectOptions(), kw_only=True, compare=False, repr=False)
     """How to open the connection. With a URL that sets none of these options, a driver may ignore them."""
+
+
+# Before Python 3.11.4, `dataclass` replaces a `__setstate__` that the class body defines.
+Connect.__setstate__ = _set_state  # type: ignore[attr-defined]
 
 
 @dataclass(frozen=True, slots=True)
