@@ -122,3 +122,28 @@ fn a_replaced_node_that_has_answered_since_may_be_slow_again() {
     assert_eq!(net.wait(8_000, &mut servers(&["a", "c"])), []);
     assert!(net.asked.contains(&"a:1: SET bar 2".into()));
 }
+
+#[test]
+fn a_new_sentinel_client_waits_for_a_failover_that_is_in_progress() {
+    let mut net = net("redis-sentinel://s1?master=orders");
+    net.submit("SET a 1");
+    let mut dead = |address: &str, command: &str| sentinel(address, command, "m1:1").filter(|_| address != "m1:1");
+    assert_eq!(net.wait(20_000, &mut dead), []);
+    let ended = net.wait(2_000, &mut |address, command| sentinel(address, command, "m2:1"));
+    assert_eq!(results(ended), ["OK"]);
+}
+
+#[test]
+fn a_new_sentinel_client_names_a_master_that_stays_unreachable() {
+    for limit in ["timeout_ms=12000", "timeout_ms=0&outage_timeout_ms=12000"] {
+        let mut net = net(&format!("redis-sentinel://s1?master=orders&{limit}"));
+        net.submit("SET a 1");
+        let mut dead = |address: &str, command: &str| sentinel(address, command, "m1:1").filter(|_| address != "m1:1");
+        let ended = net.wait(25_000, &mut dead);
+        let [(_, Err(error))] = &ended[..] else {
+            panic!("{ended:?}")
+        };
+        assert!(error.to_string().contains("m1:1 is unreachable"), "{error}");
+        assert!(!error.may_be_done());
+    }
+}

@@ -296,6 +296,12 @@ impl Client {
         let Some(index) = sentinels.waiting.remove(&request) else {
             return;
         };
+        // The sentinels know the master, so the settings are right, and a failover may bring a server that answers.
+        let awaits_failover = matches!(failure, Failure::NodeUnreachable { .. } | Failure::WrongRole { .. })
+            && sentinels.refusal.is_none()
+            && !(sentinels.last_failure.as_ref()).is_some_and(|cause| cause.ends_with(NO_ANSWER_YET))
+            && !self.config.has_legacy_rules
+            && !matches!(self.connections[index].purpose, Purpose::Session(_));
         let (error, is_final) = match sentinels.refusal.take() {
             // Another sentinel may still return the master's address.
             Some((refusal, is_sentinel)) => (refusal, !is_sentinel),
@@ -305,7 +311,8 @@ impl Client {
             self.report_subscriptions(index, &error);
         }
         self.connections[index].last_failure = Some(error.to_string());
-        self.handle_disconnect(index, self.was_connected && !is_final, Some(&error));
+        let will_reconnect = awaits_failover || (self.was_connected && !is_final);
+        self.handle_disconnect(index, will_reconnect, Some(&error));
     }
 
     /// Disconnects from a master that a failover has replaced. A blocked command could wait there forever, so its
