@@ -24,16 +24,12 @@ pub(crate) fn submit<A: AsRef<[u8]>>(
     large: &mut Arguments,
     now: u64,
 ) -> Result<u64, Error> {
-    if !large.is_empty() {
-        let mut rest: Vec<&[u8]> = argv.iter().map(AsRef::as_ref).collect();
-        let take = |(index, _): &(usize, Arc<[u8]>)| (*index, std::mem::take(&mut rest[*index]).len());
-        let references: Vec<_> = large.iter().map(take).collect();
-        if let Some(request) = client.submit_by_reference(&rest, &references, now)? {
-            return Ok(request);
-        }
-        large.clear();
+    if large.is_empty() {
+        return client.submit(argv, now);
     }
-    client.submit(argv, now)
+    let (request, referenced) = client.submit_large(argv, |_| true, now)?;
+    large.retain(|(index, _)| referenced.binary_search(index).is_ok());
+    Ok(request)
 }
 
 /// A string reply that is read straight into the memory that its caller gets.

@@ -194,3 +194,26 @@ fn a_reply_that_the_client_must_read_is_not_offered() {
         assert_eq!(net.client.partial_string(link), None, "{command}");
     }
 }
+
+#[test]
+fn an_upload_without_a_deadline_gets_a_second_for_each_128_kib() {
+    let value = vec![b'x'; 4 << 20];
+    for url in URLS {
+        for is_by_reference in [false, true] {
+            let mut net = connected(&format!("{url}?timeout_ms=0"));
+            let argv = [&b"SET"[..], b"foo", &value];
+            let submitted = net.client.submit_large(&argv, |_| is_by_reference, net.now);
+            let (request, referenced) = submitted.unwrap();
+            assert_eq!(referenced, if is_by_reference { &[2][..] } else { &[] });
+            // The outputs are dropped, as if the socket were slow.
+            while net.client.poll().is_some() {}
+            let mut slow = |address: &str, command: &str| cluster(address, command).filter(|_| address != "b:1");
+            assert_eq!(net.wait(31_000, &mut slow), []);
+            let ended = net.wait(2_000, &mut slow);
+            assert!(
+                matches!(&ended[..], [(id, Err(error))] if *id == request && error.code() == "unknown_outcome"),
+                "{ended:?}"
+            );
+        }
+    }
+}

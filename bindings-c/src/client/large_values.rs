@@ -1,13 +1,11 @@
 //! Large arguments and replies, which stay in the caller's memory.
 
-use quorate::client::LARGE_VALUE;
-
 use super::quorate_client;
 use crate::boundary;
 use crate::bytes::{checked, quorate_bytes, slice};
 use crate::error::*;
 use crate::handle::put;
-use crate::machine::{call, submit, update, views, write_answer};
+use crate::machine::{call, update, views, write_answer};
 
 /// A string reply of which only the start has been received.
 #[derive(Clone, Copy)]
@@ -34,20 +32,11 @@ pub unsafe extern "C" fn quorate_client_submit_by_reference(
     // `request` is NULL or writable.
     boundary::status(|| unsafe {
         let args = checked(args, count)?;
-        let mut rest: Vec<&[u8]> = args.iter().map(AsRef::as_ref).collect();
-        let large = rest.iter_mut().enumerate().filter(|(_, arg)| arg.len() >= LARGE_VALUE);
-        let large: Vec<_> = large
-            .map(|(index, arg)| (index, quorate_bytes::of(core::mem::take(arg))))
-            .collect();
-        let references: Vec<_> = large.iter().map(|(index, arg)| (*index, arg.len)).collect();
-        let submitted = match references.is_empty() {
-            true => None,
-            false => call(client, |client| client.submit_by_reference(&rest, &references, now))?,
-        };
-        let Some(id) = submitted else {
-            return submit(client, request, |client| client.submit(args, now));
-        };
-        views(client)?.arguments.insert(id, large);
+        let (id, referenced) = call(client, |client| client.submit_large(args, |_| true, now))?;
+        if !referenced.is_empty() {
+            let large = referenced.into_iter().map(|index| (index, quorate_bytes::of(args[index].as_ref())));
+            views(client)?.arguments.insert(id, large.collect());
+        }
         if !request.is_null() {
             put(request, id)?;
         }

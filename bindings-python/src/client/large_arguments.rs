@@ -18,10 +18,8 @@ impl LargeArguments {
     /// Submits a command, and keeps those of its arguments that the client takes by reference.
     pub(super) fn submit(&mut self, client: &mut Client, argv: &Bound<'_, PyTuple>, now: u64) -> PyResult<u64> {
         with_arguments(argv, |words| {
-            if words.iter().any(|word| word.len() >= LARGE_VALUE)
-                && let Some(request) = self.submit_by_reference(client, argv, words, now)?
-            {
-                return Ok(request);
+            if words.iter().any(|word| word.len() >= LARGE_VALUE) {
+                return self.submit_large(client, argv, words, now);
             }
             client.submit(words, now).map_err(|refused| error::client(&refused))
         })?
@@ -44,30 +42,27 @@ impl LargeArguments {
     }
 
     #[cold]
-    fn submit_by_reference(
+    fn submit_large(
         &mut self,
         client: &mut Client,
         argv: &Bound<'_, PyTuple>,
         words: &[&[u8]],
         now: u64,
-    ) -> PyResult<Option<u64>> {
-        let mut words = words.to_vec();
-        let (mut references, mut kept) = (Vec::new(), Vec::new());
-        for (index, (word, value)) in words.iter_mut().zip(argv).enumerate() {
+    ) -> PyResult<u64> {
+        let mut immutable = BTreeMap::new();
+        for (index, (word, value)) in words.iter().zip(argv).enumerate() {
             // Other buffers may change, and releasing a subclass may run a finalizer while the machine is locked.
-            let is_immutable = value.is_exact_instance_of::<PyBytes>() || value.is_exact_instance_of::<PyString>();
-            if word.len() >= LARGE_VALUE && is_immutable && data::fixed(value.as_borrowed())?.is_some() {
-                references.push((index, std::mem::take(word).len()));
-                kept.push((index, value.unbind()));
+            let is_plain = value.is_exact_instance_of::<PyBytes>() || value.is_exact_instance_of::<PyString>();
+            if word.len() >= LARGE_VALUE && is_plain && data::fixed(value.as_borrowed())?.is_some() {
+                immutable.insert(index, value.unbind());
             }
         }
-        // The client must see the command's name and key to check it.
-        if references.first().is_none_or(|&(index, _)| index < 2) {
-            return Ok(None);
+        let submitted = client.submit_large(words, |index| immutable.contains_key(&index), now);
+        let (request, referenced) = submitted.map_err(|refused| error::client(&refused))?;
+        if !referenced.is_empty() {
+            let kept = referenced.iter().filter_map(|index| immutable.remove_entry(index));
+            self.0.insert(request, kept.collect());
         }
-        let submitted = client.submit_by_reference(&words, &references, now);
-        let request = submitted.map_err(|refused| error::client(&refused))?;
-        self.0.extend(request.map(|request| (request, kept)));
         Ok(request)
     }
 }

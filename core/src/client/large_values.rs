@@ -33,6 +33,13 @@ impl References {
         self.requests.is_empty()
     }
 
+    /// Returns the total length of a request's referenced arguments.
+    pub(super) fn length_of(&self, request: u64) -> usize {
+        self.requests
+            .get(&request)
+            .map_or(0, |references| total_length(references))
+    }
+
     /// Forgets a request that has ended.
     #[inline]
     pub(super) fn remove(&mut self, request: u64) {
@@ -89,6 +96,31 @@ impl Client {
             self.poll_router();
             Ok(Some(pending.request))
         })
+    }
+
+    /// Submits a command, [by reference](Self::submit_by_reference) if that is possible and saves copies. `can_keep`
+    /// says whether the driver can keep the large argument with that index unchanged. Returns the request, and the
+    /// indexes of the arguments to keep. `now` is in milliseconds.
+    ///
+    /// # Errors
+    /// The same as for [`submit`](Self::submit).
+    pub fn submit_large<A: AsRef<[u8]>>(
+        &mut self,
+        argv: &[A],
+        mut can_keep: impl FnMut(usize) -> bool,
+        now: u64,
+    ) -> Result<(u64, Vec<usize>), Error> {
+        let lengths = argv.iter().map(|argument| argument.as_ref().len()).enumerate();
+        let large = lengths.filter(|&(index, length)| length >= LARGE_VALUE && index > 1 && can_keep(index));
+        let references: Vec<_> = large.collect();
+        if !references.is_empty() {
+            let mut rest: Vec<&[u8]> = argv.iter().map(AsRef::as_ref).collect();
+            references.iter().for_each(|(index, _)| rest[*index] = &[]);
+            if let Some(request) = self.submit_by_reference(&rest, &references, now)? {
+                return Ok((request, references.iter().map(|(index, _)| *index).collect()));
+            }
+        }
+        Ok((self.submit(argv, now)?, Vec::new()))
     }
 
     /// Queues the outputs that write `range` of a connection's queue, with the driver's arguments in their places.

@@ -8,6 +8,9 @@ use super::error::Error;
 use super::machine::Client;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 
+/// The slowest upload that is not taken for a dead server: about 1 Mbit/s.
+const MIN_UPLOAD_BYTES_PER_MS: u64 = 131;
+
 /// Returns the earlier of two timers. Drivers query the next timer after every read, and an iterator costs about twice
 /// as much.
 #[inline(always)]
@@ -149,8 +152,24 @@ impl Client {
             // A read that takes longer than the limit would otherwise be repeated until its deadline.
             _ => limit.saturating_mul(1 << connection.silence_timeouts.min(8)),
         };
-        let silent_at = connection.last_activity.saturating_add(limit);
+        let silent_at = connection
+            .last_activity
+            .saturating_add(limit.max(self.upload_ms(connection)));
         Some(silent_at.max(connection.socket.may_be_silent_until))
+    }
+
+    /// Returns how long a connection's oldest command may take to reach its server. Only commands without a deadline
+    /// need this time: other writes [outlast silence](Self::outlasts_silence).
+    fn upload_ms(&self, connection: &Connection) -> u64 {
+        if self.config.timeout_ms != 0 || self.config.has_legacy_rules {
+            return 0;
+        }
+        connection.queue.first().map_or(0, |first| {
+            let referenced = self
+                .references
+                .length_of(self.caller_request(connection, first).request);
+            (connection.queue.bytes(first).len() as u64).saturating_add(referenced as u64) / MIN_UPLOAD_BYTES_PER_MS
+        })
     }
 
     /// Returns whether a sent request stays on a silent socket, because closing it would fail the request before its
