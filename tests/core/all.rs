@@ -84,6 +84,7 @@ mod replication_recordings;
 mod replication_rules;
 #[path = "replication_stream.rs"]
 mod replication_stream;
+mod resp_hold;
 #[path = "revision_clients.rs"]
 mod revision_clients;
 mod revision_cluster;

@@ -205,7 +205,7 @@ impl Polled {
                 (QUORATE_CLIENT_SEND, As { send })
             }
             Output::Close { link } => (QUORATE_CLIENT_CLOSE, As { close: *link }),
-            Output::Done { request, reply } => match self.reply.keep_raw(reply.raw()) {
+            Output::Done { request, reply } => match self.reply.keep_view(reply) {
                 Ok(reply) => {
                     let request = *request;
                     let done = quorate_client_done { request, reply };

@@ -54,7 +54,7 @@ impl quorate_resp_decoder {
 
     /// Returns the decoder for modification, which makes all its values and cursors stale.
     #[inline]
-    fn change(&mut self) -> &mut Decoder {
+    pub(super) fn change(&mut self) -> &mut Decoder {
         self.generation = self.generation.wrapping_add(1);
         self.tail = quorate_bytes::of(&[]);
         &mut self.inner

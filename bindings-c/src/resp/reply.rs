@@ -116,15 +116,19 @@ impl Kept {
         let mut encoder = Encoder::new(Protocol::Resp3);
         let written = encoder.value(value);
         written.map_err(|error| quorate_status::of_code(error.code()))?;
-        self.keep_raw(encoder.as_bytes())
+        self.store(|decoder| decoder.hold(encoder.as_bytes()))
     }
 
-    /// Stores an encoded reply, replacing the previous one.
-    pub(crate) fn keep_raw(&mut self, reply: &[u8]) -> Result<quorate_resp_reply, quorate_status> {
+    /// Stores a copy of a decoded reply, replacing the previous one.
+    pub(crate) fn keep_view(&mut self, reply: &View<'_>) -> Result<quorate_resp_reply, quorate_status> {
+        self.store(|decoder| decoder.change().hold(reply))
+    }
+
+    fn store(&mut self, fill: impl FnOnce(&mut quorate_resp_decoder)) -> Result<quorate_resp_reply, quorate_status> {
         // SAFETY: the pointer came from `open`. If the caller wrongly freed it, the magic number check reports an
         // error.
         let decoder = unsafe { quorate_resp_decoder::get_mut(self.0) }?;
-        decoder.hold(reply);
+        fill(decoder);
         let value = first_value(decoder)?;
         let decoder = self.0;
         Ok(quorate_resp_reply { value, decoder })

@@ -241,6 +241,18 @@ impl Decoder {
         self.error = None;
     }
 
+    /// Resets the decoder, and makes a copy of `reply` the result of its last poll, without parsing it again. For
+    /// bindings whose callers read a reply after its decoder has moved on.
+    #[doc(hidden)]
+    pub fn hold(&mut self, reply: &View<'_>) {
+        self.reset();
+        let raw = reply.raw();
+        self.source.input.push(raw);
+        self.source.tape.extend(reply.rebased_tokens());
+        self.position = raw.len();
+        self.mark_returned(1);
+    }
+
     /// Undoes the last poll from tape index `first` on, which must start a reply. Later polls return those replies
     /// again. For bindings that read ahead.
     #[doc(hidden)]

@@ -358,6 +358,16 @@ impl<'a> View<'a> {
         Value::from_view(self)
     }
 
+    /// Returns the value's tokens, with positions relative to [`raw`](Self::raw).
+    #[inline]
+    pub(super) fn rebased_tokens(&self) -> impl Iterator<Item = RawToken> + use<'a> {
+        let (bytes, tokens) = (self.wire_start(), self.first);
+        self.tape()[self.span()].iter().copied().map(move |mut token| {
+            token.rebase(bytes, tokens);
+            token
+        })
+    }
+
     /// Returns where the value starts in the window. Tokens are contiguous, so that is the end of the previous token.
     fn wire_start(&self) -> usize {
         match self.first().checked_sub(1) {
