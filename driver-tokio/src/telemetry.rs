@@ -18,15 +18,6 @@ use crate::shared::Shared;
 
 const BUCKETS: [f64; 9] = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1.0, 5.0, 10.0];
 
-/// The statistics that can fall. The others count since the client's creation.
-const GAUGES: [&str; 5] = [
-    "connections",
-    "in_flight",
-    "in_flight_bytes",
-    "cache_entries",
-    "cache_bytes",
-];
-
 /// The tracer and instruments for [`Builder::telemetry`](crate::Builder::telemetry). Create it once, and give each
 /// client a clone: statistics are summed over the clients of one address and database.
 #[derive(Clone)]
@@ -76,7 +67,7 @@ impl Telemetry {
         let groups = Groups::default();
         for (field, _) in Stats::default().fields() {
             let (name, groups) = (format!("quorate.client.{field}"), groups.clone());
-            if GAUGES.contains(&field) {
+            if Stats::GAUGES.contains(&field) {
                 let unit = if field.ends_with("_bytes") { "By" } else { "" };
                 let gauge = meter.i64_observable_up_down_counter(name).with_unit(unit);
                 gauge
@@ -249,7 +240,7 @@ impl Drop for Observer {
         if let Some(group) = self.telemetry.groups.lock().get_mut(&self.server) {
             group.clients.retain(|client| !Arc::ptr_eq(client, &self.shared));
             for (name, count) in self.shared.stats().fields() {
-                *group.gone.entry(name).or_default() += if GAUGES.contains(&name) { 0 } else { count };
+                *group.gone.entry(name).or_default() += if Stats::GAUGES.contains(&name) { 0 } else { count };
             }
         }
     }

@@ -401,8 +401,6 @@ class RouterConfig:  # {@members cluster::RouterConfig}
         object.__setattr__(self, "seeds", tuple(Address(*address) for address in self.seeds))
         object.__setattr__(self, "reads", ReadPolicy(self.reads))
 
-    __setstate__ = _set_state
-
 
 @dataclass(frozen=True, slots=True)
 class Send:  # {@members cluster::RouterOutput::Send}
@@ -423,7 +421,10 @@ class Send:  # {@members cluster::RouterOutput::Send}
     blocking: bool = False
     """Whether the command may block, like ``BLPOP`` or ``XREAD BLOCK``, and so needs a dedicated connection."""
 
-    __setstate__ = _set_state
+
+# Before Python 3.11.4, `dataclass` replaces a `__setstate__` that the class body defines.
+RouterConfig.__setstate__ = _set_state  # type: ignore[attr-defined]
+Send.__setstate__ = _set_state  # type: ignore[attr-defined]
 
 
 @dataclass(frozen=True, slots=True)

@@ -39,6 +39,15 @@ pub struct Stats {
 }
 
 impl Stats {
+    /// The names of the fields that can fall. The others count since the client's creation.
+    pub const GAUGES: [&str; 5] = [
+        "connections",
+        "in_flight",
+        "in_flight_bytes",
+        "cache_entries",
+        "cache_bytes",
+    ];
+
     /// Returns each field with its name, in the order of their declaration.
     pub fn fields(&self) -> impl Iterator<Item = (&'static str, u64)> + use<> {
         macro_rules! named {

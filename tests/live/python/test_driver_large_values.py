@@ -12,6 +12,7 @@ import pytest
 from driver_fixtures import connect_fixture, server_fixture  # noqa: F401
 from drivers import in_thread
 from quorate.client import ClientError
+from quorate._drivers.tls import Tls
 from sentinels import free_port
 
 BINARY = random.Random(1).randbytes(3_000_000)
@@ -115,3 +116,23 @@ def test_a_large_reply_is_cached(connect, server):
     redis = connect(f"{server.url}?cache_mb=8", encoding=None)
     assert [redis.get("key") for _ in range(3)] == [BINARY[:200_000]] * 3
     assert redis.stats().cache_hits > 0
+
+
+def test_aio_keeps_no_buffer_of_the_size_of_an_encrypted_value(certificate):
+    """OpenSSL's memory buffers never shrink, so the most that one has ever held stays allocated."""
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(certificate / "pem", certificate / "key")
+    to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
+    server = context.wrap_bio(to_server, to_client, server_side=True)
+    client = Tls(ssl.create_default_context(cafile=certificate / "pem"), "127.0.0.1")
+    while not client.is_established:
+        client.continue_handshake()
+        to_server.write(client.outgoing.read())
+        with contextlib.suppress(ssl.SSLWantReadError):
+            server.do_handshake()
+        client.incoming.write(to_client.read())
+
+    pieces = client.encrypt([b"head", BINARY])
+    assert max(map(len, pieces)) < len(BINARY) / 4
+    to_server.write(b"".join(pieces))
+    assert b"".join(iter(lambda: server.read(1 << 16) if to_server.pending else b"", b"")) == b"head" + BINARY
