@@ -133,6 +133,8 @@ pub use event::{Event, What};
 pub use guest::action::GuestAction;
 #[cfg(feature = "all-kinds")]
 pub use guest::{connections::GuestOutput, faults::Fault, journal::Findings, schedule::Plan, setting::GuestSetting};
+#[cfg(feature = "all-kinds")]
+pub use guest::{search::FaultSearch, search::SearchRun, search::Verdict, system::System};
 pub use invariant::{Invariant, Violation};
 pub use kind::{Kind, Setup};
 pub use network::{Address, Loss, Rule, Selector};

@@ -90,6 +90,7 @@ mod revision_clients;
 mod revision_cluster;
 #[path = "revision_gateway.rs"]
 mod revision_gateway;
+mod revision_grpc;
 mod revision_http;
 #[path = "revision_ids.rs"]
 mod revision_ids;

@@ -11,6 +11,7 @@ mod extremes;
 #[path = "faults.rs"]
 mod faults;
 mod fuzz_corpus;
+mod guest_storms;
 #[path = "guests.rs"]
 mod guests;
 mod long_runs;

@@ -1784,7 +1784,8 @@ enum quorate_status quorate_revision_store_snapshot(const struct quorate_revisio
 
 /**
  * Replaces the store's contents with a snapshot. Watches continue with the events that they missed, or are canceled
- * if those have been compacted. If the snapshot is older than the store, all watches are canceled.
+ * if those have been compacted. If the snapshot is older than the store, all watches are canceled. This also opens
+ * the file that `etcdctl snapshot save` gets from a gateway.
  *
  * Returns QUORATE_ERR_INVALID_SNAPSHOT if the `len` bytes at `data` are not a valid snapshot.
  */

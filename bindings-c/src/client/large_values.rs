@@ -34,7 +34,9 @@ pub unsafe extern "C" fn quorate_client_submit_by_reference(
         let args = checked(args, count)?;
         let (id, referenced) = call(client, |client| client.submit_large(args, |_| true, now))?;
         if !referenced.is_empty() {
-            let large = referenced.into_iter().map(|index| (index, quorate_bytes::of(args[index].as_ref())));
+            let large = referenced
+                .into_iter()
+                .map(|index| (index, quorate_bytes::of(args[index].as_ref())));
             views(client)?.arguments.insert(id, large.collect());
         }
         if !request.is_null() {

@@ -18,6 +18,9 @@ const HEADER: &[u8] = b"quorate revision 1\n";
 const HEADER_V2: &[u8] = b"quorate revision 2\n";
 /// The length in bytes of the checksum at the end.
 const HASH: usize = 8;
+/// etcd's clients accept a downloaded snapshot only if it has whole blocks, followed by a SHA-256 (`hasChecksum`).
+const BLOCK: usize = 512;
+const SHA_256: usize = 32;
 
 /// The error for bytes that are not a valid snapshot of a store.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -106,6 +109,7 @@ impl Store {
 
     /// Replaces the store's contents with a snapshot. Watches continue with the events that they missed, or are
     /// canceled if those have been compacted. If the snapshot is older than the store, all watches are canceled.
+    /// This also opens the file that `etcdctl snapshot save` gets from a gateway.
     ///
     /// # Errors
     /// [`InvalidSnapshot`]. The store is unchanged.
@@ -236,6 +240,33 @@ fn hash(bytes: &[u8]) -> u64 {
     hasher.finish()
 }
 
+/// Returns whether `bytes` are a store's whole snapshot.
+#[cfg(feature = "grpc")]
+pub(super) fn is_whole(bytes: &[u8]) -> bool {
+    Reader::exact(bytes).is_ok()
+}
+
+/// Fills a snapshot's last block with zeros, and with its length in the last eight bytes.
+#[cfg(feature = "grpc")]
+pub(super) fn padded(mut snapshot: Vec<u8>) -> Vec<u8> {
+    let length = (snapshot.len() as u64).to_be_bytes();
+    snapshot.resize(
+        (snapshot.len() + length.len()).next_multiple_of(BLOCK) - length.len(),
+        0,
+    );
+    snapshot.extend(length);
+    snapshot
+}
+
+/// Returns the snapshot in a file that was downloaded over gRPC. Its own checksum suffices.
+fn unpadded(file: &[u8]) -> Option<&[u8]> {
+    let (blocks, _) = file
+        .split_last_chunk::<SHA_256>()
+        .filter(|_| file.len() % BLOCK == SHA_256)?;
+    let (rest, length) = blocks.split_last_chunk()?;
+    rest.get(..usize::try_from(u64::from_be_bytes(*length)).ok()?)
+}
+
 /// Appends a signed number in zigzag LEB128.
 fn write(number: i64, bytes: &mut Vec<u8>) {
     let mut value = ((number << 1) ^ (number >> 63)) as u64;
@@ -253,7 +284,11 @@ struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    fn new(snapshot: &'a [u8]) -> Result<Self, InvalidSnapshot> {
+    fn new(bytes: &'a [u8]) -> Result<Self, InvalidSnapshot> {
+        Self::exact(bytes).or_else(|error| unpadded(bytes).map_or(Err(error), Self::exact))
+    }
+
+    fn exact(snapshot: &'a [u8]) -> Result<Self, InvalidSnapshot> {
         let len = snapshot.len();
         let expected = |expected| InvalidSnapshot { offset: 0, expected };
         let rest = snapshot

@@ -31,6 +31,11 @@ pub enum Ask {
     Progress,
     /// The client has closed the stream.
     Close,
+    /// The client of a gRPC watch stream is behind. Hold back its events if you can, as
+    /// [`Store::pause_stream`](super::Store::pause_stream) does.
+    Pause,
+    /// The client has caught up after a [`Pause`](Self::Pause).
+    Resume,
 }
 
 /// A message to a client on a stream.

@@ -15,6 +15,16 @@ use super::watch::{StreamId, Watch};
 /// The maximum number of keys and versions that a watch visits to catch up without searching the log.
 const MAX_INDEXED_STEPS: usize = 4_096;
 
+impl WatchCreateRequest {
+    /// Returns why etcd rejects this watch before it assigns an ID. `is_duplicate` says whether its own ID is in use.
+    pub(super) fn rejection(&self, is_duplicate: bool) -> Option<&'static str> {
+        match End::new(&self.range_end) {
+            End::Before(end) if *self.key >= *end => Some("mvcc: watcher range is empty"),
+            _ => is_duplicate.then_some("mvcc: duplicate watch ID provided on the WatchStream"),
+        }
+    }
+}
+
 impl Store {
     /// Creates a watch on a stream. Its responses come from [`poll`](Self::poll). The first response either confirms
     /// the watch and has its ID, or has `canceled` set and gives the reason.
@@ -24,15 +34,11 @@ impl Store {
             // An empty key means the smallest possible key, not all keys.
             request.key.push(0);
         }
-        let rejection = match End::new(&request.range_end) {
-            _ if request.start_revision < 0 && self.config.profile != Profile::V3_4 => {
-                Some(Error::Compacted.to_string())
-            }
-            End::Before(end) if *request.key >= *end => Some("mvcc: watcher range is empty".to_string()),
-            _ if request.watch_id != 0 && self.watches.find(stream, request.watch_id).is_some() => {
-                Some("mvcc: duplicate watch ID provided on the WatchStream".to_string())
-            }
-            _ => None,
+        let rejection = if request.start_revision < 0 && self.config.profile != Profile::V3_4 {
+            Some(Error::Compacted.to_string())
+        } else {
+            let is_duplicate = request.watch_id != 0 && self.watches.find(stream, request.watch_id).is_some();
+            request.rejection(is_duplicate).map(ToString::to_string)
         };
         if let Some(cancel_reason) = rejection {
             return self.emit(

@@ -6,6 +6,7 @@ use core::fmt::Write as _;
 
 use super::Engine;
 use crate::hash::Hasher;
+use crate::network::{Address, GUESTS};
 use crate::queue::Task;
 use crate::view::MachineView;
 
@@ -48,6 +49,10 @@ impl Engine {
 
     pub(crate) fn is_paused(&self, node: u64) -> Option<bool> {
         self.host(node).map(|host| host.paused)
+    }
+
+    pub(crate) fn is_silent_to_guests(&self, node: u64) -> bool {
+        self.is_paused(node) == Some(true) || self.network.is_cut(Address::Node(node), GUESTS)
     }
 
     /// Returns a hash of the observable state: time, machines, disks, messages and the clients' history.

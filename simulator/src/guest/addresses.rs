@@ -12,6 +12,7 @@ use super::action::GuestAction;
 use super::setting::GuestSetting;
 use crate::action::Action;
 use crate::error::Error;
+use crate::kind::Kind;
 use crate::redis::{SERVER_PORT, bulk, error, host, node_at, text};
 use crate::world::World;
 
@@ -31,13 +32,21 @@ pub(super) fn names_machines(command: &str) -> bool {
     }
 }
 
-/// The loopback port of each machine.
+/// The real address of each machine.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Ports(pub(super) Vec<u16>);
+pub(super) struct Ports {
+    pub(super) numbers: Vec<u16>,
+    /// Their host, if it is not 127.0.0.1.
+    pub(super) host: Option<String>,
+}
 
 impl Ports {
+    pub(super) fn host(&self) -> &str {
+        self.host.as_deref().unwrap_or(LOOPBACK)
+    }
+
     pub(super) fn of(&self, node: u64) -> Option<u16> {
-        self.0.get(usize::try_from(node).ok()?.checked_sub(1)?).copied()
+        self.numbers.get(usize::try_from(node).ok()?.checked_sub(1)?).copied()
     }
 
     /// Rewrites the machines' addresses in a reply from `node`. The recursion is safe, because simulated replies are
@@ -95,7 +104,7 @@ impl Ports {
         let announce = |item: &Value| {
             if let Some(own) = port_of(item) {
                 port = Some(own);
-                return bulk(LOOPBACK);
+                return bulk(self.host());
             }
             let word = item
                 .as_bytes()
@@ -127,7 +136,11 @@ impl Ports {
             let rest = SIMULATED_PORTS
                 .iter()
                 .find_map(|own| rest[between.len()..].strip_prefix(own))?;
-            Some(format!("{LOOPBACK}{between}{}{rest}", self.of(node.parse().ok()?)?))
+            Some(format!(
+                "{}{between}{}{rest}",
+                self.host(),
+                self.of(node.parse().ok()?)?
+            ))
         };
         parts.fold(first, |text, part| {
             text + &announce(part).unwrap_or_else(|| format!("10.0.0.{part}"))
@@ -189,9 +202,12 @@ impl RecordedPorts {
 impl World {
     /// Adds the announced ports to the script, if a write may name one of them. Other scripts stay free of them.
     pub(super) fn record_ports(&mut self, link: u64, bytes: &[u8]) -> Result<(), Error> {
+        if self.kind() == Kind::Revision {
+            return Ok(());
+        }
         let is_opened = (1..=self.engine.guests.last).contains(&link);
         let shared = &mut self.engine.guests.shared;
-        let (announced, recorded) = (&shared.ports.0, &mut shared.recorded_ports);
+        let (announced, recorded) = (&shared.ports.numbers, &mut shared.recorded_ports);
         if !is_opened || announced.is_empty() || *announced == recorded.ports || !recorded.may_name_port(link, bytes) {
             return Ok(());
         }

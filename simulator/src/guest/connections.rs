@@ -7,6 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use quorate::replication::HistoryCause;
+use quorate::revision::gateway::Accounts;
 
 use super::action::GuestAction;
 use super::addresses::{Ports, RecordedPorts};
@@ -69,6 +70,8 @@ pub(super) struct Shared {
     /// The connection that each etcd stream belongs to.
     pub(super) streams: BTreeMap<u64, u64>,
     pub(super) last_stream: u64,
+    /// etcd's users and roles, which all members share.
+    pub(super) accounts: Accounts,
     /// The outputs of each paused etcd member. Its gateway is part of its process, so that is paused too.
     held: BTreeMap<u64, Vec<GuestOutput>>,
     /// The name by which guests know the master `m1`, if they have their own.
@@ -306,9 +309,14 @@ impl Guests {
                 effects,
             },
         ) {
-            self.connections.remove(&number);
-            self.shared.journal.closed(number, self.shared.elapsed(context.now));
-            self.shared.streams.retain(|_, of| *of != number);
+            match self.connections.remove(&number) {
+                Some((_, Connection::Etcd(connection))) => {
+                    connection
+                        .streams()
+                        .for_each(|stream| _ = self.shared.streams.remove(&stream));
+                }
+                _ => self.shared.journal.closed(number, self.shared.elapsed(context.now)),
+            }
         }
     }
 }

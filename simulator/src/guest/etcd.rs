@@ -1,4 +1,5 @@
-//! A guest's connection to an etcd member. It translates between the gateway's HTTP and simulated requests and watches.
+//! A guest's connection to an etcd member. It translates between the gateway's HTTP or a gRPC call, and simulated
+//! requests and watches.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -33,6 +34,11 @@ pub(super) struct EtcdConnection {
 impl EtcdConnection {
     pub(super) fn has_pending_reply(&self) -> bool {
         !self.calls.is_empty()
+    }
+
+    /// Returns the IDs of its simulated streams.
+    pub(super) fn streams(&self) -> impl Iterator<Item = u64> {
+        self.calls.keys().copied().chain(self.watch.map(|(stream, _)| stream))
     }
 
     pub(super) fn act(&mut self, action: &GuestAction, guest: &mut GuestContext<'_>) -> bool {
@@ -97,28 +103,39 @@ impl EtcdConnection {
             match output {
                 FrontOutput::Send(bytes) => guest.emit(GuestOutput::Data(guest.number, bytes)),
                 FrontOutput::Close => guest.emit(GuestOutput::Closed(guest.number)),
-                FrontOutput::Ask { stream, ask, .. } => self.ask(stream, ask, guest),
+                FrontOutput::Ask { stream, token, ask } => self.ask(stream, &token, ask, guest),
             }
         }
         !self.front.is_over()
     }
 
-    fn ask(&mut self, gateway_stream: u32, ask: Ask, guest: &mut GuestContext<'_>) {
+    fn ask(&mut self, gateway_stream: u32, token: &str, ask: Ask, guest: &mut GuestContext<'_>) {
         let now = guest.context.now;
         let requires_leader = self.front.requires_leader();
         let is_leaderless = guest.scene.store(guest.node).is_some_and(|(_, leader)| leader == 0);
-        let opens_stream = matches!(ask, Ask::Call(_)) || matches!(ask, Ask::Watch(_)) && self.watch.is_none();
+        let opens_stream = match &ask {
+            Ask::Call(_) => true,
+            Ask::Other { path, .. } => path.starts_with("/v3/"),
+            ask => matches!(ask, Ask::Watch(_)) && self.watch.is_none(),
+        };
         if !matches!(ask, Ask::Call(_)) {
             guest.note_success(Purpose::Other);
         }
+        // Changes of users and roles are not in the simulated log, but they need a leader as if they were.
+        let needs_leader = requires_leader || matches!(&ask, Ask::Other { path, .. } if path.starts_with("/v3/auth/"));
+        if needs_leader && is_leaderless && opens_stream {
+            guest.back_off();
+            let refusal = Reply::Answer(Err(Error::NoLeader));
+            return self.front.reply(gateway_stream, refusal, now / MILLISECOND);
+        }
+        let store = guest.scene.store(guest.node);
+        if let Some(reply) = store.and_then(|(store, _)| guest.shared.accounts.intercept(token, &ask, store)) {
+            return self.front.reply(gateway_stream, reply, now / MILLISECOND);
+        }
         let stream = match &ask {
-            _ if requires_leader && is_leaderless && opens_stream => {
-                guest.back_off();
-                let refusal = Reply::Answer(Err(Error::NoLeader));
-                return self.front.reply(gateway_stream, refusal, now / MILLISECOND);
-            }
-            // The front end closes a watch that was refused.
-            Ask::Close if self.watch.is_none() => return,
+            // The member has no stream yet, or the front end closes a watch that was refused.
+            Ask::Close | Ask::Pause | Ask::Resume if self.watch.is_none() => return,
+            Ask::Cancel(_) | Ask::Progress if self.watch.is_none() && self.front.is_grpc() => return,
             Ask::Other { path, body } => {
                 let reply = about(path, body, guest);
                 if matches!(
@@ -132,7 +149,8 @@ impl EtcdConnection {
                 }
                 return self.front.reply(gateway_stream, reply, now / MILLISECOND);
             }
-            &Ask::Cancel(watch_id) => {
+            // Recorded runs of the JSON gateway have no message for this.
+            &Ask::Cancel(watch_id) if !self.front.is_grpc() => {
                 self.cancelled.insert(watch_id);
                 let response = WatchResponse {
                     watch_id,
@@ -176,7 +194,7 @@ fn about(path: &str, body: &[u8], guest: &GuestContext<'_>) -> Reply {
         return Reply::Lost;
     };
     let url = |node| match guest.shared.ports.of(node) {
-        Some(port) => format!("http://127.0.0.1:{port}"),
+        Some(port) => format!("http://{}:{port}", guest.shared.ports.host()),
         None => format!("http://{}:2379", crate::redis::host(node)),
     };
     let mut about = About::default();

@@ -20,6 +20,10 @@ mod report;
 #[cfg(feature = "all-kinds")]
 pub(crate) mod schedule;
 #[cfg(feature = "all-kinds")]
+pub(crate) mod search;
+#[cfg(feature = "all-kinds")]
 pub(crate) mod setting;
+#[cfg(feature = "all-kinds")]
+pub(crate) mod system;
 #[cfg(feature = "all-kinds")]
 mod world;

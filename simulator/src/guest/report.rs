@@ -4,6 +4,9 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+
 use super::journal::{Findings, seconds};
 use crate::action::Action;
 use crate::redis::Write;
@@ -14,6 +17,10 @@ use crate::world::World;
 const SHOWN_FINDINGS: usize = 10;
 /// The number of faults and failovers that a report shows.
 const SHOWN_FAULTS: usize = 40;
+/// The longest script that Quorum Lab accepts in a link.
+const MAX_LINKED_SCRIPT: usize = 200_000;
+/// The address at which `quorate lab` and `cargo xtask demo` serve the Lab.
+const DEFAULT_LAB: &str = "http://127.0.0.1:4173/";
 
 impl World {
     /// Returns what became of the guests' commands.
@@ -58,6 +65,20 @@ impl World {
             ("redirected", &found.redirected, SHOWN_FINDINGS),
         ] {
             section(title, lines.len(), lines, most);
+        }
+        text
+    }
+
+    /// Returns the [`guest_report`](Self::guest_report), then the path at which the caller has saved the
+    /// [script](Self::to_script), and a link that opens it in Quorum Lab. `lab` replaces the Lab's usual address.
+    pub fn linked_report(&self, script_path: &str, lab: Option<&str>) -> String {
+        let (script, mut text) = (
+            self.to_script(),
+            format!("{}script: {script_path}", self.guest_report()),
+        );
+        if script.len() <= MAX_LINKED_SCRIPT {
+            let run = URL_SAFE_NO_PAD.encode(miniz_oxide::deflate::compress_to_vec(script.as_bytes(), 6));
+            text += &format!("\nwatch it: {}#run={run}", lab.unwrap_or(DEFAULT_LAB));
         }
         text
     }

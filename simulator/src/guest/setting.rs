@@ -51,7 +51,7 @@ impl GuestSetting {
 
     pub(super) fn check(&self, kind: Kind) -> Result<(), Error> {
         let reason = match self {
-            Self::Password(_) if kind == Kind::Revision => "simulated etcd has no authentication",
+            Self::Password(_) if kind == Kind::Revision => "etcd has no password setting; add users through its API",
             Self::MasterName(_) if kind != Kind::Sentinel => "only a master with sentinels has a name",
             _ => return Ok(()),
         };

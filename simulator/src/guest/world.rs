@@ -15,8 +15,8 @@ const MAX_LEAD: Time = 2 * MILLISECOND;
 
 impl World {
     /// Connects a guest (an external program) to a machine, given its number or its simulated address. Returns the
-    /// connection's number. Servers and sentinels speak RESP, and etcd members speak the HTTP of etcd's gateway. In
-    /// actions, all guests have the address `c200`.
+    /// connection's number. Servers and sentinels speak RESP, and etcd members speak the HTTP of etcd's gateway, or
+    /// the frames of one gRPC call. In actions, all guests have the address `c200`.
     ///
     /// ```
     /// use quorate_simulator::{GuestOutput, World};
@@ -77,7 +77,12 @@ impl World {
     /// Sets the machines' ports on 127.0.0.1, in the order of their numbers. Later replies to guests contain these
     /// instead of the simulated addresses.
     pub fn announce(&mut self, ports: &[u16]) {
-        self.engine.guests.shared.ports.0 = ports.into();
+        self.engine.guests.shared.ports.numbers = ports.into();
+    }
+
+    /// Sets the host that replies name with those ports, instead of 127.0.0.1.
+    pub fn announce_host(&mut self, host: &str) {
+        self.engine.guests.shared.ports.host = Some(host.into());
     }
 
     /// Runs for `least` microseconds, and then for up to `most` more while guests are waiting. Returns whether they
@@ -125,6 +130,12 @@ impl World {
     /// Returns the machines that are down. Their ports refuse connections.
     pub fn down_machines(&self) -> Vec<u64> {
         Vec::from_iter((1..=self.node_count()).filter(|node| !self.engine.scene.is_up(*node)))
+    }
+
+    /// Returns the machines that are paused, or whose link to the guests is cut. A driver holds back what it would send
+    /// in their name, such as the answer to an HTTP/2 `PING`.
+    pub fn silent_machines(&self) -> Vec<u64> {
+        Vec::from_iter((1..=self.node_count()).filter(|node| self.engine.is_silent_to_guests(*node)))
     }
 
     /// Returns the time of the next event or planned action.

@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 
 use quorate::raft::Role;
 use quorate::revision::{
-    CompactionRequest, Error, LeaseRevokeRequest, Output, Request, ResponseHeader, WatchCreateRequest, WatchResponse,
+    Ask, CompactionRequest, Error, LeaseRevokeRequest, Output, Request, ResponseHeader, WatchCreateRequest,
+    WatchResponse,
 };
 
 #[cfg(feature = "broken-rules")]
@@ -18,7 +19,7 @@ use super::owner;
 use super::payload::{Body, Payload};
 use crate::config::Config;
 use crate::event::What;
-use crate::network::Address;
+use crate::network::{Address, GUESTS};
 use crate::payload::Effects;
 use crate::raft::RaftMachine;
 use crate::raft::config::Reads;
@@ -177,6 +178,9 @@ impl Member {
             Body::Progress if self.streams.contains_key(&stream) => store.request_progress(stream),
             // The stream predates the member's restart.
             Body::Progress => send(from, stream, Body::End, effects),
+            Body::Control(Ask::Cancel(id)) => _ = store.cancel_watch(stream, id),
+            Body::Control(Ask::Pause) => store.pause_stream(stream),
+            Body::Control(_) => store.resume_stream(stream),
             Body::End => {
                 self.streams.remove(&stream);
                 store.close_stream(stream);
@@ -266,6 +270,11 @@ impl Member {
     }
 
     fn call(&mut self, raft: &mut RaftMachine<Keys>, call: Call, now: Time, effects: &mut Effects) {
+        if call.client == GUESTS && matches!(&call.request, Request::Range(range) if range.serializable) {
+            let keys = raft.state_mut();
+            let answer = keys.store.apply(&call.request, keys.now);
+            return send(call.client, call.stream, Body::Response(answer), effects);
+        }
         let lead = raft.node().map_or(0, |node| node.soft_state().lead);
         let is_lease_read = matches!(call.request, Request::LeaseKeepAlive(_) | Request::LeaseTimeToLive(_));
         if self.config.refusals && lead == 0 {

@@ -44,6 +44,8 @@ pub(crate) enum Body {
     },
     /// A request for a progress notification.
     Progress,
+    /// A guest's request to cancel a watch, or to pause or resume its stream.
+    Control(Ask),
     /// A watch response: events or a progress notification.
     WatchResponse(WatchResponse),
     /// The stream was closed by either side, or reset by the host if the peer is down.
@@ -56,6 +58,7 @@ impl Body {
             Ask::Call(request) => Self::Call(request),
             Ask::Watch(request) => Self::Watch { request, hasleader },
             Ask::Progress => Self::Progress,
+            Ask::Cancel(_) | Ask::Pause | Ask::Resume => Self::Control(ask),
             _ => Self::End,
         }
     }
@@ -78,7 +81,7 @@ impl Payload {
                     Body::Call(_) => 0,
                     Body::Response(_) => 1,
                     Body::Refusal { .. } => 2,
-                    Body::Watch { .. } => 3,
+                    Body::Watch { .. } | Body::Control(_) => 3,
                     Body::Progress => 4,
                     Body::WatchResponse(_) => 5,
                     Body::End => 6,
@@ -106,6 +109,9 @@ impl fmt::Display for Payload {
             Body::Refusal { lead } => write!(f, "ask {lead}"),
             Body::Watch { request, .. } => write!(f, "watch {} from {}", text(&request.key), request.start_revision),
             Body::Progress => f.write_str("how far?"),
+            Body::Control(Ask::Cancel(id)) => write!(f, "cancel watch {id}"),
+            Body::Control(Ask::Pause) => f.write_str("pause"),
+            Body::Control(_) => f.write_str("resume"),
             Body::WatchResponse(response) if response.canceled => {
                 write!(f, "ended, compacted {}", response.compact_revision)
             }

@@ -1,6 +1,8 @@
-//! etcd's gateway: HTTP and JSON, from clients and from servers.
+//! etcd's gateway: HTTP, JSON and gRPC, from clients and from servers.
 
-use quorate::revision::gateway::{Gateway, Output};
+use quorate::revision::cluster::{self, ClusterClient};
+use quorate::revision::gateway::grpc::Frame;
+use quorate::revision::gateway::{Gateway, HttpClient, Output};
 use quorate::revision::proxy::Proxy;
 use quorate::revision::{Config, Request, Store, WatchResponse};
 
@@ -79,4 +81,37 @@ pub(crate) fn json(data: &[u8]) {
     }
     let restored = Store::from_snapshot(Config::default(), &store.snapshot()).expect("a store's own snapshot");
     assert_eq!(restored.state_hash(), store.state_hash());
+}
+
+/// Each part between two `###` is a method, a space and a message. A store serves them in order. A client then reads
+/// the whole input as the responses to several calls.
+pub(crate) fn grpc(data: &[u8]) {
+    let with_prefix = |message: &[u8]| [&[0][..], &(message.len() as u32).to_be_bytes(), message].concat();
+    let mut gateway = Gateway::of_store(Store::new(Config::default()), "http://localhost:2379");
+    let mut rest = data;
+    while !rest.is_empty() {
+        let end = rest.windows(3).position(|bytes| bytes == b"###").unwrap_or(rest.len());
+        let (method, message) = rest[..end].split_at(rest[..end].iter().position(|&byte| byte == b' ').unwrap_or(0));
+        let (call, mut bytes) = (gateway.accept(), Vec::new());
+        Frame::Head(&String::from_utf8_lossy(method)).encode(&mut bytes);
+        Frame::Data(&with_prefix(message.get(1..).unwrap_or_default())).encode(&mut bytes);
+        gateway.received(call, &bytes, 0);
+        gateway.received(call, message, 0);
+        while gateway.poll().is_some() {}
+        rest = rest.get(end + 3..).unwrap_or_default();
+    }
+    let store = gateway.store().expect("the gateway of a store");
+    let restored = Store::from_snapshot(Config::default(), &store.snapshot()).expect("a store's own snapshot");
+    assert_eq!(restored.state_hash(), store.state_hash());
+
+    for path in ["/v3/kv/txn", "/v3/cluster/member/list", "/v3/election/leader"] {
+        let mut client = HttpClient::for_grpc(ClusterClient::new(cluster::Config::new(["a"])).expect("valid settings"));
+        client.client_mut().call_raw(path, Vec::new(), 0);
+        for _ in 0..8 {
+            if let Some(cluster::Output::Send(request)) = client.poll() {
+                client.received(request.stream, 200, &with_prefix(data), 0);
+                client.trailers(request.stream, "0", "", 0);
+            }
+        }
+    }
 }

@@ -15,10 +15,11 @@ mod traces;
 /// Checks one input.
 pub type Check = fn(&[u8]);
 
-const TARGETS: [(&str, Check); 12] = [
+const TARGETS: [(&str, Check); 13] = [
     ("bus", cluster::bus),
     ("config", config::sentinel_file),
     ("decode", resp::decode),
+    ("grpc", gateway::grpc),
     ("http", gateway::http),
     ("json", gateway::json),
     ("nodes", cluster::nodes),

@@ -160,6 +160,12 @@ impl ClusterClient {
         timers.into_iter().flatten().min()
     }
 
+    /// Returns the time of the latest input, in milliseconds.
+    #[cfg(feature = "grpc")]
+    pub(crate) fn now(&self) -> u64 {
+        self.now
+    }
+
     /// Returns the next output, or `None` if there is none.
     pub fn poll(&mut self) -> Option<Output> {
         self.outputs.pop_front()

@@ -10,14 +10,17 @@ use super::document::Json;
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use crate::revision::auth::ROOT;
-use crate::revision::{Auth, AuthError, Error, PermissionType};
+use crate::revision::{Ask, Auth, AuthError, Error, PermissionType, Reply, Served, Store, WatchResponse};
 
 const KINDS: [PermissionType; 3] = [PermissionType::Read, PermissionType::Write, PermissionType::ReadWrite];
 const KIND_NAMES: [&str; 3] = ["READ", "WRITE", "READWRITE"];
 
+/// etcd's users, roles and tokens, for a backend of a [`Front`](super::Front). Authentication starts disabled.
+///
+/// It provides no security: passwords are stored in plain text, and tokens are guessable.
 #[derive(Clone, Default)]
-pub(super) struct Accounts {
-    pub(super) auth: Auth,
+pub struct Accounts {
+    auth: Auth,
     enabled: bool,
     /// Each user's password, and the value of `changes` when it was set, from which the token is derived.
     passwords: BTreeMap<String, (String, u64)>,
@@ -25,8 +28,37 @@ pub(super) struct Accounts {
 }
 
 impl Accounts {
+    /// Answers a client's message if it is for `/v3/auth`, or if the token does not permit it. Returns `None` if the
+    /// backend should handle it. `store` is that of the member that has received it.
+    pub fn intercept(&mut self, token: &str, ask: &Ask, store: &Store) -> Option<Reply> {
+        let Ask::Other { path, body } = ask else {
+            return match (ask, self.check(token, ask, store).err()?) {
+                (Ask::Call(_), error) => Some(Reply::Answer(Err(error))),
+                (Ask::Watch(_), error) => Some(Reply::News(refuse_watch(&error, store))),
+                _ => None,
+            };
+        };
+        let answer = match path.strip_prefix("/v3/")?.split_once('/')? {
+            ("auth", "status") if store.config.profile.minor() < 5 => Err(ErrorStatus::not_found()),
+            ("auth", path) => Json::parse_object(body)
+                .map_err(ErrorStatus::from)
+                .and_then(|fields| self.serve(path, token, fields, Fields::answer(store.header()))),
+            ("maintenance", "snapshot" | "hash" | "defragment") => Err(self.check_root(token).err()?.into()),
+            _ => return None,
+        };
+        let Served { status, body } = Served::of(answer.map(|fields| fields.text()), store.config.profile);
+        Some(Reply::Other { status, body })
+    }
+
+    fn check(&self, token: &str, ask: &Ask, store: &Store) -> Result<(), Error> {
+        let Some(user) = self.user(token)? else {
+            return Ok(());
+        };
+        self.auth.check_ask(user, ask, store).or(Err(Error::PermissionDenied))
+    }
+
     /// Returns the user that a token belongs to, or `None` if authentication is disabled.
-    pub(super) fn user(&self, token: &str) -> Result<Option<&str>, Error> {
+    fn user(&self, token: &str) -> Result<Option<&str>, Error> {
         match token {
             _ if !self.enabled => Ok(None),
             "" => Err(Error::UserEmpty),
@@ -40,7 +72,7 @@ impl Accounts {
         }
     }
 
-    pub(super) fn check_root(&self, token: &str) -> Result<(), Error> {
+    fn check_root(&self, token: &str) -> Result<(), Error> {
         let is_root = self.user(token)?.is_none_or(|user| self.has_role(user, ROOT));
         is_root.then_some(()).ok_or(Error::PermissionDenied)
     }
@@ -50,13 +82,7 @@ impl Accounts {
     }
 
     /// Serves a path relative to `/v3/auth/`, adding the response fields to `answer`.
-    pub(super) fn serve(
-        &mut self,
-        path: &str,
-        token: &str,
-        fields: Json<'_>,
-        answer: Fields,
-    ) -> Result<Fields, ErrorStatus> {
+    fn serve(&mut self, path: &str, token: &str, fields: Json<'_>, answer: Fields) -> Result<Fields, ErrorStatus> {
         let (name, role): (String, String) = (fields.get("name")?, fields.get("role")?);
         match path {
             "authenticate" => {
@@ -160,6 +186,23 @@ impl Accounts {
 impl core::fmt::Debug for Accounts {
     fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
         self.auth.fmt(f)
+    }
+}
+
+/// The reason is a whole gRPC status. etcd formats it so (`recvLoop` in `v3rpc/watch.go`).
+fn refuse_watch(error: &Error, store: &Store) -> WatchResponse {
+    let code = match error {
+        Error::UserEmpty => "InvalidArgument",
+        Error::InvalidAuthToken => "Unauthenticated",
+        _ => "PermissionDenied",
+    };
+    WatchResponse {
+        header: store.header(),
+        watch_id: -1,
+        created: true,
+        canceled: true,
+        cancel_reason: alloc::format!("rpc error: code = {code} desc = {error}"),
+        ..WatchResponse::default()
     }
 }
 

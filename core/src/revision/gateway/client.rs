@@ -1,4 +1,4 @@
-//! A [`ClusterClient`] that speaks the JSON gateway. The driver supplies the HTTP client.
+//! A [`ClusterClient`] that speaks the JSON gateway or gRPC. The driver supplies the HTTP client.
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
@@ -8,6 +8,8 @@ use core::fmt;
 
 use super::document::Json;
 use super::fields::Fields;
+#[cfg(feature = "grpc")]
+use super::grpc::client::Call;
 use super::limits::{LONG_RESPONSE, MAX_RESPONSE};
 use super::text::{Envelope, WATCH};
 use crate::revision::StreamId;
@@ -26,6 +28,9 @@ pub struct HttpClient {
     client: ClusterClient,
     is_browser: bool,
     exchanges: BTreeMap<StreamId, Exchange>,
+    /// The gRPC calls in flight; `None` if the client speaks JSON.
+    #[cfg(feature = "grpc")]
+    calls: Option<BTreeMap<StreamId, Call>>,
     /// The streams to abort because a watch ended before its HTTP response did.
     aborted: VecDeque<StreamId>,
 }
@@ -47,7 +52,7 @@ pub struct HttpRequest {
     pub path: String,
     /// The names and values of the header fields.
     pub headers: Vec<(&'static str, String)>,
-    /// The JSON body.
+    /// The body: JSON, or a gRPC message with its length prefix.
     pub body: Vec<u8>,
 }
 
@@ -80,6 +85,8 @@ impl HttpClient {
             client,
             is_browser: false,
             exchanges: BTreeMap::new(),
+            #[cfg(feature = "grpc")]
+            calls: None,
             aborted: VecDeque::new(),
         }
     }
@@ -106,6 +113,10 @@ impl HttpClient {
     /// Handles a piece of a response's body, split at any point. `status` is the response's HTTP status, and `now` is in
     /// milliseconds.
     pub fn received(&mut self, stream: StreamId, status: u16, bytes: &[u8], now: u64) {
+        #[cfg(feature = "grpc")]
+        if status == 200 {
+            self.received_messages(stream, bytes, now);
+        }
         let Some(exchange) = self.exchanges.get_mut(&stream) else {
             return;
         };
@@ -136,6 +147,11 @@ impl HttpClient {
 
     /// Call this when a response is complete. `status` is its HTTP status, and `now` is in milliseconds.
     pub fn ended(&mut self, stream: StreamId, status: u16, now: u64) {
+        #[cfg(feature = "grpc")]
+        if self.remove_call(stream).is_some() {
+            let cause = format!("unexpected response with HTTP status {status} and no gRPC status");
+            return self.client.received(stream, foreign(status, cause), now);
+        }
         let Some(mut exchange) = self.exchanges.remove(&stream) else {
             return;
         };
@@ -150,7 +166,7 @@ impl HttpClient {
 
     /// Call this when an exchange fails. `cause` appears in error messages, and `now` is in milliseconds.
     pub fn failed(&mut self, stream: StreamId, failure: HttpFailure, cause: &str, now: u64) {
-        self.exchanges.remove(&stream);
+        self.forget(stream);
         let incoming = match failure {
             HttpFailure::NotSent => Incoming::NotSent(cause.into()),
             HttpFailure::Rejected => Incoming::Rejected(cause.into()),
@@ -165,15 +181,23 @@ impl HttpClient {
             return Some(Output::Abort { stream });
         }
         Some(match self.client.poll()? {
+            #[cfg(feature = "grpc")]
+            Output::Send(attempt) if self.is_grpc() => self.start_call(attempt),
             Output::Send(attempt) => Output::Send(self.encode(attempt)),
             Output::Abort { stream } => {
-                self.exchanges.remove(&stream);
+                self.forget(stream);
                 Output::Abort { stream }
             }
             Output::Done { id, result } => Output::Done { id, result },
             Output::Ready { id } => Output::Ready { id },
             Output::Closed => Output::Closed,
         })
+    }
+
+    fn forget(&mut self, stream: StreamId) {
+        self.exchanges.remove(&stream);
+        #[cfg(feature = "grpc")]
+        self.remove_call(stream);
     }
 
     fn encode(&mut self, attempt: Attempt) -> HttpRequest {
@@ -209,6 +233,79 @@ impl HttpClient {
         };
         self.exchanges.insert(attempt.stream, exchange);
         request
+    }
+}
+
+#[cfg(feature = "grpc")]
+impl HttpClient {
+    /// Wraps a client that speaks gRPC. Send its requests over HTTP/2, and call [`trailers`](Self::trailers) instead of
+    /// [`ended`](Self::ended) if a response has a gRPC status. Raw calls keep the gateway's paths and JSON.
+    pub fn for_grpc(client: ClusterClient) -> Self {
+        Self {
+            calls: Some(BTreeMap::new()),
+            ..Self::new(client)
+        }
+    }
+
+    /// Returns whether the client speaks gRPC.
+    pub fn is_grpc(&self) -> bool {
+        self.calls.is_some()
+    }
+
+    /// Call this when a gRPC response is complete, with its `grpc-status` and `grpc-message`. They are in its trailers,
+    /// or in its headers if it has no body. `now` is in milliseconds.
+    pub fn trailers(&mut self, stream: StreamId, status: &str, message: &str, now: u64) {
+        if let Some(call) = self.remove_call(stream) {
+            let result = call.finish(status, message);
+            let result = result.unwrap_or_else(|| Incoming::Lost("the member ended the response early".into()));
+            self.client.received(stream, result, now);
+        }
+    }
+
+    fn received_messages(&mut self, stream: StreamId, bytes: &[u8], now: u64) {
+        let Some(call) = self.calls.as_mut().and_then(|calls| calls.get_mut(&stream)) else {
+            return;
+        };
+        call.feed(bytes);
+        while let Some(incoming) = call.next() {
+            let is_last = !matches!(incoming, Incoming::Watch(_));
+            self.client.received(stream, incoming, now);
+            if is_last {
+                self.remove_call(stream);
+                return self.aborted.push_back(stream);
+            }
+        }
+    }
+
+    fn start_call(&mut self, attempt: Attempt) -> Output<HttpRequest> {
+        let (stream, is_watch) = (attempt.stream, matches!(attempt.message, Message::Watch(_)));
+        let (call, path, body) = match Call::new(attempt.message) {
+            Ok(started) => started,
+            Err(error) => {
+                // The JSON gateway refuses such a request with the same code.
+                let (code, message) = (3, error.reason);
+                self.client
+                    .received(stream, Incoming::Status { code, message }, self.client.now());
+                return Output::Abort { stream };
+            }
+        };
+        self.calls.get_or_insert_default().insert(stream, call);
+        let mut headers = Vec::from([("content-type", "application/grpc".into()), ("te", "trailers".into())]);
+        headers.extend((!attempt.token.0.is_empty()).then_some(("token", attempt.token.0)));
+        headers.extend(attempt.requires_leader.then(|| ("hasleader", "true".into())));
+        Output::Send(HttpRequest {
+            stream,
+            member: attempt.member,
+            is_urgent: attempt.is_urgent,
+            is_watch,
+            path: path.into(),
+            headers,
+            body,
+        })
+    }
+
+    fn remove_call(&mut self, stream: StreamId) -> Option<Call> {
+        self.calls.as_mut()?.remove(&stream)
     }
 }
 
@@ -255,17 +352,23 @@ impl Exchange {
         }
     }
 
-    /// Classifies a response that is not from etcd's API. An HTTP proxy can report a server error or a timeout for a
-    /// request that it has forwarded.
     fn foreign(&self, body: &[u8]) -> Incoming {
         let text = String::from_utf8_lossy(&body[..body.len().min(4 * MAX_QUOTED)]);
         let text: String = text.trim().chars().take(MAX_QUOTED).collect();
         let cause = format!("unexpected response with HTTP status {}: {text:?}", self.status);
         match self.status {
-            408 | 429 => Incoming::Lost(cause),
-            300..500 => Incoming::Invalid(cause),
             200 if matches!(self.message, Message::Raw { .. }) => Incoming::Invalid(cause),
-            _ => Incoming::Lost(cause),
+            status => foreign(status, cause),
         }
+    }
+}
+
+/// Classifies a response that is not from etcd's API. An HTTP proxy can report a server error or a timeout for a request
+/// that it has forwarded.
+fn foreign(status: u16, cause: String) -> Incoming {
+    match status {
+        408 | 429 => Incoming::Lost(cause),
+        300..500 => Incoming::Invalid(cause),
+        _ => Incoming::Lost(cause),
     }
 }

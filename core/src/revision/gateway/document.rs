@@ -95,6 +95,12 @@ impl<'a> Json<'a> {
         Ok(json::deserialize(Reader::new(self.field(name), &budget)).map_err(|error| error.at(name))?)
     }
 
+    /// Returns the items of a list, or none for any other value.
+    #[cfg(feature = "grpc")]
+    pub(super) fn items(self) -> impl Iterator<Item = Self> {
+        Parts(self.0.strip_prefix('[').unwrap_or_default())
+    }
+
     /// Returns the index in `variants` of an enum field, which may be a name or a number.
     pub(super) fn variant(self, name: &str, variants: &[&str]) -> Result<usize, InvalidMessage> {
         let value = self.field(name);

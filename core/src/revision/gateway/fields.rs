@@ -28,6 +28,12 @@ impl Fields {
         self.with(name, &String::from(text))
     }
 
+    #[cfg(feature = "grpc")]
+    pub(super) fn with_object(mut self, name: &str, object: Self) -> Self {
+        self.0.insert(name.into(), Value::Object(object.0));
+        self
+    }
+
     pub(super) fn with_all(mut self, name: &str, items: impl IntoIterator<Item = Self>) -> Self {
         let mut items = items.into_iter().map(|item| Value::Object(item.0)).peekable();
         if items.peek().is_some() {

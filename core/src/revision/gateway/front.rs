@@ -1,4 +1,4 @@
-//! One client connection. It translates between HTTP and [`Ask`] and [`Reply`] messages.
+//! One client connection. It translates between HTTP or gRPC and [`Ask`] and [`Reply`] messages.
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, VecDeque};
@@ -6,13 +6,15 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+#[cfg(feature = "grpc")]
+use super::grpc::server::Call;
 use super::http::{Body, Head, Method, Piece, Reader};
 use super::limits::MAX_TEXT;
 use super::service::{Service, Step};
 use super::status::ErrorStatus;
 use super::text::{KEEP_ALIVE, Served, WATCH, read_request, read_watch};
 use crate::revision::client::Output;
-use crate::revision::{Ask, Error, Profile, Reply, Request};
+use crate::revision::{Ask, Error, Profile, Reply, Request, Response, WatchResponse};
 
 /// An action that a [`Front`] asks its driver to perform. Handle outputs in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,11 +35,16 @@ pub enum FrontOutput {
 }
 
 /// The gateway's HTTP front end for one connection, for use with a custom backend such as your own Raft group. It
-/// implements the lock and election services itself, with ordinary requests and watches.
+/// implements the lock and election services itself, with ordinary requests and watches. With the feature `grpc`, the
+/// connection may instead carry one gRPC call.
 #[derive(Clone, Debug, Default)]
 pub struct Front {
     profile: Profile,
     reader: Reader,
+    /// The gRPC call, if the connection carries one instead of HTTP.
+    #[cfg(feature = "grpc")]
+    grpc: Option<Box<Call>>,
+    has_received: bool,
     exchange: Exchange,
     last_stream: u32,
     is_closed: bool,
@@ -65,6 +72,28 @@ enum Pending {
     ServiceCall(u64),
 }
 
+/// A part of a request, in either protocol.
+pub(crate) enum Input {
+    Call(Request),
+    Other {
+        path: String,
+        body: Vec<u8>,
+    },
+    Watch(Ask),
+    /// The last message of a request that is a stream has been read.
+    End,
+    #[cfg(feature = "grpc")]
+    Resume,
+}
+
+/// A message of a response, in either protocol.
+#[derive(Clone, Copy)]
+pub(crate) enum Outgoing<'a> {
+    Response(&'a Request, &'a Response),
+    Watch(&'a WatchResponse),
+    Json(&'a str),
+}
+
 impl Front {
     /// Creates the front end for a new connection. Errors use the format of the etcd version `profile`.
     pub fn new(profile: Profile) -> Self {
@@ -76,10 +105,17 @@ impl Front {
 
     /// Handles bytes read from the client, split at any point.
     pub fn received(&mut self, bytes: &[u8]) {
-        if !self.is_closed {
-            self.reader.feed(bytes);
-            self.advance();
+        if self.is_closed || bytes.is_empty() {
+            return;
         }
+        #[cfg(feature = "grpc")]
+        if self.grpc.is_some() || (!self.has_received && Call::starts_with(bytes)) {
+            self.grpc.get_or_insert_default().feed(bytes);
+            return self.advance();
+        }
+        self.has_received = true;
+        self.reader.feed(bytes);
+        self.advance();
     }
 
     /// Call this when the connection closes. Keep driving the front end until [`is_over`](Self::is_over), so that a
@@ -96,6 +132,11 @@ impl Front {
     /// Handles a reply on a stream opened by [`FrontOutput::Ask`]. `now` is in milliseconds.
     pub fn reply(&mut self, stream: u32, reply: Reply, now: u64) {
         if self.exchange.watch == Some(stream) {
+            // After `NoLeader`, the Go client ends its watches instead of resuming them.
+            let lost = match self.is_grpc() && !self.requires_leader() {
+                true => Error::TimeoutDueToConnectionLost,
+                false => Error::NoLeader,
+            };
             let client = self
                 .exchange
                 .service
@@ -104,8 +145,9 @@ impl Front {
             match (client, reply) {
                 (Some(client), Reply::News(response)) => client.watched(&response, now),
                 (Some(client), _) => client.watch_lost(now),
-                (None, Reply::News(response)) => self.line(&response.to_json()),
-                (None, _) => self.finish(Err(Error::NoLeader.into())),
+                (None, Reply::News(response)) => self.send_message(Outgoing::Watch(&response)),
+                (None, Reply::Answer(Err(error))) => self.finish(Err(error.into())),
+                (None, _) => self.finish(Err(lost.into())),
             }
         } else if let Some(pending) = self.exchange.calls.remove(&stream) {
             self.handle_reply(pending, reply, now);
@@ -139,7 +181,20 @@ impl Front {
     /// Returns whether the current request has the metadata [`HAS_LEADER`](crate::revision::client::HAS_LEADER). A member
     /// without a leader must then reject it with [`Error::NoLeader`], and end its watch.
     pub fn requires_leader(&self) -> bool {
+        #[cfg(feature = "grpc")]
+        if let Some(call) = &self.grpc {
+            return call.requires_leader;
+        }
         self.exchange.head.requires_leader
+    }
+
+    /// Returns whether the connection carries a gRPC call.
+    pub fn is_grpc(&self) -> bool {
+        #[cfg(feature = "grpc")]
+        if self.grpc.is_some() {
+            return true;
+        }
+        false
     }
 
     /// Returns whether the connection is closed and no more outputs will follow.
@@ -165,6 +220,12 @@ impl Front {
     fn read(&mut self) -> Result<bool, ErrorStatus> {
         if self.is_closed {
             return Ok(false);
+        }
+        #[cfg(feature = "grpc")]
+        if let Some(call) = &mut self.grpc {
+            let Some(input) = call.next()? else { return Ok(false) };
+            self.exchange.head.token.clone_from(&call.token);
+            return self.handle_input(input).map(|()| true);
         }
         if self.exchange.body.bytes.len().max(self.reader.unread()) > MAX_TEXT {
             self.exchange.head.closes = true;
@@ -199,7 +260,7 @@ impl Front {
                 self.exchange.is_read = true;
                 let body = core::mem::take(&mut self.exchange.body).bytes;
                 match is_stream && body.trim_ascii().is_empty() {
-                    true => self.end_if_answered(),
+                    true => self.handle_input(Input::End)?,
                     false => self.dispatch(body)?,
                 }
             }
@@ -209,20 +270,44 @@ impl Front {
 
     fn dispatch(&mut self, body: Vec<u8>) -> Result<(), ErrorStatus> {
         let path = self.exchange.head.path.clone();
-        if self.exchange.head.method == Method::Options {
-            self.finish(Ok(String::new()));
-        } else if path.starts_with("/v3/") && self.exchange.head.method != Method::Post {
-            return Err(ErrorStatus::new(12, "Method Not Allowed"));
-        } else if path == WATCH {
-            self.send_watch_message(read_watch(&body)?);
-        } else if Service::handles(&path) {
-            self.exchange.service = Some(Box::new(Service::new(&path, &body)?));
-        } else if let Some(request) = read_request(&path, &body)? {
-            self.call(Pending::Request(request.clone()), Ask::Call(request));
-        } else {
-            self.call(Pending::Other, Ask::Other { path, body });
+        let input = match self.exchange.head.method {
+            Method::Options => {
+                self.finish(Ok(String::new()));
+                return Ok(());
+            }
+            method if method != Method::Post && path.starts_with("/v3/") => {
+                return Err(ErrorStatus::new(12, "Method Not Allowed"));
+            }
+            _ if path == WATCH => Input::Watch(read_watch(&body)?),
+            _ => read_request(&path, &body)?.map_or(Input::Other { path, body }, Input::Call),
+        };
+        self.handle_input(input)
+    }
+
+    fn handle_input(&mut self, input: Input) -> Result<(), ErrorStatus> {
+        match input {
+            Input::Call(request) => self.call(Pending::Request(request.clone()), Ask::Call(request)),
+            Input::Other { path, body } if Service::handles(&path) => {
+                self.exchange.service = Some(Box::new(Service::new(&path, &body)?));
+            }
+            Input::Other { path, body } => self.call(Pending::Other, Ask::Other { path, body }),
+            Input::Watch(ask) => self.send_watch_message(ask),
+            Input::End => {
+                self.exchange.is_read = true;
+                self.end_if_answered();
+            }
+            #[cfg(feature = "grpc")]
+            Input::Resume => self.control_flow(Ask::Resume),
         }
         Ok(())
+    }
+
+    /// Pauses or resumes the client's watch stream. A service's own watch goes on.
+    #[cfg(feature = "grpc")]
+    fn control_flow(&mut self, ask: Ask) {
+        if let (Some(stream), None) = (self.exchange.watch, &self.exchange.service) {
+            self.ask(stream, ask);
+        }
     }
 
     fn serve(&mut self, step: Step) {
@@ -234,7 +319,7 @@ impl Front {
             }
             Step::Drive(Output::EndWatch) => self.end_watch(),
             Step::Drive(_) => {}
-            Step::Line(line) => self.line(&line),
+            Step::Line(line) => self.send_message(Outgoing::Json(&line)),
             Step::Done(answer) => self.finish(answer),
         }
     }
@@ -246,11 +331,16 @@ impl Front {
             Reply::Unreachable => Err(Error::NoLeader),
             Reply::Lost | Reply::News(_) => Err(Error::TimeoutDueToConnectionLost),
         };
+        let is_grpc = self.is_grpc();
         match (pending, answer, &mut self.exchange.service) {
             (Pending::ServiceCall(id), answer, Some(service)) => service.answer(id, answer, now),
             (Pending::Request(request @ Request::LeaseKeepAlive(_)), Ok(response), _) => {
-                self.line(&request.write_answer(&response, self.profile));
+                self.send_message(Outgoing::Response(&request, &response));
                 self.end_if_answered();
+            }
+            (Pending::Request(request), Ok(response), _) if is_grpc => {
+                self.send_message(Outgoing::Response(&request, &response));
+                self.finish(Ok(String::new()));
             }
             (Pending::Request(request), Ok(response), _) => {
                 self.finish(Ok(request.write_answer(&response, self.profile)));
@@ -293,6 +383,26 @@ impl Front {
         }
     }
 
+    fn send_message(&mut self, message: Outgoing<'_>) {
+        #[cfg(feature = "grpc")]
+        if let Some(call) = &mut self.grpc {
+            return match call.encode(message, self.profile) {
+                Ok((bytes, pauses)) => {
+                    self.send(bytes);
+                    if pauses {
+                        self.control_flow(Ask::Pause);
+                    }
+                }
+                Err(status) => self.finish(Err(status)),
+            };
+        }
+        match message {
+            Outgoing::Response(request, response) => self.line(&request.write_answer(response, self.profile)),
+            Outgoing::Watch(response) => self.line(&response.to_json()),
+            Outgoing::Json(line) => self.line(line),
+        }
+    }
+
     fn line(&mut self, line: &str) {
         if !core::mem::replace(&mut self.exchange.is_streaming, true) {
             self.send(self.exchange.head.response(200, None));
@@ -316,7 +426,14 @@ impl Front {
         self.respond(&Served::of(answer, self.profile));
     }
 
-    fn respond(&mut self, Served { status, body }: &Served) {
+    fn respond(&mut self, served: &Served) {
+        let Served { status, body } = served;
+        #[cfg(feature = "grpc")]
+        if let Some(call) = &mut self.grpc {
+            let bytes = call.finish(served, self.profile);
+            self.send(bytes);
+            return self.close();
+        }
         if self.exchange.is_streaming {
             if *status != 200 {
                 self.line(&format!("{{\"error\":{body}}}"));
@@ -326,7 +443,14 @@ impl Front {
             self.send(self.exchange.head.response(*status, Some(body)));
         }
         // If the request was not read completely, the start of the next one is unknown.
-        if (self.exchange.head.closes || !self.exchange.is_read) && !core::mem::replace(&mut self.is_closed, true) {
+        match self.exchange.head.closes || !self.exchange.is_read {
+            true => self.close(),
+            false => self.end(),
+        }
+    }
+
+    fn close(&mut self) {
+        if !core::mem::replace(&mut self.is_closed, true) {
             self.outputs.push_back(FrontOutput::Close);
         }
         self.end();

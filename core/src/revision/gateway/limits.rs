@@ -9,7 +9,7 @@ use crate::revision::{DeleteRangeRequest, Error, PutRequest, RangeRequest, Reque
 const MAX_ENTRY: usize = 3 << 19;
 const ENTRY_OVERHEAD: usize = 18;
 /// The maximum size of a gRPC message: `MAX_ENTRY` plus `grpcOverheadBytes`.
-const MAX_MESSAGE: usize = MAX_ENTRY + (512 << 10);
+pub(super) const MAX_MESSAGE: usize = MAX_ENTRY + (512 << 10);
 /// The maximum size of a JSON request: enough for the largest message in base64, plus whitespace.
 pub(super) const MAX_TEXT: usize = 4 * MAX_MESSAGE;
 /// The maximum size of a member's JSON response, or of one message of a stream.
@@ -28,13 +28,17 @@ pub(super) fn check(request: &Request) -> Result<(), ErrorStatus> {
         _ => return Ok(()),
     };
     if size > MAX_MESSAGE {
-        let message = alloc::format!("grpc: received message larger than max ({size} vs. {MAX_MESSAGE})");
-        return Err(ErrorStatus::new(8, message));
+        return Err(too_large(size));
     }
     match is_logged && size + ENTRY_OVERHEAD > MAX_ENTRY {
         true => Err(Error::RequestTooLarge.into()),
         false => Ok(()),
     }
+}
+
+pub(super) fn too_large(size: usize) -> ErrorStatus {
+    let message = alloc::format!("grpc: received message larger than max ({size} vs. {MAX_MESSAGE})");
+    ErrorStatus::new(8, message)
 }
 
 fn varint(value: u64) -> usize {

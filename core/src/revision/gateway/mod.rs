@@ -1,5 +1,5 @@
 //! etcd's JSON gateway, as request and response bodies ([`Store::serve`](super::Store::serve)) and as an HTTP server
-//! without sockets ([`Gateway`]). [`HttpClient`] is the client's side.
+//! without sockets ([`Gateway`]). [`HttpClient`] is the client's side. With the feature `grpc`, both also speak gRPC.
 //!
 //! ```
 //! use quorate::revision::gateway::{Gateway, Output};
@@ -18,6 +18,8 @@ mod client;
 mod document;
 mod fields;
 mod front;
+#[cfg(feature = "grpc")]
+pub mod grpc;
 mod http;
 mod layers;
 mod limits;
@@ -29,6 +31,7 @@ mod text;
 mod upstream;
 
 pub use about::About;
+pub use accounts::Accounts;
 pub use client::{HttpClient, HttpFailure, HttpRequest};
 pub(super) use document::Json;
 pub use front::{Front, FrontOutput};

@@ -9,8 +9,8 @@ use crate::revision::{AuthError, Error, Profile};
 
 /// A gRPC error status.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct ErrorStatus {
-    code: u32,
+pub(crate) struct ErrorStatus {
+    pub(super) code: u32,
     pub(super) message: String,
 }
 

@@ -165,6 +165,8 @@ impl Store {
             Ask::Cancel(id) => _ = self.cancel_watch(stream, *id),
             Ask::Progress => self.request_progress(stream),
             Ask::Close => self.close_stream(stream),
+            Ask::Pause => self.pause_stream(stream),
+            Ask::Resume => self.resume_stream(stream),
             Ask::Call(_) | Ask::Other { .. } => {}
         }
     }
@@ -198,20 +200,13 @@ impl Request {
     }
 
     pub(super) fn write_answer(&self, response: &Response, profile: Profile) -> String {
-        match (self, response, profile) {
-            (Self::LeaseKeepAlive(_), ..) => streamed(&response.to_json()),
-            (Self::HashKv(request), Response::HashKv(found), Profile::V3_6 | Profile::V3_7) => {
-                let revision = if request.revision == 0 {
-                    found.header.revision
-                } else {
-                    request.revision
-                };
-                let answer = Fields::answer(found.header).with("hash", &found.hash);
-                answer
-                    .with("compact_revision", &found.compact_revision)
-                    .with("hash_revision", &revision)
-                    .text()
-            }
+        match (response, hash_revision(self, response, profile)) {
+            (Response::LeaseKeepAlive(_), _) => streamed(&response.to_json()),
+            (Response::HashKv(found), Some(revision)) => Fields::answer(found.header)
+                .with("hash", &found.hash)
+                .with("compact_revision", &found.compact_revision)
+                .with("hash_revision", &revision)
+                .text(),
             _ => response.to_json(),
         }
     }
@@ -227,6 +222,15 @@ impl Request {
             return Err(InvalidMessage { reason });
         }
         self.answer(envelope.json).map(Ok)
+    }
+}
+
+/// Returns the revision of a hash, if responses of that etcd version name it.
+pub(super) fn hash_revision(request: &Request, response: &Response, profile: Profile) -> Option<i64> {
+    match (request, profile) {
+        (Request::HashKv(request), Profile::V3_6 | Profile::V3_7) if request.revision != 0 => Some(request.revision),
+        (Request::HashKv(_), Profile::V3_6 | Profile::V3_7) => Some(response.header().revision),
+        _ => None,
     }
 }
 

@@ -89,7 +89,7 @@ impl Upstream {
             Ask::Other { path, body } => http::request(url, path, token, Some(body)),
             Ask::Watch(request) => on_stream(WATCH, &request.to_json()),
             Ask::Progress => on_stream(WATCH, r#"{"progress_request":{}}"#),
-            Ask::Cancel(_) | Ask::Close => return,
+            Ask::Cancel(_) | Ask::Close | Ask::Pause | Ask::Resume => return,
         };
         let idle = || {
             self.idle

@@ -146,6 +146,8 @@ impl Proxy {
             Ask::Cancel(id) => self.cancel(stream, id),
             Ask::Progress => self.request_progress(stream),
             Ask::Close => self.remove_client(stream),
+            // Other clients share the member's watch, so it goes on.
+            Ask::Pause | Ask::Resume => {}
         }
         self.create_watches();
     }

@@ -80,21 +80,19 @@ impl Proxy {
                 continue;
             };
             let (mut id, start) = (request.watch_id, request.start_revision);
+            if let Some(reason) = request.rejection(id != 0 && client.watchers.contains_key(&id)) {
+                let response = WatchResponse {
+                    cancel_reason: reason.into(),
+                    ..self.watch_response(-1)
+                };
+                self.reject(stream, response);
+                continue;
+            }
             if id == 0 {
                 id = (client.next_id..)
                     .find(|id| !client.watchers.contains_key(id))
                     .unwrap_or(0);
                 client.next_id = id + 1;
-            } else if client.watchers.contains_key(&id) {
-                let cancel_reason = "mvcc: duplicate watch ID provided on the WatchStream".into();
-                self.reject(
-                    stream,
-                    WatchResponse {
-                        cancel_reason,
-                        ..self.watch_response(-1)
-                    },
-                );
-                continue;
             }
             client.unconfirmed = Some(id);
             client.watchers.insert(

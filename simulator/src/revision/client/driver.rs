@@ -191,7 +191,7 @@ impl Client {
                 }
                 self.watch_lost(stream, context, effects);
             }
-            Body::Call(_) | Body::Watch { .. } | Body::Progress => {}
+            Body::Call(_) | Body::Watch { .. } | Body::Progress | Body::Control(_) => {}
         }
         None
     }

@@ -1,0 +1,159 @@
+//! The command line.
+
+use std::ffi::OsString;
+use std::net::IpAddr;
+use std::path::PathBuf;
+
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::{Args, Parser, Subcommand, ValueHint, value_parser};
+use quorate_simulator::{System, Time, parse_time};
+
+const EXIT_CODES: &str = "Exit codes: 0 success; 1 a test or a script failed; 2 invalid input, or a port or a command is \
+not available; 3 a storm proved nothing; 128 + N signal N ended a storm.";
+
+/// Simulated Redis and etcd servers, for testing programs against failovers
+#[derive(Debug, Parser)]
+#[command(name = "quorate", bin_name = "quorate", version, after_help = EXIT_CODES)]
+pub(crate) struct Arguments {
+    #[command(subcommand)]
+    pub(crate) command: Command,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Command {
+    /// Start simulated servers, and print their addresses
+    #[command(after_help = "The control port takes faults, as in:\n  \
+        curl -d '{\"action\": \"crash 1\"}' CONTROL/act\n  curl -X POST CONTROL/failover")]
+    Serve(Serve),
+    /// Run a test command under seeded faults, and shrink its first failure
+    #[command(
+        after_help = "The command finds its servers in the environment variables QUORATE_URL, QUORATE_ADDRESSES, \
+        QUORATE_SENTINELS, QUORATE_MASTER_NAME and QUORATE_PASSWORD. Any exit code but 0 is a failure."
+    )]
+    Storm(Storm),
+    /// Run a scenario script, and tell what happened
+    Run(Run),
+    /// Serve Quorum Lab, with a run, a trace or logs opened
+    Lab(Lab),
+    /// Print a shell's completion script
+    Completions {
+        /// The shell
+        shell: clap_complete::Shell,
+    },
+}
+
+/// The options of simulated servers.
+#[derive(Debug, Args)]
+pub(crate) struct World {
+    /// What to simulate
+    #[arg(value_name = "KIND", value_parser = system())]
+    pub(crate) system: System,
+    /// The ports of the first machines. The others, and those given as 0, get free ports
+    #[arg(long, alias = "port", value_name = "PORT,...", value_delimiter = ',')]
+    pub(crate) ports: Vec<u16>,
+    /// The password of the Redis servers [default: any is accepted]
+    #[arg(long)]
+    pub(crate) password: Option<String>,
+    /// The name under which the sentinels know the master [default: m1]
+    #[arg(long, value_name = "NAME")]
+    pub(crate) master_name: Option<String>,
+    /// A setting of the world, such as latency=5ms or nodes=5. May be repeated
+    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = setting)]
+    pub(crate) settings: Vec<(String, String)>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Serve {
+    #[command(flatten)]
+    pub(crate) world: World,
+    /// The seed of the world's randomness [default: 1]
+    #[arg(long)]
+    pub(crate) seed: Option<u64>,
+    /// The address that all ports bind
+    #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
+    pub(crate) host: IpAddr,
+    /// The host that clients use, if it differs. Redirects, sentinels and member lists name it
+    #[arg(long, value_name = "HOST", value_parser = host_name)]
+    pub(crate) announce_host: Option<String>,
+    /// The HTTP control port [default: a free one]
+    #[arg(long, value_name = "PORT", default_value_t = 0, hide_default_value = true)]
+    pub(crate) control_port: u16,
+    /// Print the addresses as one line of JSON
+    #[arg(long)]
+    pub(crate) json: bool,
+    /// Exit when stdin closes, so that the servers cannot outlive the test that started them
+    #[arg(long)]
+    pub(crate) exit_with_stdin: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Storm {
+    #[command(flatten)]
+    pub(crate) world: World,
+    /// The number of runs with faults
+    #[arg(long, value_name = "COUNT", default_value_t = 100, value_parser = value_parser!(u64).range(1..))]
+    pub(crate) seeds: u64,
+    /// Run only this seed, up to ten times
+    #[arg(long)]
+    pub(crate) seed: Option<u64>,
+    /// The number of runs at a time [default: 8, or 1 with fixed ports]
+    #[arg(short, long, value_name = "COUNT", value_parser = value_parser!(u8).range(1..))]
+    pub(crate) jobs: Option<u8>,
+    /// The time after which a run is killed, and counts as failed
+    #[arg(long, value_name = "TIME", default_value = "300s", value_parser = time)]
+    pub(crate) timeout: Time,
+    /// The test command, with its arguments
+    #[arg(last = true, required = true, value_hint = ValueHint::CommandName)]
+    pub(crate) command: Vec<OsString>,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Run {
+    /// The script's file, or - for stdin
+    #[arg(value_hint = ValueHint::FilePath)]
+    pub(crate) script: PathBuf,
+    /// Print every message, as a sequence diagram
+    #[arg(long, conflicts_with = "json")]
+    pub(crate) diagram: bool,
+    /// Print the result as one line of JSON
+    #[arg(long)]
+    pub(crate) json: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Lab {
+    /// A script, or the files of a Raft trace, or servers' logs
+    #[arg(value_name = "FILE", value_hint = ValueHint::FilePath)]
+    pub(crate) files: Vec<PathBuf>,
+    /// The address to bind
+    #[arg(long, value_name = "IP", default_value = "127.0.0.1")]
+    pub(crate) host: IpAddr,
+    /// The port [default: 4173, which reports link to, or else a free one]
+    #[arg(long)]
+    pub(crate) port: Option<u16>,
+    /// The folder with the Lab's files [default: the installed one]
+    #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
+    pub(crate) site: Option<PathBuf>,
+}
+
+fn system() -> impl TypedValueParser<Value = System> {
+    PossibleValuesParser::new(System::ALL.map(System::name)).try_map(|name| System::named(&name).ok_or("unknown kind"))
+}
+
+fn setting(text: &str) -> Result<(String, String), &'static str> {
+    let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE")?;
+    Ok((name.into(), value.into()))
+}
+
+/// The name goes into RESP replies, `CLUSTER NODES` and URLs unescaped.
+fn host_name(text: &str) -> Result<String, &'static str> {
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b".-_".contains(&byte);
+    match !text.is_empty() && text.bytes().all(is_allowed) {
+        true => Ok(text.into()),
+        false => Err("expected a host name or an IPv4 address"),
+    }
+}
+
+pub(crate) fn time(text: &str) -> Result<Time, &'static str> {
+    parse_time(text).ok_or("expected a whole number with the unit s, ms or us, such as 2s")
+}

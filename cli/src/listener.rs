@@ -1,0 +1,295 @@
+//! A thread that moves bytes between real sockets and a simulated world, and advances the world's clock.
+
+use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::io::{self, ErrorKind, Read, Write};
+use std::net::Shutdown;
+use std::sync::mpsc;
+use std::time::{Duration, Instant, SystemTime};
+
+use mio::net::{TcpListener, TcpStream};
+use mio::{Events, Interest, Poll, Token, Waker};
+use quorate_http2::{Connections, Output};
+use quorate_simulator::{Time, World};
+use tokio::sync::oneshot;
+
+use crate::error::Error;
+use crate::port::Port;
+
+/// The tokens below this one are the ports' indices. A connection's token is this one plus its link.
+const WAKER: usize = 1 << 16;
+/// The most that is read from one socket before the others get a turn.
+const READ_SIZE: usize = 1 << 16;
+
+/// Uses the world, and returns what to do once the guests have seen the effects.
+type Job = Box<dyn FnOnce(&mut World) -> Box<dyn FnOnce()> + Send>;
+
+enum Request {
+    Job(Job),
+    Stop(oneshot::Sender<Box<World>>),
+}
+
+/// When the world's clock starts.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Start {
+    Now,
+    /// With the first connection, so that the time which a test takes to compile does not count.
+    OnConnect,
+}
+
+/// A handle of the thread. Dropping it ends the thread within a second.
+pub(crate) struct Listener {
+    requests: mpsc::Sender<Request>,
+    waker: Waker,
+}
+
+impl Listener {
+    /// Serves each machine on its entry of `ports`.
+    pub(crate) fn start(world: World, mut ports: Vec<Port>, start: Start) -> io::Result<Self> {
+        let poll = Poll::new()?;
+        let waker = Waker::new(poll.registry(), Token(WAKER))?;
+        for (index, listener) in ports.iter_mut().flat_map(|port| &mut port.listener).enumerate() {
+            poll.registry().register(listener, Token(index), Interest::READABLE)?;
+        }
+        let mut thread = Thread {
+            world,
+            connections: Connections::default(),
+            poll,
+            ports,
+            sockets: HashMap::new(),
+            readable: BTreeSet::new(),
+            clock: None,
+        };
+        if start == Start::Now {
+            thread.start_clock();
+        }
+        let (requests, receiver) = mpsc::channel();
+        std::thread::Builder::new().spawn(move || thread.run(&receiver))?;
+        Ok(Self { requests, waker })
+    }
+
+    /// Calls `job` with the world. Returns its result once the ports and the connections show its effects.
+    pub(crate) async fn with_world<T: Send + 'static>(
+        &self,
+        job: impl FnOnce(&mut World) -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        let (sender, receiver) = oneshot::channel();
+        self.send(Request::Job(Box::new(|world| {
+            let result = job(world);
+            Box::new(|| _ = sender.send(result))
+        })));
+        receiver.await.or(Err(Error::Stopped))
+    }
+
+    /// Closes all ports and connections, and returns the world.
+    pub(crate) async fn stop(&self) -> Result<World, Error> {
+        let (sender, receiver) = oneshot::channel();
+        self.send(Request::Stop(sender));
+        Ok(*receiver.await.or(Err(Error::Stopped))?)
+    }
+
+    /// If the thread has ended, this drops the request, which tells its caller.
+    fn send(&self, request: Request) {
+        _ = self.requests.send(request);
+        _ = self.waker.wake();
+    }
+}
+
+struct Thread {
+    world: World,
+    connections: Connections,
+    poll: Poll,
+    ports: Vec<Port>,
+    sockets: HashMap<u64, Socket>,
+    /// The connections that may have input.
+    readable: BTreeSet<u64>,
+    /// The real time up to which the world's clock has advanced; `None` until it starts.
+    clock: Option<Instant>,
+}
+
+struct Socket {
+    stream: TcpStream,
+    unsent: VecDeque<u8>,
+    is_closing: bool,
+}
+
+impl Thread {
+    fn run(mut self, requests: &mpsc::Receiver<Request>) {
+        let (mut events, mut buffer) = (Events::with_capacity(256), vec![0; READ_SIZE]);
+        let mut sleep = Duration::ZERO;
+        loop {
+            // It fails only if a signal interrupts it.
+            _ = self.poll.poll(&mut events, Some(sleep));
+            self.keep_time(false);
+            for event in &events {
+                self.handle_event(event);
+            }
+            for link in std::mem::take(&mut self.readable) {
+                self.read(link, &mut buffer);
+            }
+            let mut completions = Vec::new();
+            loop {
+                match requests.try_recv() {
+                    Ok(Request::Job(job)) => completions.push(job(&mut self.world)),
+                    Ok(Request::Stop(sender)) => return drop(sender.send(Box::new(self.into_world()))),
+                    Err(mpsc::TryRecvError::Empty) => break,
+                    Err(mpsc::TryRecvError::Disconnected) => return,
+                }
+            }
+            sleep = self.keep_time(true);
+            self.update_ports();
+            self.send_outputs();
+            completions.into_iter().for_each(|complete| complete());
+            if !self.readable.is_empty() {
+                sleep = Duration::ZERO;
+            }
+        }
+    }
+
+    fn into_world(self) -> World {
+        self.world
+    }
+
+    fn start_clock(&mut self) {
+        let date = SystemTime::now()
+            .duration_since(SystemTime::UNIX_EPOCH)
+            .unwrap_or_default();
+        // It fails only after the year 9999.
+        _ = self.world.act(&format!("guest 0 set date {}", date.as_millis() + 1));
+        self.clock = Some(Instant::now());
+    }
+
+    /// Returns the time after which the world's next event is due.
+    fn keep_time(&mut self, may_lead: bool) -> Duration {
+        let Some(clock) = &mut self.clock else {
+            return Duration::from_secs(1);
+        };
+        let passed = clock.elapsed().as_micros() as Time;
+        *clock += Duration::from_micros(passed);
+        Duration::from_micros(self.world.keep_time(passed, may_lead))
+    }
+
+    fn handle_event(&mut self, event: &mio::event::Event) {
+        match event.token().0 {
+            index @ ..WAKER => self.accept(index),
+            WAKER => {}
+            token => {
+                let link = (token - WAKER) as u64;
+                self.readable.insert(link);
+                self.flush(link);
+            }
+        }
+    }
+
+    fn accept(&mut self, index: usize) {
+        while let Some(listener) = &self.ports[index].listener {
+            let mut stream = match listener.accept() {
+                Ok((stream, _)) => stream,
+                Err(error) if matches!(error.kind(), ErrorKind::ConnectionAborted | ErrorKind::Interrupted) => continue,
+                Err(error) if error.kind() == ErrorKind::WouldBlock => return,
+                Err(error) => return crate::eprint(&format!("quorate: cannot accept a connection: {error}")),
+            };
+            if self.clock.is_none() {
+                self.start_clock();
+            }
+            let Some(link) = self.connections.accept(index as u64 + 1, &mut self.world) else {
+                return;
+            };
+            let (token, interests) = (Token(WAKER + link as usize), Interest::READABLE | Interest::WRITABLE);
+            _ = stream.set_nodelay(true);
+            if self.poll.registry().register(&mut stream, token, interests).is_err() {
+                self.connections.closed(link, &mut self.world);
+                continue;
+            }
+            let socket = Socket {
+                stream,
+                unsent: VecDeque::new(),
+                is_closing: false,
+            };
+            self.sockets.insert(link, socket);
+        }
+    }
+
+    fn read(&mut self, link: u64, buffer: &mut [u8]) {
+        let Some(socket) = self.sockets.get_mut(&link) else {
+            return;
+        };
+        let mut filled = 0;
+        let is_closed = loop {
+            match socket.stream.read(&mut buffer[filled..]) {
+                Ok(0) => break true,
+                Ok(count) => filled += count,
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                Err(error) => break error.kind() != ErrorKind::WouldBlock,
+            }
+            if filled == buffer.len() {
+                self.readable.insert(link);
+                break false;
+            }
+        };
+        match (filled, is_closed) {
+            (0, false) => {}
+            (0, true) => {
+                self.sockets.remove(&link);
+                self.connections.closed(link, &mut self.world);
+            }
+            _ => {
+                self.connections.received(link, &buffer[..filled], &mut self.world);
+                // A client that has only shut down its writing still gets its replies first.
+                self.readable.extend(is_closed.then_some(link));
+            }
+        }
+    }
+
+    fn update_ports(&mut self) {
+        let down = self.world.down_machines();
+        for (index, port) in self.ports.iter_mut().enumerate() {
+            if down.contains(&(index as u64 + 1)) {
+                port.listener = None;
+            } else if port.listener.is_none() {
+                // If another program has taken the port, the next turn tries again.
+                port.listener = TcpListener::bind(port.address).ok().and_then(|mut listener| {
+                    let registered = self
+                        .poll
+                        .registry()
+                        .register(&mut listener, Token(index), Interest::READABLE);
+                    registered.is_ok().then_some(listener)
+                });
+            }
+        }
+    }
+
+    fn send_outputs(&mut self) {
+        while let Some(output) = self.connections.poll(&mut self.world) {
+            let (link, bytes, is_closing) = match output {
+                Output::Send { link, bytes } => (link, bytes, false),
+                Output::Close { link } => (link, Vec::new(), true),
+                Output::Connect { .. } => continue,
+            };
+            if let Some(socket) = self.sockets.get_mut(&link) {
+                match socket.unsent.is_empty() {
+                    true => socket.unsent = bytes.into(),
+                    false => socket.unsent.extend(bytes),
+                }
+                socket.is_closing |= is_closing;
+                self.flush(link);
+            }
+        }
+    }
+
+    /// A socket that has failed is closed where it is read.
+    fn flush(&mut self, link: u64) {
+        let Some(socket) = self.sockets.get_mut(&link) else {
+            return;
+        };
+        while !socket.unsent.is_empty() {
+            match socket.stream.write(socket.unsent.as_slices().0) {
+                Ok(count) => drop(socket.unsent.drain(..count)),
+                Err(error) if error.kind() == ErrorKind::Interrupted => {}
+                Err(_) => return,
+            }
+        }
+        if std::mem::take(&mut socket.is_closing) {
+            _ = socket.stream.shutdown(Shutdown::Write);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! `quorate run`.
+
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::Path;
+
+use quorate_simulator::{Action, Event, SECOND, What, World};
+use serde_json::json;
+
+use crate::arguments::Run;
+use crate::error::{Error, Exit};
+
+/// The simulator's limit on a script.
+const MAX_SCRIPT: u64 = 1 << 30;
+/// The events of sentinels, cluster nodes and etcd members that mark the stages of a failover.
+const STAGES: [&str; 6] = [
+    "+odown",
+    "+elected-leader",
+    "+switch-master",
+    "fail",
+    "wins",
+    "lease ended",
+];
+
+pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
+    let name = arguments.script.display();
+    let bytes = read(&arguments.script).map_err(Error::io(format!("cannot read {name}")))?;
+    let invalid = |reason: &dyn std::fmt::Display| Error::Invalid(format!("{name}: {reason}"));
+    let text = decode(bytes).ok_or_else(|| invalid(&"expected text in UTF-8 or UTF-16"))?;
+    let mut world = World::from_script(&text).map_err(|error| invalid(&error))?;
+    let report = world.run();
+    if arguments.json {
+        let result = json!({
+            "ok": report.is_ok(),
+            "failures": report.failures,
+            "expectations": report.expectations,
+            "timeline": timeline(&world),
+            "at": report.at,
+            "hash": format!("{:016x}", report.hash),
+        });
+        crate::print(&result.to_string());
+    } else {
+        match arguments.diagram {
+            true => crate::print(world.diagram(0, world.now()).trim_end()),
+            false => timeline(&world).iter().for_each(|line| crate::print(line)),
+        }
+        if world
+            .actions()
+            .iter()
+            .any(|done| matches!(done.action, Action::Guest(..)))
+        {
+            world.guest_report().lines().for_each(crate::print);
+        }
+        crate::print(&report.to_string());
+    }
+    Ok(if report.is_ok() { Exit::Success } else { Exit::Failure })
+}
+
+/// Reads one byte more than the limit, so that the simulator refuses a longer script.
+fn read(path: &Path) -> io::Result<Vec<u8>> {
+    let source: Box<dyn Read> = match path.to_str() {
+        Some("-") => Box::new(io::stdin()),
+        _ => Box::new(File::open(path)?),
+    };
+    let mut bytes = Vec::new();
+    source.take(MAX_SCRIPT + 1).read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
+/// Windows PowerShell writes files as UTF-16.
+fn decode(bytes: Vec<u8>) -> Option<String> {
+    let (rest, unit): (_, fn([u8; 2]) -> u16) = match &bytes[..] {
+        [0xff, 0xfe, rest @ ..] => (rest, u16::from_le_bytes),
+        [0xfe, 0xff, rest @ ..] => (rest, u16::from_be_bytes),
+        _ => return String::from_utf8(bytes).ok().filter(|text| !text.contains('\0')),
+    };
+    let (pairs, []) = rest.as_chunks() else { return None };
+    String::from_utf16(&Vec::from_iter(pairs.iter().copied().map(unit))).ok()
+}
+
+/// Returns a line for each action, each stage of a failover and each violation.
+fn timeline(world: &World) -> Vec<String> {
+    let describe = |Event { at, what, .. }: &Event| {
+        let text = match what {
+            What::Acted { text } if !text.starts_with("guest ") => text.clone(),
+            What::Role { node, role, .. } if *at > 0 && ["leader", "master"].contains(role) => {
+                format!("  machine {node} becomes {role}")
+            }
+            What::Told { node, channel, text } if STAGES.contains(channel) => {
+                format!("  machine {node}: {channel} {text}")
+            }
+            What::Violated { invariant, text } => format!("  violation of {invariant}: {text}"),
+            _ => return None,
+        };
+        Some(format!(
+            "{:>4}.{:03}s  {}",
+            at / SECOND,
+            at % SECOND / 1_000,
+            text.trim_end()
+        ))
+    };
+    let dropped = world.ask("dropped-events").ok().filter(|count| count != "0");
+    let notice = dropped.map(|count| format!("(the first {count} events were not kept)"));
+    notice
+        .into_iter()
+        .chain(world.events().iter().filter_map(describe))
+        .collect()
+}

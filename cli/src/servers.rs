@@ -1,0 +1,178 @@
+//! Simulated servers on real ports.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use quorate_simulator::{Config, StateView, System, World};
+use serde::Serialize;
+
+use crate::arguments;
+use crate::error::Error;
+use crate::listener::{Listener, Start};
+use crate::port::Port;
+
+/// What to simulate.
+#[derive(Clone, Debug)]
+pub(crate) struct Deployment {
+    pub(crate) system: System,
+    pub(crate) seed: Option<u64>,
+    pub(crate) ports: Vec<u16>,
+    pub(crate) password: Option<String>,
+    pub(crate) master_name: Option<String>,
+    pub(crate) settings: Vec<(String, String)>,
+}
+
+impl Deployment {
+    pub(crate) fn new(world: arguments::World, seed: Option<u64>) -> Self {
+        Self {
+            system: world.system,
+            seed,
+            ports: world.ports,
+            password: world.password,
+            master_name: world.master_name,
+            settings: world.settings,
+        }
+    }
+
+    fn world(&self) -> Result<World, Error> {
+        let mut config = Config::of(self.system.kind());
+        for (name, value) in self.system.settings() {
+            config.set(name, value)?;
+        }
+        for (name, value) in &self.settings {
+            match &*name.replace('_', "-") {
+                "seed" => return Err(Error::Invalid("the seed has its own option, and is no setting".into())),
+                name => config.set(name, value)?,
+            }
+        }
+        config.seed = self.seed.unwrap_or(config.seed);
+        if self.master_name.is_some() && self.system != System::Sentinel {
+            return Err(Error::Invalid("only a master with sentinels has a name".into()));
+        }
+        let mut world = World::new(config)?;
+        world.start_servers();
+        for (name, value) in [("password", &self.password), ("master-name", &self.master_name)] {
+            if let Some(value) = value {
+                world.act(&format!("guest 0 set {name} {}", escape(value)))?;
+            }
+        }
+        Ok(world)
+    }
+}
+
+/// Where ports listen, and the name by which clients reach them.
+#[derive(Clone, Debug)]
+pub(crate) struct Host {
+    pub(crate) bound: IpAddr,
+    pub(crate) name: String,
+}
+
+impl Host {
+    pub(crate) fn new(bound: IpAddr, announced: Option<String>) -> Result<Self, Error> {
+        let name = match (announced, bound) {
+            (Some(name), _) => name,
+            (None, bound) if bound.is_unspecified() => Ipv4Addr::LOCALHOST.to_string(),
+            (None, IpAddr::V4(bound)) => bound.to_string(),
+            (None, IpAddr::V6(_)) => {
+                return Err(Error::Invalid(
+                    "the simulated servers cannot name an IPv6 address; add --announce-host with a host name".into(),
+                ));
+            }
+        };
+        Ok(Self { bound, name })
+    }
+
+    pub(crate) fn loopback() -> Self {
+        Self {
+            bound: Ipv4Addr::LOCALHOST.into(),
+            name: Ipv4Addr::LOCALHOST.to_string(),
+        }
+    }
+}
+
+/// How to reach running servers.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Addresses {
+    pub(crate) system: &'static str,
+    pub(crate) seed: u64,
+    /// The URL of machine 1, with the password.
+    pub(crate) url: String,
+    /// The Redis servers or the etcd members, in the order of their numbers. The sentinels follow them.
+    pub(crate) addresses: Vec<String>,
+    pub(crate) sentinels: Vec<String>,
+    pub(crate) master_name: Option<String>,
+    pub(crate) password: Option<String>,
+    /// The URL of the world on the control port.
+    pub(crate) control: String,
+}
+
+pub(crate) struct Servers {
+    pub(crate) addresses: Addresses,
+    pub(crate) listener: Listener,
+}
+
+impl Servers {
+    /// Starts servers, which are ready when this returns.
+    pub(crate) fn start(deployment: Deployment, host: &Host, control: String, start: Start) -> Result<Self, Error> {
+        let mut world = deployment.world()?;
+        let machines = world.view().machines;
+        if deployment.ports.len() > machines.len() {
+            let (given, most) = (deployment.ports.len(), machines.len());
+            return Err(Error::Invalid(format!("{given} ports were given for {most} machines")));
+        }
+        let open = |index: usize| {
+            let address = SocketAddr::new(host.bound, deployment.ports.get(index).copied().unwrap_or(0));
+            Port::open(address).map_err(Error::io(format!("cannot listen on {address}")))
+        };
+        let ports: Vec<Port> = (0..machines.len()).map(open).collect::<Result<_, _>>()?;
+        let numbers = Vec::from_iter(ports.iter().map(|port| port.address.port()));
+        world.announce(&numbers);
+        world.announce_host(&host.name);
+
+        let (mut addresses, mut sentinels) = (Vec::new(), Vec::new());
+        for (machine, port) in machines.iter().zip(numbers) {
+            match machine.state {
+                StateView::Sentinel(_) if deployment.system == System::Redis => {}
+                StateView::Sentinel(_) => sentinels.push(format!("{}:{port}", host.name)),
+                _ => addresses.push(format!("{}:{port}", host.name)),
+            }
+        }
+        let scheme = if deployment.system == System::Etcd {
+            "http"
+        } else {
+            "redis"
+        };
+        let login = deployment.password.as_ref().map(|text| format!(":{}@", escape(text)));
+        let addresses = Addresses {
+            system: deployment.system.name(),
+            seed: world.config().seed,
+            url: format!("{scheme}://{}{}", login.unwrap_or_default(), addresses[0]),
+            master_name: (!sentinels.is_empty()).then(|| deployment.master_name.unwrap_or_else(|| "m1".into())),
+            password: deployment.password,
+            addresses,
+            sentinels,
+            control,
+        };
+        let listener = Listener::start(world, ports, start).map_err(Error::io("cannot start the servers"))?;
+        Ok(Self { addresses, listener })
+    }
+}
+
+fn escape(text: &str) -> String {
+    utf8_percent_encode(text, NON_ALPHANUMERIC).to_string()
+}
+
+/// Returns a world's report, and saves its script in a temporary file that the report names.
+pub(crate) fn report(world: &World) -> Result<String, Error> {
+    let save = || {
+        let (_, path) = tempfile::Builder::new()
+            .prefix("quorate-")
+            .suffix(".txt")
+            .tempfile()?
+            .keep()?;
+        std::fs::write(&path, world.to_script()).map(|()| path)
+    };
+    let path = save().map_err(Error::io("cannot save the script"))?;
+    let lab = std::env::var("QUORATE_LAB").ok();
+    Ok(world.linked_report(&path.display().to_string(), lab.as_deref()))
+}

@@ -1,0 +1,135 @@
+//! A client's side of one gRPC call.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::frame::Splitter;
+use super::messages::{self, Convert, WatchAction, WatchRequest};
+use super::methods::{self, JSON_METHODS, JsonMethod};
+use super::transcoding::{AuthenticateResponse, PasswordRequest};
+use super::wire;
+use crate::revision::cluster::{Incoming, Message, Secret};
+use crate::revision::gateway::document::Json;
+use crate::revision::gateway::limits::{LONG_RESPONSE, MAX_RESPONSE};
+use crate::revision::gateway::text::{canonical, streamed};
+use crate::revision::{InvalidMessage, Profile, Request};
+
+#[derive(Clone, Debug)]
+pub(crate) struct Call {
+    expects: Expects,
+    messages: Splitter,
+    /// The result so far. It counts only if the status is OK.
+    result: Option<Incoming>,
+    /// The bytes of the response so far, unless it is a watch.
+    size: usize,
+}
+
+#[derive(Clone, Debug)]
+enum Expects {
+    Response(Request),
+    /// The response to a request that the caller gave as JSON, and wants answered in JSON.
+    ResponseAsJson(Request),
+    Json(&'static JsonMethod),
+    Token,
+    Watch,
+}
+
+impl Call {
+    /// Starts a call, and returns it with its path and its body.
+    pub(crate) fn new(message: Message) -> Result<(Self, &'static str, Vec<u8>), InvalidMessage> {
+        let ((path, body), expects) = match message {
+            Message::Request(request) => (methods::encode_request(&request), Expects::Response(request)),
+            Message::Raw { path, body } => encode_json(&canonical(&path), &body)?,
+            Message::Login { user, password } => {
+                let (name, password) = (user, password.0);
+                let body = wire::encode(&PasswordRequest { name, password });
+                (("/etcdserverpb.Auth/Authenticate", body), Expects::Token)
+            }
+            Message::Watch(request) => {
+                let action = Some(WatchAction::Create(request.to_proto()));
+                ((methods::WATCH, wire::encode(&WatchRequest { action })), Expects::Watch)
+            }
+        };
+        let call = Self {
+            expects,
+            messages: Splitter::default(),
+            result: None,
+            size: 0,
+        };
+        Ok((call, path, body))
+    }
+
+    pub(crate) fn feed(&mut self, bytes: &[u8]) {
+        self.messages.feed(bytes);
+    }
+
+    /// Decodes the complete messages. Returns the next watch response, or a failure that ends the call.
+    pub(crate) fn next(&mut self) -> Option<Incoming> {
+        loop {
+            if self.messages.announced()? > MAX_RESPONSE - self.size {
+                return Some(Incoming::Invalid(LONG_RESPONSE.into()));
+            }
+            let (is_compressed, bytes) = self.messages.next()?;
+            let decoded = match is_compressed {
+                0 => self.expects.decode(bytes),
+                _ => Err(InvalidMessage::of(&"it is compressed")),
+            };
+            match (decoded, &mut self.result) {
+                // The member may have run the request.
+                (Err(error), _) => return Some(Incoming::Lost(format!("invalid gRPC response: {}", error.reason))),
+                (Ok(response @ Incoming::Watch(_)), _) => return Some(response),
+                (Ok(Incoming::Raw(line)), Some(Incoming::Raw(lines))) => *lines += &line,
+                (Ok(result), _) => self.result = Some(result),
+            }
+            self.size += bytes.len();
+        }
+    }
+
+    /// Returns the call's result, given the values of `grpc-status` and `grpc-message`. `None` means that it has none.
+    pub(crate) fn finish(self, status: &str, message: &str) -> Option<Incoming> {
+        match status.parse().ok()? {
+            0 => self.result,
+            code => Some(Incoming::Status {
+                code,
+                message: wire::unescape_status(message),
+            }),
+        }
+    }
+}
+
+fn encode_json(path: &str, body: &[u8]) -> Result<((&'static str, Vec<u8>), Expects), InvalidMessage> {
+    if let Some(request) = Request::from_json(path, body).transpose()? {
+        return Ok((methods::encode_request(&request), Expects::ResponseAsJson(request)));
+    }
+    let Some(method) = JSON_METHODS.iter().find(|method| method.gateway_path == path) else {
+        return Err(InvalidMessage::of(&format_args!("{path} cannot be called over gRPC")));
+    };
+    let body = (method.request.encode)(Json::parse_object(body)?)?;
+    Ok(((method.path, body), Expects::Json(method)))
+}
+
+impl Expects {
+    fn decode(&self, bytes: &[u8]) -> Result<Incoming, InvalidMessage> {
+        Ok(match self {
+            Self::Response(request) => Incoming::Response(methods::decode_response(request, bytes)?),
+            Self::ResponseAsJson(request) => {
+                Incoming::Raw(request.write_answer(&methods::decode_response(request, bytes)?, Profile::Latest))
+            }
+            Self::Json(method) => Incoming::Raw(match (method.path, (method.response.decode)(bytes)?) {
+                (methods::SNAPSHOT | methods::OBSERVE, json) => streamed(&json) + "\n",
+                (_, json) => json,
+            }),
+            Self::Token => {
+                let token: String = wire::decode::<AuthenticateResponse>(bytes)?.token;
+                // The token becomes a header's value.
+                if !token.bytes().all(|byte| byte.is_ascii_graphic()) {
+                    let reason = "the token is not printable".to_string();
+                    return Err(InvalidMessage { reason });
+                }
+                Incoming::Token(Secret(token))
+            }
+            Self::Watch => Incoming::Watch(methods::decode_as::<messages::WatchResponse, _>(bytes)?),
+        })
+    }
+}

@@ -1,0 +1,34 @@
+//! etcd's gRPC API, without IO and without HTTP/2.
+//!
+//! A server treats each gRPC call as a connection of its own, on which the driver's HTTP/2 library sends [`Frame`]s.
+//! [`Gateway`](super::Gateway) and [`Front`](super::Front) recognize such a connection by its first byte, so they need
+//! no other inputs. The crate `quorate-http2` is such a driver. For a client, see
+//! [`HttpClient::for_grpc`](super::HttpClient::for_grpc).
+//!
+//! ```
+//! use quorate::revision::gateway::grpc::{Frame, FrameDecoder};
+//! use quorate::revision::gateway::{Gateway, Output};
+//! use quorate::revision::{Config, Store};
+//!
+//! let mut gateway = Gateway::of_store(Store::new(Config::default()), "http://127.0.0.1:2379");
+//! let (call, mut bytes) = (gateway.accept(), Vec::new());
+//! Frame::Head("/etcdserverpb.KV/Put").encode(&mut bytes);
+//! Frame::Data(b"\0\0\0\0\x05\x0a\x03foo").encode(&mut bytes);
+//! gateway.received(call, &bytes, 0);
+//!
+//! let Some(Output::Send { bytes, .. }) = gateway.poll() else { panic!("expected a response") };
+//! let mut frames = FrameDecoder::default();
+//! frames.feed(&bytes);
+//! assert!(matches!(frames.poll(), Some(Frame::Data(_))));
+//! assert_eq!(frames.poll(), Some(Frame::Status { code: 0, message: "" }));
+//! ```
+
+pub(super) mod client;
+mod frame;
+mod messages;
+mod methods;
+pub(super) mod server;
+mod transcoding;
+mod wire;
+
+pub use frame::{Frame, FrameDecoder, METADATA};

@@ -1,0 +1,267 @@
+//! The server's side of one gRPC call. Its errors have grpc-go's codes and texts, because etcd's have them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use prost::Message;
+
+use super::frame::{self, Frame, FrameDecoder, Splitter};
+use super::messages::{self, Convert, HashRevision, WatchAction, WatchRequest};
+use super::methods::{self, JSON_METHODS, JsonMethod, RequestDecoder};
+use super::transcoding::{SnapshotResponse, Transcode};
+use super::wire;
+use crate::revision::gateway::document::Json;
+use crate::revision::gateway::front::{Input, Outgoing};
+use crate::revision::gateway::limits::{self, MAX_MESSAGE, MAX_TEXT};
+use crate::revision::gateway::status::ErrorStatus;
+use crate::revision::gateway::text::{Envelope, hash_revision};
+use crate::revision::{Ask, Error, InvalidMessage, Profile, Response, Served, snapshot};
+
+/// The bytes of watch responses after which the stream is paused, until the client has had room for them.
+const WATCH_WINDOW: usize = 1 << 20;
+/// The bytes that a stream may send without that confirmation. A proxy and an election cannot pause.
+const MAX_UNCONFIRMED: usize = 64 << 20;
+/// The size of a snapshot's pieces (`snapshotSendBufferSize`).
+const SNAPSHOT_PIECE: usize = 32 << 10;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Call {
+    frames: FrameDecoder,
+    messages: Splitter,
+    /// `None` until the head has arrived.
+    method: Option<Method>,
+    pub(crate) token: String,
+    pub(crate) requires_leader: bool,
+    /// Whether the request is complete. A unary one is with its first message.
+    is_read: bool,
+    /// The bytes that were sent after the last flush that the driver has confirmed.
+    unconfirmed: usize,
+    /// How many of those precede the flush that awaits its confirmation, if one does.
+    flushing: Option<usize>,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Method {
+    Unary(RequestDecoder),
+    KeepAlive(RequestDecoder),
+    Watch,
+    Json(&'static JsonMethod),
+}
+
+impl Call {
+    /// Returns whether a connection that begins with these bytes carries a call.
+    pub(crate) fn starts_with(bytes: &[u8]) -> bool {
+        bytes.first() == Some(&frame::HEAD)
+    }
+
+    pub(crate) fn feed(&mut self, bytes: &[u8]) {
+        self.frames.feed(bytes);
+    }
+
+    /// Returns the next input for the front end, or `None` if more bytes are needed.
+    pub(crate) fn next(&mut self) -> Result<Option<Input>, ErrorStatus> {
+        loop {
+            if let Some(input) = self.next_message()? {
+                return Ok(Some(input));
+            }
+            if self.frames.announced().is_some_and(|length| length > MAX_TEXT) {
+                return Err(Error::RequestTooLarge.into());
+            }
+            match (self.frames.poll(), self.method) {
+                (None, _) => return Ok(None),
+                (Some(Frame::Head(head)), None) => {
+                    let head = String::from(head);
+                    self.open(&head)?;
+                }
+                (Some(Frame::Data(_) | Frame::End), Some(_)) if self.is_read => {}
+                (Some(Frame::Data(data)), Some(_)) => self.messages.feed(data),
+                (Some(Frame::End), Some(method)) => {
+                    self.is_read = true;
+                    match method {
+                        _ if !self.messages.is_empty() => return Err(ErrorStatus::new(13, "unexpected EOF")),
+                        Method::KeepAlive(_) => return Ok(Some(Input::End)),
+                        // etcd goes on sending events.
+                        Method::Watch => {}
+                        Method::Unary(_) | Method::Json(_) => return Err(ErrorStatus::new(2, "EOF")),
+                    }
+                }
+                (Some(Frame::Flush), Some(_)) if self.flushing.is_some() => {
+                    self.unconfirmed -= self.flushing.take().unwrap_or(0);
+                    return Ok(Some(Input::Resume));
+                }
+                _ => return Err(ErrorStatus::new(13, "the driver has sent an unexpected frame")),
+            }
+        }
+    }
+
+    fn open(&mut self, head: &str) -> Result<(), ErrorStatus> {
+        let mut lines = head.split('\n');
+        let path = lines.next().unwrap_or_default();
+        let fields = lines.filter_map(|line| line.split_once(": "));
+        let value = |name: &str| fields.clone().find(|field| field.0 == name).map(|(_, value)| value);
+        let token = value("token").or(value("authorization")).unwrap_or_default();
+        self.token = token.trim_start_matches("Bearer ").into();
+        self.requires_leader = value("hasleader") == Some("true");
+        self.method = Some(match methods::request_decoder(path) {
+            Some(decode) if path == methods::KEEP_ALIVE => Method::KeepAlive(decode),
+            Some(decode) => Method::Unary(decode),
+            None if path == methods::WATCH => Method::Watch,
+            None => match JSON_METHODS.iter().find(|method| method.path == path) {
+                Some(method) => Method::Json(method),
+                None => return Err(ErrorStatus::new(12, methods::describe_unknown(path))),
+            },
+        });
+        match value("grpc-encoding") {
+            None | Some("" | "identity") => Ok(()),
+            Some(name) => {
+                let message = format!("grpc: Decompressor is not installed for grpc-encoding {name:?}");
+                Err(ErrorStatus::new(12, message))
+            }
+        }
+    }
+
+    fn next_message(&mut self) -> Result<Option<Input>, ErrorStatus> {
+        while let (Some(method), Some(length), false) = (self.method, self.messages.announced(), self.is_read) {
+            if length > MAX_MESSAGE {
+                return Err(limits::too_large(length));
+            }
+            let Some((is_compressed, bytes)) = self.messages.next() else {
+                break;
+            };
+            if is_compressed != 0 {
+                return Err(ErrorStatus::new(
+                    13,
+                    "grpc: compressed flag set with identity or empty encoding",
+                ));
+            }
+            self.is_read = matches!(method, Method::Unary(_) | Method::Json(_));
+            let invalid = |error: InvalidMessage| format!("grpc: error unmarshalling request: {}", error.reason);
+            let input = decode(method, bytes).map_err(|error| ErrorStatus::new(13, invalid(error)))?;
+            if let Some(Input::Call(request)) = &input {
+                limits::check(request)?;
+            }
+            if input.is_some() {
+                return Ok(input);
+            }
+        }
+        Ok(None)
+    }
+
+    /// Encodes a message of the response. Also returns whether the stream should now be paused.
+    pub(crate) fn encode(&mut self, message: Outgoing<'_>, profile: Profile) -> Result<(Vec<u8>, bool), ErrorStatus> {
+        if self.unconfirmed > MAX_UNCONFIRMED {
+            return Err(ErrorStatus::new(14, "the client is more than 64 MiB behind its stream"));
+        }
+        let data = match (message, self.method) {
+            (Outgoing::Watch(response), _) => wire::encode::<messages::WatchResponse>(&response.to_proto()),
+            (Outgoing::Response(request, response), _) => match (response, hash_revision(request, response, profile)) {
+                (Response::HashKv(response), Some(revision)) => encode_hash(response, revision),
+                (Response::Txn(response), _) => {
+                    let mut response: messages::TxnResponse = response.to_proto();
+                    response.trim_nested_headers();
+                    wire::encode(&response)
+                }
+                _ => methods::encode_response(response),
+            },
+            (Outgoing::Json(body), Some(Method::Json(method))) => transcode(method, body)?,
+            // A call that was abandoned, or a stream that has ended.
+            (Outgoing::Json(_), _) => Vec::new(),
+        };
+        let mut bytes = Vec::with_capacity(data.len() + 16);
+        Frame::Data(&data).encode(&mut bytes);
+        self.unconfirmed += data.len();
+        let pauses = self.unconfirmed >= WATCH_WINDOW && self.flushing.is_none();
+        if pauses {
+            self.flushing = Some(self.unconfirmed);
+            Frame::Flush.encode(&mut bytes);
+        }
+        Ok((bytes, pauses))
+    }
+
+    /// Encodes the end of the call: the last message of a gateway's response, if it has one, and the status.
+    pub(crate) fn finish(&mut self, served: &Served, profile: Profile) -> Vec<u8> {
+        let ended = match served.status {
+            200 if served.body.is_empty() => Ok((Vec::new(), false)),
+            200 => self.encode(Outgoing::Json(&served.body), profile),
+            _ => Err(status_of(served)),
+        };
+        let (mut bytes, code, message) = match ended {
+            Ok((bytes, _)) => (bytes, 0, String::new()),
+            Err(status) => (Vec::new(), status.code as u8, wire::escape_status(&status.message)),
+        };
+        let message = &message;
+        Frame::Status { code, message }.encode(&mut bytes);
+        bytes
+    }
+}
+
+fn decode(method: Method, bytes: &[u8]) -> Result<Option<Input>, InvalidMessage> {
+    Ok(Some(match method {
+        Method::Unary(decode) | Method::KeepAlive(decode) => Input::Call(decode(bytes)?),
+        Method::Json(method) => Input::Other {
+            path: method.gateway_path.into(),
+            body: (method.request.decode)(bytes)?.into(),
+        },
+        Method::Watch => Input::Watch(match wire::decode::<WatchRequest>(bytes)?.action {
+            Some(WatchAction::Create(request)) => Ask::Watch(Convert::from_proto(request)?),
+            Some(WatchAction::Cancel(request)) => Ask::Cancel(request.watch_id),
+            Some(WatchAction::Progress(())) => Ask::Progress,
+            // etcd ignores a request that it does not know.
+            None => return Ok(None),
+        }),
+    }))
+}
+
+/// Encodes the hash with its revision. In protobuf, concatenated messages merge.
+fn encode_hash(response: &crate::revision::HashKvResponse, hash_revision: i64) -> Vec<u8> {
+    let mut message = Convert::<messages::HashKvResponse>::to_proto(response).encode_to_vec();
+    message.extend(HashRevision { hash_revision }.encode_to_vec());
+    [&[0][..], &(message.len() as u32).to_be_bytes(), &message].concat()
+}
+
+/// Encodes the messages of a gateway's response. That of a stream has one on each line.
+fn transcode(method: &JsonMethod, body: &str) -> Result<Vec<u8>, ErrorStatus> {
+    let invalid = |error: InvalidMessage| ErrorStatus::new(13, format!("invalid response: {}", error.reason));
+    let mut data = Vec::new();
+    for line in body.lines().filter(|line| !line.is_empty()) {
+        let envelope = Envelope::of(Json::parse(line.as_bytes()).map_err(invalid)?);
+        if let Some((code, message)) = envelope.error_status() {
+            return Err(ErrorStatus::new(code, message));
+        }
+        let json = envelope.unwrapped().json;
+        data.extend(match method.path {
+            methods::SNAPSHOT => encode_snapshot(SnapshotResponse::from_json(json).map_err(invalid)?),
+            _ => (method.response.encode)(json).map_err(invalid)?,
+        });
+    }
+    Ok(data)
+}
+
+/// Encodes a real member's piece of a snapshot as it is. A store's snapshot is whole, and gets the length and the
+/// checksum that etcd's clients require.
+fn encode_snapshot(mut response: SnapshotResponse) -> Vec<u8> {
+    if response.remaining_bytes > 0 || !snapshot::is_whole(&response.blob) {
+        return wire::encode(&response);
+    }
+    let mut file = snapshot::padded(core::mem::take(&mut response.blob));
+    file.extend(hmac_sha256::Hash::hash(&file));
+    response.remaining_bytes = file.len() as u64;
+    let encode_piece = |piece: &[u8]| {
+        response.remaining_bytes -= piece.len() as u64;
+        response.blob = piece.into();
+        wire::encode(&response)
+    };
+    file.chunks(SNAPSHOT_PIECE).flat_map(encode_piece).collect()
+}
+
+fn status_of(Served { status, body }: &Served) -> ErrorStatus {
+    let json = Json::parse(body.as_bytes()).ok();
+    match json.and_then(|json| Envelope::of(json).error_status()) {
+        // The member's etcd version does not have this path.
+        Some((5, message)) if message == "Not Found" => ErrorStatus::new(12, "unknown method"),
+        None if *status == 404 => ErrorStatus::new(12, "unknown method"),
+        Some((code @ 1..=16, message)) => ErrorStatus::new(code, message),
+        _ => ErrorStatus::new(2, format!("unexpected response with HTTP status {status}")),
+    }
+}

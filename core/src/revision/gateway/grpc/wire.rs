@@ -1,0 +1,35 @@
+//! gRPC's encoding of messages and of status texts (`PROTOCOL-HTTP2.md`).
+
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
+use prost::Message;
+
+use crate::revision::InvalidMessage;
+
+const ESCAPED: &AsciiSet = &CONTROLS.add(b'%');
+
+/// Encodes a message with its length prefix, without compression.
+pub(super) fn encode<M: Message>(message: &M) -> Vec<u8> {
+    let length = message.encoded_len();
+    let mut bytes = Vec::with_capacity(5 + length);
+    bytes.push(0);
+    bytes.extend((length as u32).to_be_bytes());
+    // A vector grows, so this cannot fail.
+    _ = message.encode(&mut bytes);
+    bytes
+}
+
+/// Decodes a message without its length prefix.
+pub(super) fn decode<M: Message + Default>(bytes: &[u8]) -> Result<M, InvalidMessage> {
+    M::decode(bytes).map_err(|error| InvalidMessage::of(&error))
+}
+
+pub(super) fn escape_status(message: &str) -> String {
+    utf8_percent_encode(message, ESCAPED).to_string()
+}
+
+pub(super) fn unescape_status(message: &str) -> String {
+    String::from_utf8_lossy(&Vec::from_iter(percent_decode_str(message))).into()
+}

@@ -1,0 +1,111 @@
+//! The search that a guest's storm makes, and the failover that tests ask for.
+
+use quorate_simulator::{FaultSearch, SECOND, SearchRun, System, Verdict, World};
+
+fn started(system: System) -> World {
+    let mut world = World::from_script(&system.script()).unwrap();
+    world.start_servers();
+    world
+}
+
+/// Returns the world of a program that has written once.
+fn probe() -> World {
+    let mut world = started(System::Sentinel);
+    let link = world.connect("1").unwrap();
+    world.write(link, b"INCR n\r\n").unwrap();
+    world.serve_guests(10 * SECOND, 0);
+    world
+}
+
+/// Performs a search with `jobs` runs at a time, of which the latest ends first. Returns the runs too.
+fn perform(
+    mut search: FaultSearch,
+    jobs: usize,
+    mut fails: impl FnMut(&SearchRun) -> bool,
+) -> (Verdict, Vec<SearchRun>) {
+    let (mut running, mut all) = (Vec::new(), Vec::new());
+    loop {
+        running.extend(std::iter::from_fn(|| search.next_run()).take(jobs - running.len()));
+        let Some(run) = running.pop() else {
+            return (search.verdict().unwrap(), all);
+        };
+        assert_eq!(search.verdict(), None);
+        search.finished(run.id, &run.faults, fails(&run));
+        all.push(run);
+    }
+}
+
+fn has(run: &SearchRun, action: &str) -> bool {
+    run.faults.iter().any(|fault| fault[0].1.contains(action))
+}
+
+#[test]
+fn the_first_failure_shrinks_to_the_faults_that_it_needs_however_many_runs_overlap() {
+    let smallest = [1, 8].map(|jobs| {
+        let fails = |run: &SearchRun| has(run, "pause") && has(run, "crash");
+        let (verdict, runs) = perform(FaultSearch::new(probe(), 1_000, None), jobs, fails);
+        let Verdict::Failed {
+            id,
+            recurred: true,
+            remark,
+        } = verdict
+        else {
+            panic!("{verdict:?}")
+        };
+        let run = runs.iter().find(|run| run.id == id).unwrap();
+        assert!(fails(run) && run.faults.len() == 2 && remark.is_empty(), "{run:?}");
+        assert!(
+            runs.iter()
+                .any(|other| other.seed == run.seed && other.faults.len() > 2)
+        );
+        (run.seed, run.faults.clone())
+    });
+    assert_eq!(smallest[0], smallest[1]);
+}
+
+#[test]
+fn a_failure_that_does_not_recur_or_needs_no_fault_says_so() {
+    let (verdict, runs) = perform(FaultSearch::new(probe(), 9, None), 1, |run| run.id == 2);
+    assert!(
+        matches!(&verdict, Verdict::Failed { id: 2, recurred: false, remark } if remark.contains("in 3 more runs"))
+    );
+    assert_eq!(runs.len(), 2 + runs[1].faults.len() + 3);
+    let (verdict, _) = perform(FaultSearch::new(probe(), 9, None), 1, |_| true);
+    assert!(matches!(&verdict, Verdict::Failed { remark, .. } if remark.contains("without any fault")));
+}
+
+#[test]
+fn a_storm_passes_only_if_its_program_was_served() {
+    let (verdict, runs) = perform(FaultSearch::new(probe(), 1_000, Some(5)), 4, |_| false);
+    let Verdict::Passed { runs: 10, faults, .. } = verdict else {
+        panic!("{verdict:?}")
+    };
+    assert!(runs.iter().all(|run| run.seed == 5));
+    assert_eq!(
+        faults.iter().map(|(_, count)| *count as usize).sum::<usize>(),
+        10 * runs[0].faults.len()
+    );
+    let (verdict, _) = perform(FaultSearch::new(started(System::Etcd), 3, None), 4, |_| false);
+    assert!(matches!(verdict, Verdict::NoFaults { .. }));
+}
+
+#[test]
+fn a_failover_ends_when_the_others_agree_on_a_successor() {
+    for (system, question) in [
+        (System::Sentinel, "masters m1"),
+        (System::Cluster, "owners 0"),
+        (System::Etcd, "leaders"),
+    ] {
+        let mut world = started(system);
+        let before = world.ask(question).unwrap();
+        let (old, new) = world.fail_over(None).unwrap();
+        assert_eq!(
+            [before, world.ask(question).unwrap()],
+            [old.to_string(), new.to_string()]
+        );
+        assert_eq!(world.down_machines(), [old]);
+        assert!(world.fail_over(Some(old)).is_err());
+    }
+    let error = started(System::Redis).fail_over(None).unwrap_err();
+    assert!(error.to_string().contains("no other has taken over"), "{error}");
+}
