@@ -9,8 +9,10 @@
 
 mod client;
 mod cluster;
+mod command;
 mod data;
 mod error;
+mod http2;
 mod lock;
 mod object;
 mod raft;
@@ -21,6 +23,7 @@ mod revision;
 mod sentinel;
 mod sim;
 mod state;
+mod testing;
 mod trace;
 
 use pyo3::prelude::*;
@@ -43,6 +46,10 @@ mod _quorate {
         serve::decide,
         slots::{group_by_slot, hash_tag, key_slot, key_slots, tag_for_slot},
     };
+    #[pymodule_export]
+    use super::command::run_command;
+    #[pymodule_export]
+    use super::http2::Connections;
     #[pymodule_export]
     use super::raft::{
         members::Members,
@@ -81,6 +88,8 @@ mod _quorate {
     };
     #[pymodule_export]
     use super::sim::World;
+    #[pymodule_export]
+    use super::testing::{FaultSearch, applied_faults, linked_report, world_for_guests};
     #[pymodule_export]
     use super::trace::check_trace;
 

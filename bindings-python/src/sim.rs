@@ -41,22 +41,18 @@ const SLICE: Time = 100 * MILLISECOND;
 /// >>> world.ask("leader") == leader
 /// True
 #[pyclass(frozen, module = "quorate.sim")]
-pub(crate) struct World(Lock<quorate_simulator::World>);
+pub(crate) struct World(pub(crate) Lock<quorate_simulator::World>);
 
 #[pymethods]
 impl World {
     #[new]
     #[pyo3(signature = (kind="raft", **settings: "bool | int | float | str"))]
     fn new(kind: &str, settings: Option<Bound<'_, PyDict>>) -> PyResult<Self> {
-        let mut script = format!("{kind}\n");
         // An unknown kind is rejected when the script is parsed.
-        if let (Some(settings), Some(kind)) = (settings, Kind::named(kind)) {
-            for (name, value) in settings.iter() {
-                let name = name.extract::<String>()?.replace('_', "-");
-                script += &format!("{name} {}\n", setting(kind, &name, &value)?);
-            }
-        }
-        Self::from_script(&script)
+        let lines = settings
+            .zip(Kind::named(kind))
+            .map(|(settings, kind)| setting_lines(kind, &settings));
+        Self::from_script(&format!("{kind}\n{}", lines.transpose()?.unwrap_or_default()))
     }
 
     /// Creates a world from a script. Call `run` to execute its steps. ``docs/simulator.md`` describes the syntax.
@@ -64,7 +60,7 @@ impl World {
     /// Raises `SimError` with code ``invalid_script`` and the line number, or with ``broken_rules_absent`` if the
     /// script breaks a safety rule and this build does not support that.
     #[staticmethod]
-    fn from_script(text: &str) -> PyResult<Self> {
+    pub(crate) fn from_script(text: &str) -> PyResult<Self> {
         let world = quorate_simulator::World::from_script(text);
         world
             .map(|world| Self(Lock::new(world)))
@@ -447,6 +443,15 @@ fn run_in_slices(
             false => SLICE,
         };
     }
+}
+
+/// Formats settings as the lines of a script.
+pub(crate) fn setting_lines(kind: Kind, settings: &Bound<'_, PyDict>) -> PyResult<String> {
+    let line = |(name, value): (Bound<'_, PyAny>, Bound<'_, PyAny>)| {
+        let name = name.extract::<String>()?.replace('_', "-");
+        Ok(format!("{name} {}\n", setting(kind, &name, &value)?))
+    };
+    settings.iter().map(line).collect()
 }
 
 /// Formats a setting's value for a script.

@@ -1,262 +1,297 @@
-"""What a client sends, and how a server reads it."""
+"""The `quorate` command that the wheel installs, or the one in `QUORATE_COMMAND`."""
 
-from __future__ import annotations
-
-import enum
+import contextlib
+import http.client
+import json
 import os
-from collections.abc import Iterator
-from typing import Any
+import pty
+import re
+import shlex
+import signal
+import socket
+import subprocess
+import sys
+import time
+from pathlib import Path
+from urllib.parse import urlsplit
 
 import pytest
-from quorate.resp import (
-    NEED_MORE,
-    Decoder,
-    Prefix,
-    PrefixError,
-    Request,
-    RequestDecoder,
-    RequestError,
-    RequestLimits,
-    UnbalancedQuotes,
-    encode_command,
-    encode_pipeline,
-    split_inline,
-)
+import redis
+from etcd3gw.client import Etcd3Client
+from quorate import __version__
+from quorate.sim import World
+
+QUORATE = os.environ.get("QUORATE_COMMAND", str(Path(sys.executable).with_name("quorate")))
+PATIENCE = 120
+SCRIPT = "raft\nnodes 3\ntimeout 1\nuntil leader == 1\ncrash 1\nuntil leader != none\nexpect up 1 == {}\n"
+# Exits with 1 unless the server answers a second later too. It has no timeout and no retry.
+IMPATIENT = """
+import os, socket, sys, urllib.request
+host, port = os.environ["QUORATE_ADDRESSES"].split(":")
+print("the output of seed", os.environ["QUORATE_SEED"], sys.argv[1:])
+with socket.create_connection((host, int(port)), timeout=1) as server:
+    for _ in range(3):
+        server.sendall(b"INCR n\\r\\n")
+        assert server.recv(99).startswith(b":")
+        urllib.request.urlopen(os.environ["QUORATE_CONTROL"] + "/advance", b'{"time": "1s"}')
+"""
 
 
-def arguments(data: bytes) -> list[bytes]:
-    decoder = RequestDecoder()
-    decoder.feed(data)
-    (request,) = decoder.poll_all()
-    assert type(request) is Request
-    assert not request.inline
-    return list(request)
+@pytest.fixture(autouse=True)
+def own_temporary_files(tmp_path, monkeypatch):
+    monkeypatch.setenv("TMPDIR", str(tmp_path))
+    monkeypatch.setenv("no_proxy", "*")
 
 
-class Number(enum.IntEnum):
-    SEVEN = 7
+def quorate(*arguments, **options):
+    return subprocess.run([QUORATE, *arguments], capture_output=True, text=True, timeout=PATIENCE, check=False, **options)
 
 
-class Name(enum.StrEnum):
-    KEY = "key"
+@contextlib.contextmanager
+def started(*arguments, **options):
+    with subprocess.Popen([QUORATE, *arguments], stdout=subprocess.PIPE, text=True, **options) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
 
 
-class Loud(int):
-    def __str__(self) -> str:
-        return "loud"
+@contextlib.contextmanager
+def served(*arguments):
+    with started("serve", "--json", *arguments) as process:
+        yield json.loads(process.stdout.readline())
 
-    __repr__ = __str__
+
+def request(method, url, body=None, **headers):
+    """Returns the status, and the body as JSON or as text."""
+    parts = urlsplit(url)
+    with contextlib.closing(http.client.HTTPConnection(parts.hostname, parts.port, timeout=PATIENCE)) as connection:
+        body = json.dumps(body) if isinstance(body, dict) else body
+        headers = {name.replace("_", "-"): value for name, value in headers.items()}
+        connection.request(method, url.split(parts.netloc)[1], body, headers)
+        response = connection.getresponse()
+        text = response.read().decode()
+    return response.status, json.loads(text) if response.getheader("content-type") == "application/json" else text
 
 
-class Precise(float):
-    def __repr__(self) -> str:
-        return "precise"
+def split(address):
+    host, port = address.rsplit(":", 1)
+    return host, int(port)
+
+
+def is_open(address):
+    with socket.socket() as client:
+        return client.connect_ex(split(address)) == 0
+
+
+def is_running(pid):
+    with contextlib.suppress(OSError):
+        return Path(f"/proc/{pid}/stat").read_text().rsplit(")")[-1].split()[0] != "Z"
+    return False
+
+
+def eventually(condition):
+    deadline = time.monotonic() + PATIENCE
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+def test_help_version_and_completions():
+    assert re.findall(r"(?m)^  (\w+) ", quorate("--help").stdout) == ["serve", "storm", "run", "lab", "completions", "help"]
+    assert quorate("--version").stdout == f"quorate {__version__}\n"
+    script = quorate("completions", "bash").stdout
+    complete = "COMP_WORDS=(quorate serve --mas); COMP_CWORD=2; _quorate quorate --mas serve; echo $COMPREPLY"
+    assert subprocess.check_output(["bash", "-c", f"{script}\n{complete}"], text=True) == "--master-name\n"
 
 
 @pytest.mark.parametrize(
-    ("given", "sent"),
+    ("arguments", "cause"),
     [
-        ("text", b"text"),
-        ("\u20ac", b"\xe2\x82\xac"),
-        ("", b""),
-        (b"\x00\xff\r\n", b"\x00\xff\r\n"),
-        (bytearray(b"x"), b"x"),
-        (memoryview(b"abc")[1:], b"bc"),
-        (0, b"0"),
-        (-1, b"-1"),
-        (2**63 - 1, b"9223372036854775807"),
-        (-(2**63), b"-9223372036854775808"),
-        (2**63, b"9223372036854775808"),
-        (-(10**30), b"-1" + b"0" * 30),
-        (10**5000, b"1" + b"0" * 5000),
-        (1.5, b"1.5"),
-        (0.1, b"0.1"),
-        (1e300, b"1e+300"),
-        (float("-inf"), b"-inf"),
-        (Number.SEVEN, b"7"),
-        (Name.KEY, b"key"),
-        (Loud(5), b"5"),
-        (Loud(2**70), str(2**70).encode()),
-        (Precise(1.5), b"1.5"),
-        ("x" * 100_000, b"x" * 100_000),
+        ("", "Usage"),
+        ("serve raft", "possible values: redis, sentinel, cluster, etcd"),
+        ("serve etcd --set nodez=3", "nodez"),
+        ("serve etcd --set seed=3", "own option"),
+        ("serve etcd --password secret", "no password setting"),
+        ("serve redis --master-name main", "only a master with sentinels"),
+        ("serve etcd --ports 0,0,0,0", "4 ports were given for 3 machines"),
+        ("serve etcd --announce-host a/b", "host name"),
+        ("storm redis", "COMMAND"),
+        ("storm redis --seeds 0 -- true", "--seeds"),
+        ("storm redis --ports 6379 --jobs 2 -- true", "--jobs"),
+        ("storm redis -- no-such-program", "cannot run no-such-program"),
+        ("run no-such-file", "cannot read no-such-file"),
+        ("lab --site .", "does not contain Quorum Lab"),
     ],
-    ids=lambda value: repr(value)[:30] if not isinstance(value, int) or abs(value) < 2**64 else "large",
 )
-def test_arguments(given: Any, sent: bytes) -> None:
-    expected = b"*2\r\n$3\r\nGET\r\n$%d\r\n%s\r\n" % (len(sent), sent)
-    assert encode_command("GET", given) == expected
-    assert encode_command(["GET", given]) == expected
-    assert encode_command(("GET", given)) == expected
-    assert encode_pipeline([("GET", given)]) == expected
-    assert Prefix("GET", more=1).encode(given) == expected
-    assert Prefix("GET", given).encode() == expected
-    assert arguments(encode_command("GET", *[given] * 20)) == [b"GET", *[sent] * 20]
+def test_mistakes_are_named(arguments, cause):
+    ran = quorate(*arguments.split())
+    assert (ran.returncode, ran.stdout) == (2, "")
+    assert cause in ran.stderr
 
 
-@pytest.mark.parametrize("given", [None, True, False, object(), 1j, ["a"], {}, range(2)], ids=repr)
-def test_anything_else_is_refused(given: Any) -> None:
-    for call in (
-        lambda: encode_command("GET", given),
-        lambda: encode_command("GET", *["x"] * 20, given),
-        lambda: encode_pipeline([("GET", "a"), ("GET", given)]),
-        lambda: Prefix("GET", given),
-        lambda: Prefix("GET", more=1).encode(given),
-    ):
-        with pytest.raises(TypeError, match="expected bytes-like, str, int or float, found"):
-            call()
+def test_a_port_in_use_is_named():
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        port = taken.getsockname()[1]
+        for option in ("--ports", "--control-port"):
+            assert f"cannot listen on 127.0.0.1:{port}" in quorate("serve", "redis", option, str(port)).stderr
 
 
-def test_a_command_needs_a_name() -> None:
-    for call in (encode_command, lambda: encode_command([]), lambda: encode_pipeline([()]), lambda: Prefix(more=1)):
-        with pytest.raises(TypeError, match="name"):
-            call()
+def test_sentinels_name_the_new_master_when_a_failover_has_been_answered():
+    with served("sentinel", "--master-name", "orders", "--password", "p@ss word", "--seed", "7") as world:
+        control, sentinels = world["control"], redis.Sentinel(map(split, world["sentinels"]), password=world["password"])
+        assert (world["seed"], redis.Redis.from_url(world["url"]).ping()) == (7, True)
+        assert request("POST", f"{control}/act", {"action": "partition 1 | 2 3"}) == (200, {})
+        sentinels.master_for("orders").set("lonely", 1)
+        status, machines = request("POST", f"{control}/failover")
+        assert (status, machines["from"], is_open(world["addresses"][0])) == (200, 1, False)
+        assert sentinels.discover_master("orders") == split(world["addresses"][machines["to"] - 1])
+        assert request("GET", f"{control}/ask?question=masters+m1") == (200, {"answer": str(machines["to"])})
+        assert "lonely" in request("GET", f"{control}/findings")[1]["lost"][0]
+        assert re.search(r"(?s)crash 1.*lost \(1\).*watch it: http", request("GET", f"{control}/report")[1])
+        assert World.from_script(request("GET", f"{control}/script")[1]).run().ok
+        assert request("POST", f"{control}/after", {"time": "600s", "action": "restart 1"})[0] == 200
+        assert not is_open(world["addresses"][0])
+        assert request("POST", f"{control}/advance", {"time": "600s"})[0] == 200
+        assert is_open(world["addresses"][0])
 
 
-def test_text_without_utf8_is_refused() -> None:
-    with pytest.raises(UnicodeEncodeError):
-        encode_command("GET", "\ud800")
+def test_a_cluster_and_etcd_serve_again_when_a_failover_has_been_answered():
+    with served("cluster", "--announce-host", "localhost") as world:
+        assert request("POST", f"{world['control']}/failover", {"machine": 2})[1] == {"from": 2, "to": 5}
+        with redis.RedisCluster(*split(world["addresses"][0])) as cluster:
+            assert all(cluster.set(key, 1) for key in "abc")
+        assert b"localhost:" in redis.Redis(*split(world["addresses"][0])).execute_command("CLUSTER", "NODES")
+        etcd = request("POST", world["control"].removesuffix("/1"), {"system": "etcd", "settings": {"nodes": 5}})[1]
+        leader = request("POST", f"{etcd['control']}/failover")[1]["to"]
+        assert len(etcd["addresses"]) == 5
+        assert Etcd3Client(*split(etcd["addresses"][leader - 1])).put("k", "v")
 
 
-def test_names_that_are_no_text_go_out_as_they_came_in() -> None:
-    raw = b"caf\xe9.txt"
-    decoder = Decoder(encoding="utf-8", errors="surrogateescape")
-    decoder.feed(b"*2\r\n$1\r\n0\r\n*1\r\n$8\r\n" + raw + b"\r\n")
-    _, [name] = decoder.poll()
-    assert name == os.fsdecode(raw)
-    expected = encode_command("GET", raw)
-    assert encode_command("GET", name) == expected
-    assert encode_command(["GET", name]) == expected
-    assert encode_pipeline([("GET", name)]) == expected
-    assert Prefix("GET", more=1).encode(name) == expected
-    assert Prefix("GET", name).encode() == expected
-    assert arguments(encode_command("MGET", *[name] * 20)) == [b"MGET", *[raw] * 20]
-    for spoilt in (name + "\ud800", "\udc7f"):
-        with pytest.raises(UnicodeEncodeError):
-            encode_command("GET", spoilt)
+def test_worlds_are_separate_and_can_be_deleted():
+    with served("redis", "--password", "secret") as first:
+        worlds = first["control"].removesuffix("/1")
+        status, second = request("POST", worlds)
+        assert (status, second["password"], request("GET", worlds)[1]) == (201, "secret", [first, second])
+        redis.Redis.from_url(first["url"]).set("k", 1)
+        assert redis.Redis.from_url(second["url"]).get("k") is None
+        assert request("DELETE", second["control"])[0] == 200
+        assert (is_open(second["addresses"][0]), request("GET", second["control"])[0]) == (False, 404)
 
 
-@pytest.mark.parametrize("count", [1, 7, 8, 9, 16, 17, 1000])
-def test_any_number_of_arguments(count: int) -> None:
-    sent = [b"%d" % index for index in range(count)]
-    assert arguments(encode_command(*sent)) == sent
-    assert arguments(encode_command(*map(int, sent))) == sent
+def test_the_control_port_refuses_mistakes_large_requests_and_web_pages():
+    with served("etcd") as world:
+        control, crash = world["control"], {"action": "crash 1"}
+        for method, path, body, headers, status, cause in [
+            ("POST", "/act", crash, {"Origin": "http://example.org"}, 403, "other origins"),
+            ("POST", "/act", crash, {"Origin": "null"}, 403, "other origins"),
+            ("GET", "/report", None, {"Sec_Fetch_Site": "cross-site"}, 403, "other origins"),
+            ("GET", "/script", None, {"Host": "rebound.example.org:80"}, 403, "rebound.example.org"),
+            ("POST", "/act", {"action": "crash 1" + " " * 65_536}, {}, 413, "64 KiB"),
+            ("GET", "/act", None, {}, 405, "POST"),
+            ("POST", "/act", "crash 1", {}, 400, "JSON"),
+            ("POST", "/act", {**crash, "time": "1s"}, {}, 400, "unknown field `time`"),
+            ("POST", "/act", {"action": "crash 9"}, {}, 400, "9"),
+            ("POST", "/advance", {"time": "soon"}, {}, 400, "such as 2s"),
+            ("POST", "/advance", {"time": "3601s"}, {}, 400, "an hour"),
+            ("POST", "/failover", {"machine": 9}, {}, 400, "neither a master nor the leader"),
+            ("GET", "/ask", None, {}, 400, "question="),
+            ("GET", "/explode", None, {}, 404, "failover"),
+        ]:
+            answer = request(method, control + path, body, **headers)
+            assert answer[0] == status, (path, answer)
+            assert cause in answer[1]["error"]
+        assert all(map(is_open, world["addresses"]))
 
 
-class TestPipeline:
-    def test_any_iterable(self) -> None:
-        commands: list[Any] = [("INCR", "a"), ["GET", b"b"], ("EXPIRE", "a", 5)]
-        expected = b"".join(map(encode_command, commands))
-        assert encode_pipeline(commands) == expected
-        assert encode_pipeline(iter(commands)) == expected
-        assert encode_pipeline([]) == b""
-
-    @pytest.mark.parametrize("command", ["GET", b"GET", 5, {"GET": 1}, None], ids=repr)
-    def test_commands_of_a_wrong_type(self, command: Any) -> None:
-        with pytest.raises(TypeError, match="a list or tuple of arguments"):
-            encode_pipeline([command])
-        with pytest.raises(TypeError):
-            encode_pipeline(5)  # type: ignore[arg-type]
-
-    def test_an_iterable_that_encodes_itself(self) -> None:
-        def commands() -> Iterator[tuple[str, bytes]]:
-            for inner in range(3):
-                yield "SET", encode_pipeline([("GET", str(inner))])
-
-        assert encode_pipeline(commands()).count(b"GET") == 3
-
-    def test_an_iterable_that_fails(self) -> None:
-        def commands() -> Iterator[tuple[str]]:
-            yield ("PING",)
-            raise LookupError("mine")
-
-        with pytest.raises(LookupError, match="mine"):
-            encode_pipeline(commands())
-        assert encode_command("PING") == b"*1\r\n$4\r\nPING\r\n"
+def test_ports_bind_loopback_only():
+    with served("sentinel") as world:
+        ports = [split(address)[1] for address in (*world["addresses"], *world["sentinels"], urlsplit(world["control"]).netloc)]
+        assert [[is_open(f"{host}:{port}") for host in ("127.0.0.1", "127.0.0.2")] for port in ports] == [[True, False]] * 7
+    with served("redis", "--host", "127.0.0.2") as world:
+        assert redis.Redis.from_url(world["url"]).ping()
+        assert world["url"].startswith("redis://127.0.0.2:")
 
 
-class TestPrefix:
-    def test_it_is_the_same_command(self) -> None:
-        prefix = Prefix("SET", b"key", more=3)
-        assert prefix.encode("v", "EX", 5) == encode_command("SET", "key", "v", "EX", 5)
-        assert prefix.fixed == (b"SET", b"key")
-        assert prefix.more == 3
-
-    @pytest.mark.parametrize("count", [0, 1, 3])
-    def test_another_number_of_arguments(self, count: int) -> None:
-        with pytest.raises(PrefixError) as caught:
-            Prefix("SET", more=2).encode(*["x"] * count)
-        assert caught.value.code == "wrong_argument_count"
-        assert isinstance(caught.value, TypeError)
-
-    def test_it_is_a_value(self) -> None:
-        assert Prefix("SET", more=2) == Prefix(b"SET", more=2)
-        assert Prefix("SET", more=2) != Prefix("SET", more=1)
-        assert Prefix("SET", more=2) != "SET"
-        assert hash(Prefix("SET", more=2)) == hash(Prefix("SET", more=2))
-        assert repr(Prefix("SET", more=2)) == "Prefix(b'SET', more=2)"
+@pytest.mark.parametrize("end", [signal.SIGINT, signal.SIGTERM, None])
+def test_serve_ends_quietly(end):
+    with started("serve", "redis", "--exit-with-stdin", stdin=subprocess.PIPE, stderr=subprocess.PIPE) as process:
+        assert process.stdout.readline().split()[0] == "url"
+        process.send_signal(end) if end else process.stdin.close()
+        assert (process.wait(PATIENCE), process.stderr.read()) == (0, "")
 
 
-class TestRequests:
-    def test_both_forms(self) -> None:
-        decoder = RequestDecoder()
-        decoder.feed(b'*2\r\n$3\r\nGET\r\n$1\r\nk\r\n\r\n*0\r\nSET k "a b"\r\nPI')
-        first, second = decoder
-        assert first == Request([b"GET", b"k"])
-        assert (first.inline, first.offset) == (False, 0)
-        assert second == [b"SET", b"k", b"a b"]
-        assert (second.inline, second.offset) == (True, 26)
-        assert decoder.poll() is NEED_MORE
-        assert decoder.buffered == 2
-        decoder.feed(b"NG\n")
-        assert decoder.poll() == [b"PING"]
-        assert decoder.offset == 26 + 13 + 5
+def test_a_storm_shrinks_a_failure_and_prints_a_command_that_repeats_it():
+    ran = quorate("storm", "redis", "--set", "latency=20us", "-j", "2", "--", sys.executable, "-c", IMPATIENT, "it's $HOME")
+    assert ran.returncode == 1, ran.stderr
+    seed, repeat = re.search(r"(?ms)^seed (\d+): the command failed.*^repeat it: (.*)\n", ran.stdout).groups()
+    assert f"""the output of seed {seed} ["it's $HOME"]""" in ran.stdout
+    assert len(re.findall(r"(?m)^  at \S+ (?:crash|pause|cut) ", ran.stdout)) == 1
+    assert quorate("run", re.search("script: (.*)", ran.stdout)[1]).returncode == 0
+    assert shlex.split(repeat)[:7] == ["quorate", "storm", "redis", "--seed", seed, "--set", "latency=20us"]
+    path = f"{Path(QUORATE).parent}:{os.environ['PATH']}"
+    again = subprocess.run(repeat, shell=True, env={**os.environ, "PATH": path}, capture_output=True, text=True, check=False)
+    assert again.returncode == 1
+    assert f"""the output of seed {seed} ["it's $HOME"]""" in again.stdout
 
-    def test_errors_are_the_servers(self) -> None:
-        decoder = RequestDecoder()
-        decoder.feed(b"PING\r\n*1\r\nxPING\r\n")
-        assert decoder.poll_all() == [[b"PING"]]
-        for _ in range(2):
-            with pytest.raises(RequestError, match=r"^Protocol error: expected '\$', got 'x'$") as caught:
-                decoder.poll_all()
-            assert (caught.value.code, caught.value.offset) == ("expected_bulk", 10)
-            assert isinstance(caught.value, ValueError)
-        assert decoder.error is not None
-        assert "expected_bulk" in repr(decoder)
-        decoder.reset()
-        assert decoder.error is None
-        decoder.feed(b"PING\r\n")
-        assert decoder.poll() == [b"PING"]
 
-    def test_authentication(self) -> None:
-        limits = RequestLimits(authenticated=False)
-        decoder = RequestDecoder(limits=limits)
-        assert decoder.limits == limits
-        assert not decoder.authenticated
-        decoder.feed(b"*1\r\n$4\r\nAUTH\r\n")
-        assert decoder.poll() == [b"AUTH"]
-        decoder.authenticated = True
-        assert decoder.authenticated
-        decoder.feed(encode_command(*["x"] * 11))
-        assert len(decoder.poll()) == 11
-        strict = RequestDecoder(limits=limits)
-        strict.feed(b"*11\r\n")
-        with pytest.raises(RequestError, match="unauthenticated multibulk length"):
-            strict.poll()
+def test_a_storm_that_passes_shows_its_progress_on_a_terminal():
+    forgiving = f"import contextlib\nwith contextlib.suppress(OSError, AssertionError): exec({IMPATIENT!r})"
+    screen, terminal = pty.openpty()
+    with started("storm", "redis", "--seeds", "3", "--", sys.executable, "-c", forgiving, stderr=terminal) as process:
+        assert process.stdout.read().startswith("storm: 3 runs passed. Faults that took effect: ")
+        assert process.wait() == 0
+    assert b"2 of 3 runs" in os.read(screen, 4096)
+    os.close(screen)
+    os.close(terminal)
 
-    def test_split_inline(self) -> None:
-        assert split_inline(b"a 'b c' \"\\x41\\n\"") == [b"a", b"b c", b"A\n"]
-        assert split_inline("") == []
-        for line in ('"a', "'a", '"a"b'):
-            with pytest.raises(UnbalancedQuotes) as caught:
-                split_inline(line)
-            assert caught.value.code == "unbalanced_quotes"
-        with pytest.raises(TypeError):
-            split_inline(5)  # type: ignore[arg-type]
 
-    def test_misuse(self) -> None:
-        with pytest.raises(TypeError):
-            RequestDecoder().feed(5)  # type: ignore[arg-type]
-        with pytest.raises(TypeError):
-            RequestDecoder(limits=5)  # type: ignore[arg-type]
-        with pytest.raises(TypeError):
-            RequestDecoder().authenticated = "yes"  # type: ignore[assignment]
+def test_a_storm_that_proves_nothing_does_not_pass():
+    ran = quorate("storm", "etcd", "--seeds", "2", "--", "true")
+    assert (ran.returncode, "none of the scenario's commands succeeded" in ran.stderr) == (3, True)
+    ran = quorate("storm", "etcd", "--", "sh", "-c", "seq 100000; exit 4")
+    assert (ran.returncode, "fails without any fault" in ran.stdout, len(ran.stdout) < 20_000) == (1, True, True)
+    assert Path(re.search(r"output is in (.*)\)", ran.stdout)[1]).read_text().startswith("1\n2\n")
+
+
+@pytest.mark.parametrize(("end", "code"), [(signal.SIGINT, 130), (signal.SIGTERM, 143), ("timeout", 1), ("exit", 1)])
+def test_a_storm_leaves_no_process_behind(end, code, tmp_path):
+    stubborn = f"trap '' TERM INT; sleep 600 & echo $$ $! > pids.new; mv pids.new pids; {'exit 1' if end == 'exit' else 'wait'}"
+    timeout = "2s" if end == "timeout" else "600s"
+    with started("storm", "redis", "--timeout", timeout, "--", "sh", "-c", stubborn, cwd=tmp_path) as process:
+        eventually((tmp_path / "pids").exists)
+        if isinstance(end, signal.Signals):
+            process.send_signal(end)
+        assert process.wait(PATIENCE) == code
+    eventually(lambda: not any(map(is_running, (tmp_path / "pids").read_text().split())))
+    assert not list(tmp_path.glob("*.log"))
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+def test_run_tells_what_happened(encoding, tmp_path):
+    (tmp_path / "script").write_text(SCRIPT.format("no"), encoding, newline="\r\n")
+    ran = quorate("run", tmp_path / "script")
+    assert ran.returncode == 0, ran.stderr
+    assert re.search(r"(?s)machine 1 becomes leader.*crash 1.*machine [23] becomes leader.*0 not", ran.stdout)
+
+
+def test_run_names_the_line_that_fails():
+    ran = quorate("run", "-", "--json", input=SCRIPT.format("yes"))
+    assert (ran.returncode, [failure["line"] for failure in json.loads(ran.stdout)["failures"]]) == (1, [7])
+    assert "X crash" in quorate("run", "-", "--diagram", input=SCRIPT.format("no")).stdout
+    ran = quorate("run", "-", input="raft\nexplode 1\n")
+    assert (ran.returncode, "line 2" in ran.stderr) == (2, True)
+
+
+def test_lab_serves_only_the_site_and_the_given_files(tmp_path):
+    site = tmp_path / "site"
+    site.mkdir()
+    for path, text in {"site/index.html": "<body></body>", "site/quorum-lab.js": "", "</b>.log": "", "secret": "no"}.items():
+        (tmp_path / path.replace("</", "<")).write_text(text or path)
+    with started("lab", "--site", site, "--port", "0", tmp_path / "<b>.log") as process:
+        url = process.stdout.readline().strip()
+        assert "openFiles" in request("GET", url)[1]
+        assert [request("GET", f"{url}opened")[1], request("GET", f"{url}opened/0")[1]] == [["<b>.log"], "</b>.log"]
+        assert [request("GET", url + path)[0] for path in ("../secret", "%2e%2e/secret", "opened/1")] == [404] * 3
+        for headers in ({"Origin": "http://example.org"}, {"Host": "example.org"}, {"Sec_Fetch_Site": "cross-site"}):
+            assert request("GET", f"{url}opened/0", **headers)[0] == 403

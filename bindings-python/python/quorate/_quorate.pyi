@@ -4,6 +4,7 @@ The native part of `quorate`. Import `quorate.resp`, `quorate.cluster`, `quorate
 
 from _typeshed import SupportsGetItem
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from os import PathLike
 from quorate._client import AnyClientOutput, ClientOutput, EventLevel, Nodes, Stats
 from quorate._cluster import Asked, Change, ClusterNode, CommandInfo, Coverage, Decision, KeyPosition, Merged, OpenSlot, Redirect, RouterConfig, RouterOutput, Shard, SlotRange, SlotServing, SubscriptionOutput
 from quorate._discovery import Config, HandedOut, Output
@@ -22,7 +23,7 @@ from quorate._values import Limits, Request as Request2, RequestLimits, Token
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
 from typing_extensions import Buffer, disjoint_base
 
-__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "Decoder", "Discovery", "Election", "Encoder", "Entry", "Fence", "Gateway", "Ledger", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "check_trace", "command_info", "command_name", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "merge", "migrate", "migration_over", "move_slot", "move_slots", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "script_hash", "script_paths", "split_inline", "tag_for_slot", "to_json"]
+__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "Connections", "Decoder", "Discovery", "Election", "Encoder", "Entry", "FaultSearch", "Fence", "Gateway", "Ledger", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "check_trace", "command_info", "command_name", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "migrate", "migration_over", "move_slot", "move_slots", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "tag_for_slot", "to_json", "world_for_guests"]
 
 SLOTS: Final[int]
 """
@@ -610,6 +611,40 @@ class ClusterClient:
         """
 
 @final
+class Connections:
+    """
+    The client connections of a world or a gateway. Those that speak HTTP/2 are served as gRPC, and the others pass
+    through. Only a gateway needs `now`, which is in milliseconds.
+    """
+    def accept(self, /, machine: SupportsIndex = 1, now: SupportsIndex = 0) -> int:
+        """
+        Call this when a client connects. Returns the ID of the connection.
+        """
+    def closed(self, /, link: SupportsIndex, now: SupportsIndex = 0) -> None:
+        """
+        Call this when a connection closes or cannot be established.
+        """
+    @staticmethod
+    def of_gateway(gateway: Gateway) -> Connections:
+        """
+        Creates the table for a gateway's clients.
+        """
+    @staticmethod
+    def of_world(world: World) -> Connections:
+        """
+        Creates the table for a world's guests.
+        """
+    def poll(self, /, now: SupportsIndex = 0) -> tuple[str, int, bytes, int] | None:
+        """
+        Returns the next output, or `None`: its kind (``"connect"``, ``"send"`` or ``"close"``), the connection ID, the
+        bytes to send, and the member to connect to.
+        """
+    def received(self, /, link: SupportsIndex, data: Buffer | str, now: SupportsIndex = 0) -> None:
+        """
+        Processes bytes read from a connection.
+        """
+
+@final
 class Decoder:
     """
     An incremental decoder of RESP2 and RESP3 replies. Input may arrive in chunks of any size.
@@ -1149,6 +1184,39 @@ class Entry:
     def term(self, /) -> int:
         """
         The term of the leader that created the entry.
+        """
+
+@final
+class FaultSearch:
+    """
+    Decides the runs of a storm. `probe` is the world of a run without faults.
+    """
+    def __new__(cls, /, probe: World, seeds: SupportsIndex, seed: SupportsIndex | None) -> FaultSearch: ...
+    def failure(self, /) -> tuple[int, bool] | None:
+        """
+        Returns the ID of the smallest failed run and whether its failure recurred, if that is the verdict.
+        """
+    def finished(self, /, id: SupportsIndex, applied: SupportsGetItem[int, SupportsGetItem[int, tuple[SupportsIndex, str]]], has_failed: bool) -> tuple[int, int] | None:
+        """
+        Records a run's outcome. Returns the number of seeds that are done and of all, unless the run was for shrinking.
+        """
+    def next_run(self, /) -> tuple[int, int, list[list[tuple[int, str]]]] | None:
+        """
+        Returns the ID, the seed and the faults of a run to start, or `None` if there is none now.
+        """
+    @staticmethod
+    def remark(has_faults: bool, recurred: bool) -> str:
+        """
+        Returns the line for the report of a failed run, if its faults may not be the cause.
+        """
+    def summary(self, /) -> tuple[str, int, list[tuple[str, int]]]:
+        """
+        Returns the verdict's text, the number of runs, and the number of faults of each kind. There are none if the
+        runs have not passed.
+        """
+    def warning(self, /) -> str | None:
+        """
+        Returns a warning if the program has used commands that the simulator lacks.
         """
 
 @final
@@ -4161,6 +4229,11 @@ class World:
         opened.
         """
 
+def applied_faults(world: World, count: SupportsIndex) -> list[list[tuple[int, str]]]:
+    """
+    Returns those of a world's first `count` planned faults that took effect, with the times at which they did.
+    """
+
 def check_trace(files: SupportsGetItem[int, tuple[str, bytes]]) -> tuple[Any, str]:
     """
     Checks files, each given as its name and content. Returns the report as a dict, and as text.
@@ -4391,6 +4464,11 @@ def keys_of(argv: Iterable[Any]) -> list[KeyPosition]:
     ['sum', 'a', 'b']
     """
 
+def linked_report(world: World, path: str, lab: str | None) -> str:
+    """
+    Returns a world's report, with the path of its saved script and a link to the Lab at `lab`.
+    """
+
 def merge(plan: Plan, replies: SupportsGetItem[int, Any]) -> Any:
     """
     Merges the replies to a plan's parts into one. Pass them in the order of the parts.
@@ -4533,6 +4611,11 @@ def rewrite_config(file: SupportsGetItem[int, str], persisted: SupportsGetItem[i
     ['sentinel current-epoch 2', 'port 26380']
     """
 
+def run_command(arguments: SupportsGetItem[int, str], lab: str | PathLike[str]) -> int:
+    """
+    Runs the ``quorate`` command, and returns its exit code. `lab` is the folder of Quorum Lab.
+    """
+
 def script_hash(source: Buffer | str) -> str:
     """
     Returns the SHA-1 hash by which servers know a script, in lower-case hexadecimal.
@@ -4582,4 +4665,9 @@ def to_json(request: Request) -> tuple[str, str]:
     Returns the path and the JSON body with which to send a request to etcd's gateway.
 
     For example: ``to_json(TxnRequest([mutex.guard()], [PutRequest("k", "v")]))``.
+    """
+
+def world_for_guests(system: str, settings: "dict[str, bool | float | str]") -> World:
+    """
+    Returns the world of a system, whose servers are ready. `settings` replace the system's own.
     """

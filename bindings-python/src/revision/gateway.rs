@@ -23,7 +23,7 @@ typed_result!(
 /// Call `accept` for each client connection, pass incoming bytes to `received`, call `tick` at `next_tick_ms`, and
 /// carry out the outputs of `drain`. All times, such as `now`, are milliseconds of a monotonic clock.
 #[pyclass(frozen, module = "quorate.revision.gateway")]
-pub(crate) struct Gateway(Lock<gateway::Gateway>);
+pub(crate) struct Gateway(pub(crate) Lock<gateway::Gateway>);
 
 #[pymethods]
 impl Gateway {

@@ -11,8 +11,8 @@ import subprocess
 import pytest
 from driver_fixtures import connect_fixture, server_fixture  # noqa: F401
 from drivers import in_thread
-from quorate.client import ClientError
 from quorate._drivers.tls import Tls
+from quorate.client import ClientError
 from sentinels import free_port
 
 BINARY = random.Random(1).randbytes(3_000_000)

@@ -1,5 +1,5 @@
 """etcd's JSON gateway, in front of a store or as a proxy for a cluster: the state machine, and an asyncio server for
-it.
+it. The server's port also serves gRPC.
 
 To run the server, see ``python -m quorate.revision.gateway --help``.
 """
@@ -17,7 +17,7 @@ from collections.abc import AsyncIterator, Coroutine, Iterator, Sequence
 from urllib.parse import urlsplit
 
 from .._gateway import Close, Connect, GatewayOutput, Send
-from .._quorate import Gateway, Store
+from .._quorate import Connections, Gateway, Store
 from .._revision import Config
 
 __all__ = ["Close", "Connect", "Gateway", "GatewayOutput", "Send", "serve"]
@@ -77,13 +77,14 @@ def _member(url: str, tls: ssl.SSLContext | None) -> _Member:
 class _Driver:
     def __init__(self, gateway: Gateway, members: list[_Member]) -> None:
         self._gateway, self._members = gateway, members
+        self._connections = Connections.of_gateway(gateway)
         self._tasks: dict[int, asyncio.Task[None]] = {}
         self._writers: dict[int, asyncio.StreamWriter] = {}
         self._timer: asyncio.TimerHandle | None = None
         self._reported: set[tuple[str, str]] = set()
 
     def accept(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-        link = self._gateway.accept()
+        link = self._connections.accept()
         self._run(link, self._read(link, reader, writer))
 
     async def close(self) -> None:
@@ -100,7 +101,7 @@ class _Driver:
             if writer := self._writers.pop(link, None):
                 writer.close()
             if not task.cancelled():
-                self._gateway.closed(link, _now())
+                self._connections.closed(link, _now())
                 self._process_outputs()
 
         self._tasks[link] = asyncio.create_task(work)
@@ -130,21 +131,21 @@ class _Driver:
 
     async def _receive(self, link: int, reader: asyncio.StreamReader) -> None:
         while data := await reader.read(1 << 16):
-            self._gateway.received(link, data, _now())
+            self._connections.received(link, data, _now())
             self._process_outputs()
 
     def _process_outputs(self) -> None:
         self._gateway.tick(_now())
-        for output in self._gateway.drain():
+        while output := self._connections.poll(_now()):
             match output:
-                case Connect(link, member):
+                case "connect", link, _, member:
                     self._run(link, self._connect(link, *self._members[member]))
-                case Send(link, data) if writer := self._writers.get(link):
+                case "send", link, data, _ if writer := self._writers.get(link):
                     if writer.transport.get_write_buffer_size() > _MAX_SEND_BUFFER:
                         writer.transport.abort()
                     else:
                         writer.write(data)
-                case Close(link) if task := self._tasks.get(link):
+                case "close", link, _, _ if task := self._tasks.get(link):
                     task.cancel()
         if self._timer:
             self._timer.cancel()
@@ -168,7 +169,7 @@ def _tls(cacert: str | None, cert: str | None, key: str | None) -> ssl.SSLContex
 
 
 async def _main() -> None:
-    parser = argparse.ArgumentParser("python -m quorate.revision.gateway", description="etcd's JSON gateway on 127.0.0.1.")
+    parser = argparse.ArgumentParser("python -m quorate.revision.gateway", description="etcd's gRPC and JSON on 127.0.0.1.")
     parser.add_argument("members", nargs="*", metavar="URL", help="etcd members to proxy; by default, serve an empty store")
     parser.add_argument("--port", type=int, default=0, help="default: a free port")
     parser.add_argument(

@@ -9,6 +9,7 @@ import time
 from collections.abc import Iterator, Sequence
 from functools import partial
 
+from .._quorate import Connections
 from ..sim import SECOND, World
 from ._port import Port, close
 
@@ -22,6 +23,7 @@ class Listener:
     def __init__(self, world: World, real_time: bool, ports: Sequence[int]) -> None:
         """Listens for each machine on its entry of `ports`, or on a free port if that is 0."""
         self._world, self._may_lead = world, not real_time
+        self._connections = Connections.of_world(world)
         self._lock = threading.Lock()
         self._sockets: dict[int, socket.socket] = {}
         self._unsent: dict[int, bytearray] = {}
@@ -121,7 +123,7 @@ class Listener:
             guest, _ = listener.accept()
             guest.setblocking(False)
             guest.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            link = self._world.connect(str(machine))
+            link = self._connections.accept(machine)
             self._sockets[link] = guest
             self._selector.register(guest, selectors.EVENT_READ, partial(self._read, link))
 
@@ -133,20 +135,20 @@ class Listener:
         except OSError:
             data = b""
         if data:
-            self._world.write(link, data)
+            self._connections.received(link, data)
             return
-        self._world.disconnect(link)
+        self._connections.closed(link)
         self._selector.unregister(self._sockets[link])
         self._sockets.pop(link).close()
         self._unsent.pop(link, None)
         self._closing.discard(link)
 
     def _send_outputs(self) -> None:
-        while output := self._world.poll_guests():
-            kind, link, data = output
+        while output := self._connections.poll():
+            kind, link, data, _ = output
             if link in self._sockets:
                 self._unsent.setdefault(link, bytearray()).extend(data)
-                if kind == "closed":
+                if kind == "close":
                     self._closing.add(link)
         for link, unsent in list(self._unsent.items()):
             # A socket that has failed is closed where it is read.

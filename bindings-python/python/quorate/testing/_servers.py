@@ -6,19 +6,11 @@ from collections.abc import Sequence
 from typing import Self
 from urllib.parse import quote
 
+from .._quorate import world_for_guests
 from ..sim import MILLISECOND, SECOND, Duration, World
 from ._listener import Listener
 from ._port import HOST
 from ._report import report
-
-WORLDS: dict[str, tuple[str, dict[str, int]]] = {
-    "redis": ("sentinel", {"servers": 1, "sentinels": 1, "quorum": 1}),
-    "sentinel": ("sentinel", {}),
-    "cluster": ("cluster", {}),
-    "etcd": ("revision", {"nodes": 3}),
-}
-# In microseconds. The clock follows real time, so the network is as fast as a loopback interface.
-NETWORK = {"latency": 10, "jitter": 5}
 
 
 class Servers:
@@ -47,11 +39,7 @@ class Servers:
         master_name: str | None = None,
         **settings: bool | float | str,
     ) -> None:
-        if system not in WORLDS:
-            raise ValueError(f"system must be one of {', '.join(WORLDS)}, found {system!r}")
-        kind, defaults = WORLDS[system]
-        self._world = World(kind, **{**NETWORK, **defaults, **settings})
-        self._world.until("converged == yes", 60 * SECOND)
+        self._world = world_for_guests(system, settings)
         machines = self._world.view()["machines"]
         if not isinstance(ports, Sequence):
             raise TypeError(f"ports must be a list, found {ports!r}")

@@ -2,17 +2,18 @@
 
 import contextlib
 import inspect
+import os
 import sys
 import traceback
 import warnings
-from collections import Counter
 from collections.abc import Callable
-from concurrent.futures import Executor, ThreadPoolExecutor
+from concurrent.futures import FIRST_COMPLETED, Executor, Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from itertools import chain
 from typing import Any
 
+from .._quorate import FaultSearch, applied_faults
 from ..sim import World
 from ._report import report
 from ._servers import Servers, is_failure
@@ -21,9 +22,6 @@ Scenario = Callable[[Servers], object]
 Faults = list[list[tuple[int, str]]]
 # The runs mostly wait, for timeouts and failovers.
 THREADS = 8
-# A program's timing varies, so a failure may need several runs to show again.
-RERUNS = 10
-CONFIRMATIONS = 3
 
 
 class NoFaultsError(AssertionError):
@@ -52,9 +50,7 @@ class Trouble:
         """The error, the text of `Servers.report`, and then the traceback."""
         world = World.from_script(self.script)
         world.run()
-        remark = "" if self.faults else "The scenario fails without any fault.\n"
-        if not self.recurred:
-            remark = f"The failure did not recur in {CONFIRMATIONS} more runs, so the faults may not be its cause.\n"
+        remark = FaultSearch.remark(bool(self.faults), self.recurred)
         return (
             f"seed {self.seed}: {self.cause}\n{remark}{report(world)}\nrepeat it: storm(..., seed={self.seed})\n\n{self.error}"
         )
@@ -77,11 +73,6 @@ def print_progress(done: int, seeds: int) -> None:
         print(f"storm {done} of {seeds}", end="\r", file=sys.stderr)
 
 
-def print_summary(runs: int, faults: dict[str, int]) -> None:
-    kinds = ", ".join(f"{count} {kind}" for kind, count in faults.items())
-    print(f"storm: {runs} runs passed. Faults that took effect: {kinds}", file=sys.stderr)
-
-
 def storm(
     system: str,
     scenario: Scenario,
@@ -90,7 +81,7 @@ def storm(
     seed: int | None = None,
     pool: Executor | None = None,
     progress: Callable[[int, int], object] = print_progress,
-    summary: Callable[[int, dict[str, int]], object] = print_summary,
+    summary: Callable[[int, dict[str, int]], object] | None = None,
     **settings: Any,
 ) -> Trouble | None:
     """Runs a scenario under random faults, once for each seed, until it raises an exception.
@@ -103,6 +94,7 @@ def storm(
     - `seed`: the seed of every run, such as that of a `Trouble`.
     - `pool`: the executor for the runs, such as a `ProcessPoolExecutor`. The default has eight threads.
     - `summary`: called after a storm that passed, with the number of runs, and of each kind of fault that took effect.
+      The default prints them.
     - `settings`: those of `Servers`.
     """
     if seeds < 1:
@@ -110,42 +102,48 @@ def storm(
     has_fixed_ports = any(settings.get("ports", ()))
     if pool and has_fixed_ports:
         raise ValueError("runs on fixed ports cannot use a pool")
-    numbers = list(range(1, seeds + 1)) if seed is None else [seed] * min(seeds, RERUNS)
     with Servers(system, **settings) as servers:
         if trouble := run_scenario(servers, scenario, 1, []).trouble:
             return trouble
-        probe = servers.world
-    run, kinds = partial(attempt, system, scenario, settings), Counter[str]()
-    with contextlib.nullcontext(pool) if pool else ThreadPoolExecutor(1 if has_fixed_ports else THREADS) as workers:
-        for done, outcome in enumerate(workers.map(run, numbers, map(probe.aimed_faults, numbers)), 1):
-            progress(done, len(numbers))
-            kinds.update(action.split()[0] for (_, action), _ in outcome.faults)
-            if trouble := outcome.trouble:
-                break
-    if trouble:
-        return shrink(trouble, probe.aimed_faults(trouble.seed), partial(run, trouble.seed))
-    if not probe.has_served_guests():
-        raise NoFaultsError(f"none of the scenario's commands succeeded, even without faults\n{probe.guest_report()}".strip())
-    if missing := probe.findings()["unsupported"]:
-        warnings.warn(
-            f"the scenario uses commands that the simulator lacks: {', '.join(missing)}", RuntimeWarning, stacklevel=2
-        )
+        search = FaultSearch(servers.world, seeds, seed)
+    jobs = 1 if has_fixed_ports else max(THREADS, os.cpu_count() or 0) if pool else THREADS
+    with contextlib.nullcontext(pool) if pool else ThreadPoolExecutor(jobs) as workers:
+        troubles = perform_runs(search, partial(attempt, system, scenario, settings), workers, jobs, progress)
+    if failure := search.failure():
+        return replace(troubles[failure[0]], recurred=failure[1])
+    if warning := search.warning():
+        warnings.warn(warning, RuntimeWarning, stacklevel=2)
+    text, runs, kinds = search.summary()
     if not kinds:
-        raise NoFaultsError(f"no fault took effect in {len(numbers)} runs: the scenario ended before each of them")
-    summary(len(numbers), dict(kinds.most_common()))
+        raise NoFaultsError(text)
+    if summary:
+        summary(runs, dict(kinds))
+    else:
+        print(text, file=sys.stderr)
     return None
 
 
-def shrink(trouble: Trouble, faults: Faults, run: Callable[[Faults], Outcome]) -> Trouble:
-    """Removes faults one at a time, as long as the scenario still fails. Then checks that the failure recurs."""
-    index = 0
-    while index < len(faults):
-        fewer = faults[:index] + faults[index + 1 :]
-        if smaller := run(fewer).trouble:
-            trouble, faults, index = smaller, fewer, 0
-        else:
-            index += 1
-    return replace(trouble, recurred=any(run(faults).trouble for _ in range(CONFIRMATIONS)))
+def perform_runs(
+    search: FaultSearch,
+    perform: Callable[[int, Faults], Outcome],
+    workers: Executor,
+    jobs: int,
+    progress: Callable[[int, int], object],
+) -> dict[int, Trouble]:
+    """Performs a search's runs, `jobs` at a time, until it has a verdict. Returns the failed ones by their IDs."""
+    running: dict[Future[Outcome], int] = {}
+    troubles: dict[int, Trouble] = {}
+    while True:
+        while len(running) < jobs and (run := search.next_run()):
+            running[workers.submit(perform, *run[1:])] = run[0]
+        if not running:
+            return troubles
+        for future in wait(running, return_when=FIRST_COMPLETED).done:
+            run_id, outcome = running.pop(future), future.result()
+            if outcome.trouble:
+                troubles[run_id] = outcome.trouble
+            if counts := search.finished(run_id, outcome.faults, outcome.trouble is not None):
+                progress(*counts)
 
 
 def attempt(system: str, scenario: Scenario, settings: dict[str, Any], seed: int, faults: Faults) -> Outcome:
@@ -168,10 +166,7 @@ def run_scenario(servers: Servers, scenario: Scenario, seed: int, faults: Faults
     if inspect.iscoroutine(result) or inspect.isgenerator(result) or inspect.isasyncgen(result):
         raise TypeError("a scenario must be a plain function, not a generator; to use async code, call asyncio.run in it")
     world = servers.world
-    # The scenario's own plans follow those of the faults.
-    plans = world.plans()[: 2 * len(faults)]
-    pairs = zip(plans[::2], plans[1::2], strict=True)
-    applied = sorted([(after or 0, action) for after, action, _ in pair] for pair in pairs if pair[0][2])
+    applied = applied_faults(world, len(faults))
     if failure is None:
         return Outcome(applied, None)
     details, cause = "".join(traceback.format_exception(failure)), "".join(traceback.format_exception_only(failure))

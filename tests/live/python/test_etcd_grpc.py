@@ -1,0 +1,360 @@
+"""gRPC of the store, the proxy and the simulated cluster. A real etcd judges the responses, and grpcio is the client."""
+
+import contextlib
+import os
+import random
+import subprocess
+
+import grpc
+import pytest
+import requests
+from etcd import Etcd, program
+from etcd_grpc import Connection, decode
+from quorate.revision import Store
+from quorate.sim import World
+from quorate.testing import Servers
+from sentinels import PATIENCE, eventually
+from test_etcd_gateway import gateway
+
+SEEDS = int(os.environ.get("QUORATE_SEEDS", 1))
+KEYS = ["a", "ab", "b", "c", "d", b"\0", b"\xff", ""]
+MEGABYTE = bytes(1 << 20)
+
+
+@pytest.fixture
+def real(tmp_path):
+    with contextlib.closing(Etcd(tmp_path)) as etcd:
+        yield etcd
+
+
+@contextlib.contextmanager
+def store_like(real):
+    minor = requests.get(f"http://127.0.0.1:{real.port}/version", timeout=PATIENCE).json()["etcdserver"].split(".")[1]
+    with gateway(f"--profile=v3_{minor}") as port:
+        yield port
+
+
+@pytest.fixture(params=["store", "proxy"])
+def ours(request, real, tmp_path):
+    """The port of a server that should answer like `real`."""
+    if request.param == "store":
+        with store_like(real) as port:
+            yield port
+    else:
+        (tmp_path / "member").mkdir()
+        with contextlib.closing(Etcd(tmp_path / "member")) as member, gateway(f"127.0.0.1:{member.port}") as port:
+            yield port
+
+
+@pytest.fixture(params=["store", "simulated"])
+def in_memory(request):
+    with gateway() if request.param == "store" else Servers("etcd") as server:
+        yield getattr(server, "port", server)
+
+
+def assert_same(session, ours, real):
+    """Runs a generator of labelled responses on both servers."""
+    with contextlib.closing(Connection(ours)) as one, contextlib.closing(Connection(real.port)) as other:
+        pairs = list(zip(session(one), session(other), strict=True))
+    different = [f"ours: {str(mine)[:600]}\netcd: {str(theirs)[:600]}" for mine, theirs in pairs if mine != theirs]
+    assert not different, "\n\n".join(different[:8])
+    return [response for (_, response), _ in pairs]
+
+
+def random_request(choices, revision):
+    def some(fields):
+        return {number: value for number, value in fields.items() if number == 1 or choices.random() < 0.25}
+
+    def key():
+        return choices.choice(KEYS)
+
+    def end():
+        # etcd reads an empty end differently if it is encoded, which proto3 libraries do not do.
+        return key() or []
+
+    def past():
+        return choices.randint(-1, revision + 1)
+
+    def get():
+        filters = {number: past() for number in (4, 10, 11, 12, 13) if choices.random() < 0.3}
+        return some({1: key(), 2: end(), 3: choices.randint(-1, 3), 5: choices.randint(0, 2), 8: 1, 9: 1, **filters})
+
+    def put():
+        return some({1: key(), 2: str(choices.random()), 3: choices.randint(1, 3), 4: 1, choices.choice([5, 6]): 1})
+
+    def delete():
+        return some({1: key(), 2: end(), 3: 1})
+
+    def compare():
+        target = choices.randint(0, 4)
+        operand = {4 + target: key() if target == 3 else choices.randint(0, 3)}
+        return {1: choices.randint(0, 3), 2: target, 3: key(), **operand, **some({64: end()})}
+
+    def operation(depth):
+        number, make = choices.choice([(1, get), (2, put), (3, delete), (4, lambda: txn(depth + 1))][: 4 - depth])
+        return {number: make()}
+
+    def txn(depth=0):
+        operations = {number: [operation(depth) for _ in range(choices.randint(0, 2))] for number in (2, 3)}
+        return {1: [compare() for _ in range(choices.randint(0, 2))], **operations}
+
+    lease = choices.randint(1, 3)
+    kinds = [
+        (20, "KV/Range", get),
+        (30, "KV/Put", put),
+        (5, "KV/DeleteRange", delete),
+        (30, "KV/Txn", txn),
+        (2, "KV/Compact", lambda: {1: past(), 2: 1}),
+        (4, "Lease/LeaseGrant", lambda: {1: 600, 2: lease}),
+        (2, "Lease/LeaseRevoke", lambda: {1: lease}),
+    ]
+    _, method, make = choices.choices(kinds, [weight for weight, *_ in kinds])[0]
+    return method, make()
+
+
+@pytest.mark.parametrize("seed", range(SEEDS))
+def test_random_requests_get_the_responses_of_etcd(seed, ours, real):
+    def session(connection):
+        choices, revision = random.Random(seed), 1
+        for _ in range(600):
+            request = random_request(choices, revision)
+            response = connection.call(*request)
+            revision = response[1][0][0] if isinstance(response, dict) else revision
+            yield request, response
+
+    responses = assert_same(session, ours, real)
+    assert len({response for response in responses if isinstance(response, tuple)}) >= 6, "few kinds of error were compared"
+
+
+LEADER = {1: "e", 2: "e/1", 3: 4, 4: 1}
+CALLS = [
+    ("Lease/LeaseGrant", {1: 600, 2: 1}),
+    ("Lease/LeaseGrant", {1: 1 << 40}),
+    ("Lease/LeaseLeases", {}),
+    ("Lease/LeaseTimeToLive", {1: 9, 2: 1}),
+    ("Lock/Lock", {1: "l", 2: 1}),
+    ("Lock/Lock", {1: "l", 2: 2}),
+    ("Lock/Unlock", {1: "l/1"}),
+    ("Election/Leader", {1: "e"}),
+    ("Election/Campaign", {1: "e", 2: 1, 3: "one"}),
+    ("Election/Proclaim", {1: LEADER, 2: "two"}),
+    ("Election/Leader", {1: "e"}),
+    ("Election/Resign", {1: LEADER}),
+    ("Election/Proclaim", {1: LEADER}),
+    ("Election/Resign", {}),
+    ("KV/Put", {1: "k", 2: bytes((3 << 19) - 30)}),
+    ("KV/Put", {1: "k", 2: bytes(3 << 19)}),
+    ("KV/Put", {1: "k", 2: bytes(3 << 20)}),
+    ("KV/Put", {1: "k", 99: "an unknown field"}),
+    ("KV/Txn", {2: [{2: {1: str(key)}} for key in range(129)]}),
+    ("KV/Txn", {2: {}}),
+    ("KV/RangeStream", {}),
+    ("Other/Range", {}),
+    ("Maintenance/Alarm", {}),
+    ("Maintenance/Defragment", {}),
+    ("Maintenance/MoveLeader", {1: 5}),
+    ("Cluster/MemberUpdate", {1: 5, 2: "http://127.0.0.1:1"}),
+    ("Auth/Authenticate", {1: "root"}),
+    ("Auth/AuthEnable", {}),
+    ("Auth/UserAdd", {1: "root", 2: "r"}),
+    ("Auth/UserGrantRole", {1: "root", 2: "root"}),
+    ("Auth/UserAdd", {1: "ada", 2: "ä"}),
+    ("Auth/UserAdd", {1: "by certificate", 3: {1: 1}}),
+    ("Auth/RoleAdd", {1: "r"}),
+    ("Auth/RoleGrantPermission", {1: "r", 2: {2: "a"}}),
+    ("Auth/RoleGrantPermission", {1: "r", 2: {1: 2, 2: "b", 3: "c"}}),
+    ("Auth/RoleRevokePermission", {1: "r", 2: "b"}),
+    ("Auth/UserGrantRole", {1: "ada", 2: "r"}),
+    ("Auth/UserList", {}),
+    ("Auth/RoleList", {}),
+    ("Auth/AuthEnable", {}),
+    ("KV/Range", {1: "a"}),
+    ("Auth/Authenticate", {1: "ada", 2: "wrong"}),
+    ("Auth/Authenticate", {1: "ada", 2: "ä"}),
+    ("KV/Range", {1: "a"}),
+    ("KV/Put", {1: "a"}),
+    ("Auth/RoleGet", {1: "r"}),
+    ("Auth/UserGet", {1: "ada"}),
+    ("Auth/UserList", {}),
+    ("Auth/Authenticate", {1: "root", 2: "r"}),
+    ("Auth/UserDelete", {1: "root"}),
+    ("Auth/UserChangePassword", {1: "ada", 2: "b"}),
+    ("Auth/UserRevokeRole", {1: "ada", 2: "r"}),
+    ("Auth/RoleDelete", {1: "r"}),
+    ("Auth/AuthDisable", {}),
+]
+
+
+def every_service(connection):
+    for method, message in CALLS:
+        response = connection.call(method, message)
+        if method == "Auth/Authenticate" and isinstance(response, dict):
+            connection.metadata["token"] = response.pop(2)[0].decode()
+        yield method, response
+
+
+def test_every_service_answers_like_etcd(ours, real):
+    assert_same(every_service, ours, real)
+
+
+def test_the_simulated_cluster_answers_like_the_store():
+    with (
+        Servers("etcd") as servers,
+        gateway() as port,
+        contextlib.closing(Connection(servers.port)) as member,
+        contextlib.closing(Connection(port)) as store,
+    ):
+        assert list(every_service(member)) == list(every_service(store))
+
+
+def streams(connection):
+    connection.call("Lease/LeaseGrant", {1: 600, 2: 1})
+    with contextlib.closing(connection.stream("Lease/LeaseKeepAlive")) as leases:
+        yield "keep alive", leases.ask({1: 1})
+        yield "keep an unknown lease alive", leases.ask({1: 2})
+        leases.end_requests()
+        yield "end of keep-alives", leases.next()
+    with contextlib.closing(connection.stream("Watch/Watch")) as watches:
+        watches.send({})
+        yield "watch", watches.ask({1: {1: "a", 6: 1}})
+        yield "watch with an ID", watches.ask({1: {1: "b", 5: [0, 7], 7: 40}})
+        yield "the same ID", watches.ask({1: {1: "b", 7: 40}})
+        yield "an empty range", watches.ask({1: {1: "b", 2: "a"}})
+        for key in "bab":
+            connection.call("KV/Put", {1: key, 2: "1"})
+        yield "event", watches.next()
+        connection.call("KV/DeleteRange", {1: "b"})
+        yield "filtered", watches.next()
+        watches.send({2: {1: 41}})
+        yield "cancel", watches.ask({2: {1: 40}})
+        yield "progress", watches.ask({3: {}})
+        yield "the ID again, from the past", watches.ask({1: {1: "b", 3: 2, 7: 40}})
+        yield "history", watches.next()
+        connection.call("KV/Compact", {1: 4, 2: 1})
+        yield "from a compacted revision", watches.ask({1: {1: "c", 3: 2}})
+        yield "compacted", watches.next()
+        watches.end_requests()
+        connection.call("KV/Put", {1: "a", 2: "2"})
+        yield "an event after the last request", watches.next()
+    connection.call("Election/Campaign", {1: "e", 2: 1, 3: "one"})
+    with contextlib.closing(connection.stream("Election/Observe")) as leaders:
+        leaders.send({1: "e"})
+        leaders.end_requests()
+        yield "observe", leaders.next()
+        connection.call("Election/Campaign", {1: "e", 2: 1, 3: "two"})
+        yield "observe a change", leaders.next()
+    yield "not protobuf", connection.call("KV/Put", b"\x0a\x05a")[0]
+    for name in ("root", "ada"):
+        connection.call("Auth/UserAdd", {1: name, 2: "secret"})
+    connection.call("Auth/UserGrantRole", {1: "root", 2: "root"})
+    connection.call("Auth/AuthEnable")
+    connection.metadata["token"] = connection.call("Auth/Authenticate", {1: "ada", 2: "secret"})[2][0].decode()
+    with contextlib.closing(connection.stream("Watch/Watch")) as watches:
+        # The ID of a refused watch differs between patch releases.
+        yield "a forbidden watch", {**watches.ask({1: {1: "a"}}), 2: None}
+
+
+def test_streams_behave_like_those_of_etcd(ours, real):
+    assert_same(streams, ours, real)
+
+
+def test_the_simulated_cluster_has_the_streams_of_the_store():
+    with (
+        Servers("etcd") as servers,
+        gateway() as port,
+        contextlib.closing(Connection(servers.port)) as member,
+        contextlib.closing(Connection(port)) as store,
+    ):
+        assert list(streams(member)) == list(streams(store))
+
+
+def test_compression_is_refused_as_by_etcd_3_4():
+    with gateway() as port, contextlib.closing(Connection(port)) as connection:
+        refusal = connection.call("KV/Put", {1: "a", 2: bytes(1000)}, compression=grpc.Compression.Gzip)
+    assert refusal == ("UNIMPLEMENTED", 'grpc: Decompressor is not installed for grpc-encoding "gzip"')
+
+
+def test_a_watch_that_is_not_read_is_paused_and_then_misses_nothing_but_what_was_compacted(in_memory):
+    with (
+        contextlib.closing(Connection(in_memory, ("grpc.http2.bdp_probe", 0))) as reader,
+        contextlib.closing(Connection(in_memory)) as writer,
+        contextlib.closing(reader.stream("Watch/Watch")) as watch,
+    ):
+        watch.ask({1: {1: "k"}})
+        revisions = []
+        for is_compacted in (False, True):
+            for _ in range(12):
+                last = writer.call("KV/Put", {1: "k", 2: MEGABYTE})[1][0][0]
+            if is_compacted:
+                writer.call("KV/Compact", {1: last})
+            while revisions[-1:] != [last] and 5 not in (response := watch.next()):
+                revisions += [decode(decode(event)[2][0])[3][0] for event in response[11]]
+        assert response[5] == [25], "the stream was never paused"
+        assert revisions == list(range(2, 2 + len(revisions)))
+        assert 12 < len(revisions) < 24
+
+
+def test_a_cancelled_lock_leaves_the_queue_and_many_cancellations_keep_the_connection(in_memory):
+    with contextlib.closing(Connection(in_memory)) as connection, contextlib.closing(connection.stream("Watch/Watch")) as watch:
+        watch.ask({1: {1: "k"}})
+        connection.call("Lock/Lock", {1: "l"})
+        assert connection.call("Lock/Lock", {1: "l"}, timeout=0.2)[0] == "DEADLINE_EXCEEDED"
+        eventually("the waiter has left", lambda: connection.call("KV/Range", {1: "l/", 2: "l0", 9: 1})[4] == [1])
+        put = connection.channel.unary_unary("/etcdserverpb.KV/Put")
+        for _ in range(1_500):
+            put.future(b"\x0a\x01x").cancel()
+        connection.call("KV/Put", {1: "k"})
+        assert 11 in watch.next()
+
+
+def test_a_member_without_a_leader_serves_only_serializable_reads_and_the_run_replays():
+    with Servers("etcd") as servers, contextlib.closing(Connection(servers.port)) as connection:
+        connection.call("KV/Put", {1: "k", 2: "v"})
+        connection.metadata["hasleader"] = "true"
+        with contextlib.closing(connection.stream("Watch/Watch")) as watch:
+            watch.ask({1: {1: "k"}})
+            servers.act("partition 1 | 2 3")
+            servers.advance("10s")
+            no_leader = ("UNAVAILABLE", "etcdserver: no leader")
+            assert [watch.next(), connection.call("KV/Range", {1: "k"}), connection.call("Maintenance/Status")] == [
+                no_leader
+            ] * 3
+        connection.metadata.clear()
+        assert connection.call("KV/Range", {1: "k", 7: 1})[4] == [1]
+        assert connection.call("KV/Range", {1: "k"}, timeout=0.3)[0] in ("UNAVAILABLE", "DEADLINE_EXCEEDED")
+        world = servers.world
+    replay = World.from_script(world.to_script())
+    assert replay.run().ok
+    assert replay.state_hash() == world.state_hash()
+
+
+@pytest.mark.parametrize("fault", ["crash 1", "pause 1", "cut 1 c200"])
+def test_a_client_notices_a_member_that_fails_under_its_quiet_watch(fault):
+    pings = [("grpc.keepalive_time_ms", 200), ("grpc.http2.ping_timeout_ms", 500), ("grpc.http2.max_pings_without_data", 0)]
+    with (
+        Servers("etcd") as servers,
+        contextlib.closing(Connection(servers.port, *pings, ("grpc.keepalive_timeout_ms", 500))) as connection,
+        contextlib.closing(connection.stream("Watch/Watch")) as watch,
+    ):
+        watch.ask({1: {1: "k"}})
+        servers.act(fault)
+        assert watch.next()[0] == "UNAVAILABLE"
+
+
+def test_etcdctl_saves_a_snapshot_that_a_store_opens(in_memory, tmp_path):
+    etcdctl = [program("etcdctl"), f"--endpoints=127.0.0.1:{in_memory}"]
+    for words in (["put", "k", "v" * 100_000], ["snapshot", "save", tmp_path / "saved"]):
+        subprocess.run([*etcdctl, *words], check=True, capture_output=True, timeout=PATIENCE)
+    store = Store()
+    store.restore((tmp_path / "saved").read_bytes())
+    assert store.revision == 2
+
+
+def test_the_proxy_passes_on_the_snapshot_of_a_real_member(real, tmp_path):
+    real.put("k", "v" * 100_000)
+    with gateway(f"127.0.0.1:{real.port}") as port:
+        for words in (
+            [f"--endpoints=127.0.0.1:{port}", "snapshot", "save"],
+            ["snapshot", "restore", f"--data-dir={tmp_path}/new"],
+        ):
+            subprocess.run([program("etcdctl"), *words, tmp_path / "saved"], check=True, capture_output=True, timeout=PATIENCE)
