@@ -65,6 +65,8 @@ mod saved;
 pub mod sentinel;
 #[cfg(feature = "sim-raft")]
 pub mod sim;
+#[cfg(feature = "sim")]
+pub mod testing;
 #[cfg(feature = "trace")]
 pub mod trace;
 #[cfg(any(feature = "cluster", feature = "client"))]

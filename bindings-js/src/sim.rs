@@ -9,7 +9,20 @@ use crate::{error, exchange, json};
 /// A simulated world. Times are in microseconds, exact up to 2^53.
 #[wasm_bindgen]
 pub struct RawWorld {
-    world: World,
+    pub(crate) world: World,
+    /// The storm for which this world was the run without faults.
+    #[cfg(feature = "sim")]
+    pub(crate) search: Option<Box<quorate_simulator::FaultSearch>>,
+}
+
+impl From<World> for RawWorld {
+    fn from(world: World) -> Self {
+        Self {
+            world,
+            #[cfg(feature = "sim")]
+            search: None,
+        }
+    }
 }
 
 /// Creates a world from the script in the inbox.
@@ -26,7 +39,7 @@ pub fn world_of(len: usize) -> Option<RawWorld> {
 }
 
 fn wrap(world: Result<World, Error>) -> Option<RawWorld> {
-    or_report(world).map(|world| RawWorld { world })
+    or_report(world).map(RawWorld::from)
 }
 
 fn script_of(lines: &str) -> Result<String, Error> {
@@ -125,15 +138,11 @@ impl RawWorld {
     }
 
     pub fn branch(&self) -> RawWorld {
-        RawWorld {
-            world: self.world.branch(),
-        }
+        self.world.branch().into()
     }
 
     pub fn copy(&self) -> RawWorld {
-        RawWorld {
-            world: self.world.clone(),
-        }
+        self.world.clone().into()
     }
 
     pub fn now(&self) -> f64 {
@@ -254,11 +263,11 @@ impl RawWorld {
 }
 
 /// Reads text from the inbox. The wrapper writes UTF-8; invalid input reads as an empty string.
-fn text<T>(len: usize, read: impl FnOnce(&str) -> T) -> T {
+pub(crate) fn text<T>(len: usize, read: impl FnOnce(&str) -> T) -> T {
     exchange::read(len, |bytes| read(std::str::from_utf8(bytes).unwrap_or_default()))
 }
 
-fn write_json(value: &impl Serialize) {
+pub(crate) fn write_json(value: &impl Serialize) {
     exchange::set_outbox(json::text(value, "kind").into_bytes());
 }
 

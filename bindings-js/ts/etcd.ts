@@ -1,6 +1,6 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /**
- * A client of etcd for Node, browsers and other runtimes with `fetch`. It speaks etcd's JSON gateway.
+ * A client of etcd for Node, browsers and other runtimes with `fetch`. It speaks etcd's JSON gateway, or in Node also gRPC.
  *
  * ```js
  * import { Etcd } from "quorate/etcd";
@@ -17,10 +17,11 @@
  */
 import "./revision/inline.js";
 import { withoutExponent } from "./argument.js";
-import { checkText } from "./check.js";
+import { checkText, checkWord } from "./check.js";
 import { checkOptions } from "./client/options.js";
 import { ArgumentError } from "./error.js";
 import { Driver, Running } from "./etcd/driver.js";
+import { grpcTransport } from "./etcd/grpc.js";
 import { IdWorker, Leader, Lease, Lock } from "./etcd/holders.js";
 import { type TlsOptions, transportFor } from "./etcd/http.js";
 import { textOf } from "./etcd/text.js";
@@ -36,6 +37,8 @@ export { ArgumentError, type Changed, type KeyValue, QuorateError, RevisionError
 
 /** Settings of an {@link Etcd}. */
 export interface EtcdOptions {
+  /** How to talk to the members. `grpc` works only in Node; with it, etcd takes a client certificate's Common Name as the user. Default `json`. */
+  readonly protocol?: "json" | "grpc" | undefined;
   /** The user to log in as, if etcd has authentication enabled. */
   readonly user?: string | undefined;
   /** The user's password. */
@@ -84,8 +87,11 @@ export class Etcd {
       [this.#driver, this.#namespace] = [options.driver, options.namespace];
       return;
     }
-    checkOptions(options, ["user", "password", "timeoutMs", "tls", "fetch"], "Etcd");
-    const { user, password, timeoutMs, tls } = options;
+    checkOptions(options, ["protocol", "user", "password", "timeoutMs", "tls", "fetch"], "Etcd");
+    const { protocol = "json", user, password, timeoutMs, tls } = options;
+    checkWord(protocol, ["json", "grpc"], "protocol");
+    const isGrpc = protocol === "grpc";
+    if (isGrpc && options.fetch !== undefined) throw new ArgumentError('fetch does not work with the protocol "grpc"');
     const texts = typeof endpoints === "string" ? [endpoints] : [...endpoints];
     const urls = texts.map(parseEndpoint);
     if (tls !== undefined) checkOptions(tls, ["ca", "cert", "key", "passphrase", "servername"], "tls");
@@ -93,8 +99,8 @@ export class Etcd {
     const isBrowser = pageUrl() !== undefined;
     const maxInFlight = isBrowser ? MAX_IN_FLIGHT_IN_BROWSERS : undefined;
     const seed = Math.floor(Math.random() * 2 ** 53);
-    const machine = new ClusterClient({ endpoints: texts, user, password, timeoutMs, maxInFlight, seed, isBrowser });
-    this.#driver = new Driver(machine, transportFor(urls, tls, options.fetch));
+    const machine = new ClusterClient({ endpoints: texts, user, password, timeoutMs, maxInFlight, seed, isBrowser, isGrpc });
+    this.#driver = new Driver(machine, isGrpc ? grpcTransport(urls, tls) : transportFor(urls, tls, options.fetch));
     this.#namespace = new Uint8Array();
   }
 

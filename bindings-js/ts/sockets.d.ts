@@ -38,7 +38,8 @@ declare module "node:buffer" {
     allocUnsafeSlow(size: number): Buffer;
     byteLength(text: string): number;
     from(memory: ArrayBufferLike, offset: number, length: number): Buffer;
-    from(text: string, encoding: "latin1"): Buffer;
+    from(text: string, encoding: "latin1" | "utf8"): Buffer;
+    concat(parts: readonly Uint8Array[]): Buffer;
   };
   export const constants: { readonly MAX_STRING_LENGTH: number };
   export function isAscii(bytes: Uint8Array): boolean;
@@ -72,8 +73,51 @@ declare module "node:https" {
   }
   export function request(options: object, respond: (response: Response) => void): Request;
 }
-declare module "node:zlib" {
-  export function deflateRawSync(text: string): { toString(encoding: "base64url"): string };
+declare module "node:stream" {
+  export class Duplex {
+    constructor(options: { read(): void; write(data: Uint8Array, encoding: string, done: () => void): void });
+    push(data: Uint8Array): boolean;
+  }
+}
+declare module "node:http2" {
+  import type { Socket } from "node:net";
+  import type { Duplex } from "node:stream";
+  export type Headers = Readonly<Record<string, string | number | undefined>>;
+  interface Stream {
+    readonly closed: boolean;
+    readonly destroyed: boolean;
+    on(event: "data", listener: (data: Uint8Array) => void): this;
+    on(event: "end" | "close" | "wantTrailers", listener: () => void): this;
+    on(event: "response" | "trailers", listener: (headers: Headers) => void): this;
+    on(event: "error", listener: (error: Error) => void): this;
+    write(data: Uint8Array, written: () => void): boolean;
+    end(data?: Uint8Array): this;
+    close(code: number): void;
+    destroy(): void;
+  }
+  export interface ServerHttp2Stream extends Stream {
+    readonly headersSent: boolean;
+    respond(headers: Headers, options: { endStream?: boolean; waitForTrailers?: boolean }): void;
+    sendTrailers(trailers: Headers): void;
+  }
+  export interface Http2Session {
+    readonly closed: boolean;
+    readonly destroyed: boolean;
+    readonly connecting: boolean;
+    on(event: "stream", listener: (stream: ServerHttp2Stream, headers: Headers) => void): this;
+    on(event: "close" | "goaway", listener: () => void): this;
+    on(event: "connect", listener: (session: this, socket: Socket) => void): this;
+    on(event: "error", listener: (error: Error) => void): this;
+    request(headers: Headers): Stream;
+    setLocalWindowSize(bytes: number): void;
+    ref(): void;
+    unref(): void;
+    close(): void;
+    destroy(): void;
+  }
+  export function connect(authority: string, options: object): Http2Session;
+  export function performServerHandshake(socket: Duplex, options: object): Http2Session;
+  export const constants: { readonly NGHTTP2_CANCEL: number };
 }
 declare module "node:fs" {
   export function mkdtempSync(prefix: string): string;

@@ -21,6 +21,21 @@ impl From<Arc<ClientConfig>> for Settings {
     }
 }
 
+impl Settings {
+    /// Returns these settings with HTTP/2 as their only application protocol.
+    #[cfg(feature = "grpc")]
+    pub(crate) async fn for_http2(&self) -> io::Result<Self> {
+        let mut config = Arc::unwrap_or_clone(self.load().await?);
+        config.alpn_protocols = vec![b"h2".into()];
+        Ok(Arc::new(config).into())
+    }
+
+    async fn load(&self) -> io::Result<Arc<ClientConfig>> {
+        let load = || async { tokio::task::spawn_blocking(default_config).await? };
+        self.0.get_or_try_init(load).await.cloned()
+    }
+}
+
 /// Loads the system's certificates, which blocks.
 fn default_config() -> io::Result<Arc<ClientConfig>> {
     let mut roots = RootCertStore::empty();
@@ -41,8 +56,7 @@ pub(crate) async fn encrypt(
     host: String,
     settings: Settings,
 ) -> io::Result<Box<TlsStream<TcpStream>>> {
-    let load = || async { tokio::task::spawn_blocking(default_config).await? };
-    let config = Arc::clone(settings.0.get_or_try_init(load).await?);
+    let config = settings.load().await?;
     let name = ServerName::try_from(host).map_err(io::Error::other)?;
     TlsConnector::from(config).connect(name, stream).await.map(Box::new)
 }

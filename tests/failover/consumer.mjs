@@ -4,9 +4,9 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Etcd } from "quorate/etcd";
 
-const [name, folder, user, password, ttl, ...urls] = process.argv.slice(2);
+const [protocol, name, folder, user, password, ttl, ...urls] = process.argv.slice(2);
 const [ca, cert, key] = ["ca.crt", "client.crt", "client.key"].map((file) => readFileSync(`${folder}/${file}`));
-const etcd = new Etcd(urls, { user, password, tls: { ca, cert, key } }).namespace("app/");
+const etcd = new Etcd(urls, { protocol, user, password, tls: { ca, cert, key } }).namespace("app/");
 const print = (...words) => console.log(words.join(" "));
 const text = (bytes) => new TextDecoder().decode(bytes);
 

@@ -19,12 +19,17 @@ type Failure = Box<dyn std::error::Error>;
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), Failure> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    let [name, folder, user, password, ttl, urls @ ..] = &arguments[..] else {
+    let [protocol, name, folder, user, password, ttl, urls @ ..] = &arguments[..] else {
         return Err("too few arguments".into());
     };
     let mut config = Config::new(urls);
     (config.user, config.password) = (Some(user.clone()), Some(password.clone()));
-    let etcd = Etcd::with_tls(config, Arc::new(tls(folder)?))?.namespace("app/");
+    let tls = Arc::new(tls(folder)?);
+    let etcd = match &**protocol {
+        "grpc" => Etcd::with_grpc(config, Some(tls))?,
+        _ => Etcd::with_tls(config, tls)?,
+    };
+    let etcd = etcd.namespace("app/");
     tokio::select! {
         failed = consume(&etcd, ttl.parse()?) => failed?,
         failed = watch(&etcd) => failed?,

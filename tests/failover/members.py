@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import shutil
 import signal
 import socket
 import subprocess
@@ -16,10 +17,11 @@ def start_thread(work, *arguments):
     threading.Thread(target=work, args=arguments, daemon=True).start()
 
 
-def certificate(folder, name):
+def certificate(folder, name, common_name=None):
     """Writes `NAME.crt` and `NAME.key`. etcd's gateway refuses a client certificate that has a Common Name."""
     command = ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2"]
-    command += ["-subj", f"/O={name}", "-out", folder / f"{name}.crt", "-keyout", folder / f"{name}.key"]
+    subject = f"/CN={common_name}" if common_name else f"/O={name}"
+    command += ["-subj", subject, "-out", folder / f"{name}.crt", "-keyout", folder / f"{name}.key"]
     if name != "ca":
         command += ["-CA", folder / "ca.crt", "-CAkey", folder / "ca.key"]
         command += ["-addext", "subjectAltName=IP:127.0.0.1", "-addext", "basicConstraints=CA:FALSE"]
@@ -80,6 +82,12 @@ class Members:
         self.folder, self.processes, self.login = folder, {}, []
         for name in ("ca", "server", "client"):
             certificate(folder, name)
+        self.login_folder = folder / "login"
+        """Like `folder`, but with a client certificate that logs in as `USER`."""
+        self.login_folder.mkdir()
+        for name in ("ca.crt", "ca.key"):
+            shutil.copy(folder / name, self.login_folder)
+        certificate(self.login_folder, "client", USER)
         ports = [reserve_port(stack) for _ in range(6)]
         self.urls, self.peer_ports = [f"https://127.0.0.1:{port}" for port in ports[:3]], ports[3:]
         self.relays = [Relay(port) for port in self.peer_ports]

@@ -20,7 +20,7 @@ from etcd_checker import Write, outages, violations
 from members import PASSWORD, USER, Members, start_thread
 
 HERE = Path(__file__).parent
-DRIVERS = ("asyncio", "node", "tokio")
+DRIVERS = ("asyncio", "node", "tokio", "node-grpc", "tokio-grpc")
 TTL_SECONDS = 10
 PATIENCE_SECONDS = 120
 """The time without progress after which the consumers count as stuck."""
@@ -33,7 +33,10 @@ class Consumer:
 
     def __init__(self, command, name, members, stack):
         self.name, self.report = name, []
-        arguments = [name, members.folder, USER, PASSWORD, str(TTL_SECONDS), *members.urls]
+        # Over gRPC, the last two consumers log in by their certificate, and the others with tokens.
+        by_certificate = "grpc" in command and name in ("c3", "c4")
+        login = [members.login_folder, "", ""] if by_certificate else [members.folder, USER, PASSWORD]
+        arguments = [name, *login, str(TTL_SECONDS), *members.urls]
         self.process = subprocess.Popen([*command, *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         stack.callback(self.process.wait)
         stack.callback(self.process.kill)
@@ -172,8 +175,10 @@ def main():
     options = parser.parse_args()
     commands = {
         "asyncio": [sys.executable, "-u", HERE / "consumer.py"],
-        "node": ["node", HERE / "consumer.mjs"],
-        "tokio": [options.tokio_consumer],
+        "node": ["node", HERE / "consumer.mjs", "json"],
+        "tokio": [options.tokio_consumer, "json"],
+        "node-grpc": ["node", HERE / "consumer.mjs", "grpc"],
+        "tokio-grpc": [options.tokio_consumer, "grpc"],
     }
     name = options.driver or "all-drivers"
     chosen = [commands[options.driver]] if options.driver else list(commands.values())

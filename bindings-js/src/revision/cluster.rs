@@ -1,4 +1,4 @@
-//! The client of an etcd cluster, over the JSON gateway.
+//! The client of an etcd cluster, over the JSON gateway or gRPC.
 #![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
 use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output};
@@ -29,12 +29,13 @@ struct Settings {
     max_in_flight: u32,
     seed: u64,
     is_browser: bool,
+    is_grpc: bool,
 }
 
 /// An output as the wrapper decodes it.
 #[derive(Serialize)]
 enum JsOutput {
-    Send(u64, u32, bool, bool, String, Vec<(&'static str, String)>, String),
+    Send(u64, u32, bool, bool, String, Vec<(&'static str, String)>, Body),
     Abort(u64),
     Responded(u64, Response),
     RespondedRaw(u64, String),
@@ -42,6 +43,15 @@ enum JsOutput {
     Failed(u64, &'static str, String, Option<u32>),
     Ready(u64),
     Closed,
+}
+
+/// Bytes that are encoded in one piece, and not as a list.
+struct Body(Vec<u8>);
+
+impl Serialize for Body {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(&self.0)
+    }
 }
 
 /// The inbox holds the settings.
@@ -53,9 +63,10 @@ pub fn cluster_of(len: usize) -> Option<RawCluster> {
     (config.timeout_ms, config.health_interval_ms) = (settings.timeout_ms, settings.health_interval_ms);
     config.max_in_flight = settings.max_in_flight;
     let client = or_report(ClusterClient::new(config))?;
-    let http = match settings.is_browser {
-        true => HttpClient::for_browser(client),
-        false => HttpClient::new(client),
+    let http = match (settings.is_grpc, settings.is_browser) {
+        (true, _) => HttpClient::for_grpc(client),
+        (false, true) => HttpClient::for_browser(client),
+        (false, false) => HttpClient::new(client),
     };
     Some(RawCluster { http })
 }
@@ -137,6 +148,10 @@ impl RawCluster {
         self.http.ended(stream as u64, status, now as u64);
     }
 
+    pub fn trailers(&mut self, stream: f64, status: &str, message: &str, now: f64) {
+        self.http.trailers(stream as u64, status, message, now as u64);
+    }
+
     /// `failure` is an index into the wrapper's list.
     pub fn failed(&mut self, stream: f64, failure: u8, cause: &str, now: f64) {
         let failure = match failure {
@@ -173,7 +188,6 @@ impl RawCluster {
 fn convert(output: Output<HttpRequest>) -> Option<JsOutput> {
     Some(match output {
         Output::Send(request) => {
-            let body = String::from_utf8_lossy(&request.body).into();
             let HttpRequest { stream, member, .. } = request;
             JsOutput::Send(
                 stream,
@@ -182,7 +196,7 @@ fn convert(output: Output<HttpRequest>) -> Option<JsOutput> {
                 request.is_watch,
                 request.path,
                 request.headers,
-                body,
+                Body(request.body),
             )
         }
         Output::Abort { stream } => JsOutput::Abort(stream),

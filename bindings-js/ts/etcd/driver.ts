@@ -93,6 +93,12 @@ export class Driver implements Listener {
     this.flush();
   }
 
+  trailers(stream: number, status: string, message: string): void {
+    this.#aborts.delete(stream);
+    this.machine.trailers(stream, status, message, this.now());
+    this.flush();
+  }
+
   failed(stream: number, failure: HttpFailure, cause: string): void {
     this.#aborts.delete(stream);
     this.machine.failed(stream, failure, cause, this.now());

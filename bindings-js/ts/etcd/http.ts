@@ -18,10 +18,11 @@ export interface TlsOptions {
   readonly servername?: string;
 }
 
-/** @internal The receiver of a response. After `ended` or `failed`, it ignores further calls. */
+/** @internal The receiver of a response. After `ended`, `trailers` or `failed`, it ignores further calls. */
 export interface Listener {
   received(stream: number, status: number, piece: Uint8Array): void;
   ended(stream: number, status: number): void;
+  trailers(stream: number, status: string, message: string): void;
   failed(stream: number, failure: HttpFailure, cause: string): void;
 }
 
@@ -32,9 +33,10 @@ export interface Transport {
   close(): void;
 }
 
-/** The time after which an unused connection is closed. Firewalls forget idle connections without telling either end. */
-const IDLE_MS = 25_000;
-const TCP_KEEPALIVE_MS = 15_000;
+/** @internal The time after which an unused connection is closed. Firewalls forget idle connections without telling either end. */
+export const IDLE_MS = 25_000;
+/** @internal */
+export const TCP_KEEPALIVE_MS = 15_000;
 /** Node's codes for a failed handshake. In TLS 1.3, the server's verdict on a client certificate arrives on a read. */
 const HANDSHAKE_REJECTED = /CERT|UNABLE_TO_VERIFY|UNKNOWN_CA|INVALID_PURPOSE|HANDSHAKE_FAILURE|PROTOCOL_VERSION|WRONG_VERSION_NUMBER/u;
 
@@ -43,12 +45,17 @@ interface Runtime {
   readonly navigator?: { readonly userAgent?: string };
 }
 
-/** @internal */
-export function transportFor(urls: readonly URL[], tls: TlsOptions | undefined, customFetch: typeof fetch | undefined): Transport {
-  // Other runtimes imitate Node's modules, but do better with their own `fetch`.
+/** @internal Returns a function that loads Node's modules, or `undefined` elsewhere. Other runtimes imitate them, but do better with their own `fetch`. */
+export function nodeModules(): ((name: string) => unknown) | undefined {
   const { process, navigator } = globalThis as Runtime;
   const isNode = (navigator?.userAgent ?? "Node.js").startsWith("Node.js") && process?.getBuiltinModule !== undefined;
-  if (isNode && customFetch === undefined) return nodeTransport(urls, tls, (name) => process.getBuiltinModule?.(name) as typeof Https);
+  return isNode ? (name) => process.getBuiltinModule?.(name) : undefined;
+}
+
+/** @internal */
+export function transportFor(urls: readonly URL[], tls: TlsOptions | undefined, customFetch: typeof fetch | undefined): Transport {
+  const load = nodeModules();
+  if (load && customFetch === undefined) return nodeTransport(urls, tls, (name) => load(name) as typeof Https);
   if (tls !== undefined) throw new ArgumentError("tls works only in Node, and not together with fetch; pass a fetch that has these settings");
   return fetchTransport(urls, customFetch);
 }
@@ -81,8 +88,8 @@ function nodeTransport(urls: readonly URL[], tls: TlsOptions | undefined, load: 
   };
 }
 
-/** Parses the certificate and the key now. Otherwise every request would throw. */
-function checkCredentials(tls: TlsOptions, module: typeof Tls): void {
+/** @internal Parses the certificate and the key now. Otherwise every request would throw. */
+export function checkCredentials(tls: TlsOptions, module: typeof Tls): void {
   try {
     module.createSecureContext(tls);
   } catch (cause) {
@@ -108,7 +115,8 @@ function fetchTransport(urls: readonly URL[], customFetch: typeof fetch | undefi
   };
 }
 
-function prefixOf(url: URL): string {
+/** @internal */
+export function prefixOf(url: URL): string {
   return url.pathname.replace(/\/$/u, "");
 }
 
@@ -120,8 +128,8 @@ interface SystemError {
   readonly errors?: readonly SystemError[];
 }
 
-/** Returns the stage and the cause of a failure. Browsers reveal neither, so theirs count as lost. */
-function classify(thrown: unknown): [HttpFailure, string] {
+/** @internal Returns the stage and the cause of a failure. Browsers reveal neither, so theirs count as lost. */
+export function classify(thrown: unknown): [HttpFailure, string] {
   const error = (thrown as SystemError | undefined)?.cause ?? (thrown as SystemError | undefined) ?? {};
   // A host name with several addresses has an error for each.
   const attempts = error.errors ?? [error];

@@ -29,6 +29,8 @@ export interface ClusterConfig {
   readonly seed?: number | undefined;
   /** Whether to omit the header `Grpc-Metadata-hasleader`, which etcd does not allow from web pages. Default false. */
   readonly isBrowser?: boolean | undefined;
+  /** Whether to speak gRPC. Send the requests over HTTP/2 then, and report their status to {@link ClusterClient.trailers}. Default false. */
+  readonly isGrpc?: boolean | undefined;
 }
 
 /**
@@ -49,8 +51,10 @@ export interface HttpRequest {
   readonly path: string;
   /** The header fields. */
   readonly headers: Readonly<Record<string, string>>;
-  /** The JSON body. */
+  /** The JSON body; empty for gRPC. */
   readonly body: string;
+  /** The body of a gRPC request: a message with its length prefix. */
+  readonly message?: Uint8Array;
 }
 
 /**
@@ -85,6 +89,7 @@ const settings = struct<ClusterConfig>(
     maxInFlight: count(64),
     seed: count(),
     isBrowser: flag,
+    isGrpc: flag,
   },
   ["endpoints"],
 );
@@ -205,6 +210,13 @@ export class ClusterClient {
     this.#run({ stream, status, now }, (client) => client.ended(stream, status, now));
   }
 
+  /** Call this instead of {@link ended} when a gRPC response is complete, with its `grpc-status` and `grpc-message`. */
+  trailers(stream: number, status: string, message: string, now: number): void {
+    checkText(status, "status");
+    checkText(message, "message");
+    this.#run({ stream, now }, (client) => client.trailers(stream, status, message, now));
+  }
+
   /** Call this when an {@link HttpRequest} fails. `cause` appears in error messages. */
   failed(stream: number, failure: HttpFailure, cause: string, now: number): void {
     checkWord(failure, FAILURES, "failure");
@@ -261,6 +273,7 @@ function takeOutput(from: Reader): ClusterOutput {
       const head = { stream: from.count(), member: from.count(), isUrgent: flag.take(from), isWatch: flag.take(from), path: from.text() };
       const headers: Record<string, string> = {};
       for (let remaining = from.count(); remaining > 0; remaining -= 1) headers[from.text()] = from.text();
+      if (headers["content-type"] === "application/grpc") return { kind: "send", ...head, headers, body: "", message: from.bytes() };
       return { kind: "send", ...head, headers, body: from.text() };
     }
     case 1:

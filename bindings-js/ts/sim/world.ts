@@ -246,6 +246,11 @@ export class World {
     return of(() => made(raw.world_from_script(toInbox(script))));
   }
 
+  /** @internal */
+  get raw(): raw.RawWorld {
+    return this.#handle.live;
+  }
+
   /** {@core} */
   run(): Report {
     const world = this.#handle.live;
@@ -569,7 +574,8 @@ function simError(): SimError {
   return Object.assign(new SimError(raw.error_code(), raw.error_message()), subject && { subject: Number(subject) });
 }
 
-function ask<T>(run: () => T): T {
+/** @internal */
+export function ask<T>(run: () => T): T {
   try {
     return run();
   } catch (cause) {
@@ -584,8 +590,8 @@ function text(): string {
   return decoder.decode(fromOutbox());
 }
 
-/** What a call leaves as JSON. */
-function shown<T>(run: () => void): T {
+/** @internal What a call leaves as JSON. */
+export function shown<T>(run: () => void): T {
   ask(run);
   return parse(text()) as T;
 }

@@ -3,17 +3,12 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { env } from "node:process";
-import { deflateRawSync } from "node:zlib";
-import type { World } from "../sim/world.js";
-
-/** The longest script that Quorum Lab takes from a link. */
-const LINKED = 200_000;
+import { raw, toInbox } from "../sim/wasm.js";
+import { type World, shown } from "../sim/world.js";
 
 export function report(world: World): string {
-  const script = world.toScript();
   const path = join(mkdtempSync(join(tmpdir(), "quorate-")), "run.txt");
-  writeFileSync(path, script);
-  const lines = [`${world.guestReport()}script: ${path}`];
-  if (script.length <= LINKED) lines.push(`watch it: ${env["QUORATE_LAB"] ?? "http://127.0.0.1:4173/"}#run=${deflateRawSync(script).toString("base64url")}`);
-  return lines.join("\n");
+  writeFileSync(path, world.toScript());
+  const lab = env["QUORATE_LAB"];
+  return shown(() => raw.linked_report(world.raw, toInbox(lab === undefined ? path : `${path}\0${lab}`)));
 }

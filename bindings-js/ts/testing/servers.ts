@@ -2,7 +2,8 @@
 import { checkText } from "../check.js";
 import { ArgumentError, describe } from "../error.js";
 import type { Findings } from "../sim/guest.js";
-import { type Duration, MILLISECOND, SECOND, type Settings, World } from "../sim/world.js";
+import { raw } from "../sim/wasm.js";
+import { type Duration, MILLISECOND, SECOND, type Settings, World, ask, shown } from "../sim/world.js";
 import { Listener } from "./listener.js";
 import { HOST } from "./port.js";
 import { report } from "./report.js";
@@ -25,15 +26,6 @@ export type ServersOptions = Settings & {
 /** Uses the servers, and throws if something is wrong. */
 export type Scenario = (servers: Servers) => unknown;
 
-const WORLDS = {
-  redis: ["sentinel", { servers: 1, sentinels: 1, quorum: 1 }],
-  sentinel: ["sentinel", {}],
-  cluster: ["cluster", {}],
-  etcd: ["revision", { nodes: 3 }],
-} as const;
-/** In microseconds. The clock follows real time, so the network is as fast as a loopback interface. */
-const NETWORK = { latency: 10, jitter: 5 };
-
 /** Simulated servers that any client can connect to. Machines count from 1. */
 export class Servers {
   /** Where all of them listen. */
@@ -52,10 +44,11 @@ export class Servers {
 
   /** Starts them, ready to serve. {@link close} stops them. */
   static async start(system: System, { realTime = false, ports = [], password, masterName, ...settings }: ServersOptions = {}): Promise<Servers> {
-    if (!Object.hasOwn(WORLDS, system)) throw new ArgumentError(`system must be one of ${Object.keys(WORLDS).join(", ")}, found ${describe(system)}`);
-    const [kind, defaults] = WORLDS[system];
-    const world = new World(kind as "revision", { ...NETWORK, ...defaults, ...settings });
-    world.until("converged == yes", 60 * SECOND);
+    const systems = shown<[System, string, [string, string][]][]>(() => raw.systems());
+    const [, kind, defaults] = systems.find(([name]) => name === system) ?? [];
+    if (!defaults) throw new ArgumentError(`system must be one of ${systems.map(([name]) => name).join(", ")}, found ${describe(system)}`);
+    const world = new World(kind as "revision", { ...Object.fromEntries(defaults), ...settings });
+    ask(() => raw.start_servers(world.raw));
     const { machines } = world.view();
     if (!Array.isArray(ports) || ports.length > machines.length || !ports.every((port) => Number.isInteger(port) && port >= 0 && port < 65_536)) {
       throw new ArgumentError(`ports must be at most ${machines.length} numbers from 0 to 65535, found ${describe(ports)}`);
@@ -65,7 +58,7 @@ export class Servers {
       checkText(value, name);
       world.act(`guest 0 set ${name} ${encodeURIComponent(value)}`);
     }
-    const listener = new Listener(world, realTime);
+    const listener = new Listener(world, realTime, system === "etcd");
     await listener.open(machines.map((_, index) => ports[index] ?? 0)).catch((error) => (listener.close(), Promise.reject(error)));
     return new Servers(system, world, listener, password, masterName ?? "m1");
   }

@@ -1,8 +1,10 @@
 /** A search for faults under which a scenario fails. */
 import { emitWarning, stderr } from "node:process";
 import { ArgumentError, QuorateError } from "../error.js";
+import { checkCount } from "../instance.js";
 import type { Fault } from "../sim/guest.js";
-import type { World } from "../sim/world.js";
+import { raw } from "../sim/wasm.js";
+import { type World, ask, shown } from "../sim/world.js";
 import { type Scenario, Servers, type ServersOptions, type System } from "./servers.js";
 
 /** How to search, and the settings of the worlds. With `seed`, every run has that seed. */
@@ -38,21 +40,23 @@ export class NoFaultsError extends QuorateError {}
 // The name is a string, so that it survives a minifier.
 Object.defineProperty(NoFaultsError.prototype, "name", { value: "NoFaultsError", configurable: true, writable: true });
 
-// A program's timing varies, so a failure may need several runs to show again.
-const RERUNS = 10;
-const CONFIRMATIONS = 3;
+/** A run that the simulator's search asks for. */
+interface PlannedRun {
+  readonly id: number;
+  readonly seed: number;
+  readonly faults: readonly Fault[];
+}
 
 /** A finished run. Its world is not freed yet. */
-interface Run {
-  readonly seed: number;
-  readonly planned: readonly Fault[];
-  /** The faults that took effect, with the times at which they did. */
-  readonly faults: readonly Fault[];
+interface Run extends PlannedRun {
   readonly servers: Servers;
   readonly failure: { readonly error: unknown } | undefined;
 }
 
-type Attempt = (seed: number, planned: readonly Fault[]) => Promise<Run>;
+type Verdict =
+  | { readonly kind: "passed"; readonly runs: number; readonly faults: [string, number][]; readonly summary: string }
+  | { readonly kind: "failed"; readonly id: number; readonly recurred: boolean }
+  | { readonly kind: "no_faults"; readonly message: string };
 
 /**
  * Runs a scenario under random faults, once for each seed, until it throws. Returns that run, without the faults that it does not need.
@@ -63,49 +67,58 @@ type Attempt = (seed: number, planned: readonly Fault[]) => Promise<Run>;
  */
 export async function storm(system: System, scenario: Scenario, options: StormOptions = {}): Promise<Trouble | undefined> {
   const hasFixedPorts = Array.isArray(options.ports) && options.ports.some(Boolean);
-  const { seed: onlySeed, seeds = 1000, jobs = hasFixedPorts ? 1 : 8, progress = printProgress, summary = printSummary, ...settings } = options;
+  const { seed: onlySeed, seeds = 1000, jobs = hasFixedPorts ? 1 : 8, progress = printProgress, summary, ...settings } = options;
   if (!(seeds >= 1 && jobs >= 1)) throw new ArgumentError(`seeds and jobs must be at least 1, found ${String(seeds)} and ${String(jobs)}`);
   if (hasFixedPorts && jobs > 1) throw new ArgumentError("runs on fixed ports need jobs to be 1");
-  const count = Math.floor(onlySeed === undefined ? seeds : Math.min(seeds, RERUNS));
-  const attempt: Attempt = async (seed, planned) => runScenario(await Servers.start(system, { ...settings, seed }), scenario, seed, planned);
-  const probe = await attempt(1, []);
+  const attempt = async (run: PlannedRun): Promise<Run> => runScenario(await Servers.start(system, { ...settings, seed: run.seed }), scenario, run);
+  if (onlySeed !== undefined) checkCount(Number(onlySeed), "seed");
+  const probe = await attempt({ id: 0, seed: 1, faults: [] });
   if (probe.failure) return troubleOf(probe, true);
   const { world } = probe.servers;
+  ask(() => {
+    raw.search_start(world.raw, seeds, onlySeed === undefined ? undefined : Number(onlySeed));
+  });
+  const failures = await performRuns(world, attempt, Math.min(jobs, seeds), progress);
+  const [verdict, warning] = shown<[Verdict, string | null]>(() => {
+    raw.search_verdict(world.raw);
+  });
+  world.free();
+  if (verdict.kind === "failed") return failures.filter(({ id }) => id === verdict.id).map((run) => troubleOf(run, verdict.recurred))[0];
+  if (warning) emitWarning(warning);
+  if (verdict.kind === "no_faults") throw new NoFaultsError("no_faults", verdict.message);
+  if (summary) summary(verdict.runs, Object.fromEntries(verdict.faults));
+  else stderr.write(`${verdict.summary}\n`);
+  return undefined;
+}
 
-  const kinds: Record<string, number> = {};
+/** Performs the runs of the search that `probe` holds, `jobs` at a time, until it has a verdict. Returns the failed ones. */
+async function performRuns(probe: World, attempt: (run: PlannedRun) => Promise<Run>, jobs: number, progress: typeof printProgress): Promise<Run[]> {
   const failures: Run[] = [];
-  let [started, done] = [0, 0];
+  const nextRun = (): PlannedRun | null =>
+    shown(() => {
+      raw.search_next_run(probe.raw);
+    });
+  // Shrinking has one run at a time, so the last worker that is left does it.
   const work = async (): Promise<void> => {
-    while (started < count && failures.length === 0) {
-      started++;
-      const seed = Number(onlySeed ?? started);
-      const run = await attempt(seed, world.aimedFaults(seed));
-      progress(++done, count);
-      for (const kind of run.faults.map(kindOf)) kinds[kind] = (kinds[kind] ?? 0) + 1;
+    for (let planned = nextRun(); planned; planned = nextRun()) {
+      const run = await attempt(planned);
+      const counts = shown<[number, number] | null>(() => {
+        raw.search_finished(probe.raw, run.id, run.servers.world.raw, run.faults.length, run.failure !== undefined);
+      });
+      if (counts) progress(...counts);
       if (run.failure) failures.push(run);
       else run.servers.world.free();
     }
   };
-  await Promise.all(Array.from({ length: Math.min(jobs, count) }, work));
-  const [isServed, { unsupported }, probeReport] = [world.hasServedGuests(), world.findings(), world.guestReport()];
-  world.free();
-  const [failed] = failures.sort((a, b) => a.seed - b.seed);
-  if (failed) {
-    const smallest = await shrink(failed, attempt);
-    return troubleOf(smallest, await recurs(smallest, attempt));
-  }
-  if (!isServed) throw new NoFaultsError("no_faults", `none of the scenario's commands succeeded, even without faults\n${probeReport}`.trim());
-  if (unsupported.length > 0) emitWarning(`the scenario uses commands that the simulator lacks: ${unsupported.join(", ")}`);
-  if (Object.keys(kinds).length === 0) throw new NoFaultsError("no_faults", `no fault took effect in ${String(count)} runs: the scenario ended before each of them`);
-  summary(count, kinds);
-  return undefined;
+  await Promise.all(Array.from({ length: jobs }, work));
+  return failures;
 }
 
-async function runScenario(servers: Servers, scenario: Scenario, seed: number, planned: readonly Fault[]): Promise<Run> {
+async function runScenario(servers: Servers, scenario: Scenario, run: PlannedRun): Promise<Run> {
   let failure: Run["failure"];
   let result: unknown;
   try {
-    for (const [after, action] of planned.flat()) servers.after(after, action);
+    for (const [after, action] of run.faults.flat()) servers.after(after, action);
     result = await scenario(servers);
   } catch (error) {
     failure = { error };
@@ -113,52 +126,21 @@ async function runScenario(servers: Servers, scenario: Scenario, seed: number, p
     servers.close();
   }
   if (Object.prototype.toString.call(result).endsWith("Generator]")) throw new ArgumentError("a scenario must not be a generator");
-  return { seed, planned, faults: appliedFaults(servers.world, planned.length), servers, failure };
+  return { ...run, servers, failure };
 }
 
-/** Returns those of the first `count` planned faults that took effect. The scenario's own plans follow them. */
-function appliedFaults(world: World, count: number): Fault[] {
-  const plans = world.plans();
-  const pairs = Array.from({ length: count }, (_, index) => plans.slice(2 * index, 2 * index + 2)).filter(([start]) => start?.applied);
-  return pairs.map((pair): Fault => pair.map(({ after, action }) => [after ?? 0, action])).sort((a, b) => (a[0]?.[0] ?? 0) - (b[0]?.[0] ?? 0));
-}
-
-/** Removes faults one at a time, as long as the scenario still fails. */
-async function shrink(failed: Run, attempt: Attempt): Promise<Run> {
-  for (const index of failed.planned.keys()) {
-    const run = await attempt(failed.seed, failed.planned.filter((_, other) => other !== index));
-    if (run.failure) return shrink(run, attempt);
-    run.servers.world.free();
-  }
-  return failed;
-}
-
-async function recurs({ seed, planned }: Run, attempt: Attempt): Promise<boolean> {
-  for (let tries = 0; tries < CONFIRMATIONS; tries++) {
-    const { servers, failure } = await attempt(seed, planned);
-    servers.world.free();
-    if (failure) return true;
-  }
-  return false;
-}
-
-function troubleOf({ seed, faults, servers, failure }: Run, recurred: boolean): Trouble {
+function troubleOf({ seed, faults: planned, servers, failure }: Run, recurred: boolean): Trouble {
   const error = failure?.error;
-  let remark = faults.length === 0 ? "The scenario fails without any fault.\n" : "";
-  if (!recurred) remark = `The failure did not recur in ${String(CONFIRMATIONS)} more runs, so the faults may not be its cause.\n`;
+  const faults = shown<Fault[]>(() => {
+    raw.applied_faults(servers.world.raw, planned.length);
+  });
+  const remark = shown<string>(() => {
+    raw.search_remark(faults.length > 0, recurred);
+  });
   const report = `seed ${String(seed)}: ${String(error)}\n${remark}${servers.report()}\nrepeat it: storm(..., { seed: ${String(seed)} })`;
   return { seed, faults, error, script: servers.world.toScript(), report, recurred };
 }
 
-function kindOf([start]: Fault): string {
-  return start?.[1].split(" ")[0] ?? "";
-}
-
 function printProgress(done: number, seeds: number): void {
   if (stderr.isTTY) stderr.write(`storm ${String(done)} of ${String(seeds)}\r`);
-}
-
-function printSummary(runs: number, faults: Readonly<Record<string, number>>): void {
-  const kinds = Object.entries(faults).map(([kind, count]) => `${String(count)} ${kind}`);
-  stderr.write(`storm: ${String(runs)} runs passed. Faults that took effect: ${kinds.join(", ")}\n`);
 }

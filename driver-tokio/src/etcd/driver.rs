@@ -13,7 +13,7 @@ use tokio::runtime::Handle;
 use tokio::sync::{oneshot, watch};
 use tokio::task::AbortHandle;
 
-use super::http::{Failure, Pools, classify};
+use super::http::{Failure, PoolId, Pools, classify};
 
 /// A smaller gain of the wall clock is drift.
 const MIN_SUSPENSION: Duration = Duration::from_secs(1);
@@ -29,7 +29,8 @@ struct State {
     clock: Clock,
     /// `None` once the client is closed.
     pools: Option<Pools>,
-    exchanges: HashMap<u64, AbortHandle>,
+    /// Each exchange's task, and its pool until the response has begun.
+    exchanges: HashMap<u64, (AbortHandle, Option<PoolId>)>,
     pending: HashMap<OperationId, oneshot::Sender<Result<Outcome, Error>>>,
     /// Dropping a sender wakes the tasks that wait for that recipe, or for the client to close.
     waiters: HashMap<OperationId, watch::Sender<()>>,
@@ -79,10 +80,10 @@ impl Clock {
 }
 
 impl Driver {
-    pub(super) fn new(client: ClusterClient, pools: Pools) -> Arc<Self> {
+    pub(super) fn new(http: HttpClient, pools: Pools) -> Arc<Self> {
         let (closing, mut closed) = watch::channel(());
         let state = State {
-            http: HttpClient::new(client),
+            http,
             clock: Clock {
                 elapsed: Duration::ZERO,
                 last: (Instant::now(), SystemTime::now()),
@@ -158,12 +159,20 @@ impl Driver {
             Output::Send(request) => {
                 let Some(pools) = &state.pools else { return };
                 let stream = request.stream;
+                let pool = pools.pool_for(&request);
                 let exchange = Arc::clone(self).exchange(stream, pools.send(request));
-                state
-                    .exchanges
-                    .insert(stream, self.runtime.spawn(exchange).abort_handle());
+                let task = self.runtime.spawn(exchange).abort_handle();
+                state.exchanges.insert(stream, (task, Some(pool)));
             }
-            Output::Abort { stream } => state.exchanges.remove(&stream).iter().for_each(AbortHandle::abort),
+            Output::Abort { stream } => {
+                let Some((task, unanswered)) = state.exchanges.remove(&stream) else {
+                    return;
+                };
+                task.abort();
+                if let (Some(pool), Some(pools)) = (unanswered, &mut state.pools) {
+                    pools.distrust(pool);
+                }
+            }
             Output::Done { id, result } => _ = state.pending.remove(&id).map(|sender| sender.send(result)),
             Output::Ready { id } => _ = state.waiters.remove(&id),
             Output::Closed => (state.pools, state.closing) = (None, None),
@@ -179,18 +188,28 @@ impl Driver {
         let read = async {
             let mut response = response.await?;
             let status = response.status().as_u16();
+            self.with_state(|state, _| state.exchanges.get_mut(&stream).and_then(|(_, pool)| pool.take()));
+            // A gRPC response without a body has its status in its headers.
+            let mut last_fields = std::mem::take(response.headers_mut());
             while let Some(frame) = response.body_mut().frame().await {
-                if let Some(data) = frame.map_err(|error| classify(&error, HttpFailure::Lost))?.data_ref() {
-                    self.with_state(|state, now| state.http.received(stream, status, data, now));
+                match frame.map_err(|error| classify(&error, HttpFailure::Lost))?.into_data() {
+                    Ok(data) => self.with_state(|state, now| state.http.received(stream, status, &data, now)),
+                    Err(frame) => last_fields = frame.into_trailers().unwrap_or_default(),
                 }
             }
-            Ok::<_, Failure>(status)
+            Ok::<_, Failure>((status, last_fields))
         };
         let result = read.await;
         self.with_state(|state, now| {
             state.exchanges.remove(&stream);
             match result {
-                Ok(status) => state.http.ended(stream, status, now),
+                #[cfg(feature = "grpc")]
+                Ok((_, fields)) if state.http.is_grpc() && fields.contains_key("grpc-status") => {
+                    let text = |name| fields.get(name).map(|value| String::from_utf8_lossy(value.as_bytes()));
+                    let [status, message] = ["grpc-status", "grpc-message"].map(|name| text(name).unwrap_or_default());
+                    state.http.trailers(stream, &status, &message, now);
+                }
+                Ok((status, _)) => state.http.ended(stream, status, now),
                 Err((stage, cause)) => state.http.failed(stream, stage, &cause, now),
             }
         });

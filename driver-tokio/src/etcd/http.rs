@@ -10,8 +10,8 @@ use std::time::Duration;
 use http_body_util::Full;
 use hyper::body::{Bytes, Incoming};
 use hyper::{Request, Response, Uri};
-use hyper_util::client::legacy::Client;
 use hyper_util::client::legacy::connect::{Connected, Connection};
+use hyper_util::client::legacy::{Builder, Client};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use quorate::revision::cluster::Error;
 use quorate::revision::gateway::{HttpFailure, HttpRequest};
@@ -31,26 +31,54 @@ const DEFAULT_PORT: u16 = 2379;
 /// The stage and the cause of a failed exchange.
 pub(super) type Failure = (HttpFailure, String);
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Protocol {
+    Json,
+    #[cfg(feature = "grpc")]
+    Grpc,
+}
+
 /// The connection pools of one client. Dropping it closes the idle connections.
 pub(super) struct Pools {
     /// Each member's URL with its port, and without a final slash.
     urls: Vec<String>,
-    usual: Client<Connector, Full<Bytes>>,
-    urgent: Client<Connector, Full<Bytes>>,
+    /// For each member, its usual pool and its urgent one, each with the number of times that it was replaced.
+    pools: Vec<(Client<Connector, Full<Bytes>>, u64)>,
+    builder: Builder,
+    connector: Connector,
 }
 
+/// A pool's index and generation.
+pub(super) struct PoolId(usize, u64);
+
 impl Pools {
-    pub(super) fn new(endpoints: &[String], tls: Tls) -> Result<Self, Error> {
+    pub(super) fn new(endpoints: &[String], tls: Tls, protocol: Protocol) -> Result<Self, Error> {
         let mut builder = Client::builder(TokioExecutor::new());
         builder.pool_idle_timeout(IDLE_TIMEOUT).pool_timer(TokioTimer::new());
+        #[cfg(feature = "grpc")]
+        builder.http2_only(protocol == Protocol::Grpc);
+        let urls = endpoints.iter().map(|endpoint| base_url(endpoint));
+        let connector = Connector { tls, protocol };
+        let new_pool = |_| (builder.build(connector.clone()), 0);
         Ok(Self {
-            urls: endpoints
-                .iter()
-                .map(|endpoint| base_url(endpoint))
-                .collect::<Result<_, _>>()?,
-            usual: builder.build(Connector(tls.clone())),
-            urgent: builder.build(Connector(tls)),
+            urls: urls.collect::<Result<_, _>>()?,
+            pools: (0..2 * endpoints.len()).map(new_pool).collect(),
+            builder,
+            connector,
         })
+    }
+
+    pub(super) fn pool_for(&self, request: &HttpRequest) -> PoolId {
+        let index = 2 * request.member as usize + usize::from(request.is_urgent);
+        PoolId(index, self.pools[index].1)
+    }
+
+    /// Call this when a request is aborted before its response. The network may have dropped its connection without
+    /// telling either end. HTTP/1 closes that connection, but HTTP/2 would use it again.
+    pub(super) fn distrust(&mut self, PoolId(index, generation): PoolId) {
+        if self.connector.protocol != Protocol::Json && self.pools[index].1 == generation {
+            self.pools[index] = (self.builder.build(self.connector.clone()), generation + 1);
+        }
     }
 
     /// Sends a request, and returns its response once the head has arrived. hyper repeats a request only if it had not
@@ -59,7 +87,7 @@ impl Pools {
         &self,
         request: HttpRequest,
     ) -> impl Future<Output = Result<Response<Incoming>, Failure>> + use<> {
-        let client = if request.is_urgent { &self.urgent } else { &self.usual };
+        let (client, _) = &self.pools[self.pool_for(&request).0];
         let url = format!("{}{}", self.urls[request.member as usize], request.path);
         let headers = request.headers.into_iter();
         let head = headers.fold(Request::post(url), |head, (name, value)| head.header(name, value));
@@ -131,7 +159,10 @@ fn is_rejection(error: &crate::rustls::Error, stage: HttpFailure) -> bool {
 
 /// Opens connections in the same way as the Redis client.
 #[derive(Clone)]
-struct Connector(Tls);
+struct Connector {
+    tls: Tls,
+    protocol: Protocol,
+}
 
 trait Socket: AsyncRead + AsyncWrite + Send + Unpin {}
 
@@ -162,7 +193,12 @@ impl Connector {
         let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
         let stream = connect(host, uri.port_u16().unwrap_or(DEFAULT_PORT), ADDRESSES_MS, KEEPALIVE_MS).await?;
         if uri.scheme_str() == Some("https") {
-            return Ok(TokioIo::new(crate::tls::encrypt(stream, host.into(), self.0).await?));
+            let tls = match self.protocol {
+                Protocol::Json => self.tls,
+                #[cfg(feature = "grpc")]
+                Protocol::Grpc => self.tls.for_http2().await?,
+            };
+            return Ok(TokioIo::new(crate::tls::encrypt(stream, host.into(), tls).await?));
         }
         Ok(TokioIo::new(Box::new(stream)))
     }

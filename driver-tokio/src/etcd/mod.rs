@@ -1,5 +1,5 @@
-//! A client of etcd, over its JSON gateway. [`ClusterClient`] makes the decisions: the member, logins, deadlines and
-//! retries.
+//! A client of etcd, over its JSON gateway or gRPC. [`ClusterClient`] makes the decisions: the member, logins,
+//! deadlines and retries.
 //!
 //! ```no_run
 //! use quorate_tokio::etcd::{self, Error};
@@ -29,15 +29,17 @@ use quorate::revision::client::{
 pub use quorate::revision::client::{Isolation, SnowflakeConfig, TrackerConfig};
 use quorate::revision::cluster::{ClusterClient, Outcome};
 pub use quorate::revision::cluster::{Config, Error};
+use quorate::revision::gateway::HttpClient;
 use quorate::revision::{
     Compare, DeleteRangeRequest, KeyValue, Namespace, PutRequest, RangeRequest, Request, Response, TxnRequest,
     TxnResponse, prefix_end,
 };
 
 use crate::link::Tls;
+use crate::rustls::ClientConfig;
 use driver::{Driver, Operation};
 pub use holders::{Changed, IdWorker, Leader, Lease, Lock, Observer, Watch};
-use http::Pools;
+use http::{Pools, Protocol};
 pub use transaction::Transaction;
 
 /// Creates a client with the default settings, given its members' URLs. It connects when it is first used.
@@ -85,26 +87,39 @@ impl Etcd {
     /// # Panics
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
     pub fn new(config: Config) -> Result<Self, Error> {
-        Self::with_settings(config, Tls::default())
+        Self::with_settings(config, None, Protocol::Json)
     }
 
     /// Creates a client like [`new`](Self::new), whose `https` endpoints use the given rustls settings, for example to
     /// present a client certificate.
-    pub fn with_tls(config: Config, tls: Arc<crate::rustls::ClientConfig>) -> Result<Self, Error> {
-        let is_https = |url: &String| url.get(..6).is_some_and(|scheme| scheme.eq_ignore_ascii_case("https:"));
-        match config.endpoints.iter().any(is_https) {
-            true => Self::with_settings(config, Tls::from(tls)),
-            false => Err(Error::InvalidArgument(
-                "TLS settings require an endpoint that begins with https://",
-            )),
-        }
+    pub fn with_tls(config: Config, tls: Arc<ClientConfig>) -> Result<Self, Error> {
+        Self::with_settings(config, Some(tls), Protocol::Json)
     }
 
-    fn with_settings(mut config: Config, tls: Tls) -> Result<Self, Error> {
+    /// Creates a client like [`new`](Self::new) that speaks gRPC. `tls` replaces the default rustls settings. Without a
+    /// user in `config`, etcd takes the Common Name of a client certificate as the user.
+    #[cfg(feature = "grpc")]
+    pub fn with_grpc(config: Config, tls: Option<Arc<ClientConfig>>) -> Result<Self, Error> {
+        Self::with_settings(config, tls, Protocol::Grpc)
+    }
+
+    fn with_settings(mut config: Config, tls: Option<Arc<ClientConfig>>, protocol: Protocol) -> Result<Self, Error> {
+        let is_https = |url: &String| url.get(..6).is_some_and(|scheme| scheme.eq_ignore_ascii_case("https:"));
+        if tls.is_some() && !config.endpoints.iter().any(is_https) {
+            return Err(Error::InvalidArgument(
+                "TLS settings require an endpoint that begins with https://",
+            ));
+        }
         config.seed ^= RandomState::new().hash_one(std::process::id());
-        let pools = Pools::new(&config.endpoints, tls)?;
+        let pools = Pools::new(&config.endpoints, tls.map(Tls::from).unwrap_or_default(), protocol)?;
+        let client = ClusterClient::new(config)?;
+        let client = match protocol {
+            Protocol::Json => HttpClient::new(client),
+            #[cfg(feature = "grpc")]
+            Protocol::Grpc => HttpClient::for_grpc(client),
+        };
         Ok(Self {
-            driver: Driver::new(ClusterClient::new(config)?, pools),
+            driver: Driver::new(client, pools),
             prefix: Vec::new(),
         })
     }

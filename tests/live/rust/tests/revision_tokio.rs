@@ -6,15 +6,20 @@ use quorate::revision::client::{Isolation, SnowflakeConfig};
 use quorate::revision::{PutRequest, RequestOp, TxnRequest};
 use quorate_live::etcd::Etcd as Server;
 use quorate_tokio::etcd::{self, Config, Error, Etcd};
+use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::watch;
 use tokio::time::timeout;
 
 /// The first member refuses connections.
-fn client(server: &Server) -> Etcd {
-    etcd::connect([
+fn config(server: &Server) -> Config {
+    Config::new([
         "http://127.0.0.1:1".into(),
         format!("http://127.0.0.1:{}/", server.port),
     ])
-    .unwrap()
+}
+
+fn client(server: &Server) -> Etcd {
+    etcd::connect(config(server).endpoints).unwrap()
 }
 
 #[tokio::test]
@@ -22,7 +27,12 @@ async fn keys_leases_and_watches() -> Result<(), Error> {
     let Some(server) = Server::start("tokio keys") else {
         return Ok(());
     };
-    let (etcd, large) = (client(&server), vec![0xff; 1 << 20]);
+    use_keys_leases_and_watches(client(&server)).await?;
+    use_keys_leases_and_watches(Etcd::with_grpc(config(&server), None)?).await
+}
+
+async fn use_keys_leases_and_watches(etcd: Etcd) -> Result<(), Error> {
+    let large = vec![0xff; 1 << 20];
     let team = etcd.namespace("team/");
     let mut watch = team.watch_prefix("")?;
     assert_eq!(watch.next().await?.events, []);
@@ -165,4 +175,59 @@ async fn bad_endpoints_are_reported_with_their_cause() {
         error.code() == "unreachable" && error.to_string().contains("refused"),
         "{error}"
     );
+}
+
+#[tokio::test]
+async fn grpc_logs_in_with_a_password() -> Result<(), Error> {
+    let Some(server) = Server::start("tokio login") else {
+        return Ok(());
+    };
+    let with_password = |password: &str| {
+        let mut config = config(&server);
+        (config.user, config.password) = (Some("root".into()), Some(password.into()));
+        Etcd::with_grpc(config, None)
+    };
+    let etcd = with_password("secret")?;
+    etcd.call("/v3/auth/user/add", r#"{"name":"root","password":"secret"}"#)
+        .await?;
+    etcd.call("/v3/auth/user/grant", r#"{"user":"root","role":"root"}"#)
+        .await?;
+    etcd.call("/v3/auth/enable", "{}").await?;
+    etcd.put("a", "1").await?;
+    assert_eq!(
+        with_password("wrong")?.get("a").await.unwrap_err().code(),
+        "auth_failed"
+    );
+    Ok(())
+}
+
+#[tokio::test]
+async fn grpc_replaces_a_connection_that_the_network_has_dropped_silently() -> Result<(), Error> {
+    let Some(server) = Server::start("tokio dropped") else {
+        return Ok(());
+    };
+    let (listener, port) = (TcpListener::bind("127.0.0.1:0").await.unwrap(), server.port);
+    let mut config = Config::new([format!("http://{}", listener.local_addr().unwrap())]);
+    config.timeout_ms = 60_000;
+    let (drop_all, dropped) = watch::channel(());
+    tokio::spawn(async move {
+        while let Ok((mut near, _)) = listener.accept().await {
+            let mut dropped = dropped.clone();
+            dropped.mark_unchanged();
+            tokio::spawn(async move {
+                let mut far = TcpStream::connect(("127.0.0.1", port)).await.unwrap();
+                tokio::select! {
+                    _ = tokio::io::copy_bidirectional(&mut near, &mut far) => {}
+                    _ = dropped.changed() => {}
+                }
+                std::future::pending::<()>().await;
+            });
+        }
+    });
+    let etcd = Etcd::with_grpc(config, None)?;
+    etcd.put("a", "1").await?;
+    drop_all.send_replace(());
+    assert!(timeout(Duration::from_millis(300), etcd.get("a")).await.is_err());
+    assert_eq!(etcd.get("a").await?, Some(b"1".into()));
+    Ok(())
 }
