@@ -71,7 +71,7 @@ export class QuorumLab extends LitElement {
   readonly #header = new Header(this, {
     opened: () => this.#session ?? this.#resp,
     show: (view) => this.#show(view),
-    open: (files) => void this.#openFiles(files),
+    open: (files) => void this.openFiles(files),
     lecture: () => this.#lecture(true),
   });
   readonly #stage = new Stage(() => this.requestUpdate());
@@ -491,11 +491,11 @@ export class QuorumLab extends LitElement {
   #drop = (event: DragEvent) => {
     if (this.#isBare || !event.dataTransfer?.types.includes("Files")) return;
     event.preventDefault();
-    if (event.type === "drop") void this.#openFiles([...event.dataTransfer.files]);
+    if (event.type === "drop") void this.openFiles([...event.dataTransfer.files]);
   };
 
   /** Opens what was saved: a run, or the logs of real servers. */
-  async #openFiles(files: readonly File[]): Promise<void> {
+  async openFiles(files: readonly File[]): Promise<void> {
     const isLatest = this.#claim();
     try {
       const { openFiles } = await import("./logs/open.js");
@@ -503,7 +503,7 @@ export class QuorumLab extends LitElement {
       if (!isLatest()) return;
       if (typeof opened === "string") return await this.load(opened);
       this.#leave();
-      this.#instead = () => opened({ language: this.#language, close: () => this.#show(this.view), simulate: (script) => void this.load(script), open: (files) => void this.#openFiles(files), refresh: () => this.#refresh() });
+      this.#instead = () => opened({ language: this.#language, close: () => this.#show(this.view), simulate: (script) => void this.load(script), open: (files) => void this.openFiles(files), refresh: () => this.#refresh() });
       this.#refresh();
     } catch (error) {
       this.#fail(error);

@@ -38,6 +38,12 @@ pub(crate) enum Tool {
     Micromamba,
     /// etcd with its command line client.
     Etcd,
+    /// Go, with etcd's client library.
+    Go,
+    /// A JDK, with JUnit 5.
+    JUnit,
+    /// The library `etcd3`, for the system's Python.
+    PythonEtcd3,
     Chromium,
     /// A font with Chinese glyphs. Without it, a browser draws boxes.
     ChineseFont,
@@ -73,6 +79,9 @@ impl Tool {
             Self::Redis => Source::Apt("redis-server"),
             Self::Micromamba => Source::Manual("install micromamba"),
             Self::Etcd => Source::Apt("etcd-server etcd-client"),
+            Self::Go => Source::Apt("golang-go golang-etcd-server-dev"),
+            Self::JUnit => Source::Apt("default-jdk-headless junit5"),
+            Self::PythonEtcd3 => Source::Apt("python3-etcd3"),
             Self::Chromium => Source::Apt("chromium"),
             Self::ChineseFont => Source::Apt("fonts-wqy-microhei"),
         }
@@ -100,6 +109,9 @@ impl Tool {
             Self::Redis => runs("redis-server", &["--version"]),
             Self::Micromamba => runs("micromamba", &["--version"]),
             Self::Etcd => runs("etcd", &["--version"]) && runs("etcdctl", &["version"]),
+            Self::Go => runs("go", &["version"]) && Path::new("/usr/share/gocode/src/go.etcd.io/etcd").is_dir(),
+            Self::JUnit => runs("javac", &["-version"]) && Path::new("/usr/share/java/junit-jupiter-api.jar").is_file(),
+            Self::PythonEtcd3 => runs("/usr/bin/python3", &["-c", "import etcd3"]),
             Self::Chromium => runs("chromium", &["--version"]),
             Self::ChineseFont => runs("sh", &["-c", "fc-list :lang=zh | grep -q ."]),
         }

@@ -41,10 +41,10 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   interop redis-py PATH         Run the command tests of the redis-py source tree at PATH against a real and a
                                 simulated server, and list the differences.
   dist [--only PART | --lab | --check]
-                                Build the release artifacts: dist/*.whl, dist/*.tgz, dist/c, dist/visualizer and
-                                dist/reference.
-                                --only      build one part: python, js, c, visualizer, reference, or wheels (Python
-                                            wheels for all supported platforms)
+                                Build the release artifacts: dist/*.whl, dist/*.tgz, dist/c, dist/command,
+                                dist/visualizer and dist/reference.
+                                --only      build one part: python, js, c, command, visualizer, reference, or wheels
+                                            (Python wheels for all supported platforms)
                                 --lab       build only dist/lab: the simulator for browsers, with safety rules that
                                             can be disabled for teaching
                                 --check     also run the package tests on the artifacts
@@ -53,8 +53,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 --commands  regenerate only the command methods, which needs no build
                                 --check     write nothing, and fail if they are out of date
   bench [SUITE] [--json]        Benchmark Quorate against other libraries. Runs all suites, or one of: client, cluster,
-                                drop-ins, etcd, failover, growth, raft, resp, revision, sentinel, simulator,
-                                slots, testing, visualizer.
+                                drop-ins, etcd, failover, growth, raft, resp, revision, sentinel, server,
+                                simulator, slots, testing, visualizer.
                                 --json      print one JSON object per result instead of a table
   conformance raft|sentinel|revision PATH...
                                 Replay etcd-io/raft's test scripts, or recordings of real sentinels or etcd, from the

@@ -10,7 +10,10 @@ use serde_json::Value;
 use pico_args::Arguments;
 
 use super::consumer::{C_TOOLS, c_program, run_c};
-use super::packages::{C_LIBRARY, Purpose, VISUALIZER, WHEEL, install, install_wheel, npm_tools, visualizer};
+use super::packages::{
+    C_LIBRARY, COMMAND, COMMAND_PATH, Purpose, VISUALIZER, WHEEL, command, install, install_wheel, npm_tools,
+    visualizer,
+};
 use super::{target, test};
 use crate::args;
 use crate::board::Progress;
@@ -36,6 +39,7 @@ const SUITES: &[(&str, &[Language])] = &[
     ("resp", &[Language::Rust, Language::Python, Language::JavaScript]),
     ("revision", &[Language::Rust]),
     ("sentinel", &[Language::Rust]),
+    (SERVER, &[]),
     // JavaScript runs the simulator as WebAssembly. Python runs the same native code as Rust.
     ("simulator", &[Language::Rust, Language::JavaScript]),
     ("slots", &[Language::Rust, Language::Python, Language::JavaScript]),
@@ -46,11 +50,12 @@ const SUITES: &[(&str, &[Language])] = &[
 const CLIENT: &str = "client";
 const DROP_INS: &str = "drop-ins";
 const FAILOVER: &str = "failover";
+const SERVER: &str = "server";
 /// Runs a program beside real servers, each side on a core of its own.
 const WITH_SERVERS: &str = "python3 benches/servers.py --pin";
 const PYTHON_PEERS: &str = "benches/python/requirements.txt";
 /// The suites that need neither the Rust benchmarks nor the workloads that those generate.
-const WITHOUT_RUST: [&str; 2] = ["etcd", "growth"];
+const WITHOUT_RUST: [&str; 3] = ["etcd", "growth", SERVER];
 /// The timeout for all suites of one language.
 const LIMIT: Duration = Duration::from_secs(2 * 60 * 60);
 /// The columns of the table. Times are nanoseconds for one `unit` of work.
@@ -75,6 +80,7 @@ pub(crate) fn bench(mut args: Arguments) -> Result<bool, String> {
     let names: Vec<&str> = benches.iter().map(|step| step.name).collect();
     let mut steps = test::installed(Purpose::Release);
     steps.extend(visualizer(Purpose::Release));
+    steps.extend(command());
     steps.extend(benches);
     let steps = plan::select(steps, |step| names.contains(&step.name));
     let progress = if json { Progress::Stderr } else { Progress::Stdout };
@@ -117,7 +123,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
     }
     let (environment, has_failover) = (target("consumer/bench"), suites.contains(&FAILOVER));
     let python = format!("{environment}/bin/python");
-    if has_failover || !wanted(Language::Python).is_empty() {
+    if has_failover || suites.contains(&SERVER) || !wanted(Language::Python).is_empty() {
         built.push("wheel for benches");
         steps.extend([
             Step::build(Language::Python, "peers of python")
@@ -130,6 +136,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
                 .run(install_wheel(&python, Purpose::Release)),
         ]);
     }
+    built.extend(suites.contains(&SERVER).then_some(COMMAND));
     if has_failover || !wanted(Language::JavaScript).is_empty() {
         built.extend([test::NODE_PACKAGE, "peers of node"]);
         steps.push(npm_tools("peers of node", "benches/js"));
@@ -173,6 +180,15 @@ fn benches(suites: &[&str]) -> Vec<Step> {
                 .exclusive("the machine")
                 .within(LIMIT)
                 .run(cmd(format!("{python} benches/failover/run.py {rust_benches}"))),
+        );
+    }
+    if suites.contains(&SERVER) {
+        steps.push(
+            Step::build(Language::Rust, "server bench")
+                .needs(&[Tool::Etcd])
+                .after(&built)
+                .exclusive("the machine")
+                .run(cmd(format!("{python} benches/server/run.py {COMMAND_PATH}"))),
         );
     }
     let python = format!("{python} benches/python/bench.py");

@@ -9,7 +9,8 @@ use std::fs;
 use pico_args::Arguments;
 
 use super::packages::{
-    C_LIBRARY, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, packages, python_tools, visualizer, wheels,
+    C_LIBRARY, COMMAND_LAB, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, WHEEL_LAB, add_lab_to_wheels, command,
+    packages, visualizer, wheels,
 };
 use super::{manual, test};
 use crate::args;
@@ -20,7 +21,7 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
     let only = args::choice(
         &mut args,
         "--only",
-        &["python", "js", "c", "visualizer", "reference", "wheels"],
+        &["python", "js", "c", "command", "visualizer", "reference", "wheels"],
     )?;
     let lab_only = args.contains("--lab");
     let check = args.contains("--check");
@@ -36,17 +37,27 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
         test::install_for_tests(Purpose::Release)
     });
     steps.extend(manual::reference(Purpose::Release));
+    steps.extend(command());
     let cross_compile = only.as_deref() == Some("wheels");
-    if cross_compile {
-        steps = vec![python_tools()];
-        steps.extend(wheels());
-    }
+    let wheels = if cross_compile { wheels() } else { Vec::new() };
+    let built = Vec::from_iter(wheels.iter().map(|step| step.name));
+    steps.extend(wheels);
+    steps.push(add_lab_to_wheels(if cross_compile { &built } else { &[WHEEL] }));
+    // The wheel is installed and inspected only once it is complete. Built alone, it has no Lab.
+    let steps = steps
+        .into_iter()
+        .map(|step| match step.name != WHEEL_LAB && step.after.contains(&WHEEL) {
+            true => step.after(&[WHEEL_LAB]),
+            false => step,
+        });
+    let steps = steps.collect();
     let steps = plan::select(steps, |step| match only.as_deref() {
-        _ if cross_compile => true,
+        _ if cross_compile => step.name == WHEEL_LAB,
         _ if lab_only => step.name == LAB,
         Some("python") => step.name == WHEEL,
         Some("js") => step.name == NPM_PACKAGE,
         Some("c") => step.name == C_LIBRARY,
+        Some("command") => step.name == COMMAND_LAB,
         Some("reference") => step.name == manual::REFERENCE,
         Some(_) => step.name == VISUALIZER,
         None => true,
@@ -89,6 +100,8 @@ fn list(folder: &str) -> Result<(), String> {
         let data = fs::symlink_metadata(&path).map_err(fault)?;
         if path.ends_with("reference") {
             println!("  {:>9}  {}/{{python,js}}/index.html", "", path.display());
+        } else if path.ends_with("share/quorate/lab") {
+            println!("  {:>9}  {}/index.html", "", path.display());
         } else if data.is_dir() {
             list(&path.display().to_string())?;
         } else {

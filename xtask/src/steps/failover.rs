@@ -34,5 +34,7 @@ pub(crate) fn steps() -> Vec<Step> {
         long_run("etcd failover, asyncio", "asyncio"),
         long_run("etcd failover, node", "node"),
         long_run("etcd failover, tokio", "tokio"),
+        long_run("etcd failover, node over gRPC", "node-grpc"),
+        long_run("etcd failover, tokio over gRPC", "tokio-grpc"),
     ]
 }

@@ -1,6 +1,7 @@
 //! The commands, each a list of steps.
 
 pub(crate) mod bench;
+mod clients;
 pub(crate) mod conformance;
 pub(crate) mod consumer;
 pub(crate) mod demo;

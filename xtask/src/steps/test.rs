@@ -6,10 +6,10 @@ use pico_args::Arguments;
 
 use super::consumer::{self, C_TOOLS};
 use super::packages::{
-    BUILD, C_LIBRARY, LAB, NPM_PACKAGE, PYTHON, Purpose, REQUIREMENTS, VISUALIZER, WHEEL, absolute, build_folder,
-    install, install_wheel, packages, visualizer,
+    BUILD, C_LIBRARY, COMMAND, COMMAND_PATH, LAB, NPM_PACKAGE, PYTHON, Purpose, REQUIREMENTS, VISUALIZER, WHEEL,
+    absolute, build_folder, install, install_wheel, packages, visualizer,
 };
-use super::{VERSION, demo, failover, r#gen, lint, manual, target, torture};
+use super::{VERSION, clients, demo, failover, r#gen, lint, manual, target, torture};
 use crate::args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
@@ -111,6 +111,7 @@ fn steps() -> Vec<Step> {
     steps.extend(on_etcd_3_5());
     steps.extend(torture::steps());
     steps.extend(failover::steps());
+    steps.extend(clients::steps());
     steps.sort_by_key(|step| !matches!(step.count, Count::Nothing));
     steps
 }
@@ -154,6 +155,17 @@ pub(crate) fn package_tests(purpose: Purpose) -> Vec<Step> {
     steps.extend(c(purpose));
     if purpose == Purpose::Release {
         steps.extend(rules(purpose));
+        steps.push(
+            Step::new(Language::Python, "command tests", Count::Pytest)
+                .after(&[COMMAND, PYTHON_WHEEL])
+                .run(
+                    cmd(format!(
+                        "{} -m pytest -q -rs tests/python/test_command.py",
+                        tested_python()
+                    ))
+                    .env("QUORATE_COMMAND", absolute(COMMAND_PATH)),
+                ),
+        );
     }
     steps.extend([consumer::python(purpose), manual::examples(purpose)]);
     steps
@@ -189,6 +201,12 @@ fn rules(purpose: Purpose) -> Vec<Step> {
             format!("{dist}/quorate-{VERSION}-*.whl"),
         ),
         inspect(
+            Language::Rust,
+            "the command keeps all rules",
+            COMMAND,
+            COMMAND_PATH.into(),
+        ),
+        inspect(
             Language::C,
             "the C library keeps all rules",
             C_LIBRARY,
@@ -198,7 +216,7 @@ fn rules(purpose: Purpose) -> Vec<Step> {
 }
 
 /// The crates whose tests need only a compiler.
-const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio -p quorate-trace";
+const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-http2 -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio -p quorate-trace";
 
 /// Returns the steps that run the libraries' unit tests. They need a second build of each library, so it is
 /// unoptimized.
@@ -391,6 +409,9 @@ fn on_recent_servers(purpose: Purpose) -> Vec<Step> {
     ]
 }
 
+/// The step that copies the programs of etcd 3.5 to `target/etcd-3.5`.
+pub(crate) const ETCD_3_5: &str = "etcd 3.5";
+
 /// Returns the live tests against etcd 3.5, which [`REQUIREMENTS`] installs.
 fn on_etcd_3_5() -> Vec<Step> {
     const FOLDER: &str = "target/etcd-3.5";
@@ -401,18 +422,18 @@ fn on_etcd_3_5() -> Vec<Step> {
     );
     let step = |language, name, count, after| {
         Step::new(language, name, count)
-            .after(&["etcd 3.5", after])
+            .after(&[ETCD_3_5, after])
             .live_on(FOLDER)
     };
     vec![
-        Step::build(Language::Python, "etcd 3.5")
+        Step::build(Language::Python, ETCD_3_5)
             .after(&["pytest"])
             .run(cmd("sh -c").arg(copy)),
         step(Language::Rust, "rust live, etcd 3.5", Count::Cargo, "rust live tests").run(live("revision::")),
         step(Language::Python, "python live, etcd 3.5", Count::Pytest, PYTHON_WHEEL)
             .run(cmd(format!("{python} -m pytest -q -rs tests/live/python -k")).arg("etcd or revision")),
         step(Language::JavaScript, "node live, etcd 3.5", Count::Node, NODE_PACKAGE).run(cmd(
-            "node --test --test-reporter=spec tests/live/js/client-etcd.test.mjs tests/live/js/revision.test.mjs",
+            "node --test --test-reporter=spec tests/live/js/client-etcd.test.mjs tests/live/js/etcd-grpc.test.mjs tests/live/js/revision.test.mjs",
         )),
     ]
 }
@@ -486,10 +507,10 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
         step(
             "traces in a browser",
             Count::Node,
-            "node --test --test-reporter=spec tests/visualizer/trace.test.mjs",
+            "node --test --test-reporter=spec tests/visualizer/trace.test.mjs tests/visualizer/command.test.mjs",
         )
         .needs(&[Tool::Chromium])
-        .after(&[VISUALIZER]),
+        .after(&[VISUALIZER, PYTHON_WHEEL]),
         step("node live", Count::Node, "node tests/js/run.mjs live/js")
             .live()
             .uses(&[Tool::Etcd]),

@@ -1,6 +1,7 @@
-//! The steps that build the wheel, the npm tarball, the C library and the visualizer.
+//! The steps that build the wheel, the npm tarball, the C library, the command and the visualizer.
 
 mod c;
+mod command;
 mod javascript;
 mod python;
 mod visualizer;
@@ -11,11 +12,14 @@ use crate::cmd::{Cmd, cmd};
 use crate::step::Step;
 
 pub(crate) use c::{C_LIBRARY, c};
+pub(crate) use command::{COMMAND, COMMAND_LAB, COMMAND_PATH, command};
 pub(crate) use javascript::{
     DOCS_GENERATOR, NPM_PACKAGE, docs_generator, expand_docs, generate, generator, glue_generator, javascript,
     npm_tools,
 };
-pub(crate) use python::{PYTHON, REQUIREMENTS, WHEEL, install, install_wheel, maturin, python_tools, wheel};
+pub(crate) use python::{
+    PYTHON, REQUIREMENTS, WHEEL, WHEEL_LAB, add_lab_to_wheels, install, install_wheel, maturin, python_tools, wheel,
+};
 pub(crate) use visualizer::{DEMO_PAGE, LAB, VISUALIZER, demo_page, visualizer, visualizer_tools};
 pub(crate) use wheels::wheels;
 

@@ -1,6 +1,6 @@
 //! Builds the wheel, and installs the Python development tools.
 
-use super::{Purpose, VERSION};
+use super::{Purpose, VERSION, VISUALIZER};
 use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
 use crate::step::{Language, Step};
@@ -11,12 +11,22 @@ pub(crate) const PYTHON: &str = ".venv/bin/python";
 pub(crate) const REQUIREMENTS: &str = "bindings-python/requirements-dev.txt";
 /// The step that builds the wheel.
 pub(crate) const WHEEL: &str = "wheel";
+pub(crate) const WHEEL_LAB: &str = "lab in the wheel";
 
 pub(crate) fn wheel(purpose: Purpose) -> Step {
     Step::build(Language::Python, WHEEL)
         .after(&["python tools"])
         .exclusive(purpose.resource())
         .run(maturin("build", purpose).arg("--out").arg(purpose.dist()))
+}
+
+/// Returns the step that adds Quorum Lab to the release wheels that the steps `built` make.
+pub(crate) fn add_lab_to_wheels(built: &[&'static str]) -> Step {
+    let (site, dist) = (Purpose::Release.site(), Purpose::Release.dist());
+    Step::build(Language::Python, WHEEL_LAB)
+        .after(built)
+        .after(&[VISUALIZER])
+        .run(cmd(format!("{PYTHON} bindings-python/add_lab.py {site} {dist}")))
 }
 
 /// Returns a maturin command with the same cargo flags as [`Purpose::cargo`].

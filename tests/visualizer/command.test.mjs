@@ -1,0 +1,32 @@
+// `quorate lab` serves the Lab, with the given files opened.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { after, before, test } from "node:test";
+import { Browser, DIST } from "./browser.mjs";
+
+const ROOT = join(import.meta.dirname, "../..");
+
+let browser;
+before(async () => (browser = await Browser.start()));
+after(() => browser?.close());
+
+async function opened(t, ...files) {
+  // A release wheel has its own Lab.
+  const site = process.env.QUORATE_DIST ? ["--site", join(DIST, "visualizer/site")] : [];
+  const command = spawn(join(ROOT, "target/consumer/pytest/bin/quorate"), ["lab", "--port", "0", ...site, ...files], { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
+  t.after(() => command.kill());
+  const [url] = await once(command.stdout, "data");
+  return browser.open({ url: String(url).trim(), hash: "", still: true, ready: false });
+}
+
+test("a trace opens at its verdict", async (t) => {
+  const page = await opened(t, "examples/trace/samples/correct.jsonl");
+  assert.match(await page.locator(".verdict, .wrong").innerText({ timeout: 120_000 }), /^No violation found/u);
+});
+
+test("a script opens as its run", async (t) => {
+  const page = await opened(t, "tests/corpus/revision/scenarios/e09-proxy.txt");
+  await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run?.view.kind === "revision", undefined, { timeout: 120_000 });
+});

@@ -1,0 +1,39 @@
+//! `tests/clients`: other people's programs, unchanged, on the `quorate` command. They belong to `cargo xtask interop`.
+
+use super::packages::{absolute, npm_tools};
+use super::test::{ETCD_3_5, PYTHON_WHEEL, tested_python};
+use crate::cmd::cmd;
+use crate::env::Tool;
+use crate::report::Count;
+use crate::step::{Language, Step};
+
+const KUBERNETES: &str = "target/servers/kubernetes";
+const NPM_ETCD3: &str = "npm's etcd3";
+
+pub(crate) fn steps() -> Vec<Step> {
+    let pytest = |arguments: &str| cmd(format!("{} -m pytest -q -rs {arguments}", tested_python()));
+    let step = |name| {
+        Step::new(Language::Python, name, Count::Pytest)
+            .after(&[PYTHON_WHEEL])
+            .interop()
+    };
+    let server = absolute(&format!("{KUBERNETES}/bin/kube-apiserver"));
+    vec![
+        npm_tools(NPM_ETCD3, "benches/js").interop(),
+        Step::build(Language::Python, "kube-apiserver")
+            .interop()
+            .needs(&[Tool::Micromamba])
+            .stamp(format!("{KUBERNETES}/.quorate-stamp"), &[file!()])
+            .run(cmd(format!("rm -rf {KUBERNETES}")))
+            .run(cmd(format!(
+                "micromamba create -q -y --override-channels -c conda-forge -p ./{KUBERNETES} kubernetes-server=1.34.3"
+            ))),
+        step("etcd clients")
+            .after(&[NPM_ETCD3, ETCD_3_5])
+            .needs(&[Tool::Etcd, Tool::Go, Tool::JUnit, Tool::Node, Tool::PythonEtcd3])
+            .run(pytest("tests/clients --ignore tests/clients/test_kubernetes.py")),
+        step("kubernetes")
+            .after(&["kube-apiserver"])
+            .run(pytest("tests/clients/test_kubernetes.py").env("QUORATE_KUBE_APISERVER", server)),
+    ]
+}
