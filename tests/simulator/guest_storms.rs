@@ -41,8 +41,15 @@ fn has(run: &SearchRun, action: &str) -> bool {
 
 #[test]
 fn the_first_failure_shrinks_to_the_faults_that_it_needs_however_many_runs_overlap() {
+    let (_, all) = perform(FaultSearch::new(probe(), 200, None), 1, |_| false);
+    let has_cause = |run: &SearchRun| has(run, "pause") && has(run, "crash");
+    let first = all
+        .iter()
+        .find(|run| has_cause(run) && run.faults.len() == 4)
+        .unwrap()
+        .seed;
     let smallest = [1, 8].map(|jobs| {
-        let fails = |run: &SearchRun| has(run, "pause") && has(run, "crash");
+        let fails = |run: &SearchRun| has_cause(run) && run.seed >= first;
         let (verdict, runs) = perform(FaultSearch::new(probe(), 1_000, None), jobs, fails);
         let Verdict::Failed {
             id,
@@ -54,10 +61,7 @@ fn the_first_failure_shrinks_to_the_faults_that_it_needs_however_many_runs_overl
         };
         let run = runs.iter().find(|run| run.id == id).unwrap();
         assert!(fails(run) && run.faults.len() == 2 && remark.is_empty(), "{run:?}");
-        assert!(
-            runs.iter()
-                .any(|other| other.seed == run.seed && other.faults.len() > 2)
-        );
+        assert_eq!(run.seed, first);
         (run.seed, run.faults.clone())
     });
     assert_eq!(smallest[0], smallest[1]);

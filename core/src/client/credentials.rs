@@ -25,6 +25,8 @@ pub(super) struct Provider {
     renew_at: Option<u64>,
     /// While a request is unanswered, the time after which it counts as lost.
     asked_until: u64,
+    /// Whether it has been asked since its last answer, which includes that it has failed.
+    pub(super) is_unanswered: bool,
     /// Whether the last answer is for the user of the one before, so that connections may stay if it is refused.
     is_same_user: bool,
     /// Whether an open connection has refused the last answer.
@@ -85,6 +87,7 @@ impl Client {
             valid_until: lifetime_ms.map_or(u64::MAX, |lifetime| now.saturating_add(lifetime)),
             renew_at: lifetime_ms.map(|lifetime| now.saturating_add((lifetime / 5 * 4).max(MIN_RENEWAL_MS))),
             asked_until: 0,
+            is_unanswered: false,
         };
         if !is_applied {
             self.login(username, password, now);
@@ -157,6 +160,7 @@ impl Client {
 
     fn ask_provider(&mut self) {
         let provider = &mut self.provider;
+        provider.is_unanswered = true;
         if provider.asked_until <= self.now {
             provider.asked_until = self.now.saturating_add(self.config.connect_timeout_ms);
             self.outputs.push_back(Queued::CredentialsNeeded);

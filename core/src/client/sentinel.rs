@@ -299,7 +299,7 @@ impl Client {
         // The sentinels know the master, so the settings are right, and a failover may bring a server that answers.
         let awaits_failover = matches!(failure, Failure::NodeUnreachable { .. } | Failure::WrongRole { .. })
             && sentinels.refusal.is_none()
-            && !(sentinels.last_failure.as_ref()).is_some_and(|cause| cause.ends_with(NO_ANSWER_YET))
+            && !self.provider.is_unanswered
             && !self.config.has_legacy_rules
             && !matches!(self.connections[index].purpose, Purpose::Session(_));
         let (error, is_final) = match sentinels.refusal.take() {
