@@ -242,7 +242,7 @@ async fn change(servers: &Servers, verb: &str, body: &[u8]) -> Result<Response, 
         "advance" => {
             let duration = time(&parse::<Advance>(body)?.time)?;
             if duration > MAX_ADVANCE {
-                return Err(Error::Invalid("one request may advance the clock by at most an hour".into()).into());
+                return Err(Error::Invalid("one request may advance the clock by at most 3600s".into()).into());
             }
             listener
                 .with_world(move |world| world.serve_guests(duration, 0))

@@ -243,7 +243,11 @@ fn a_raw_call_has_the_json_of_the_gateway() {
             "{path}"
         );
     }
-    for (path, body, cause) in [("/health", "", "over gRPC"), ("/v3/kv/put", "{\"key\":1}", "key")] {
+    for (path, body, cause) in [
+        ("/health", "", "over gRPC"),
+        ("/v3/maintenance/snapshot", "", "single response"),
+        ("/v3/kv/put", "{\"key\":1}", "key"),
+    ] {
         client.client_mut().call_raw(path, body.into(), 0);
         let error = complete(&mut client, |client, request| {
             assert!(request.is_urgent, "only a health check may be sent");

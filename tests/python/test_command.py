@@ -193,7 +193,7 @@ def test_the_control_port_refuses_mistakes_large_requests_and_web_pages():
             ("POST", "/act", {**crash, "time": "1s"}, {}, 400, "unknown field `time`"),
             ("POST", "/act", {"action": "crash 9"}, {}, 400, "9"),
             ("POST", "/advance", {"time": "soon"}, {}, 400, "such as 2s"),
-            ("POST", "/advance", {"time": "3601s"}, {}, 400, "an hour"),
+            ("POST", "/advance", {"time": "3601s"}, {}, 400, "3600s"),
             ("POST", "/failover", {"machine": 9}, {}, 400, "neither a master nor the leader"),
             ("GET", "/ask", None, {}, 400, "question="),
             ("GET", "/explode", None, {}, 404, "failover"),

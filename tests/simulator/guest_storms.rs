@@ -110,6 +110,10 @@ fn a_failover_ends_when_the_others_agree_on_a_successor() {
         assert_eq!(world.down_machines(), [old]);
         assert!(world.fail_over(Some(old)).is_err());
     }
-    let error = started(System::Redis).fail_over(None).unwrap_err();
+    let mut single = started(System::Redis);
+    assert!(single.fail_over(None).is_err() && single.down_machines().is_empty());
+    let mut world = started(System::Etcd);
+    world.fail_over(None).unwrap();
+    let error = world.fail_over(None).unwrap_err();
     assert!(error.to_string().contains("no other has taken over"), "{error}");
 }

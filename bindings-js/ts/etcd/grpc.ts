@@ -62,12 +62,15 @@ class Connection {
     const call = this.#session.request({ ":method": "POST", ":path": this.#prefix + path, ...headers });
     let [head, trailers, error]: [Http2.Headers?, Http2.Headers?, Error?] = [];
     this.#count(1);
-    call.on("response", (fields) => (head = fields));
+    call.on("response", (fields) => {
+      head = fields;
+      // A listener that is added earlier can get data before this event.
+      call.on("data", (piece) => {
+        listener.received(stream, Number(fields[":status"]), piece);
+      });
+    });
     call.on("trailers", (fields) => (trailers = fields));
     call.on("error", (cause) => (error = cause));
-    call.on("data", (piece) => {
-      listener.received(stream, Number(head?.[":status"]), piece);
-    });
     call.on("close", () => {
       this.#count(-1);
       const { "grpc-status": status, "grpc-message": text = "" } = trailers ?? head ?? {};

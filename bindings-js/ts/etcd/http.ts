@@ -93,7 +93,7 @@ export function checkCredentials(tls: TlsOptions, module: typeof Tls): void {
   try {
     module.createSecureContext(tls);
   } catch (cause) {
-    throw new ArgumentError(`tls needs the contents of PEM files, not their paths: ${(cause as Error).message}`);
+    throw new ArgumentError(`tls needs a matching certificate and key, as the contents of PEM files and not their paths: ${(cause as Error).message}`);
   }
 }
 

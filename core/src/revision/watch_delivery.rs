@@ -339,7 +339,7 @@ impl Store {
 }
 
 /// Splits a response into fragments of at most `max_bytes` bytes. A single event is never split.
-fn split_into_fragments(mut whole: WatchResponse, max_bytes: usize) -> Vec<WatchResponse> {
+pub(super) fn split_into_fragments(mut whole: WatchResponse, max_bytes: usize) -> Vec<WatchResponse> {
     let size = |kv: &KeyValue| kv.key.len() + kv.value.len() + 32;
     let mut parts: Vec<WatchResponse> = Vec::new();
     let (mut events, mut bytes) = (Vec::new(), 0);

@@ -71,7 +71,7 @@ impl EtcdConnection {
     pub(super) fn deliver(&mut self, stream: u64, body: Body, guest: &mut GuestContext<'_>) -> bool {
         let now = guest.context.now / MILLISECOND;
         match (self.calls.remove(&stream), body, self.watch) {
-            // A follower forwards a request that only the leader can serve.
+            // With `forwarding off`, a follower refuses what only the leader can serve.
             (Some(call), Body::Refusal { lead }, _) if lead != 0 => {
                 send(
                     Address::Node(lead),

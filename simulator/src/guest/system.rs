@@ -61,7 +61,7 @@ impl System {
         let machines: &[_] = match self {
             Self::Redis => &[("servers", "1"), ("sentinels", "1"), ("quorum", "1")],
             Self::Sentinel | Self::Cluster => &[],
-            Self::Etcd => &[("nodes", "3")],
+            Self::Etcd => &[("nodes", "3"), ("whole-comparisons", "off")],
         };
         [&network, machines].concat()
     }
@@ -81,15 +81,24 @@ impl World {
     pub fn start_servers(&mut self) {
         // Every kind answers this question.
         _ = self.until("converged == yes", PATIENCE);
+        if self.kind() == Kind::Revision {
+            // Reports learn of a leader at its next tick, and would list the first one as a failover.
+            self.run_for(self.config().tick);
+        }
     }
 
     /// Crashes a master or the leader, and runs until another machine has taken its place. Returns the numbers of
     /// both. `machine` defaults to the leader, or to a cluster's first master.
     ///
     /// # Errors
-    /// [`Error::InvalidAction`] if that machine has no such role, or if no other has taken over after a minute. The
+    /// [`Error::InvalidAction`] if that machine has no such role or no peer, or if no other has taken over after a minute. The
     /// machine stays down in that case.
     pub fn fail_over(&mut self, machine: Option<u64>) -> Result<(u64, u64), Error> {
+        if self.node_count() == 1 || self.engine.scene.servers().len() == 1 {
+            return Err(Error::InvalidAction(
+                "a single server cannot fail over; crash and restart it instead".into(),
+            ));
+        }
         let before = self.primaries()?;
         let old = machine.or(before.first().copied()).filter(|old| before.contains(old));
         let old = old.ok_or_else(|| match machine {

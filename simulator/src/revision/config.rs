@@ -121,6 +121,9 @@ settings! {
         /// watches, and hold other requests for a while; a new leader fails pending reads. If off, they reply at once
         /// that there is no leader.
         "refusals" refusals: bool, switch = false;
+        /// Whether the members' whole stores are compared every 16 log entries, up to entry 4,096. If off, only the
+        /// changes are, and the whole stores each time that the log doubles from there. That suits large values.
+        "whole-comparisons" whole_comparisons: bool, switch = true;
         /// The share of requests, in parts per million, that a member delays by up to three seconds while later ones
         /// pass. They are executed even if the client has timed out and retried.
         "late" late: u64, share = 0;

@@ -36,6 +36,8 @@ pub(crate) struct Keys {
     /// Whether the member is the leader, which alone tracks lease expiry.
     pub(super) is_leader: bool,
     config: Config,
+    /// Whether all comparisons of a short log cover the whole store.
+    is_thorough: bool,
     /// The client and stream that await each request, by request number.
     waiting: BTreeMap<u64, (Address, u64)>,
     /// The last request number assigned on this member.
@@ -43,7 +45,7 @@ pub(crate) struct Keys {
 }
 
 impl Keys {
-    pub(super) fn new(node: u64) -> Self {
+    pub(super) fn new(node: u64, is_thorough: bool) -> Self {
         let config = Config {
             cluster_id: 1,
             member_id: node,
@@ -54,6 +56,7 @@ impl Keys {
             now: 0,
             is_leader: false,
             config,
+            is_thorough,
             waiting: BTreeMap::new(),
             last: node << 48,
         }
@@ -130,6 +133,7 @@ impl Replicated for Keys {
 
     fn hash_at(&self, index: u64) -> u64 {
         let whole_every = match index {
+            _ if !self.is_thorough => index.next_power_of_two().max(ALWAYS_WHOLE),
             0..=ALWAYS_WHOLE => COMPARE_EVERY,
             _ => index.next_power_of_two() / (2 * WHOLE_PER_DOUBLING),
         };

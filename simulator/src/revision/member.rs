@@ -144,6 +144,11 @@ impl Member {
         let Payload { stream, body } = payload;
         let store = &mut raft.state_mut().store;
         match body {
+            // The leader's reply to a guest's request that this member has forwarded.
+            Body::Response(_) | Body::End if matches!(from, Address::Node(_)) => send(GUESTS, stream, body, effects),
+            Body::Refusal { .. } if matches!(from, Address::Node(_)) => {
+                send(GUESTS, stream, Body::Response(Err(Error::LeaderChanged)), effects);
+            }
             Body::Call(request) => {
                 self.calls += 1;
                 let delay = self.delays.delay(self.config.late);
@@ -289,7 +294,10 @@ impl Member {
         let (from, stream, request) = (call.client, call.stream, &call.request);
         let refuse = |lead, effects: &mut Effects| send(from, stream, Body::Refusal { lead }, effects);
         if is_lease_read && self.leader_term == 0 {
-            return refuse(lead, effects);
+            return match from == GUESTS && lead != 0 {
+                true => send(Address::Node(lead), stream, Body::Call(call.request), effects),
+                false => refuse(lead, effects),
+            };
         }
         let is_read = is_lease_read || matches!(request, Request::Range(_) | Request::LeaseLeases(_));
         if !is_read || self.config.raft.reads == Reads::Log && !is_lease_read {

@@ -49,7 +49,15 @@ impl RevisionScene {
         Self {
             machines: machines
                 .clone()
-                .map(|id| RaftMachine::with(Keys::new(id), id, config.seed, &settings.raft).with_driver_of(config))
+                .map(|id| {
+                    RaftMachine::with(
+                        Keys::new(id, settings.whole_comparisons),
+                        id,
+                        config.seed,
+                        &settings.raft,
+                    )
+                })
+                .map(|machine| machine.with_driver_of(config))
                 .collect(),
             members: machines.map(|id| Member::new(id, config, settings)).collect(),
             clients: clients.map(|id| Client::new(id, config, settings)).collect(),

@@ -4,8 +4,10 @@ import { execFile } from "node:child_process";
 import { once } from "node:events";
 import http2 from "node:http2";
 import { connect, createServer } from "node:net";
+import { pipeline } from "node:stream";
 import { describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { createServer as createTlsServer } from "node:tls";
 import { promisify } from "node:util";
 import { ArgumentError, Etcd } from "quorate/etcd";
 import { World } from "quorate/sim";
@@ -71,6 +73,20 @@ describe("the client over gRPC", { skip: isMissing(), timeout: 120_000 }, () => 
     for (const socket of sockets) socket.unpipe();
     await assert.rejects(etcd.get("a", { signal: AbortSignal.timeout(300) }));
     assert.equal(await etcd.get("a"), "1");
+  });
+
+  test("reads thousands of responses over TLS, where data can come before the event of its headers", async (t) => {
+    const server = await started(t);
+    const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout - -subj /CN=test -addext subjectAltName=IP:127.0.0.1";
+    const { stdout: pem } = await run("openssl", request.split(" "));
+    const relay = createTlsServer({ key: pem, cert: pem, ALPNProtocols: ["h2"] }, (near) => {
+      pipeline(near, connect(Number(new URL(server.url).port), "127.0.0.1"), near, () => undefined);
+    }).listen(0, "127.0.0.1");
+    await once(relay, "listening");
+    t.after(() => relay.close());
+    const etcd = grpcClient(t, `https://127.0.0.1:${relay.address().port}`, { tls: { ca: pem }, timeoutMs: 100_000 });
+    await etcd.put("a", "1");
+    assert.deepEqual(new Set(await Promise.all(Array.from({ length: 3_000 }, () => etcd.get("a")))), new Set(["1"]));
   });
 
   test("does not keep Node running when it is idle", async (t) => {

@@ -59,7 +59,7 @@ def comparable(data):
 class Connection:
     def __init__(self, port, *options):
         limits = [("grpc.max_receive_message_length", -1), ("grpc.enable_http_proxy", 0), ("grpc.use_local_subchannel_pool", 1)]
-        self.channel = grpc.insecure_channel(f"127.0.0.1:{port}", [*limits, *options])
+        self.channel = grpc.insecure_channel(f"127.0.0.1:{port}", list(dict([*limits, *options]).items()))
         self.metadata = {}
 
     def close(self):

@@ -358,3 +358,65 @@ def test_the_proxy_passes_on_the_snapshot_of_a_real_member(real, tmp_path):
             ["snapshot", "restore", f"--data-dir={tmp_path}/new"],
         ):
             subprocess.run([program("etcdctl"), *words, tmp_path / "saved"], check=True, capture_output=True, timeout=PATIENCE)
+
+
+def test_the_proxy_refuses_a_new_watch_once_its_permission_is_revoked(real):
+    with gateway(f"127.0.0.1:{real.port}") as port, contextlib.closing(Connection(port)) as connection:
+        for name in ("root", "ada"):
+            connection.call("Auth/UserAdd", {1: name, 2: "secret"})
+        connection.call("Auth/RoleAdd", {1: "r"})
+        connection.call("Auth/RoleGrantPermission", {1: "r", 2: {2: "k"}})
+        for name, role in (("root", "root"), ("ada", "r")):
+            connection.call("Auth/UserGrantRole", {1: name, 2: role})
+        connection.call("Auth/AuthEnable")
+        root, ada = (connection.call("Auth/Authenticate", {1: name, 2: "secret"})[2][0].decode() for name in ("root", "ada"))
+        connection.metadata["token"] = ada
+        with contextlib.closing(connection.stream("Watch/Watch")) as watches:
+            assert [4 in watches.ask({1: {1: "k"}}) for _ in range(2)] == [False, False]
+            connection.metadata["token"] = root
+            connection.call("KV/Put", {1: "k"})
+            assert [len(watches.next()[11]) for _ in range(2)] == [1, 1]
+            connection.call("Auth/RoleRevokePermission", {1: "r", 2: "k"})
+            assert b"permission denied" in watches.ask({1: {1: "k"}})[6][0]
+
+
+def test_fragments_are_those_of_etcd(ours, real):
+    def session(connection):
+        for key in range(10):
+            connection.call("KV/Put", {1: f"k{key}", 2: bytes(500_000)})
+        with contextlib.closing(connection.stream("Watch/Watch")) as watch:
+            watch.ask({1: {1: "k", 2: "l", 3: 1, 8: 1}})
+            for response in (watch.next() for _ in range(3)):
+                yield "events, and whether more follow", (len(response[11]), 7 in response)
+
+    assert assert_same(session, ours, real) == [(4, True), (4, True), (2, False)]
+
+
+def test_a_watch_that_was_paused_catches_up_within_the_usual_limit_of_a_client(in_memory):
+    options = ("grpc.http2.bdp_probe", 0), ("grpc.max_receive_message_length", 4 << 20)
+    with (
+        contextlib.closing(Connection(in_memory, *options)) as reader,
+        contextlib.closing(Connection(in_memory)) as writer,
+        contextlib.closing(reader.stream("Watch/Watch")) as watch,
+    ):
+        watch.ask({1: {1: "k"}})
+        for _ in range(80):
+            writer.call("KV/Put", {1: "k", 2: bytes(100_000)})
+        revisions = []
+        while len(revisions) < 80:
+            response = watch.next()
+            revisions += [decode(decode(event)[2][0])[3][0] for event in response[11]]
+            assert response[1] == [revisions[-1:]]
+        assert revisions == list(range(2, 82))
+
+
+@pytest.mark.parametrize(("cut", "is_renewed"), [("{leader} c200", True), ("{follower} {leader}", False)])
+def test_a_follower_forwards_keep_alives_over_its_link_to_the_leader(cut, is_renewed):
+    with Servers("etcd") as servers:
+        leader = int(servers.ask("leader"))
+        with contextlib.closing(Connection(servers.ports[leader % 3])) as connection:
+            connection.call("Lease/LeaseGrant", {1: 600, 2: 1})
+            servers.act("cut " + cut.format(leader=leader, follower=leader % 3 + 1))
+            response = connection.call("Lease/LeaseKeepAlive", {1: 1}, timeout=PATIENCE if is_renewed else 0.3)
+        assert isinstance(response, dict) == is_renewed, response
+        assert "becomes leader" not in servers.report()

@@ -99,6 +99,20 @@ impl Proxy {
         let id = self
             .find_feed(subject, start, u64::MAX)
             .unwrap_or_else(|| self.create_feed(subject, start));
+        self.attach(name, id, start);
+    }
+
+    /// Attaches a client's new watch. One with a token starts on a feed of its own, so that a member checks the user's
+    /// present permissions. That feed merges with the others once it is confirmed.
+    pub(super) fn admit(&mut self, name: WatchKey, subject: &Subject, start: i64) {
+        if subject.token.is_empty() {
+            return self.join(name, subject, start);
+        }
+        let id = self.create_feed(subject, start);
+        self.attach(name, id, start);
+    }
+
+    fn attach(&mut self, name: WatchKey, id: u64, start: i64) {
         self.feeds
             .all
             .entry(id)

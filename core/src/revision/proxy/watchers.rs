@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use super::Proxy;
 use super::feeds::Subject;
 use crate::hash::pinned;
+use crate::revision::watch_delivery::split_into_fragments;
 use crate::revision::{
     Event, EventType, Reply, ResponseHeader, StreamId, WatchCreateRequest, WatchFilter, WatchResponse,
 };
@@ -104,7 +105,7 @@ impl Proxy {
                     progress: None,
                 },
             );
-            self.join((stream, id), &subject, start);
+            self.admit((stream, id), &subject, start);
         }
     }
 
@@ -155,6 +156,10 @@ impl Proxy {
             revision: watcher.next.saturating_sub(1),
             ..self.header
         };
+        let max_bytes = match watcher.request.fragment {
+            true => crate::revision::Config::default().max_response_bytes,
+            false => usize::MAX,
+        };
         if client.unconfirmed.take_if(|unconfirmed| *unconfirmed == id).is_some() {
             self.send_reply(
                 stream,
@@ -166,14 +171,14 @@ impl Proxy {
             self.ready.push(stream);
         }
         if !events.is_empty() {
-            self.send_reply(
-                stream,
-                Reply::News(WatchResponse {
-                    header,
-                    events,
-                    ..self.watch_response(id)
-                }),
-            );
+            let whole = WatchResponse {
+                header,
+                events,
+                ..self.watch_response(id)
+            };
+            for response in split_into_fragments(whole, max_bytes) {
+                self.send_reply(stream, Reply::News(response));
+            }
         }
     }
 

@@ -12,7 +12,7 @@ use super::wire;
 use crate::revision::cluster::{Incoming, Message, Secret};
 use crate::revision::gateway::document::Json;
 use crate::revision::gateway::limits::{LONG_RESPONSE, MAX_RESPONSE};
-use crate::revision::gateway::text::{canonical, streamed};
+use crate::revision::gateway::text::canonical;
 use crate::revision::{InvalidMessage, Profile, Request};
 
 #[derive(Clone, Debug)]
@@ -21,8 +21,6 @@ pub(crate) struct Call {
     messages: Splitter,
     /// The result so far. It counts only if the status is OK.
     result: Option<Incoming>,
-    /// The bytes of the response so far, unless it is a watch.
-    size: usize,
 }
 
 #[derive(Clone, Debug)]
@@ -55,7 +53,6 @@ impl Call {
             expects,
             messages: Splitter::default(),
             result: None,
-            size: 0,
         };
         Ok((call, path, body))
     }
@@ -67,7 +64,7 @@ impl Call {
     /// Decodes the complete messages. Returns the next watch response, or a failure that ends the call.
     pub(crate) fn next(&mut self) -> Option<Incoming> {
         loop {
-            if self.messages.announced()? > MAX_RESPONSE - self.size {
+            if self.messages.announced()? > MAX_RESPONSE {
                 return Some(Incoming::Invalid(LONG_RESPONSE.into()));
             }
             let (is_compressed, bytes) = self.messages.next()?;
@@ -75,14 +72,12 @@ impl Call {
                 0 => self.expects.decode(bytes),
                 _ => Err(InvalidMessage::of(&"it is compressed")),
             };
-            match (decoded, &mut self.result) {
+            match decoded {
                 // The member may have run the request.
-                (Err(error), _) => return Some(Incoming::Lost(format!("invalid gRPC response: {}", error.reason))),
-                (Ok(response @ Incoming::Watch(_)), _) => return Some(response),
-                (Ok(Incoming::Raw(line)), Some(Incoming::Raw(lines))) => *lines += &line,
-                (Ok(result), _) => self.result = Some(result),
+                Err(error) => return Some(Incoming::Lost(format!("invalid gRPC response: {}", error.reason))),
+                Ok(response @ Incoming::Watch(_)) => return Some(response),
+                Ok(result) => self.result = Some(result),
             }
-            self.size += bytes.len();
         }
     }
 
@@ -102,8 +97,14 @@ fn encode_json(path: &str, body: &[u8]) -> Result<((&'static str, Vec<u8>), Expe
     if let Some(request) = Request::from_json(path, body).transpose()? {
         return Ok((methods::encode_request(&request), Expects::ResponseAsJson(request)));
     }
-    let Some(method) = JSON_METHODS.iter().find(|method| method.gateway_path == path) else {
-        return Err(InvalidMessage::of(&format_args!("{path} cannot be called over gRPC")));
+    let is_unary = |method: &&JsonMethod| ![methods::SNAPSHOT, methods::OBSERVE].contains(&method.path);
+    let Some(method) = JSON_METHODS
+        .iter()
+        .filter(is_unary)
+        .find(|method| method.gateway_path == path)
+    else {
+        let reason = format!("{path} cannot be called over gRPC: it is no method with a single response");
+        return Err(InvalidMessage { reason });
     };
     let body = (method.request.encode)(Json::parse_object(body)?)?;
     Ok(((method.path, body), Expects::Json(method)))
@@ -116,10 +117,7 @@ impl Expects {
             Self::ResponseAsJson(request) => {
                 Incoming::Raw(request.write_answer(&methods::decode_response(request, bytes)?, Profile::Latest))
             }
-            Self::Json(method) => Incoming::Raw(match (method.path, (method.response.decode)(bytes)?) {
-                (methods::SNAPSHOT | methods::OBSERVE, json) => streamed(&json) + "\n",
-                (_, json) => json,
-            }),
+            Self::Json(method) => Incoming::Raw((method.response.decode)(bytes)?),
             Self::Token => {
                 let token: String = wire::decode::<AuthenticateResponse>(bytes)?.token;
                 // The token becomes a header's value.

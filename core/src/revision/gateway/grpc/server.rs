@@ -16,7 +16,9 @@ use crate::revision::gateway::front::{Input, Outgoing};
 use crate::revision::gateway::limits::{self, MAX_MESSAGE, MAX_TEXT};
 use crate::revision::gateway::status::ErrorStatus;
 use crate::revision::gateway::text::{Envelope, hash_revision};
-use crate::revision::{Ask, Error, InvalidMessage, Profile, Response, Served, snapshot};
+use crate::revision::{
+    Ask, Error, Event, InvalidMessage, Profile, Response, ResponseHeader, Served, WatchResponse, snapshot,
+};
 
 /// The bytes of watch responses after which the stream is paused, until the client has had room for them.
 const WATCH_WINDOW: usize = 1 << 20;
@@ -39,6 +41,7 @@ pub(crate) struct Call {
     unconfirmed: usize,
     /// How many of those precede the flush that awaits its confirmation, if one does.
     flushing: Option<usize>,
+    has_paused: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -154,6 +157,7 @@ impl Call {
             return Err(ErrorStatus::new(14, "the client is more than 64 MiB behind its stream"));
         }
         let data = match (message, self.method) {
+            (Outgoing::Watch(response), _) if self.has_paused && !response.fragment => encode_in_pieces(response),
             (Outgoing::Watch(response), _) => wire::encode::<messages::WatchResponse>(&response.to_proto()),
             (Outgoing::Response(request, response), _) => match (response, hash_revision(request, response, profile)) {
                 (Response::HashKv(response), Some(revision)) => encode_hash(response, revision),
@@ -173,7 +177,7 @@ impl Call {
         self.unconfirmed += data.len();
         let pauses = self.unconfirmed >= WATCH_WINDOW && self.flushing.is_none();
         if pauses {
-            self.flushing = Some(self.unconfirmed);
+            (self.flushing, self.has_paused) = (Some(self.unconfirmed), true);
             Frame::Flush.encode(&mut bytes);
         }
         Ok((bytes, pauses))
@@ -211,6 +215,34 @@ fn decode(method: Method, bytes: &[u8]) -> Result<Option<Input>, InvalidMessage>
             None => return Ok(None),
         }),
     }))
+}
+
+/// Encodes the events that a paused watch has missed. One message for all could exceed the client's limit, which etcd's
+/// queue of single responses would not. Each piece has whole revisions, and its header claims no later one.
+fn encode_in_pieces(response: &WatchResponse) -> Vec<u8> {
+    let (mut data, mut start, mut size) = (Vec::new(), 0, 0);
+    let mut encode = |events: &[Event], revision: i64| {
+        let piece = WatchResponse {
+            header: ResponseHeader {
+                revision,
+                ..response.header
+            },
+            events: events.into(),
+            cancel_reason: response.cancel_reason.clone(),
+            ..*response
+        };
+        data.extend(wire::encode::<messages::WatchResponse>(&piece.to_proto()));
+    };
+    for (index, pair) in response.events.windows(2).enumerate() {
+        let versions = [Some(&pair[0].kv), pair[0].prev_kv.as_ref()].into_iter().flatten();
+        size += versions.map(|kv| kv.key.len() + kv.value.len() + 32).sum::<usize>();
+        if size >= WATCH_WINDOW / 2 && pair[0].kv.mod_revision != pair[1].kv.mod_revision {
+            encode(&response.events[start..=index], pair[0].kv.mod_revision);
+            (start, size) = (index + 1, 0);
+        }
+    }
+    encode(&response.events[start..], response.header.revision);
+    data
 }
 
 /// Encodes the hash with its revision. In protobuf, concatenated messages merge.
