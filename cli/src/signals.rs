@@ -7,23 +7,30 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 
 /// Handlers that are installed on creation, so that no signal is missed before the first wait.
 #[cfg(unix)]
-pub(crate) struct Signals([Signal; 3]);
+pub(crate) struct Signals {
+    hangup: Option<Signal>,
+    interrupt: Signal,
+    terminate: Signal,
+}
 
 #[cfg(unix)]
 impl Signals {
     pub(crate) fn new() -> io::Result<Self> {
-        let [hangup, interrupt, terminate] =
-            [SignalKind::hangup(), SignalKind::interrupt(), SignalKind::terminate()].map(signal);
-        Ok(Self([hangup?, interrupt?, terminate?]))
+        // A handler would undo `nohup`, which ignores this signal and redirects a terminal's stderr.
+        let has_terminal = io::IsTerminal::is_terminal(&io::stderr());
+        Ok(Self {
+            hangup: has_terminal.then(|| signal(SignalKind::hangup())).transpose()?,
+            interrupt: signal(SignalKind::interrupt())?,
+            terminate: signal(SignalKind::terminate())?,
+        })
     }
 
     /// Waits for a signal, and returns its number.
     pub(crate) async fn next(&mut self) -> u8 {
-        let [hangup, interrupt, terminate] = &mut self.0;
         tokio::select! {
-            _ = hangup.recv() => 1,
-            _ = interrupt.recv() => 2,
-            _ = terminate.recv() => 15,
+            Some(()) = async { self.hangup.as_mut()?.recv().await } => 1,
+            _ = self.interrupt.recv() => 2,
+            _ = self.terminate.recv() => 15,
         }
     }
 }

@@ -221,6 +221,15 @@ def test_serve_ends_quietly(end):
         assert (process.wait(PATIENCE), process.stderr.read()) == (0, "")
 
 
+def test_serve_outlives_its_terminal_under_nohup():
+    command = ["nohup", QUORATE, "serve", "redis", "--json", "--exit-with-stdin"]
+    with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:
+        world = json.loads(process.stdout.readline())
+        process.send_signal(signal.SIGHUP)
+        assert request("POST", f"{world['control']}/advance", {"time": "60s"})[0] == 200
+        assert request("GET", world["control"]) == (200, world)
+
+
 def test_a_storm_shrinks_a_failure_and_prints_a_command_that_repeats_it():
     ran = quorate("storm", "redis", "--set", "latency=20us", "-j", "2", "--", sys.executable, "-c", IMPATIENT, "it's $HOME")
     assert ran.returncode == 1, ran.stderr
