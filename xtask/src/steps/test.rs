@@ -273,6 +273,17 @@ fn rust() -> Vec<Step> {
             // `--all-targets` leaves out a target with `test = false`.
             .run(check("clippy", "--workspace --test live --all-features -- -D warnings")),
         features(),
+        Step::new(Language::Rust, "one build of the core", Count::One)
+            .needs(&[Tool::Python])
+            .run(
+                [
+                    PACKAGES.trim_start_matches("--no-fail-fast "),
+                    "-p quorate-live",
+                    "-p quorate-c",
+                ]
+                .into_iter()
+                .fold(cmd("python3 tests/packaging/shared_build.py"), Cmd::arg),
+            ),
         Step::new(Language::Rust, "rustdoc", Count::One)
             .exclusive("target/check")
             .run(

@@ -1,0 +1,26 @@
+"""Checks that the tests' cargo calls build the core and the simulator as the wheel does: `shared_build.py "-p A -p B"...`.
+
+If one of their dependencies gets other features, both compile once more, which takes minutes. To fix that, list the
+dependency with those features in `xtask/whole` and in `bindings-python`.
+"""
+
+import subprocess
+import sys
+
+
+def features(*arguments: str) -> set[tuple[str, str]]:
+    """Returns each crate of a build with its features."""
+    command = ["cargo", "tree", "--quiet", "--all-features", "--prefix=none", "--format={p}|{f}", *arguments]
+    lines = subprocess.check_output(command, text=True).replace(" (*)", "").splitlines()
+    return {(crate, enabled) for crate, _, enabled in (line.partition("|") for line in lines if line)}
+
+
+shared = {crate for crate, _ in features("--edges=no-dev", "-p", "quorate-simulator", "-p", "quorate-whole")}
+wheel = features("--edges=no-dev", "-p", "quorate-python")
+different = [
+    f"{packages}: {crate} has the features [{enabled}]"
+    for packages in sys.argv[1:]
+    for crate, enabled in sorted(features(*packages.split(), "-p", "quorate-whole") - wheel)
+    if crate in shared and not crate.startswith("quorate-whole")
+]
+sys.exit("\n".join(different) or None)
