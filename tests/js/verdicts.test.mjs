@@ -70,7 +70,7 @@ test("a program keeps its master's name, its port and its password", async () =>
     await assert.rejects(withClient({ port: servers.port, enableReadyCheck: false }, (client) => client.get("k")), /NOAUTH/);
     assert.equal(decodeURIComponent(new URL(servers.url).password), password);
   }, { ports: [0, 0, 0, port], masterName: "mymaster", password })();
-  await assert.rejects(Servers.start("etcd", { password }), /no authentication/);
+  await assert.rejects(Servers.start("etcd", { password }), /no password setting/);
   await assert.rejects(Servers.start("redis", { ports: ["6379"] }), /ports must be/);
 });
 

@@ -152,7 +152,7 @@ def test_a_program_keeps_its_master_name_and_port():
 @pytest.mark.parametrize(
     ("system", "settings", "error", "message"),
     [
-        ("etcd", {"password": "x"}, SimError, "no authentication"),
+        ("etcd", {"password": "x"}, SimError, "no password setting"),
         ("redis", {"password": ""}, SimError, "password must not be empty"),
         ("cluster", {"master_name": "x"}, SimError, "with sentinels"),
         ("sentinel", {"master_name": "my master"}, SimError, "without spaces"),
