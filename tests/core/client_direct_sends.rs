@@ -72,3 +72,18 @@ fn no_command_of_a_refused_pipeline_is_sent() {
     assert_eq!(net.settle(&mut |_, command| panic!("{command}")), []);
     assert_eq!(net.client.waiting(), 0);
 }
+
+#[test]
+fn a_read_goes_to_a_replica_although_the_primary_is_connected() {
+    let mut net = net("redis-cluster://a:1?reads=replica");
+    let mut nodes = |_: &str, command: &str| match command {
+        "CLUSTER SLOTS" => Some("*1\r\n*4\r\n:0\r\n:16383\r\n*3\r\n+a\r\n:1\r\n+a\r\n*3\r\n+r\r\n:1\r\n+r\r\n".into()),
+        "GET k" | "SET k 1" | "" => Some("+OK\r\n".into()),
+        _ => panic!("{command}"),
+    };
+    for (command, node) in [("SET k 1", "a:1"), ("GET k", "r:1"), ("SET k 1", "a:1")] {
+        net.submit(command);
+        net.settle(&mut nodes);
+        assert_eq!(net.asked.last(), Some(&format!("{node}: {command}")));
+    }
+}
