@@ -117,3 +117,11 @@ fn a_failover_ends_when_the_others_agree_on_a_successor() {
     let error = world.fail_over(None).unwrap_err();
     assert!(error.to_string().contains("no other has taken over"), "{error}");
 }
+
+#[test]
+fn progress_ends_with_the_first_failure() {
+    let mut search = FaultSearch::new(probe(), 9, None);
+    let runs = [false, true, true, false].map(|has_failed| (search.next_run().unwrap(), has_failed));
+    let progress = runs.map(|(run, has_failed)| search.finished(run.id, &run.faults, has_failed));
+    assert_eq!(progress, [Some((1, 9)), Some((2, 9)), None, None]);
+}

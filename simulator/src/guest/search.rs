@@ -129,11 +129,10 @@ impl FaultSearch {
     }
 
     /// Records the outcome of a run. `applied` is its world's [`applied_faults`](World::applied_faults). Returns the number
-    /// of seeds that are done, and the number of all; or `None` if the run was for shrinking, or its ID is unknown.
+    /// of seeds that are done, and the number of all; or `None` if an earlier run has failed, or the ID is unknown.
     pub fn finished(&mut self, id: u64, applied: &[Fault], has_failed: bool) -> Option<(u64, u64)> {
         let failure = (self.in_flight.remove(&id)?, !applied.is_empty());
-        let progress =
-            (self.phase == Phase::Searching).then(|| (self.last_id - self.in_flight.len() as u64, self.runs));
+        let progress = self.failure.is_none().then_some((self.passed + 1, self.runs));
         match (self.phase, has_failed) {
             // Of runs that fail at the same time, the earliest counts, so that the result does not depend on timing.
             (Phase::Searching, true) if self.failure.as_ref().is_some_and(|(first, _)| first.id < id) => {}
@@ -157,10 +156,12 @@ impl FaultSearch {
         progress
     }
 
-    /// Returns a warning if the program has used commands that the simulator lacks.
+    /// Returns a warning if the program has used commands that the simulator lacks. If no command has succeeded, the
+    /// verdict names them instead.
     pub fn warning(&self) -> Option<String> {
         let missing = self.probe.findings().unsupported.join(", ");
-        (!missing.is_empty()).then(|| format!("the scenario uses commands that the simulator lacks: {missing}"))
+        (!missing.is_empty() && self.probe.has_served_guests())
+            .then(|| format!("the scenario uses commands that the simulator lacks: {missing}"))
     }
 
     /// Returns the result, or `None` while there are runs to perform.
