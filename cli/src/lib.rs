@@ -1,5 +1,5 @@
 //! The `quorate` command, as a function.
-#![forbid(unsafe_code)]
+#![deny(unsafe_code)]
 
 mod arguments;
 mod control;
@@ -28,7 +28,7 @@ use signals::Signals;
 /// Runs the command, and returns its exit code. `arguments` start with the program's name. `lab` is the folder in which
 /// the package has installed Quorum Lab, if it has.
 ///
-/// It takes over the process's handling of Ctrl-C and `SIGTERM`.
+/// It takes over the process's handling of Ctrl-C, `SIGTERM`, `SIGQUIT` and `SIGHUP`.
 pub fn run(arguments: impl IntoIterator<Item = OsString>, lab: Option<PathBuf>) -> u8 {
     let result = match Arguments::try_parse_from(arguments) {
         Ok(arguments) => execute(arguments.command, lab),

@@ -10,17 +10,19 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 pub(crate) struct Signals {
     hangup: Option<Signal>,
     interrupt: Signal,
+    quit: Signal,
     terminate: Signal,
 }
 
 #[cfg(unix)]
 impl Signals {
     pub(crate) fn new() -> io::Result<Self> {
-        // A handler would undo `nohup`, which ignores this signal and redirects a terminal's stderr.
-        let has_terminal = io::IsTerminal::is_terminal(&io::stderr());
+        // A handler would undo `nohup`.
+        let hangup = (!is_ignored(libc::SIGHUP)).then(|| signal(SignalKind::hangup()));
         Ok(Self {
-            hangup: has_terminal.then(|| signal(SignalKind::hangup())).transpose()?,
+            hangup: hangup.transpose()?,
             interrupt: signal(SignalKind::interrupt())?,
+            quit: signal(SignalKind::quit())?,
             terminate: signal(SignalKind::terminate())?,
         })
     }
@@ -30,8 +32,20 @@ impl Signals {
         tokio::select! {
             Some(()) = async { self.hangup.as_mut()?.recv().await } => 1,
             _ = self.interrupt.recv() => 2,
+            _ = self.quit.recv() => 3,
             _ = self.terminate.recv() => 15,
         }
+    }
+}
+
+#[cfg(unix)]
+#[expect(unsafe_code, reason = "no safe library reads a signal's disposition")]
+fn is_ignored(number: libc::c_int) -> bool {
+    // SAFETY: `sigaction` has only integers and optional pointers, so zeros are valid. Without a new action, the call
+    // only writes the present one to that local variable.
+    unsafe {
+        let mut action: libc::sigaction = std::mem::zeroed();
+        libc::sigaction(number, std::ptr::null(), &raw mut action) == 0 && action.sa_sigaction == libc::SIG_IGN
     }
 }
 

@@ -263,7 +263,10 @@ def test_a_storm_that_proves_nothing_does_not_pass():
     assert Path(re.search(r"output is in (.*)\)", ran.stdout)[1]).read_text().startswith("1\n2\n")
 
 
-@pytest.mark.parametrize(("end", "code"), [(signal.SIGINT, 130), (signal.SIGTERM, 143), ("timeout", 1), ("exit", 1)])
+@pytest.mark.parametrize(
+    ("end", "code"),
+    [(signal.SIGHUP, 129), (signal.SIGINT, 130), (signal.SIGQUIT, 131), (signal.SIGTERM, 143), ("timeout", 1), ("exit", 1)],
+)
 def test_a_storm_leaves_no_process_behind(end, code, tmp_path):
     stubborn = f"trap '' TERM INT; sleep 600 & echo $$ $! > pids.new; mv pids.new pids; {'exit 1' if end == 'exit' else 'wait'}"
     timeout = "2s" if end == "timeout" else "600s"
