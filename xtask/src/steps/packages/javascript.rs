@@ -244,12 +244,12 @@ pub(super) fn wrap(step: Step, module: Module, to: &str, purpose: Purpose) -> St
     }
     let wasm = format!("{to}/{known_as}_bg.wasm");
     let level = if name == SMALL.name {
-        // The stack comes first and grows down, so only an overflow reaches the lowest 1,024 bytes.
-        "--low-memory-unused -Oz --flatten --rereloop -Oz -Oz"
+        "-Oz --flatten --rereloop -Oz -Oz"
     } else {
         "-O3"
     };
+    // The stack comes first and grows down, so only an overflow reaches the lowest 1,024 bytes.
     step.run(cmd(format!(
-        "bindings-js/node_modules/.bin/wasm-opt {level} {wasm} -o {wasm}"
+        "bindings-js/node_modules/.bin/wasm-opt --low-memory-unused {level} {wasm} -o {wasm}"
     )))
 }
