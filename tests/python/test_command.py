@@ -221,6 +221,22 @@ def test_serve_ends_quietly(end):
         assert (process.wait(PATIENCE), process.stderr.read()) == (0, "")
 
 
+@pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
+def test_the_members_of_etcd_share_one_copy_of_a_value():
+    def resident():
+        return int(Path(f"/proc/{process.pid}/statm").read_text().split()[1]) * os.sysconf("SC_PAGE_SIZE")
+
+    size, count = 50_000, 400
+    with started("serve", "etcd", "--json") as process:
+        etcd = Etcd3Client(*split(json.loads(process.stdout.readline())["addresses"][0]), api_path="/v3/")
+        etcd.put("first", bytes(size))
+        before = resident()
+        for key in range(count):
+            etcd.put(str(key), bytes(size))
+        # The script has it in base64, and the log and the stores have it once each. Four stores would make it 6.3.
+        assert (resident() - before) / (size * count) < 5
+
+
 def test_serve_outlives_its_terminal_under_nohup():
     command = ["nohup", QUORATE, "serve", "redis", "--json", "--exit-with-stdin"]
     with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as process:

@@ -118,3 +118,22 @@ fn an_etcd_member_that_is_cut_off_refuses_those_who_require_a_leader() {
     ];
     assert_eq!(refused_within(&mut world, SECOND), late);
 }
+
+#[test]
+fn a_guest_may_write_anything_to_the_key_of_the_simulated_lock_holders() {
+    let mut world = World::from_script("revision\nnodes 3").unwrap();
+    world.start_servers();
+    let link = world.connect("1").unwrap();
+    // In base64, these are `work`, 2 and 1.
+    for value in ["Mg==", "MQ=="] {
+        let body = format!(r#"{{"key":"d29yaw==","value":"{value}"}}"#);
+        let request = format!(
+            "POST /v3/kv/put HTTP/1.1\r\nContent-Length: {}\r\n\r\n{body}",
+            body.len()
+        );
+        world.write(link, request.as_bytes()).unwrap();
+        world.serve_guests(SECOND, 0);
+    }
+    assert_eq!(world.ask("value 1 work").unwrap(), "1");
+    assert_eq!(world.violations(), []);
+}

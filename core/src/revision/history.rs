@@ -89,6 +89,14 @@ impl History {
         &self.versions[version]
     }
 
+    /// Replaces a version's value with `value`, if they are equal.
+    pub(super) fn share_value(&mut self, version: Slot, value: &Arc<[u8]>) {
+        let own = &mut self.versions[version].value;
+        if own == value {
+            *own = Arc::clone(value);
+        }
+    }
+
     pub(super) fn len(&self) -> usize {
         self.versions.len()
     }

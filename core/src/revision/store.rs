@@ -92,6 +92,15 @@ impl Store {
         (self.history.len(), self.keys.len())
     }
 
+    /// Frees the store's copy of a key's latest value if `kv` has an equal one, and refers to that instead. It is for
+    /// simulations, which keep several replicas in one process.
+    #[doc(hidden)]
+    pub fn share_value(&mut self, kv: &KeyValue) {
+        if let Some(key) = self.keys.find(&kv.key) {
+            self.history.share_value(self.keys.get(key).latest, &kv.value);
+        }
+    }
+
     /// Sets the Raft term that response headers report.
     pub fn set_term(&mut self, term: u64) {
         self.term = term;

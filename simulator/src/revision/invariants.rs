@@ -13,7 +13,7 @@ use super::watch_guarantees::ReferenceStore;
 use crate::config::Config;
 use crate::invariant::{Found, Invariant, Violations};
 use crate::message::Message;
-use crate::network::Address;
+use crate::network::{Address, GUESTS};
 use crate::payload::Effects;
 use crate::raft::RaftMachine;
 use crate::raft::invariants::Checker as RaftChecker;
@@ -53,6 +53,7 @@ pub(super) struct Checker {
     guarantees: ClientGuarantees,
     /// Whether progress notifications may overtake events, as in old etcd versions. If so, they are not checked.
     overtaking: bool,
+    has_guests: bool,
     /// The client that held each fencing token.
     tokens: BTreeMap<i64, u64>,
     /// The client and timestamp of the last ID, by worker number.
@@ -66,6 +67,7 @@ impl Checker {
             reference: ReferenceStore::new(),
             guarantees: ClientGuarantees::new(config, settings),
             overtaking: settings.overtaking > 0,
+            has_guests: false,
             tokens: BTreeMap::new(),
             ids: BTreeMap::new(),
         }
@@ -104,6 +106,7 @@ impl Checker {
         clients: &[Client],
         now: Time,
     ) {
+        self.has_guests |= source == GUESTS;
         let node = match source {
             Address::Node(node) => node,
             Address::Client(_) => 0,
@@ -116,10 +119,12 @@ impl Checker {
                 (Fact::Applied { index, request }, _) => {
                     let before = self.reference.revision();
                     let found = self.reference.apply(*index, request);
-                    for event in self.reference.since(before) {
+                    for event in self.reference.between(before, self.reference.revision()) {
                         self.guarantees.changed(event, now);
                     }
-                    found
+                    // For a guest, the lock holders' key is like any other.
+                    let is_guests_write = self.has_guests && self.tokens.is_empty();
+                    found.filter(|(invariant, _)| !(is_guests_write && *invariant == Invariant::NoStaleWrites))
                 }
                 (
                     Fact::Notified {

@@ -11,6 +11,7 @@ use quorate::revision::{Config, KeyValue, RangeRequest, Request, Store};
 use quorate::saved;
 
 use super::payload::{Body, Payload, describe};
+use super::watch_guarantees::ReferenceStore;
 use super::{Fact, text};
 use crate::hash::hash;
 use crate::network::Address;
@@ -40,6 +41,8 @@ pub(crate) struct Keys {
     is_thorough: bool,
     /// The client and stream that await each request, by request number.
     waiting: BTreeMap<u64, (Address, u64)>,
+    /// The revision up to which the store shares its values with the reference store.
+    shared_revision: i64,
     /// The last request number assigned on this member.
     last: u64,
 }
@@ -58,6 +61,7 @@ impl Keys {
             config,
             is_thorough,
             waiting: BTreeMap::new(),
+            shared_revision: 0,
             last: node << 48,
         }
     }
@@ -83,6 +87,14 @@ impl Keys {
     /// Returns whether a client is waiting for the request.
     pub(super) fn is_waited_for(&self, number: u64) -> bool {
         self.waiting.contains_key(&number)
+    }
+
+    /// Frees the store's copies of its new values, so that a world has one copy for all its stores.
+    pub(super) fn share_values(&mut self, reference: &ReferenceStore) {
+        let after = core::mem::replace(&mut self.shared_revision, self.store.revision());
+        for event in reference.between(after, self.shared_revision) {
+            self.store.share_value(&event.kv);
+        }
     }
 
     fn execute(&mut self, number: u64, request: &Request, effects: &mut Effects) {

@@ -304,6 +304,11 @@ impl Scene for RevisionScene {
     fn check_invariants(&mut self, source: Address, effects: &mut Effects) {
         self.checker
             .check(source, effects, &self.machines, &self.clients, self.now);
+        if let Address::Node(node) = source
+            && let Some(machine) = self.machines.get_mut((node as usize).wrapping_sub(1))
+        {
+            machine.state_mut().share_values(self.checker.reference());
+        }
     }
 
     fn violations(&self) -> &Violations {

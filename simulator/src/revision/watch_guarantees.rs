@@ -32,8 +32,8 @@ pub(super) struct ReferenceStore {
     store: Store,
     /// The index of the last request that was applied.
     index: u64,
-    /// The changes of each revision, starting at revision 2.
-    changes: Vec<Vec<Event>>,
+    /// All changes, in order.
+    changes: Vec<Event>,
     received: BTreeMap<u64, Received>,
     /// The highest token that a lock holder has written.
     token: i64,
@@ -62,17 +62,24 @@ impl ReferenceStore {
         }
     }
 
+    /// Returns the changes of the revisions that are greater than `after` and at most `to`, in order.
+    pub(super) fn between(&self, after: i64, to: i64) -> &[Event] {
+        let end_of = |revision| self.changes.partition_point(|event| event.kv.mod_revision <= revision);
+        if after < to {
+            &self.changes[end_of(after)..end_of(to)]
+        } else {
+            &[]
+        }
+    }
+
     /// Returns the changes of a revision.
     fn at(&self, revision: i64) -> &[Event] {
-        let index = usize::try_from(revision - 2).ok();
-        index
-            .and_then(|index| self.changes.get(index))
-            .map_or(&[], Vec::as_slice)
+        self.between(revision - 1, revision)
     }
 
     /// Returns the first revision with changes that is greater than `after` and at most `to`.
     fn changed(&self, after: i64, to: i64) -> Option<i64> {
-        (after.max(1) + 1..=to).find(|revision| !self.at(*revision).is_empty())
+        Some(self.between(after, to).first()?.kv.mod_revision)
     }
 
     /// Returns whether a watcher has received all changes.
@@ -84,11 +91,6 @@ impl ReferenceStore {
     pub(super) fn first_missing(&self, client: u64) -> Option<i64> {
         let received = self.received.get(&client)?;
         self.changed(received.last, self.store.revision())
-    }
-
-    /// Returns the changes after a revision, in order.
-    pub(super) fn since(&self, revision: i64) -> impl Iterator<Item = &Event> {
-        (revision + 1..=self.store.revision()).flat_map(|revision| self.at(revision))
     }
 
     pub(super) fn revision(&self) -> i64 {
@@ -116,13 +118,7 @@ impl ReferenceStore {
                 found = found
                     .or_else(|| self.check_work(&event))
                     .or_else(|| self.check_bookmarks(&event));
-                let revision = usize::try_from(event.kv.mod_revision - 1).unwrap_or(0);
-                self.changes.resize(revision.max(self.changes.len()), Vec::new());
-                if let Some(changes) = self.changes.last_mut() {
-                    // Most revisions have one change, and `push` would reserve four.
-                    changes.reserve_exact(usize::from(changes.is_empty()));
-                    changes.push(event);
-                }
+                self.changes.push(event);
             }
         }
         found
@@ -303,7 +299,7 @@ mod tests {
             // Another member applies it too.
             assert_eq!(reference.apply(index, &request), None);
         }
-        let changes = reference.changes.clone();
+        let changes = Vec::from_iter((2..=4).map(|revision| reference.at(revision).to_vec()));
         (reference, changes)
     }
 
