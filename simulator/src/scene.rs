@@ -52,6 +52,12 @@ pub(crate) trait Scene: CloneScene + Send + Sync {
         None
     }
 
+    /// Returns whether an etcd member without a leader lets requests wait for one.
+    #[cfg(feature = "all-kinds")]
+    fn holds_requests(&self) -> bool {
+        false
+    }
+
     // ---- machines
 
     fn is_up(&self, node: u64) -> bool;

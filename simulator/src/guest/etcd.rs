@@ -26,6 +26,8 @@ pub(super) struct EtcdConnection {
     front: Front,
     /// The pending requests by simulated stream ID: the gateway's stream ID, the request, and its deadline.
     calls: BTreeMap<u64, (u32, Request, Time)>,
+    /// The calls that wait until the member has a leader. If their client leaves first, they are never executed.
+    held: Vec<u64>,
     /// The simulated and the gateway's ID of the watch stream. `cancelled` has the IDs of its cancelled watches.
     watch: Option<(u64, u32)>,
     cancelled: BTreeSet<i64>,
@@ -64,6 +66,9 @@ impl EtcdConnection {
         for stream in Vec::from_iter(late.map(|(stream, _)| *stream)) {
             self.deliver(stream, Body::Response(Err(Error::Timeout)), guest);
         }
+        if !is_leaderless(guest) {
+            self.send_held(guest);
+        }
         self.front.tick(guest.context.now / MILLISECOND);
         self.drain(guest)
     }
@@ -98,6 +103,15 @@ impl EtcdConnection {
         self.drain(guest)
     }
 
+    fn send_held(&mut self, guest: &mut GuestContext<'_>) {
+        for stream in core::mem::take(&mut self.held) {
+            if let Some((_, request, _)) = self.calls.get(&stream) {
+                let call = Body::Call(request.clone());
+                send(Address::Node(guest.node), network_id(stream), call, guest.effects);
+            }
+        }
+    }
+
     fn drain(&mut self, guest: &mut GuestContext<'_>) -> bool {
         while let Some(output) = self.front.poll() {
             match output {
@@ -112,7 +126,7 @@ impl EtcdConnection {
     fn ask(&mut self, gateway_stream: u32, token: &str, ask: Ask, guest: &mut GuestContext<'_>) {
         let now = guest.context.now;
         let requires_leader = self.front.requires_leader();
-        let is_leaderless = guest.scene.store(guest.node).is_some_and(|(_, leader)| leader == 0);
+        let is_leaderless = is_leaderless(guest);
         let opens_stream = match &ask {
             Ask::Call(_) => true,
             Ask::Other { path, .. } => path.starts_with("/v3/"),
@@ -166,6 +180,10 @@ impl EtcdConnection {
                 let stream = open(guest);
                 self.calls
                     .insert(stream, (gateway_stream, request.clone(), now + TIMEOUT));
+                let is_local = matches!(request, Request::Range(range) if range.serializable);
+                if is_leaderless && !is_local && guest.scene.holds_requests() {
+                    return self.held.push(stream);
+                }
                 stream
             }
             _ => self.watch.get_or_insert_with(|| (open(guest), gateway_stream)).0,
@@ -181,6 +199,10 @@ impl EtcdConnection {
             guest.effects,
         );
     }
+}
+
+fn is_leaderless(guest: &GuestContext<'_>) -> bool {
+    guest.scene.store(guest.node).is_some_and(|(_, leader)| leader == 0)
 }
 
 fn open(guest: &mut GuestContext<'_>) -> u64 {

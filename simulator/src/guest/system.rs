@@ -61,7 +61,7 @@ impl System {
         let machines: &[_] = match self {
             Self::Redis => &[("servers", "1"), ("sentinels", "1"), ("quorum", "1")],
             Self::Sentinel | Self::Cluster => &[],
-            Self::Etcd => &[("nodes", "3"), ("whole-comparisons", "off")],
+            Self::Etcd => &[("nodes", "3"), ("refusals", "on"), ("whole-comparisons", "off")],
         };
         [&network, machines].concat()
     }

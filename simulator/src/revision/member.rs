@@ -85,6 +85,11 @@ impl Member {
         self.config.broken.contains(&rule)
     }
 
+    #[cfg(feature = "all-kinds")]
+    pub(super) fn holds_requests(&self) -> bool {
+        self.config.refusals
+    }
+
     pub(super) fn watches(&self) -> usize {
         self.streams.len()
     }

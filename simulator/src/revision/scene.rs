@@ -162,6 +162,11 @@ impl Scene for RevisionScene {
         Some((&machine.state().store, machine.node()?.soft_state().lead))
     }
 
+    #[cfg(feature = "all-kinds")]
+    fn holds_requests(&self) -> bool {
+        self.members.iter().any(Member::holds_requests)
+    }
+
     fn is_up(&self, node: u64) -> bool {
         self.machine(node).is_some_and(|machine| machine.node().is_some())
     }

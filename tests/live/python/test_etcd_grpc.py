@@ -3,6 +3,8 @@
 import contextlib
 import os
 import random
+import signal
+import socket
 import subprocess
 
 import grpc
@@ -321,11 +323,63 @@ def test_a_member_without_a_leader_serves_only_serializable_reads_and_the_run_re
             ] * 3
         connection.metadata.clear()
         assert connection.call("KV/Range", {1: "k", 7: 1})[4] == [1]
-        assert connection.call("KV/Range", {1: "k"}, timeout=0.3)[0] in ("UNAVAILABLE", "DEADLINE_EXCEEDED")
+        assert connection.call("KV/Range", {1: "k"}, timeout=0.3)[0] == "DEADLINE_EXCEEDED"
         world = servers.world
     replay = World.from_script(world.to_script())
     assert replay.run().ok
     assert replay.state_hash() == world.state_hash()
+
+
+def start_two_members(folder, stack):
+    """Returns the port of one real member, and the process of the other."""
+    with contextlib.ExitStack() as sockets:
+        ports = [sockets.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(4)]
+    urls = [f"http://127.0.0.1:{port}" for port in ports]
+    for member in range(2):
+        options = [f"--name=m{member}", f"--data-dir={folder}/{member}", f"--initial-cluster=m0={urls[2]},m1={urls[3]}"]
+        options += [f"--{name}-client-urls={urls[member]}" for name in ("listen", "advertise")]
+        options += [f"--{name}-peer-urls={urls[2 + member]}" for name in ("listen", "initial-advertise")]
+        process = stack.enter_context(subprocess.Popen([program("etcd"), *options], stderr=subprocess.DEVNULL))
+        stack.callback(process.kill)
+    eventually("they have a leader", lambda: requests.get(f"{urls[0]}/health", timeout=PATIENCE).ok)
+    return ports[0], process
+
+
+def without_a_leader(port, lose_quorum, regain_quorum):
+    """Returns what clients of a member see while it has no leader, and afterwards."""
+
+    def health():
+        response = requests.get(f"http://127.0.0.1:{port}/health", timeout=PATIENCE)
+        return response.status_code, response.json()["health"]
+
+    def has_leader():
+        return "\netcd_server_has_leader 1" in requests.get(f"http://127.0.0.1:{port}/metrics", timeout=PATIENCE).text
+
+    with contextlib.closing(Connection(port)) as connection:
+        lose_quorum()
+        eventually("it has no leader", lambda: not has_leader())
+        seen = [health(), connection.call("KV/Put", {1: "abandoned"}, timeout=0.3)[0]]
+        waiting = connection.channel.unary_unary("/etcdserverpb.KV/Put").future(b"\x0a\x06waited", PATIENCE)
+        # This response shows that the member has read the connection's earlier calls.
+        connection.call("KV/Range", {1: "k", 7: 1})
+        seen.append(waiting.done())
+        regain_quorum()
+        # On a busy machine, the election may outlast the member's own timeout.
+        assert waiting.exception() is None or "timed out" in waiting.details()
+        eventually("it is healthy", lambda: health() == (200, "true"))
+        found = connection.call("KV/Range", {1: "a", 2: "z"})
+        keys = [decode(pair)[1][0] for pair in found.get(2, [])]
+        assert waiting.exception() or b"waited" in keys
+        return [*seen, b"abandoned" in keys]
+
+
+def test_a_member_without_a_leader_holds_requests_and_is_unhealthy_as_in_etcd(tmp_path):
+    with contextlib.ExitStack() as stack:
+        port, peer = start_two_members(tmp_path, stack)
+        expected = without_a_leader(port, lambda: peer.send_signal(signal.SIGSTOP), lambda: peer.send_signal(signal.SIGCONT))
+    with Servers("etcd") as servers:
+        found = without_a_leader(servers.port, lambda: servers.act("partition 1 | 2 3"), lambda: servers.act("heal"))
+    assert found == expected == [(503, "false"), "DEADLINE_EXCEEDED", False, False]
 
 
 @pytest.mark.parametrize("fault", ["crash 1", "pause 1", "cut 1 c200"])

@@ -33,7 +33,11 @@ impl About {
     /// Serves an [`Ask::Other`](crate::revision::Ask::Other) request as the member that owns `store`. Membership
     /// changes are rejected.
     pub fn serve(&self, store: &Store, path: &str, body: &[u8]) -> Served {
-        Served::of(self.answer(store, path, body), store.config().profile)
+        let mut served = Served::of(self.answer(store, path, body), store.config().profile);
+        if path == "/health" && !self.has_leader() {
+            served.status = 503;
+        }
+        served
     }
 
     pub(super) fn answer(&self, store: &Store, path: &str, body: &[u8]) -> Result<String, ErrorStatus> {
@@ -65,7 +69,10 @@ impl About {
             }
             "cluster/member/remove" | "cluster/member/update" => return member("ID").and(Err(unsupported())),
             "maintenance/transfer-leadership" if member("targetID")? == self.leader => Fields::default(),
-            "cluster/member/add" | "maintenance/transfer-leadership" => return Err(unsupported()),
+            "maintenance/transfer-leadership" => {
+                return Err(ErrorStatus::new(12, "this cluster's clients cannot move its leader"));
+            }
+            "cluster/member/add" => return Err(unsupported()),
             "maintenance/downgrade" if profile.minor() >= 5 => return Err(unsupported()),
             "maintenance/status" => {
                 let size = store.history.snapshot_size();
