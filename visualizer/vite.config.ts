@@ -38,7 +38,8 @@ export default defineConfig(({ mode }) => {
       emptyOutDir: true,
       license: { fileName: "LICENSE-BUNDLED.md" },
       assetsInlineLimit: single ? 100_000_000 : 0,
-      modulePreload: { polyfill: false },
+      // Only the page preloads. A list of the later chunks' imports would count towards the first load.
+      modulePreload: { polyfill: false, resolveDependencies: (_, files, { hostType }) => (hostType === "html" ? files : []) },
       reportCompressedSize: false,
       chunkSizeWarningLimit: 4_000,
       // The tours of a kind of world come together, when one of them is chosen. All that the first screen needs is one file, which packs best. Other pages load the script by its name.

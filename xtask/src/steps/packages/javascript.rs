@@ -244,7 +244,7 @@ pub(super) fn wrap(step: Step, module: Module, to: &str, purpose: Purpose) -> St
     }
     let wasm = format!("{to}/{known_as}_bg.wasm");
     let level = if name == SMALL.name {
-        "-Oz --flatten --rereloop -Oz -Oz"
+        "-Oz --flatten --rereloop -Oz -Oz --strip-target-features"
     } else {
         "-O3"
     };
