@@ -30,3 +30,11 @@ test("a script opens as its run", async (t) => {
   const page = await opened(t, "tests/corpus/revision/scenarios/e09-proxy.txt");
   await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run?.view.kind === "revision", undefined, { timeout: 120_000 });
 });
+
+test("a Lab without the module that breaks rules, as the wheel has it, says so", async (t) => {
+  const page = await opened(t);
+  await page.route("**/sim_bg-*.wasm", (route) => route.fulfill({ status: 404 }));
+  await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run, undefined, { timeout: 120_000 });
+  await page.evaluate(() => globalThis.document.querySelector("quorum-lab").load("raft\nbroken forget-vote"));
+  assert.match(await page.locator(".wrong").innerText({ timeout: 120_000 }), /this copy of the Lab cannot break rules/u);
+});

@@ -70,6 +70,7 @@ async function provide(needs: Engine): Promise<void> {
   // `init` does nothing, unless the instance trapped.
   if (running === wanted || (running === "whole" && wanted === "raft")) return init(engineModule());
   const response = await fetch(MODULES[wanted]);
+  if (response.status === 404 && wanted === "broken") throw new Error("this copy of the Lab cannot break rules");
   if (!response.ok) throw new Error(`${MODULES[wanted]}: ${response.status}`);
   const module = await WebAssembly.compile(await response.arrayBuffer());
   const replace = await prepareReplace(module);
