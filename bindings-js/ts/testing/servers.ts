@@ -75,7 +75,7 @@ export class Servers {
 
   /** The URL of machine 1, with the password. */
   get url(): string {
-    const credentials = this.password ? `:${encodeURIComponent(this.password)}@` : "";
+    const credentials = this.password ? `default:${encodeURIComponent(this.password)}@` : "";
     return `${this.system === "etcd" ? "http" : "redis"}://${credentials}${HOST}:${this.port}`;
   }
 

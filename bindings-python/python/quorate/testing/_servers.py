@@ -59,7 +59,7 @@ class Servers:
         """The port of each machine."""
         self.port = self.ports[0]
         """The port of machine 1."""
-        credentials = f":{quote(password, safe='')}@" if password else ""
+        credentials = f"default:{quote(password, safe='')}@" if password else ""
         self.url = f"{'http' if system == 'etcd' else 'redis'}://{credentials}{HOST}:{self.port}"
         """The URL of machine 1, with the password."""
         self.sentinels = [
