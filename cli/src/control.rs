@@ -255,7 +255,9 @@ async fn change(servers: &Servers, verb: &str, body: &[u8]) -> Result<Response, 
             machines.map(|(from, to)| json!({ "from": from, "to": to }))
         }
     };
-    Ok(http::json(StatusCode::OK, &result.map_err(Error::from)?))
+    let result = result.map_err(Error::from)?;
+    listener.check_ports().await?;
+    Ok(http::json(StatusCode::OK, &result))
 }
 
 async fn inspect(servers: &Servers, verb: &str, query: &str) -> Result<Response, Refusal> {

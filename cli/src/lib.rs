@@ -7,6 +7,8 @@ mod error;
 mod http;
 mod lab;
 mod listener;
+#[cfg(unix)]
+mod open_files;
 mod port;
 mod process;
 mod script;
@@ -28,7 +30,8 @@ use signals::Signals;
 /// Runs the command, and returns its exit code. `arguments` start with the program's name. `lab` is the folder in which
 /// the package has installed Quorum Lab, if it has.
 ///
-/// It takes over the process's handling of Ctrl-C, `SIGTERM`, `SIGQUIT` and `SIGHUP`.
+/// It takes over the process's handling of Ctrl-C, `SIGTERM`, `SIGQUIT` and `SIGHUP`, and raises its limit on open
+/// files.
 pub fn run(arguments: impl IntoIterator<Item = OsString>, lab: Option<PathBuf>) -> u8 {
     let result = match Arguments::try_parse_from(arguments) {
         Ok(arguments) => execute(arguments.command, lab),
@@ -60,6 +63,8 @@ fn execute(command: Command, installed_lab: Option<PathBuf>) -> Result<Exit, Err
 }
 
 fn with_signals<F: Future<Output = Result<Exit, Error>>>(command: impl FnOnce(Signals) -> F) -> Result<Exit, Error> {
+    #[cfg(unix)]
+    open_files::raise_limit();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(Error::io("cannot start"))?;
     let exit = runtime.block_on(async { command(Signals::new().map_err(Error::io("cannot handle signals"))?).await });

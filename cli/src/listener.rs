@@ -25,6 +25,7 @@ type Job = Box<dyn FnOnce(&mut World) -> Box<dyn FnOnce()> + Send>;
 
 enum Request {
     Job(Job),
+    CheckPorts(oneshot::Sender<Result<(), Error>>),
     Stop(oneshot::Sender<Box<World>>),
 }
 
@@ -57,6 +58,7 @@ impl Listener {
             ports,
             sockets: HashMap::new(),
             readable: BTreeSet::new(),
+            stalled_ports: BTreeSet::new(),
             clock: None,
         };
         if start == Start::Now {
@@ -78,6 +80,13 @@ impl Listener {
             Box::new(|| _ = sender.send(result))
         })));
         receiver.await.or(Err(Error::Stopped))
+    }
+
+    /// Fails if another program has taken the port of a machine that has restarted.
+    pub(crate) async fn check_ports(&self) -> Result<(), Error> {
+        let (sender, receiver) = oneshot::channel();
+        self.send(Request::CheckPorts(sender));
+        receiver.await.or(Err(Error::Stopped))?
     }
 
     /// Closes all ports and connections, and returns the world.
@@ -102,6 +111,8 @@ struct Thread {
     sockets: HashMap<u64, Socket>,
     /// The connections that may have input.
     readable: BTreeSet<u64>,
+    /// The ports whose last `accept` has failed. No event reports their waiting connections again.
+    stalled_ports: BTreeSet<usize>,
     /// The real time up to which the world's clock has advanced; `None` until it starts.
     clock: Option<Instant>,
 }
@@ -126,10 +137,14 @@ impl Thread {
             for link in std::mem::take(&mut self.readable) {
                 self.read(link, &mut buffer);
             }
+            for index in self.stalled_ports.clone() {
+                self.accept(index);
+            }
             let mut completions = Vec::new();
             loop {
                 match requests.try_recv() {
                     Ok(Request::Job(job)) => completions.push(job(&mut self.world)),
+                    Ok(Request::CheckPorts(sender)) => _ = sender.send(self.ports.iter().try_for_each(Port::check)),
                     Ok(Request::Stop(sender)) => return drop(sender.send(Box::new(self.into_world()))),
                     Err(mpsc::TryRecvError::Empty) => break,
                     Err(mpsc::TryRecvError::Disconnected) => return,
@@ -181,12 +196,19 @@ impl Thread {
     }
 
     fn accept(&mut self, index: usize) {
+        let was_stalled = self.stalled_ports.remove(&index);
         while let Some(listener) = &self.ports[index].listener {
             let mut stream = match listener.accept() {
                 Ok((stream, _)) => stream,
                 Err(error) if matches!(error.kind(), ErrorKind::ConnectionAborted | ErrorKind::Interrupted) => continue,
                 Err(error) if error.kind() == ErrorKind::WouldBlock => return,
-                Err(error) => return crate::eprint(&format!("quorate: cannot accept a connection: {error}")),
+                Err(error) => {
+                    if !was_stalled {
+                        crate::eprint(&format!("quorate: cannot accept a connection: {error}"));
+                    }
+                    self.stalled_ports.insert(index);
+                    return;
+                }
             };
             if self.clock.is_none() {
                 self.start_clock();
@@ -244,16 +266,19 @@ impl Thread {
         let down = self.world.down_machines();
         for (index, port) in self.ports.iter_mut().enumerate() {
             if down.contains(&(index as u64 + 1)) {
-                port.listener = None;
+                (port.listener, port.failure) = (None, None);
             } else if port.listener.is_none() {
-                // If another program has taken the port, the next turn tries again.
-                port.listener = TcpListener::bind(port.address).ok().and_then(|mut listener| {
-                    let registered = self
-                        .poll
-                        .registry()
-                        .register(&mut listener, Token(index), Interest::READABLE);
-                    registered.is_ok().then_some(listener)
+                let registry = self.poll.registry();
+                let opened = TcpListener::bind(port.address).and_then(|mut listener| {
+                    registry.register(&mut listener, Token(index), Interest::READABLE)?;
+                    Ok(listener)
                 });
+                // If another program has taken the port, the next turn tries again.
+                let was_reported = port.failure.is_some();
+                (port.failure, port.listener) = (opened.as_ref().err().map(io::Error::kind), opened.ok());
+                if let (false, Err(error)) = (was_reported, port.check()) {
+                    crate::eprint(&format!("quorate: {error}"));
+                }
             }
         }
     }

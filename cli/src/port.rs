@@ -5,10 +5,14 @@ use std::net::{Ipv4Addr, SocketAddr, TcpStream};
 
 use mio::net::TcpListener;
 
+use crate::error::Error;
+
 pub(crate) struct Port {
     pub(crate) address: SocketAddr,
     /// `None` while the machine is down.
     pub(crate) listener: Option<TcpListener>,
+    /// Why the port is closed although its machine has restarted.
+    pub(crate) failure: Option<io::ErrorKind>,
     /// An open connection keeps the system from giving a free port to someone else while nothing listens on it.
     _reservation: Option<(TcpStream, TcpStream)>,
 }
@@ -25,8 +29,16 @@ impl Port {
         Ok(Self {
             address,
             listener: Some(listener),
+            failure: None,
             _reservation: reservation,
         })
+    }
+
+    /// Fails if the port could not be opened again.
+    pub(crate) fn check(&self) -> Result<(), Error> {
+        let context = || format!("a machine has restarted, but cannot listen on {}", self.address);
+        self.failure
+            .map_or(Ok(()), |kind| Err(Error::io(context())(kind.into())))
     }
 }
 

@@ -87,8 +87,24 @@ fn spawn(words: &[OsString], addresses: &Addresses, output: &File) -> io::Result
         ("QUORATE_SEED", addresses.seed.to_string()),
     ]);
     #[cfg(unix)]
-    command.process_group(0);
+    isolate(&mut command);
     command.spawn()
+}
+
+/// Gives a command its own process group, and the user's limit on open files.
+#[cfg(unix)]
+#[expect(unsafe_code, reason = "the standard library has no option for these settings")]
+fn isolate(command: &mut Command) {
+    use rustix::process::{Resource, setrlimit};
+    let limit = *crate::open_files::INHERITED;
+    let prepare = move || {
+        // Nothing else would end the command if the storm is killed. Sandboxes may refuse this call.
+        #[cfg(target_os = "linux")]
+        let _ = rustix::process::set_parent_process_death_signal(Some(rustix::process::Signal::TERM));
+        Ok(setrlimit(Resource::Nofile, limit)?)
+    };
+    // SAFETY: `prepare` only makes system calls. It neither allocates nor locks, so it may run after a fork.
+    unsafe { command.process_group(0).pre_exec(prepare) };
 }
 
 /// A command, and the processes that it has started.

@@ -35,6 +35,7 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
             "failures": report.failures,
             "expectations": report.expectations,
             "timeline": timeline(&world),
+            "findings": world.findings(),
             "at": report.at,
             "hash": format!("{:016x}", report.hash),
         });
@@ -83,6 +84,9 @@ fn timeline(world: &World) -> Vec<String> {
     let describe = |Event { at, what, .. }: &Event| {
         let text = match what {
             What::Acted { text } if !text.starts_with("guest ") => text.clone(),
+            What::Acted { text } if text.starts_with("guest 0 set date ") => {
+                "the servers open; the times of faults and findings count from here".into()
+            }
             What::Role { node, role, .. } if *at > 0 && ["leader", "master"].contains(role) => {
                 format!("  machine {node} becomes {role}")
             }

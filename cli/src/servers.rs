@@ -42,7 +42,7 @@ impl Deployment {
         for (name, value) in &self.settings {
             match &*name.replace('_', "-") {
                 "seed" => return Err(Error::Invalid("the seed has its own option, and is no setting".into())),
-                name => config.set(name, value)?,
+                name => set(&mut config, name, value)?,
             }
         }
         config.seed = self.seed.unwrap_or(config.seed);
@@ -57,6 +57,16 @@ impl Deployment {
             }
         }
         Ok(world)
+    }
+}
+
+fn set(config: &mut Config, name: &str, value: &str) -> Result<(), Error> {
+    let Err(error) = config.set(name, value) else {
+        return Ok(());
+    };
+    match config.set(name, &format!("{value}ms")) {
+        Ok(()) => Err(Error::Invalid(format!("{error}; a time needs the unit s, ms or us"))),
+        Err(_) => Err(error.into()),
     }
 }
 
@@ -142,7 +152,11 @@ impl Servers {
         } else {
             "redis"
         };
-        let login = deployment.password.as_ref().map(|text| format!(":{}@", escape(text)));
+        // Without a user's name, redis-cli would send an empty one.
+        let login = deployment
+            .password
+            .as_ref()
+            .map(|text| format!("default:{}@", escape(text)));
         let addresses = Addresses {
             system: deployment.system.name(),
             seed: world.config().seed,

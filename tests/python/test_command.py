@@ -111,6 +111,7 @@ def test_help_version_and_completions():
         ("", "Usage"),
         ("serve raft", "possible values: redis, sentinel, cluster, etcd"),
         ("serve etcd --set nodez=3", "nodez"),
+        ("serve etcd --set latency=5", "needs the unit"),
         ("serve etcd --set seed=3", "own option"),
         ("serve etcd --password secret", "no password setting"),
         ("serve redis --master-name main", "only a master with sentinels"),
@@ -149,7 +150,10 @@ def test_sentinels_name_the_new_master_when_a_failover_has_been_answered():
         assert request("GET", f"{control}/ask?question=masters+m1") == (200, {"answer": str(machines["to"])})
         assert "lonely" in request("GET", f"{control}/findings")[1]["lost"][0]
         assert re.search(r"(?s)crash 1.*lost \(1\).*watch it: http", request("GET", f"{control}/report")[1])
-        assert World.from_script(request("GET", f"{control}/script")[1]).run().ok
+        script = request("GET", f"{control}/script")[1]
+        assert World.from_script(script).run().ok
+        replay = json.loads(quorate("run", "-", "--json", input=script).stdout)
+        assert ("lonely" in replay["findings"]["lost"][0], "the servers open" in "".join(replay["timeline"])) == (True, True)
         assert request("POST", f"{control}/after", {"time": "600s", "action": "restart 1"})[0] == 200
         assert not is_open(world["addresses"][0])
         assert request("POST", f"{control}/advance", {"time": "600s"})[0] == 200
@@ -177,6 +181,52 @@ def test_worlds_are_separate_and_can_be_deleted():
         assert redis.Redis.from_url(second["url"]).get("k") is None
         assert request("DELETE", second["control"])[0] == 200
         assert (is_open(second["addresses"][0]), request("GET", second["control"])[0]) == (False, 404)
+
+
+def test_the_url_with_a_password_suits_redis_cli():
+    # redis-cli sends the URL's user, even an empty one.
+    with served("redis", "--password", "secret") as world:
+        url = urlsplit(world["url"])
+        with socket.create_connection((url.hostname, url.port), PATIENCE) as server:
+            server.sendall(f'AUTH "{url.username}" {url.password}\r\n'.encode())
+            assert server.recv(99) == b"+OK\r\n"
+
+
+def test_a_restart_on_a_port_that_was_taken_is_reported():
+    with served("redis") as world:
+        act, address = f"{world['control']}/act", world["addresses"][0]
+        request("POST", act, {"action": "crash 1"})
+        with socket.create_server(split(address)):
+            status, body = request("POST", act, {"action": "restart 1"})
+        assert (status, f"cannot listen on {address}" in body["error"]) == (409, True)
+        eventually(lambda: is_open(address))
+        assert request("POST", act, {"action": "heal"})[0] == 200
+
+
+def with_open_files(option, *arguments, **options):
+    return subprocess.Popen(["sh", "-c", f'ulimit {option}; exec "$@"', "sh", QUORATE, *arguments], text=True, **options)
+
+
+def test_the_soft_limit_on_open_files_binds_only_a_storms_command():
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+    with with_open_files("-Sn 64", "serve", "sentinel", "--json", "--exit-with-stdin", **pipes) as process:
+        worlds = json.loads(process.stdout.readline())["control"].removesuffix("/1")
+        assert [request("POST", worlds)[0] for _ in range(5)] == [201] * 5
+    with with_open_files("-Sn 64", "storm", "redis", "--", "sh", "-c", "ulimit -Sn; exit 1", **pipes) as process:
+        assert process.stdout.read().startswith("64\n")
+
+
+def test_connections_past_the_hard_limit_on_open_files_are_served_once_others_close():
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+    with with_open_files("-n 64", "serve", "redis", "--json", "--exit-with-stdin", **pipes) as process:
+        address = split(json.loads(process.stdout.readline())["addresses"][0])
+        *others, last = [socket.create_connection(address, PATIENCE) for _ in range(70)]
+        assert "cannot accept a connection" in process.stderr.readline()
+        for other in others:
+            other.close()
+        with last:
+            last.sendall(b"PING\r\n")
+            assert last.recv(99) == b"+PONG\r\n"
 
 
 def test_the_control_port_refuses_mistakes_large_requests_and_web_pages():
@@ -286,13 +336,22 @@ def test_a_storm_that_proves_nothing_does_not_pass():
 def test_a_storm_leaves_no_process_behind(end, code, tmp_path):
     stubborn = f"trap '' TERM INT; sleep 600 & echo $$ $! > pids.new; mv pids.new pids; {'exit 1' if end == 'exit' else 'wait'}"
     timeout = "2s" if end == "timeout" else "600s"
-    with started("storm", "redis", "--timeout", timeout, "--", "sh", "-c", stubborn, cwd=tmp_path) as process:
+    # The tests themselves may run under nohup.
+    options = {"cwd": tmp_path, "preexec_fn": lambda: signal.signal(signal.SIGHUP, signal.SIG_DFL)}
+    with started("storm", "redis", "--timeout", timeout, "--", "sh", "-c", stubborn, **options) as process:
         eventually((tmp_path / "pids").exists)
         if isinstance(end, signal.Signals):
             process.send_signal(end)
         assert process.wait(PATIENCE) == code
     eventually(lambda: not any(map(is_running, (tmp_path / "pids").read_text().split())))
     assert not list(tmp_path.glob("*.log"))
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="only Linux signals the end of a parent")
+def test_a_storm_that_is_killed_takes_its_command_along(tmp_path):
+    with started("storm", "redis", "--", "sh", "-c", "echo $$ > pid.new; mv pid.new pid; exec sleep 600", cwd=tmp_path):
+        eventually((tmp_path / "pid").exists)
+    eventually(lambda: not is_running((tmp_path / "pid").read_text().strip()))
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
