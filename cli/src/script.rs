@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-use quorate_simulator::{Action, Event, SECOND, What, World};
+use quorate_simulator::{Action, Done, Event, GuestAction, GuestSetting, SECOND, What, World};
 use serde_json::json;
 
 use crate::arguments::Run;
@@ -83,10 +83,7 @@ fn decode(bytes: Vec<u8>) -> Option<String> {
 fn timeline(world: &World) -> Vec<String> {
     let describe = |Event { at, what, .. }: &Event| {
         let text = match what {
-            What::Acted { text } if !text.starts_with("guest ") => text.clone(),
-            What::Acted { text } if text.starts_with("guest 0 set date ") => {
-                "the servers open; the times of faults and findings count from here".into()
-            }
+            What::Acted { text } => text.clone(),
             What::Role { node, role, .. } if *at > 0 && ["leader", "master"].contains(role) => {
                 format!("  machine {node} becomes {role}")
             }
@@ -96,17 +93,17 @@ fn timeline(world: &World) -> Vec<String> {
             What::Violated { invariant, text } => format!("  violation of {invariant}: {text}"),
             _ => return None,
         };
-        Some(format!(
-            "{:>4}.{:03}s  {}",
-            at / SECOND,
-            at % SECOND / 1_000,
-            text.trim_end()
-        ))
+        Some((*at, text))
     };
+    let mut lines = Vec::from_iter(world.events().iter().filter_map(describe));
+    let sets_date = |done: &&Done| matches!(done.action, Action::Guest(_, GuestAction::Set(GuestSetting::Date(_))));
+    if let Some(&Done { at, .. }) = world.actions().iter().find(sets_date) {
+        let text = "the servers open; the times of faults and findings count from here";
+        lines.insert(lines.partition_point(|line| line.0 < at), (at, text.into()));
+    }
+    let format =
+        |(at, text): (u64, String)| format!("{:>4}.{:03}s  {}", at / SECOND, at % SECOND / 1_000, text.trim_end());
     let dropped = world.ask("dropped-events").ok().filter(|count| count != "0");
     let notice = dropped.map(|count| format!("(the first {count} events were not kept)"));
-    notice
-        .into_iter()
-        .chain(world.events().iter().filter_map(describe))
-        .collect()
+    notice.into_iter().chain(lines.into_iter().map(format)).collect()
 }
