@@ -6,6 +6,8 @@ import random
 import signal
 import socket
 import subprocess
+import time
+from functools import partial
 
 import grpc
 import pytest
@@ -358,28 +360,37 @@ def without_a_leader(port, lose_quorum, regain_quorum):
     with contextlib.closing(Connection(port)) as connection:
         lose_quorum()
         eventually("it has no leader", lambda: not has_leader())
-        seen = [health(), connection.call("KV/Put", {1: "abandoned"}, timeout=0.3)[0]]
-        waiting = connection.channel.unary_unary("/etcdserverpb.KV/Put").future(b"\x0a\x06waited", PATIENCE)
-        # This response shows that the member has read the connection's earlier calls.
+        put = connection.channel.unary_unary("/etcdserverpb.KV/Put")
+        abandoned, waiting = put.future(b"\x0a\x09abandoned", PATIENCE), put.future(b"\x0a\x06waited", PATIENCE)
+        time.sleep(0.3)
+        # A deadline would not do, because etcd races with its client to report that.
+        seen = [health(), abandoned.cancel()]
+        # This response shows that the member has read the cancellation.
         connection.call("KV/Range", {1: "k", 7: 1})
         seen.append(waiting.done())
         regain_quorum()
-        # On a busy machine, the election may outlast the member's own timeout.
-        assert waiting.exception() is None or "timed out" in waiting.details()
+        is_acknowledged = waiting.exception() is None
+        keys = eventually("it is read", lambda: read_keys(connection))
+        assert b"waited" in keys or not is_acknowledged
         eventually("it is healthy", lambda: health() == (200, "true"))
-        found = connection.call("KV/Range", {1: "a", 2: "z"})
-        keys = [decode(pair)[1][0] for pair in found.get(2, [])]
-        assert waiting.exception() or b"waited" in keys
-        return [*seen, b"abandoned" in keys]
+        return [*seen, b"abandoned" in keys], is_acknowledged
+
+
+def read_keys(connection):
+    connection.call("KV/Put", {1: "later"})
+    found = connection.call("KV/Range", {1: "a", 2: "z"})
+    return isinstance(found, dict) and [decode(pair)[1][0] for pair in found.get(2, [])]
 
 
 def test_a_member_without_a_leader_holds_requests_and_is_unhealthy_as_in_etcd(tmp_path):
     with contextlib.ExitStack() as stack:
         port, peer = start_two_members(tmp_path, stack)
-        expected = without_a_leader(port, lambda: peer.send_signal(signal.SIGSTOP), lambda: peer.send_signal(signal.SIGCONT))
+        # A real election may outlast the member's own timeout.
+        expected, _ = without_a_leader(port, *(partial(peer.send_signal, sent) for sent in (signal.SIGSTOP, signal.SIGCONT)))
+    assert expected == [(503, "false"), True, False, False]
     with Servers("etcd") as servers:
-        found = without_a_leader(servers.port, lambda: servers.act("partition 1 | 2 3"), lambda: servers.act("heal"))
-    assert found == expected == [(503, "false"), "DEADLINE_EXCEEDED", False, False]
+        found = without_a_leader(servers.port, partial(servers.act, "partition 1 | 2 3"), partial(servers.act, "heal"))
+    assert found == (expected, True)
 
 
 @pytest.mark.parametrize("fault", ["crash 1", "pause 1", "cut 1 c200"])
