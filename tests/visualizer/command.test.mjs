@@ -33,8 +33,8 @@ test("a script opens as its run", async (t) => {
 
 test("a Lab without the module that breaks rules, as the wheel has it, says so", async (t) => {
   const page = await opened(t);
-  await page.route("**/sim_bg-*.wasm", (route) => route.fulfill({ status: 404 }));
   await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run, undefined, { timeout: 120_000 });
+  await page.route("**/*.wasm", (route) => route.fulfill({ status: 404 }));
   await page.evaluate(() => globalThis.document.querySelector("quorum-lab").load("raft\nbroken forget-vote"));
   assert.match(await page.locator(".wrong").innerText({ timeout: 120_000 }), /this copy of the Lab cannot break rules/u);
 });
