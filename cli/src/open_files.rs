@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-/// The limits to try. macOS refuses more than 10,240, whatever its hard limit says.
+/// The limits to try. macOS may refuse the first, although its hard limit allows it.
 const WANTED: [u64; 2] = [1 << 20, 10_240];
 
 /// The limit that the process has inherited.

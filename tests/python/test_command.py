@@ -283,7 +283,7 @@ def test_the_members_of_etcd_share_one_copy_of_a_value():
         before = resident()
         for key in range(count):
             etcd.put(str(key), bytes(size))
-        # The script has it in base64, and the log and the stores have it once each. Four stores would make it 6.3.
+        # The script has it in base64, and the log and the stores have it once each. With a copy in each store, it is 6.8.
         assert (resident() - before) / (size * count) < 5
 
 
