@@ -117,6 +117,10 @@ pub enum Error {
     /// The member is a learner, which does not serve this request. Send it to another member.
     #[error("etcdserver: rpc not supported for learner")]
     NotSupportedForLearner,
+    /// The request exceeds the limit of the server's gRPC library, 2 MiB by default. Its [`code`](Self::code) is that
+    /// of [`RequestTooLarge`](Self::RequestTooLarge).
+    #[error("grpc: received message larger than max")]
+    MessageTooLarge,
 }
 
 /// How a client should handle an [`Error`], following etcd's Go client (`client/v3`).
@@ -189,6 +193,10 @@ impl Error {
         if message == "raft: stopped" {
             return Self::ServerStopped;
         }
+        // The text goes on with the sizes.
+        if message.starts_with("grpc: received message larger than max") {
+            return Self::MessageTooLarge;
+        }
         let known = Self::ALL.into_iter().find(|known| known.to_string() == message);
         known.unwrap_or(Self::Server(code))
     }
@@ -242,7 +250,7 @@ impl Error {
             Self::LeaseTtlTooLarge => "lease_ttl_too_large",
             Self::Server(_) => "server",
             Self::NoSpace => "no_space",
-            Self::RequestTooLarge => "request_too_large",
+            Self::RequestTooLarge | Self::MessageTooLarge => "request_too_large",
             Self::TooManyRequests => "too_many_requests",
             Self::PermissionDenied => "permission_denied",
             Self::UserEmpty => "user_empty",
@@ -271,7 +279,7 @@ impl Error {
             Self::NotPrimary | Self::ProposalDropped => 2,
             Self::LeaseNotFound => 5,
             Self::PermissionDenied => 7,
-            Self::NoSpace | Self::TooManyRequests => 8,
+            Self::NoSpace | Self::TooManyRequests | Self::MessageTooLarge => 8,
             Self::LeaseExists | Self::AuthNotEnabled | Self::NotSupportedForLearner => 9,
             Self::Compacted | Self::FutureRevision | Self::LeaseTtlTooLarge => 11,
             Self::NoLeader

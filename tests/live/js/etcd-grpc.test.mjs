@@ -39,7 +39,7 @@ describe("the client over gRPC", { skip: isMissing(), timeout: 120_000 }, () => 
     for (const [path, body] of Object.entries({ "auth/role/get": { role: "r" }, "cluster/member/list": {}, "maintenance/hash": {}, "kv/range": { key: "azE=", keys_only: true } })) {
       assert.deepEqual(await grpc.call(`/v3/${path}`, body), await json.call(`/v3/${path}`, body));
     }
-    await assert.rejects(grpc.put("large", new Uint8Array(3 << 20)), { grpcCode: 8 });
+    for (const client of [grpc, json]) await assert.rejects(client.put("large", new Uint8Array(3 << 20)), { code: "request_too_large", grpcCode: 8 });
     await assert.rejects(grpc.call("/version", {}), /over gRPC/u);
   });
 
