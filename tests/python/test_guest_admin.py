@@ -90,6 +90,22 @@ def test_replies_name_the_announced_ports(sentinel):
     assert " addr=127.0.0.1:7001 " in sentinel.once(3, "CLIENT LIST TYPE master")
 
 
+def test_the_times_of_cluster_nodes_follow_the_date(cluster):
+    date = 1_900_000_000_000
+    cluster.world.act(f"guest 0 set date {date}")
+    cluster.wait(30 * SECOND)
+    master = cluster.once(1, "CLUSTER MYID").split()[1]
+    for command, count in (("NODES", 6), (f"REPLICAS {master}", 1), (f"SLAVES {master}", 1)):
+        times = re.findall(r" (\d+) (\d+) \d+ connected", cluster.once(1, f"CLUSTER {command}"))
+        assert len(times) == count
+        known = [int(time) for pair in times for time in pair if time != "0"]
+        assert known
+        assert all(date < time < date + 31_000 for time in known)
+    created = re.findall(r"create-time :(\d+)", cluster.once(1, "CLUSTER LINKS"))
+    assert created
+    assert all(abs(int(time) - date) < 60_000 for time in created)
+
+
 def test_a_transaction_s_info_names_the_port_and_its_data_stays(single):
     link = single.connect(1)
     for command in ["MULTI", "ECHO 10.0.0.1:6379", "INFO server"]:
