@@ -17,7 +17,7 @@ use crate::arguments;
 use crate::error::Error;
 use crate::http::{self, Pages, Request, Response};
 use crate::listener::Start;
-use crate::servers::{self, Deployment, Host, Servers};
+use crate::servers::{Deployment, Host, Servers};
 
 const MAX_BODY: usize = 64 << 10;
 const MAX_WORLDS: usize = 256;
@@ -176,7 +176,7 @@ impl Worlds {
                 _ => Err(wrong_method("POST")),
             },
             (method, ["worlds", id, verb @ ("ask" | "findings" | "report" | "script")]) => match *method {
-                Method::GET => inspect(&self.find(id)?.1, verb, head.uri.query().unwrap_or_default()).await,
+                Method::GET => inspect(self.find(id)?.1, verb, head.uri.query().unwrap_or_default()).await,
                 _ => Err(wrong_method("GET")),
             },
             _ => Err(Refusal(
@@ -260,7 +260,7 @@ async fn change(servers: &Servers, verb: &str, body: &[u8]) -> Result<Response, 
     Ok(http::json(StatusCode::OK, &result))
 }
 
-async fn inspect(servers: &Servers, verb: &str, query: &str) -> Result<Response, Refusal> {
+async fn inspect(servers: Arc<Servers>, verb: &str, query: &str) -> Result<Response, Refusal> {
     let listener = &servers.listener;
     if verb == "ask" {
         let missing = || Error::Invalid("expected a query such as ?question=leader".into());
@@ -276,7 +276,7 @@ async fn inspect(servers: &Servers, verb: &str, query: &str) -> Result<Response,
     let world = listener.with_world(|world| world.branch()).await?;
     Ok(match verb {
         "findings" => http::json(StatusCode::OK, &blocking(move || world.findings()).await?),
-        "report" => http::text(blocking(move || servers::report(&world)).await?? + "\n"),
+        "report" => http::text(blocking(move || servers.reporter.report(&world)).await?? + "\n"),
         _ => http::text(blocking(move || world.to_script()).await?),
     })
 }

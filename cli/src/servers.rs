@@ -10,6 +10,7 @@ use crate::arguments;
 use crate::error::Error;
 use crate::listener::{Listener, Start};
 use crate::port::Port;
+use crate::report::Reporter;
 
 /// What to simulate.
 #[derive(Clone, Debug)]
@@ -119,6 +120,7 @@ pub(crate) struct Addresses {
 pub(crate) struct Servers {
     pub(crate) addresses: Addresses,
     pub(crate) listener: Listener,
+    pub(crate) reporter: Reporter,
 }
 
 impl Servers {
@@ -168,25 +170,14 @@ impl Servers {
             control,
         };
         let listener = Listener::start(world, ports, start).map_err(Error::io("cannot start the servers"))?;
-        Ok(Self { addresses, listener })
+        Ok(Self {
+            addresses,
+            listener,
+            reporter: Reporter::default(),
+        })
     }
 }
 
 fn escape(text: &str) -> String {
     utf8_percent_encode(text, NON_ALPHANUMERIC).to_string()
-}
-
-/// Returns a world's report, and saves its script in a temporary file that the report names.
-pub(crate) fn report(world: &World) -> Result<String, Error> {
-    let save = || {
-        let (_, path) = tempfile::Builder::new()
-            .prefix("quorate-")
-            .suffix(".txt")
-            .tempfile()?
-            .keep()?;
-        std::fs::write(&path, world.to_script()).map(|()| path)
-    };
-    let path = save().map_err(Error::io("cannot save the script"))?;
-    let lab = std::env::var("QUORATE_LAB").ok();
-    Ok(world.linked_report(&path.display().to_string(), lab.as_deref()))
 }

@@ -14,7 +14,8 @@ use crate::control::Worlds;
 use crate::error::{Error, Exit};
 use crate::listener::Start;
 use crate::process::{self, Failure};
-use crate::servers::{self, Deployment, Host};
+use crate::report::Reporter;
+use crate::servers::{Deployment, Host};
 use crate::signals::Signals;
 
 /// The runs mostly wait, for timeouts and failovers.
@@ -145,7 +146,11 @@ impl Test {
     }
 
     fn report(&self, world: &World, failure: Failure, remark: &str) -> Result<Exit, Error> {
-        let (seed, cause, report) = (world.config().seed, failure.cause.clone(), servers::report(world)?);
+        let (seed, cause, report) = (
+            world.config().seed,
+            failure.cause.clone(),
+            Reporter::default().report(world)?,
+        );
         let output = failure
             .into_output()
             .map_err(Error::io("cannot read the command's output"))?;

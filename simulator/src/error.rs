@@ -10,7 +10,7 @@ use crate::kind::Kind;
 #[non_exhaustive]
 pub enum Error {
     /// No kind of world has this name.
-    #[error("there is no kind of world {0:?}, only {names}", names = Kind::names())]
+    #[error("there is no kind of world {0:?}, only {names}{hint}", names = Kind::names(), hint = Kind::hint(.0))]
     UnknownKind(String),
     /// No setting has this name, or a `set` action names one that cannot change during a run.
     #[error("setting {0} does not exist, or cannot be changed here")]

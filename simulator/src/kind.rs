@@ -88,6 +88,16 @@ impl Kind {
         names.join(", ")
     }
 
+    /// Returns the end of the error message for an unknown kind, if that is the name of a system.
+    pub(crate) fn hint(name: &str) -> &'static str {
+        match name {
+            _ if !cfg!(feature = "all-kinds") => "",
+            "etcd" => "; etcd is simulated by revision",
+            "redis" => "; redis is simulated by sentinel",
+            _ => "",
+        }
+    }
+
     /// Returns the kind with the given name.
     ///
     /// # Errors

@@ -192,6 +192,27 @@ def test_the_url_with_a_password_suits_redis_cli():
             assert server.recv(99) == b"+OK\r\n"
 
 
+def test_the_reports_of_a_world_share_one_file():
+    def saved(control):
+        return Path(re.search(r"script: (.*)", request("GET", f"{control}/report")[1])[1])
+
+    with served("redis") as world:
+        control, other = world["control"], request("POST", world["control"].removesuffix("/1"))[1]["control"]
+        first = saved(control)
+        request("POST", f"{control}/act", {"action": "crash 1"})
+        assert saved(control) == first != saved(other)
+        saved(other).unlink()
+        assert "crash 1" not in saved(other).read_text()
+        saved(other).unlink()
+    assert "crash 1" in first.read_text()
+    first.unlink()
+
+
+@pytest.mark.parametrize(("system", "kind"), [("etcd", "revision"), ("redis", "sentinel")])
+def test_a_script_that_begins_with_a_system_is_told_its_kind(system, kind):
+    assert f"{system} is simulated by {kind}" in quorate("run", "-", input=f"{system}\nrun 1s\n").stderr
+
+
 def test_a_restart_on_a_port_that_was_taken_is_reported():
     with served("redis") as world:
         act, address = f"{world['control']}/act", world["addresses"][0]
