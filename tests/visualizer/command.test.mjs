@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { Browser, DIST } from "./browser.mjs";
@@ -29,6 +31,15 @@ test("a trace opens at its verdict", async (t) => {
 test("a script opens as its run", async (t) => {
   const page = await opened(t, "tests/corpus/revision/scenarios/e09-proxy.txt");
   await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run?.view.kind === "revision", undefined, { timeout: 120_000 });
+});
+
+test("a test's run opens at its end, where the test has failed", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "run.txt"), "revision\nat 2s guest 1 connect 1\nat 3s crash 1\nat 4s\n");
+  const page = await opened(t, join(folder, "run.txt"));
+  await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run?.view.kind === "revision", undefined, { timeout: 120_000 });
+  assert.equal(await page.evaluate(() => globalThis.document.querySelector("quorum-lab").run.now), 4_000_000);
 });
 
 test("a Lab without the module that breaks rules, as the wheel has it, says so", async (t) => {

@@ -364,6 +364,8 @@ export class QuorumLab extends LitElement {
       if (unknown) this.#fail(new RangeError(`there is no panel ${unknown}, only ${panels.join(", ")}`));
       if (step && tour.chapters[step - 1]) session.tell(step - 1);
       else if (at) session.beginAt(at);
+      // A test's run ends where the test has failed.
+      else if (!tour.chapters[0] && script.includes(" guest ")) session.beginAt(tour.run.end);
       else session.tell(0);
       this.#refresh();
       // Nobody needs the engine any more that the last one may have needed.
