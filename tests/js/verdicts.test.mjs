@@ -68,7 +68,8 @@ test("a program keeps its master's name, its port and its password", async () =>
   await withServers("sentinel", async (servers) => {
     assert.equal(await withClient({ sentinels: [{ host: "127.0.0.1", port }], name: "mymaster", password }, (client) => client.set("k", 1)), "OK");
     await assert.rejects(withClient({ port: servers.port, enableReadyCheck: false }, (client) => client.get("k")), /NOAUTH/);
-    assert.equal(decodeURIComponent(new URL(servers.url).password), password);
+    // redis-cli would send an empty user name.
+    assert.deepEqual([new URL(servers.url).username, decodeURIComponent(new URL(servers.url).password)], ["default", password]);
   }, { ports: [0, 0, 0, port], masterName: "mymaster", password })();
   await assert.rejects(Servers.start("etcd", { password }), /no password setting/);
   await assert.rejects(Servers.start("redis", { ports: ["6379"] }), /ports must be/);

@@ -239,3 +239,9 @@ def test_hits_misses_and_the_slow_log_are_the_same(clients):
 
     ours, real = map(observe, clients)
     assert ours == real
+
+
+def test_redis_cli_logs_in_with_the_url():
+    with Servers("redis", password="p@ss word") as servers:
+        reply = subprocess.run(["redis-cli", "-u", servers.url, "PING"], capture_output=True, check=True, timeout=60)
+    assert reply.stdout == b"PONG\n"
