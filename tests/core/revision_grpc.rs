@@ -1,10 +1,12 @@
 //! gRPC calls on a gateway, and the client that makes them. `tests/live/python/test_etcd_grpc.py` compares with etcd.
 
+use std::io::Write;
+
+use flate2::{Compression, GzBuilder};
 use quorate::revision::cluster::{self, ClusterClient, Error, Outcome};
 use quorate::revision::gateway::grpc::{Frame, FrameDecoder};
-use quorate::revision::gateway::{Gateway, HttpClient, HttpRequest, Output};
-use quorate::revision::proxy::{self, Proxy};
-use quorate::revision::{Config, Namespace, PutRequest, Request, Store};
+use quorate::revision::gateway::{Front, FrontOutput, Gateway, HttpClient, HttpRequest, Output};
+use quorate::revision::{Config, Namespace, PutRequest, RangeRequest, Reply, Request, Store, WatchResponse};
 
 const PUT: &str = "/etcdserverpb.KV/Put";
 const WATCH: &str = "/etcdserverpb.Watch/Watch";
@@ -161,28 +163,98 @@ fn a_watch_stream_waits_for_each_flush() {
 }
 
 #[test]
-fn a_proxy_ends_a_stream_that_is_far_behind_with_a_status_that_clients_retry() {
-    let mut gateway = Gateway::of_proxy(Proxy::new(proxy::Config::new(1)));
-    let call = gateway.accept();
-    gateway.received(call, &encoded(&[Frame::Head(WATCH), Frame::Data(WATCH_K)]), 0);
-    let Some(Output::Connect { link, .. }) = gateway.poll() else {
-        panic!("expected a connection")
+fn a_response_of_any_size_is_sent_whole() {
+    let mut gateway = gateway();
+    (0..70).for_each(|_| put_megabyte(&mut gateway));
+    let from_the_start_in_fragments = b"\0\0\0\0\x09\x0a\x07\x0a\x01k\x18\x01\x40\x01";
+    let received = exchange(
+        &mut gateway,
+        &[Frame::Head(WATCH), Frame::Data(from_the_start_in_fragments)],
+    );
+    assert_eq!((received.data.len() >> 20, received.status), (70, None));
+}
+
+#[test]
+fn a_stream_that_cannot_pause_ends_with_a_status_that_clients_retry() {
+    let mut front = Front::default();
+    front.received(&encoded(&[Frame::Head(WATCH), Frame::Data(WATCH_K)]));
+    let Some(FrontOutput::Ask { stream, .. }) = front.poll() else {
+        panic!("expected a watch")
     };
-    gateway.connected(link);
-    gateway.received(link, b"HTTP/1.1 200 OK\r\nContent-Length: 999999999\r\n\r\n", 0);
-    gateway.received(link, br#"{"result":{"header":{"revision":"1"},"created":true}}"#, 0);
-    let (value, mut size) = ("A".repeat(4 << 20), 0);
-    for revision in 2.. {
-        let kv = format!(r#"{{"key":"aw==","mod_revision":"{revision}","value":"{value}"}}"#);
-        let line = format!(r#"{{"result":{{"header":{{"revision":"{revision}"}},"events":[{{"kv":{kv}}}]}}}}"#);
-        gateway.received(link, line.as_bytes(), 0);
-        let received = receive(&mut gateway, call);
-        size += received.data.len();
-        if let Some((code, _)) = received.status {
-            return assert_eq!((code, size >> 20), (14, 66));
-        }
-        assert!(size < 70 << 20);
+    let refusal = WatchResponse {
+        cancel_reason: "x".repeat(1 << 20),
+        ..WatchResponse::default()
+    };
+    (0..70).for_each(|_| front.reply(stream, Reply::News(refusal.clone()), 0));
+    let sent = Vec::from_iter(std::iter::from_fn(|| front.poll()).filter_map(|output| match output {
+        FrontOutput::Send(bytes) => Some(bytes),
+        _ => None,
+    }));
+    let mut frames = FrameDecoder::default();
+    frames.feed(&sent[64]);
+    assert!(matches!(frames.poll(), Some(Frame::Status { code: 14, .. })));
+    assert_eq!(sent.len(), 65);
+}
+
+fn gzip(header: GzBuilder, bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = header.write(Vec::new(), Compression::fast());
+    encoder.write_all(bytes).unwrap();
+    encoder.finish().unwrap()
+}
+
+/// Sends a put as a compressed message. Returns the status code, and the size of the stored value.
+fn put_compressed(message: &[u8]) -> (u8, Option<usize>) {
+    let (mut gateway, head) = (gateway(), format!("{PUT}\ngrpc-encoding: gzip"));
+    let data = [&[1][..], &(message.len() as u32).to_be_bytes(), message].concat();
+    let received = exchange(&mut gateway, &[Frame::Head(&head), Frame::Data(&data)]);
+    let read = RangeRequest {
+        key: b"k".into(),
+        ..RangeRequest::default()
+    };
+    let found = gateway.store().unwrap().range(&read).unwrap().kvs;
+    (received.status.unwrap().0, found.first().map(|kv| kv.value.len()))
+}
+
+#[test]
+fn gzip_may_have_optional_fields_and_several_members_but_no_damage() {
+    let put = [&b"\x0a\x01k\x12\x80\x80\x40"[..], &vec![7; 1 << 20]].concat();
+    let named = || GzBuilder::new().extra([1, 2, 0, 0]).filename("put").comment("a put");
+    for cut in [0, 1, 1 << 10, 5_000, put.len()] {
+        let members = [gzip(named(), &put[..cut]), gzip(GzBuilder::new(), &put[cut..])].concat();
+        assert_eq!(put_compressed(&members), (0, Some(1 << 20)), "{cut}");
     }
+
+    let whole = gzip(named(), b"\x0a\x01k");
+    assert_eq!(put_compressed(&whole), (0, Some(0)));
+    for length in 0..whole.len() {
+        assert_eq!(put_compressed(&whole[..length]), (13, None), "{length}");
+    }
+    for index in (0..3).chain(whole.len() - 8..whole.len()) {
+        let mut damaged = whole.clone();
+        damaged[index] ^= 1;
+        assert_eq!(put_compressed(&damaged), (13, None), "{index}");
+    }
+    assert_eq!(put_compressed(&[&whole[..], b"rest"].concat()), (13, None));
+
+    // The CRC-32 of this header ends in c990.
+    let plain = gzip(GzBuilder::new(), b"\x0a\x01k");
+    for (checksum, code) in [(0xc990_u16, 0), (0xc991, 13)] {
+        let checked = [
+            b"\x1f\x8b\x08\x02\0\0\0\0\0\xff",
+            &checksum.to_le_bytes()[..],
+            &plain[10..],
+        ]
+        .concat();
+        assert_eq!(put_compressed(&checked).0, code);
+    }
+}
+
+#[test]
+fn the_size_limit_applies_after_decompression() {
+    let megabyte = gzip(GzBuilder::new(), &vec![0; 1 << 20]);
+    assert_eq!(put_compressed(&megabyte.repeat(200)), (8, None));
+    // Zeros are no valid message, so this one was within the limit.
+    assert_eq!(put_compressed(&megabyte.repeat(2)), (13, None));
 }
 
 fn grpc_client() -> HttpClient {

@@ -195,6 +195,95 @@ fn a_cluster_that_was_restored_ends_all_watches() {
     assert_eq!(site.told[&1].last(), Some(&Reply::Lost));
 }
 
+/// Returns a site whose client 1 watches, is paused, and has been sent the revisions up to 17 of 21.
+fn far_behind(others: &[u64]) -> Site {
+    let mut site = Site::new();
+    [&[1], others]
+        .concat()
+        .into_iter()
+        .for_each(|client| site.ask(client, watch(0)));
+    site.ask(1, Ask::Pause);
+    for _ in 0..20 {
+        site.etcd.put(b"k", &vec![0; 1 << 20]);
+        site.run(0);
+    }
+    assert_eq!(site.revisions(1), Vec::from_iter(2..=17));
+    site
+}
+
+#[test]
+fn a_paused_client_holds_up_no_other_and_catches_up_from_a_member() {
+    for others in [&[][..], &[2]] {
+        let mut site = far_behind(others);
+        assert_eq!(site.watches.len(), others.len());
+        (0..3_000).for_each(|_| site.ask(9, put(b"k")));
+        site.ask(1, Ask::Progress);
+        site.run(11_000);
+        assert_eq!(site.news(1).last().unwrap().header.revision, 17);
+        let all = Vec::from_iter(2..=3_021);
+        assert!(others.iter().all(|other| site.revisions(*other) == all));
+
+        site.ask(1, Ask::Resume);
+        site.run(11_000);
+        assert_eq!((site.revisions(1), site.watches.len()), (all, 1));
+        let last = site.news(1).last().unwrap();
+        assert_eq!((last.watch_id, last.header.revision), (-1, 3_021));
+        assert_eq!(site.news(1).filter(|news| news.created).count(), 1);
+    }
+}
+
+#[test]
+fn a_short_pause_keeps_the_watch_at_the_member() {
+    let mut site = Site::new();
+    site.ask(1, watch(0));
+    let before = site.watches.clone();
+    for _ in 0..20 {
+        site.ask(1, Ask::Pause);
+        site.etcd.put(b"k", &vec![0; 1 << 20]);
+        site.run(0);
+        site.ask(1, Ask::Resume);
+    }
+    assert_eq!((site.revisions(1).len(), site.watches), (20, before));
+}
+
+#[test]
+fn a_paused_client_learns_of_a_compaction_and_of_a_restored_cluster() {
+    let mut site = far_behind(&[]);
+    let (revision, physical) = (20, true);
+    site.etcd
+        .store
+        .compact(&CompactionRequest { revision, physical })
+        .unwrap();
+    site.ask(1, Ask::Resume);
+    let last = site.news(1).last().unwrap();
+    assert_eq!((last.canceled, last.compact_revision), (true, 20));
+
+    let mut site = far_behind(&[]);
+    site.etcd = Etcd::new();
+    site.ask(2, watch(2));
+    site.ask(1, Ask::Resume);
+    site.run(11_000);
+    assert_eq!(site.told[&1].last(), Some(&Reply::Lost));
+}
+
+#[test]
+fn a_watch_that_was_cancelled_in_a_pause_does_not_come_back() {
+    let mut site = far_behind(&[]);
+    let with_id = |key: &[u8]| WatchCreateRequest {
+        key: key.into(),
+        watch_id: 7,
+        ..Default::default()
+    };
+    site.ask(1, Ask::Cancel(0));
+    site.ask(1, Ask::Watch(with_id(b"k")));
+    site.ask(9, put(b"k"));
+    site.ask(1, Ask::Cancel(7));
+    site.ask(1, Ask::Watch(with_id(b"other")));
+    site.ask(9, put(b"k"));
+    site.ask(1, Ask::Resume);
+    assert_eq!((site.revisions(1).last(), site.watches.len()), (Some(&22), 1));
+}
+
 #[test]
 fn a_write_goes_to_the_next_member_only_if_it_was_surely_not_done() {
     for (ask, fault, calls) in [

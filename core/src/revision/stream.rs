@@ -31,8 +31,8 @@ pub enum Ask {
     Progress,
     /// The client has closed the stream.
     Close,
-    /// The client of a gRPC watch stream is behind. Hold back its events if you can, as
-    /// [`Store::pause_stream`](super::Store::pause_stream) does.
+    /// The client of a gRPC watch stream is behind. Hold back its events, as
+    /// [`Store::pause_stream`](super::Store::pause_stream) does. Nothing else limits their buffer.
     Pause,
     /// The client has caught up after a [`Pause`](Self::Pause).
     Resume,

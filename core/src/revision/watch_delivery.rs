@@ -338,13 +338,20 @@ impl Store {
     }
 }
 
+impl Event {
+    /// Returns an estimate of the encoded size in bytes.
+    pub(super) fn approximate_size(&self) -> usize {
+        let size = |kv: &KeyValue| kv.key.len() + kv.value.len() + 32;
+        size(&self.kv) + self.prev_kv.as_ref().map_or(0, size)
+    }
+}
+
 /// Splits a response into fragments of at most `max_bytes` bytes. A single event is never split.
 pub(super) fn split_into_fragments(mut whole: WatchResponse, max_bytes: usize) -> Vec<WatchResponse> {
-    let size = |kv: &KeyValue| kv.key.len() + kv.value.len() + 32;
     let mut parts: Vec<WatchResponse> = Vec::new();
     let (mut events, mut bytes) = (Vec::new(), 0);
     for event in core::mem::take(&mut whole.events) {
-        let event_bytes = size(&event.kv) + event.prev_kv.as_ref().map_or(0, size);
+        let event_bytes = event.approximate_size();
         if bytes + event_bytes > max_bytes && !events.is_empty() {
             parts.push(WatchResponse {
                 events: core::mem::take(&mut events),

@@ -4,7 +4,7 @@ use quorate::revision::cluster::{self, ClusterClient};
 use quorate::revision::gateway::grpc::Frame;
 use quorate::revision::gateway::{Gateway, HttpClient, Output};
 use quorate::revision::proxy::Proxy;
-use quorate::revision::{Config, Request, Store, WatchResponse};
+use quorate::revision::{Config, Profile, Request, Store, WatchResponse};
 
 /// A server's first reply does not depend on how the bytes arrive. A proxy takes the same bytes as a member's response.
 pub(crate) fn http(data: &[u8]) {
@@ -83,17 +83,25 @@ pub(crate) fn json(data: &[u8]) {
     assert_eq!(restored.state_hash(), store.state_hash());
 }
 
-/// Each part between two `###` is a method, a space and a message. A store serves them in order. A client then reads
-/// the whole input as the responses to several calls.
+/// Each part between two `###` is a method, a space and a message. A store serves them in order, and takes a message
+/// that begins like gzip as compressed. A client then reads the whole input as the responses to several calls.
 pub(crate) fn grpc(data: &[u8]) {
-    let with_prefix = |message: &[u8]| [&[0][..], &(message.len() as u32).to_be_bytes(), message].concat();
-    let mut gateway = Gateway::of_store(Store::new(Config::default()), "http://localhost:2379");
+    let with_prefix = |message: &[u8]| {
+        let is_compressed = u8::from(message.starts_with(b"\x1f\x8b"));
+        [&[is_compressed][..], &(message.len() as u32).to_be_bytes(), message].concat()
+    };
+    // This version has both gzip and its own reading of an empty range end.
+    let config = Config {
+        profile: Profile::V3_6,
+        ..Config::default()
+    };
+    let mut gateway = Gateway::of_store(Store::new(config.clone()), "http://localhost:2379");
     let mut rest = data;
     while !rest.is_empty() {
         let end = rest.windows(3).position(|bytes| bytes == b"###").unwrap_or(rest.len());
         let (method, message) = rest[..end].split_at(rest[..end].iter().position(|&byte| byte == b' ').unwrap_or(0));
         let (call, mut bytes) = (gateway.accept(), Vec::new());
-        Frame::Head(&String::from_utf8_lossy(method)).encode(&mut bytes);
+        Frame::Head(&format!("{}\ngrpc-encoding: gzip", String::from_utf8_lossy(method))).encode(&mut bytes);
         Frame::Data(&with_prefix(message.get(1..).unwrap_or_default())).encode(&mut bytes);
         gateway.received(call, &bytes, 0);
         gateway.received(call, message, 0);
@@ -101,7 +109,7 @@ pub(crate) fn grpc(data: &[u8]) {
         rest = rest.get(end + 3..).unwrap_or_default();
     }
     let store = gateway.store().expect("the gateway of a store");
-    let restored = Store::from_snapshot(Config::default(), &store.snapshot()).expect("a store's own snapshot");
+    let restored = Store::from_snapshot(config, &store.snapshot()).expect("a store's own snapshot");
     assert_eq!(restored.state_hash(), store.state_hash());
 
     for path in ["/v3/kv/txn", "/v3/cluster/member/list", "/v3/election/leader"] {

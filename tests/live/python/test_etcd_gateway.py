@@ -29,10 +29,12 @@ def gateway(*arguments: str) -> Iterator[int]:
 
 
 def plain(value: Any) -> Any:
-    """Without what tells one cluster from another."""
+    """Without what tells one cluster from another. The results inside a transaction have nothing of that."""
     if isinstance(value, dict):
         return {
-            name: plain(field) for name, field in value.items() if name not in ("cluster_id", "member_id", "raft_term", "token")
+            name: field if name == "responses" else plain(field)
+            for name, field in value.items()
+            if name not in ("cluster_id", "member_id", "raft_term", "token")
         }
     return [plain(item) for item in value] if isinstance(value, list) else value
 
@@ -98,6 +100,7 @@ SESSION = [
     ("auth/user/revoke", {"name": "ada", "role": "r"}),
     ("auth/role/delete", {"role": "r"}),
     ("auth/disable", {}),
+    ("kv/txn", {"success": [{"request_put": {"key": "Yw=="}}, {"request_txn": {"success": [{"request_range": {"key": "Yw=="}}]}}]}),
     ("kv/lease/revoke", {"ID": 1}),
 ]
 

@@ -65,7 +65,7 @@ def assert_same(session, ours, real):
     return [response for (_, response), _ in pairs]
 
 
-def random_request(choices, revision):
+def random_request(choices, revision, empty_end):
     def some(fields):
         return {number: value for number, value in fields.items() if number == 1 or choices.random() < 0.25}
 
@@ -73,8 +73,7 @@ def random_request(choices, revision):
         return choices.choice(KEYS)
 
     def end():
-        # etcd reads an empty end differently if it is encoded, which proto3 libraries do not do.
-        return key() or []
+        return key() or empty_end
 
     def past():
         return choices.randint(-1, revision + 1)
@@ -117,14 +116,17 @@ def random_request(choices, revision):
 
 
 @pytest.mark.parametrize("seed", range(SEEDS))
-def test_random_requests_get_the_responses_of_etcd(seed, ours, real):
+def test_random_requests_get_the_responses_of_etcd(seed, ours, real, request):
+    # A proxy encodes each request again, which drops an empty end.
+    empty_end = "" if request.node.callspec.params["ours"] == "store" else []
+
     def session(connection):
         choices, revision = random.Random(seed), 1
         for _ in range(600):
-            request = random_request(choices, revision)
-            response = connection.call(*request)
+            call = random_request(choices, revision, empty_end)
+            response = connection.call(*call)
             revision = response[1][0][0] if isinstance(response, dict) else revision
-            yield request, response
+            yield call, response
 
     responses = assert_same(session, ours, real)
     assert len({response for response in responses if isinstance(response, tuple)}) >= 6, "few kinds of error were compared"
@@ -272,10 +274,74 @@ def test_the_simulated_cluster_has_the_streams_of_the_store():
         assert list(streams(member)) == list(streams(store))
 
 
-def test_compression_is_refused_as_by_etcd_3_4():
-    with gateway() as port, contextlib.closing(Connection(port)) as connection:
-        refusal = connection.call("KV/Put", {1: "a", 2: bytes(1000)}, compression=grpc.Compression.Gzip)
-    assert refusal == ("UNIMPLEMENTED", 'grpc: Decompressor is not installed for grpc-encoding "gzip"')
+def test_an_encoded_empty_range_end_is_read_as_by_etcd(real):
+    def session(connection):
+        for key in "abc":
+            connection.call("KV/Put", {1: key})
+        read, is_first = {1: "b", 2: ""}, {2: 1, 3: "b", 5: 3, 64: ""}
+        yield "range", connection.call("KV/Range", read)
+        for name, more in (("reads", []), ("nests", [{4: {}}]), ("writes", [{2: {1: "a"}}])):
+            yield name, connection.call("KV/Txn", {1: is_first, 2: [{1: read}, *more], 3: [{1: {1: "a"}}, {1: read}]})
+        yield "delete", connection.call("KV/DeleteRange", read)
+
+    with store_like(real) as port:
+        responses = assert_same(session, port, real)
+    assert [responses[0][4], 2 in responses[1], 2 in responses[3], responses[4][2]] == [[2], False, True, [1]]
+
+
+def test_compressed_requests_are_read_or_refused_as_by_etcd(real):
+    def session(connection):
+        yield "put", connection.call("KV/Put", {1: "a", 2: bytes(1000)}, compression=grpc.Compression.Gzip)
+        yield "read", connection.call("KV/Range", {1: "a"})
+        yield "deflate", connection.call("KV/Put", {1: "a", 2: bytes(1000)}, compression=grpc.Compression.Deflate)
+        for size in (3 << 19, 100 << 20):
+            # The text of gRPC's own limit differs between its versions.
+            yield size, connection.call("KV/Put", {1: "a", 2: bytes(size)}, compression=grpc.Compression.Gzip)[0]
+
+    with store_like(real) as port:
+        assert_same(session, port, real)
+
+
+def test_current_versions_read_gzip_and_take_an_empty_range_end_for_none(in_memory):
+    with contextlib.closing(Connection(in_memory)) as connection:
+        value = random.Random(1).randbytes(1000) * 1000
+        for key in "ab":
+            connection.call("KV/Put", {1: key, 2: value}, compression=grpc.Compression.Gzip)
+        assert [decode(pair)[5] for pair in connection.call("KV/Range", {1: "a", 2: ""})[2]] == [[value]]
+
+
+def test_the_proxy_refuses_an_unknown_sort_option(real):
+    with gateway(f"127.0.0.1:{real.port}") as port, contextlib.closing(Connection(port)) as connection:
+        calls = [("KV/Range", {1: "a", 6: 9}), ("KV/Range", {1: "a", 5: 9}), ("KV/Txn", {3: {4: {2: {1: {1: "a", 6: 9}}}}})]
+        assert {connection.call(*call) for call in calls} == {("INVALID_ARGUMENT", "etcdserver: invalid sort option")}
+
+
+def test_a_watch_at_the_proxy_that_is_not_read_misses_nothing_and_holds_up_no_other(real):
+    def read(watch, count):
+        revisions = []
+        while len(revisions) < count:
+            response = watch.next()
+            assert isinstance(response, dict), response
+            revisions += [decode(decode(event)[2][0])[3][0] for event in response[11]]
+        return revisions
+
+    with (
+        gateway(f"127.0.0.1:{real.port}") as port,
+        contextlib.closing(Connection(port, ("grpc.http2.bdp_probe", 0))) as reader,
+        contextlib.closing(Connection(port)) as writer,
+        contextlib.closing(reader.stream("Watch/Watch")) as slow,
+        contextlib.closing(writer.stream("Watch/Watch")) as prompt,
+    ):
+        for watch in (slow, prompt):
+            watch.ask({1: {1: "k", 2: "l"}})
+        # These are more events than the proxy keeps, and more bytes than it buffers for a client.
+        for revision in range(2, 26):
+            writer.call("KV/Txn", {2: [{2: {1: f"k{revision}/{key}", 2: bytes(10_000)}} for key in range(100)]})
+            assert read(prompt, 100) == [revision] * 100
+        for revision in range(26, 76):
+            writer.call("KV/Put", {1: f"k{revision}", 2: MEGABYTE})
+            assert read(prompt, 1) == [revision]
+        assert read(slow, 2_450) == [*sorted([*range(2, 26)] * 100), *range(26, 76)]
 
 
 def test_a_watch_that_is_not_read_is_paused_and_then_misses_nothing_but_what_was_compacted(in_memory):

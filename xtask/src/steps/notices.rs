@@ -61,7 +61,14 @@ fn notices_of(name: &str, manifest: &Path) -> Result<Vec<String>, String> {
         let terms = &own[own.find("Permission")?..];
         Some(format!("{OMNILUA_COPYRIGHT}\n\n{}", terms.trim()))
     };
-    let files = ["LICENSE-MIT", "license-mit", "LICENSE", "LICENSE.md", "LICENSE.txt"];
+    let files = [
+        "LICENSE-MIT",
+        "license-mit",
+        "LICENSE",
+        "LICENSE.md",
+        "LICENSE.txt",
+        "LICENSES/MIT.txt",
+    ];
     let notice = files.into_iter().find_map(read).or_else(omnilua);
     let notice = notice.ok_or_else(|| format!("the crate {name} has none of the files {}", files.join(", ")))?;
     Ok([notice].into_iter().chain(read("LICENSE-UNICODE")).collect())

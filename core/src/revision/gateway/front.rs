@@ -12,7 +12,7 @@ use super::http::{Body, Head, Method, Piece, Reader};
 use super::limits::MAX_TEXT;
 use super::service::{Service, Step};
 use super::status::ErrorStatus;
-use super::text::{KEEP_ALIVE, Served, WATCH, read_request, read_watch};
+use super::text::{KEEP_ALIVE, Served, WATCH, read_request, read_watch, with_short_nested_headers};
 use crate::revision::client::Output;
 use crate::revision::{Ask, Error, Profile, Reply, Request, Response, WatchResponse};
 
@@ -223,7 +223,9 @@ impl Front {
         }
         #[cfg(feature = "grpc")]
         if let Some(call) = &mut self.grpc {
-            let Some(input) = call.next()? else { return Ok(false) };
+            let Some(input) = call.next(self.profile)? else {
+                return Ok(false);
+            };
             self.exchange.head.token.clone_from(&call.token);
             return self.handle_input(input).map(|()| true);
         }
@@ -327,7 +329,7 @@ impl Front {
     fn handle_reply(&mut self, pending: Pending, reply: Reply, now: u64) {
         let answer = match reply {
             Reply::Other { status, body } => return self.respond(&Served { status, body }),
-            Reply::Answer(answer) => answer,
+            Reply::Answer(answer) => answer.map(with_short_nested_headers),
             Reply::Unreachable => Err(Error::NoLeader),
             Reply::Lost | Reply::News(_) => Err(Error::TimeoutDueToConnectionLost),
         };

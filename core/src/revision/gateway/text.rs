@@ -20,7 +20,7 @@ use super::limits;
 use super::status::ErrorStatus;
 use crate::revision::client::{Call, CallFailure};
 use crate::revision::error::{Error, ErrorClass};
-use crate::revision::message::{Compare, WatchCreateRequest, WatchResponse};
+use crate::revision::message::{Compare, ResponseOp, TxnResponse, WatchCreateRequest, WatchResponse};
 use crate::revision::request::{Request, Response};
 use crate::revision::store::Store;
 use crate::revision::watch::StreamId;
@@ -143,7 +143,7 @@ impl Store {
         let Some(request) = read_request(path, body)? else {
             return About::standalone(self, "http://localhost:2379").answer(self, path, body);
         };
-        let response = self.apply(&request, now)?;
+        let response = with_short_nested_headers(self.apply(&request, now)?);
         if matches!(response, Response::LeaseGrant(_)) {
             self.mark_standalone();
         }
@@ -223,6 +223,29 @@ impl Request {
         }
         self.answer(envelope.json).map(Ok)
     }
+}
+
+/// Reduces the headers of a transaction's results to their revisions, as etcd sends them.
+pub(super) fn with_short_nested_headers(mut response: Response) -> Response {
+    // The decoders' limits on nesting bound the recursion.
+    fn shorten(txn: &mut TxnResponse) {
+        for result in &mut txn.responses {
+            let header = match result {
+                ResponseOp::Range(response) => &mut response.header,
+                ResponseOp::Put(response) => &mut response.header,
+                ResponseOp::DeleteRange(response) => &mut response.header,
+                ResponseOp::Txn(response) => {
+                    shorten(response);
+                    &mut response.header
+                }
+            };
+            (header.cluster_id, header.member_id, header.raft_term) = (0, 0, 0);
+        }
+    }
+    if let Response::Txn(txn) = &mut response {
+        shorten(txn);
+    }
+    response
 }
 
 /// Returns the revision of a hash, if responses of that etcd version name it.

@@ -6,7 +6,10 @@ use alloc::string::String;
 use super::Proxy;
 use super::cache::Entry;
 use crate::hash::pinned;
-use crate::revision::{Ask, Error, ErrorClass, Reply, Request, Response, StreamId, retry};
+use crate::revision::{
+    Ask, Error, ErrorClass, RangeRequest, Reply, Request, RequestOp, Response, SortOrder, SortTarget, StreamId,
+    TxnRequest, retry,
+};
 
 /// The idle timeout of a shared keep-alive stream, in milliseconds.
 const IDLE_MS: u64 = 60_000;
@@ -47,8 +50,31 @@ impl Call {
     }
 }
 
+/// Returns whether a request has a sort option whose number was lost in decoding, so that it cannot be passed on.
+fn has_unknown_sort_option(request: &Request) -> bool {
+    fn in_range(range: &RangeRequest) -> bool {
+        range.sort_order == SortOrder::Unrecognized || range.sort_target == SortTarget::Unrecognized
+    }
+    // The decoders' limits on nesting bound the recursion.
+    fn in_txn(txn: &TxnRequest) -> bool {
+        txn.success.iter().chain(&txn.failure).any(|operation| match operation {
+            RequestOp::Range(range) => in_range(range),
+            RequestOp::Txn(txn) => in_txn(txn),
+            _ => false,
+        })
+    }
+    match request {
+        Request::Range(range) => in_range(range),
+        Request::Txn(txn) => in_txn(txn),
+        _ => false,
+    }
+}
+
 impl Proxy {
     pub(super) fn call(&mut self, client: StreamId, token: &str, ask: Ask) {
+        if matches!(&ask, Ask::Call(request) if has_unknown_sort_option(request)) {
+            return self.send_reply(client, Reply::Answer(Err(Error::InvalidSortOption)));
+        }
         if let Ask::Call(Request::Range(request)) = &ask
             && request.serializable
             && let Some(known) = self.cache.get(token, request, self.now)

@@ -23,6 +23,14 @@ pub(super) struct Feeds {
     by_subject: BTreeMap<Subject, BTreeSet<u64>>,
 }
 
+impl Feeds {
+    /// Returns the subject and the first header of a feed that a member has confirmed.
+    pub(super) fn origin(&self, id: u64) -> Option<(Subject, ResponseHeader)> {
+        let feed = self.all.get(&id)?;
+        Some((feed.subject.clone(), feed.created?))
+    }
+}
+
 /// The auth token and key range that watches must have in common to share a feed.
 #[pinned("Subject token key range_end")]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -98,7 +106,7 @@ impl Proxy {
     pub(super) fn join(&mut self, name: WatchKey, subject: &Subject, start: i64) {
         let id = self
             .find_feed(subject, start, u64::MAX)
-            .unwrap_or_else(|| self.create_feed(subject, start));
+            .unwrap_or_else(|| self.create_feed(subject, start, None));
         self.attach(name, id, start);
     }
 
@@ -108,8 +116,17 @@ impl Proxy {
         if subject.token.is_empty() {
             return self.join(name, subject, start);
         }
-        let id = self.create_feed(subject, start);
+        let id = self.create_feed(subject, start, None);
         self.attach(name, id, start);
+    }
+
+    /// Attaches a watch that has left the feed whose first header was `created`. It gets a feed of its own, which
+    /// resumes as after a failure, and so notices if the history has been replaced meanwhile.
+    pub(super) fn rejoin(&mut self, name: WatchKey, subject: &Subject, created: ResponseHeader) {
+        if let Some(next) = self.watcher(name).map(|watcher| watcher.next) {
+            let id = self.create_feed(subject, next, Some(created));
+            self.attach(name, id, next);
+        }
     }
 
     fn attach(&mut self, name: WatchKey, id: u64, start: i64) {
@@ -138,7 +155,7 @@ impl Proxy {
             .find(serves)
     }
 
-    fn create_feed(&mut self, subject: &Subject, start: i64) -> u64 {
+    fn create_feed(&mut self, subject: &Subject, start: i64, created: Option<ResponseHeader>) -> u64 {
         let id = self.next_id();
         let feed = Feed {
             subject: subject.clone(),
@@ -148,8 +165,8 @@ impl Proxy {
             window: VecDeque::new(),
             from: start,
             next: start,
-            created: None,
-            reached: 0,
+            created,
+            reached: created.map_or(0, |_| start - 1),
             unconfirmed_progress: None,
             opened_at: start,
             failures: 0,

@@ -24,6 +24,7 @@
 mod cache;
 mod calls;
 mod feeds;
+mod pause;
 mod watchers;
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -146,8 +147,8 @@ impl Proxy {
             Ask::Cancel(id) => self.cancel(stream, id),
             Ask::Progress => self.request_progress(stream),
             Ask::Close => self.remove_client(stream),
-            // Other clients share the member's watch, so it goes on.
-            Ask::Pause | Ask::Resume => {}
+            Ask::Pause => self.pause(stream),
+            Ask::Resume => self.resume(stream),
         }
         self.create_watches();
     }

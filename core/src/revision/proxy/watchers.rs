@@ -5,6 +5,8 @@ use alloc::vec::Vec;
 
 use super::Proxy;
 use super::feeds::Subject;
+use super::pause::Pause;
+use crate::added::Added;
 use crate::hash::pinned;
 use crate::revision::watch_delivery::split_into_fragments;
 use crate::revision::{
@@ -14,7 +16,7 @@ use crate::revision::{
 /// A client's stream ID, and the ID of a watch on that stream.
 pub(super) type WatchKey = (StreamId, i64);
 
-#[pinned("Client watchers next_id queue unconfirmed asks_progress")]
+#[pinned("Client watchers next_id queue unconfirmed asks_progress pause")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Client {
     watchers: BTreeMap<i64, Watcher>,
@@ -23,12 +25,14 @@ pub(super) struct Client {
     queue: alloc::collections::VecDeque<(Subject, WatchCreateRequest)>,
     unconfirmed: Option<i64>,
     progress_requested: bool,
+    pub(super) pause: Added<Option<Pause>>,
 }
 
 #[pinned("Watcher request feed next progress")]
 #[derive(Clone, Debug)]
 pub(super) struct Watcher {
     request: WatchCreateRequest,
+    /// The feed's ID; 0 while a pause has detached the watch.
     pub(super) feed: u64,
     /// The first revision not yet sent to the watch; 0 to start after the current revision.
     pub(super) next: i64,
@@ -160,6 +164,7 @@ impl Proxy {
             true => crate::revision::Config::default().max_response_bytes,
             false => usize::MAX,
         };
+        let must_detach = client.pause.as_mut().is_some_and(|pause| pause.count(&events));
         if client.unconfirmed.take_if(|unconfirmed| *unconfirmed == id).is_some() {
             self.send_reply(
                 stream,
@@ -179,6 +184,9 @@ impl Proxy {
             for response in split_into_fragments(whole, max_bytes) {
                 self.send_reply(stream, Reply::News(response));
             }
+        }
+        if must_detach {
+            self.detach((stream, id));
         }
     }
 
@@ -249,6 +257,9 @@ impl Proxy {
         let Some(watcher) = client.watchers.remove(&id) else {
             return;
         };
+        if let Some(pause) = &mut *client.pause {
+            pause.forget(id);
+        }
         match client.unconfirmed.take_if(|unconfirmed| *unconfirmed == id) {
             Some(_) => self.reject(stream, response),
             None => self.send_reply(

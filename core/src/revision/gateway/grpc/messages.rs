@@ -331,26 +331,6 @@ operations! {
     } else Self::Range(message::RangeResponse::default())
 }
 
-impl TxnResponse {
-    /// Reduces the headers of the operations' results to their revisions, as etcd has them.
-    pub(super) fn trim_nested_headers(&mut self) {
-        for operation in self.responses.iter_mut().flat_map(|response| &mut response.operation) {
-            let header = match operation {
-                ResponseKind::Range(response) => &mut response.header,
-                ResponseKind::Put(response) => &mut response.header,
-                ResponseKind::DeleteRange(response) => &mut response.header,
-                ResponseKind::Txn(response) => {
-                    response.trim_nested_headers();
-                    &mut response.header
-                }
-            };
-            if let Some(header) = header {
-                (header.cluster_id, header.member_id, header.raft_term) = (0, 0, 0);
-            }
-        }
-    }
-}
-
 #[derive(Clone, Message)]
 #[prost(skip_debug)]
 pub(super) struct WatchRequest {

@@ -24,7 +24,9 @@
 //! ```
 
 pub(super) mod client;
+mod empty_end;
 mod frame;
+mod gzip;
 mod messages;
 mod methods;
 pub(super) mod server;

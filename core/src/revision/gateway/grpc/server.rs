@@ -1,5 +1,6 @@
 //! The server's side of one gRPC call. Its errors have grpc-go's codes and texts, because etcd's have them.
 
+use alloc::borrow::Cow;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,7 +11,7 @@ use super::frame::{self, Frame, FrameDecoder, Splitter};
 use super::messages::{self, Convert, HashRevision, WatchAction, WatchRequest};
 use super::methods::{self, JSON_METHODS, JsonMethod, RequestDecoder};
 use super::transcoding::{SnapshotResponse, Transcode};
-use super::wire;
+use super::{empty_end, gzip, wire};
 use crate::revision::gateway::document::Json;
 use crate::revision::gateway::front::{Input, Outgoing};
 use crate::revision::gateway::limits::{self, MAX_MESSAGE, MAX_TEXT};
@@ -22,8 +23,8 @@ use crate::revision::{
 
 /// The bytes of watch responses after which the stream is paused, until the client has had room for them.
 const WATCH_WINDOW: usize = 1 << 20;
-/// The bytes that a stream may send without that confirmation. A proxy and an election cannot pause.
-const MAX_UNCONFIRMED: usize = 64 << 20;
+/// The bytes that a stream may send between two such confirmations, apart from events. A pause holds back only those.
+const MAX_UNPAUSED: usize = 64 << 20;
 /// The size of a snapshot's pieces (`snapshotSendBufferSize`).
 const SNAPSHOT_PIECE: usize = 32 << 10;
 
@@ -35,12 +36,15 @@ pub(crate) struct Call {
     method: Option<Method>,
     pub(crate) token: String,
     pub(crate) requires_leader: bool,
+    is_gzip: bool,
     /// Whether the request is complete. A unary one is with its first message.
     is_read: bool,
     /// The bytes that were sent after the last flush that the driver has confirmed.
     unconfirmed: usize,
     /// How many of those precede the flush that awaits its confirmation, if one does.
     flushing: Option<usize>,
+    /// The bytes of messages without events since the last confirmation.
+    unpaused: usize,
     has_paused: bool,
 }
 
@@ -63,9 +67,9 @@ impl Call {
     }
 
     /// Returns the next input for the front end, or `None` if more bytes are needed.
-    pub(crate) fn next(&mut self) -> Result<Option<Input>, ErrorStatus> {
+    pub(crate) fn next(&mut self, profile: Profile) -> Result<Option<Input>, ErrorStatus> {
         loop {
-            if let Some(input) = self.next_message()? {
+            if let Some(input) = self.next_message(profile)? {
                 return Ok(Some(input));
             }
             if self.frames.announced().is_some_and(|length| length > MAX_TEXT) {
@@ -75,7 +79,7 @@ impl Call {
                 (None, _) => return Ok(None),
                 (Some(Frame::Head(head)), None) => {
                     let head = String::from(head);
-                    self.open(&head)?;
+                    self.open(&head, profile)?;
                 }
                 (Some(Frame::Data(_) | Frame::End), Some(_)) if self.is_read => {}
                 (Some(Frame::Data(data)), Some(_)) => self.messages.feed(data),
@@ -91,6 +95,7 @@ impl Call {
                 }
                 (Some(Frame::Flush), Some(_)) if self.flushing.is_some() => {
                     self.unconfirmed -= self.flushing.take().unwrap_or(0);
+                    self.unpaused = 0;
                     return Ok(Some(Input::Resume));
                 }
                 _ => return Err(ErrorStatus::new(13, "the driver has sent an unexpected frame")),
@@ -98,7 +103,7 @@ impl Call {
         }
     }
 
-    fn open(&mut self, head: &str) -> Result<(), ErrorStatus> {
+    fn open(&mut self, head: &str, profile: Profile) -> Result<(), ErrorStatus> {
         let mut lines = head.split('\n');
         let path = lines.next().unwrap_or_default();
         let fields = lines.filter_map(|line| line.split_once(": "));
@@ -117,6 +122,10 @@ impl Call {
         });
         match value("grpc-encoding") {
             None | Some("" | "identity") => Ok(()),
+            Some("gzip") if profile != Profile::V3_4 => {
+                self.is_gzip = true;
+                Ok(())
+            }
             Some(name) => {
                 let message = format!("grpc: Decompressor is not installed for grpc-encoding {name:?}");
                 Err(ErrorStatus::new(12, message))
@@ -124,7 +133,7 @@ impl Call {
         }
     }
 
-    fn next_message(&mut self) -> Result<Option<Input>, ErrorStatus> {
+    fn next_message(&mut self, profile: Profile) -> Result<Option<Input>, ErrorStatus> {
         while let (Some(method), Some(length), false) = (self.method, self.messages.announced(), self.is_read) {
             if length > MAX_MESSAGE {
                 return Err(limits::too_large(length));
@@ -132,15 +141,21 @@ impl Call {
             let Some((is_compressed, bytes)) = self.messages.next() else {
                 break;
             };
-            if is_compressed != 0 {
-                return Err(ErrorStatus::new(
-                    13,
-                    "grpc: compressed flag set with identity or empty encoding",
-                ));
-            }
+            let bytes = match (is_compressed, self.is_gzip) {
+                (0, _) => Cow::Borrowed(bytes),
+                (1, true) => gzip::decompress(bytes)?.into(),
+                (1, false) => {
+                    let message = "grpc: compressed flag set with identity or empty encoding";
+                    return Err(ErrorStatus::new(13, message));
+                }
+                (format, _) => {
+                    let message = format!("grpc: received unexpected payload format {format}");
+                    return Err(ErrorStatus::new(13, message));
+                }
+            };
             self.is_read = matches!(method, Method::Unary(_) | Method::Json(_));
             let invalid = |error: InvalidMessage| format!("grpc: error unmarshalling request: {}", error.reason);
-            let input = decode(method, bytes).map_err(|error| ErrorStatus::new(13, invalid(error)))?;
+            let input = decode(method, &bytes, profile).map_err(|error| ErrorStatus::new(13, invalid(error)))?;
             if let Some(Input::Call(request)) = &input {
                 limits::check(request)?;
             }
@@ -153,7 +168,7 @@ impl Call {
 
     /// Encodes a message of the response. Also returns whether the stream should now be paused.
     pub(crate) fn encode(&mut self, message: Outgoing<'_>, profile: Profile) -> Result<(Vec<u8>, bool), ErrorStatus> {
-        if self.unconfirmed > MAX_UNCONFIRMED {
+        if self.unpaused > MAX_UNPAUSED {
             return Err(ErrorStatus::new(14, "the client is more than 64 MiB behind its stream"));
         }
         let data = match (message, self.method) {
@@ -161,11 +176,6 @@ impl Call {
             (Outgoing::Watch(response), _) => wire::encode::<messages::WatchResponse>(&response.to_proto()),
             (Outgoing::Response(request, response), _) => match (response, hash_revision(request, response, profile)) {
                 (Response::HashKv(response), Some(revision)) => encode_hash(response, revision),
-                (Response::Txn(response), _) => {
-                    let mut response: messages::TxnResponse = response.to_proto();
-                    response.trim_nested_headers();
-                    wire::encode(&response)
-                }
                 _ => methods::encode_response(response),
             },
             (Outgoing::Json(body), Some(Method::Json(method))) => transcode(method, body)?,
@@ -175,6 +185,9 @@ impl Call {
         let mut bytes = Vec::with_capacity(data.len() + 16);
         Frame::Data(&data).encode(&mut bytes);
         self.unconfirmed += data.len();
+        if !matches!(message, Outgoing::Watch(response) if !response.events.is_empty()) {
+            self.unpaused += data.len();
+        }
         let pauses = self.unconfirmed >= WATCH_WINDOW && self.flushing.is_none();
         if pauses {
             (self.flushing, self.has_paused) = (Some(self.unconfirmed), true);
@@ -200,9 +213,15 @@ impl Call {
     }
 }
 
-fn decode(method: Method, bytes: &[u8]) -> Result<Option<Input>, InvalidMessage> {
+fn decode(method: Method, bytes: &[u8], profile: Profile) -> Result<Option<Input>, InvalidMessage> {
     Ok(Some(match method {
-        Method::Unary(decode) | Method::KeepAlive(decode) => Input::Call(decode(bytes)?),
+        Method::Unary(decode) | Method::KeepAlive(decode) => {
+            let mut request = decode(bytes)?;
+            if profile.minor() < 7 {
+                empty_end::open_ranges(&mut request, bytes)?;
+            }
+            Input::Call(request)
+        }
         Method::Json(method) => Input::Other {
             path: method.gateway_path.into(),
             body: (method.request.decode)(bytes)?.into(),
@@ -234,8 +253,7 @@ fn encode_in_pieces(response: &WatchResponse) -> Vec<u8> {
         data.extend(wire::encode::<messages::WatchResponse>(&piece.to_proto()));
     };
     for (index, pair) in response.events.windows(2).enumerate() {
-        let versions = [Some(&pair[0].kv), pair[0].prev_kv.as_ref()].into_iter().flatten();
-        size += versions.map(|kv| kv.key.len() + kv.value.len() + 32).sum::<usize>();
+        size += pair[0].approximate_size();
         if size >= WATCH_WINDOW / 2 && pair[0].kv.mod_revision != pair[1].kv.mod_revision {
             encode(&response.events[start..=index], pair[0].kv.mod_revision);
             (start, size) = (index + 1, 0);
