@@ -43,6 +43,7 @@ def sized(length: int) -> dict[str, str]:
     return {"key": "Yg==", "value": base64.b64encode(bytes(length)).decode()}
 
 
+KEY = {"key": "Yw=="}
 LEADER = {"name": "ZQ==", "key": "ZS8x", "rev": 5, "lease": 1}
 SESSION = [
     ("lease/grant", {"ID": 1, "TTL": 600}),
@@ -100,7 +101,7 @@ SESSION = [
     ("auth/user/revoke", {"name": "ada", "role": "r"}),
     ("auth/role/delete", {"role": "r"}),
     ("auth/disable", {}),
-    ("kv/txn", {"success": [{"request_put": {"key": "Yw=="}}, {"request_txn": {"success": [{"request_range": {"key": "Yw=="}}]}}]}),
+    ("kv/txn", {"success": [{"request_put": KEY}, {"request_txn": {"success": [{"request_range": KEY}]}}]}),
     ("kv/lease/revoke", {"ID": 1}),
 ]
 
