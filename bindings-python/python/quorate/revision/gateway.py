@@ -24,6 +24,8 @@ __all__ = ["Close", "Connect", "Gateway", "GatewayOutput", "Send", "serve"]
 
 _MAX_SEND_BUFFER = 64 << 20
 """The send buffer size in bytes above which a client is disconnected."""
+_LINGER_SECONDS = 2
+"""How long a client may go on sending after the last response. A close with unread data would reset the connection."""
 _Member = tuple[str, int, ssl.SSLContext | bool]
 """A member's host, port and TLS settings."""
 
@@ -80,11 +82,14 @@ class _Driver:
         self._connections = Connections.of_gateway(gateway)
         self._tasks: dict[int, asyncio.Task[None]] = {}
         self._writers: dict[int, asyncio.StreamWriter] = {}
+        self._clients: set[int] = set()
+        self._lingering: set[int] = set()
         self._timer: asyncio.TimerHandle | None = None
         self._reported: set[tuple[str, str]] = set()
 
     def accept(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         link = self._connections.accept()
+        self._clients.add(link)
         self._run(link, self._read(link, reader, writer))
 
     async def close(self) -> None:
@@ -98,6 +103,8 @@ class _Driver:
     def _run(self, link: int, work: Coroutine[None, None, None]) -> None:
         def ended(task: asyncio.Task[None]) -> None:
             del self._tasks[link]
+            self._clients.discard(link)
+            self._lingering.discard(link)
             if writer := self._writers.pop(link, None):
                 writer.close()
             if not task.cancelled():
@@ -131,8 +138,18 @@ class _Driver:
 
     async def _receive(self, link: int, reader: asyncio.StreamReader) -> None:
         while data := await reader.read(1 << 16):
-            self._connections.received(link, data, _now())
-            self._process_outputs()
+            if link not in self._lingering:
+                self._connections.received(link, data, _now())
+                self._process_outputs()
+
+    def _close_link(self, link: int) -> None:
+        if link in self._clients and (writer := self._writers.get(link)):
+            self._lingering.add(link)
+            with contextlib.suppress(OSError):
+                writer.write_eof()
+            asyncio.get_running_loop().call_later(_LINGER_SECONDS, self._tasks[link].cancel)
+        else:
+            self._tasks[link].cancel()
 
     def _process_outputs(self) -> None:
         self._gateway.tick(_now())
@@ -145,8 +162,8 @@ class _Driver:
                         writer.transport.abort()
                     else:
                         writer.write(data)
-                case "close", link, _, _ if task := self._tasks.get(link):
-                    task.cancel()
+                case "close", link, _, _ if link in self._tasks:
+                    self._close_link(link)
         if self._timer:
             self._timer.cancel()
         if (at := self._gateway.next_tick_ms) is not None:
