@@ -98,3 +98,54 @@ fn a_proxy_addresses_its_member_and_lists_itself() {
     gateway.received(link, response.as_bytes(), 0);
     assert!(sent(&mut gateway).ends_with(r#"{"members":[{"ID":"1","clientURLs":["http://proxy"]}]}"#));
 }
+
+/// Returns a proxy for one member, and the connection on which it has passed on a client's request.
+fn proxying(path: &str, body: &str) -> (Gateway, u32) {
+    let mut gateway = Gateway::of_proxy(Proxy::new(proxy::Config::new(1)));
+    let client = gateway.accept();
+    let request = format!("POST {path} HTTP/1.1\r\nContent-Length: {}\r\n\r\n{body}", body.len());
+    gateway.received(client, request.as_bytes(), 0);
+    let link = match gateway.poll() {
+        Some(Output::Connect { link, .. }) => link,
+        other => panic!("expected a connection, found {other:?}"),
+    };
+    gateway.connected(link);
+    sent(&mut gateway);
+    (gateway, link)
+}
+
+#[test]
+fn a_proxy_waits_for_a_response_that_is_still_arriving() {
+    let kv = r#"{"key":"aw==","mod_revision":"2"}"#;
+    let range = format!(r#"{{"header":{{"revision":"2"}},"kvs":[{kv}]}}"#);
+    let watch = format!(
+        r#"{{"result":{{"header":{{"revision":"1"}},"created":true}}}}{{"result":{{"events":[{{"kv":{kv}}}]}}}} "#
+    );
+    for (path, request, response, unsent) in [
+        ("/v3/kv/range", r#"{"key":"aw=="}"#, range, 0),
+        ("/v3/watch", r#"{"create_request":{"key":"aw=="}}"#, watch, 1),
+    ] {
+        let (mut gateway, link) = proxying(path, request);
+        let head = format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n", response.len() + unsent);
+        gateway.received(link, head.as_bytes(), 0);
+        for (second, byte) in (1..).zip(response.bytes()) {
+            gateway.tick(second * 1_000);
+            gateway.received(link, &[byte], second * 1_000);
+        }
+        assert!(sent(&mut gateway).contains(kv), "{path}");
+    }
+}
+
+#[test]
+fn a_proxy_refuses_a_transaction_whose_response_it_could_not_read() {
+    let nested = |depth| r#"{"success":[{"request_txn":"#.repeat(depth) + "{}" + &"}]}".repeat(depth);
+    proxying("/v3/kv/txn", &nested(40));
+    let mut gateway = Gateway::of_proxy(Proxy::new(proxy::Config::new(1)));
+    let (client, body) = (gateway.accept(), nested(41));
+    let request = format!(
+        "POST /v3/kv/txn HTTP/1.1\r\nContent-Length: {}\r\n\r\n{body}",
+        body.len()
+    );
+    gateway.received(client, request.as_bytes(), 0);
+    assert!(sent(&mut gateway).contains("the limit of 40 levels"));
+}

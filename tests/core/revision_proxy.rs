@@ -186,6 +186,38 @@ fn a_watch_leaves_a_silent_member_and_a_gap_is_never_hidden() {
 }
 
 #[test]
+fn members_that_confirm_a_watch_and_never_send_its_history_end_the_stream() {
+    for (start, is_ended) in [(2, true), (100, false)] {
+        let mut proxy = Proxy::new(Config::new(3));
+        proxy.ask(1, "", watch(start), 0);
+        let mut last = None;
+        for now in (0..200_000).step_by(100) {
+            proxy.tick(now);
+            while let Some(output) = proxy.poll() {
+                match output {
+                    Output::Reply { reply, .. } => last = Some(reply),
+                    Output::Ask {
+                        stream,
+                        ask: Ask::Watch(_),
+                        ..
+                    } => {
+                        let mut created = WatchResponse {
+                            created: true,
+                            ..WatchResponse::default()
+                        };
+                        created.header.revision = 9;
+                        proxy.reply(stream, Reply::News(created), now);
+                    }
+                    // etcd also ignores progress requests for a watch that starts in the future.
+                    Output::Ask { .. } => {}
+                }
+            }
+        }
+        assert_eq!(last == Some(Reply::Lost), is_ended, "{start}");
+    }
+}
+
+#[test]
 fn a_cluster_that_was_restored_ends_all_watches() {
     let mut site = Site::new();
     site.ask(1, watch(0));

@@ -1,6 +1,7 @@
 """gRPC of the store, the proxy and the simulated cluster. A real etcd judges the responses, and grpcio is the client."""
 
 import contextlib
+import http.client
 import os
 import random
 import signal
@@ -509,6 +510,89 @@ def test_the_proxy_refuses_a_new_watch_once_its_permission_is_revoked(real):
             assert [len(watches.next()[11]) for _ in range(2)] == [1, 1]
             connection.call("Auth/RoleRevokePermission", {1: "r", 2: "k"})
             assert b"permission denied" in watches.ask({1: {1: "k"}})[6][0]
+
+
+def enable_authentication(connection):
+    connection.call("Auth/UserAdd", {1: "root", 2: "secret"})
+    connection.call("Auth/UserGrantRole", {1: "root", 2: "root"})
+    connection.call("Auth/AuthEnable")
+
+
+def log_in(connection):
+    connection.metadata["token"] = connection.call("Auth/Authenticate", {1: "root", 2: "secret"})[2][0].decode()
+
+
+def test_the_proxy_refuses_a_new_watch_without_a_token_once_authentication_is_enabled(real):
+    with (
+        gateway(f"127.0.0.1:{real.port}") as port,
+        contextlib.closing(Connection(port)) as connection,
+        contextlib.closing(Connection(real.port)) as direct,
+        contextlib.closing(connection.stream("Watch/Watch")) as watches,
+    ):
+        assert 4 not in watches.ask({1: {1: "k"}})
+        enable_authentication(direct)
+        assert watches.ask({1: {1: "k"}}).get(4) == [1]
+
+
+def test_a_watch_that_the_proxy_cannot_resume_with_its_token_ends_with_a_status_that_clients_retry(real):
+    with (
+        gateway(f"127.0.0.1:{real.port}") as port,
+        contextlib.closing(Connection(port, ("grpc.http2.bdp_probe", 0))) as reader,
+        contextlib.closing(Connection(real.port)) as writer,
+    ):
+        enable_authentication(writer)
+        log_in(reader)
+        with contextlib.closing(reader.stream("Watch/Watch")) as watch:
+            watch.ask({1: {1: "k"}})
+            log_in(writer)
+            # This invalidates the user's tokens.
+            writer.call("Auth/UserChangePassword", {1: "root", 2: "secret"})
+            log_in(writer)
+            for _ in range(20):
+                writer.call("KV/Put", {1: "k", 2: MEGABYTE})
+            metrics = f"http://127.0.0.1:{real.port}/metrics"
+            eventually("the watch has left", lambda: "watcher_total 0" in requests.get(metrics, timeout=PATIENCE).text)
+            while isinstance(response := watch.next(), dict):
+                assert 11 in response
+            assert response[0] == "UNAVAILABLE"
+
+
+@pytest.mark.parametrize("server", ["store", "proxy", "simulated"])
+def test_transactions_nest_up_to_the_limit_and_deeper_ones_change_nothing(server, real):
+    def nested(depth):
+        txn = {2: [{2: {1: "k"}}, {1: {1: "k"}}]}
+        for _ in range(depth):
+            txn = {2: {4: txn}}
+        return txn
+
+    members = [f"127.0.0.1:{real.port}"] if server == "proxy" else []
+    with (
+        Servers("etcd") if server == "simulated" else gateway(*members) as started,
+        contextlib.closing(Connection(getattr(started, "port", started))) as connection,
+    ):
+        refusals = [connection.call("KV/Txn", nested(depth)) for depth in (41, 42, 49)]
+        assert refusals == [("INVALID_ARGUMENT", "transactions exceed the limit of 40 levels")] * 3
+        assert connection.call("KV/Txn", nested(40))[1] == [[2]]
+
+
+def test_a_json_request_far_over_the_limit_gets_its_error(in_memory):
+    # This client sends all of the body before it reads.
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", in_memory, timeout=PATIENCE)) as connection:
+        connection.request("POST", "/v3/kv/put", b" " * (40 << 20))
+        assert b"request is too large" in connection.getresponse().read()
+
+
+def test_the_proxy_catches_up_in_fragments_and_passes_on_whole_revisions(real):
+    with gateway(f"127.0.0.1:{real.port}") as port, contextlib.closing(Connection(port)) as connection:
+        for revision in range(2, 12):
+            connection.call("KV/Txn", {2: [{2: {1: f"k{revision}/{key}", 2: bytes(450_000)}} for key in range(3)]})
+        with contextlib.closing(connection.stream("Watch/Watch")) as watch:
+            watch.ask({1: {1: "k", 2: "l", 3: 1}})
+            batches = []
+            while sum(map(len, batches)) < 30:
+                batches.append([decode(decode(event)[2][0])[3][0] for event in watch.next()[11]])
+    assert [revision for batch in batches for revision in batch] == sorted([*range(2, 12)] * 3)
+    assert [len(batch) % 3 for batch in batches] == [0, 0]
 
 
 def test_fragments_are_those_of_etcd(ours, real):

@@ -18,6 +18,23 @@ pub(super) const LONG_RESPONSE: &str = "the response is larger than the limit of
 /// The size of the responses to pipelined requests, from one input, after which further requests are refused.
 pub(super) const MAX_PIPELINED: usize = 256 << 20;
 pub(super) const LONG_PIPELINE: &str = "the responses to pipelined requests exceed the limit of 256 MiB";
+/// The levels of transactions inside a transaction, over gRPC and at a proxy. The JSON response to a deeper one has
+/// more levels than the parser reads.
+const MAX_NESTING: usize = 40;
+
+pub(super) fn check_nesting(request: &Request) -> Result<(), ErrorStatus> {
+    fn exceeds(txn: &TxnRequest, levels: usize) -> bool {
+        let mut operations = txn.success.iter().chain(&txn.failure);
+        operations.any(|operation| matches!(operation, RequestOp::Txn(txn) if levels == 0 || exceeds(txn, levels - 1)))
+    }
+    match request {
+        Request::Txn(txn) if exceeds(txn, MAX_NESTING) => {
+            let message = alloc::format!("transactions exceed the limit of {MAX_NESTING} levels");
+            Err(ErrorStatus::new(3, message))
+        }
+        _ => Ok(()),
+    }
+}
 
 pub(super) fn check(request: &Request) -> Result<(), ErrorStatus> {
     let (size, is_logged) = match request {

@@ -17,6 +17,7 @@ mod accounts;
 mod client;
 mod document;
 mod fields;
+mod fragments;
 mod front;
 #[cfg(feature = "grpc")]
 pub mod grpc;

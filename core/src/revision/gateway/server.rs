@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::front::{Front, FrontOutput};
-use super::limits::{LONG_PIPELINE, MAX_PIPELINED};
+use super::limits::{LONG_PIPELINE, MAX_PIPELINED, check_nesting};
 use super::standalone::Standalone;
 use super::status::ErrorStatus;
 use super::upstream::Upstream;
@@ -219,7 +219,13 @@ impl Gateway {
                 }
                 (FrontOutput::Close, _) => self.sockets.outputs.push_back(Output::Close { link }),
                 (FrontOutput::Ask { stream, token, ask }, Backend::Proxy(upstream)) => {
-                    upstream.proxy.ask(stream_id(stream), &token, ask, now);
+                    if let Ask::Call(request) = &ask
+                        && let Err(status) = check_nesting(request)
+                    {
+                        front.abort(status);
+                    } else {
+                        upstream.proxy.ask(stream_id(stream), &token, ask, now);
+                    }
                 }
                 (FrontOutput::Ask { stream, token, ask }, Backend::Store(standalone)) => {
                     if let Some(reply) = standalone.ask(stream_id(stream), &token, &ask, now) {

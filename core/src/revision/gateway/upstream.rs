@@ -6,12 +6,13 @@ use alloc::vec::Vec;
 
 use serde_json::Value;
 
+use super::fragments::Fragments;
 use super::http::{self, Body, Head, Malformed, Piece, Reader};
 use super::limits::{LONG_RESPONSE, MAX_RESPONSE};
 use super::server::{LinkId, Output, Sockets};
 use super::text::{KEEP_ALIVE, WATCH, write};
 use crate::revision::proxy::{self, Proxy};
-use crate::revision::{Ask, Reply, Request, StreamId, WatchResponse};
+use crate::revision::{Ask, Reply, Request, StreamId, WatchCreateRequest, WatchResponse};
 
 /// The maximum number of idle connections kept for reuse.
 const MAX_IDLE: usize = 64;
@@ -37,6 +38,7 @@ struct Link {
     reader: Reader,
     head: Head,
     body: Body,
+    fragments: Fragments,
 }
 
 impl Upstream {
@@ -87,7 +89,14 @@ impl Upstream {
             Ask::Call(request @ Request::LeaseKeepAlive(_)) => on_stream(KEEP_ALIVE, &request.to_json()),
             Ask::Call(request) => http::request(url, request.path(), token, Some(request.to_json().as_bytes())),
             Ask::Other { path, body } => http::request(url, path, token, Some(body)),
-            Ask::Watch(request) => on_stream(WATCH, &request.to_json()),
+            Ask::Watch(request) => {
+                // A member is silent while it encodes a message, and a large one takes longer than the timeout.
+                let request = WatchCreateRequest {
+                    fragment: true,
+                    ..request.clone()
+                };
+                on_stream(WATCH, &request.to_json())
+            }
             Ask::Progress => on_stream(WATCH, r#"{"progress_request":{}}"#),
             Ask::Cancel(_) | Ask::Close | Ask::Pause | Ask::Resume => return,
         };
@@ -130,8 +139,11 @@ impl Upstream {
         let Some(link) = self.links.get_mut(&id) else {
             return Ok(true);
         };
-        if link.body.bytes.len().saturating_add(bytes.len()) > MAX_RESPONSE {
+        if (link.body.bytes.len() + link.fragments.size()).saturating_add(bytes.len()) > MAX_RESPONSE {
             return Err(Malformed::Other(LONG_RESPONSE));
+        }
+        if let Some((stream, _)) = &link.carries {
+            self.proxy.receiving(*stream, now);
         }
         link.reader.feed(bytes);
         while let Some(piece) = link.reader.next()? {
@@ -146,7 +158,13 @@ impl Upstream {
                 (Piece::Head(head), _) => link.head = head,
                 (Piece::Data(data), true) => {
                     for message in link.body.objects(data) {
-                        self.proxy.reply(*stream, reply(ask, link.head.status, &message), now);
+                        let whole = match reply(ask, link.head.status, &message) {
+                            Reply::News(response) => link.fragments.add(response).map(Reply::News),
+                            reply => Some(reply),
+                        };
+                        if let Some(reply) = whole {
+                            self.proxy.reply(*stream, reply, now);
+                        }
                     }
                 }
                 (Piece::Data(data), false) => link.body.bytes.extend_from_slice(data),

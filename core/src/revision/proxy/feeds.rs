@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::Proxy;
 use super::watchers::WatchKey;
+use crate::added::Unhashed;
 use crate::hash::pinned;
 use crate::revision::{Ask, Event, ResponseHeader, StreamId, WatchCreateRequest, WatchResponse};
 
@@ -50,7 +51,7 @@ enum Phase {
     Probing,
 }
 
-#[pinned("Feed subject stream phase watchers window from next created reached claim opened_at failures")]
+#[pinned("Feed subject stream phase watchers window from next created reached claim opened_at failures stalls")]
 #[derive(Clone, Debug)]
 pub(super) struct Feed {
     subject: Subject,
@@ -71,6 +72,8 @@ pub(super) struct Feed {
     /// The value of `next` when the stream was opened. Earlier events are duplicates.
     opened_at: i64,
     failures: u32,
+    /// The number of streams in a row that were lost with nothing but a confirmation, although the feed was behind.
+    stalls: Unhashed<u32>,
 }
 
 impl Feed {
@@ -110,13 +113,20 @@ impl Proxy {
         self.attach(name, id, start);
     }
 
-    /// Attaches a client's new watch. One with a token starts on a feed of its own, so that a member checks the user's
-    /// present permissions. That feed merges with the others once it is confirmed.
+    /// Attaches a client's new watch. It starts on a feed that no member has confirmed yet, so that one checks the
+    /// client's present permissions. That feed merges with the others once it is confirmed.
     pub(super) fn admit(&mut self, name: WatchKey, subject: &Subject, start: i64) {
-        if subject.token.is_empty() {
+        if subject.token.is_empty() && *self.has_no_auth {
             return self.join(name, subject, start);
         }
-        let id = self.create_feed(subject, start, None);
+        let newest = self.feeds.by_subject.get(subject).and_then(BTreeSet::last).copied();
+        let is_shared = |id: &u64| {
+            let feed = self.feeds.all.get(id).filter(|feed| feed.created.is_none());
+            subject.token.is_empty() && feed.is_some_and(|feed| feed.serves(start, self.header.revision))
+        };
+        let id = newest
+            .filter(is_shared)
+            .unwrap_or_else(|| self.create_feed(subject, start, None));
         self.attach(name, id, start);
     }
 
@@ -170,6 +180,7 @@ impl Proxy {
             unconfirmed_progress: None,
             opened_at: start,
             failures: 0,
+            stalls: Unhashed::default(),
         };
         self.feeds.all.insert(id, feed);
         self.feeds.by_subject.entry(subject.clone()).or_default().insert(id);
@@ -223,7 +234,12 @@ impl Proxy {
 
     pub(super) fn handle_feed_response(&mut self, id: u64, mut response: WatchResponse) {
         if response.canceled {
-            return self.reassign_watches(id, Some(&response));
+            return match self.feeds.origin(id) {
+                // A member refuses to resume the feed, for example because its token has expired. Clients must log in
+                // and resume their watches, as after the loss of a member.
+                Some(_) if response.created && response.compact_revision <= 0 => self.end_feed(id),
+                _ => self.reassign_watches(id, Some(&response)),
+            };
         }
         let Some(feed) = self.feeds.all.get_mut(&id) else {
             return;
@@ -254,6 +270,9 @@ impl Proxy {
         response.events.retain(|event| event.kv.mod_revision >= feed.opened_at);
         feed.append(&response.events);
         (feed.phase, feed.failures) = (Phase::Live, 0);
+        if !response.created {
+            *feed.stalls = 0;
+        }
         let (stream, watchers) = (feed.stream, feed.watchers.clone());
         self.set_timeout(stream, self.config.timeout_ms);
         self.observe_header(header);
@@ -308,18 +327,25 @@ impl Proxy {
         }
     }
 
+    /// Removes a feed, and ends the streams of its clients.
+    fn end_feed(&mut self, id: u64) {
+        for (stream, _) in self.remove_feed(id).into_iter().flat_map(|feed| feed.watchers) {
+            self.disconnect_client(stream);
+        }
+    }
+
     /// Moves a feed to the next member. After two failed rounds it ends the clients' streams, as a member would.
     pub(super) fn feed_lost(&mut self, id: u64) {
         let Some(feed) = self.feeds.all.get_mut(&id) else {
             return;
         };
         (feed.phase, feed.failures) = (Phase::Down, feed.failures + 1);
+        *feed.stalls += u32::from(feed.next <= feed.reached);
+        let stalls = *feed.stalls;
         let (lost, failures, token) = (feed.stream, feed.failures, feed.subject.token.clone());
         self.fail_over(lost);
-        if failures > self.config.members.saturating_mul(2) {
-            for (stream, _) in self.remove_feed(id).into_iter().flat_map(|feed| feed.watchers) {
-                self.disconnect_client(stream);
-            }
+        if failures.max(stalls) > self.config.members.saturating_mul(2) {
+            self.end_feed(id);
             // Later responses may come from a different history.
             self.header = ResponseHeader::default();
             return;

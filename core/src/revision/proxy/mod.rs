@@ -32,6 +32,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Ask, Reply, ResponseHeader, StreamId};
+use crate::added::Unhashed;
 use crate::hash::pinned;
 
 /// Settings of a [`Proxy`].
@@ -84,7 +85,9 @@ pub enum Output {
 }
 
 /// An etcd proxy with failover, shared watches and a read cache. See the [module](self) for the contract.
-#[pinned("Proxy config now member header last_number upstreams deadlines calls feeds clients ready cache outputs")]
+#[pinned(
+    "Proxy config now member header last_number upstreams deadlines calls feeds clients ready cache outputs has_no_auth"
+)]
 #[derive(Clone, Debug)]
 pub struct Proxy {
     config: Config,
@@ -104,6 +107,7 @@ pub struct Proxy {
     ready: Vec<StreamId>,
     cache: cache::Cache,
     outputs: VecDeque<Output>,
+    has_no_auth: Unhashed<bool>,
 }
 
 /// A stream to a member.
@@ -134,7 +138,14 @@ impl Proxy {
             ready: Vec::new(),
             cache: cache::Cache::default(),
             outputs: VecDeque::new(),
+            has_no_auth: Unhashed::default(),
         }
+    }
+
+    /// Lets a new watch without a token join a shared one at once, without a member's check. Call this only if the
+    /// cluster never enables authentication: etcd does not end the watches that are open when it does.
+    pub fn assume_no_authentication(&mut self) {
+        *self.has_no_auth = true;
     }
 
     /// Handles a message from a client. The caller chooses the `stream` ID. `token` is the client's auth token, or
@@ -164,6 +175,20 @@ impl Proxy {
             (Some(Some(feed)), _) => self.feed_lost(feed),
         }
         self.create_watches();
+    }
+
+    /// Call this when part of a member's message has arrived, so that a large one does not time out while it is being
+    /// received. `now` is in milliseconds.
+    pub fn receiving(&mut self, stream: StreamId, now: u64) {
+        self.now = self.now.max(now);
+        let deadline = self.now.saturating_add(self.config.timeout_ms);
+        if self
+            .upstreams
+            .get(&stream)
+            .is_some_and(|upstream| upstream.deadline < deadline)
+        {
+            self.set_timeout(stream, self.config.timeout_ms);
+        }
     }
 
     /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.

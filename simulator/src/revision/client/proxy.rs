@@ -30,8 +30,10 @@ impl Relay {
         config.timeout_ms = context.config.timeout / MILLISECOND;
         let first = connection_ids.last;
         connection_ids.last += STREAMS;
+        let mut proxy = Proxy::new(config);
+        proxy.assume_no_authentication();
         Self {
-            proxy: Proxy::new(config),
+            proxy,
             first,
             watches: BTreeSet::new(),
         }

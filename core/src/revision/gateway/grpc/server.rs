@@ -157,6 +157,7 @@ impl Call {
             let invalid = |error: InvalidMessage| format!("grpc: error unmarshalling request: {}", error.reason);
             let input = decode(method, &bytes, profile).map_err(|error| ErrorStatus::new(13, invalid(error)))?;
             if let Some(Input::Call(request)) = &input {
+                limits::check_nesting(request)?;
                 limits::check(request)?;
             }
             if input.is_some() {
