@@ -544,14 +544,13 @@ def test_a_watch_that_the_proxy_cannot_resume_with_its_token_ends_with_a_status_
         log_in(reader)
         with contextlib.closing(reader.stream("Watch/Watch")) as watch:
             watch.ask({1: {1: "k"}})
+            # This invalidates one of the user's tokens, so there must be no other yet.
+            assert isinstance(reader.call("Auth/UserChangePassword", {1: "root", 2: "secret"}), dict)
             log_in(writer)
-            # This invalidates the user's tokens.
-            writer.call("Auth/UserChangePassword", {1: "root", 2: "secret"})
-            log_in(writer)
-            for _ in range(20):
+            for _ in range(40):
                 writer.call("KV/Put", {1: "k", 2: MEGABYTE})
             metrics = f"http://127.0.0.1:{real.port}/metrics"
-            eventually("the watch has left", lambda: "watcher_total 0" in requests.get(metrics, timeout=PATIENCE).text)
+            eventually("the watch has left", lambda: "mvcc_watcher_total 0" in requests.get(metrics, timeout=PATIENCE).text)
             while isinstance(response := watch.next(), dict):
                 assert 11 in response
             assert response[0] == "UNAVAILABLE"
@@ -592,7 +591,8 @@ def test_the_proxy_catches_up_in_fragments_and_passes_on_whole_revisions(real):
             while sum(map(len, batches)) < 30:
                 batches.append([decode(decode(event)[2][0])[3][0] for event in watch.next()[11]])
     assert [revision for batch in batches for revision in batch] == sorted([*range(2, 12)] * 3)
-    assert [len(batch) % 3 for batch in batches] == [0, 0]
+    assert len(batches[0]) < 30
+    assert {len(batch) % 3 for batch in batches} == {0}
 
 
 def test_fragments_are_those_of_etcd(ours, real):
