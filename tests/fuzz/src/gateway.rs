@@ -86,13 +86,25 @@ pub(crate) fn json(data: &[u8]) {
 /// Each part between two `###` is a method, a space and a message. A store serves them in order, and takes a message
 /// that begins like gzip as compressed. A client then reads the whole input as the responses to several calls.
 pub(crate) fn grpc(data: &[u8]) {
-    let with_prefix = |message: &[u8]| {
-        let is_compressed = u8::from(message.starts_with(b"\x1f\x8b"));
-        [&[is_compressed][..], &(message.len() as u32).to_be_bytes(), message].concat()
-    };
-    // This version has both gzip and its own reading of an empty range end.
+    // 3.6 has its own reading of an empty range end.
+    for profile in [Profile::Latest, Profile::V3_6] {
+        serve_grpc(data, profile);
+    }
+    for path in ["/v3/kv/txn", "/v3/cluster/member/list", "/v3/election/leader"] {
+        let mut client = HttpClient::for_grpc(ClusterClient::new(cluster::Config::new(["a"])).expect("valid settings"));
+        client.client_mut().call_raw(path, Vec::new(), 0);
+        for _ in 0..8 {
+            if let Some(cluster::Output::Send(request)) = client.poll() {
+                client.received(request.stream, 200, &with_prefix(data), 0);
+                client.trailers(request.stream, "0", "", 0);
+            }
+        }
+    }
+}
+
+fn serve_grpc(data: &[u8], profile: Profile) {
     let config = Config {
-        profile: Profile::V3_6,
+        profile,
         ..Config::default()
     };
     let mut gateway = Gateway::of_store(Store::new(config.clone()), "http://localhost:2379");
@@ -111,15 +123,9 @@ pub(crate) fn grpc(data: &[u8]) {
     let store = gateway.store().expect("the gateway of a store");
     let restored = Store::from_snapshot(config, &store.snapshot()).expect("a store's own snapshot");
     assert_eq!(restored.state_hash(), store.state_hash());
+}
 
-    for path in ["/v3/kv/txn", "/v3/cluster/member/list", "/v3/election/leader"] {
-        let mut client = HttpClient::for_grpc(ClusterClient::new(cluster::Config::new(["a"])).expect("valid settings"));
-        client.client_mut().call_raw(path, Vec::new(), 0);
-        for _ in 0..8 {
-            if let Some(cluster::Output::Send(request)) = client.poll() {
-                client.received(request.stream, 200, &with_prefix(data), 0);
-                client.trailers(request.stream, "0", "", 0);
-            }
-        }
-    }
+fn with_prefix(message: &[u8]) -> Vec<u8> {
+    let is_compressed = u8::from(message.starts_with(b"\x1f\x8b"));
+    [&[is_compressed][..], &(message.len() as u32).to_be_bytes(), message].concat()
 }
