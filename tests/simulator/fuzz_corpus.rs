@@ -107,62 +107,35 @@ fn run(target: &str, changes: u64) {
     println!("{target}: {} seeds, {changes} changes", seeds.len());
 }
 
-#[test]
-fn bus() {
-    run("bus", 300);
+/// Declares a test for each target, with its number of mutations.
+macro_rules! replay {
+    ($($target:ident: $changes:expr,)*) => {
+        $(
+            #[test]
+            fn $target() {
+                run(stringify!($target), $changes);
+            }
+        )*
+
+        #[test]
+        fn every_target_is_replayed() {
+            assert_eq!([$(stringify!($target)),*][..], quorate_fuzz::TARGETS.map(|(name, _)| name));
+        }
+    };
 }
 
-#[test]
-fn config() {
-    run("config", 1_000);
-}
-
-#[test]
-fn decode() {
-    run("decode", 6_000);
-}
-
-#[test]
-fn http() {
-    run("http", 500);
-}
-
-#[test]
-fn json() {
-    run("json", 500);
-}
-
-#[test]
-fn nodes() {
-    run("nodes", 300);
-}
-
-#[test]
-fn raftpb() {
-    run("raftpb", 2_000);
-}
-
-#[test]
-fn requests() {
-    run("requests", 6_000);
-}
-
-#[test]
-fn scripts() {
-    run("scripts", 50);
-}
-
-#[test]
-fn states() {
-    run("states", 500);
-}
-
-#[test]
-fn traces() {
-    run("traces", 1_000);
-}
-
-#[test]
-fn urls() {
-    run("urls", 1_000);
+replay! {
+    bus: 300,
+    config: 1_000,
+    decode: 6_000,
+    grpc: 500,
+    http: 500,
+    json: 500,
+    nodes: 300,
+    raftpb: 2_000,
+    requests: 6_000,
+    scripts: 50,
+    states: 500,
+    traces: 1_000,
+    urls: 1_000,
 }

@@ -15,7 +15,8 @@ mod traces;
 /// Checks one input.
 pub type Check = fn(&[u8]);
 
-const TARGETS: [(&str, Check); 13] = [
+/// The targets, by name.
+pub const TARGETS: [(&str, Check); 13] = [
     ("bus", cluster::bus),
     ("config", config::sentinel_file),
     ("decode", resp::decode),
