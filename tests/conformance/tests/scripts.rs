@@ -1,38 +1,26 @@
-//! Runs our own Raft scripts, and etcd-io/raft's if they are beside the project. All output must match exactly.
+//! Runs our own Raft scripts. If `QUORATE_ETCD_RAFT` is the path of etcd-io/raft's, it runs those too. All output must
+//! match exactly.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use quorate_conformance::raft::{self, Level};
 
-/// Where scripts are, from the project's root: their own, which are no part of the project, and ours.
-const FOLDERS: [&str; 4] = [
-    "../shared/peers/etcd-raft/quorum",
-    "../shared/peers/etcd-raft/confchange",
-    "../shared/peers/etcd-raft/testdata",
-    "tests/corpus/raft/conformance",
-];
-
 fn main() -> ExitCode {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let (mut passed, mut failed, mut ignored) = (0, 0, 0);
-    for folder in FOLDERS {
-        let ours = folder.starts_with("tests/");
-        let scripts = match raft::scripts(&root.join(folder)) {
-            Ok(scripts) if !scripts.is_empty() => scripts,
-            _ if ours => {
-                println!("test {folder} ... FAILED, there is no script in it");
-                failed += 1;
-                continue;
-            }
-            _ => {
-                println!("test {folder} ... ignored, it is not on this machine");
-                ignored += 1;
-                continue;
-            }
-        };
+    let mut folders = vec![PathBuf::from("tests/corpus/raft/conformance")];
+    if let Some(outside) = std::env::var_os("QUORATE_ETCD_RAFT") {
+        folders.extend(["quorum", "confchange", "testdata"].map(|name| Path::new(&outside).join(name)));
+    }
+    let (mut passed, mut failed) = (0, 0);
+    for folder in folders {
+        let scripts = raft::scripts(&root.join(&folder)).unwrap_or_default();
+        if scripts.is_empty() {
+            println!("test {} ... FAILED, there is no script in it", folder.display());
+            failed += 1;
+        }
         for script in scripts {
-            let name = name(folder, &script);
+            let name = script.strip_prefix(&root).unwrap_or(&script).display();
             match run(&script) {
                 Ok(commands) => {
                     println!("test {name} ({commands} commands) ... ok");
@@ -46,18 +34,11 @@ fn main() -> ExitCode {
         }
     }
     let result = if failed == 0 { "ok" } else { "FAILED" };
-    println!(
-        "\ntest result: {result}. {passed} passed; {failed} failed; {ignored} ignored; 0 measured; 0 filtered out"
-    );
+    println!("\ntest result: {result}. {passed} passed; {failed} failed; 0 ignored; 0 measured; 0 filtered out");
     match failed {
         0 => ExitCode::SUCCESS,
         _ => ExitCode::FAILURE,
     }
-}
-
-fn name(folder: &str, script: &Path) -> String {
-    let file = script.file_name().unwrap_or_default();
-    format!("{folder}/{}", file.to_string_lossy())
 }
 
 /// How many commands the script has, or where it differs.
