@@ -1,6 +1,6 @@
 // The package in headless Chromium: one classic script, bundled, without a server. The whole corpus, and no word on the console.
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,10 +12,11 @@ import { Group } from "../js/raft-group.mjs";
 import { scenarioFiles } from "../js/scenario-files.mjs";
 import { sentinels } from "../js/sentinel-net.mjs";
 import { oversized } from "./oversized.mjs";
+import { findBrowser } from "./program.mjs";
 
 const tools = createRequire(new URL("../../bindings-js/package.json", import.meta.url));
-const chromium = [process.env.CHROMIUM, "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"].find((path) => path && existsSync(path));
-const skip = chromium === undefined && process.env.CI !== "true" ? "SKIPPED: no Chromium is installed (apt-get install chromium, or set CHROMIUM)" : false;
+const chromium = findBrowser();
+const skip = chromium === undefined && process.env.CI !== "true" ? "SKIPPED: no Chromium is installed (install it or Chrome, or set CHROMIUM)" : false;
 const folder = mkdtempSync(join(tmpdir(), "quorate-browser-"));
 const words = [];
 let browser;
@@ -36,7 +37,7 @@ before(async () => {
   writeFileSync(join(folder, "page.html"), '<!doctype html><html lang="en"><meta charset="utf-8"><title>page</title><link rel="icon" href="data:,"><script src="page.js"></script></html>\n');
   browser = await tools("playwright-core").chromium.launch({
     executablePath: chromium,
-    args: ["--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
+    args: ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"],
   });
   page = await browser.newPage();
   page.on("console", (message) => words.push(`${message.type()}: ${message.text()}`));

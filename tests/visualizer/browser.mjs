@@ -1,14 +1,12 @@
 // A page of the built visualizer in headless Chromium. Whatever it says on the console, or asks of anybody but its own server, is kept.
-import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { createRequire } from "node:module";
 import { extname } from "node:path";
 import { fileURLToPath } from "node:url";
-import { gzipSync } from "node:zlib";
+import { findBrowser } from "../browser/program.mjs";
 
 const { chromium } = createRequire(new URL("../../visualizer/package.json", import.meta.url))("playwright-core");
-const PROGRAM = [process.env.CHROMIUM, "/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"].find((path) => path && existsSync(path));
 const TYPES = { ".html": "text/html; charset=utf-8", ".js": "text/javascript", ".wasm": "application/wasm", ".css": "text/css" };
 
 /** Where the built visualizer is. */
@@ -17,7 +15,7 @@ export const DIST = process.env.QUORATE_DIST ?? fileURLToPath(new URL("../../dis
 export class Browser {
   /** What pages said that they should not have, of all pages so far. */
   complaints = [];
-  /** What was fetched, and how many bytes of it travel. */
+  /** The requests so far, each with its file. */
   fetched = [];
 
   static async start() {
@@ -26,7 +24,7 @@ export class Browser {
     await new Promise((resolve) => browser.server.listen(0, "127.0.0.1", resolve));
     browser.url = `http://127.0.0.1:${browser.server.address().port}/`;
     browser.chromium = await chromium.launch({
-      executablePath: PROGRAM,
+      executablePath: findBrowser(),
       args: ["--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-dev-shm-usage"],
     });
     return browser;
@@ -57,8 +55,9 @@ export class Browser {
   async #serve(request, response) {
     const path = new URL(request.url, this.url).pathname;
     try {
-      const body = await readFile(`${DIST}/visualizer/site${path === "/" ? "/index.html" : path}`);
-      this.fetched.push({ path, bytes: gzipSync(body, { level: 9 }).length });
+      const file = `${DIST}/visualizer/site${path === "/" ? "/index.html" : path}`;
+      const body = await readFile(file);
+      this.fetched.push({ path, file });
       response.writeHead(200, { "content-type": TYPES[extname(path) || ".html"] });
       response.end(body);
     } catch {

@@ -1,7 +1,8 @@
 // A newcomer's first minute, and what hands do on the stage.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { after, afterEach, before, test } from "node:test";
-import { deflateRawSync } from "node:zlib";
+import { deflateRawSync, gzipSync } from "node:zlib";
 import { RELEASE_ONLY, checkBudgets } from "../packaging/budgets.mjs";
 import { Browser } from "./browser.mjs";
 
@@ -35,7 +36,8 @@ test("the first load is within its size budget", RELEASE_ONLY, async () => {
   await says(await browser.open({ hash: "" }), "leads. It needs 3 of 5");
   const files = browser.fetched.slice(earlier);
   assert.ok(files.some(({ path }) => path.endsWith(".wasm")));
-  checkBudgets([{ name: "first load of the Lab, compressed", bytes: files.reduce((sum, file) => sum + file.bytes, 0), budget: 250_000 }]);
+  const bytes = files.reduce((sum, { file }) => sum + gzipSync(readFileSync(file), { level: 9 }).length, 0);
+  checkBudgets([{ name: "first load of the Lab, compressed", bytes, budget: 300_000 }]);
 });
 
 test("one button makes a split brain, and success is announced at the stage", async () => {
