@@ -22,19 +22,23 @@ const UNPACKAGED = [
 
 /**
  * `vite build` makes the site; `vite build --mode single` one file that works from a disk, without a server; `--mode demo` the site before
- * the npm package is built.
+ * the npm package is built; `--mode package` the npm package `quorum-lab`, with the files of `package/`.
  */
 export default defineConfig(({ mode }) => {
   const single = mode === "single";
+  const packaged = mode === "package";
   return {
     base: "./",
+    publicDir: packaged && "package",
     plugins: [titles(), styles(), notices(), ...(single ? [viteSingleFile()] : [])],
     // Scenarios and the lab are the project's own, beside this folder.
     resolve: { alias: [{ find: "quorate-lab", replacement: `${DIST}/lab` }, ...(mode === "demo" ? UNPACKAGED : [])] },
     server: { fs: { allow: [".."] } },
     build: {
       target: "es2022",
-      outDir: `${DIST}/visualizer/${single ? "single" : "site"}`,
+      outDir: `${DIST}/visualizer/${single || packaged ? mode : "site"}`,
+      // A library has its WebAssembly inlined, because bundlers agree on no way to refer to a file.
+      lib: packaged && { entry: "src/element.ts", formats: ["es"] },
       emptyOutDir: true,
       license: { fileName: "LICENSE-BUNDLED.md" },
       assetsInlineLimit: single ? 100_000_000 : 0,

@@ -4,11 +4,13 @@
  */
 import { init, prepareReplace } from "quorate/sim/slim";
 import raft from "quorate/sim/raft.wasm?url";
-import whole from "quorate/sim.wasm?url";
-import broken from "quorate-lab/sim_bg.wasm?url";
 
-/** In the order of what they can do. */
-const MODULES = { raft, whole, broken };
+/** The modules' URLs, in the order of what they can do. In the npm package a URL contains its module, so the large ones load on demand. */
+const MODULES = {
+  raft: async () => ({ default: raft }),
+  whole: () => import("quorate/sim.wasm?url"),
+  broken: () => import("quorate-lab/sim_bg.wasm?url"),
+};
 export type Engine = keyof typeof MODULES;
 const ORDER: readonly Engine[] = ["raft", "whole", "broken"];
 
@@ -69,9 +71,9 @@ async function provide(needs: Engine): Promise<void> {
   // The whole can do what the small one does; a build with broken rules is never run for nothing.
   // `init` does nothing, unless the instance trapped.
   if (running === wanted || (running === "whole" && wanted === "raft")) return init(engineModule());
-  const response = await fetch(MODULES[wanted]);
-  if (response.status === 404 && wanted === "broken") throw new Error("this copy of the Lab cannot break rules");
-  if (!response.ok) throw new Error(`${MODULES[wanted]}: ${response.status}`);
+  const { default: url } = await MODULES[wanted]();
+  const response = await fetch(url);
+  if (!response.ok) throw new Error(`${url}: ${response.status}`);
   const module = await WebAssembly.compile(await response.arrayBuffer());
   const replace = await prepareReplace(module);
   compiled = module;

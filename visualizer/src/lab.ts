@@ -1,6 +1,7 @@
 /** `<quorum-lab>`: a world of machines, drawn while it runs, with all that can be done to it. */
 import { LitElement, type TemplateResult, html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
+import type { QuorumLabElement } from "../package/quorum-lab.js";
 import type { Card, drawCard } from "./card.js";
 import { loadLanguage } from "./deferred-texts.js";
 import { isBroken, kindOf, withEngine } from "./engine.js";
@@ -35,7 +36,7 @@ type Beginning = Pick<Linked, "at" | "step" | "bytes">;
 /** The width in pixels from which the styles put the text beside the stage. */
 const WIDE = 900;
 
-export class QuorumLab extends LitElement {
+export class QuorumLab extends LitElement implements QuorumLabElement {
   static override styles = style;
   static override properties = {
     view: {},

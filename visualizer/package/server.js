@@ -1,0 +1,2 @@
+// A framework that renders on the server imports this file. The element exists only in the browser.
+export {};
