@@ -2,8 +2,11 @@
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
-    if std::env::var("CARGO_CFG_TARGET_OS").is_ok_and(|system| system == "linux") {
-        let major = env!("CARGO_PKG_VERSION_MAJOR");
-        println!("cargo::rustc-cdylib-link-arg=-Wl,-soname,libquorate.so.{major}");
-    }
+    let major = env!("CARGO_PKG_VERSION_MAJOR");
+    let option = match std::env::var("CARGO_CFG_TARGET_OS").as_deref() {
+        Ok("linux") => format!("-soname,libquorate.so.{major}"),
+        Ok("macos") => format!("-install_name,@rpath/libquorate.{major}.dylib"),
+        _ => return,
+    };
+    println!("cargo::rustc-cdylib-link-arg=-Wl,{option}");
 }

@@ -1,7 +1,4 @@
-"""Adds Quorum Lab to built wheels, for `quorate lab`: `add_lab.py SITE FOLDER`.
-
-The module with `broken-rules` is left out, because no wheel may contain it.
-"""
+"""Adds Quorum Lab to wheels and sdists, for `quorate lab`: `add_lab.py SITE PACKAGE...`."""
 
 import shutil
 import subprocess
@@ -10,16 +7,29 @@ import tempfile
 from pathlib import Path
 
 
-def add_lab(site: Path, wheel: Path) -> None:
-    with tempfile.TemporaryDirectory() as folder:
-        subprocess.run([sys.executable, "-m", "wheel", "unpack", wheel, "--dest", folder], check=True)
-        [unpacked] = Path(folder).iterdir()
-        shutil.rmtree(unpacked / "quorate/_lab", ignore_errors=True)
-        shutil.copytree(site, unpacked / "quorate/_lab", ignore=shutil.ignore_patterns("sim_bg-*.wasm"))
-        wheel.unlink()
-        subprocess.run([sys.executable, "-m", "wheel", "pack", unpacked, "--dest-dir", wheel.parent], check=True)
+def add_to_wheel(site: Path, wheel: Path, scratch: Path) -> None:
+    subprocess.run([sys.executable, "-m", "wheel", "unpack", wheel, "--dest", scratch], check=True)
+    [unpacked] = scratch.iterdir()
+    copy_site(site, unpacked)
+    wheel.unlink()
+    subprocess.run([sys.executable, "-m", "wheel", "pack", unpacked, "--dest-dir", wheel.parent], check=True)
+
+
+def add_to_sdist(site: Path, sdist: Path, scratch: Path) -> None:
+    subprocess.run(["tar", "-xzf", sdist, "-C", scratch], check=True)
+    [unpacked] = scratch.iterdir()
+    copy_site(site, unpacked / "python")
+    subprocess.run(["tar", "-czf", sdist, "-C", scratch, unpacked.name], check=True)
+
+
+def copy_site(site: Path, packages: Path) -> None:
+    lab = (packages / "quorate").resolve(strict=True) / "_lab"
+    shutil.rmtree(lab, ignore_errors=True)
+    shutil.copytree(site, lab)
 
 
 if __name__ == "__main__":
-    for path in list(Path(sys.argv[2]).glob("quorate-*.whl")):
-        add_lab(Path(sys.argv[1]), path)
+    for package in map(Path, sys.argv[2:]):
+        with tempfile.TemporaryDirectory() as folder:
+            add = add_to_wheel if package.suffix == ".whl" else add_to_sdist
+            add(Path(sys.argv[1]), package, Path(folder))

@@ -4,21 +4,21 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { deflateRawSync, gzipSync } from "node:zlib";
+import { deflateRawSync } from "node:zlib";
 import { build, transformSync } from "esbuild";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
-const [ts, pkg, dist] = ["ts", "pkg", "dist"].map((folder) => join(root, folder));
+const [ts, pkg, dist, tools] = ["ts", "pkg", "dist", "scripts/node_modules"].map((folder) => join(root, folder));
 const entries = ["index", "slots", "resp", "client", "client-slim", "node", "etcd", "testing", "gateway", "compat/redis-parser", "compat/ioredis", "compat/node-redis", "compat/redis", "compat/cluster-key-slot", "cluster", "cluster-slim", "cluster-node", "cluster-node-slim", "slim", "raft", "raft-slim", "revision", "revision-slim", "sentinel", "sentinel-slim", "replication", "replication-slim", "sim", "sim-slim", "trace", "trace-slim"];
 /** The modules: each is the WebAssembly of some entries, so that nobody loads what they do not import. */
 const modules = ["quorate", "client", "cluster", "node", "gateway", "raft", "revision", "sentinel", "sim", "trace"];
 
 rmSync(dist, { recursive: true, force: true });
-execFileSync(process.execPath, [join(root, "node_modules/typescript/bin/tsc"), "-p", root], { stdio: "inherit" });
+execFileSync(process.execPath, [join(tools, "typescript/bin/tsc"), "-p", root], { stdio: "inherit" });
 for (const file of sources(ts)) write(join(dist, file.replace(/\.ts$/, ".js")), script(read(join(ts, file)), "ts"));
 write(join(dist, "compat/redis-parser.cjs"), read(join(ts, "compat/redis-parser.cjs")));
 await build({ entryPoints: [join(ts, "inflate.ts")], outfile: join(dist, "inflate.js"), bundle: true, format: "esm", target: "es2022", logLevel: "warning" });
-write(join(dist, "LICENSE-fflate"), read(join(root, "node_modules/fflate/LICENSE")));
+write(join(dist, "LICENSE-fflate"), read(join(tools, "fflate/LICENSE")));
 for (const name of modules) embed(name);
 // Worlds of Raft alone, behind the same glue: for pages that have to load fast.
 writeFileSync(join(dist, "sim-raft.wasm"), readFileSync(join(root, "pkg/sim-raft/sim_bg.wasm")));
@@ -26,9 +26,6 @@ for (const license of ["LICENSE-MIT", "LICENSE-APACHE", "LICENSE-THIRD-PARTY"]) 
   if (existsSync(join(root, "..", license))) write(join(dist, license), read(join(root, "..", license)));
 }
 prune();
-// Packages that are only tried on this machine are not made small.
-if (process.env.QUORATE_DIST) console.log("size budgets SKIPPED: this is not a release build");
-else await report();
 
 /** Puts a module in: its glue, its bytes as a file and, for the entries that need no init, as text. */
 function embed(name) {
@@ -37,7 +34,8 @@ function embed(name) {
   if (!glue.includes("export function __wbg_instantiate")) fail(`pkg/${name}.js has no __wbg_instantiate: generate it with xtask/glue`);
   if (/new URL\(/.test(glue)) fail(`pkg/${name}.js loads a file of its own: run wasm-bindgen without a default module path`);
   write(join(dist, `raw/${name}.js`), script(glue, "js"));
-  const packed = deflateRawSync(wasm, { level: 9 }).toString("base64");
+  // Level 9 takes several times as long, which only a release repays.
+  const packed = deflateRawSync(wasm, { level: process.env.QUORATE_DIST ? 4 : 9 }).toString("base64");
   write(join(dist, `embedded/${name}.js`), `import { unpack } from "../inflate.js";\nexport default () => unpack("${packed}", ${wasm.length});\n`);
   // Where no WebAssembly may be compiled while a program runs, it is compiled before, and an import gives the module.
   write(join(dist, `embedded/${name}.workerd.js`), `import module from "../${name}.wasm";\nexport default () => module;\n`);
@@ -73,30 +71,6 @@ function prune() {
     const path = join(dist, file);
     if (file.endsWith(".d.ts") && !kept.has(path)) rmSync(path);
   }
-}
-
-/** Checks the size of a bundle of each entry, minified and compressed, against its budget. */
-async function report() {
-  const { exports } = JSON.parse(read(join(root, "package.json")));
-  const over = [];
-  for (const [entry, kib] of Object.entries(JSON.parse(read(join(root, "scripts/budgets-kib.json"))))) {
-    const { outputFiles } = await build({
-      entryPoints: [join(root, exports[entry.replace("quorate", ".")].default)],
-      bundle: true,
-      minify: true,
-      format: "esm",
-      write: false,
-      logLevel: "warning",
-    });
-    const bytes = packed(outputFiles[0].contents);
-    console.log(`a bundle of ${entry}: ${bytes} bytes compressed, budget ${kib * 1024}`);
-    if (bytes >= kib * 1024) over.push(entry);
-  }
-  if (over.length > 0) fail(`over the size budget: ${over.join(", ")}`);
-}
-
-function packed(bytes) {
-  return gzipSync(bytes, { level: 9 }).length;
 }
 
 function read(file) {

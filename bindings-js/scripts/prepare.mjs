@@ -8,5 +8,5 @@ if (!has("cargo")) {
 }
 // What npm says to its scripts is not for the npm that builds the package.
 const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)));
-const { status } = spawnSync("cargo", ["xtask", "dist", "--only", "js"], { stdio: "inherit", env });
+const { status } = spawnSync("cargo", ["xtask", "prepare"], { stdio: "inherit", env });
 process.exit(status ?? 1);

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Tests the C library as its consumers would: `run.sh PREFIX OUTDIR` builds every program here against the install tree at
 # PREFIX, into OUTDIR, and runs it. A line a test: `PASS name`, `FAIL name` after its output, `SKIP name reason`.
-# With `--valgrind`, it only runs the programs under valgrind.
+# With `--valgrind`, it only runs the programs under valgrind. With `--quick`, it only runs them on the shared library.
 set -u
-if [ $# -ne 2 ] && [ "$#${3:-}" != 3--valgrind ]; then
-    echo "usage: run.sh PREFIX OUTDIR [--valgrind]" >&2
+if [ $# -ne 2 ] && [ "$#${3:-}" != 3--valgrind ] && [ "$#${3:-}" != 3--quick ]; then
+    echo "usage: run.sh PREFIX OUTDIR [--valgrind | --quick]" >&2
     exit 2
 fi
 here=$(cd "$(dirname "$0")" && pwd)
@@ -75,6 +75,10 @@ mode() {
 if [ $# -eq 3 ]; then
     include=-I$prefix/include
     shared="-L$prefix/lib -lquorate -Wl,-rpath,$prefix/lib"
+    if [ "$3" = --quick ]; then
+        mode c99 "$cc" "-std=c99 $include" "$shared"
+        exit $failed
+    fi
     mode valgrind "$cc" "-std=c99 $include" "$shared" \
         valgrind --quiet "--suppressions=$here/valgrind.supp" --leak-check=full --show-leak-kinds=definite,indirect,possible \
         --errors-for-leak-kinds=definite,indirect,possible --error-exitcode=9
@@ -120,7 +124,7 @@ if have readelf && have nm; then
     check header-is-exports bash -c "grep -o '\bquorate_[a-z0-9_]*(' '$prefix/include/quorate.h' | tr -d '(' | sort -u |
         diff - <(sort -u '$out/exports')"
 else
-    skip exports "needs nm and readelf (apt-get install binutils)"
+    skip exports "needs nm and readelf"
 fi
 
 if have pkg-config; then
@@ -149,14 +153,14 @@ if have pkg-config; then
     mode cxx17 "$cxx" "-std=c++17 -x c++ $include" "-x none $shared"
     mode sanitized "$cc" "-std=c99 -fsanitize=address,undefined -fno-sanitize-recover=all $include" "$static"
 else
-    skip pkg-config "is not installed (apt-get install pkg-config)"
+    skip pkg-config "is not installed"
 fi
 
 if have cmake; then
     check cmake bash -c "rm -rf '$out/cmake' && cmake -S '$here/cmake' -B '$out/cmake' -DCMAKE_PREFIX_PATH='$prefix' &&
         cmake --build '$out/cmake' && ctest --test-dir '$out/cmake' --output-on-failure"
 else
-    skip cmake "is not installed (apt-get install cmake)"
+    skip cmake "is not installed"
 fi
 
 exit $failed

@@ -25,6 +25,9 @@ const MAKE = {
   Fence: () => new revision.Fence(),
 };
 
+// Capturing whole stacks would take most of the time.
+Error.stackTraceLimit = 1;
+
 let calls = 0;
 function* pairs() {
   for (const first of VALUES) for (const second of VALUES) yield [first, second];
@@ -36,7 +39,7 @@ function ask(name, run) {
     run();
   } catch (error) {
     const ours = error instanceof cluster.ArgumentError || (error instanceof cluster.QuorateError && !(error instanceof cluster.InternalError));
-    assert.ok(ours, `${name}: ${error.stack}`);
+    if (!ours) assert.fail(`${name}: ${error.stack}`);
   }
 }
 

@@ -2,6 +2,7 @@
 
 `shipped.py FILE...` looks into wheels, npm packages, libraries and WebAssembly, also where that is packed into JavaScript,
 and none may hold the text. `shipped.py --lab FILE...` wants each to hold it, and so shows that it would be found.
+A wheel's Lab is left out: it runs only in a browser, and its lessons break rules.
 """
 
 import base64
@@ -17,6 +18,7 @@ RULES = Path(__file__).parents[2] / "core/src/raft/rules.rs"
 WASM = b"\0asm"
 ELF = b"\x7fELF"
 MACH_O = b"\xcf\xfa\xed\xfe"
+PE = b"MZ"
 ARCHIVE = b"!<arch>\n"
 # No text in the package's JavaScript is as long; what is packed into it is longer.
 LONG = re.compile(rb"[\"'`]([^\"'`\s]{4096,})[\"'`]")
@@ -48,7 +50,7 @@ def look(file: Path, marker: bytes, lab: bool) -> str | None:
     programs = 0
     holders = []
     for name, content in contents(file):
-        programs += content.startswith((WASM, ELF, MACH_O, ARCHIVE))
+        programs += content.startswith((WASM, ELF, MACH_O, PE, ARCHIVE))
         if marker in content:
             holders.append(name)
     if not programs:
@@ -63,7 +65,7 @@ def contents(file: Path) -> Iterator[tuple[str, bytes]]:
     """Each file within a file, and what is packed into those."""
     if file.suffix == ".whl":
         with zipfile.ZipFile(file) as wheel:
-            files = [(name, wheel.read(name)) for name in wheel.namelist()]
+            files = [(name, wheel.read(name)) for name in wheel.namelist() if not name.startswith("quorate/_lab/")]
     elif file.suffix == ".tgz":
         with tarfile.open(file) as package:
             opened = [(member.name, package.extractfile(member)) for member in package]

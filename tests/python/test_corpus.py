@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 from collections import Counter
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -40,6 +41,8 @@ def test_case(case: Case) -> None:
 
 
 def pieces(data: bytes, size: int) -> Iterator[bytes]:
+    if "QUORATE_QUICK" in os.environ:
+        size *= 1 + len(data) // 500  # long inputs come in larger pieces
     return (data[start : start + (size or len(data))] for start in range(0, len(data), size or len(data) or 1))
 
 

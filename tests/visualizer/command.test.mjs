@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { scenarioFiles } from "../js/scenario-files.mjs";
 import { Browser, DIST } from "./browser.mjs";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -42,10 +43,14 @@ test("a test's run opens at its end, where the test has failed", async (t) => {
   assert.equal(await page.evaluate(() => globalThis.document.querySelector("quorum-lab").run.now), 4_000_000);
 });
 
-test("a Lab without the module that breaks rules, as the wheel has it, says so", async (t) => {
+test("every lesson that breaks a rule runs", async (t) => {
   const page = await opened(t);
   await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run, undefined, { timeout: 120_000 });
-  await page.route("**/*.wasm", (route) => route.fulfill({ status: 404 }));
-  await page.evaluate(() => globalThis.document.querySelector("quorum-lab").load("raft\nbroken forget-vote"));
-  assert.match(await page.locator(".wrong").innerText({ timeout: 120_000 }), /this copy of the Lab cannot break rules/u);
+  const files = scenarioFiles(new URL("../corpus/", import.meta.url)).filter((file) => file.includes("/broken/"));
+  assert.ok(files.length >= 7);
+  for (const name of files.map((file) => file.replace(/scenarios\/|\.txt$/gu, ""))) {
+    await page.locator("quorum-lab").evaluate((lab, scenario) => void Object.assign(lab, { view: scenario.split("/")[0], scenario }), name);
+    await page.waitForFunction((name) => globalThis.document.querySelector("quorum-lab").tour?.name === name, name, { timeout: 120_000 });
+    assert.ok(await page.locator("quorum-lab").evaluate((lab) => lab.tour.ok), name);
+  }
 });

@@ -30,6 +30,11 @@ impl Cmd {
         self
     }
 
+    /// Appends space-separated arguments.
+    pub(crate) fn words(self, words: impl AsRef<str>) -> Self {
+        words.as_ref().split_whitespace().fold(self, Self::arg)
+    }
+
     /// Sets the working directory, relative to the project's root.
     pub(crate) fn dir(mut self, dir: impl Into<String>) -> Self {
         self.dir = Some(dir.into());
@@ -42,9 +47,10 @@ impl Cmd {
     }
 
     /// Runs at a low priority, where the system has `nice`.
-    pub(crate) fn nice(mut self) -> Self {
+    pub(crate) fn nice(mut self, increment: u8) -> Self {
         if cfg!(unix) {
-            self.args.insert(0, std::mem::replace(&mut self.program, "nice".into()));
+            let program = std::mem::replace(&mut self.program, "nice".into());
+            self.args.splice(..0, ["-n".into(), increment.to_string(), program]);
         }
         self
     }

@@ -8,6 +8,7 @@ use std::path::Path;
 use std::process::Command;
 
 use crate::cmd::{Cmd, cmd};
+use crate::platform::System;
 
 /// An external tool or library that a step needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -38,6 +39,8 @@ pub(crate) enum Tool {
     Micromamba,
     /// etcd with its command line client.
     Etcd,
+    /// Debian's apt, which downloads etcd 3.5.
+    Debian,
     /// Go, with etcd's client library.
     Go,
     /// A JDK, with JUnit 5.
@@ -57,7 +60,45 @@ enum Source {
     Manual(&'static str),
 }
 
+/// The system's package manager.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Installer {
+    Apt,
+    Homebrew,
+    Other,
+}
+
+impl Installer {
+    fn of_host() -> Self {
+        match System::HOST {
+            System::MacOs => Self::Homebrew,
+            _ if runs("apt-get", &["--version"]) => Self::Apt,
+            _ => Self::Other,
+        }
+    }
+}
+
 impl Tool {
+    /// Returns the command that installs the tool on macOS.
+    fn macos_command(self) -> Option<&'static str> {
+        Some(match self {
+            Self::Cc | Self::Cxx => "xcode-select --install",
+            Self::Python => "brew install python",
+            Self::Node => "brew install node",
+            Self::Mingw => "brew install mingw-w64",
+            Self::PkgConfig => "brew install pkgconf",
+            Self::Cmake => "brew install cmake",
+            Self::Libuv => "brew install libuv",
+            Self::OpenSsl => "brew install openssl",
+            Self::Hiredis => "brew install hiredis",
+            Self::Redis => "brew install redis",
+            Self::Micromamba => "brew install micromamba",
+            Self::Etcd => "brew install etcd",
+            Self::Chromium => "brew install --cask google-chrome",
+            _ => return None,
+        })
+    }
+
     fn source(self) -> Source {
         match self {
             Self::Rustfmt => Source::Rustup("rustup component add rustfmt"),
@@ -79,10 +120,11 @@ impl Tool {
             Self::Redis => Source::Apt("redis-server"),
             Self::Micromamba => Source::Manual("install micromamba"),
             Self::Etcd => Source::Apt("etcd-server etcd-client"),
+            Self::Debian => Source::Manual("these tests run only on Debian 12 or later"),
             Self::Go => Source::Apt("golang-go golang-etcd-server-dev"),
             Self::JUnit => Source::Apt("default-jdk-headless junit5"),
             Self::PythonEtcd3 => Source::Apt("python3-etcd3"),
-            Self::Chromium => Source::Apt("chromium"),
+            Self::Chromium => Source::Apt("chromium-headless-shell"),
             Self::ChineseFont => Source::Apt("fonts-wqy-microhei"),
         }
     }
@@ -109,11 +151,12 @@ impl Tool {
             Self::Redis => runs("redis-server", &["--version"]),
             Self::Micromamba => runs("micromamba", &["--version"]),
             Self::Etcd => runs("etcd", &["--version"]) && runs("etcdctl", &["version"]),
+            Self::Debian => runs("grep", &["-qx", "ID=debian", "/etc/os-release"]),
             Self::Go => runs("go", &["version"]) && Path::new("/usr/share/gocode/src/go.etcd.io/etcd").is_dir(),
             Self::JUnit => runs("javac", &["-version"]) && Path::new("/usr/share/java/junit-jupiter-api.jar").is_file(),
             Self::PythonEtcd3 => runs("/usr/bin/python3", &["-c", "import etcd3"]),
-            Self::Chromium => runs("chromium", &["--version"]),
-            Self::ChineseFont => runs("sh", &["-c", "fc-list :lang=zh | grep -q ."]),
+            Self::Chromium => runs("node", &["tests/browser/program.mjs"]),
+            Self::ChineseFont => System::HOST == System::MacOs || runs("sh", &["-c", "fc-list :lang=zh | grep -q ."]),
         }
     }
 }
@@ -126,7 +169,7 @@ const NODE_IS_NEW: &str = "const [major, minor] = process.versions.node.split('.
 /// missing, each with installation instructions.
 pub(crate) fn provide(tools: &BTreeSet<Tool>, run: impl Fn(&Cmd)) -> BTreeMap<Tool, String> {
     let missing: Vec<Tool> = tools.iter().copied().filter(|tool| !tool.is_installed()).collect();
-    let mut packages = Vec::new();
+    let (installer, mut packages) = (Installer::of_host(), Vec::new());
     for tool in &missing {
         match tool.source() {
             Source::Rustup(line) if runs("rustup", &["--version"]) => run(&cmd(line)),
@@ -134,21 +177,25 @@ pub(crate) fn provide(tools: &BTreeSet<Tool>, run: impl Fn(&Cmd)) -> BTreeMap<To
             Source::Rustup(_) | Source::Manual(_) => {}
         }
     }
-    if !packages.is_empty() && is_root() && runs("apt-get", &["--version"]) {
+    if !packages.is_empty() && is_root() && installer == Installer::Apt {
         let quiet = |line: &str| cmd(line).env("DEBIAN_FRONTEND", "noninteractive");
         run(&quiet("apt-get update"));
         let install = quiet("apt-get install -y --no-install-recommends");
         run(&packages.into_iter().fold(install, Cmd::arg));
     }
     let still = missing.into_iter().filter(|tool| !tool.is_installed());
-    still.map(|tool| (tool, install_hint(tool))).collect()
+    still.map(|tool| (tool, install_hint(tool, installer))).collect()
 }
 
 /// Returns the instructions for installing a tool.
-fn install_hint(tool: Tool) -> String {
+fn install_hint(tool: Tool, installer: Installer) -> String {
+    if let (Installer::Homebrew, Some(line)) = (installer, tool.macos_command()) {
+        return format!("run: {line}");
+    }
     match tool.source() {
         Source::Rustup(line) => format!("run: {line}"),
-        Source::Apt(names) => format!("run: sudo apt-get install -y {names}"),
+        Source::Apt(names) if installer == Installer::Apt => format!("run: sudo apt-get install -y {names}"),
+        Source::Apt(names) => format!("install your system's equivalent of Debian's {names}"),
         Source::Manual(instructions) => instructions.into(),
     }
 }
@@ -172,4 +219,28 @@ fn runs(program: &str, args: &[&str]) -> bool {
         .args(args)
         .output()
         .is_ok_and(|output| output.status.success())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hints_name_the_package_manager_of_the_system() {
+        let hints = |tool| [Installer::Apt, Installer::Homebrew, Installer::Other].map(|with| install_hint(tool, with));
+        assert_eq!(
+            hints(Tool::Redis),
+            [
+                "run: sudo apt-get install -y redis-server",
+                "run: brew install redis",
+                "install your system's equivalent of Debian's redis-server"
+            ]
+        );
+        assert_eq!(hints(Tool::Cc)[1], "run: xcode-select --install");
+        assert_eq!(
+            hints(Tool::Valgrind).map(|hint| hint.contains("apt")),
+            [true, false, false]
+        );
+        assert_eq!(hints(Tool::Wasm), ["run: rustup target add wasm32-unknown-unknown"; 3]);
+    }
 }

@@ -10,9 +10,11 @@ mod commands;
 mod cutter;
 mod env;
 mod plan;
+mod platform;
 mod process;
 mod report;
 mod server;
+mod stamp;
 mod step;
 mod steps;
 mod table;
@@ -24,18 +26,21 @@ use pico_args::Arguments;
 
 const USAGE: &str = "usage: cargo xtask COMMAND
 
-  demo [--live] [--no-serve] [--verbose]
+  demo [--lab | --live] [--no-serve] [--verbose]
                                 Serve Quorum Lab on this machine until Ctrl-C. Meanwhile, build the packages and run
                                 the same client and simulated failures in Rust, Python, JavaScript and C.
+                                --lab       build only Quorum Lab
                                 --live      run the client against a temporary redis-server
                                 --no-serve  start no web server, and exit when done
                                 --verbose   print every command, a Raft diagram, and tables of results and build times
-  test [--only GROUP | --step NAME...]
+  test [--quick] [--only GROUP | --step NAME...]
                                 Run the tests.
+                                --quick     only the rules and the corpus: no servers, browsers, packaging or linters
                                 --only      run one group: rust, python, js, c or live
                                 --step      run the named step and its dependencies; may be repeated
   interop                       Run the long tests: the live tests of Python and Node on Redis 8 and Valkey 9, the C
-                                tests under valgrind, and the comparison of cluster plans with redis-cli.
+                                tests under valgrind, the comparison of cluster plans with redis-cli, and installs from
+                                a fresh clone.
   interop sentinel PATH         Run the Sentinel tests of the Redis or Valkey source tree at PATH against
                                 examples/sentinel. Requires tclsh.
   interop redis-py PATH         Run the command tests of the redis-py source tree at PATH against a real and a
@@ -48,10 +53,19 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 --lab       build only dist/lab: the simulator for browsers, with safety rules that
                                             can be disabled for teaching
                                 --check     also run the package tests on the artifacts
-  gen [--check | --commands]    Regenerate the C headers, the Python stubs, the tagged Python docstrings and the
+  release [--tag TAG] [--platform NAME]
+                                Build and test the files to publish, in dist/release: the sdist, the npm packages, the
+                                crates and the Lab's site.
+                                --platform  instead the wheel, the C libraries and the command for linux-, musl- or
+                                            macos- with x86_64 or arm64, or for windows-x86_64
+                                --tag       refuse unless TAG is `v` and the version
+  prepare                       Build bindings-js/dist quickly. npm runs this when it installs from git.
+  gen [--check | --commands | --version VERSION]
+                                Regenerate the C headers, the Python stubs, the tagged Python docstrings and the
                                 clients' command methods.
                                 --commands  regenerate only the command methods, which needs no build
                                 --check     write nothing, and fail if they are out of date
+                                --version   first set the version of all packages
   bench [SUITE] [--json]        Benchmark Quorate against other libraries. Runs all suites, or one of: client, cluster,
                                 drop-ins, etcd, failover, growth, raft, resp, revision, sentinel, server,
                                 simulator, slots, testing, visualizer.
@@ -94,6 +108,8 @@ fn run() -> Result<bool, String> {
         Some("test") => steps::test::test(args),
         Some("interop") => steps::test::interop(args),
         Some("dist") => steps::dist::dist(args),
+        Some("prepare") => steps::dist::prepare(args),
+        Some("release") => steps::release::release(args),
         Some("gen") => steps::r#gen::r#gen(args),
         Some("bench") => steps::bench::bench(args),
         Some("conformance") => steps::conformance::conformance(&here, args),

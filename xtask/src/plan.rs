@@ -1,7 +1,7 @@
 //! Runs steps in parallel lanes. Each command is printed before it runs, and a failed step's output is shown in full.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::{Condvar, LazyLock, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -14,9 +14,8 @@ use crate::step::{Language, Step, Work};
 use crate::steps::packages::absolute;
 use crate::table::Table;
 
-/// The limit on concurrent CPU-bound steps, and separately on concurrent real-time steps. The smallest supported
-/// machine has two cores.
-const LANES: usize = 3;
+/// The limit on concurrent CPU-bound steps, and separately on concurrent real-time steps.
+static LANES: LazyLock<usize> = LazyLock::new(|| cores() + 1);
 
 /// The timeout for installing one tool.
 const INSTALL_TIMEOUT: Duration = Duration::from_secs(20 * 60);
@@ -120,32 +119,70 @@ impl Outcome {
     }
 }
 
+pub(crate) fn cores() -> usize {
+    thread::available_parallelism().map_or(1, usize::from)
+}
+
 fn tenths(seconds: f64) -> String {
     format!("{seconds:.1}")
 }
 
 /// Returns the steps that match `wanted`, and their transitive dependencies.
 pub(crate) fn select(steps: Vec<Step>, wanted: impl Fn(&Step) -> bool) -> Vec<Step> {
+    let names = with_dependencies(&steps, wanted);
+    steps.into_iter().filter(|step| names.contains(step.name)).collect()
+}
+
+/// Returns the names of the steps that [`select`] would return.
+pub(crate) fn with_dependencies(steps: &[Step], wanted: impl Fn(&Step) -> bool) -> BTreeSet<&'static str> {
     let picked = steps.iter().filter(|step| wanted(step));
     let mut names: BTreeSet<&'static str> = picked.map(|step| step.name).collect();
     let mut before = 0;
     while names.len() > before {
         before = names.len();
-        for step in &steps {
+        for step in steps {
             if names.contains(step.name) {
                 names.extend(step.after.iter().copied());
             }
         }
     }
-    steps.into_iter().filter(|step| names.contains(step.name)).collect()
+    names
+}
+
+/// Installs the tools of a plan that is of no use in part.
+///
+/// # Errors
+/// A tool is still missing. The message says how to install it.
+pub(crate) fn require_tools(steps: &[Step]) -> Result<(), String> {
+    let missing = provide_tools(steps, &Board::new(Progress::Brief));
+    let lines = Vec::from_iter(
+        missing
+            .iter()
+            .map(|(tool, hint)| format!("{tool:?} is missing; {hint}")),
+    );
+    if lines.is_empty() {
+        Ok(())
+    } else {
+        Err(lines.join("\n"))
+    }
+}
+
+fn provide_tools(steps: &[Step], board: &Board) -> BTreeMap<Tool, String> {
+    let tools = steps.iter().flat_map(|step| step.needs.iter().chain(&step.uses));
+    env::provide(&tools.copied().collect(), |cmd| {
+        // Printed in brief mode too, because it changes the machine.
+        board.log("set-up", &format!("$ {cmd}"));
+        let ran = board.track("set-up", || board.exec("set-up", cmd, Instant::now() + INSTALL_TIMEOUT));
+        if !ran.success {
+            board.print(&ran.output);
+        }
+    })
 }
 
 /// Installs the tools that the steps need, then runs the steps.
 pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
     let start = Instant::now();
     let board = Board::new(progress);
-    let tools = steps.iter().flat_map(|step| step.needs.iter().chain(&step.uses));
-    let tools: BTreeSet<Tool> = tools.copied().collect();
     let order: Vec<&'static str> = steps.iter().map(|step| step.name).collect();
     let queue = Queue {
         state: Mutex::new(State {
@@ -158,17 +195,10 @@ pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
     };
     thread::scope(|scope| {
         scope.spawn(|| board.heartbeat());
-        let missing = env::provide(&tools, |cmd| {
-            // Printed in brief mode too, because it changes the machine.
-            board.log("set-up", &format!("$ {cmd}"));
-            let ran = board.track("set-up", || board.exec("set-up", cmd, Instant::now() + INSTALL_TIMEOUT));
-            if !ran.success {
-                board.print(&ran.output);
-            }
-        });
+        let missing = provide_tools(&queue.lock().waiting, &board);
         // If a lane panics, steps that have not started stay in the queue and are not reported as passed.
         let _ = thread::scope(|lanes| {
-            let lanes: Vec<_> = (0..2 * LANES)
+            let lanes: Vec<_> = (0..2 * *LANES)
                 .map(|_| lanes.spawn(|| lane(&queue, &board, &missing)))
                 .collect();
             lanes.into_iter().try_for_each(|lane| lane.join())
@@ -218,13 +248,13 @@ impl State {
     fn next(&mut self) -> Option<Step> {
         let ended = |name: &str| self.done.iter().any(|done| done.name == name);
         let free = |step: &Step| {
-            self.running[usize::from(step.in_real_time)] < LANES
+            self.running[usize::from(step.in_real_time)] < *LANES
                 && step.exclusive.is_none_or(|resource| !self.busy.contains(&resource))
         };
         let at = self
             .waiting
             .iter()
-            .position(|step| free(step) && step.after.iter().chain(&step.not_before).all(|name| ended(name)))?;
+            .position(|step| free(step) && step.after.iter().all(|name| ended(name)))?;
         Some(self.waiting.remove(at))
     }
 
@@ -316,7 +346,11 @@ fn perform(step: &Step, board: &Board) -> Done {
         cpu: Duration::ZERO,
         output: String::new(),
     };
-    if step.stamp.as_ref().is_some_and(|stamp| stamp.is_fresh()) {
+    let stamp = step
+        .stamp
+        .as_ref()
+        .map(|stamp| (stamp, stamp.hash_inputs(step.commands())));
+    if stamp.is_some_and(|(stamp, inputs)| stamp.is_fresh(inputs)) {
         board.status(step.name, "up to date");
         return done;
     }
@@ -349,8 +383,10 @@ fn perform(step: &Step, board: &Board) -> Done {
                         .env("QUORATE_CUT_PORT", cut.to_string())
                 });
                 // Compile at low priority: a server that gets no CPU for a second is considered down.
-                let cmd = if step.exclusive.is_some() && !step.in_real_time {
-                    cmd.nice()
+                let cmd = if step.is_background {
+                    cmd.nice(19)
+                } else if step.exclusive.is_some() && !step.in_real_time {
+                    cmd.nice(10)
                 } else {
                     cmd
                 };
@@ -380,8 +416,8 @@ fn perform(step: &Step, board: &Board) -> Done {
             break;
         }
     }
-    if let (true, Some(stamp)) = (done.good, &step.stamp)
-        && let Err(error) = stamp.write()
+    if let (true, Some((stamp, inputs))) = (done.good, stamp)
+        && let Err(error) = stamp.write(inputs)
     {
         return fail(done, board, &error);
     }
@@ -543,17 +579,12 @@ mod tests {
     }
 
     #[test]
-    fn not_before_orders_steps_and_does_not_pass_on_a_failure() {
-        let marker = std::env::temp_dir().join(format!("quorate-not-before-{}", std::process::id()));
-        let marker = marker.display().to_string();
-        let first = cmd("sh -c").arg("sleep 0.2; touch \"$0\"; false").arg(&marker);
-        let steps = vec![
-            Step::build(Language::C, "second")
-                .not_before("first")
-                .run(cmd("rm").arg(&marker)),
-            Step::build(Language::C, "first").run(first),
-        ];
-        assert_eq!(names(&run(steps, Progress::Stderr), |done| done.good), ["second"]);
+    fn a_background_step_has_the_lowest_priority() {
+        let mut step = Step::build(Language::C, "late").run(cmd("sh -c").arg("ps -o nice= -p $$"));
+        step.is_background = true;
+        let outcome = run(vec![step], Progress::Stderr);
+        let niceness = outcome.output("late").and_then(|text| text.trim().parse::<u8>().ok());
+        assert!(niceness >= Some(19), "{niceness:?}");
     }
 
     #[test]

@@ -42,7 +42,7 @@ impl Server {
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .spawn()
-            .map_err(|error| format!("cannot start redis-server ({error}); run: apt-get install -y redis-server"))?;
+            .map_err(|error| format!("cannot start redis-server: {error}"))?;
         Ok(Self {
             child,
             folder,

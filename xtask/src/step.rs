@@ -1,13 +1,11 @@
 //! The declarative description of a step.
 
-use std::fs;
-use std::hash::{DefaultHasher, Hash, Hasher};
-use std::path::Path;
 use std::time::Duration;
 
 use crate::cmd::Cmd;
 use crate::env::Tool;
 use crate::report::Count;
+use crate::stamp::Stamp;
 
 /// The default timeout of a step: several times the duration of the longest step on the smallest supported machine.
 const LIMIT: Duration = Duration::from_secs(40 * 60);
@@ -35,19 +33,13 @@ pub(crate) enum Work {
 /// Returns output for the step, or an error message.
 pub(crate) type Act = Box<dyn Fn() -> Result<String, String> + Send + Sync>;
 
-/// Lets an up-to-date step be skipped: `file`, next to the step's products, holds the hash of `inputs`.
-pub(crate) struct Stamp {
-    file: String,
-    inputs: Vec<String>,
-}
-
 /// One step. It starts when all steps in `after` have succeeded, and stops at the first command or action that fails.
 pub(crate) struct Step {
     pub(crate) name: &'static str,
     pub(crate) language: Language,
     pub(crate) after: Vec<&'static str>,
-    /// A step that must end first, whether or not it succeeds.
-    pub(crate) not_before: Option<&'static str>,
+    /// Whether it gets only the CPU time that other steps leave.
+    pub(crate) is_background: bool,
     pub(crate) needs: Vec<Tool>,
     /// Optional tools. If one is missing, the tests that need it report themselves as skipped.
     pub(crate) uses: Vec<Tool>,
@@ -78,7 +70,7 @@ impl Step {
             name,
             language,
             after: Vec::new(),
-            not_before: None,
+            is_background: false,
             needs: Vec::new(),
             uses: Vec::new(),
             exclusive: None,
@@ -101,11 +93,6 @@ impl Step {
 
     pub(crate) fn after(mut self, steps: &[&'static str]) -> Self {
         self.after.extend(steps);
-        self
-    }
-
-    pub(crate) fn not_before(mut self, step: &'static str) -> Self {
-        self.not_before = Some(step);
         self
     }
 
@@ -158,12 +145,29 @@ impl Step {
         self
     }
 
+    /// Skips the step while its commands and `inputs` stay the same. Put `file` next to the step's products.
     pub(crate) fn stamp(mut self, file: impl Into<String>, inputs: &[&str]) -> Self {
         self.stamp = Some(Stamp {
             file: file.into(),
             inputs: inputs.iter().map(|input| String::from(*input)).collect(),
+            outputs: Vec::new(),
         });
         self
+    }
+
+    /// Makes a step with a [stamp](Self::stamp) run again if anything else has changed or deleted `path`.
+    pub(crate) fn output(mut self, path: String) -> Self {
+        if let Some(stamp) = &mut self.stamp {
+            stamp.outputs.push(path);
+        }
+        self
+    }
+
+    pub(crate) fn commands(&self) -> impl Iterator<Item = &Cmd> {
+        self.work.iter().filter_map(|work| match work {
+            Work::Run(cmd) => Some(cmd),
+            Work::Act(..) => None,
+        })
     }
 
     pub(crate) fn run(mut self, cmd: Cmd) -> Self {
@@ -179,37 +183,4 @@ impl Step {
         self.work.push(Work::Act(description.into(), Box::new(act)));
         self
     }
-}
-
-impl Stamp {
-    pub(crate) fn is_fresh(&self) -> bool {
-        fs::read_to_string(&self.file).is_ok_and(|text| text == self.hash())
-    }
-
-    pub(crate) fn write(&self) -> Result<(), String> {
-        fs::write(&self.file, self.hash()).map_err(|error| format!("cannot write {}: {error}", self.file))
-    }
-
-    fn hash(&self) -> String {
-        let mut hasher = DefaultHasher::new();
-        for input in &self.inputs {
-            (input, hash_of(Path::new(input))).hash(&mut hasher);
-        }
-        format!("{:016x}\n", hasher.finish())
-    }
-}
-
-/// Hashes a file's contents, or all files in a folder.
-fn hash_of(path: &Path) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    if let Ok(entries) = fs::read_dir(path) {
-        let mut paths: Vec<_> = entries.flatten().map(|entry| entry.path()).collect();
-        paths.sort();
-        for path in paths {
-            (path.as_os_str(), hash_of(&path)).hash(&mut hasher);
-        }
-    } else {
-        fs::read(path).unwrap_or_default().hash(&mut hasher);
-    }
-    hasher.finish()
 }

@@ -49,13 +49,13 @@ flags="-std=c99 -Wall -Wextra -pedantic -Werror -g $(pkg-config --cflags quorate
     if pkg-config --exists openssl; then
         under=$here/tls.sh libraries="$libraries $(pkg-config --libs openssl)" run live-c-tls ../../../examples/client/poll ${CC:-cc} $flags -DWITH_TLS $sanitize
     else
-        echo "SKIP live-c-tls needs OpenSSL (apt-get install libssl-dev)"
+        echo "SKIP live-c-tls needs OpenSSL"
     fi
     if pkg-config --exists libuv; then
         libraries="$libraries $(pkg-config --libs libuv)"
         run live-c-uv ../../../examples/client/uv ${CC:-cc} $flags -D_GNU_SOURCE $sanitize
     else
-        echo "SKIP live-c-uv needs libuv (apt-get install libuv1-dev)"
+        echo "SKIP live-c-uv needs libuv"
     fi
 }
 exit $failed

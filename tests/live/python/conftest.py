@@ -56,6 +56,11 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "server(start): is about servers whose `--version` starts so")
 
 
+def pytest_itemcollected(item: pytest.Function) -> None:
+    """Tests that share the server, or a file's fixtures, run one after the other."""
+    item.add_marker(pytest.mark.xdist_group("server" if "port" in item.fixturenames else item.path.stem))
+
+
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """`cargo xtask test` runs this folder once for each server: what is about one of them runs on that one."""
     version = server_version()

@@ -118,8 +118,13 @@ def answers(port: int) -> Iterator[tuple[str, int, Any]]:
 def test_answers_and_statuses_are_those_of_etcd(tmp_path: Path) -> None:
     with contextlib.closing(Etcd(tmp_path)) as etcd:
         minor = requests.get(f"http://127.0.0.1:{etcd.port}/version", timeout=PATIENCE).json()["etcdserver"].split(".")[1]
+        expected = list(answers(etcd.port))
+        if minor == "5":
+            # Debian's build omits the copy of `message` that etcd's own builds of 3.5 send.
+            for body in (body for _, status, body in expected if status != 200 and "message" in body):
+                body.setdefault("error", body["message"])
         with gateway(f"--profile=v3_{minor}") as port:
-            different = [pair for pair in zip(answers(port), answers(etcd.port), strict=True) if pair[0] != pair[1]]
+            different = [pair for pair in zip(answers(port), expected, strict=True) if pair[0] != pair[1]]
     assert not different, "\n".join(map(json.dumps, different))
 
 

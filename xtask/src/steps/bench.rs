@@ -9,10 +9,10 @@ use serde_json::Value;
 
 use pico_args::Arguments;
 
-use super::consumer::{C_TOOLS, c_program, run_c};
+use super::consumer::{C_TOOLS, c_program};
 use super::packages::{
-    C_LIBRARY, COMMAND, COMMAND_PATH, Purpose, VISUALIZER, WHEEL, command, install, install_wheel, npm_tools,
-    visualizer,
+    C_LIBRARY, COMMAND, COMMAND_PATH, PYTHON_TOOLS, Purpose, VISUALIZER, WHEEL, command, install, install_wheel,
+    npm_tools, visualizer,
 };
 use super::{target, test};
 use crate::args;
@@ -127,7 +127,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
         built.push("wheel for benches");
         steps.extend([
             Step::build(Language::Python, "peers of python")
-                .needs(&[Tool::Python])
+                .after(&[PYTHON_TOOLS])
                 .stamp(format!("{environment}/.quorate-stamp"), &[PYTHON_PEERS])
                 .run(cmd(format!("python3 -m venv --clear {environment}")))
                 .run(install(&python, &format!("-r {PYTHON_PEERS}"))),
@@ -167,7 +167,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
             .exclusive("the machine");
         steps.push(
             wanted()
-                .map(|(suite, _)| run_c(&format!("{WITH_SERVERS} {}", program(suite)), Purpose::Release))
+                .map(|(suite, _)| cmd(WITH_SERVERS).arg(program(suite)))
                 .fold(run, Step::run),
         );
     }

@@ -1,7 +1,7 @@
 //! `tests/clients`: other people's programs, unchanged, on the `quorate` command. They belong to `cargo xtask interop`.
 
 use super::packages::{absolute, npm_tools};
-use super::test::{ETCD_3_5, PYTHON_WHEEL, tested_python};
+use super::test::{ETCD_3_5, PYTHON_WHEEL, pytest};
 use crate::cmd::cmd;
 use crate::env::Tool;
 use crate::report::Count;
@@ -11,7 +11,6 @@ const KUBERNETES: &str = "target/servers/kubernetes";
 const NPM_ETCD3: &str = "npm's etcd3";
 
 pub(crate) fn steps() -> Vec<Step> {
-    let pytest = |arguments: &str| cmd(format!("{} -m pytest -q -rs {arguments}", tested_python()));
     let step = |name| {
         Step::new(Language::Python, name, Count::Pytest)
             .after(&[PYTHON_WHEEL])
@@ -23,7 +22,7 @@ pub(crate) fn steps() -> Vec<Step> {
         Step::build(Language::Python, "kube-apiserver")
             .interop()
             .needs(&[Tool::Micromamba])
-            .stamp(format!("{KUBERNETES}/.quorate-stamp"), &[file!()])
+            .stamp(format!("{KUBERNETES}/.quorate-stamp"), &[])
             .run(cmd(format!("rm -rf {KUBERNETES}")))
             .run(cmd(format!(
                 "micromamba create -q -y --override-channels -c conda-forge -p ./{KUBERNETES} kubernetes-server=1.34.3"

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use super::packages::{NPM_PACKAGE, Purpose, WHEEL, install_wheel};
+use super::packages::{NPM_PACKAGE, Purpose, WHEEL, absolute, install_wheel};
 use super::target;
 use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
@@ -26,7 +26,7 @@ pub(crate) fn node_folder() -> String {
 pub(crate) fn python(purpose: Purpose) -> Step {
     Step::build(Language::Python, PYTHON)
         .after(&[WHEEL])
-        .run(cmd("python3 -m venv --clear").arg(target("consumer/python")))
+        .run(cmd("python3 -m venv --clear --without-pip").arg(target("consumer/python")))
         .run(install_wheel(&python_path(), purpose))
 }
 
@@ -50,20 +50,15 @@ pub(crate) fn node(purpose: Purpose) -> Step {
         )
 }
 
-/// Compiles a C program against the installed library, as found by pkg-config.
+/// Compiles a C program against the installed library.
 pub(crate) fn c_program(source: &str, program: &str, purpose: Purpose) -> Cmd {
-    let flags = "$(pkg-config --cflags --libs quorate)";
-    cmd("sh -c")
-        .arg(format!(
-            "cc -std=c99 -Wall -Wextra -pedantic -Werror -O2 -o {program} {source} {flags}"
+    let prefix = purpose.c_prefix();
+    cmd("cc -std=c99 -Wall -Wextra -pedantic -Werror -O2")
+        .words(format!(
+            "-o {program} {source} -I{prefix}/include -L{prefix}/lib -lquorate"
         ))
-        .env("PKG_CONFIG_PATH", format!("{}/lib/pkgconfig", purpose.c_prefix()))
+        .arg(format!("-Wl,-rpath,{}/lib", absolute(&prefix)))
 }
 
-/// Runs a program that is linked to the installed library.
-pub(crate) fn run_c(program: &str, purpose: Purpose) -> Cmd {
-    cmd(program).env("LD_LIBRARY_PATH", format!("{}/lib", purpose.c_prefix()))
-}
-
-/// The tools that [`c_program`] needs.
+/// The tools that the tests' C programs need.
 pub(crate) const C_TOOLS: [Tool; 2] = [Tool::Cc, Tool::PkgConfig];

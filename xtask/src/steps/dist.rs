@@ -1,21 +1,23 @@
 //! `cargo xtask dist`: builds the optimized release packages in `dist`. `--check` also tests them as installed
 //! packages.
 //!
-//! `--lab` builds only the lab: the simulator as WebAssembly with `broken-rules`, for teaching and tests. It is not
-//! part of any package. The visualizer loads it when a tour breaks a rule.
+//! `--lab` builds only the simulator as WebAssembly with `broken-rules`. The visualizer loads it when a tour breaks a
+//! rule. No library contains it.
 
 use std::fs;
 
 use pico_args::Arguments;
 
 use super::packages::{
-    C_LIBRARY, COMMAND_LAB, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, WHEEL_LAB, add_lab_to_wheels, command,
-    packages, visualizer, wheels,
+    C_LIBRARY, COMMAND_LAB, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, WHEEL_LAB, command, cross, packages,
+    visualizer, wheel_lab,
 };
 use super::{manual, test};
 use crate::args;
 use crate::board::Progress;
 use crate::plan::{self, Outcome};
+use crate::platform::PLATFORMS;
+use crate::step::Step;
 
 pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
     let only = args::choice(
@@ -29,32 +31,19 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
     if check && (only.is_some() || lab_only) {
         return Err("--check tests all packages together: leave out --only and --lab".into());
     }
-    let mut steps = packages(Purpose::Release);
-    steps.extend(visualizer(Purpose::Release));
-    steps.extend(if check {
-        test::package_tests(Purpose::Release)
-    } else {
-        test::install_for_tests(Purpose::Release)
-    });
-    steps.extend(manual::reference(Purpose::Release));
-    steps.extend(command());
-    let cross_compile = only.as_deref() == Some("wheels");
-    let wheels = if cross_compile { wheels() } else { Vec::new() };
-    let built = Vec::from_iter(wheels.iter().map(|step| step.name));
-    steps.extend(wheels);
-    steps.push(add_lab_to_wheels(if cross_compile { &built } else { &[WHEEL] }));
-    // The wheel is installed and inspected only once it is complete. Built alone, it has no Lab.
-    let steps = steps
-        .into_iter()
-        .map(|step| match step.name != WHEEL_LAB && step.after.contains(&WHEEL) {
-            true => step.after(&[WHEEL_LAB]),
-            false => step,
-        });
-    let steps = steps.collect();
+    let mut steps = steps(check);
+    let mut wheels = Vec::new();
+    if only.as_deref() == Some("wheels") {
+        steps.push(cross::tools(&PLATFORMS));
+        for wheel in PLATFORMS.map(|platform| cross::wheel(platform, "dist")) {
+            wheels.push(wheel.name);
+            steps.push(wheel);
+        }
+    }
     let steps = plan::select(steps, |step| match only.as_deref() {
-        _ if cross_compile => step.name == WHEEL_LAB,
+        Some("wheels") => wheels.contains(&step.name),
         _ if lab_only => step.name == LAB,
-        Some("python") => step.name == WHEEL,
+        Some("python") => step.name == WHEEL_LAB,
         Some("js") => step.name == NPM_PACKAGE,
         Some("c") => step.name == C_LIBRARY,
         Some("command") => step.name == COMMAND_LAB,
@@ -78,6 +67,32 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
     Ok(outcome.succeeded())
 }
 
+/// `cargo xtask prepare`: builds `bindings-js/dist` for an npm install from git.
+pub(crate) fn prepare(args: Arguments) -> Result<bool, String> {
+    args::end(args)?;
+    let steps = plan::select(packages(Purpose::Source), |step| step.name == NPM_PACKAGE);
+    plan::require_tools(&steps)?;
+    Ok(plan::run(steps, Progress::Brief).succeeded())
+}
+
+/// Returns the steps that build the packages for this machine.
+pub(super) fn steps(with_tests: bool) -> Vec<Step> {
+    let mut steps = packages(Purpose::Release);
+    steps.extend(visualizer(Purpose::Release));
+    steps.extend(match with_tests {
+        true => test::package_tests(Purpose::Release),
+        false => test::install_for_tests(Purpose::Release),
+    });
+    steps.extend(manual::reference(Purpose::Release));
+    steps.extend(command());
+    // The wheel is installed and inspected only once it is complete.
+    for step in steps.iter_mut().filter(|step| step.after.contains(&WHEEL)) {
+        step.after.push(WHEEL_LAB);
+    }
+    steps.push(wheel_lab());
+    steps
+}
+
 /// Prints the sizes that the budget tests measured; see `tests/packaging/budgets.mjs`.
 fn print_sizes(outcome: &Outcome) {
     println!();
@@ -88,7 +103,7 @@ fn print_sizes(outcome: &Outcome) {
 }
 
 /// Prints the files below a folder, with their sizes.
-fn list(folder: &str) -> Result<(), String> {
+pub(super) fn list(folder: &str) -> Result<(), String> {
     let fault = |error| format!("cannot read {folder}: {error}");
     let mut paths: Vec<_> = fs::read_dir(folder)
         .map_err(fault)?

@@ -3,7 +3,7 @@
 
 use super::packages::Purpose;
 use super::target;
-use super::test::{NODE_PACKAGE, PYTHON_WHEEL, tested_python};
+use super::test::{NODE_PACKAGE, PYTHON_WHEEL, pytest, tested_python};
 use crate::cmd::cmd;
 use crate::env::Tool;
 use crate::report::Count;
@@ -26,10 +26,10 @@ pub(crate) fn steps() -> Vec<Step> {
             .needs(&[Tool::Etcd, Tool::Node, Tool::OpenSsl])
             .after(&[PYTHON_WHEEL, NODE_PACKAGE])
             .exclusive("target")
-            .run(Purpose::Trial.cargo("build --bin failover-tokio -p quorate-live")),
+            .run(Purpose::Trial.cargo("build --test live --bin failover-tokio -p quorate-live")),
         Step::new(Language::Python, "etcd failover checker", Count::Pytest)
             .after(&[PYTHON_WHEEL])
-            .run(cmd(format!("{python} -m pytest -q -rs tests/failover"))),
+            .run(pytest("tests/failover")),
         run("etcd failover", "--seed 1"),
         long_run("etcd failover, asyncio", "asyncio"),
         long_run("etcd failover, node", "node"),

@@ -6,9 +6,9 @@ use pico_args::Arguments;
 
 use super::notices::{NOTICES, write_notices};
 use super::packages::{
-    DOCS_GENERATOR, Purpose, docs_generator, expand_docs, generate, generator, maturin, python_tools,
+    DOCS_GENERATOR, PYTHON_TOOLS, Purpose, docs_generator, expand_docs, generate, generator, maturin, python_tools,
 };
-use super::target;
+use super::{VERSION, target, version};
 use crate::args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
@@ -25,9 +25,18 @@ const STUBS: &str = "quorate/_quorate.pyi";
 pub(crate) fn r#gen(mut args: Arguments) -> Result<bool, String> {
     let check = args.contains("--check");
     let only_commands = !check && args.contains("--commands");
+    let new_version: Option<String> = match check || only_commands {
+        true => None,
+        false => args
+            .opt_value_from_str("--version")
+            .map_err(|error| error.to_string())?,
+    };
     args::end(args)?;
     if only_commands {
         return commands::write().map(|_| true);
+    }
+    if !check {
+        version::write(new_version.as_deref().unwrap_or(VERSION))?;
     }
     let mut steps = vec![generator(), docs_generator(), python_tools()];
     steps.extend(if check { checks() } else { writes() });
@@ -40,7 +49,7 @@ fn writes() -> Vec<Step> {
         Step::build(Language::Rust, "notices").act(format!("write {NOTICES}"), || write_notices(NOTICES)),
         Step::build(Language::Rust, "commands").act(format!("expand {}", commands::TABLE), commands::write),
         Step::build(Language::Python, "stubs")
-            .after(&["python tools"])
+            .after(&[PYTHON_TOOLS])
             .exclusive(Purpose::Trial.resource())
             .run(stubs(PACKAGES)),
         Step::build(Language::Python, "docstrings")
@@ -61,6 +70,7 @@ pub(crate) fn checks() -> Vec<Step> {
             .run(cmd(format!("mkdir -p {folder}")))
             .act(format!("write {notices}"), move || write_notices(&notices))
             .run(compare_notices),
+        Step::new(Language::Rust, "versions agree", Count::One).act("compare with Cargo.toml", version::check),
         Step::new(Language::Rust, "commands are up to date", Count::One)
             .act(format!("compare with {}", commands::TABLE), commands::check),
         header(Step::new(Language::C, "header is up to date", Count::One), &fresh)
@@ -75,7 +85,7 @@ pub(crate) fn checks() -> Vec<Step> {
             .run(expand_docs(&format!("python {PACKAGES} --check"))),
         // Generating stubs builds the extension module with the wheel's flags and target folder.
         Step::new(Language::Python, "stubs are up to date", Count::One)
-            .after(&["python tools"])
+            .after(&[PYTHON_TOOLS])
             .exclusive(Purpose::Trial.resource())
             .run(stubs(&folder))
             .run(cmd(format!("diff -u {PACKAGES}/{STUBS} {folder}/{STUBS}"))),

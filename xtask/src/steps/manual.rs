@@ -2,7 +2,7 @@
 
 use super::consumer::{C_TOOLS, PYTHON, python_path};
 use super::packages::{C_LIBRARY, Purpose, absolute, npm_tools};
-use super::test::{NODE_PACKAGE, PYTHON_WHEEL, tested_python};
+use super::test::{NODE_PACKAGE, PYTHON_WHEEL, pytest, tested_python};
 use crate::cmd::cmd;
 use crate::report::Count;
 use crate::step::{Language, Step};
@@ -12,7 +12,7 @@ pub(crate) const REFERENCE: &str = "reference";
 
 /// Returns the step that tests the manual. Its Rust examples are tested by `xtask/whole` instead.
 pub(crate) fn examples(purpose: Purpose) -> Step {
-    let pytest = cmd(format!("{} -m pytest -q -rs tests/manual", tested_python()));
+    let pytest = pytest("tests/manual");
     Step::new(Language::Python, "manual", Count::Pytest)
         .needs(&C_TOOLS)
         .after(&[PYTHON, PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])

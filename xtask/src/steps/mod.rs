@@ -13,10 +13,13 @@ pub(crate) mod lint;
 pub(crate) mod manual;
 mod notices;
 pub(crate) mod packages;
+mod quick;
 pub(crate) mod record;
+pub(crate) mod release;
 pub(crate) mod soak;
 pub(crate) mod test;
 mod torture;
+mod version;
 
 /// The version of all packages.
 pub(crate) const VERSION: &str = env!("CARGO_PKG_VERSION");

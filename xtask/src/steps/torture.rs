@@ -4,7 +4,7 @@
 use super::consumer::C_TOOLS;
 use super::packages::{C_LIBRARY, Purpose};
 use super::target;
-use super::test::{NODE_PACKAGE, PYTHON_WHEEL, installed, tested_python};
+use super::test::{NODE_PACKAGE, PYTHON_WHEEL, installed, pytest, tested_python};
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
@@ -19,7 +19,7 @@ pub(crate) fn steps() -> Vec<Step> {
         workers(),
         Step::new(Language::Python, "torture checker", Count::Pytest)
             .after(&[PYTHON_WHEEL])
-            .run(cmd(format!("{} -m pytest -q -rs tests/torture", tested_python()))),
+            .run(pytest("tests/torture")),
         Step::new(Language::Python, "client torture", Count::Lines)
             .after(&[WORKERS])
             .live()
@@ -49,7 +49,8 @@ fn workers() -> Step {
         .needs(&[Tool::Libuv, Tool::Node, Tool::Redis])
         .after(&[PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
         .exclusive("target")
-        .run(Purpose::Trial.cargo("build --bin torture-tokio -p quorate-live"))
+        // With the test, the dependencies have the features that they are already compiled with.
+        .run(Purpose::Trial.cargo("build --test live --bin torture-tokio -p quorate-live"))
 }
 
 fn runner() -> Cmd {

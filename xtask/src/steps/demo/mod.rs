@@ -1,4 +1,4 @@
-//! `cargo xtask demo`: builds and serves Quorum Lab. Then it builds the packages, installs each as its users would,
+//! `cargo xtask demo`: builds and serves Quorum Lab. Meanwhile it builds the packages, installs each as its users would,
 //! runs the programs of `examples/demo` in four languages, and compares their results.
 
 mod results;
@@ -11,14 +11,14 @@ use stories::STORIES;
 
 use pico_args::Arguments;
 
-use super::consumer::{self, C_TOOLS, c_program, node_folder, python_path, run_c};
-use super::packages::{C_LIBRARY, DEMO_PAGE, Purpose, demo_page, glue_generator, packages, visualizer_tools};
+use super::consumer::{self, c_program, node_folder, python_path};
+use super::packages::{C_LIBRARY, DEMO_PAGE, Purpose, demo_page, packages, visualizer};
 use super::target;
 use crate::args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
-use crate::plan;
+use crate::plan::{self, Outcome};
 use crate::report::Count;
 use crate::step::{Language, Step};
 
@@ -50,15 +50,36 @@ pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
     };
     let server = (!args.contains("--no-serve")).then(LabServer::default);
     let verbose = args.contains("--verbose");
+    let lab_only = args.contains("--lab");
     args::end(args)?;
+    if lab_only && matches!(replies, Replies::Live) {
+        return Err("--lab runs no client: leave out --live".into());
+    }
 
     let mut steps = steps(replies, server.as_ref());
-    if verbose {
+    if verbose && !lab_only {
         steps.push(diagram());
+    }
+    if lab_only {
+        steps.retain(|step| !step.is_background);
+        plan::require_tools(&steps)?;
     }
     println!("Building Quorum Lab. The first build takes a few minutes.");
     let outcome = plan::run(steps, if verbose { Progress::Stdout } else { Progress::Brief });
 
+    let succeeded = match lab_only {
+        true => outcome.succeeded(),
+        false => compare(&outcome, replies_name, verbose),
+    };
+    if let (Some(server), Some(address)) = (&server, outcome.output(SERVE)) {
+        println!("\nQuorum Lab is served at {address} until Ctrl-C.");
+        server.wait()?;
+    }
+    Ok(succeeded)
+}
+
+/// Prints and returns whether the four languages agree.
+fn compare(outcome: &Outcome, replies_name: &'static str, verbose: bool) -> bool {
     let programs = std::iter::once(replies_name).chain(STORIES.iter().map(|story| story.name));
     let comparison = Comparison::new(programs.collect(), |language| outcome.output(run_step(language)));
     if verbose {
@@ -73,41 +94,39 @@ pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
         Ok(agreement) => println!("{agreement}"),
         Err(problems) => eprintln!("THE DEMO FAILED:\n{problems}"),
     }
-    if let (Some(server), Some(address)) = (&server, outcome.output(SERVE)) {
-        println!("\nQuorum Lab is served at {address} until Ctrl-C.");
-        server.wait()?;
-    }
-    Ok(verdict.is_ok())
+    verdict.is_ok()
 }
 
 /// Returns the steps that build the demo's page and test it in a browser. They need the steps of `packages` and
 /// `visualizer` in the plan.
 pub(crate) fn checks() -> Vec<Step> {
-    let mut steps = demo_page();
-    steps.push(
+    vec![
+        demo_page(),
         Step::new(Language::JavaScript, "demo page in a browser", Count::Node)
             .needs(&[Tool::Node, Tool::Chromium])
             .in_real_time()
             .after(&[DEMO_PAGE])
             .run(PURPOSE.with_dist_env(cmd("node --test --test-reporter=spec tests/visualizer/demo.test.mjs"))),
-    );
-    steps
+    ]
 }
 
-/// Returns all steps of the demo. Until the page is built, only the steps that it needs run.
+/// Returns all steps of the demo. Those that the page needs have priority.
 fn steps(replies: Replies, server: Option<&LabServer>) -> Vec<Step> {
-    let mut steps = demo_page();
-    steps.extend([glue_generator(), visualizer_tools()]);
-    steps.extend(server.map(LabServer::step));
-
     // Rust comes first, because the stories are filled in with its results.
-    let mut rest = examples();
-    rest.extend(Language::ALL.map(|language| run(language, replies)));
-    rest.extend(packages(PURPOSE));
-    rest.extend([consumer::python(PURPOSE), consumer::node(PURPOSE)]);
-    rest.retain(|step| steps.iter().all(|earlier| earlier.name != step.name));
-    steps.extend(rest.into_iter().map(|step| step.not_before(DEMO_PAGE)));
-    steps
+    let mut steps = examples();
+    steps.extend(Language::ALL.map(|language| run(language, replies)));
+    steps.extend(packages(PURPOSE));
+    steps.extend(visualizer(PURPOSE));
+    steps.extend([consumer::python(PURPOSE), consumer::node(PURPOSE), demo_page()]);
+    steps.extend(server.map(LabServer::step));
+    let early = plan::with_dependencies(&steps, |step| [DEMO_PAGE, SERVE].contains(&step.name));
+    for step in steps.iter_mut().filter(|step| !early.contains(step.name)) {
+        step.is_background = true;
+    }
+    steps.sort_by_key(|step| step.is_background);
+    plan::select(steps, |step| {
+        early.contains(step.name) || step.name == run_step(step.language)
+    })
 }
 
 /// Returns the steps that compile or copy the example programs.
@@ -121,7 +140,7 @@ fn examples() -> Vec<Step> {
             .after(&[consumer::NODE])
             .run(cmd("cp examples/demo/codec_and_routing.mjs examples/demo/world.mjs").arg(node_folder())),
         Step::build(Language::C, C_EXAMPLES)
-            .needs(&C_TOOLS)
+            .needs(&[Tool::Cc])
             .after(&[C_LIBRARY])
             .run(cmd("mkdir -p").arg(target("consumer")))
             .run(compile(CODEC))
@@ -169,7 +188,7 @@ fn example(language: Language, name: &str) -> Cmd {
         Language::Rust => cmd(format!("{}/{name}", PURPOSE.built())),
         Language::Python => cmd(format!("{} examples/demo/{name}.py", python_path())),
         Language::JavaScript => cmd(format!("node {}/{name}.mjs", node_folder())),
-        Language::C => run_c(&c_example(name), PURPOSE),
+        Language::C => cmd(c_example(name)),
     }
 }
 
@@ -195,15 +214,35 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_step_that_the_page_does_not_need_waits_for_it() {
+    fn demo_needs_only_the_languages_and_their_build_tools() {
+        for step in steps(Replies::Recorded, None) {
+            let is_basic = |tool| [Tool::Wasm, Tool::Python, Tool::Node, Tool::Cc].contains(tool);
+            assert!(step.needs.iter().all(is_basic), "{}", step.name);
+            assert!(
+                !["npm tools", "pytest", "generator"].contains(&step.name),
+                "{}",
+                step.name
+            );
+        }
+    }
+
+    #[test]
+    fn every_step_that_the_page_does_not_need_runs_in_the_background() {
         let all = || steps(Replies::Recorded, Some(&LabServer::default()));
         let names = |steps: Vec<Step>| steps.iter().map(|step| step.name).collect::<Vec<_>>();
         let needed = names(plan::select(all(), |step| step.name == SERVE));
-        let early = all().into_iter().filter(|step| step.not_before.is_none());
+        let early = all().into_iter().filter(|step| !step.is_background);
         assert_eq!(names(early.collect()), needed);
         assert_eq!(
             needed,
-            ["demo modules", DEMO_PAGE, "glue generator", "visualizer tools", SERVE]
+            [
+                "wasm simulator",
+                "wasm simulator glue",
+                "glue generator",
+                "visualizer tools",
+                DEMO_PAGE,
+                SERVE
+            ]
         );
     }
 }

@@ -23,7 +23,7 @@ impl LabServer {
         Step::build(Language::JavaScript, SERVE)
             .after(&[DEMO_PAGE])
             .act(format!("start {line}"), move || server.start(&line))
-            .summary(|address| format!("\nQuorum Lab is up: {address}\nThe packages for the four languages follow."))
+            .summary(|address| format!("\nQuorum Lab is up: {address}"))
     }
 
     /// Blocks while the server runs.

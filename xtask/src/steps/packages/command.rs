@@ -1,6 +1,6 @@
 //! Builds the `quorate` command for release, and puts Quorum Lab where the command looks for it.
 
-use super::{BUILD, Purpose, VISUALIZER};
+use super::{Purpose, VISUALIZER};
 use crate::cmd::cmd;
 use crate::step::{Language, Step};
 
@@ -13,19 +13,26 @@ pub(crate) const COMMAND_LAB: &str = "lab beside the command";
 /// Returns the steps of a release. They need the visualizer's in the plan.
 pub(crate) fn command() -> [Step; 2] {
     let purpose = Purpose::Release;
-    let (share, site) = ("dist/command/share/quorate", purpose.site());
+    let program = format!("{}/quorate", purpose.built());
+    let build = Step::build(Language::Rust, COMMAND)
+        .exclusive(purpose.resource())
+        .run(purpose.cargo("build --bins -p quorate-cli"));
+    let lab = Step::build(Language::Rust, COMMAND_LAB).after(&[COMMAND]);
     [
-        Step::build(Language::Rust, COMMAND)
-            .exclusive(BUILD)
-            .run(purpose.cargo("build --bins -p quorate-cli"))
-            .run(cmd(format!("mkdir -p dist/command/bin {share}")))
-            .run(cmd(format!("install {}/quorate {COMMAND_PATH}", purpose.built())))
-            .run(cmd(format!(
-                "cp LICENSE-MIT LICENSE-APACHE LICENSE-THIRD-PARTY {share}"
-            ))),
-        Step::build(Language::Rust, COMMAND_LAB)
-            .after(&[COMMAND, VISUALIZER])
-            .run(cmd(format!("rm -rf {share}/lab")))
-            .run(cmd(format!("cp -r {site} {share}/lab"))),
+        install_command(build, &program, "dist/command"),
+        install_lab(lab, "dist/command"),
     ]
+}
+
+pub(super) fn install_command(step: Step, program: &str, prefix: &str) -> Step {
+    step.run(cmd(format!("mkdir -p {prefix}/bin {prefix}/share/quorate")))
+        .run(cmd(format!("install {program} {prefix}/bin")))
+        .run(cmd("cp LICENSE-MIT LICENSE-APACHE LICENSE-THIRD-PARTY").arg(format!("{prefix}/share/quorate")))
+}
+
+pub(super) fn install_lab(step: Step, prefix: &str) -> Step {
+    let lab = format!("{prefix}/share/quorate/lab");
+    step.after(&[VISUALIZER])
+        .run(cmd("rm -rf").arg(&lab))
+        .run(cmd("cp -R").arg(Purpose::Release.site()).arg(lab))
 }

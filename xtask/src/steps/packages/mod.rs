@@ -2,10 +2,12 @@
 
 mod c;
 mod command;
+pub(crate) mod cross;
 mod javascript;
 mod python;
+mod tools;
 mod visualizer;
-mod wheels;
+mod wasm;
 
 use super::{VERSION, target};
 use crate::cmd::{Cmd, cmd};
@@ -13,24 +15,23 @@ use crate::step::Step;
 
 pub(crate) use c::{C_LIBRARY, c};
 pub(crate) use command::{COMMAND, COMMAND_LAB, COMMAND_PATH, command};
-pub(crate) use javascript::{
-    DOCS_GENERATOR, NPM_PACKAGE, docs_generator, expand_docs, generate, generator, glue_generator, javascript,
-    npm_tools,
-};
+pub(crate) use javascript::{NPM_PACKAGE, javascript};
 pub(crate) use python::{
-    PYTHON, REQUIREMENTS, WHEEL, WHEEL_LAB, add_lab_to_wheels, install, install_wheel, maturin, python_tools, wheel,
+    PYTHON, PYTHON_TOOLS, WHEEL, WHEEL_LAB, add_lab, install, install_wheel, maturin, python_tools, wheel, wheel_lab,
 };
-pub(crate) use visualizer::{DEMO_PAGE, LAB, VISUALIZER, demo_page, visualizer, visualizer_tools};
-pub(crate) use wheels::wheels;
+pub(crate) use tools::{DOCS_GENERATOR, NPM_TOOLS, docs_generator, expand_docs, generate, generator, npm_tools};
+pub(crate) use visualizer::{DEMO_PAGE, LAB, VISUALIZER, VISUALIZER_TOOLS, demo_page, visualizer};
 
-/// The kind of build. Other builds than `Release` may include `broken-rules`, because they share their compiled core
+/// The kind of build. `Demo` and `Trial` include `broken-rules`, because they share their compiled core
 /// with the lab and the tests.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Purpose {
-    /// For the demo: the shortest build time.
+    /// For the demo and the quick tests: the shortest build time.
     Demo,
     /// For tests on this machine: a short build time.
     Trial,
+    /// For an install from source: nearly as fast as a release, in much less build time.
+    Source,
     /// For shipping: optimized for size and speed, regardless of build time.
     Release,
 }
@@ -41,6 +42,7 @@ impl Purpose {
         match self {
             Self::Demo => target("demo"),
             Self::Trial => target("dist"),
+            Self::Source => target("source"),
             Self::Release => "dist".into(),
         }
     }
@@ -70,7 +72,7 @@ impl Purpose {
     pub(crate) fn with_dist_env(self, cmd: Cmd) -> Cmd {
         match self {
             Self::Release => cmd,
-            Self::Demo | Self::Trial => cmd.env("QUORATE_DIST", absolute(&self.dist())),
+            Self::Demo | Self::Trial | Self::Source => cmd.env("QUORATE_DIST", absolute(&self.dist())),
         }
     }
 
@@ -84,7 +86,8 @@ impl Purpose {
     /// Returns the profile, feature and target folder flags of [`Purpose::cargo`].
     pub(crate) fn flags(self) -> Vec<String> {
         let words = match self {
-            Self::Demo => &["--profile", "demo"][..],
+            Self::Demo => &["--profile", "demo", "--all-features"][..],
+            Self::Source => &["--profile", "source"],
             Self::Trial => &["--profile", "dev", "--all-features"],
             Self::Release => &["--profile", "dist"],
         };
@@ -95,7 +98,8 @@ impl Purpose {
     fn folder(self) -> String {
         match self {
             Self::Trial => target(""),
-            Self::Demo | Self::Release => build_folder(),
+            // Apart from the WebAssembly modules, because much of each build uses one core.
+            Self::Demo | Self::Source | Self::Release => target("native"),
         }
     }
 
@@ -104,6 +108,7 @@ impl Purpose {
         let made = match self {
             Self::Demo => "demo",
             Self::Trial => "debug",
+            Self::Source => "source",
             Self::Release => "dist",
         };
         format!("{}/{made}", self.folder())
@@ -113,7 +118,7 @@ impl Purpose {
     pub(crate) fn resource(self) -> &'static str {
         match self {
             Self::Trial => "target",
-            Self::Demo | Self::Release => BUILD,
+            Self::Demo | Self::Source | Self::Release => "target/native",
         }
     }
 }
@@ -130,7 +135,7 @@ pub(crate) fn packages(purpose: Purpose) -> Vec<Step> {
     steps
 }
 
-/// The target folder of packages that do not share one with the tests. Only one cargo can use it at a time.
+/// The target folder of the WebAssembly modules. Only one cargo can use it at a time.
 pub(crate) const BUILD: &str = "target/packages";
 
 pub(crate) fn build_folder() -> String {

@@ -1,0 +1,72 @@
+"""The files of `cargo xtask release --platform $QUORATE_PLATFORM`. They are run only where this machine can."""
+
+import os
+import platform
+import re
+import sys
+import zipfile
+
+import pytest
+from newcomer import RELEASE, ROOT, VERSION, pip_install, readme_example, run
+
+PLATFORM = os.environ["QUORATE_PLATFORM"]
+SYSTEM, PROCESSOR = PLATFORM.split("-")
+WHEEL_TAG, SHARED = {
+    "linux": ("manylinux_2_17_" + PROCESSOR.replace("arm64", "aarch64"), "lib/libquorate.so"),
+    "musl": ("musllinux_1_2_" + PROCESSOR.replace("arm64", "aarch64"), "lib/libquorate.so"),
+    "macos": (f"macosx_*_{PROCESSOR}", "lib/libquorate.dylib"),
+    "windows": ("win_amd64", "bin/quorate_c.dll"),
+}[SYSTEM]
+[WHEEL] = RELEASE.glob(f"quorate-{VERSION}-*-{WHEEL_TAG}*.whl")
+
+
+def unpack(part, folder):
+    run("tar", "-xzf", RELEASE / f"quorate-{part}-{VERSION}-{PLATFORM}.tar.gz", "--strip-components=1", "-C", folder)
+    return folder
+
+
+@pytest.fixture(scope="module")
+def c(tmp_path_factory):
+    return unpack("c", tmp_path_factory.mktemp("c"))
+
+
+@pytest.fixture(scope="module")
+def quorate(tmp_path_factory):
+    [program] = unpack("command", tmp_path_factory.mktemp("command")).glob("bin/*")
+    return program
+
+
+def test_no_library_can_break_rules(c, quorate):
+    run(sys.executable, ROOT / "tests/packaging/shipped.py", WHEEL, c / SHARED, c / "lib/libquorate.a", quorate)
+
+
+def test_wheel_and_command_have_the_whole_lab(quorate):
+    site = ROOT / "dist/visualizer/site"
+    run("diff", "-r", site, quorate.parents[1] / "share/quorate/lab")
+    with zipfile.ZipFile(WHEEL) as wheel:
+        assert {f"quorate/_lab/{path.relative_to(site)}" for path in site.rglob("*.*")} <= set(wheel.namelist())
+
+
+if SYSTEM == "linux":
+
+    def test_glibc_2_17_is_enough(c, quorate):
+        for file in (c / SHARED, c / "lib/libquorate-client.so", quorate):
+            assert max(map(int, re.findall(r"GLIBC_2\.(\d+)", run("readelf", "--version-info", file)))) <= 17, file
+
+
+if SYSTEM == "macos":
+
+    def test_dylib_has_a_relative_install_name(c):
+        assert b"@rpath/libquorate.0.dylib\0" in (c / SHARED).read_bytes()[:8192]
+
+
+if f"{sys.platform}-{platform.machine()}" == PLATFORM:
+
+    def test_wheel_and_command_run(quorate, tmp_path):
+        assert run(quorate, "--version") == run(pip_install(WHEEL, tmp_path), "--version")
+
+    @pytest.mark.parametrize("library", ["libquorate.so", "libquorate-client.so", "libquorate.a"])
+    def test_c_example_runs(c, library, tmp_path):
+        (tmp_path / "app.c").write_text(readme_example("c"))
+        run("cc", "app.c", f"-I{c}/include", c / "lib" / library, "-lm", f"-Wl,-rpath,{c}/lib", cwd=tmp_path)
+        assert run(tmp_path / "a.out") == "hello\n"
