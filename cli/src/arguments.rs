@@ -131,9 +131,12 @@ pub(crate) struct Lab {
     /// The port [default: 4173, which reports link to, or else a free one]
     #[arg(long)]
     pub(crate) port: Option<u16>,
-    /// The folder with the Lab's files [default: the installed one]
+    /// The folder with the Lab's files [default: the installed one, or else one that is built on first use]
     #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
     pub(crate) site: Option<PathBuf>,
+    /// A clone of Quorate's repository to build the Lab from [default: the one that was installed]
+    #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath, conflicts_with = "site")]
+    pub(crate) source: Option<PathBuf>,
 }
 
 fn system() -> impl TypedValueParser<Value = System> {

@@ -33,7 +33,7 @@ pub(crate) enum Exit {
     Unusable,
     /// A storm has proved nothing.
     NoFaults,
-    /// The signal with this number has ended a storm.
+    /// The signal with this number has ended a storm, or the Lab's build.
     Signal(u8),
 }
 

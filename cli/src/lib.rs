@@ -11,6 +11,7 @@ mod listener;
 mod open_files;
 mod port;
 mod process;
+mod process_group;
 mod report;
 mod script;
 mod serve;

@@ -1,5 +1,8 @@
 //! `quorate lab`.
 
+mod cache;
+mod source;
+
 use std::collections::HashMap;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -9,6 +12,7 @@ use std::{fs, io};
 use hyper::body::Bytes;
 use hyper::{Method, StatusCode};
 
+use self::source::Source;
 use crate::arguments::Lab;
 use crate::error::{Error, Exit};
 use crate::http::{self, Pages, Request, Response};
@@ -31,16 +35,21 @@ const OPENER: &str = r#"<script>
 type Files = HashMap<String, (&'static str, Bytes)>;
 
 pub(crate) async fn lab(arguments: Lab, installed: Option<PathBuf>, mut signals: Signals) -> Result<Exit, Error> {
-    let site = find_site(arguments.site, installed)?;
-    let mut files = Files::new();
-    load_folder(&site, "", &mut files).map_err(Error::io(format!("cannot read {}", site.display())))?;
-    add_opened(&arguments.files, &mut files)?;
-
+    // A wrong file or port is reported before the build.
+    let mut files = load_opened(&arguments.files)?;
     let bind = |port| http::bind(SocketAddr::new(arguments.host, port));
     let (listener, port) = match (arguments.port, bind(arguments.port.unwrap_or(USUAL_PORT)).await) {
         (None, Err(_)) => bind(0).await?,
         (_, bound) => bound?,
     };
+    let site = tokio::select! {
+        site = find_site(arguments.site, arguments.source, installed) => site?,
+        number = signals.next() => return Ok(Exit::Signal(number)),
+    };
+    load_folder(&site, "", &mut files).map_err(Error::io(format!("cannot read {}", site.display())))?;
+    if let (false, Some((_, page))) = (arguments.files.is_empty(), files.get_mut("/index.html")) {
+        *page = String::from_utf8_lossy(page).replace("</body>", OPENER).into();
+    }
     let files = Arc::new(files);
     http::serve(listener, String::new(), Pages::Own, move |request| {
         std::future::ready(respond(&files, &request))
@@ -50,21 +59,29 @@ pub(crate) async fn lab(arguments: Lab, installed: Option<PathBuf>, mut signals:
     Ok(Exit::Success)
 }
 
-fn find_site(given: Option<PathBuf>, installed: Option<PathBuf>) -> Result<PathBuf, Error> {
-    let is_site = |folder: &PathBuf| folder.join("quorum-lab.js").is_file();
+async fn find_site(
+    given: Option<PathBuf>,
+    source: Option<PathBuf>,
+    installed: Option<PathBuf>,
+) -> Result<PathBuf, Error> {
     if let Some(folder) = given {
         let missing = Error::Invalid(format!("{} does not contain Quorum Lab", folder.display()));
-        return Some(folder).filter(is_site).ok_or(missing);
+        return is_site(&folder).then_some(folder).ok_or(missing);
     }
-    let program = std::env::current_exe().ok();
+    if let Some(root) = source {
+        return cache::site(Some(Source::at(root)?)).await;
+    }
+    // On macOS, the program's path may be that of a symbolic link.
+    let program = std::env::current_exe().and_then(fs::canonicalize).ok();
     let beside = program.and_then(|program| Some(program.parent()?.parent()?.join("share/quorate/lab")));
-    installed.into_iter().chain(beside).find(is_site).ok_or_else(|| {
-        Error::Invalid(
-            "this installation was built without Quorum Lab. In a checkout, run `cargo xtask dist --only visualizer`, \
-             and pass `--site dist/visualizer/site`"
-                .into(),
-        )
-    })
+    match installed.into_iter().chain(beside).find(|folder| is_site(folder)) {
+        Some(site) => Ok(site),
+        None => cache::site(Source::of_installation()).await,
+    }
+}
+
+fn is_site(folder: &Path) -> bool {
+    folder.join("quorum-lab.js").is_file()
 }
 
 /// Loads a folder with its subfolders. Symbolic links to folders are not followed, so the recursion ends.
@@ -87,7 +104,8 @@ fn load_folder(folder: &Path, prefix: &str, files: &mut Files) -> io::Result<()>
     Ok(())
 }
 
-fn add_opened(paths: &[PathBuf], files: &mut Files) -> Result<(), Error> {
+fn load_opened(paths: &[PathBuf]) -> Result<Files, Error> {
+    let mut files = Files::new();
     let (mut names, mut room) = (Vec::new(), MAX_OPENED);
     for (index, path) in paths.iter().enumerate() {
         let mut bytes = Vec::new();
@@ -97,12 +115,9 @@ fn add_opened(paths: &[PathBuf], files: &mut Files) -> Result<(), Error> {
         names.push(path.file_name().unwrap_or_default().to_string_lossy());
         files.insert(format!("/opened/{index}"), ("application/octet-stream", bytes.into()));
     }
-    if let (false, Some((_, page))) = (names.is_empty(), files.get_mut("/index.html")) {
-        *page = String::from_utf8_lossy(page).replace("</body>", OPENER).into();
-    }
     let names = serde_json::to_vec(&names).unwrap_or_default();
     files.insert("/opened".into(), ("application/json", names.into()));
-    Ok(())
+    Ok(files)
 }
 
 fn respond(files: &Files, request: &Request) -> Response {
