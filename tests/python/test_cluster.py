@@ -54,7 +54,7 @@ def test_names_that_are_no_text_hash_as_the_bytes_that_they_came_from() -> None:
 
 
 @pytest.mark.parametrize("call", [key_slot, hash_tag, lambda key: key_slots([key]), lambda key: group_by_slot([key])])
-@pytest.mark.parametrize("key", [None, 5, 1.5, ["a"]], ids=repr)
+@pytest.mark.parametrize("key", [None, 5, 1.5, ["a"]])
 def test_no_key(call: Callable[[Any], Any], key: Any) -> None:
     with pytest.raises(TypeError, match="expected bytes-like or str, found"):
         call(key)

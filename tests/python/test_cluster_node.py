@@ -258,7 +258,7 @@ def test_a_node_is_a_value(net: Net) -> None:
     assert refused.value.code == "invalid_state"
 
 
-@pytest.mark.parametrize("settings", [{"id": "x"}, {"node_timeout": 0}, {"max_nodes": 0}, {"hostname": "a b"}], ids=repr)
+@pytest.mark.parametrize("settings", [{"id": "x"}, {"node_timeout": 0}, {"max_nodes": 0}, {"hostname": "a b"}])
 def test_settings_out_of_range(settings: dict[str, Any]) -> None:
     with pytest.raises(NodeError) as refused:
         Node(Config(**({"id": name(0), "port": 7000, "seed": 1} | settings)), now=0)

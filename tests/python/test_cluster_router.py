@@ -112,7 +112,6 @@ def test_a_command_of_any_types() -> None:
         {1, 2},
         [[[[[[[[[[[[[[[[[[[[1]]]]]]]]]]]]]]]]]]]],
     ],
-    ids=repr,
 )
 def test_a_reply_comes_back_as_it_was(reply: Any) -> None:
     router = ready()

@@ -75,7 +75,6 @@ def decode_one(data: bytes, **options: Any) -> Any:
         (b"%?\r\n+a\r\n:1\r\n.\r\n", {b"a": 1}),
         (b">2\r\n+message\r\n+x\r\n", Push([b"message", b"x"])),
     ],
-    ids=repr,
 )
 def test_types(data: bytes, value: Any) -> None:
     for decoder in (Decoder(), Decoder(encoding="latin-1")):
@@ -359,7 +358,7 @@ class TestInput:
         decoder.feed(b"\n")
         assert decoder.poll() == b"abc"
 
-    @pytest.mark.parametrize("given", [None, 1, 1.5, ["+OK\r\n"], object(), Decoder()], ids=repr)
+    @pytest.mark.parametrize("given", [None, 1, 1.5, ["+OK\r\n"], object(), Decoder()])
     def test_anything_else_is_refused(self, given: Any) -> None:
         with pytest.raises(TypeError, match="expected bytes-like or str, found"):
             Decoder().feed(given)

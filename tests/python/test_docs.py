@@ -55,7 +55,7 @@ def things() -> Iterator[tuple[str, Any]]:
                 continue
             yield f"{module.__name__}.{name}", thing
             if isinstance(thing, type):
-                for member, value in vars(thing).items():
+                for member, value in sorted(vars(thing).items()):
                     value = getattr(value, "__func__", value)
                     described = callable(value) or isinstance(value, property) or inspect.isgetsetdescriptor(value)
                     if described and not member.startswith("_"):

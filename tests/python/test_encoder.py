@@ -54,7 +54,6 @@ from quorate.resp import (
         ([], b"*0\r\n", b"*0\r\n"),
         ({}, b"%0\r\n", b"*0\r\n"),
     ],
-    ids=repr,
 )
 def test_values(value: Any, resp3: bytes, resp2: bytes) -> None:
     assert encode(value) == encode(value, protocol=3) == resp3
@@ -65,7 +64,7 @@ def test_values(value: Any, resp3: bytes, resp2: bytes) -> None:
         assert encoder.take() == expected
 
 
-@pytest.mark.parametrize("value", [object(), NEED_MORE, 1j, [object()], {"a": object()}, range(3), Encoder()], ids=repr)
+@pytest.mark.parametrize("value", [object(), NEED_MORE, 1j, [object()], {"a": object()}, range(3), Encoder()])
 def test_values_of_other_types(value: Any) -> None:
     with pytest.raises(TypeError, match="cannot encode a value of type"):
         encode(value)
@@ -77,7 +76,7 @@ def test_values_of_other_types(value: Any) -> None:
     assert encoder.take() == b"*1\r\n:5\r\n"
 
 
-@pytest.mark.parametrize("broken", [Pairs([(1, 2, 3)]), Pairs([1]), Attributed(1, [1])], ids=repr)  # type: ignore[list-item,arg-type]
+@pytest.mark.parametrize("broken", [Pairs([(1, 2, 3)]), Pairs([1]), Attributed(1, [1])])  # type: ignore[list-item,arg-type]
 def test_broken_values(broken: Any) -> None:
     with pytest.raises((TypeError, ValueError)):
         encode(broken)

@@ -55,13 +55,13 @@ VALUES = [
 NAMES = {name: getattr(resp, name) for name in resp.__all__}
 
 
-@pytest.mark.parametrize("value", VALUES, ids=repr)
+@pytest.mark.parametrize("value", VALUES)
 @pytest.mark.parametrize("protocol", range(2, pickle.HIGHEST_PROTOCOL + 1))
 def test_pickle(value: Any, protocol: int) -> None:
     same(pickle.loads(pickle.dumps(value, protocol)), value)
 
 
-@pytest.mark.parametrize("value", VALUES, ids=repr)
+@pytest.mark.parametrize("value", VALUES)
 @pytest.mark.parametrize("duplicate", [copy.copy, copy.deepcopy])
 def test_copy(value: Any, duplicate: Callable[[Any], Any]) -> None:
     same(duplicate(value), value)
@@ -75,14 +75,14 @@ def same(found: Any, value: Any) -> None:
         assert getattr(found, name, None) == getattr(value, name, None)
 
 
-@pytest.mark.parametrize("value", VALUES, ids=repr)
+@pytest.mark.parametrize("value", VALUES)
 def test_repr_can_be_read_back(value: Any) -> None:
     # An enumeration prints as `<Kind.ARRAY: 'array'>`, and so does what holds one.
     text = repr(value).replace("<Kind.ARRAY: 'array'>", "Kind.ARRAY")
     same(eval(text, NAMES), value)
 
 
-@pytest.mark.parametrize("live", [Decoder(), Encoder(), RequestDecoder()], ids=repr)
+@pytest.mark.parametrize("live", [Decoder(), Encoder(), RequestDecoder()])
 def test_live_objects_are_not_pickled(live: Any) -> None:
     for protocol in range(pickle.HIGHEST_PROTOCOL + 1):
         with pytest.raises(TypeError, match="cannot pickle"):
