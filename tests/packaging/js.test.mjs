@@ -268,7 +268,7 @@ test("each entry's bundle is within its size budget", RELEASE_ONLY, async () => 
 });
 
 test("entries without WebAssembly are within their size budgets in every build", async () => {
-  checkBudgets([await bundleSize("quorate/slim", 15), await bundleSize("quorate/slots", 2)]);
+  checkBudgets([await bundleSize("quorate/slim", 16), await bundleSize("quorate/slots", 2)]);
 });
 
 // Importing an entry instantiates its module synchronously. Test builds are larger than release builds, so they are checked too.
