@@ -73,6 +73,8 @@ mode() {
 }
 
 if [ $# -eq 3 ]; then
+    # Flags and arguments are split into words, and the clone's own path may contain a space.
+    here=${here#"$PWD"/} prefix=${prefix#"$PWD"/} corpus=${corpus#"$PWD"/}
     include=-I$prefix/include
     shared="-L$prefix/lib -lquorate -Wl,-rpath,$prefix/lib"
     if [ "$3" = --quick ]; then
