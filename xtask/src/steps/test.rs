@@ -363,7 +363,7 @@ fn features() -> Step {
         .into_iter()
         .chain([("quorate-c", "resp")]);
     // Also check the default features, which most users get.
-    let defaults = ["quorate", "quorate-tokio --package quorate-simulator --no-deps"];
+    let defaults = ["quorate", "quorate-tokio --package quorate-simulator"];
     let step = defaults.into_iter().fold(step, |step, packages| {
         step.run(check("clippy", &format!("--quiet --package {packages} -- -D warnings")))
     });
