@@ -34,7 +34,7 @@ function embed(name) {
   if (!glue.includes("export function __wbg_instantiate")) fail(`pkg/${name}.js has no __wbg_instantiate: generate it with xtask/glue`);
   if (/new URL\(/.test(glue)) fail(`pkg/${name}.js loads a file of its own: run wasm-bindgen without a default module path`);
   write(join(dist, `raw/${name}.js`), script(glue, "js"));
-  // Level 9 takes several times as long, which only a release repays.
+  // Only a release is worth the slowest level.
   const packed = deflateRawSync(wasm, { level: process.env.QUORATE_DIST ? 4 : 9 }).toString("base64");
   write(join(dist, `embedded/${name}.js`), `import { unpack } from "../inflate.js";\nexport default () => unpack("${packed}", ${wasm.length});\n`);
   // Where no WebAssembly may be compiled while a program runs, it is compiled before, and an import gives the module.

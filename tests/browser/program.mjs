@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { delimiter, resolve } from "node:path";
 
 const NAMES = [
-  // It draws no browser window around each page, which takes as much time as the tests themselves.
+  // It draws no browser window around each page, so it takes less CPU time.
   "chromium-headless-shell",
   "chromium",
   "chromium-browser",

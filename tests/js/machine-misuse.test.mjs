@@ -25,7 +25,7 @@ const MAKE = {
   Fence: () => new revision.Fence(),
 };
 
-// Capturing whole stacks would take most of the time.
+// Most calls throw, and capturing whole stacks is slow.
 Error.stackTraceLimit = 1;
 
 let calls = 0;

@@ -30,7 +30,7 @@ pub(crate) enum Purpose {
     Demo,
     /// For tests on this machine: a short build time.
     Trial,
-    /// For an install from source: nearly as fast as a release, in much less build time.
+    /// For an install from source: optimized, but without LTO or `wasm-opt`.
     Source,
     /// For shipping: optimized for size and speed, regardless of build time.
     Release,
