@@ -1,7 +1,9 @@
 """The installs from source, in a fresh clone of the last commit."""
 
 import json
+import os
 import shutil
+import subprocess
 
 from newcomer import ROOT, VERSION, check_cluster, check_lab, pip_install, readme_example, run
 
@@ -12,6 +14,13 @@ def test_pip_install_has_the_library_the_servers_and_the_lab(tmp_path, monkeypat
     run("git", "clone", ROOT, clone)
     quorate = pip_install(clone / "bindings-python", tmp_path / "venv")
     check_cluster(quorate)
+    if os.geteuid() == 0:
+        # As in a container, the clone is another user's. That is refused only where anyone could have put it.
+        os.chown(clone, 1001, -1)
+        tmp_path.chmod(0o1777)
+        refused = subprocess.run([quorate, "lab", "--port", "0"], capture_output=True, text=True, check=False, timeout=60)
+        assert f"{clone} belongs to another user" in refused.stderr
+        tmp_path.chmod(0o755)
     check_lab(quorate)
     shutil.rmtree(clone)
     check_lab(quorate, env={"PATH": "", "XDG_CACHE_HOME": str(tmp_path / "my cache")})

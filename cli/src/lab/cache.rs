@@ -23,15 +23,12 @@ const FINGERPRINT: &str = "fingerprint";
 /// Returns the cached site. It is built first if it is missing, or is from another state of `source`.
 ///
 /// Dropping the future stops the build.
-pub(super) async fn site(source: Option<Source>) -> Result<PathBuf, Error> {
+pub(super) async fn site(source: Result<Source, Error>) -> Result<PathBuf, Error> {
     let folder = user_cache()?.join(concat!("quorate/lab-", env!("CARGO_PKG_VERSION")));
     let site = folder.join("site");
-    let Some(source) = source else {
-        const MISSING: &str = "Quorum Lab is built on first use, but the source of this installation is not available. \
-                               In a clone of Quorate's repository, run this once: quorate lab --source .";
-        return Some(site)
-            .filter(|site| is_site(site))
-            .ok_or(Error::Invalid(MISSING.into()));
+    let source = match source {
+        Err(_) if is_site(&site) => return Ok(site),
+        source => source?,
     };
     let fingerprint = source.fingerprint()?;
     let is_current =

@@ -69,7 +69,7 @@ async fn find_site(
         return is_site(&folder).then_some(folder).ok_or(missing);
     }
     if let Some(root) = source {
-        return cache::site(Some(Source::at(root)?)).await;
+        return cache::site(Ok(Source::at(root)?)).await;
     }
     // On macOS, the program's path may be that of a symbolic link.
     let program = std::env::current_exe().and_then(fs::canonicalize).ok();

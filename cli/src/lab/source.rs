@@ -7,7 +7,8 @@ use std::{fs, io};
 use crate::error::Error;
 
 /// The paths that the page is made from.
-const INPUTS: &str = "Cargo.lock bindings-js bindings-shared core simulator tests/corpus trace visualizer";
+const INPUTS: &str = "Cargo.lock bindings-js bindings-shared core examples/trace/samples simulator tests/corpus \
+    tests/visualizer/recordings trace visualizer xtask/glue";
 /// The paths that its build needs. Cargo loads every member of the workspace.
 const WORKSPACE: &str = ".cargo Cargo.lock Cargo.toml LICENSE-THIRD-PARTY benches bindings-c bindings-js \
     bindings-python/Cargo.toml bindings-python/src bindings-shared cli core driver-tokio examples http2 simulator \
@@ -28,18 +29,21 @@ impl Source {
         }
     }
 
-    /// Returns the clone that this program was compiled in, if it still exists.
-    pub(super) fn of_installation() -> Option<Self> {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent()?;
-        // pip deletes its temporary clone. Another user could then put code at that path.
-        #[cfg(unix)]
-        for folder in root.ancestors() {
-            let owner = std::os::unix::fs::MetadataExt::uid(&folder.symlink_metadata().ok()?);
-            if owner != 0 && owner != rustix::process::geteuid().as_raw() {
-                return None;
+    /// Returns the clone that this program was compiled in.
+    pub(super) fn of_installation() -> Result<Self, Error> {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent();
+        let cause = match root.and_then(|root| Self::at(root.into()).ok()) {
+            #[cfg(unix)]
+            Some(Self(root)) if root.ancestors().any(is_untrusted) => {
+                format!("{} belongs to another user", root.display())
             }
-        }
-        Self::at(root.into()).ok()
+            Some(source) => return Ok(source),
+            None => "the source of this installation is not available".into(),
+        };
+        Err(Error::Invalid(format!(
+            "Quorum Lab is built on first use, but {cause}. \
+             In a clone of Quorate's repository, run this once: quorate lab --source ."
+        )))
     }
 
     /// Returns a hash that changes when the page would.
@@ -83,4 +87,15 @@ impl Source {
         }
         Ok(())
     }
+}
+
+/// Returns whether another user has created `path` in a shared folder. pip deletes its clone in `/tmp`, and anyone could
+/// then put code at that path.
+#[cfg(unix)]
+fn is_untrusted(path: &Path) -> bool {
+    use std::os::unix::fs::MetadataExt;
+
+    let owners = [0, rustix::process::geteuid().as_raw()];
+    let is_private = |folder: &Path| folder.metadata().is_ok_and(|data| data.mode() & 0o022 == 0);
+    !path.symlink_metadata().is_ok_and(|data| owners.contains(&data.uid())) && !path.parent().is_none_or(is_private)
 }
