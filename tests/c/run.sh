@@ -153,7 +153,7 @@ if have pkg-config; then
     check beside-rust bash -c "rustc --edition 2024 --crate-type staticlib --out-dir '$out' '$out/other.rs' &&
         $cc -std=c99 $include '$out/beside.c' -o '$out/beside' $static '$out/libother.a' $private && '$out/beside'"
     mode cxx17 "$cxx" "-std=c++17 -x c++ $include" "-x none $shared"
-    mode sanitized "$cc" "-std=c99 -fsanitize=address,undefined -fno-sanitize-recover=all $include" "$static"
+    mode sanitized "$cc" "-std=c99 -fsanitize=address,undefined -fno-sanitize-recover=all $include" "$shared"
 else
     skip pkg-config "is not installed"
 fi

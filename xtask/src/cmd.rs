@@ -3,6 +3,9 @@
 use std::fmt;
 use std::process::Command;
 
+use crate::steps::packages::absolute;
+use crate::steps::target;
+
 /// A program with its arguments, working directory and environment. `Display` formats it for a shell at the project's
 /// root.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -71,6 +74,10 @@ impl Cmd {
         }
         // Only a step may set this: an inherited value would redirect a release build and skip its size budgets.
         command.env_remove("QUORATE_DIST");
+        // The tests start hundreds of interpreters. They share compiled modules, even where the user has turned that off
+        // to keep source folders clean.
+        command.env_remove("PYTHONDONTWRITEBYTECODE");
+        command.env("PYTHONPYCACHEPREFIX", absolute(&target("pycache")));
         command.envs(self.env.iter().map(|(name, value)| (name, value)));
         command
     }

@@ -35,9 +35,9 @@ flags="-std=c99 -Wall -Wextra -pedantic -Werror -g $(pkg-config --cflags quorate
 # The words of the flags are meant to be split.
 # shellcheck disable=SC2086
 {
-    libraries="$(pkg-config --libs quorate) -Wl,-rpath,$prefix/lib"
-    run live-c live ${CC:-cc} $flags
     libraries="$prefix/lib/libquorate.a $(pkg-config --static --libs quorate | sed 's/-lquorate//')"
+    run live-c live ${CC:-cc} $flags
+    libraries="$(pkg-config --libs quorate) -Wl,-rpath,$prefix/lib"
     sanitize="-fsanitize=address,undefined -fno-sanitize-recover=all"
     run live-c-sanitized live ${CC:-cc} $flags $sanitize
     run live-c-cluster cluster ${CC:-cc} $flags $sanitize
