@@ -9,8 +9,8 @@ use std::fs;
 use pico_args::Arguments;
 
 use super::packages::{
-    C_LIBRARY, COMMAND_LAB, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, WHEEL_LAB, command, cross, packages,
-    visualizer, wheel_lab,
+    C_LIBRARY, COMMAND_LAB, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, WHEEL_LAB, command, cross, javascript,
+    packages, visualizer, wheel_lab,
 };
 use super::{manual, test};
 use crate::args;
@@ -43,7 +43,8 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
     let steps = plan::select(steps, |step| match only.as_deref() {
         Some("wheels") => wheels.contains(&step.name),
         _ if lab_only => step.name == LAB,
-        Some("python") => step.name == WHEEL_LAB,
+        // Alone it needs no Node, and builds the Lab on first use.
+        Some("python") => step.name == WHEEL,
         Some("js") => step.name == NPM_PACKAGE,
         Some("c") => step.name == C_LIBRARY,
         Some("command") => step.name == COMMAND_LAB,
@@ -70,7 +71,7 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
 /// `cargo xtask prepare`: builds `bindings-js/dist` for an npm install from git.
 pub(crate) fn prepare(args: Arguments) -> Result<bool, String> {
     args::end(args)?;
-    let steps = plan::select(packages(Purpose::Source), |step| step.name == NPM_PACKAGE);
+    let steps = plan::select(javascript(Purpose::Source), |step| step.name == NPM_PACKAGE);
     plan::require_tools(&steps)?;
     Ok(plan::run(steps, Progress::Brief).succeeded())
 }
