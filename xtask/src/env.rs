@@ -106,7 +106,7 @@ impl Tool {
             Self::Wasm => Source::Rustup("rustup target add wasm32-unknown-unknown"),
             Self::Python if !runs("python3", &["-c", PYTHON_IS_NEW]) => Source::Manual("install Python 3.11 or newer"),
             Self::Python => Source::Apt("python3-venv"),
-            Self::Node => Source::Manual("install Node 20.19 or newer, with npm, from https://nodejs.org"),
+            Self::Node => Source::Manual(INSTALL_NODE),
             Self::Cc => Source::Apt("gcc libc6-dev"),
             Self::Cxx => Source::Apt("g++"),
             Self::ClangTidy => Source::Apt("clang-tidy"),
@@ -161,6 +161,9 @@ impl Tool {
     }
 }
 
+/// The Node of Debian 12 and Ubuntu 24.04 is too old.
+const INSTALL_NODE: &str = "for 20.19 or newer, with npm, run: \
+     curl -fsS https://raw.githubusercontent.com/nvm-sh/nvm/v0.40.0/install.sh | NODE_VERSION=22 bash && exec $SHELL";
 const PYTHON_IS_NEW: &str = "import sys; sys.exit(sys.version_info < (3, 11))";
 const NODE_IS_NEW: &str = "const [major, minor] = process.versions.node.split('.').map(Number); \
      process.exit(major > 20 || (major === 20 && minor >= 19) ? 0 : 1)";
