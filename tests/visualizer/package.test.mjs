@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { Browser, DIST } from "./browser.mjs";
+import { firstVisit } from "./first-visit.mjs";
 
 const ROOT = join(import.meta.dirname, "../..");
 const tools = createRequire(join(ROOT, "bindings-js/package.json"));
@@ -31,10 +32,7 @@ after(async () => {
 async function checkPage(t, outDir) {
   const server = await vite.preview({ root: project, configFile: false, logLevel: "error", build: { outDir }, preview: { host: "127.0.0.1", port: 0 } });
   t.after(() => server.close());
-  const page = await browser.open({ url: server.resolvedUrls.local[0], hash: "", ready: false });
-  await page.locator('.headline h2:has-text("leads. It needs 3 of 5")').waitFor({ timeout: 120_000 });
-  await page.locator("quorum-lab").evaluate((lab) => lab.load("raft\nbroken forget-vote"));
-  await page.locator("p.broken").waitFor({ timeout: 120_000 });
+  const page = await firstVisit(browser, server.resolvedUrls.local[0]);
   assert.equal(await page.locator("html").getAttribute("lang"), "de");
   await page.context().close();
   assert.deepEqual(browser.complaints, []);

@@ -96,16 +96,16 @@ impl Libraries {
         match self.system {
             System::Linux => {
                 let (object, client) = (format!("{built}/libquorate_c.o"), "libquorate-client.so");
-                let mut commands =
-                    vec![
+                let merge = format!("-r -o {object} --whole-archive {built}/libquorate_c.a");
+                let output = format!("-Wl,-soname,{client}.{MAJOR} -o {prefix}/lib/{client}.{VERSION}");
+                let client_only = format!("{CLIENT_ONLY} {output} {object} -lpthread -lm -ldl");
+                let mut commands = vec![
                     copy("libquorate_c.so", &format!("lib/libquorate.so.{VERSION}")),
                     // A single object that exports only `quorate_*` can be linked together with other Rust libraries.
-                    self.ld.clone().words(format!("-r -o {object} --whole-archive {built}/libquorate_c.a")),
+                    self.ld.clone().words(merge),
                     self.objcopy.clone().words(LOCALIZE_SYMBOLS).arg(&object),
                     self.ar.clone().words(format!("rcs {prefix}/lib/libquorate.a {object}")),
-                    self.cc.clone().words(CLIENT_ONLY).words(format!(
-                        "-Wl,-soname,{client}.{MAJOR} -o {prefix}/lib/{client}.{VERSION} {object} -lpthread -lm -ldl"
-                    )),
+                    self.cc.clone().words(client_only),
                 ];
                 for name in ["libquorate.so", client] {
                     let soname = format!("{name}.{MAJOR}");
