@@ -1,9 +1,9 @@
-import { readFileSync, readdirSync } from "node:fs";
+import { appendFileSync, readFileSync, readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { type Plugin, defineConfig } from "vite";
 import { viteSingleFile } from "vite-plugin-singlefile";
 
-
+const BUNDLED_LICENSES = "LICENSE-BUNDLED.md";
 const CORPUS = new URL("../tests/corpus/", import.meta.url);
 /** Where the packages are, and the visualizer is to be. */
 const DIST = process.env["QUORATE_DIST"] ?? fileURLToPath(new URL("../dist", import.meta.url));
@@ -30,7 +30,7 @@ export default defineConfig(({ mode }) => {
   return {
     base: "./",
     publicDir: packaged && "package",
-    plugins: [titles(), styles(), notices(), ...(single ? [viteSingleFile()] : [])],
+    plugins: [titles(), styles(), notices(single), ...(single ? [viteSingleFile()] : [])],
     // Scenarios and the lab are the project's own, beside this folder.
     resolve: { alias: [{ find: "quorate-lab", replacement: `${DIST}/lab` }, ...(mode === "demo" ? UNPACKAGED : [])] },
     server: { fs: { allow: [".."] } },
@@ -40,7 +40,7 @@ export default defineConfig(({ mode }) => {
       // A library has its WebAssembly inlined, because bundlers agree on no way to refer to a file.
       lib: packaged && { entry: "src/element.ts", formats: ["es"] },
       emptyOutDir: true,
-      license: { fileName: "LICENSE-BUNDLED.md" },
+      license: { fileName: BUNDLED_LICENSES },
       assetsInlineLimit: single ? 100_000_000 : 0,
       // Only the page preloads. A list of the later chunks' imports would count towards the first load.
       modulePreload: { polyfill: false, resolveDependencies: (_, files, { hostType }) => (hostType === "html" ? files : []) },
@@ -52,13 +52,18 @@ export default defineConfig(({ mode }) => {
   };
 });
 
-/** Adds the notices of the crates in the WebAssembly modules. */
-function notices(): Plugin {
-  const fileName = "LICENSE-THIRD-PARTY";
+/** Adds our licences, and those of the crates in the WebAssembly modules. The single file is passed on alone, so it contains them all. */
+function notices(single: boolean): Plugin {
+  const names = ["LICENSE-MIT", "LICENSE-APACHE", "LICENSE-THIRD-PARTY"];
   return {
     name: "notices",
     generateBundle() {
-      this.emitFile({ type: "asset", fileName, source: readFileSync(new URL(`../${fileName}`, import.meta.url)) });
+      for (const fileName of names) this.emitFile({ type: "asset", fileName, source: readFileSync(new URL(`../${fileName}`, import.meta.url)) });
+    },
+    writeBundle({ dir }) {
+      if (!single) return;
+      const text = [...names, BUNDLED_LICENSES].map((name) => readFileSync(`${dir}/${name}`, "utf8")).join("\n");
+      appendFileSync(`${dir}/index.html`, `<!--\n${text.replace(/(--!?)>/g, "$1 >")}\n-->\n`);
     },
   };
 }

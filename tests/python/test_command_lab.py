@@ -70,6 +70,12 @@ def test_only_a_change_to_the_page_builds_it_again(tmp_path, monkeypatch, builds
     assert page("--source", clone) == "newer"
 
 
+def test_cache_that_has_lost_its_page_is_built_again(tmp_path):
+    page("--source", ROOT)
+    next(tmp_path.glob("my cache/quorate/*/site/index.html")).unlink()
+    assert "<quorum-lab>" in page("--source", ROOT)
+
+
 def test_two_commands_share_one_build(monkeypatch, builds):
     monkeypatch.setenv("MEANWHILE", "sleep 1")
     with started("lab", "--port", "0", "--source", ROOT) as first:

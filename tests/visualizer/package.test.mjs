@@ -1,7 +1,7 @@
 // The npm package `quorum-lab`, installed in an empty project.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -29,10 +29,14 @@ after(async () => {
   rmSync(project, { recursive: true });
 });
 
-async function checkPage(t, outDir) {
-  const server = await vite.preview({ root: project, configFile: false, logLevel: "error", build: { outDir }, preview: { host: "127.0.0.1", port: 0 } });
+async function serve(t, outDir, headers) {
+  const server = await vite.preview({ root: project, configFile: false, logLevel: "error", build: { outDir }, preview: { host: "127.0.0.1", port: 0, headers } });
   t.after(() => server.close());
-  const page = await firstVisit(browser, server.resolvedUrls.local[0]);
+  return server.resolvedUrls.local[0];
+}
+
+async function checkPage(t, outDir) {
+  const page = await firstVisit(browser, await serve(t, outDir));
   assert.equal(await page.locator("html").getAttribute("lang"), "de");
   await page.context().close();
   assert.deepEqual(browser.complaints, []);
@@ -51,9 +55,34 @@ test("the element runs when Vite bundles it", async (t) => {
 
 test("a server can import the package", () => assert.equal(run(process.execPath, "main.js"), ""));
 
-test("the package has its licences", () => {
-  const files = readdirSync(join(project, "node_modules/quorum-lab")).filter((name) => name.startsWith("LICENSE"));
-  assert.deepEqual(files, ["LICENSE-APACHE", "LICENSE-BUNDLED.md", "LICENSE-MIT", "LICENSE-THIRD-PARTY"]);
+test("a second copy of the element leaves the first in place", (t) => {
+  cpSync(join(project, "node_modules/quorum-lab"), join(project, "copy"), { recursive: true });
+  write("twice.js", 'import "./node_modules/quorum-lab/quorum-lab.js"; import "./copy/quorum-lab.js";');
+  write("index.html", html("twice.js"));
+  return checkPage(t, ".");
+});
+
+test("under a policy that forbids fetch and workers, the element runs and reports what it cannot do", async (t) => {
+  write("index.html", html("node_modules/quorum-lab/quorum-lab.js"));
+  const policy = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'unsafe-inline'; img-src data:";
+  const page = await browser.open({ url: await serve(t, ".", { "Content-Security-Policy": policy }), hash: "", ready: false });
+  await page.getByText("1,000 runs").first().click();
+  assert.deepEqual(browser.complaints, []);
+  await page.getByRole("button", { name: /^Run / }).first().click();
+  await page.getByRole("alert").getByText("worker-src blob:").waitFor();
+  await page.locator("quorum-lab").evaluate((lab) => Object.assign(lab, { view: "resp", scenario: "resp/absent" }));
+  await page.getByRole("alert").getByText("There is no such lesson: resp/absent").waitFor();
+  await page.context().close();
+  browser.complaints = [];
+});
+
+test("the package, the site and the single file have their licences", () => {
+  const names = ["LICENSE-APACHE", "LICENSE-BUNDLED.md", "LICENSE-MIT", "LICENSE-THIRD-PARTY"];
+  for (const folder of [join(project, "node_modules/quorum-lab"), join(DIST, "visualizer/site")]) {
+    assert.deepEqual(readdirSync(folder).filter((name) => name.startsWith("LICENSE")), names);
+  }
+  const single = readFileSync(join(DIST, "visualizer/single/index.html"), "utf8");
+  for (const text of ["The Quorate authors", "Google LLC", "lua-vm"]) assert.ok(single.includes(text), text);
 });
 
 test("TypeScript knows the element and its events", () => {

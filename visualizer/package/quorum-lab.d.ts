@@ -43,3 +43,11 @@ declare global {
     "ql-answer": CustomEvent<{ tour: string; right: boolean }>;
   }
 }
+
+declare module "react" {
+  namespace JSX {
+    interface IntrinsicElements {
+      "quorum-lab": Partial<Pick<QuorumLabElement, "view" | "scenario" | "theme" | "controls" | "seed" | "nodes" | "paused" | "watch">> & Record<string, unknown>;
+    }
+  }
+}

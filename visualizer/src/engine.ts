@@ -4,6 +4,7 @@
  */
 import { init, prepareReplace } from "quorate/sim/slim";
 import raft from "quorate/sim/raft.wasm?url";
+import { compile } from "./wasm.js";
 
 /** The modules' URLs, in the order of what they can do. In the npm package a URL contains its module, so the large ones load on demand. */
 const MODULES = {
@@ -72,9 +73,7 @@ async function provide(needs: Engine): Promise<void> {
   // `init` does nothing, unless the instance trapped.
   if (running === wanted || (running === "whole" && wanted === "raft")) return init(engineModule());
   const { default: url } = await MODULES[wanted]();
-  const response = await fetch(url);
-  if (!response.ok) throw new Error(`${url}: ${response.status}`);
-  const module = await WebAssembly.compile(await response.arrayBuffer());
+  const module = await compile(url);
   const replace = await prepareReplace(module);
   compiled = module;
   // No await from here on: the page must not draw between `save` and `restore`.

@@ -318,7 +318,7 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
         const { RespView, loadCodec } = await import("./resp.js");
         await loadCodec();
         const resp = new RespView(this.#page);
-        if (this.scenario && !(await resp.open(this.scenario))) throw new Error(this.scenario);
+        if (this.scenario && !(await resp.open(this.scenario))) throw new Error(this.#words.noLesson + this.scenario);
         if (!isLatest()) return resp.close();
         if (bytes) resp.read(bytes, at);
         this.#leave();
@@ -328,7 +328,7 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
         return this.#refresh();
       }
       const script = this.scenario ? await scenario(this.scenario) : await this.#story();
-      if (script === undefined) throw new Error(this.scenario ?? "");
+      if (script === undefined) throw new Error(this.#words.noLesson + this.scenario);
       await this.#open(script, isLatest, this.scenario ?? undefined, { at, step });
       const session = this.#session;
       if (!isLatest() || !session || session.tour.chapters.length) return;
@@ -627,4 +627,4 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
   };
 }
 
-customElements.define("quorum-lab", QuorumLab);
+if (!customElements.get("quorum-lab")) customElements.define("quorum-lab", QuorumLab);

@@ -11,6 +11,7 @@ import { type Language, texts } from "./texts.js";
 import { type Chapter, chaptersOf, inLanguage, scenario, titleOf, toursOf } from "./tour.js";
 import type { Words } from "./words.js";
 import { style } from "./style/resp.js";
+import { compile } from "./wasm.js";
 
 const say = texts(
   {
@@ -134,9 +135,12 @@ function pagesOf(file: string): Page[] {
   });
 }
 
+let compiled: WebAssembly.Module | undefined;
+
 /** Loads the codec. Await it before creating a {@link RespView}. */
-export function loadCodec(): Promise<void> {
-  return init(codec);
+export async function loadCodec(): Promise<void> {
+  compiled ??= await compile(codec);
+  await init(compiled);
 }
 
 /** The view: what it shows hangs on the bytes, and on how many of them have come. */

@@ -12,6 +12,7 @@ export class Sweeping {
   #worker: Worker | undefined;
   #name: SweepName | undefined;
   #found: Found | undefined;
+  #error: ErrorEvent | undefined;
 
   constructor(refresh: () => void) {
     this.#refresh = refresh;
@@ -29,6 +30,11 @@ export class Sweeping {
     this.#worker = worker;
     this.#name = name;
     this.#found = undefined;
+    this.#error = undefined;
+    worker.onerror = (error) => {
+      this.#error = error;
+      this.cancel();
+    };
     worker.onmessage = ({ data }: MessageEvent<Found>) => {
       this.#found = data;
       if (data.done === this.#seeds) this.cancel();
@@ -55,6 +61,7 @@ export class Sweeping {
           ${isRunning
             ? html`<button @click=${() => this.cancel()}>${t.cancel}</button> <progress max=${this.#seeds} value=${found?.done ?? 0} aria-label=${t.progress(number.format(found?.done ?? 0), number.format(this.#seeds))}></progress>`
             : html`<button @click=${() => this.#start(name)}>${t.run(number.format(count))}</button>`}
+          ${this.#name === name && this.#error ? html`<p class="wrong" role="alert">${this.#error.message || t.blocked}</p>` : nothing}
           ${this.#name === name && found ? html`${plot(SWEEPS[name], found, language)}${isRunning ? nothing : html`<p class="hint">${t.why[name]}</p>`}` : nothing}</div>`;
       })}`;
   }

@@ -118,6 +118,7 @@ export const sweepWords = texts(
   {
     run: (count: string) => `Run ${count} worlds`,
     cancel: "Stop",
+    blocked: "The worker could not start. The page's Content Security Policy must allow “worker-src blob:”.",
     progress: (done: string, of: string) => `${done} of ${of}`,
     names: {
       splits: "A leader crashes: how often does the first election after it have no winner, by the number of machines?",
@@ -137,6 +138,7 @@ export const sweepWords = texts(
   {
     run: (count) => `运行 ${count} 个世界`,
     cancel: "停止",
+    blocked: "无法启动 Worker。页面的内容安全策略需要允许“worker-src blob:”。",
     progress: (done, of) => `已完成 ${done} / ${of}`,
     names: {
       splits: "机器数量不同时，领导者崩溃后的第一次选举有多大比例选不出领导者？",

@@ -57,6 +57,7 @@ export const words = deferredTexts(
     ownWay: "You have left the tour.",
     backToTour: "Back to the tour",
     legend: "Help",
+    noLesson: "There is no such lesson: ",
     unreadable: "The link could not be read. Showing the default view",
     thisOne: "This branch",
     stage: "Machines and messages",

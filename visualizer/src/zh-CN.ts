@@ -60,6 +60,7 @@ export const words: Words = {
   ownWay: "你走了自己的路：现在发生的不属于导览。",
   backToTour: "回到导览",
   legend: "帮助",
+  noLesson: "没有这个课程：",
   unreadable: "无法读取这个链接：这里显示的是另一个世界",
   thisOne: "当前分支",
   stage: "机器与消息",

@@ -81,7 +81,7 @@ async fn find_site(
 }
 
 fn is_site(folder: &Path) -> bool {
-    folder.join("quorum-lab.js").is_file()
+    folder.join("index.html").is_file() && folder.join("quorum-lab.js").is_file()
 }
 
 /// Loads a folder with its subfolders. Symbolic links to folders are not followed, so the recursion ends.

@@ -7,12 +7,12 @@ use std::{fs, io};
 use crate::error::Error;
 
 /// The paths that the page is made from.
-const INPUTS: &str = "Cargo.lock bindings-js bindings-shared core examples/trace/samples simulator tests/corpus \
-    tests/visualizer/recordings trace visualizer xtask/glue";
+const INPUTS: &str = "Cargo.lock bindings-js/src bindings-js/ts bindings-shared core examples/trace/samples \
+    simulator tests/corpus tests/visualizer/recordings trace visualizer xtask/glue";
 /// The paths that its build needs. Cargo loads every member of the workspace.
-const WORKSPACE: &str = ".cargo Cargo.lock Cargo.toml LICENSE-THIRD-PARTY benches bindings-c bindings-js \
-    bindings-python/Cargo.toml bindings-python/src bindings-shared cli core driver-tokio examples http2 simulator \
-    tests trace visualizer xtask";
+const WORKSPACE: &str = ".cargo Cargo.lock Cargo.toml LICENSE-APACHE LICENSE-MIT LICENSE-THIRD-PARTY benches \
+    bindings-c bindings-js bindings-python/Cargo.toml bindings-python/src bindings-shared cli core driver-tokio \
+    examples http2 simulator tests trace visualizer xtask";
 /// Folders that builds leave in a clone.
 const PRODUCTS: [&str; 5] = ["__pycache__", "dist", "node_modules", "pkg", "target"];
 

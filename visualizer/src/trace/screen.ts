@@ -4,6 +4,7 @@ import { keyed } from "lit/directives/keyed.js";
 import wasm from "quorate/trace.wasm?url";
 import { Trace, TraceError, type TraceFile, init } from "quorate/trace/slim";
 import type { Screen } from "../screen.js";
+import { compile } from "../wasm.js";
 import "./element.js";
 import { style } from "./style.js";
 import { say } from "./words.js";
@@ -11,7 +12,7 @@ import { say } from "./words.js";
 let checker: WebAssembly.Module | undefined;
 
 export async function screenOf(files: readonly TraceFile[]): Promise<Screen> {
-  checker ??= await compile();
+  checker ??= await compile(wasm);
   await init(checker);
   try {
     const trace = new Trace(files);
@@ -21,12 +22,6 @@ export async function screenOf(files: readonly TraceFile[]): Promise<Screen> {
     if (error instanceof TraceError) return errorScreen(error);
     throw error;
   }
-}
-
-async function compile(): Promise<WebAssembly.Module> {
-  const response = await fetch(wasm);
-  if (!response.ok) throw new Error(`${wasm}: ${response.status}`);
-  return WebAssembly.compile(await response.arrayBuffer());
 }
 
 function errorScreen({ code, file, line, message }: TraceError): Screen {
