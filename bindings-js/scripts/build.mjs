@@ -22,8 +22,8 @@ write(join(dist, "LICENSE-fflate"), read(join(tools, "fflate/LICENSE")));
 for (const name of modules) embed(name);
 // Worlds of Raft alone, behind the same glue: for pages that have to load fast.
 writeFileSync(join(dist, "sim-raft.wasm"), readFileSync(join(root, "pkg/sim-raft/sim_bg.wasm")));
-for (const license of ["LICENSE-MIT", "LICENSE-APACHE", "LICENSE-THIRD-PARTY"]) {
-  if (existsSync(join(root, "..", license))) write(join(dist, license), read(join(root, "..", license)));
+for (const [folder, license] of [[root, "LICENSE-MIT"], [root, "LICENSE-APACHE"], [dist, "LICENSE-THIRD-PARTY"]]) {
+  if (existsSync(join(root, "..", license))) write(join(folder, license), read(join(root, "..", license)));
 }
 prune();
 

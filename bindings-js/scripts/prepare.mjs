@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 
 const has = (command) => spawnSync(command, ["--version"]).status === 0;
 if (!has("cargo")) {
-  console.error("\nquorate: to install it from git takes Rust, which makes its WebAssembly: get it from https://rustup.rs, and try again.\n" + "A packed release (quorate-VERSION.tgz) needs nothing.\n");
+  console.error("\nquorate: an install from git needs cargo on the PATH. To install it, run: curl -sSf https://sh.rustup.rs | sh\n" + "A packed release (quorate-VERSION.tgz) needs nothing.\n");
   process.exit(1);
 }
 // What npm says to its scripts is not for the npm that builds the package.

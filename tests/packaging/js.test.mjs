@@ -375,6 +375,6 @@ test("the package holds what it exports and names nobody's internals", () => {
   for (const file of files.filter((each) => each.endsWith(".d.ts"))) {
     assert.doesNotMatch(readFileSync(join(installed, file), "utf8"), /__wb|raw\.|\/pkg\//, file);
   }
-  assert.ok(files.includes("README.md"));
+  for (const name of ["README.md", "LICENSE-MIT", "LICENSE-APACHE"]) assert.ok(files.includes(name), name);
   assert.match(readFileSync(join(installed, "dist/LICENSE-THIRD-PARTY"), "utf8"), /lua-vm/);
 });
