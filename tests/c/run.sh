@@ -147,6 +147,8 @@ if have pkg-config; then
     mode c99-static "$cc" "-std=c99 $include" "$static"
     # shellcheck disable=SC2086
     check wholly-static bash -c "$cc -std=c99 -static $include '$here/decoder.c' -o '$out/wholly-static' $static -lm && '$out/wholly-static'"
+    check client-only-static bash -c "$cc -std=c99 -static $include '$here/decoder.c' -o '$out/client-only-static' \
+        $(pkg-config --static --libs quorate-client) && '$out/client-only-static'"
     # Beside another library that brings Rust's runtime along.
     printf '#[unsafe(no_mangle)]\npub extern "C" fn other(n: i32) -> i32 { std::panic::catch_unwind(|| n + 1).unwrap_or(0) }\n' >"$out/other.rs"
     printf '#include <quorate.h>\nint other(int n);\nint main(void) { return other(0) != 1 || !quorate_version_number(); }\n' >"$out/beside.c"

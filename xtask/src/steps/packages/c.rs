@@ -106,6 +106,8 @@ impl Libraries {
                     self.objcopy.clone().words(LOCALIZE_SYMBOLS).arg(&object),
                     self.ar.clone().words(format!("rcs {prefix}/lib/libquorate.a {object}")),
                     self.cc.clone().words(client_only),
+                    // A static link drops what is not used.
+                    link("libquorate.a", "libquorate-client.a"),
                 ];
                 for name in ["libquorate.so", client] {
                     let soname = format!("{name}.{MAJOR}");
