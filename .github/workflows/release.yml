@@ -37,6 +37,7 @@ jobs:
       image: rust:1.95-bookworm
       options: --init
     strategy:
+      fail-fast: false
       matrix:
         platform: [linux-x86_64, linux-arm64, musl-x86_64, musl-arm64, macos-x86_64, macos-arm64, windows-x86_64]
     steps:

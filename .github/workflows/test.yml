@@ -39,3 +39,5 @@ jobs:
           node-version: 20
       - uses: mamba-org/setup-micromamba@v2
       - run: cargo xtask test
+        env:
+          CARGO_PROFILE_DEV_DEBUG: "false"

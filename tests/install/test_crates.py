@@ -60,7 +60,8 @@ def test_tokio_client_reaches_the_command(project):
     quorate = project / "target/debug/quorate"
     assert run(quorate, "--version") == f"quorate {VERSION}\n"
     with first_line(quorate, "serve", "cluster", "--json") as line:
-        assert run(project / "target/debug/app", json.loads(line)["url"]) == "1\n"
+        url = "redis-cluster://" + json.loads(line)["addresses"][0]
+        assert run(project / "target/debug/app", url) == "1\n"
 
 
 def test_lab_without_a_source_names_the_command_that_helps(project, tmp_path):

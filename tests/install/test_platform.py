@@ -3,6 +3,7 @@
 import os
 import platform
 import re
+import struct
 import sys
 import zipfile
 
@@ -58,6 +59,11 @@ if SYSTEM == "macos":
 
     def test_dylib_has_a_relative_install_name(c):
         assert b"@rpath/libquorate.0.dylib\0" in (c / SHARED).read_bytes()[:8192]
+
+    def test_macos_11_is_enough(c, quorate):
+        # LC_BUILD_VERSION: the command, its size, the platform and the minimum version.
+        command = struct.pack("<4I", 0x32, 32, 1, 11 << 16)
+        assert [command in file.read_bytes()[:8192] for file in (c / SHARED, quorate)] == [True, True]
 
 
 if f"{sys.platform}-{platform.machine()}" == PLATFORM:

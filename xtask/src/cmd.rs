@@ -86,6 +86,10 @@ impl Cmd {
 impl fmt::Display for Cmd {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut words = Vec::new();
+        // A shell cannot assign to a name with a hyphen.
+        if self.env.iter().any(|(name, _)| name.contains('-')) {
+            words.push("env".into());
+        }
         for (name, value) in &self.env {
             words.push(format!("{name}={}", quote(value)));
         }

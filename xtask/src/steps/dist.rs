@@ -116,8 +116,8 @@ pub(super) fn list(folder: &str) -> Result<(), String> {
         let data = fs::symlink_metadata(&path).map_err(fault)?;
         if path.ends_with("reference") {
             println!("  {:>9}  {}/{{python,js}}/index.html", "", path.display());
-        } else if path.ends_with("share/quorate/lab") {
-            println!("  {:>9}  {}/index.html", "", path.display());
+        } else if path.join("quorum-lab.js").is_file() {
+            println!("  {:>9}  {}/", "", path.display());
         } else if data.is_dir() {
             list(&path.display().to_string())?;
         } else {

@@ -11,13 +11,14 @@ use crate::step::{Language, Step};
 use crate::steps::target;
 
 const CROSS_TOOLS: &str = "cross-compilers";
+const ZIGBUILD: &str = ".venv/bin/cargo-zigbuild";
 
 /// Returns the step that the others of this module need in the plan.
 pub(crate) fn tools(platforms: &[Platform]) -> Step {
     let targets = platforms.iter().map(|platform| platform.target);
     Step::build(Language::Python, CROSS_TOOLS)
         .after(&[PYTHON_TOOLS])
-        .run(install(PYTHON, "ziglang==0.17.1 cargo-zigbuild==0.24.1"))
+        .run(install(PYTHON, "ziglang==0.17.1 cargo-zigbuild==0.24.0"))
         .run(targets.fold(cmd("rustup target add"), Cmd::arg))
 }
 
@@ -69,23 +70,26 @@ fn step(language: Language, product: &str, platform: Platform) -> Step {
 fn cargo(platform: Platform) -> Cmd {
     let cargo = match platform.system {
         System::Windows => cmd("cargo build"),
-        System::Linux | System::MacOs => with_zig(cmd(".venv/bin/cargo-zigbuild zigbuild")),
+        System::Linux | System::MacOs => with_zig(cmd(ZIGBUILD).arg("zigbuild")),
     };
     let cargo = cargo
         .words("-p quorate-c -p quorate-cli -p quorate-whole --target")
         .arg(versioned_target(platform));
     let cargo = Purpose::Release.flags().into_iter().fold(cargo, Cmd::arg);
-    match platform.has_musl() {
+    match platform.system {
         // By default musl is linked statically, which rules out a shared library.
-        true => cargo.env("RUSTFLAGS", "-Ctarget-feature=-crt-static"),
-        false => cargo,
+        System::Linux if platform.has_musl() => cargo.env("RUSTFLAGS", "-C target-feature=-crt-static"),
+        // Zig's default is a much later version.
+        System::MacOs => cargo.env("MACOSX_DEPLOYMENT_TARGET", "11.0"),
+        System::Linux | System::Windows => cargo,
     }
 }
 
 fn libraries(platform: Platform, prefix: String) -> Libraries {
     let zig = |program| cmd(format!("{PYTHON} -m ziglang {program}"));
     // Rust comes with LLVM's objcopy, which reads every architecture.
-    let objcopy = r#""$(rustc --print target-libdir)/../bin/rust-objcopy" "$@""#;
+    let objcopy =
+        r#"LD_LIBRARY_PATH="$(rustc --print sysroot)/lib" "$(rustc --print target-libdir)/../bin/rust-objcopy" "$@""#;
     Libraries {
         system: platform.system,
         built: format!("{}/{}/dist", Purpose::Release.folder(), platform.target),
@@ -102,6 +106,9 @@ fn versioned_target(platform: Platform) -> String {
     format!("{}{}", platform.target, if platform.has_glibc() { ".2.17" } else { "" })
 }
 
+/// maturin contains cargo-zigbuild. With equal versions and one program, both name the same linker, so cargo compiles
+/// the core once.
 fn with_zig(cmd: Cmd) -> Cmd {
     cmd.env("CARGO_ZIGBUILD_PYTHON_PATH", absolute(PYTHON))
+        .env("CARGO_BIN_EXE_cargo-zigbuild", absolute(ZIGBUILD))
 }
