@@ -38,7 +38,7 @@ impl Source {
                 format!("{} belongs to another user", root.display())
             }
             Some(source) => return Ok(source),
-            None => "the source of this installation is not available".into(),
+            None => "the source of this installation is not available".to_owned(),
         };
         Err(Error::Invalid(format!(
             "Quorum Lab is built on first use, but {cause}. \
