@@ -27,7 +27,10 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
     let bytes = read(&arguments.script).map_err(Error::io(format!("cannot read {name}")))?;
     let invalid = |reason: &dyn std::fmt::Display| Error::Invalid(format!("{name}: {reason}"));
     let text = decode(bytes).ok_or_else(|| invalid(&"expected text in UTF-8 or UTF-16"))?;
-    let mut world = World::from_script(&text).map_err(|error| invalid(&error))?;
+    let mut world = World::from_script(&text).map_err(|error| match error {
+        quorate_simulator::Error::BrokenRulesAbsent(_) => invalid(&format!("{error}; `quorate lab FILE` can run it")),
+        _ => invalid(&error),
+    })?;
     let report = world.run();
     if arguments.json {
         let result = json!({

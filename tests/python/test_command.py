@@ -391,6 +391,11 @@ def test_run_names_the_line_that_fails():
     assert (ran.returncode, "line 2" in ran.stderr) == (2, True)
 
 
+def test_run_breaks_a_rule_or_refers_to_the_lab():
+    ran = quorate("run", "-", input="raft\nbroken forget-vote\n")
+    assert (ran.returncode, "quorate lab" in ran.stderr) in [(0, False), (2, True)]
+
+
 def test_lab_serves_only_the_site_and_the_given_files(tmp_path):
     site = tmp_path / "site"
     site.mkdir()
