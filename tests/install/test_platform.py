@@ -18,7 +18,7 @@ WHEEL_TAG, SHARED = {
     "macos": (f"macosx_*_{PROCESSOR}", "lib/libquorate.dylib"),
     "windows": ("win_amd64", "bin/quorate_c.dll"),
 }[SYSTEM]
-[WHEEL] = RELEASE.glob(f"quorate-{VERSION}-*-{WHEEL_TAG}*.whl")
+[WHEEL] = RELEASE.glob(f"quorate-{VERSION}-*{WHEEL_TAG}*.whl")
 
 
 def unpack(part, folder):
