@@ -469,10 +469,15 @@ fn on_etcd_3_5() -> Vec<Step> {
 }
 
 fn python() -> Vec<Step> {
+    const LEAKS: &str = "tests/python/test_leaks.py";
     let (python, workers) = (tested_python(), plan::cores().min(8));
     let step = |name, count| Step::new(Language::Python, name, count).after(&[PYTHON_WHEEL]);
     vec![
-        step("python tests", Count::Pytest).run(pytest(&format!("-n {workers} --dist worksteal tests/python"))),
+        step("python tests", Count::Pytest).run(pytest(&format!(
+            "-n {workers} --dist worksteal tests/python --ignore {LEAKS}"
+        ))),
+        // These count the whole process's memory. In a worker, another thread fills the queue of tests at any time.
+        step("python leaks", Count::Pytest).run(pytest(LEAKS)),
         step("python live", Count::Pytest)
             .after(&[NODE_PACKAGE])
             .live()
