@@ -185,7 +185,9 @@ impl FaultSearch {
 
     fn verdict_without_failure(&self) -> Verdict {
         let runs = self.runs;
-        if !self.probe.has_served_guests() {
+        // The world's own clients are the workload of a scenario that sends no requests.
+        let has_own_workload = self.probe.config().active_clients() > 0 || !self.probe.history().is_empty();
+        if !(self.probe.has_served_guests() || has_own_workload && self.probe.engine.guests.shared.requests == 0) {
             let report = self.probe.guest_report();
             let message = format!("none of the scenario's commands succeeded, even without faults\n{report}");
             let message = message.trim().into();
