@@ -522,56 +522,43 @@ fn a_membership_change_that_would_be_dropped_is_refused() {
 }
 
 #[test]
-fn a_driver_that_never_applies_its_own_change_is_told() {
+fn the_proposer_declines_a_change_by_not_applying_it() {
     let mut group = Group::led_by_1();
-    (group.at(1).slow_apply, group.at(2).slow_apply) = (true, true);
+    group.at(1).slow_apply = true;
     group.change(ConfChangeKind::AddNode, 4);
-    assert_eq!(group.node(1).applied(3), Err(Error::ConfChangeSkipped(3)));
-    assert_eq!(
-        group.node(2).applied(3),
-        Ok(()),
-        "other members may decline it by saying nothing"
-    );
-    group
-        .node(1)
-        .apply_conf_change(&change(ConfChangeKind::AddNode, 0))
-        .unwrap();
     assert_eq!(group.node(1).applied(3), Ok(()));
     assert_eq!(voters(group.node(1)), [1, 2, 3]);
 }
 
 #[test]
-fn a_ready_node_tells_a_driver_that_never_applies_its_own_change() {
-    /// Reports everything as done, and returns the report that was refused.
-    fn finish(node: &mut ReadyNode, is_async: bool) -> Option<(Error, Option<Message>)> {
-        while node.has_ready() {
-            let ready = node.ready();
-            if !is_async && let Err(error) = node.advance() {
-                return Some((error, None));
-            }
-            for response in ready.messages.into_iter().flat_map(|message| message.responses) {
-                if let Err(error) = node.step(response.clone()) {
-                    return Some((error, Some(response)));
+fn a_ready_node_traces_a_skipped_change_and_goes_on() {
+    for is_async in [false, true] {
+        let finish = |node: &mut ReadyNode| {
+            while node.has_ready() {
+                let ready = node.ready();
+                if !is_async {
+                    node.advance().unwrap();
+                }
+                for response in ready.messages.into_iter().flat_map(|message| message.responses) {
+                    node.step(response).unwrap();
                 }
             }
-        }
-        None
-    }
-
-    for is_async in [false, true] {
-        let mut node = ReadyNode::new(Config::new(1, 1), Stored::group(&[1]), is_async).unwrap();
+        };
+        let config = Config {
+            trace: true,
+            ..Config::new(1, 1)
+        };
+        let mut node = ReadyNode::new(config, Stored::group(&[1]), is_async).unwrap();
         node.campaign().unwrap();
-        assert_eq!(finish(&mut node, is_async), None);
-        let learner = change(ConfChangeKind::AddLearnerNode, 2);
-        node.propose_conf_change(&learner).unwrap();
-        let (error, report) = finish(&mut node, is_async).unwrap();
-        assert_eq!((error, node.status().log.applied), (Error::ConfChangeSkipped(3), 2));
-        node.apply_conf_change(&learner).unwrap();
-        match report {
-            Some(report) => node.step(report).unwrap(),
-            None => node.advance().unwrap(),
-        }
+        finish(&mut node);
+        node.propose_conf_change(&change(ConfChangeKind::AddLearnerNode, 2))
+            .unwrap();
+        finish(&mut node);
         assert_eq!(node.status().log.applied, 3);
+        assert!(
+            node.traces()
+                .contains(&quorate::raft::Trace::ConfChangeSkipped { index: 3 })
+        );
     }
 }
 

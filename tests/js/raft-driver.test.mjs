@@ -1,7 +1,7 @@
 // The mistakes of a driver that a node corrects or refuses, as JavaScript sees them. tests/core/raft_driver.rs has the rules.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ConfChangeSkipped, HardState, Node, ReadyNode, Stored } from "quorate/raft";
+import { HardState, Node, ReadyNode, Stored } from "quorate/raft";
 
 const CONFIG = { id: 1, seed: 1 };
 const adding = (nodeId) => ({ changes: [{ kind: "add_node", nodeId }] });
@@ -61,13 +61,14 @@ test("a misnamed or mistyped field of Stored is refused", () => {
   assert.equal(new Node(CONFIG, { ...disk, hardState: { ...hardState, rowid: 1 } }).hardState.vote, 1);
 });
 
-test("dropped and skipped changes and wrong snapshots throw", () => {
+test("dropped changes and wrong snapshots throw, and a skipped change is declined", () => {
   const disk = {};
   const node = leader(disk);
   node.applied(2);
   assert.throws(() => node.snapshotTaken({ index: 2, term: 3, confState: node.confState }), { name: "UselessSnapshot", index: 2 });
   node.proposeConfChange(adding(2));
-  assert.throws(() => node.proposeConfChange(adding(3)), { name: "ProposalDropped", reason: "empty", confChange: "conf_change_pending" });
+  assert.throws(() => node.proposeConfChange(adding(3)), { name: "ProposalDropped", refusal: "conf_change_pending", reason: "empty", confChange: "conf_change_pending" });
   run(node, disk);
-  assert.throws(() => node.applied(3), (error) => error instanceof ConfChangeSkipped && error.index === 3);
+  node.applied(3);
+  assert.deepEqual(node.confState.voters, [1]);
 });

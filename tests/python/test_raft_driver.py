@@ -45,7 +45,7 @@ def test_a_read_waits_for_applied():
     assert run(node, disk) == [raft.ReadReady(2, b"r")]
 
 
-def test_dropped_and_skipped_changes_and_wrong_snapshots_raise():
+def test_dropped_changes_and_wrong_snapshots_raise_and_a_skipped_change_is_declined():
     disk = {}
     node = leader(disk)
     node.applied(2)
@@ -56,6 +56,5 @@ def test_dropped_and_skipped_changes_and_wrong_snapshots_raise():
         node.propose_conf_change(raft.ConfChange().add_node(3))
     assert dropped.value.reason == "conf_change_pending"
     run(node, disk)
-    with pytest.raises(raft.ConfChangeSkipped) as skipped:
-        node.applied(3)
-    assert (skipped.value.code, skipped.value.index) == ("conf_change_skipped", 3)
+    node.applied(3)
+    assert list(node.conf_state.voters) == [1]

@@ -1730,11 +1730,8 @@ enum quorate_status quorate_raft_node_persisted(struct quorate_raft_node *node, 
  * since replaced is optional.
  *
  * Returns QUORATE_ERR_NOT_APPLYING if `index` was not yet emitted for applying, or is below the applied index.
- * Returns QUORATE_ERR_CONF_CHANGE_SKIPPED if this node has proposed a membership change, and reports one as applied
- * without ever having called quorate_raft_node_apply_entry or quorate_raft_node_apply_conf_change.
  */
-enum quorate_status quorate_raft_node_applied(struct quorate_raft_node *node,
-                                              uint64_t index);
+enum quorate_status quorate_raft_node_applied(struct quorate_raft_node *node, uint64_t index);
 
 /**
  * Proposes the `len` bytes at `data` as a command. Unless `proposed` is NULL, it receives the entry's position, or the
@@ -2005,9 +2002,6 @@ enum quorate_status quorate_raft_ready_node_ready_with_contexts(struct quorate_r
 /**
  * Call this when the last `quorate_raft_ready` has been written, sent and applied. Not used with asynchronous
  * storage.
- *
- * Returns QUORATE_ERR_CONF_CHANGE_SKIPPED as quorate_raft_node_applied does: apply the membership change, and call
- * this again.
  */
 enum quorate_status quorate_raft_ready_node_advance(struct quorate_raft_ready_node *node);
 

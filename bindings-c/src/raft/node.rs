@@ -316,9 +316,7 @@ pub unsafe extern "C" fn quorate_raft_node_persisted(node: *mut quorate_raft_nod
 
 /// {@core raft::Node::applied}
 ///
-/// Returns QUORATE_ERR_NOT_APPLYING if `index` was not yet emitted for applying, or is below the applied index. Returns
-/// QUORATE_ERR_CONF_CHANGE_SKIPPED if this node has proposed a membership change, and reports one as applied without
-/// ever having called quorate_raft_node_apply_entry or quorate_raft_node_apply_conf_change.
+/// Returns QUORATE_ERR_NOT_APPLYING if `index` was not yet emitted for applying, or is below the applied index.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_applied(node: *mut quorate_raft_node, index: u64) -> quorate_status {
     // SAFETY: the header requires that `node` is NULL or a live handle.

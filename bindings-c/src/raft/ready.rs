@@ -214,9 +214,6 @@ pub unsafe extern "C" fn quorate_raft_ready_node_ready_with_contexts(
 }
 
 /// {@core raft::ReadyNode::advance}
-///
-/// Returns QUORATE_ERR_CONF_CHANGE_SKIPPED as quorate_raft_node_applied does: apply the membership change, and call
-/// this again.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_ready_node_advance(node: *mut quorate_raft_ready_node) -> quorate_status {
     // SAFETY: the header requires that `node` is NULL or a live handle.

@@ -57,10 +57,13 @@ fn details(error: &Error) -> String {
                 Dropped::UncommittedLimit => ("uncommitted_limit", 0),
                 Dropped::Empty => ("empty", 0),
             };
-            format!("{{\"reason\":\"{reason}\",\"nodeId\":{}}}", json::text(&node, ""))
+            format!(
+                "{{\"refusal\":\"{reason}\",\"reason\":\"{reason}\",\"nodeId\":{}}}",
+                json::text(&node, "")
+            )
         }
         Error::ConfChangeDropped(reason) => format!(
-            "{{\"reason\":\"empty\",\"confChange\":\"{}\",\"nodeId\":0}}",
+            "{{\"refusal\":\"{0}\",\"reason\":\"empty\",\"confChange\":\"{0}\",\"nodeId\":0}}",
             reason.code()
         ),
         Error::LocalMessage(kind) | Error::InvalidMessage(kind, _) => {

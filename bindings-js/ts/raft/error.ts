@@ -13,9 +13,15 @@ export class StoredError extends RaftError {}
 
 /** {@core raft::Error::ProposalDropped} `code` is `proposal_dropped`. */
 export class ProposalDropped extends RaftError {
-  /** {@core raft::Dropped} */
+  /** Why the proposal was dropped. */
+  declare readonly refusal: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty" | "conf_change_pending" | "joint" | "not_joint";
+  /**
+   * Why the proposal was dropped, but `empty` for a refused membership change.
+   *
+   * @deprecated Use {@link refusal}.
+   */
   declare readonly reason: "no_leader" | "not_forwarded" | "removed" | "transferring" | "uncommitted_limit" | "empty";
-  /** Why a leader cannot make a membership change now. `reason` is then `empty`, because its released type cannot grow. */
+  /** Why a leader cannot make a membership change now. */
   declare readonly confChange?: "conf_change_pending" | "joint" | "not_joint";
   /** Who leads (`not_forwarded`) or is to lead (`transferring`); 0 otherwise. */
   declare readonly nodeId: NodeId;
@@ -65,7 +71,7 @@ export class NotApplying extends RaftError {
   declare readonly last: number;
 }
 
-/** A membership change did not go to `applyConfChange` before `applied` or `advance`. `code` is `conf_change_skipped`. */
+/** Never thrown: a membership change that is not passed to `applyConfChange` is declined. */
 export class ConfChangeSkipped extends RaftError {
   /** The entry that holds it. */
   declare readonly index: number;

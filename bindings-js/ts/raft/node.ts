@@ -100,6 +100,7 @@ export class Node {
     return new Node(new Handle("Node", () => made(raw.node_from_state(toInbox(state)))) as never, {});
   }
 
+  /** {@summary raft::Node::poll} */
   poll(): Output | undefined {
     const node = this.#handle.live;
     return ask(() => node.poll()) ? left(readOutput) : undefined;
@@ -168,7 +169,6 @@ export class Node {
    * {@core}
    *
    * @throws {NotApplying}
-   * @throws {ConfChangeSkipped}
    */
   applied(index: number): void {
     const node = this.#handle.live;

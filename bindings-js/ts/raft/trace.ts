@@ -95,6 +95,7 @@ export type Trace =
   | Of<"snapshot_as_leader">
   // Membership.
   | Of<"config_switched" | "auto_leave_proposed" | "auto_leave_dropped", { config: TracedMembership }>
+  | Of<"conf_change_skipped", { index: number }>
   | Of<"conf_change_ignored", { kind: EntryKind; change: ConfChange; config: TracedMembership; reason: ConfChangeRefusal }>
   // Proposals and reads.
   | Of<"proposal_dropped", { term: number; reason: Dropped }>

@@ -231,9 +231,7 @@ class NotApplying(RaftError, ValueError):
 
 
 class ConfChangeSkipped(RaftError, ValueError):
-    """A membership change was not passed to `apply_conf_change` before `applied` or `advance` (code
-    ``conf_change_skipped``).
-    """
+    """Never raised: a membership change that is not passed to `apply_conf_change` is declined."""
 
     _fields = ("index",)
     index: int

@@ -1,12 +1,13 @@
 //! Detects a driver that proposes membership changes and forgets to apply them.
 
 use super::error::Error;
-use super::log::Log;
 use super::saved::{Saved, Sink, Source};
+use super::state::Raft;
+use super::trace::Trace;
 
 /// The driver's use of membership changes since the node started.
 ///
-/// A driver may decline a change by not applying it, so a skipped change is an error only for one that proposes changes
+/// A driver may decline a change by not applying it, so a skipped change is traced only for one that proposes changes
 /// and has never applied any.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) enum ConfChangeUse {
@@ -23,16 +24,14 @@ impl ConfChangeUse {
         }
     }
 
-    /// Checks the driver's report that it has applied the log up to `index`.
+    /// Emits a trace event if the driver's report that it has applied the log up to `index` skips a change.
     #[inline]
-    pub(super) fn check_applied(self, log: &Log, index: u64) -> Result<(), Error> {
-        if matches!(self, Self::Proposed)
-            && index > log.applied
-            && let Some((skipped, _)) = log.conf_changes(log.applied, index).next()
-        {
-            return Err(Error::ConfChangeSkipped(skipped));
+    pub(super) fn trace_skipped(self, raft: &mut Raft, index: u64) {
+        if matches!(self, Self::Proposed) && raft.tracer.on {
+            for (index, _) in raft.log.conf_changes(raft.log.applied, index) {
+                raft.tracer.emit(|| Trace::ConfChangeSkipped { index });
+            }
         }
-        Ok(())
     }
 }
 

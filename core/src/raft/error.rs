@@ -22,7 +22,7 @@ pub enum Error {
     /// [`ProposalDropped`](Self::ProposalDropped).
     #[error("proposal dropped: {}", .0.text())]
     ConfChangeDropped(ConfChangeRefusal),
-    /// The entry at this index is a membership change that was not passed to `apply_conf_change`.
+    /// Never returned: a change that is not passed to `apply_conf_change` is declined.
     #[error(
         "entry {0} changes the membership: pass it to apply_conf_change before you report it as applied; to decline it, pass a change of node 0"
     )]

@@ -122,6 +122,8 @@ impl Node {
     /// Creates a node from its stored state: [`Stored::group`] for the initial members of a new group,
     /// [`Stored::default`] for one that joins later, and the persisted state for one that restarts.
     ///
+    /// **It cannot tell another group's disk from its own.** Start a new group [with an ID](Self::with_group_id).
+    ///
     /// # Errors
     /// [`Error::Config`], [`Error::Stored`], [`Error::Membership`].
     pub fn new(config: Config, stored: Stored) -> Result<Self, Error> {
@@ -185,6 +187,9 @@ impl Node {
     }
 
     /// Returns the next output, or `None` if there is none.
+    ///
+    /// Entries to apply have only their commands. If proposers attach contexts, use
+    /// [`poll_with_contexts`](Self::poll_with_contexts).
     pub fn poll(&mut self) -> Option<Output> {
         self.fill_outputs();
         // Edited in the queue, because an output is large and each move of it is a `memcpy`.
@@ -440,8 +445,7 @@ impl Node {
     /// since replaced is optional.
     ///
     /// # Errors
-    /// [`Error::NotApplying`], [`Error::Corrupt`]. [`Error::ConfChangeSkipped`] if this node has proposed a membership
-    /// change, and reports one as applied without ever having called [`apply_conf_change`](Self::apply_conf_change).
+    /// [`Error::NotApplying`], [`Error::Corrupt`].
     pub fn applied(&mut self, index: u64) -> Result<(), Error> {
         self.raft.check_fence()?;
         let (from, to) = (self.raft.log.applied, self.raft.log.applying);
@@ -452,7 +456,7 @@ impl Node {
         if index < from || index > to {
             return Err(Error::NotApplying { index, from, to });
         }
-        self.conf_changes.check_applied(&self.raft.log, index)?;
+        self.conf_changes.trace_skipped(&mut self.raft, index);
         let (size, payload) = self.raft.log.sizes(from + 1, index + 1);
         self.raft.forget_overtaken_entries(index);
         self.raft.applied_to(index, size, payload)?;
@@ -514,7 +518,7 @@ impl Node {
     }
 
     /// Applies a committed membership change from [`Output::Apply`], and returns the new membership. To decline a
-    /// change, pass a change of node 0 instead, on every member.
+    /// change, leave out this call or pass a change of node 0, on every member.
     ///
     /// # Errors
     /// [`Error::Membership`], [`Error::Corrupt`].

@@ -291,37 +291,28 @@ impl ReadyNode {
     /// Call this when the last [`Ready`] has been written, sent and applied. Not used with asynchronous storage.
     ///
     /// # Errors
-    /// [`Error::Corrupt`]. [`Error::ConfChangeSkipped`] as for [`Node::applied`](super::Node::applied): apply the
-    /// change, and call this again.
+    /// [`Error::Corrupt`].
     pub fn advance(&mut self) -> Result<(), Error> {
-        self.on_advance
-            .iter()
-            .try_for_each(|report| self.check_report(report))?;
-        for message in core::mem::take(&mut self.on_advance) {
-            self.raft.step(message)?;
-        }
-        Ok(())
+        core::mem::take(&mut self.on_advance)
+            .into_iter()
+            .try_for_each(|report| self.step_report(report))
     }
 
-    fn check_report(&self, report: &Message) -> Result<(), Error> {
-        match report.entries.last() {
-            Some(last) if report.kind == MessageKind::StorageApplyResp => {
-                self.conf_changes.check_applied(&self.raft.log, last.index)
-            }
-            _ => Ok(()),
+    fn step_report(&mut self, report: Message) -> Result<(), Error> {
+        if let (MessageKind::StorageApplyResp, Some(last)) = (report.kind, report.entries.last()) {
+            self.conf_changes.trace_skipped(&mut self.raft, last.index);
         }
+        self.raft.step(report)
     }
 
     /// Processes a message from another member, or a response from the append or apply thread.
     ///
     /// # Errors
-    /// Those of [`Node::step`](super::Node::step). For the apply thread's response, those of
-    /// [`advance`](Self::advance).
+    /// Those of [`Node::step`](super::Node::step).
     pub fn step(&mut self, message: Message) -> Result<(), Error> {
         let from_thread = message.from == APPEND_THREAD || message.from == APPLY_THREAD;
         if self.async_storage && from_thread {
-            self.check_report(&message)?;
-            return self.raft.step(message);
+            return self.step_report(message);
         }
         self.raft.step_from_network(message)
     }

@@ -219,6 +219,8 @@ pub enum Trace {
     LeaderForgotten { lead: NodeId, term: u64 },
     /// The node refused to forget its leader, because reads rely on the lease.
     ForgetLeaderRefused,
+    /// The driver has proposed membership changes, has applied none, and reported this one as applied. That declines it.
+    ConfChangeSkipped { index: u64 },
 }
 
 /// The reason why a vote was refused.
@@ -384,6 +386,7 @@ saved!(enum Trace {
     57 => TimeoutNowIgnored { from, term, role },
     58 => LeaderForgotten { lead, term },
     59 => ForgetLeaderRefused,
+    60 => ConfChangeSkipped { index },
 });
 saved!(enum VoteRefusal { 0 => VotedForAnother, 1 => LeaderKnown, 2 => LogBehind, 3 => LowerPriority, 4 => EarlierTerm });
 saved!(enum ConfChangeRefusal { 0 => Pending { index, applied }, 1 => Joint, 2 => NotJoint });
