@@ -24,6 +24,7 @@ impl Node {
         self.start_replication_if_needed();
         self.check_manual_timeout();
         if self.myself().is_replica() {
+            self.leave_demoted_master();
             self.handle_manual_failover();
             self.handle_failover();
             self.migrate_if_due(orphans);

@@ -66,7 +66,7 @@ impl Node {
         if !self.election.sent {
             return self.request_votes();
         }
-        if self.election.votes < self.quorum() {
+        if self.election.votes < self.needed_votes() {
             return self.trace_cannot_fail_over(CannotFailOver::WaitingVotes);
         }
         // The votes predate a claim to these slots by this node or its current master, so a claim with their epoch
@@ -75,6 +75,19 @@ impl Node {
             return self.schedule();
         }
         self.win();
+    }
+
+    /// Returns the majority of all masters with slots.
+    ///
+    /// A master that now follows its own replica has been replaced by it. Until that successor is heard from, neither
+    /// has slots here. Leaving such shards out, as Redis 7.0 does, lets a minority elect.
+    fn needed_votes(&self) -> u32 {
+        let masters = self
+            .order
+            .iter()
+            .filter_map(|(_, index)| Some((*index, self.peers[*index].replica_of?)));
+        let swapped = masters.filter(|(index, master)| self.peers[*master].replica_of == Some(*index));
+        (self.size + swapped.count() as u32 / 2) / 2 + 1
     }
 
     /// Returns whether this replica has been disconnected for too long to fail over. The server counts whole seconds.
@@ -140,7 +153,7 @@ impl Node {
         self.election.sent = true;
         self.trace(|node| Trace::ElectionStarted {
             epoch: node.current_epoch,
-            needed: node.quorum(),
+            needed: node.needed_votes(),
         });
         let mut flags = MessageFlags::default();
         if self.manual.end != 0 {

@@ -72,6 +72,16 @@ impl Node {
         });
     }
 
+    /// Follows the master of this replica's master. Redis checks that only when slots change hands, so a replica that
+    /// hears of the new owner before it hears of the demotion would stay behind for good.
+    pub(super) fn leave_demoted_master(&mut self) {
+        let grandmaster = self.myself().replica_of.and_then(|index| self.peers[index].replica_of);
+        if let Some(grandmaster) = grandmaster.filter(|index| self.peers[*index].is_voting()) {
+            self.set_master(grandmaster);
+            self.save_and_update_state();
+        }
+    }
+
     /// Asks the driver to replicate the given master.
     pub(super) fn replicate(&mut self, index: PeerIndex) {
         self.replicating = true;
