@@ -240,7 +240,7 @@ pub enum quorate_status {
     QUORATE_ERR_INVALID_WIRE = -519,
     /// The bytes are not a valid saved state of this type of handle, or have an unsupported version.
     QUORATE_ERR_INVALID_STATE = -520,
-    /// A membership change was reported as applied, but was not passed to the node.
+    /// Never returned: a membership change that is not passed to the node is declined.
     QUORATE_ERR_CONF_CHANGE_SKIPPED = -521,
     /// Simulator: {@core quorate_simulator::Error::UnknownSetting}
     QUORATE_ERR_UNKNOWN_SETTING = -601,

@@ -41,7 +41,7 @@ pub fn client_of(
         .ok()?;
     config.explains_timeouts = explains_timeouts;
     Some(RawClient {
-        client: Client::new(config.for_driver(seed as u64)),
+        client: Client::with_seed(config, seed as u64),
     })
 }
 

@@ -30,6 +30,7 @@ pub fn gateway_of_store(len: usize, url: &str) -> Option<RawGateway> {
 }
 
 #[wasm_bindgen]
+#[allow(deprecated, reason = "it wraps the deprecated call")]
 pub fn gateway_of_proxy(members: u32, timeout_ms: f64, cache_ms: f64) -> RawGateway {
     raw(Gateway::of_proxy(proxy(members, timeout_ms, cache_ms)))
 }

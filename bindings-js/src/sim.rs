@@ -74,12 +74,13 @@ fn script_of(lines: &str) -> Result<String, Error> {
 impl RawWorld {
     /// Writes the report to the outbox.
     pub fn run(&mut self) {
-        write_report(&self.world.run());
+        self.world.run();
+        self.report();
     }
 
     /// Writes the report to the outbox.
     pub fn report(&self) {
-        write_report(&self.world.report());
+        write_json(&(self.world.report(), self.world.report_text()));
     }
 
     /// Returns 0 if the script has no more lines.
@@ -271,13 +272,8 @@ pub(crate) fn write_json(value: &impl Serialize) {
     exchange::set_outbox(json::text(value, "kind").into_bytes());
 }
 
-/// Writes the report and its text form to the outbox.
-fn write_report(report: &quorate_simulator::Report) {
-    write_json(&(report, report.to_string()));
-}
-
 /// Returns the value, or reports the error.
-fn or_report<T>(result: Result<T, Error>) -> Option<T> {
+pub(crate) fn or_report<T>(result: Result<T, Error>) -> Option<T> {
     let report = |error: Error| {
         error::report(error::Report {
             code: error.code(),

@@ -3,7 +3,7 @@
 use quorate_simulator::{FaultSearch, System};
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use crate::sim::{RawWorld, text, write_json};
+use crate::sim::{RawWorld, or_report, text, write_json};
 
 /// Writes the name, the kind and the settings of each system to the outbox.
 #[wasm_bindgen]
@@ -15,6 +15,29 @@ pub fn systems() {
 #[wasm_bindgen]
 pub fn start_servers(world: &mut RawWorld) {
     world.world.start_servers();
+}
+
+/// Writes a machine's URL to the outbox. The inbox holds the system, the address and the password, between spaces.
+#[wasm_bindgen]
+pub fn system_url(len: usize) {
+    write_json(&text(len, |input| {
+        let mut words = input.splitn(3, ' ');
+        Some(System::named(words.next()?)?.url(words.next()?, words.next()?))
+    }));
+}
+
+/// Writes the duration in the inbox to the outbox in microseconds, or `null` if it is invalid.
+#[wasm_bindgen]
+pub fn parse_time(len: usize) {
+    write_json(&text(len, quorate_simulator::parse_time));
+}
+
+/// Writes the numbers of the crashed machine and of its successor to the outbox. Returns whether there is one.
+#[wasm_bindgen]
+pub fn fail_over(world: &mut RawWorld, machine: Option<u32>) -> bool {
+    or_report(world.world.fail_over(machine.map(u64::from)))
+        .inspect(write_json)
+        .is_some()
 }
 
 /// Writes the machines that must not answer to the outbox.

@@ -13,6 +13,7 @@ mod command;
 mod data;
 mod error;
 mod http2;
+mod listener;
 mod lock;
 mod object;
 mod raft;
@@ -50,6 +51,8 @@ mod _quorate {
     use super::command::run_command;
     #[pymodule_export]
     use super::http2::Connections;
+    #[pymodule_export]
+    use super::listener::Listener;
     #[pymodule_export]
     use super::raft::{
         members::Members,
@@ -89,7 +92,7 @@ mod _quorate {
     #[pymodule_export]
     use super::sim::World;
     #[pymodule_export]
-    use super::testing::{FaultSearch, applied_faults, linked_report, world_for_guests};
+    use super::testing::{FaultSearch, applied_faults, linked_report, parse_time, system_url, world_for_guests};
     #[pymodule_export]
     use super::trace::check_trace;
 

@@ -71,7 +71,7 @@ impl World {
     fn run(&self, py: Python<'_>) -> PyResult<Report> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
-        Ok(Report(py.detach(|| world.run())))
+        Ok(py.detach(|| Report(world.run(), world.report_text())))
     }
 
     /// Runs the next line of the world's script and returns its number, or `None` at the end.
@@ -85,7 +85,8 @@ impl World {
 
     /// Returns the report for the script's lines that have run so far.
     fn report(&self, py: Python<'_>) -> PyResult<Report> {
-        Ok(Report(self.0.lock(py)?.report()))
+        let world = self.0.lock(py)?;
+        Ok(Report(world.report(), world.report_text()))
     }
 
     /// Processes the next event. Returns whether there was one.
@@ -520,7 +521,8 @@ typed_objects! {
     Violations: list_of!("Violation"),
 }
 
-struct Report(quorate_simulator::Report);
+/// A report and its text.
+struct Report(quorate_simulator::Report, String);
 
 impl<'py> IntoPyObject<'py> for Report {
     type Target = PyAny;
@@ -552,7 +554,7 @@ impl<'py> IntoPyObject<'py> for Report {
             digits(self.0.hash),
             self.0.at,
             self.0.events,
-            self.0.to_string(),
+            self.1,
         ))
     }
 }

@@ -14,12 +14,27 @@ type Faults = Vec<Vec<(Time, String)>>;
 #[pyfunction]
 #[pyo3(signature = (system, settings: "dict[str, bool | float | str]"))]
 pub(crate) fn world_for_guests(py: Python<'_>, system: &str, settings: &Bound<'_, PyDict>) -> PyResult<World> {
-    let names = System::ALL.map(System::name).join(", ");
-    let unknown = || PyValueError::new_err(format!("system must be one of {names}, found {system:?}"));
-    let system = System::named(system).ok_or_else(unknown)?;
+    let system = find_system(system)?;
     let world = World::from_script(&(system.script() + &setting_lines(system.kind(), settings)?))?;
     world.0.lock(py)?.start_servers();
     Ok(world)
+}
+
+fn find_system(name: &str) -> PyResult<System> {
+    let names = System::ALL.map(System::name).join(", ");
+    System::named(name).ok_or_else(|| PyValueError::new_err(format!("system must be one of {names}, found {name:?}")))
+}
+
+/// Returns the URL of a system's machine at `address`.
+#[pyfunction]
+pub(crate) fn system_url(system: &str, address: &str, password: &str) -> PyResult<String> {
+    Ok(find_system(system)?.url(address, password))
+}
+
+/// Parses a duration into microseconds. Returns `None` if it is invalid.
+#[pyfunction]
+pub(crate) fn parse_time(text: &str) -> Option<Time> {
+    quorate_simulator::parse_time(text)
 }
 
 /// Returns those of a world's first `count` planned faults that took effect, with the times at which they did.

@@ -158,5 +158,5 @@ fn host_name(text: &str) -> Result<String, &'static str> {
 }
 
 pub(crate) fn time(text: &str) -> Result<Time, &'static str> {
-    parse_time(text).ok_or("expected a whole number with the unit s, ms or us, such as 2s")
+    parse_time(text).ok_or("expected a number with the unit s, ms or us, such as 2s")
 }

@@ -2,8 +2,10 @@
 
 use std::io;
 
+/// Why a command or a call to its listener has failed.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum Error {
+#[expect(missing_docs, reason = "the messages describe the variants")]
+pub enum Error {
     #[error("{0}")]
     Invalid(String),
     #[error("{0}")]

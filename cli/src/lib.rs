@@ -3,6 +3,8 @@
 
 mod arguments;
 mod control;
+#[doc(hidden)]
+pub mod embedded;
 mod error;
 mod http;
 mod lab;

@@ -6,7 +6,7 @@ use std::net::Shutdown;
 use std::sync::mpsc;
 use std::time::{Duration, Instant, SystemTime};
 
-use mio::net::{TcpListener, TcpStream};
+use mio::net::TcpStream;
 use mio::{Events, Interest, Poll, Token, Waker};
 use quorate_http2::{Connections, Output};
 use quorate_simulator::{Time, World};
@@ -35,6 +35,8 @@ pub(crate) enum Start {
     Now,
     /// With the first connection, so that the time which a test takes to compile does not count.
     OnConnect,
+    /// Now, from the date that the world already has.
+    WithOwnDate,
 }
 
 /// A handle of the thread. Dropping it ends the thread within a second.
@@ -44,8 +46,8 @@ pub(crate) struct Listener {
 }
 
 impl Listener {
-    /// Serves each machine on its entry of `ports`.
-    pub(crate) fn start(world: World, mut ports: Vec<Port>, start: Start) -> io::Result<Self> {
+    /// Serves each machine on its entry of `ports`. `may_lead` is as in [`World::keep_time`].
+    pub(crate) fn start(world: World, mut ports: Vec<Port>, start: Start, may_lead: bool) -> io::Result<Self> {
         let poll = Poll::new()?;
         let waker = Waker::new(poll.registry(), Token(WAKER))?;
         for (index, listener) in ports.iter_mut().flat_map(|port| &mut port.listener).enumerate() {
@@ -59,7 +61,8 @@ impl Listener {
             sockets: HashMap::new(),
             readable: BTreeSet::new(),
             stalled_ports: BTreeSet::new(),
-            clock: None,
+            clock: (start == Start::WithOwnDate).then(Instant::now),
+            may_lead,
         };
         if start == Start::Now {
             thread.start_clock();
@@ -115,18 +118,28 @@ struct Thread {
     stalled_ports: BTreeSet<usize>,
     /// The real time up to which the world's clock has advanced; `None` until it starts.
     clock: Option<Instant>,
+    may_lead: bool,
 }
 
 struct Socket {
     stream: TcpStream,
-    unsent: VecDeque<u8>,
+    unsent: VecDeque<VecDeque<u8>>,
     is_closing: bool,
+}
+
+impl Drop for Socket {
+    /// Ends the connection even if a forked process has inherited it.
+    fn drop(&mut self) {
+        _ = self.stream.shutdown(Shutdown::Both);
+    }
 }
 
 impl Thread {
     fn run(mut self, requests: &mpsc::Receiver<Request>) {
         let (mut events, mut buffer) = (Events::with_capacity(256), vec![0; READ_SIZE]);
         let mut sleep = Duration::ZERO;
+        // A request waits for the next turn, so that it sees the input that its caller has sent before.
+        let mut waiting = Vec::new();
         loop {
             // It fails only if a signal interrupts it.
             _ = self.poll.poll(&mut events, Some(sleep));
@@ -141,20 +154,25 @@ impl Thread {
                 self.accept(index);
             }
             let mut completions = Vec::new();
+            for request in waiting.drain(..) {
+                match request {
+                    Request::Job(job) => completions.push(job(&mut self.world)),
+                    Request::CheckPorts(sender) => _ = sender.send(self.ports.iter().try_for_each(Port::check)),
+                    Request::Stop(sender) => return drop(sender.send(Box::new(self.into_world()))),
+                }
+            }
             loop {
                 match requests.try_recv() {
-                    Ok(Request::Job(job)) => completions.push(job(&mut self.world)),
-                    Ok(Request::CheckPorts(sender)) => _ = sender.send(self.ports.iter().try_for_each(Port::check)),
-                    Ok(Request::Stop(sender)) => return drop(sender.send(Box::new(self.into_world()))),
+                    Ok(request) => waiting.push(request),
                     Err(mpsc::TryRecvError::Empty) => break,
                     Err(mpsc::TryRecvError::Disconnected) => return,
                 }
             }
-            sleep = self.keep_time(true);
+            sleep = self.keep_time(self.may_lead);
             self.update_ports();
             self.send_outputs();
             completions.into_iter().for_each(|complete| complete());
-            if !self.readable.is_empty() {
+            if !self.readable.is_empty() || !waiting.is_empty() {
                 sleep = Duration::ZERO;
             }
         }
@@ -228,6 +246,7 @@ impl Thread {
                 is_closing: false,
             };
             self.sockets.insert(link, socket);
+            self.readable.insert(link);
         }
     }
 
@@ -266,16 +285,11 @@ impl Thread {
         let down = self.world.down_machines();
         for (index, port) in self.ports.iter_mut().enumerate() {
             if down.contains(&(index as u64 + 1)) {
-                (port.listener, port.failure) = (None, None);
+                port.close();
             } else if port.listener.is_none() {
-                let registry = self.poll.registry();
-                let opened = TcpListener::bind(port.address).and_then(|mut listener| {
-                    registry.register(&mut listener, Token(index), Interest::READABLE)?;
-                    Ok(listener)
-                });
                 // If another program has taken the port, the next turn tries again.
-                let was_reported = port.failure.is_some();
-                (port.failure, port.listener) = (opened.as_ref().err().map(io::Error::kind), opened.ok());
+                let was_reported = port.check().is_err();
+                port.reopen(self.poll.registry(), Token(index));
                 if let (false, Err(error)) = (was_reported, port.check()) {
                     crate::eprint(&format!("quorate: {error}"));
                 }
@@ -291,10 +305,7 @@ impl Thread {
                 Output::Connect { .. } => continue,
             };
             if let Some(socket) = self.sockets.get_mut(&link) {
-                match socket.unsent.is_empty() {
-                    true => socket.unsent = bytes.into(),
-                    false => socket.unsent.extend(bytes),
-                }
+                socket.unsent.extend((!bytes.is_empty()).then(|| bytes.into()));
                 socket.is_closing |= is_closing;
                 self.flush(link);
             }
@@ -306,9 +317,10 @@ impl Thread {
         let Some(socket) = self.sockets.get_mut(&link) else {
             return;
         };
-        while !socket.unsent.is_empty() {
-            match socket.stream.write(socket.unsent.as_slices().0) {
-                Ok(count) => drop(socket.unsent.drain(..count)),
+        while let Some(bytes) = socket.unsent.front_mut() {
+            match socket.stream.write(bytes.as_slices().0) {
+                Ok(count) if count == bytes.len() => drop(socket.unsent.pop_front()),
+                Ok(count) => drop(bytes.drain(..count)),
                 Err(error) if error.kind() == ErrorKind::Interrupted => {}
                 Err(_) => return,
             }

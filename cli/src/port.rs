@@ -1,9 +1,12 @@
 //! A machine's port, which refuses connections while the machine is down.
 
 use std::io;
-use std::net::{Ipv4Addr, SocketAddr, TcpStream};
+use std::net::{IpAddr, Ipv4Addr, Shutdown, SocketAddr, TcpStream};
 
 use mio::net::TcpListener;
+use mio::{Interest, Registry, Token};
+use quorate_simulator::World;
+use socket2::SockRef;
 
 use crate::error::Error;
 
@@ -11,16 +14,28 @@ pub(crate) struct Port {
     pub(crate) address: SocketAddr,
     /// `None` while the machine is down.
     pub(crate) listener: Option<TcpListener>,
-    /// Why the port is closed although its machine has restarted.
-    pub(crate) failure: Option<io::ErrorKind>,
+    /// The error number with which the port stays closed although its machine has restarted.
+    failure: Option<i32>,
     /// An open connection keeps the system from giving a free port to someone else while nothing listens on it.
     _reservation: Option<(TcpStream, TcpStream)>,
 }
 
 impl Port {
+    /// Opens a port on `host` for each of a world's machines, and announces them to it. `wanted` has the numbers for the
+    /// first machines.
+    pub(crate) fn open_all(world: &mut World, host: IpAddr, wanted: &[u16]) -> Result<Vec<Self>, Error> {
+        let open = |index: usize| {
+            let address = SocketAddr::new(host, wanted.get(index).copied().unwrap_or(0));
+            Self::open(address).map_err(Error::io(format!("cannot listen on {address}")))
+        };
+        let ports: Vec<Self> = (0..world.node_count() as usize).map(open).collect::<Result<_, _>>()?;
+        world.announce(&Vec::from_iter(ports.iter().map(|port| port.address.port())));
+        Ok(ports)
+    }
+
     /// Listens on an address, or on a free port of its host if its port is 0.
-    pub(crate) fn open(wanted: SocketAddr) -> io::Result<Self> {
-        let listener = TcpListener::bind(wanted)?;
+    fn open(wanted: SocketAddr) -> io::Result<Self> {
+        let listener = listen(wanted)?;
         let address = listener.local_addr()?;
         let (listener, reservation) = match wanted.port() {
             0 => reserve(listener, address).map(|(listener, ends)| (listener, Some(ends)))?,
@@ -34,12 +49,43 @@ impl Port {
         })
     }
 
+    /// Stops listening, even if a forked process has inherited the socket.
+    pub(crate) fn close(&mut self) {
+        self.failure = None;
+        if let Some(listener) = self.listener.take() {
+            _ = SockRef::from(&std::net::TcpListener::from(listener)).shutdown(Shutdown::Both);
+        }
+    }
+
+    /// Listens again. [`check`](Self::check) returns the error.
+    pub(crate) fn reopen(&mut self, registry: &Registry, token: Token) {
+        let opened = listen(self.address).and_then(|mut listener| {
+            registry.register(&mut listener, token, Interest::READABLE)?;
+            Ok(listener)
+        });
+        (self.failure, self.listener) = (opened.as_ref().err().and_then(io::Error::raw_os_error), opened.ok());
+    }
+
     /// Fails if the port could not be opened again.
     pub(crate) fn check(&self) -> Result<(), Error> {
         let context = || format!("a machine has restarted, but cannot listen on {}", self.address);
-        self.failure
-            .map_or(Ok(()), |kind| Err(Error::io(context())(kind.into())))
+        self.failure.map_or(Ok(()), |number| {
+            Err(Error::io(context())(io::Error::from_raw_os_error(number)))
+        })
     }
+}
+
+impl Drop for Port {
+    fn drop(&mut self) {
+        self.close();
+    }
+}
+
+fn listen(address: SocketAddr) -> io::Result<TcpListener> {
+    let listener = std::net::TcpListener::from(TcpListener::bind(address)?);
+    // The default backlog of 128 would make a burst of connections wait for a retransmission.
+    SockRef::from(&listener).listen(i32::MAX)?;
+    Ok(TcpListener::from_std(listener))
 }
 
 fn reserve(listener: TcpListener, mut address: SocketAddr) -> io::Result<(TcpListener, (TcpStream, TcpStream))> {

@@ -39,6 +39,7 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
             "expectations": report.expectations,
             "timeline": timeline(&world),
             "findings": world.findings(),
+            "rules": world.rules(),
             "at": report.at,
             "hash": format!("{:016x}", report.hash),
         });
@@ -55,7 +56,7 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
         {
             world.guest_report().lines().for_each(crate::print);
         }
-        crate::print(&report.to_string());
+        crate::print(&world.report_text());
     }
     Ok(if report.is_ok() { Exit::Success } else { Exit::Failure })
 }

@@ -1,6 +1,6 @@
 //! Simulated servers on real ports.
 
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr};
 
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use quorate_simulator::{Config, StateView, System, World};
@@ -132,44 +132,30 @@ impl Servers {
             let (given, most) = (deployment.ports.len(), machines.len());
             return Err(Error::Invalid(format!("{given} ports were given for {most} machines")));
         }
-        let open = |index: usize| {
-            let address = SocketAddr::new(host.bound, deployment.ports.get(index).copied().unwrap_or(0));
-            Port::open(address).map_err(Error::io(format!("cannot listen on {address}")))
-        };
-        let ports: Vec<Port> = (0..machines.len()).map(open).collect::<Result<_, _>>()?;
-        let numbers = Vec::from_iter(ports.iter().map(|port| port.address.port()));
-        world.announce(&numbers);
+        let ports = Port::open_all(&mut world, host.bound, &deployment.ports)?;
         world.announce_host(&host.name);
 
         let (mut addresses, mut sentinels) = (Vec::new(), Vec::new());
-        for (machine, port) in machines.iter().zip(numbers) {
+        for (machine, port) in machines.iter().zip(ports.iter().map(|port| port.address.port())) {
             match machine.state {
                 StateView::Sentinel(_) if deployment.system == System::Redis => {}
                 StateView::Sentinel(_) => sentinels.push(format!("{}:{port}", host.name)),
                 _ => addresses.push(format!("{}:{port}", host.name)),
             }
         }
-        let scheme = if deployment.system == System::Etcd {
-            "http"
-        } else {
-            "redis"
-        };
-        // Without a user's name, redis-cli would send an empty one.
-        let login = deployment
-            .password
-            .as_ref()
-            .map(|text| format!("default:{}@", escape(text)));
         let addresses = Addresses {
             system: deployment.system.name(),
             seed: world.config().seed,
-            url: format!("{scheme}://{}{}", login.unwrap_or_default(), addresses[0]),
+            url: deployment
+                .system
+                .url(&addresses[0], deployment.password.as_deref().unwrap_or_default()),
             master_name: (!sentinels.is_empty()).then(|| deployment.master_name.unwrap_or_else(|| "m1".into())),
             password: deployment.password,
             addresses,
             sentinels,
             control,
         };
-        let listener = Listener::start(world, ports, start).map_err(Error::io("cannot start the servers"))?;
+        let listener = Listener::start(world, ports, start, true).map_err(Error::io("cannot start the servers"))?;
         Ok(Self {
             addresses,
             listener,

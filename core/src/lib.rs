@@ -9,7 +9,7 @@
 //! use quorate::{cluster, resp};
 //!
 //! let mut request = Vec::new();
-//! resp::encode_command(&[b"GET", b"foo"], &mut request);    // write these bytes
+//! resp::try_encode_command(&["GET", "foo"], &mut request)?; // write these bytes
 //! assert_eq!(cluster::key_slot(b"foo"), 12182);             // to the node that serves this slot
 //!
 //! let mut decoder = resp::Decoder::default();
@@ -42,6 +42,7 @@
 //! - `broken-rules`: lets tests disable individual Raft rules, to show why each is needed. Never enable it in
 //!   production.
 #![no_std]
+#![doc(test(attr(deny(deprecated))))]
 // Labels each item in the docs with the feature that it needs.
 #![cfg_attr(docsrs, feature(doc_cfg))]
 #![deny(unsafe_code)]

@@ -8,7 +8,7 @@
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), quorate_tokio::Error> {
     let mut words = std::env::args().skip(1);
-    let redis = quorate_tokio::connect(&words.next().unwrap_or_default())?;
+    let redis = quorate_tokio::Redis::connect(&words.next().unwrap_or_default())?;
     println!("{}", redis.call(&words.collect::<Vec<_>>()).await?);
     Ok(())
 }

@@ -1,6 +1,7 @@
 // The core's enums are `non_exhaustive`, so every match needs a wildcard. This fails the build's lint step as soon as
 // one hides a variant that exists.
 #![deny(clippy::wildcard_enum_match_arm, clippy::match_wildcard_for_single_variants)]
+#![doc(test(attr(deny(deprecated))))]
 #![doc = include_str!("../README.md")]
 
 /// Awaits a call, within a span if the client has telemetry.
@@ -63,18 +64,14 @@ pub use telemetry::Telemetry;
 #[cfg(feature = "tls")]
 pub use tokio_rustls::rustls;
 
-/// Creates a client from a URL, which [`Config::from_url`] parses. It connects lazily, on the first command.
-///
-/// # Errors
-/// [`Error::Url`] if the URL is invalid.
-///
-/// # Panics
-/// Outside of a tokio runtime, as [`tokio::spawn`] does.
+/// Creates a client like [`Redis::connect`], whose timeouts do not say what it saw meanwhile.
+#[deprecated(note = "its timeouts are not explained; use `Redis::connect`")]
+#[expect(deprecated, reason = "it keeps its errors")]
 pub fn connect(url: &str) -> Result<Redis, Error> {
     Ok(Redis::new(Config::from_url(url)?.with_tls(false, false)?))
 }
 
-/// An asynchronous Redis client, created by [`connect`]. Clones share its connections, which close when the last clone
+/// An asynchronous Redis client, created by [`Redis::connect`] or a [`Builder`]. Clones share its connections, which close when the last clone
 /// is dropped.
 #[derive(Clone, Debug)]
 pub struct Redis(Arc<Owner>);
@@ -88,8 +85,8 @@ struct Owner(
 
 impl Owner {
     fn spawn_driver(config: Config, tls: Tls, sentinel_tls: Tls, provider: Option<Provider>) -> Self {
-        let config = config.for_driver(RandomState::new().hash_one(std::process::id()));
-        let shared = Arc::new(Shared::new(Client::new(config)));
+        let seed = RandomState::new().hash_one(std::process::id());
+        let shared = Arc::new(Shared::new(Client::with_seed(config, seed)));
         tokio::spawn(Driver::new(Arc::clone(&shared), tls, sentinel_tls, provider));
         Self(
             shared,
@@ -106,10 +103,22 @@ impl Drop for Owner {
 }
 
 impl Redis {
+    /// Creates a client from a URL, which [`Config::from_url`] parses. It connects lazily, on the first command.
+    ///
+    /// # Errors
+    /// [`Error::Url`] if the URL is invalid.
+    ///
+    /// # Panics
+    /// Outside of a tokio runtime, as [`tokio::spawn`] does.
+    pub fn connect(url: &str) -> Result<Self, Error> {
+        Builder::from_url(url)?.build()
+    }
+
     /// Creates a client with the given settings.
     ///
     /// # Panics
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
+    #[deprecated(note = "its timeouts are not explained; use `Builder::new`")]
     pub fn new(config: Config) -> Self {
         let tls = Tls::default();
         Self(Arc::new(Owner::spawn_driver(config, tls.clone(), tls, None)))
@@ -120,6 +129,7 @@ impl Redis {
     /// # Panics
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
     #[cfg(feature = "tls")]
+    #[deprecated(note = "its timeouts are not explained; use `Builder::tls`")]
     pub fn with_tls(mut config: Config, tls: Arc<rustls::ClientConfig>) -> Self {
         config.tls = true;
         let tls = Tls::from(tls);

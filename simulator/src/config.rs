@@ -7,6 +7,7 @@ use crate::cluster::config::ClusterConfig;
 use crate::error::Error;
 use crate::kind::{Kind, Setup};
 use crate::raft::config::RaftConfig;
+use crate::rules::OldRules;
 use crate::sentinel::config::SentinelConfig;
 use crate::settings::{number, settings, share, switch, time};
 use crate::time::{MILLISECOND, Time};
@@ -96,6 +97,10 @@ impl Config {
     /// Returns the number of clients that act on their own.
     pub(crate) fn active_clients(&self) -> u64 {
         self.clients + self.setup.extra_clients()
+    }
+
+    pub(crate) fn old_rules(&self) -> OldRules {
+        OldRules::of(self.setup.rules())
     }
 
     /// Returns the kind of world.

@@ -6,7 +6,7 @@
 //! constructed, so the linker drops the others and their machines.
 
 use alloc::boxed::Box;
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::cluster;
@@ -18,6 +18,7 @@ use crate::raft;
 use crate::raft::config::RaftConfig;
 use crate::revision;
 use crate::revision::config::{RevisionConfig, RevisionExtras};
+use crate::rules::{self, RULES_VERSION};
 use crate::scene::Scene;
 use crate::sentinel;
 use crate::sentinel::config::SentinelConfig;
@@ -210,6 +211,8 @@ pub enum Setup {
     WholeClients(Box<Setup>),
     /// Any other setup, with drivers that delay and lose as much as their contract allows: the setting `driver worst`.
     WorstDriver(Box<Setup>),
+    /// Any other setup, under a version of the rules before [`RULES_VERSION`]: the setting `rules`.
+    OldRules(u32, Box<Setup>),
 }
 
 /// Like `of_any_kind`, but for [`Setup`], which has more variants than there are kinds.
@@ -227,7 +230,7 @@ macro_rules! of_any_setup {
             Self::RevisionExtras($inner) => $body,
             #[cfg(feature = "all-kinds")]
             Self::WholeClients($inner) => $body,
-            Self::WorstDriver($inner) => $body,
+            Self::WorstDriver($inner) | Self::OldRules(_, $inner) => $body,
             #[cfg(not(feature = "all-kinds"))]
             _ => $otherwise,
         }
@@ -266,31 +269,56 @@ impl Setup {
             Self::Sentinel(_) => Kind::Sentinel,
             Self::Cluster(_) => Kind::Cluster,
             Self::Revision(_) | Self::RevisionExtras(_) => Kind::Revision,
-            Self::WholeClients(setup) | Self::WorstDriver(setup) => setup.kind(),
+            Self::WholeClients(setup) | Self::WorstDriver(setup) | Self::OldRules(_, setup) => setup.kind(),
         }
     }
 
     pub(crate) fn has_worst_driver(&self) -> bool {
-        matches!(self, Self::WorstDriver(_))
+        match self {
+            Self::OldRules(_, setup) => setup.has_worst_driver(),
+            setup => matches!(setup, Self::WorstDriver(_)),
+        }
     }
 
-    fn without_worst_driver(&self) -> &Self {
+    pub(crate) fn rules(&self) -> u32 {
         match self {
-            Self::WorstDriver(setup) => setup.without_worst_driver(),
+            Self::OldRules(version, _) => *version,
+            Self::WholeClients(setup) | Self::WorstDriver(setup) => setup.rules(),
+            _ => RULES_VERSION,
+        }
+    }
+
+    /// Returns the setup without the settings `driver` and `rules`.
+    fn inner(&self) -> &Self {
+        match self {
+            Self::WorstDriver(setup) | Self::OldRules(_, setup) => setup.inner(),
             setup => setup,
         }
     }
 
     pub(crate) fn set_worst_driver(&mut self, is_worst: bool) {
-        let setup = self.without_worst_driver().clone();
-        *self = if is_worst {
-            Self::WorstDriver(setup.into())
-        } else {
-            setup
-        };
+        self.wrap(is_worst, self.rules());
+    }
+
+    pub(crate) fn set_rules(&mut self, version: u32) {
+        self.wrap(self.has_worst_driver(), version);
+    }
+
+    fn wrap(&mut self, has_worst_driver: bool, rules: u32) {
+        let mut setup = self.inner().clone();
+        if has_worst_driver {
+            setup = Self::WorstDriver(setup.into());
+        }
+        if rules != RULES_VERSION {
+            setup = Self::OldRules(rules, setup.into());
+        }
+        *self = setup;
     }
 
     pub(crate) fn set(&mut self, name: &str, value: &str) -> Result<(), Error> {
+        if name == rules::SETTING {
+            return rules::parse(value).map(|version| self.set_rules(version));
+        }
         if name == DRIVER {
             let is_worst = match value {
                 "prompt" => false,
@@ -305,7 +333,7 @@ impl Setup {
             self.set_worst_driver(is_worst);
             return Ok(());
         }
-        if let Self::WorstDriver(setup) = self {
+        if let Self::WorstDriver(setup) | Self::OldRules(_, setup) = self {
             return setup.set(name, value);
         }
         if name == CLIENT && self.has_servers() {
@@ -320,7 +348,7 @@ impl Setup {
     }
 
     pub(crate) fn all(&self) -> Vec<(&'static str, String)> {
-        let (setup, client) = match self.without_worst_driver() {
+        let (setup, client) = match self.inner() {
             Self::WholeClients(setup) => (&**setup, "whole"),
             setup => (setup, "parts"),
         };
@@ -329,6 +357,7 @@ impl Setup {
             all.push((CLIENT, client.into()));
         }
         all.push((DRIVER, if self.has_worst_driver() { "worst" } else { "prompt" }.into()));
+        all.push((rules::SETTING, self.rules().to_string()));
         all
     }
 
@@ -338,6 +367,7 @@ impl Setup {
 
     pub(crate) fn validate(&self) -> Result<(), Error> {
         Kind::find(self.kind().name())?;
+        rules::parse(&self.rules().to_string())?;
         of_any_setup!(self, config => config.validate(), otherwise Ok(()))
     }
 
@@ -349,7 +379,7 @@ impl Setup {
             Self::Cluster(config) => config.machines(),
             Self::Revision(config) => config.raft.machines(),
             Self::RevisionExtras(extras) => extras.raft.machines(),
-            Self::WholeClients(setup) | Self::WorstDriver(setup) => setup.machines(),
+            Self::WholeClients(setup) | Self::WorstDriver(setup) | Self::OldRules(_, setup) => setup.machines(),
         }
     }
 
@@ -358,7 +388,7 @@ impl Setup {
         match self {
             Self::Revision(config) => config.consumers + config.watchers,
             Self::RevisionExtras(extras) => extras.extra_clients(),
-            Self::WorstDriver(setup) => setup.extra_clients(),
+            Self::WorstDriver(setup) | Self::OldRules(_, setup) => setup.extra_clients(),
             _ => 0,
         }
     }
@@ -374,7 +404,7 @@ impl Setup {
 
 /// Creates the machines and clients of a world. `config` must be valid, so that this build has its kind.
 pub(crate) fn scene(config: &Config) -> Box<dyn Scene> {
-    match config.setup.without_worst_driver() {
+    match config.setup.inner() {
         Setup::Raft(group) => Box::new(raft::Group::new(config, group)),
         #[cfg(feature = "all-kinds")]
         Setup::Sentinel(settings) => Box::new(sentinel::SentinelScene::new(config, settings, false)),

@@ -36,6 +36,7 @@
 //!
 //! let mut world = World::from_script(
 //!     "raft
+//!      rules 4
 //!      nodes 3
 //!      seed 7
 //!      until leader != none within 1s
@@ -109,6 +110,7 @@ mod random;
 mod recorder;
 mod redis;
 mod revision;
+mod rules;
 mod scene;
 mod script;
 mod sentinel;
@@ -152,13 +154,13 @@ pub use revision::action::{Change, ClientAction, RevisionAction};
 pub use revision::config::BrokenRevision;
 pub use revision::config::{RevisionConfig, RevisionExtras};
 pub use revision::view::{KeyView, LeaseView, StoreView};
+pub use rules::RULES_VERSION;
 pub use script::{Failure, Report};
 pub use sentinel::action::SentinelAction;
 #[cfg(feature = "broken-rules")]
 pub use sentinel::config::BrokenSentinel;
 pub use sentinel::config::SentinelConfig;
 pub use sentinel::view::SentinelView;
-pub use stamp::RULES_VERSION;
 pub use storm::{Outcome as StormOutcome, Storm, storm};
 pub use time::{MILLISECOND, SECOND, Time, parse_time, print_time};
 pub use view::{ClientView, Link, MachineView, RuleView, Slow, StateView, View};

@@ -12,6 +12,7 @@ use crate::config::Config;
 use crate::error::Error;
 use crate::kind::Kind;
 use crate::predicate::Predicate;
+use crate::rules;
 use crate::stamp::{Checksum, Stamp, hash_mismatch};
 use crate::time::{Time, parse_time, print_time};
 use crate::world::{Moment, World};
@@ -74,6 +75,10 @@ pub(crate) struct Script {
     checks_violations: bool,
     /// The checksum of the lines parsed so far.
     checksum: Checksum,
+    /// Whether the script has the setting `rules`.
+    names_rules: bool,
+    /// The version in the script's stamp. It applies to an edited script too.
+    stamped_rules: Option<u32>,
 }
 
 const TEXTS: [&str; 5] = ["title", "say", "question", "option", "answer-is"];
@@ -92,6 +97,8 @@ impl Script {
             leading_texts: 0,
             checks_violations: false,
             checksum: Checksum::default(),
+            names_rules: false,
+            stamped_rules: None,
         };
         for (line_number, line) in quorate::text::lines(text) {
             script.add_line(line, line_number).map_err(|error| match error {
@@ -113,6 +120,15 @@ impl Script {
         Ok(script)
     }
 
+    /// Returns the version of the rules under which the script runs.
+    pub(crate) fn rules(&self) -> u32 {
+        let has_steps = self.steps.iter().any(|(_, step)| !matches!(step, Step::Text { .. }));
+        match self.names_rules {
+            true => self.config.setup.rules(),
+            false => rules::implied(self.stamped_rules, has_steps),
+        }
+    }
+
     /// Parses a line, and the stamp that follows the time in the last line of a saved run.
     fn add_line(&mut self, line: &str, number: usize) -> Result<(), Error> {
         let is_end = |(moment, _): &(&str, &str)| matches!(words_of(moment)[..], ["at", _]);
@@ -124,6 +140,7 @@ impl Script {
         self.parse_line(moment, number)?;
         let stamp = stamp.split_once(" #").map_or(stamp, |(stamp, _)| stamp.trim_end());
         let stamp = Stamp::parse(stamp).map_err(|reason| Error::Script { line: number, reason })?;
+        self.stamped_rules = Some(stamp.rules);
         if stamp.covers(self.checksum) {
             self.steps.push((number, Step::Stamp(stamp)));
         }
@@ -144,6 +161,7 @@ impl Script {
             }
             [name, value] | [name, value, "#", ..] if self.config.all().iter().any(|(known, _)| known == name) => {
                 self.check_no_steps_yet(number)?;
+                self.names_rules |= *name == rules::SETTING;
                 return self.config.set(name, value);
             }
             // A moment, followed by the step to run at that moment.
@@ -408,7 +426,7 @@ impl Run {
                     Some(_) => {}
                 }
             }
-            Step::Stamp(stamp) => stamp.check(world.state_hash())?,
+            Step::Stamp(stamp) => stamp.check(world.state_hash(), world.rules())?,
             Step::Text { .. } => {}
         }
         Ok(())

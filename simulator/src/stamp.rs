@@ -9,15 +9,12 @@ use alloc::string::String;
 use core::fmt;
 
 use crate::hash::Hasher;
-
-/// The version of the simulation's rules. It increases when a corrected rule or a new default changes the run that a
-/// script describes.
-pub const RULES_VERSION: u32 = 3;
+use crate::rules::RULES_VERSION;
 
 /// The rules version and the final state hash of a saved run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Stamp {
-    rules: u32,
+    pub(crate) rules: u32,
     state_hash: u64,
     /// Distinguishes an edited script, which may end in any state, from a changed run.
     checksum: u64,
@@ -25,11 +22,11 @@ pub(crate) struct Stamp {
 
 impl Stamp {
     /// Returns the stamp for `script`, which is the text up to the stamp.
-    pub(crate) fn new(script: &str, state_hash: u64) -> Self {
+    pub(crate) fn new(script: &str, rules: u32, state_hash: u64) -> Self {
         let mut checksum = Checksum::default();
         quorate::text::lines(script).for_each(|(_, line)| checksum.add_line(line));
         Self {
-            rules: RULES_VERSION,
+            rules,
             state_hash,
             checksum: checksum.0.finish(),
         }
@@ -57,14 +54,14 @@ impl Stamp {
     }
 
     /// Compares the end of a replay with the end of the saved run. The error is the notice for the report.
-    pub(crate) fn check(&self, found: u64) -> Result<(), String> {
+    pub(crate) fn check(&self, found: u64, used_rules: u32) -> Result<(), String> {
         let Self { rules, state_hash, .. } = *self;
         if found == state_hash {
             return Ok(());
         }
         Err(format!(
             "this run has changed since it was saved: it ended with the hash {state_hash:016x} under version {rules} of the rules, \
-             and ends with {found:016x} under version {RULES_VERSION}"
+             and ends with {found:016x} under version {used_rules}"
         ))
     }
 }

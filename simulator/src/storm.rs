@@ -8,7 +8,7 @@ use crate::action::Action;
 use crate::config::Config;
 use crate::error::Error;
 use crate::invariant::Violation;
-use crate::kind::Kind;
+use crate::kind::{Kind, Setup};
 use crate::network::{Address, Selector};
 use crate::random::Random;
 use crate::time::{MILLISECOND, SECOND, Time, print_time};
@@ -206,6 +206,13 @@ pub(crate) fn heal_and_recover(world: &mut World) -> bool {
         world.run_while_right(world.now() + 50 * MILLISECOND);
     }
     false
+}
+
+/// Gives two seeds in five the complete Redis client. The others test the router or discovery alone.
+pub(crate) fn choose_redis_client(config: &mut Config) {
+    if config.seed % 5 >= 3 {
+        config.setup = Setup::WholeClients(config.setup.clone().into());
+    }
 }
 
 /// The actions that start a fault, and the action that ends it.

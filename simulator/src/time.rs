@@ -17,9 +17,9 @@ pub(crate) const END_OF_TIME: Time = 1 << 60;
 /// The longest delay in an action.
 pub(crate) const MAX_DELAY: Time = 1_000_000_000 * SECOND;
 
-/// Parses a whole number with a unit, such as `150ms`, `2s` or `30us`, into microseconds.
+/// Parses a number with a unit, such as `150ms`, `1.5s` or `30us`, and rounds it to microseconds.
 pub fn parse_time(text: &str) -> Option<Time> {
-    let digits = text.find(|c: char| !c.is_ascii_digit())?;
+    let digits = text.find(|c: char| !c.is_ascii_digit() && c != '.')?;
     let (number, unit) = text.split_at(digits);
     let scale = match unit {
         "us" => 1,
@@ -27,7 +27,15 @@ pub fn parse_time(text: &str) -> Option<Time> {
         "s" => SECOND,
         _ => return None,
     };
-    number.parse::<Time>().ok()?.checked_mul(scale)
+    let (whole, fraction) = number.split_once('.').unwrap_or((number, "0"));
+    if fraction.contains('.') {
+        return None;
+    }
+    // Later digits cannot change the result.
+    let fraction = &fraction[..fraction.len().min(7)];
+    let divisor = Time::pow(10, fraction.len() as u32);
+    let rest = (fraction.parse::<Time>().ok()? * scale + divisor / 2) / divisor;
+    whole.parse::<Time>().ok()?.checked_mul(scale)?.checked_add(rest)
 }
 
 /// Formats a time in the largest unit that represents it exactly.

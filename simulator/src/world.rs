@@ -17,6 +17,7 @@ use crate::operation::Operation;
 use crate::payload::MessageKind;
 use crate::predicate::Predicate;
 use crate::recorder::Recorder;
+use crate::rules;
 use crate::script::{Report, Run, Script};
 use crate::stamp::Stamp;
 use crate::time::{Time, print_time};
@@ -117,12 +118,19 @@ impl World {
 
     /// Creates a watched world from a script. Call [`run`](Self::run) to execute the script's steps.
     ///
+    /// A saved run keeps its version of the [rules](Self::rules). Any other script that has steps runs under version 3,
+    /// unless it has the setting `rules`.
+    ///
     /// # Errors
     /// [`Error::Script`], with the line number; [`Error::InvalidConfig`]; [`Error::BrokenRulesAbsent`] if the script
     /// breaks a rule and the feature `broken-rules` is off.
     pub fn from_script(text: &str) -> Result<Self, Error> {
         let script = Script::parse(text)?;
-        let mut world = Self::watched(script.config.clone(), true)?;
+        let mut config = script.config.clone();
+        config.setup.set_rules(script.rules());
+        let mut world = Self::watched(config, true)?;
+        // Programs match on the setup, so it has only the settings that the script names.
+        world.config = script.config.clone();
         world.run = Some(Run::new(script));
         Ok(world)
     }
@@ -210,6 +218,15 @@ impl World {
     /// Returns the report for the script's lines that have run so far.
     pub fn report(&self) -> Report {
         self.run.as_ref().map(|run| run.report(self)).unwrap_or_default()
+    }
+
+    /// Returns the [`report`](Self::report) as text. If the world has old [rules](Self::rules), a line before the
+    /// summary says so.
+    pub fn report_text(&self) -> String {
+        let mut text = self.report().to_string();
+        let summary = text.rfind('\n').map_or(0, |end| end + 1);
+        text.insert_str(summary, &rules::notice(self.rules()));
+        text
     }
 
     /// Returns whether no event is due at the current time.
@@ -399,6 +416,12 @@ impl World {
         &self.config
     }
 
+    /// Returns the version of the world's rules. Only [`RULES_VERSION`](crate::RULES_VERSION) runs the machines as
+    /// today's drivers do.
+    pub fn rules(&self) -> u32 {
+        self.engine.config.setup.rules()
+    }
+
     /// Returns the virtual time, in microseconds since the world began.
     pub fn now(&self) -> Time {
         self.engine.now
@@ -508,7 +531,7 @@ impl World {
 
     /// Returns the script that leads to this moment.
     ///
-    /// Its last line records [`RULES_VERSION`](crate::RULES_VERSION) and the state hash. If the unedited script later
+    /// Its last line records the version of the rules and the state hash. If the unedited script later
     /// ends in another state, the [`Report`] has a failure for it.
     ///
     /// A world that was [created from a script](Self::from_script) and has not advanced since returns that script, so
@@ -554,7 +577,7 @@ impl World {
         }
         let end = print_moment(self.engine.now, self.engine.events, self.is_settled());
         script += &format!("at {end}");
-        let stamp = Stamp::new(&script, self.state_hash());
+        let stamp = Stamp::new(&script, self.rules(), self.state_hash());
         script + &format!("{stamp}\n")
     }
 }

@@ -329,8 +329,7 @@ fn with_unknown_databases_a_migration_is_completed_and_the_owner_is_told_first()
             (fix(&nodes), "keys of 7: a -> b"),
             (fix_with_databases(&nodes, 16), "keys of 7 in 16: a -> b"),
         ] {
-            let mut expected = vec!["epochs 3"];
-            expected.extend((owner_keys > 0).then_some(keys));
+            let mut expected = vec!["epochs 3", keys];
             expected.extend([
                 "a: CLUSTER SETSLOT 7 NODE B",
                 "b: CLUSTER SETSLOT 7 NODE B",
@@ -445,6 +444,7 @@ fn who_takes_over_from_a_node_that_was_replaced_is_told_of_the_owner_first() {
         fixed(&nodes),
         [
             "b: CLUSTER SETSLOT 7 NODE A",
+            "epochs 2",
             "keys of 7: b -> a",
             "a: CLUSTER SETSLOT 7 NODE A",
             "b: CLUSTER SETSLOT 7 STABLE",
@@ -454,14 +454,25 @@ fn who_takes_over_from_a_node_that_was_replaced_is_told_of_the_owner_first() {
 }
 
 #[test]
-fn slots_of_which_no_key_moves_are_closed_first() {
+fn importers_learn_all_owners_before_keys_move() {
     let mut nodes = [node("a", 0..8192), node("b", 8192..16384)];
-    nodes[1].importing.extend([(7, "A".into()), (8, "A".into())]);
-    nodes[1].keys.push((7, 1));
-    nodes[0].keys.extend([(7, 1), (8, 1)]);
+    nodes[1].importing.extend([(7, "A".into()), (8, "OLD".into())]);
     let steps = fixed(&nodes);
     let place = |wanted: &str| steps.iter().position(|step| step == wanted).expect(wanted);
-    assert!(place("b: CLUSTER SETSLOT 8 STABLE") < place("keys of 7: b -> a"));
+    assert!(place("b: CLUSTER SETSLOT 8 NODE A") < place("keys of 7: b -> a"));
+}
+
+#[test]
+fn a_second_owner_is_drained_although_it_was_counted_empty() {
+    let steps = fixed(&[node("a", 0..8193), node("b", 8192..16384)]);
+    assert!(steps.contains(&"keys of 8192: b -> a".to_string()), "{steps:?}");
+}
+
+#[test]
+fn a_fix_that_cannot_refuse_leaves_a_move_to_a_missing_node_open() {
+    let mut nodes = [node("a", 0..16384)];
+    nodes[0].migrating.push((7, "MISSING".into()));
+    assert_eq!(fix(&nodes), []);
 }
 
 #[test]
@@ -472,6 +483,7 @@ fn a_slot_that_only_one_side_opened_stays_with_its_owner() {
     assert_eq!(
         fixed(&nodes),
         [
+            "keys of 7: b -> a",
             "a: CLUSTER SETSLOT 7 NODE A",
             "b: CLUSTER SETSLOT 7 STABLE",
             "b: CLUSTER SETSLOT 7 NODE A",

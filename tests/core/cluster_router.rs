@@ -207,6 +207,30 @@ fn ask_goes_behind_asking_in_one_write_and_changes_nothing() {
 }
 
 #[test]
+fn a_command_outlasts_two_seconds_of_redirects_in_a_circle() {
+    for (ends_at, expected) in [(2_000, Ok(ok())), (u64::MAX, Err(RouteError::TooManyRedirects(16)))] {
+        let (mut router, mut now) = (ready(config()), 0);
+        router.submit(&["SET", "foo", "1"], now).unwrap();
+        let result = loop {
+            match router.poll() {
+                Some(RouterOutput::Send { id, .. }) if now >= ends_at => router.reply(id, ok(), now).unwrap(),
+                Some(RouterOutput::Send { id, node, .. }) => {
+                    let other = if node.host == "a" { "b" } else { "a" };
+                    router.reply(id, error(&format!("MOVED 12182 {other}:1")), now).unwrap();
+                }
+                Some(RouterOutput::Done { reply, .. }) => break reply,
+                Some(_) => {}
+                None => {
+                    now = router.next_tick_ms().unwrap();
+                    router.tick(now);
+                }
+            }
+        };
+        assert_eq!(result, expected);
+    }
+}
+
+#[test]
 fn redirects_end() {
     let mut router = ready(RouterConfig {
         max_redirects: 3,

@@ -28,7 +28,7 @@ debug = false
 PROGRAM = """
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> Result<(), quorate_tokio::Error> {
-    let redis = quorate_tokio::connect(&std::env::args().nth(1).unwrap())?;
+    let redis = quorate_tokio::Redis::connect(&std::env::args().nth(1).unwrap())?;
     println!("{}", redis.call(&["INCR", "visits"]).await?);
     Ok(())
 }

@@ -7,6 +7,7 @@ import pickle
 import random
 import re
 import socket
+import subprocess
 import sys
 import time
 
@@ -427,3 +428,36 @@ def test_an_action_can_wait_for_a_request(redis_server):
         client.incr("n")
     with pytest.raises(SimError, match="request 3: crash 1"):
         redis_server.after(0, "request 0: crash 1")
+
+
+def test_the_worlds_own_clients_are_a_storms_workload():
+    assert storm("sentinel", lambda servers: servers.advance("40s"), seeds=3, clients=2) is None
+
+
+def test_servers_run_until_closed_even_without_a_reference():
+    program = (
+        "import gc, redis, time; from quorate.testing import Servers\n"
+        "url = Servers('redis').url; gc.collect(); time.sleep(0.3); assert redis.from_url(url).ping()"
+    )
+    subprocess.run([sys.executable, "-c", program], check=True, timeout=120)
+
+
+@pytest.mark.filterwarnings("ignore:.*multi-threaded:DeprecationWarning")
+def test_a_forked_process_cannot_control_or_close_the_servers(redis_server):
+    if (worker := os.fork()) == 0:
+        try:
+            with pytest.raises(KeyError), redis_server:
+                raise KeyError
+            with pytest.raises(RuntimeError):
+                redis_server.act("crash 1")
+            os._exit(7)
+        finally:
+            os._exit(0)
+    assert os.waitstatus_to_exitcode(os.waitpid(worker, 0)[1]) == 7
+    assert connect(redis_server).ping()
+
+
+def test_servers_start_at_a_frozen_date(monkeypatch):
+    monkeypatch.setattr(time, "time", lambda: 1_577_836_800)
+    with Servers("redis") as servers, connect(servers) as client:
+        assert 0 <= client.time()[0] - time.time() < 600

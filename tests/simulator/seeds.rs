@@ -65,6 +65,20 @@ fn storms_over_sentinels_that_once_found_something_find_nothing_more() {
     }
 }
 
+#[test]
+fn cluster_storms_with_rare_interleavings_recover() {
+    for (seed, situation) in [
+        (3_595, "an unowned slot is imported from a demoted master"),
+        (5_328, "a repair meets a master and its successor"),
+        (5_564, "two masters are demoted during an election"),
+        (5_831, "an importer knows no owner, although its source is one"),
+        (5_876, "a replica hears late that its master is a replica"),
+    ] {
+        let outcome = Storm::new(Kind::Cluster, seed).run().expect("a valid config");
+        assert!(outcome.is_ok(), "{situation}: {}\n{}", outcome.text(), outcome.script);
+    }
+}
+
 /// Every twelfth seed has host names, slow disks, slow loads and transactions, or repairs during outages.
 #[test]
 fn storms_over_awkward_deployments_break_nothing() {

@@ -345,7 +345,7 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
   async #story(): Promise<string> {
     const [first, ...rest] = (await loadKind(this.view)).story.split("\n") as [string, ...string[]];
     const own = [this.seed && `seed ${this.seed}`, this.nodes && `nodes ${this.nodes}`].filter(Boolean);
-    return [first, ...own, ...rest.filter((line) => !(this.seed && line.startsWith("seed ")))].join("\n");
+    return [first, "rules latest", ...own, ...rest.filter((line) => !(this.seed && line.startsWith("seed ")))].join("\n");
   }
 
   /** Opens a script, unless another was opened before it is there. What goes wrong is said. */
@@ -532,6 +532,7 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
     return html`
       ${this.#isBare ? nothing : this.#guideBar(w, session)}
       ${isBroken() ? html`<p class="broken" role="note">${w.broken}</p>` : nothing}
+      ${session.tour.oldRules ? html`<p class="hint old-rules">${this.#describe({ code: "old_rules", message: session.tour.oldRules })}</p>` : nothing}
       ${session.tour.changed ? html`<p class="broken" role="note">${this.#describe({ code: "run_changed", message: session.tour.changed })}</p>` : nothing}
       <main class="world${session.chapter ? " told" : ""}${session.subject && !session.subject.isSecondary ? " panel-first" : ""}">
         ${this.#card(w, session)}

@@ -39,6 +39,8 @@ export interface Tour {
   readonly hash: string;
   /** The engine's notice, if the run differs from the one that was saved. */
   readonly changed: string | undefined;
+  /** The engine's notice, if the run used old rules. */
+  readonly oldRules: string | undefined;
 }
 
 const titles = deferredTexts(englishTitles, "titles");
@@ -142,13 +144,15 @@ async function carryOut(lines: readonly string[], world: World, left: Way[], isW
   const tellings: { line: number; moment: Moment; way: number; panel: string | undefined }[] = [];
   const timed: string[] = [];
   const isSetting = settingLines(lines, world);
+  const [kindLine] = isSetting;
   let panel: string | undefined;
   let way = { world, why: "", from: 0 };
   for (let line = 0, next: number | undefined; ; line = next) {
     for (; line < lines.length && (isSetting.has(line) || !/^\s*[^#\s]/.test(lines[line]!)); line++) {
       const id = PANEL.exec(lines[line]!)?.[1];
       if (id) panel = id === "auto" ? undefined : id;
-      if (id || isSetting.has(line)) timed.push(compact(lines[line]!));
+      if ((id || isSetting.has(line)) && !/^\s*rules\s/.test(lines[line]!)) timed.push(compact(lines[line]!));
+      if (line === kindLine) timed.push(`rules ${world.ask("setting rules")}`);
     }
     const ahead = lines[line] ?? "";
     // A long way to a moment is gone in parts.
@@ -184,7 +188,8 @@ async function carryOut(lines: readonly string[], world: World, left: Way[], isW
   run.switchTo(ids[0]!);
   run.seekMoment(beginning);
   const changed = report.failures.find(({ line }) => HASH.test(lines[line - 1] ?? ""))?.text;
-  return { run, title: told(lines, "title"), chapters, timed: timed.join("\n"), changed, ok: report.ok, report: report.text, hash: report.hash };
+  const oldRules = /^this run used the old rules.*\n/m.exec(report.text)?.[0];
+  return { run, title: told(lines, "title"), chapters, timed: timed.join("\n"), changed, oldRules, ok: report.ok, report: report.text.replace(oldRules ?? "", ""), hash: report.hash };
 }
 
 /** Returns a line with single spaces, and without a comment at its end. */

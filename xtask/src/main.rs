@@ -17,6 +17,7 @@ mod server;
 mod stamp;
 mod step;
 mod steps;
+mod stubs;
 mod table;
 
 use std::path::PathBuf;

@@ -6,7 +6,7 @@ pub(crate) mod writer;
 
 use std::time::Instant;
 
-use quorate::resp::encode_command;
+use quorate::resp::try_encode_command;
 use quorate_tokio::Redis;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::runtime::{Builder, Runtime};
@@ -103,7 +103,7 @@ where
         let commands = &*vec![command].leak();
         self.measure(workload, commands, (1, count));
         let mut request = Vec::new();
-        encode_command(command, &mut request);
+        try_encode_command(command, &mut request).expect("the command has a name");
         let length = self.runtime.block_on(peers::reply_length(socket, &request));
         let mut bare = async || {
             for _ in 0..count {

@@ -62,7 +62,7 @@ pub(super) async fn standalone() -> (Redis, RedisRs<MultiplexedConnection>, TcpS
     let port = variable("QUORATE_REDIS_PORT");
     let url = format!("redis://127.0.0.1:{port}");
     let theirs = multiplexed(redis::Client::open(url.as_str()).expect("a URL")).await;
-    let ours = quorate_tokio::connect(&url).expect("a URL");
+    let ours = quorate_tokio::Redis::connect(&url).expect("a URL");
     (ours, theirs, socket(&port).await)
 }
 
@@ -95,7 +95,7 @@ pub(super) async fn with_tls() -> (Redis, RedisRs<MultiplexedConnection>, TlsStr
 pub(super) async fn cluster() -> (Redis, RedisRs<ClusterConnection>) {
     let address = format!("127.0.0.1:{}", variable("QUORATE_CLUSTER_PORT"));
     let theirs = ClusterClient::new([format!("redis://{address}")]).expect("a URL");
-    let ours = quorate_tokio::connect(&format!("redis-cluster://{address}")).expect("a URL");
+    let ours = quorate_tokio::Redis::connect(&format!("redis-cluster://{address}")).expect("a URL");
     (ours, RedisRs(theirs.get_async_connection().await.expect("a cluster")))
 }
 

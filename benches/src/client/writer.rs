@@ -21,7 +21,7 @@ pub(crate) fn run(client: &str, ports: &str, key: &str) {
     runtime.block_on(async {
         if client == "quorate" {
             let url = format!("redis-cluster://{}?timeout_ms=1000", addresses.join(","));
-            let redis = quorate_tokio::connect(&url).expect("a URL");
+            let redis = quorate_tokio::Redis::connect(&url).expect("a URL");
             let write = |redis: quorate_tokio::Redis| async move { _ = redis.call(&["INCR", key]).await };
             return repeat(|| write(redis.clone())).await;
         }

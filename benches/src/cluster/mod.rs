@@ -13,7 +13,7 @@ use std::hint::black_box;
 use quorate::cluster::{
     Address, ReadPolicy, ReadRouter, SlotMap, group_by_slot, key_slots, key_slots_into, merge, plan,
 };
-use quorate::resp::{Decoder, Value, encode_command};
+use quorate::resp::{Decoder, Value, try_encode_command};
 use redis::cluster::NodeAddress;
 use redis::cluster_read_routing::{ClusterTopology, Shard};
 use redis::cluster_routing::Slot;
@@ -109,7 +109,7 @@ impl Bench {
             let plan = plan(black_box(&argv), &self.map, &mut reads).expect("a plan");
             let replies = plan.parts.iter().map(|part| {
                 out.clear();
-                encode_command(&part.argv(&argv), &mut out);
+                try_encode_command(&part.argv(&argv), &mut out).expect("the command has a name");
                 black_box(&out);
                 Some(Value::Array(part.keys.iter().map(|_| Value::Null).collect()))
             });

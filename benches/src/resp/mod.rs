@@ -11,7 +11,7 @@ use std::hint::black_box;
 
 use bytes::BytesMut;
 use peers::{Codec, Quorate, QuorateTape, RedisRs, Resp2Bytes, Resp2Owned, Resp3Bytes, Resp3Owned};
-use quorate::resp::{Prefix, encode_command, encode_pipeline};
+use quorate::resp::{Prefix, encode_pipeline, try_encode_command};
 use redis_protocol::resp2::{decode::decode_range as range2, encode::extend_encode_borrowed, types::BorrowedFrame};
 use redis_protocol::resp3::decode::complete::decode_range as range3;
 
@@ -136,7 +136,7 @@ fn encode() {
     };
     let ours = |set: &[&[u8]; 3]| {
         let mut out = Vec::new();
-        encode_command(set, &mut out);
+        try_encode_command(set, &mut out).expect("the command has a name");
         out
     };
     let theirs = |[name, key, value]: &[&[u8]; 3]| {

@@ -76,18 +76,20 @@
  *         does.
  *     quorate_cluster_create_meeting_at - Plans a cluster like quorate_cluster_create, with an explicit address for
  *         `CLUSTER MEET`.
- *     quorate_cluster_reshard - Plans a live move of `slots` slots to the primary with the node ID `to`, as
+ *     quorate_cluster_reshard_checked - Plans a live move of `slots` slots to the primary with the node ID `to`, as
  *         `redis-cli --cluster reshard` does.
- *     quorate_cluster_move_slot - Plans a live move of `slot` to the primary with the node ID `to`.
- *     quorate_cluster_rebalance - Plans the slot moves that give each primary its weighted share, as `redis-cli
- *         --cluster rebalance` does.
+ *     quorate_cluster_reshard - A failover during this plan can delete keys.
+ *     quorate_cluster_move_slot_checked - Plans a live move of `slot` to the primary with the node ID `to`.
+ *     quorate_cluster_move_slot - A failover during this plan can delete keys.
+ *     quorate_cluster_rebalance_checked - Plans the slot moves that give each primary its weighted share, as
+ *         `redis-cli --cluster rebalance` does.
+ *     quorate_cluster_rebalance - A failover during this plan can delete keys.
  *     quorate_cluster_migrate - Plans an atomic migration of the slots from `first` to `last`, inclusive, to the
  *         primary with the node ID `to`.
  *     quorate_cluster_migration_over - Parses the RESP-encoded reply to a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, the
  *         `len` bytes at `reply`.
- *     quorate_cluster_fix - Plans a repair from each primary's report of its own slots.
- *     quorate_cluster_fix_with_databases - Plans a repair like quorate_cluster_fix, for a cluster with `databases`
- *         databases (0 if unknown).
+ *     quorate_cluster_fix - This plan can leave the keys of other databases than 0 out of reach.
+ *     quorate_cluster_fix_with_databases - Plans a repair from each primary's report of its own slots.
  *     quorate_cluster_try_fix - Plans a repair like quorate_cluster_fix_with_databases, with an option to force it.
  *
  * Sharded pub/sub subscriptions that follow their slots.
@@ -1643,6 +1645,7 @@ typedef struct quorate_cluster_router_config {
     uint32_t reads;
     /**
      * The maximum number of redirects to follow for a command. Default 16, as in redis-py, node-redis and ioredis.
+     * From the fourth on, a `MOVED` waits like a retry, so the default outlasts a circle of two seconds.
      */
     uint32_t max_redirects;
     /**
@@ -2310,10 +2313,28 @@ enum quorate_status quorate_cluster_create_meeting_at(const struct quorate_clust
  * in proportion to its slot count, lowest slots first. Writes the plan to `steps`; free it with
  * quorate_cluster_steps_free.
  *
+ * `databases` is as in quorate_cluster_steps_with_databases. Each move has the checks of
+ * quorate_cluster_steps_with_owner_checks.
+ *
  * Returns QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF or QUORATE_ERR_NO_SLOTS for invalid arguments. Returns
  * QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED if the cluster needs a repair
  * first. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
  */
+enum quorate_status quorate_cluster_reshard_checked(const struct quorate_cluster_map *map,
+                                                    uint16_t slots,
+                                                    const char *to,
+                                                    const char *const *from,
+                                                    size_t count,
+                                                    uint32_t databases,
+                                                    struct quorate_cluster_steps **steps,
+                                                    char *error,
+                                                    size_t cap);
+
+/**
+ * A failover during this plan can delete keys. Deprecated: use quorate_cluster_reshard_checked, which is the same
+ * with owner checks and the number of databases.
+ */
+QUORATE_DEPRECATED("can lose keys; use quorate_cluster_reshard_checked")
 enum quorate_status quorate_cluster_reshard(const struct quorate_cluster_map *map,
                                             uint16_t slots,
                                             const char *to,
@@ -2327,9 +2348,25 @@ enum quorate_status quorate_cluster_reshard(const struct quorate_cluster_map *ma
  * Plans a live move of `slot` to the primary with the node ID `to`. Writes the plan to `steps`; free it with
  * quorate_cluster_steps_free.
  *
+ * `databases` is as in quorate_cluster_steps_with_databases. Each move has the checks of
+ * quorate_cluster_steps_with_owner_checks.
+ *
  * Returns QUORATE_ERR_SLOT_UNASSIGNED if the slot has no owner. Other errors and `error` are as in
- * quorate_cluster_reshard.
+ * quorate_cluster_reshard_checked.
  */
+enum quorate_status quorate_cluster_move_slot_checked(const struct quorate_cluster_map *map,
+                                                      uint16_t slot,
+                                                      const char *to,
+                                                      uint32_t databases,
+                                                      struct quorate_cluster_steps **steps,
+                                                      char *error,
+                                                      size_t cap);
+
+/**
+ * A failover during this plan can delete keys. Deprecated: use quorate_cluster_move_slot_checked, which is the same
+ * with owner checks and the number of databases.
+ */
+QUORATE_DEPRECATED("can lose keys; use quorate_cluster_move_slot_checked")
 enum quorate_status quorate_cluster_move_slot(const struct quorate_cluster_map *map,
                                               uint16_t slot,
                                               const char *to,
@@ -2343,9 +2380,27 @@ enum quorate_status quorate_cluster_move_slot(const struct quorate_cluster_map *
  * primary deviates from its share by more than `threshold` percent; redis-cli's default is 2, and with 0 nothing
  * moves. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
  *
+ * `databases` is as in quorate_cluster_steps_with_databases. Each move has the checks of
+ * quorate_cluster_steps_with_owner_checks.
+ *
  * Returns QUORATE_ERR_INVALID_WEIGHT if a weight is negative or not finite, or all weights are 0. Other errors and
- * `error` are as in quorate_cluster_reshard.
+ * `error` are as in quorate_cluster_reshard_checked.
  */
+enum quorate_status quorate_cluster_rebalance_checked(const struct quorate_cluster_map *map,
+                                                      const struct quorate_cluster_weight *weights,
+                                                      size_t count,
+                                                      uint8_t use_empty,
+                                                      float threshold,
+                                                      uint32_t databases,
+                                                      struct quorate_cluster_steps **steps,
+                                                      char *error,
+                                                      size_t cap);
+
+/**
+ * A failover during this plan can delete keys. Deprecated: use quorate_cluster_rebalance_checked, which is the same
+ * with owner checks and the number of databases.
+ */
+QUORATE_DEPRECATED("can lose keys; use quorate_cluster_rebalance_checked")
 enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *map,
                                               const struct quorate_cluster_weight *weights,
                                               size_t count,
@@ -2364,7 +2419,7 @@ enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *
  * The last steps send the new owner an `EXISTS`, which it answers with `MOVED` if the slots did not arrive.
  *
  * Returns QUORATE_ERR_NO_SLOTS if the target already owns all the slots. Other errors and `error` are as in
- * quorate_cluster_reshard.
+ * quorate_cluster_reshard_checked.
  */
 enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *map,
                                             uint16_t first,
@@ -2386,22 +2441,24 @@ enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *ma
 enum quorate_status quorate_cluster_migration_over(const uint8_t *reply, size_t len, bool *over);
 
 /**
- * Plans a repair from each primary's report of its own slots. The plan closes open slots, assigns unowned slots, and
- * gives each doubly owned slot to one node. No step loses a key: the chosen owner receives the keys of all other
- * nodes.
- *
- * `nodes` has the reports of `count` primaries. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
- *
- * Returns QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan
- * could lose its keys. Returns QUORATE_ERR_NODE_TWICE if two nodes have the same address or ID.
+ * This plan can leave the keys of other databases than 0 out of reach. Deprecated: use
+ * quorate_cluster_fix_with_databases, which is the same with the number of databases.
  */
+QUORATE_DEPRECATED("can hide keys; use quorate_cluster_fix_with_databases")
 enum quorate_status quorate_cluster_fix(const struct quorate_cluster_node_slots *nodes,
                                         size_t count,
                                         struct quorate_cluster_steps **steps);
 
 /**
- * Plans a repair like quorate_cluster_fix, for a cluster with `databases` databases (0 if unknown). See
- * quorate_cluster_steps_with_databases.
+ * Plans a repair from each primary's report of its own slots. The plan closes open slots, assigns unowned slots, and
+ * gives each doubly owned slot to one node. Key counts only choose the owner: it receives the keys of every node
+ * that owns or imports the slot, even of one that was counted empty.
+ *
+ * `nodes` has the reports of `count` primaries. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
+ * `databases` is as in quorate_cluster_steps_with_databases.
+ *
+ * Returns QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan
+ * could lose its keys. Returns QUORATE_ERR_NODE_TWICE if two nodes have the same address or ID.
  */
 enum quorate_status quorate_cluster_fix_with_databases(const struct quorate_cluster_node_slots *nodes,
                                                        size_t count,
@@ -2412,7 +2469,7 @@ enum quorate_status quorate_cluster_fix_with_databases(const struct quorate_clus
  * Plans a repair like quorate_cluster_fix_with_databases, with an option to force it. If `force` is non-zero, the plan
  * gives up the keys of missing primaries.
  *
- * Returns the errors of quorate_cluster_fix. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+ * Returns the same errors. Unless `error` is NULL, the reason is then written to its `cap` bytes,
  * NUL-terminated.
  */
 enum quorate_status quorate_cluster_try_fix(const struct quorate_cluster_node_slots *nodes,

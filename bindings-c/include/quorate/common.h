@@ -42,6 +42,15 @@
 #define QUORATE_VERSION_OF(major, minor, patch) (((major) << 16) | ((minor) << 8) | (patch))
 #define QUORATE_VERSION_NUMBER QUORATE_VERSION_OF(QUORATE_VERSION_MAJOR, QUORATE_VERSION_MINOR, QUORATE_VERSION_PATCH)
 
+/* Define QUORATE_WARN_DEPRECATED to get a warning for each call of a deprecated function. */
+#if defined(QUORATE_WARN_DEPRECATED) && defined(__GNUC__)
+#define QUORATE_DEPRECATED(note) __attribute__((deprecated(note)))
+#elif defined(QUORATE_WARN_DEPRECATED) && defined(_MSC_VER)
+#define QUORATE_DEPRECATED(note) __declspec(deprecated(note))
+#else
+#define QUORATE_DEPRECATED(note)
+#endif
+
 /**
  * The result of a call: 0 is success, a positive status means "no result yet", and a negative one is an error.
  *
@@ -503,7 +512,7 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_INVALID_STATE = -520,
     /**
-     * A membership change was reported as applied, but was not passed to the node.
+     * Never returned: a membership change that is not passed to the node is declined.
      */
     QUORATE_ERR_CONF_CHANGE_SKIPPED = -521,
     /**

@@ -1504,9 +1504,10 @@ enum quorate_status quorate_revision_gateway_of_store(const struct quorate_revis
  * `timeout_ms` is the request timeout in milliseconds (typically 5,000). Serializable reads are cached for `cache_ms`
  * milliseconds (typically 1,000); 0 disables the cache.
  *
- * It knows no addresses, so it sends `Host: localhost`, and its member list names the real members. Prefer
- * quorate_revision_gateway_of_proxy_at.
+ * It knows no addresses, so it sends `Host: localhost`, and its member list names the real members.
+ * Deprecated: use quorate_revision_gateway_of_proxy_at.
  */
+QUORATE_DEPRECATED("use quorate_revision_gateway_of_proxy_at")
 enum quorate_status quorate_revision_gateway_of_proxy(uint32_t members,
                                                       uint64_t timeout_ms,
                                                       uint64_t cache_ms,

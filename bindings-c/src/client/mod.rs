@@ -76,7 +76,7 @@ pub unsafe extern "C" fn quorate_client_new(
 ) -> quorate_status {
     // SAFETY: the header requires that `url` is NULL or a C string, `client` is NULL or writable, and `error` is NULL
     // or has `cap` writable bytes.
-    boundary::status(|| unsafe { make(client, (error, cap), || Ok(config_of(read(url)?).map(Client::new))) })
+    boundary::status(|| unsafe { make(client, (error, cap), || Ok(config_of(read(url)?).map(new_client))) })
 }
 
 /// Creates a client like quorate_client_new, which asks for its credentials with QUORATE_CLIENT_CREDENTIALS_NEEDED.
@@ -93,17 +93,19 @@ pub unsafe extern "C" fn quorate_client_new_with_provider(
     boundary::status(|| unsafe {
         make(client, (error, cap), || {
             let config = config_of(read(url)?).and_then(Config::with_credential_provider);
-            Ok(config.map(Client::new))
+            Ok(config.map(new_client))
         })
     })
 }
 
 fn config_of(url: &str) -> Result<Config, UrlError> {
-    // The process's id is mixed in because a forked child inherits the hasher's keys.
-    let random = RandomState::new().hash_one(std::process::id());
-    let mut config = Config::from_url(url)?.with_tls(false, false)?.for_driver(random);
+    Config::from_url(url)?.with_tls(false, false)
+}
+
+fn new_client(mut config: Config) -> Client {
     config.explains_timeouts = true;
-    Ok(config)
+    // The process's id is mixed in because a forked child inherits the hasher's keys.
+    Client::with_seed(config, RandomState::new().hash_one(std::process::id()))
 }
 
 /// Writes the client's next output to `output`. Call this after every input, until it returns QUORATE_NOTHING, which

@@ -4,7 +4,7 @@ use core::ffi::c_char;
 use core::ptr::null;
 
 use quorate::cluster::{MergeError, Plan, PlanError, ReadPolicy, ReadRouter, SlotMap, merge, plan};
-use quorate::resp::encode_command;
+use quorate::resp::write_command;
 
 use super::address::quorate_cluster_address;
 use super::map::{quorate_cluster_map, quorate_cluster_map_node, with_views};
@@ -188,7 +188,7 @@ impl Planned {
         let (mut texts, mut wire) = (Texts::default(), Vec::new());
         let mut ends = Vec::with_capacity(plan.parts.len());
         for part in &plan.parts {
-            encode_command(&part.argv(args), &mut wire);
+            write_command(&part.argv(args), &mut wire);
             ends.push(wire.len());
         }
         // Parts for the same node are adjacent, so each address is stored once.

@@ -1,7 +1,7 @@
 //! Sharded pub/sub subscriptions that follow their slots.
 
 use quorate::cluster::{ShardSubscriptions, SubscriptionOutput};
-use quorate::resp::encode_command;
+use quorate::resp::write_command;
 
 use super::address::quorate_cluster_address;
 use super::map::quorate_cluster_map;
@@ -109,7 +109,7 @@ impl Polled {
                 .into_iter()
                 .chain(self.names.iter().map(Vec::as_slice))
                 .collect();
-            encode_command(&words, &mut self.wire);
+            write_command(&words, &mut self.wire);
         }
         quorate_cluster_subscription_output {
             kind,

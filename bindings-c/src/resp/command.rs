@@ -1,6 +1,6 @@
 //! Encoding commands, for clients.
 
-use quorate::resp::{Prefix, encode_command, encode_pipeline};
+use quorate::resp::{Prefix, encode_pipeline, write_command};
 
 use crate::boundary;
 use crate::bytes::{Checked, checked, each, quorate_buffer, quorate_bytes, slice};
@@ -81,7 +81,7 @@ pub unsafe extern "C" fn quorate_resp_encode_command(
         // SAFETY: the header requires that `buffer` is NULL or a live handle.
         let buffer = unsafe { quorate_buffer::get_mut(buffer) }?;
         buffer.check(args)?;
-        with_args(args, |args| encode_command(args, &mut buffer.bytes));
+        with_args(args, |args| write_command(args, &mut buffer.bytes));
         Ok(QUORATE_OK)
     })
 }

@@ -69,8 +69,10 @@ pub unsafe extern "C" fn quorate_revision_gateway_of_store(
 /// `timeout_ms` is the request timeout in milliseconds (typically 5,000). Serializable reads are cached for `cache_ms`
 /// milliseconds (typically 1,000); 0 disables the cache.
 ///
-/// It knows no addresses, so it sends `Host: localhost`, and its member list names the real members. Prefer
-/// quorate_revision_gateway_of_proxy_at.
+/// It knows no addresses, so it sends `Host: localhost`, and its member list names the real members.
+/// Deprecated: use quorate_revision_gateway_of_proxy_at.
+#[deprecated(note = "use quorate_revision_gateway_of_proxy_at")]
+#[expect(deprecated, reason = "it wraps the deprecated call")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_revision_gateway_of_proxy(
     members: u32,

@@ -2,7 +2,7 @@
 
 use core::ffi::c_char;
 
-use quorate::resp::encode_command;
+use quorate::resp::write_command;
 use quorate::sentinel;
 
 use super::config::read_lines;
@@ -35,7 +35,7 @@ pub unsafe extern "C" fn quorate_sentinel_driver_directives(
         let directives = directives.map_err(|failed| write_error(&failed, failed.code(), error, cap))?;
         let bytes = &mut quorate_buffer::get_mut(buffer)?.bytes;
         for words in directives {
-            encode_command(&words.iter().map(String::as_bytes).collect::<Vec<_>>(), bytes);
+            write_command(&words.iter().map(String::as_bytes).collect::<Vec<_>>(), bytes);
         }
         Ok(QUORATE_OK)
     })

@@ -2,7 +2,7 @@
 
 use core::ffi::c_char;
 
-use quorate::resp::{Bytes, encode_command};
+use quorate::resp::{Bytes, write_command};
 use quorate::sentinel::{InstanceKind, Level, LinkKind, Output};
 
 use super::config::quorate_sentinel_address;
@@ -214,7 +214,7 @@ impl Views {
         self.argv = argv;
         self.args.extend(self.argv.iter().map(|arg| quorate_bytes::of(arg)));
         let words: Vec<&[u8]> = self.argv.iter().map(|arg| &**arg).collect();
-        encode_command(&words, &mut self.wire);
+        write_command(&words, &mut self.wire);
         quorate_sentinel_send {
             link,
             wire: quorate_bytes::of(&self.wire),

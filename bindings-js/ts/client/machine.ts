@@ -221,8 +221,9 @@ export class Client {
   }
 
   /**
-   * All that there is to do, in order, in one crossing. A driver that supports Unix sockets, `tls_name` or `keepalive_ms` needs {@link drainAll}.
+   * Returns the pending outputs without the options of connections, such as `tls_name`.
    *
+   * @deprecated Use {@link drainAll}.
    * @throws {ArgumentError} once events or a credential provider have been enabled
    */
   drain(): ClientOutput[] {
@@ -232,7 +233,7 @@ export class Client {
     return outputs as ClientOutput[];
   }
 
-  /** Returns the outputs as {@link drain} does, but with events, requests for credentials, and the options of each connection. */
+  /** Returns all pending outputs in order. */
   drainAll(): AnyClientOutput[] {
     return this.drainForDriver(undefined) as AnyClientOutput[];
   }

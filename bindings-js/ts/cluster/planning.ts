@@ -195,13 +195,16 @@ export function rebalance(map: SlotMap, balance: Balance = {}): SlotMove[] {
 
 /**
  * Plans how open slots are closed, slots that nobody has are given to somebody, and slots that several have are given to one of them, from what
- * each primary says of itself, as `redis-cli --cluster fix` does. No step loses a key. A migration that both sides know of is always completed. {@members cluster::planning::try_fix}
+ * each primary says of itself, as `redis-cli --cluster fix` does. The chosen node receives the keys of all that own or import the slot. A migration that both sides know of is always completed. {@members cluster::planning::try_fix}
  *
- * @param databases As in {@link moveSlot}.
+ * @param databases As in {@link moveSlots}.
  * @param options Pass `maps`, so that a primary that is down is noticed.
  * @throws {ClusterError} `primary_unreachable` if the plan could lose the keys of a missing primary, `node_twice`
  */
+export function fix(nodes: Iterable<NodeSlots>, databases: number, options: FixOptions & { readonly maps: object }): StepInDatabases[];
+/** @deprecated Without `databases` and `maps`, the plan can lose keys. Pass both. */
 export function fix(nodes: Iterable<NodeSlots>, databases: number, options?: FixOptions): StepInDatabases[];
+/** @deprecated Without `databases` and `maps`, the plan can lose keys. Pass both. */
 export function fix(nodes: Iterable<NodeSlots>): Step[];
 export function fix(nodes: Iterable<NodeSlots>, databases = 0, options: FixOptions = {}): StepInDatabases[] {
   checkObject(options, "options");
@@ -217,14 +220,13 @@ export function fix(nodes: Iterable<NodeSlots>, databases = 0, options: FixOptio
 const named = object({ address, name: text }, ["address", "name"]);
 
 /**
- * {@summary cluster::planning::move_slot} Prefer {@link moveSlots}, which checks the move and handles a primary's last slot.
+ * {@summary cluster::planning::move_slot}
  *
  * @param others The remaining primaries.
- * @param databases How many the cluster has: what `CONFIG GET cluster-databases` says, and 1 where that says nothing. Without it, the steps move
- * database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old owner is told first, so the two nodes
- * redirect clients to each other until the next step.
+ * @deprecated A failover during the move can delete keys. Use {@link moveSlots}.
  */
 export function moveSlot(slot: number, from: NamedNode, to: NamedNode, others: Iterable<Address> | undefined, databases: number): StepInDatabases[];
+/** @deprecated A failover during the move can delete keys. Use {@link moveSlots}. */
 export function moveSlot(slot: number, from: NamedNode, to: NamedNode, others?: Iterable<Address>): Step[];
 export function moveSlot(slot: number, from: NamedNode, to: NamedNode, others: Iterable<Address> = [], databases = 0): StepInDatabases[] {
   checkCount(slot, "slot", 0x3fff);
@@ -241,9 +243,14 @@ const slotMoves = list(object({ slot: slotOf, from: text, to: text }, ["slot", "
  * Returns the steps for `moves`, one slot after the other. Dead primaries are not told of the moves. A primary that gives away its last slot
  * becomes a replica, and gets no later commands. Before each claim, the plan checks that the source has not failed over.
  *
- * @param databases As in {@link moveSlot}.
+ * @param databases How many the cluster has: what `CONFIG GET cluster-databases` says, and 1 where that says nothing. Without it, the steps move
+ * database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old owner is told first, so the two nodes
+ * redirect clients to each other until the next step.
  * @throws {ClusterError} `no_such_primary`, `primary_unreachable`, `to_itself`, `not_owner`, `slot_unassigned`, `slot_open`, `invalid_nodes`
  */
+export function moveSlots(map: SlotMap, moves: Iterable<SlotMove>, databases: number): StepInDatabases[];
+/** @deprecated Without `databases`, the commands of clients may fail at the end of each move. Pass it. */
+export function moveSlots(map: SlotMap, moves: Iterable<SlotMove>, databases?: number): StepInDatabases[];
 export function moveSlots(map: SlotMap, moves: Iterable<SlotMove>, databases = 0): StepInDatabases[] {
   const known = rawMap(map);
   checkCount(databases, "databases", 0xffff_ffff);

@@ -128,7 +128,7 @@ const enum Kind {
  * ```js
  * const router = new Router({ seeds: [{ host: "10.0.0.1", port: 6379 }] });
  * const request = router.submit(["GET", "foo"], now()); // 1. a command
- * for (const output of router.drain()) {                // 2. do what it says
+ * for (const output of router.drain({ connections: true })) { // 2. do what it says
  *   switch (output.kind) {
  *     case "refresh": router.topology(SlotMap.fromSlots(await ask(output.nodes[0]), output.nodes[0]), now()); break;
  *     case "send": router.reply(output.id, await write(output.node, output.bytes), now()); break; // 3. what came of it
@@ -173,6 +173,7 @@ export class Router {
 
   /** {@core} */
   poll(what: Drained): RouterOutput | ConnectionOutput | undefined;
+  /** @deprecated It drops `reconnect` and `close`, so a hung or replaced server is waited for. Pass `{ connections: true }`. */
   poll(): RouterOutput | undefined;
   poll(what?: Drained): RouterOutput | ConnectionOutput | undefined {
     let [output] = this.#take(1);
@@ -182,6 +183,7 @@ export class Router {
 
   /** All that there is to do, in order, in one crossing. */
   drain(what: Drained): (RouterOutput | ConnectionOutput)[];
+  /** @deprecated It drops `reconnect` and `close`, so a hung or replaced server is waited for. Pass `{ connections: true }`. */
   drain(): RouterOutput[];
   drain(what?: Drained): (RouterOutput | ConnectionOutput)[] {
     return this.#take(ALL).filter((output) => isWanted(output, what));

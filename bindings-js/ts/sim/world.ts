@@ -95,6 +95,8 @@ export interface RaftSettings extends CommonSettings {
   readonly sessions?: boolean | undefined;
   /** Whether machines handle outputs at once, or delay and lose all that a Raft driver may. Default `prompt`. */
   readonly driver?: "prompt" | "worst" | undefined;
+  /** The version of the simulation's rules. Default `latest`, the only one that runs the machines as drivers do. */
+  readonly rules?: number | "latest" | undefined;
 }
 
 /** Settings of a world of kind `sentinel`. */
@@ -569,7 +571,8 @@ function made(world: raw.RawWorld | undefined): raw.RawWorld {
   return world;
 }
 
-function simError(): SimError {
+/** @internal */
+export function simError(): SimError {
   const subject = raw.error_details();
   return Object.assign(new SimError(raw.error_code(), raw.error_message()), subject && { subject: Number(subject) });
 }

@@ -8,6 +8,7 @@ export class Port {
   #reservation: Socket[] = [];
   #accept: (socket: Socket) => void;
   #number = 0;
+  #hasWarned = false;
 
   constructor(accept: (socket: Socket) => void) {
     this.#accept = accept;
@@ -36,9 +37,9 @@ export class Port {
     this.#accept = accept;
   }
 
-  /** Starts or stops listening. If another program has taken the port meanwhile, that is an uncaught error. */
+  /** Starts or stops listening. If another program has taken the port meanwhile, this warns once, and each call tries again. */
   setListening(isListening: boolean): void {
-    if (isListening && !this.#server) this.#listen(this.#number);
+    if (isListening && !this.#server) this.#reopen();
     if (isListening) return;
     this.#server?.close();
     this.#server = undefined;
@@ -47,6 +48,20 @@ export class Port {
   close(): void {
     this.setListening(false);
     for (const socket of this.#reservation.splice(0)) socket.destroy();
+  }
+
+  #reopen(): void {
+    let isListening = false;
+    const server = this.#listen(this.#number, () => {
+      isListening = true;
+      this.#hasWarned = false;
+    });
+    server.on("error", (error) => {
+      if (isListening || this.#server !== server) return;
+      this.#server = undefined;
+      if (!this.#hasWarned) console.error(`quorate: a machine has restarted, but cannot listen on ${HOST}:${String(this.#number)}: ${String(error)}`);
+      this.#hasWarned = true;
+    });
   }
 
   #listen(number: number, listening?: (server: Server) => void): Server {

@@ -1,9 +1,10 @@
 /** A world behind ports of 127.0.0.1. */
 import { checkText } from "../check.js";
 import { ArgumentError, describe } from "../error.js";
+import { checkCount } from "../instance.js";
 import type { Findings } from "../sim/guest.js";
-import { raw } from "../sim/wasm.js";
-import { type Duration, MILLISECOND, SECOND, type Settings, World, ask, shown } from "../sim/world.js";
+import { raw, toInbox } from "../sim/wasm.js";
+import { type Duration, type Settings, World, ask, shown, simError } from "../sim/world.js";
 import { Listener } from "./listener.js";
 import { HOST } from "./port.js";
 import { report } from "./report.js";
@@ -75,8 +76,7 @@ export class Servers {
 
   /** The URL of machine 1, with the password. */
   get url(): string {
-    const credentials = this.password ? `default:${encodeURIComponent(this.password)}@` : "";
-    return `${this.system === "etcd" ? "http" : "redis"}://${credentials}${HOST}:${this.port}`;
+    return shown(() => raw.system_url(toInbox(`${this.system} ${HOST}:${this.port} ${this.password ?? ""}`)));
   }
 
   /** The sentinels' addresses. */
@@ -98,6 +98,21 @@ export class Servers {
   /** Lets a time pass at once. */
   advance(duration: Duration): void {
     this.listener.withWorld(() => this.world.serveGuests(microseconds(duration), 0));
+  }
+
+  /**
+   * Crashes a master or the leader, and skips ahead until another machine has replaced it. Returns both numbers.
+   *
+   * @param machine Defaults to the leader, or to a cluster's first master.
+   * @throws {SimError} if it has no such role, or if no other machine takes over within a minute.
+   */
+  failover(machine?: number): { from: number; to: number } {
+    if (machine !== undefined) checkCount(machine, "machine", 0xffff_ffff);
+    return this.listener.withWorld(() => {
+      if (!ask(() => raw.fail_over(this.world.raw, machine))) throw simError();
+      const [from, to] = shown<[number, number]>(() => {});
+      return { from, to };
+    });
   }
 
   /** Answers a question of scripts: `leader`, `masters`. */
@@ -166,8 +181,11 @@ export function withServers(system: System, scenario: Scenario, options?: Server
 }
 
 function microseconds(duration: Duration): number {
-  if (typeof duration === "number") return duration;
-  const [, number, unit] = /^(\d+(?:\.\d+)?)(us|ms|s)$/.exec(duration) ?? [];
-  if (!number) throw new ArgumentError(`expected a duration as "2s" or "50ms", found ${describe(duration)}`);
-  return Math.round(Number(number) * (unit === "s" ? SECOND : unit === "ms" ? MILLISECOND : 1));
+  if (typeof duration === "number") {
+    checkCount(duration, "a duration in microseconds", Number.MAX_SAFE_INTEGER);
+    return duration;
+  }
+  const parsed = shown<number | null>(() => raw.parse_time(toInbox(String(duration))));
+  if (parsed === null) throw new ArgumentError(`expected a duration as "2s" or "50ms", found ${typeof duration === "string" ? JSON.stringify(duration) : describe(duration)}`);
+  return parsed;
 }

@@ -359,7 +359,9 @@ class RouterConfig:  # {@members cluster::RouterConfig}
     zone: str | None = field(default=None, kw_only=True)
     """The client's availability zone, for `ReadPolicy.ZONE` and `ReadPolicy.ZONE_WITH_PRIMARY`. Default `None`."""
     max_redirects: int = field(default=16, kw_only=True)  # {@core}
-    """The maximum number of redirects to follow for a command. Default 16, as in redis-py, node-redis and ioredis."""
+    """The maximum number of redirects to follow for a command. Default 16, as in redis-py, node-redis and ioredis.
+    From the fourth on, a `MOVED` waits like a retry, so the default outlasts a circle of two seconds.
+    """
     max_retries: int = field(default=100, kw_only=True)  # {@core}
     """The maximum number of retries of a command, not counting redirects. Default 100, which lasts about 36 seconds:
     a failover takes at least 15 (`cluster-node-timeout`).

@@ -20,10 +20,12 @@ from quorate._revision import Asked as Asked2, ClientOutput as ClientOutput2, Co
 from quorate._sentinel import Address, Config as Config6, Output as Output5, Status as Status2
 from quorate._sim import Event, Moment, Operation, Report, View, Violation
 from quorate._values import Limits, Request as Request2, RequestLimits, Token
+from typing import overload
+from typing_extensions import deprecated
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
 from typing_extensions import Buffer, disjoint_base
 
-__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "Connections", "Decoder", "Discovery", "Election", "Encoder", "Entry", "FaultSearch", "Fence", "Gateway", "Ledger", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "check_trace", "command_info", "command_name", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "migrate", "migration_over", "move_slot", "move_slots", "pack_command", "parse_redirect", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "tag_for_slot", "to_json", "world_for_guests"]
+__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "Connections", "Decoder", "Discovery", "Election", "Encoder", "Entry", "FaultSearch", "Fence", "Gateway", "Ledger", "Listener", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "check_trace", "command_info", "command_name", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "migrate", "migration_over", "move_slot", "move_slots", "pack_command", "parse_redirect", "parse_time", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "system_url", "tag_for_slot", "to_json", "world_for_guests"]
 
 SLOTS: Final[int]
 """
@@ -613,33 +615,24 @@ class ClusterClient:
 @final
 class Connections:
     """
-    The client connections of a world or a gateway. Those that speak HTTP/2 are served as gRPC, and the others pass
-    through. Only a gateway needs `now`, which is in milliseconds.
+    The client connections of a gateway. Those that speak HTTP/2 are served as gRPC, and the others pass through. `now`
+    is in milliseconds.
     """
-    def accept(self, /, machine: SupportsIndex = 1, now: SupportsIndex = 0) -> int:
+    def __new__(cls, /, gateway: Gateway) -> Connections: ...
+    def accept(self, /) -> int:
         """
         Call this when a client connects. Returns the ID of the connection.
         """
-    def closed(self, /, link: SupportsIndex, now: SupportsIndex = 0) -> None:
+    def closed(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
         """
         Call this when a connection closes or cannot be established.
         """
-    @staticmethod
-    def of_gateway(gateway: Gateway) -> Connections:
-        """
-        Creates the table for a gateway's clients.
-        """
-    @staticmethod
-    def of_world(world: World) -> Connections:
-        """
-        Creates the table for a world's guests.
-        """
-    def poll(self, /, now: SupportsIndex = 0) -> tuple[str, int, bytes, int] | None:
+    def poll(self, /, now: SupportsIndex) -> tuple[str, int, bytes, int] | None:
         """
         Returns the next output, or `None`: its kind (``"connect"``, ``"send"`` or ``"close"``), the connection ID, the
         bytes to send, and the member to connect to.
         """
-    def received(self, /, link: SupportsIndex, data: Buffer | str, now: SupportsIndex = 0) -> None:
+    def received(self, /, link: SupportsIndex, data: Buffer | str, now: SupportsIndex) -> None:
         """
         Processes bytes read from a connection.
         """
@@ -1276,20 +1269,22 @@ class Gateway:
         The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
         """
     @staticmethod
+    @deprecated("clients that read the member list bypass the proxy; use `of_proxy_at`.")
     def of_proxy(members: SupportsIndex, *, timeout_ms: SupportsIndex = 5000, cache_ms: SupportsIndex = 1000) -> Gateway:
         """
         Creates a gateway that forwards requests to a cluster. `members` is the number of its members.
 
-        It knows no addresses, so it sends ``Host: localhost``, and its member list names the real members. Prefer
-        `of_proxy_at`. A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms`
-        milliseconds.
+        It knows no addresses, so it sends ``Host: localhost``, and its member list names the real members.
+
+        Deprecated: clients that read the member list bypass the proxy; use `of_proxy_at`.
         """
     @staticmethod
     def of_proxy_at(url: str, member_urls: SupportsGetItem[int, str], *, timeout_ms: SupportsIndex = 5000, cache_ms: SupportsIndex = 1000) -> Gateway:
         """
-        Creates a gateway that forwards requests to the members at `member_urls`, like `of_proxy`.
+        Creates a gateway that forwards requests to the members at `member_urls`.
 
         Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
+        A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms` milliseconds.
         """
     @staticmethod
     def of_store(store: Store, url: str) -> Gateway:
@@ -1398,6 +1393,46 @@ class Ledger:
     def status(self, /, write: SupportsIndex) -> WriteStatus | None:
         """
         Returns whether a write is replicated, at risk or lost, or `None` if it was never recorded.
+        """
+
+@final
+class Listener:
+    """
+    Serves a copy of a world. `ports` has the ports of the first machines, or 0 for a free one.
+    """
+    def __new__(cls, /, world: World, real_time: bool, ports: SupportsGetItem[int, SupportsIndex]) -> Listener: ...
+    def act(self, /, action: str) -> None:
+        """
+        Applies an action.
+        """
+    def advance(self, /, duration: SupportsIndex) -> None:
+        """
+        Advances the clock by `duration` microseconds.
+        """
+    def ask(self, /, question: str) -> str:
+        """
+        Answers a question.
+        """
+    def close(self, /) -> None:
+        """
+        Closes all ports and connections.
+        """
+    def failover(self, /, machine: SupportsIndex | None) -> tuple[int, int]:
+        """
+        Crashes a master or the leader. Returns its number, and that of its successor.
+        """
+    def plan(self, /, after: SupportsIndex, action: str) -> None:
+        """
+        Schedules an action for `after` microseconds from now.
+        """
+    @property
+    def ports(self, /) -> list[int]:
+        """
+        The port of each machine.
+        """
+    def world(self, /) -> World:
+        """
+        Returns a copy of the world.
         """
 
 @final
@@ -1730,8 +1765,7 @@ class Node:
         """
         Call this when the state machine has applied all entries up to and including `index`.
 
-        Raises `NotApplying` if `index` is outside the range of entries being applied, or `ConfChangeSkipped` if a
-        membership change among them was not passed to `apply_conf_change`.
+        Raises `NotApplying` if `index` is outside the range of entries being applied.
         """
     def apply_conf_change(self, /, change: ConfChange) -> ConfState:
         """
@@ -2196,9 +2230,6 @@ class ReadyNode:
     def advance(self, /) -> None:
         """
         Call this when the last `Ready` has been written, sent and applied. Not used with asynchronous storage.
-
-        Raises `ConfChangeSkipped` if a membership change was not passed to `apply_conf_change`. Apply it, then call
-        this again.
         """
     def apply_conf_change(self, /, change: ConfChange) -> ConfState:
         """
@@ -2360,16 +2391,16 @@ class RedisClient:
     >>> client = Client("redis://10.0.0.1", encoding="utf-8")
     >>> client.submit(["GET", "greeting"], now=0)                                     # 1
     1
-    >>> client.drain()                                                                # 2
+    >>> client.drain_all()                                                            # 2
     [Connect(link=1, address=Address(host='10.0.0.1', port=6379), tls=False)]
     >>> client.connected(1, now=1)                                                    # 3
-    >>> client.drain()[0].data[:20]
+    >>> client.drain_all()[0].data[:20]
     b'*2\\r\\n$5\\r\\nHELLO\\r\\n$1\\r\\n3'
     >>> client.received(1, b"%1\\r\\n+proto\\r\\n:3\\r\\n+OK\\r\\n+OK\\r\\n", now=2)
-    >>> client.drain()
+    >>> client.drain_all()
     [Send(link=1, data=b'*2\\r\\n$3\\r\\nGET\\r\\n$8\\r\\ngreeting\\r\\n')]
     >>> client.received(1, b"$2\\r\\nhi\\r\\n", now=3)
-    >>> client.drain()
+    >>> client.drain_all()
     [Done(request=1, reply='hi')]
     """
     def __new__(cls, /, url: str, *, encoding: str | None = None, errors: str = "strict", maps: Literal["dict", "pairs"] = ..., sets: Literal["list", "set"] = ..., attributes: bool = False, tls: bool = False, sentinel_tls: bool = False, credential_provider: bool = False, explains_timeouts: bool = False) -> RedisClient: ...
@@ -2443,15 +2474,18 @@ class RedisClient:
         """
         The number of the database that connections select.
         """
+    @deprecated("use `drain_all`.")
     def drain(self, /) -> list[ClientOutput]:
         """
-        Returns all pending outputs in order. A reply that cannot be decoded becomes its command's `Failed`.
+        Returns all pending outputs, as long as none can be an event or a request for credentials.
 
-        Raises `ClientError` (code ``invalid_argument``) if events or a credential provider are on: use `drain_all`.
+        Deprecated: use `drain_all`.
+
+        Raises `ClientError` (code ``invalid_argument``) if events or a credential provider are on.
         """
     def drain_all(self, /) -> list[AnyClientOutput]:
         """
-        Returns all pending outputs like `drain`, including `Event` and `CredentialsNeeded`.
+        Returns all pending outputs in order. A reply that cannot be decoded becomes its command's `Failed`.
 
         Later releases may add more kinds. Ignore those that you do not know.
         """
@@ -4388,17 +4422,36 @@ def encode_snapshot(snapshot: Snapshot) -> bytes:
     Implements `Snapshot.encode`.
     """
 
+@overload
+def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex, *, maps: SupportsGetItem[int, SlotMap], force: bool = False) -> list[Step]:
+    """
+    Plans a repair from each primary's report of its own slots, as ``redis-cli --cluster fix`` does.
+
+    Deprecated without `databases` and `maps`: the plan can then lose keys; pass both.
+
+    The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. That node receives
+    the keys of all others that own or import the slot, even if they were counted empty. A migration that both sides
+    know of is always completed. `databases` is the number of databases, as in `move_slots`.
+
+    `maps` are the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan could
+    lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up. Without
+    `maps`, the plan stops with ``Slot … is already busy`` at an unowned slot that may be such a primary's.
+    """
+@overload
+@deprecated("the plan can then lose keys; pass both.")
 def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex = 0, *, maps: SupportsGetItem[int, SlotMap] = ..., force: bool = False) -> list[Step]:
     """
     Plans a repair from each primary's report of its own slots, as ``redis-cli --cluster fix`` does.
 
-    The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. No step loses a
-    key: the chosen owner receives the keys of all other nodes. A migration that both sides know of is always completed.
-    `databases` is the number of databases, as in `move_slot`.
+    Deprecated without `databases` and `maps`: the plan can then lose keys; pass both.
 
-    **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan
-    could lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up.
-    Without `maps`, the plan stops with ``Slot … is already busy`` at an unowned slot that may be such a primary's.
+    The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. That node receives
+    the keys of all others that own or import the slot, even if they were counted empty. A migration that both sides
+    know of is always completed. `databases` is the number of databases, as in `move_slots`.
+
+    `maps` are the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan could
+    lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up. Without
+    `maps`, the plan stops with ``Slot … is already busy`` at an unowned slot that may be such a primary's.
     """
 
 def group_by_slot(keys: Iterable[Buffer | str]) -> dict[int, list[int]]:
@@ -4508,22 +4561,44 @@ def migration_over(reply: Any) -> bool:
     restart.
     """
 
+@deprecated("a failover during the move can delete keys; use `move_slots`.")
 def move_slot(slot: SupportsIndex, from_: tuple[tuple[str, int], str], to: tuple[tuple[str, int], str], others: SupportsGetItem[int, tuple[str, int]], databases: SupportsIndex = 0) -> list[Step]:
     """
-    Returns the steps that move a slot while it keeps serving clients.
+    A failover during these steps can delete the slot's keys. They are those of `move_slots`, without its checks.
+
+    Deprecated: a failover during the move can delete keys; use `move_slots`.
 
     `from_` and `to` are each an address and a node ID. `others` are the addresses of the remaining primaries.
+    """
+
+@overload
+def move_slots(map: SlotMap, moves: SupportsGetItem[int, SlotMove], databases: SupportsIndex) -> list[Step]:
+    """
+    Returns the steps for `moves`, one slot after the other.
+
+    Deprecated without `databases`: the commands of clients may fail at the end of each move; pass it.
 
     `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the
     steps move database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old
     owner gives up the slot first, so the two nodes redirect clients to each other until the next step.
 
-    Prefer `move_slots`, which checks the move against the map and handles a primary's last slot.
-    """
+    Dead primaries get no commands. A primary that gives up its last slot becomes a replica, and gets no later commands.
+    Before a target claims a slot, the plan checks that the source has not failed over.
 
+    Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between
+    other nodes.
+    """
+@overload
+@deprecated("the commands of clients may fail at the end of each move; pass it.")
 def move_slots(map: SlotMap, moves: SupportsGetItem[int, SlotMove], databases: SupportsIndex = 0) -> list[Step]:
     """
-    Returns the steps for `moves`, one slot after the other. `databases` is the number of databases, as in `move_slot`.
+    Returns the steps for `moves`, one slot after the other.
+
+    Deprecated without `databases`: the commands of clients may fail at the end of each move; pass it.
+
+    `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the
+    steps move database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old
+    owner gives up the slot first, so the two nodes redirect clients to each other until the next step.
 
     Dead primaries get no commands. A primary that gives up its last slot becomes a replica, and gets no later commands.
     Before a target claims a slot, the plan checks that the source has not failed over.
@@ -4540,6 +4615,11 @@ def pack_command(cmd: "tuple[Any, ...]") -> bytes:
 def parse_redirect(error: Buffer | str | ReplyError) -> Redirect | None:
     """
     Implements `Redirect.parse`.
+    """
+
+def parse_time(text: str) -> int | None:
+    """
+    Parses a duration into microseconds. Returns `None` if it is invalid.
     """
 
 def plan(argv: Iterable[Any], map: SlotMap, reads: ReadRouter | None = None) -> Plan:
@@ -4646,6 +4726,11 @@ def split_inline(line: Buffer | str) -> list[bytes]:
     >>> from quorate.resp import split_inline
     >>> split_inline(r'set "a\\x62c" hello')
     [b'set', b'abc', b'hello']
+    """
+
+def system_url(system: str, address: str, password: str) -> str:
+    """
+    Returns the URL of a system's machine at `address`.
     """
 
 def tag_for_slot(slot: int) -> str:

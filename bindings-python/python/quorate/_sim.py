@@ -95,6 +95,8 @@ class Settings(TypedDict, total=False):
     """Whether the state machine uses client sessions to detect repeated requests. Default true."""
     driver: Literal["prompt", "worst"]
     """Whether machines handle outputs at once, or delay and lose all that a Raft driver may. Default ``prompt``."""
+    rules: Literal[4, 3]
+    """The version of the simulation's rules. Default 4, the only one that runs the machines as drivers do."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -50,16 +50,16 @@ use crate::resp::value::{Replies, Settings};
 /// >>> client = Client("redis://10.0.0.1", encoding="utf-8")
 /// >>> client.submit(["GET", "greeting"], now=0)                                     # 1
 /// 1
-/// >>> client.drain()                                                                # 2
+/// >>> client.drain_all()                                                            # 2
 /// [Connect(link=1, address=Address(host='10.0.0.1', port=6379), tls=False)]
 /// >>> client.connected(1, now=1)                                                    # 3
-/// >>> client.drain()[0].data[:20]
+/// >>> client.drain_all()[0].data[:20]
 /// b'*2\r\n$5\r\nHELLO\r\n$1\r\n3'
 /// >>> client.received(1, b"%1\r\n+proto\r\n:3\r\n+OK\r\n+OK\r\n", now=2)
-/// >>> client.drain()
+/// >>> client.drain_all()
 /// [Send(link=1, data=b'*2\r\n$3\r\nGET\r\n$8\r\ngreeting\r\n')]
 /// >>> client.received(1, b"$2\r\nhi\r\n", now=3)
-/// >>> client.drain()
+/// >>> client.drain_all()
 /// [Done(request=1, reply='hi')]
 #[pyclass(frozen, module = "quorate.client", name = "RedisClient")]
 pub(crate) struct RedisClient(Lock<Machine>);
@@ -196,10 +196,10 @@ impl RedisClient {
         config.explains_timeouts = explains_timeouts;
         // `RandomState` would repeat its keys in a forked child.
         let random = py.import("random")?.call_method0("SystemRandom")?;
-        let config = config.for_driver(random.call_method1("getrandbits", (64,))?.extract()?);
+        let seed = random.call_method1("getrandbits", (64,))?.extract()?;
         let settings = Settings::new(encoding, errors, maps, sets, attributes);
         Ok(Self(Lock::new(Machine {
-            client: client::Client::new(config),
+            client: client::Client::with_seed(config, seed),
             replies: Replies::new(py, settings)?,
             has_events: false,
             has_credential_provider: credential_provider,
@@ -429,9 +429,11 @@ impl RedisClient {
         Ok(())
     }
 
-    /// Returns all pending outputs in order. A reply that cannot be decoded becomes its command's `Failed`.
+    /// Returns all pending outputs, as long as none can be an event or a request for credentials.
     ///
-    /// Raises `ClientError` (code ``invalid_argument``) if events or a credential provider are on: use `drain_all`.
+    /// Deprecated: use `drain_all`.
+    ///
+    /// Raises `ClientError` (code ``invalid_argument``) if events or a credential provider are on.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<Outputs<'py>> {
         let machine = &mut *self.0.lock(py)?;
         if machine.has_events || machine.has_credential_provider {
@@ -442,7 +444,7 @@ impl RedisClient {
         machine.drain(py).map(Outputs)
     }
 
-    /// Returns all pending outputs like `drain`, including `Event` and `CredentialsNeeded`.
+    /// Returns all pending outputs in order. A reply that cannot be decoded becomes its command's `Failed`.
     ///
     /// Later releases may add more kinds. Ignore those that you do not know.
     fn drain_all<'py>(&self, py: Python<'py>) -> PyResult<AllOutputs<'py>> {

@@ -153,15 +153,11 @@ pub(crate) fn rebalance<'py>(
     moves(py, planning::rebalance(&map.core, &balance).map_err(refused)?)
 }
 
-/// Returns the steps that move a slot while it keeps serving clients.
+/// A failover during these steps can delete the slot's keys. They are those of `move_slots`, without its checks.
+///
+/// Deprecated: a failover during the move can delete keys; use `move_slots`.
 ///
 /// `from_` and `to` are each an address and a node ID. `others` are the addresses of the remaining primaries.
-///
-/// `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the
-/// steps move database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old
-/// owner gives up the slot first, so the two nodes redirect clients to each other until the next step.
-///
-/// Prefer `move_slots`, which checks the move against the map and handles a primary's last slot.
 #[pyfunction]
 #[pyo3(signature = (slot, from_, to, others, databases=0))]
 pub(crate) fn move_slot<'py>(
@@ -172,6 +168,7 @@ pub(crate) fn move_slot<'py>(
     others: Vec<Address>,
     databases: u32,
 ) -> PyResult<Steps<'py>> {
+    #[expect(deprecated, reason = "it wraps the deprecated call")]
     let planned = planning::move_slot(slot, (&from_.0.0, &from_.1), (&to.0.0, &to.1), &all(others));
     steps(py, planning::with_databases(planned, databases))
 }
@@ -186,7 +183,13 @@ convert_from_python!(Move, "quorate._planning", "SlotMove", |object| {
     }
 });
 
-/// Returns the steps for `moves`, one slot after the other. `databases` is the number of databases, as in `move_slot`.
+/// Returns the steps for `moves`, one slot after the other.
+///
+/// Deprecated without `databases`: the commands of clients may fail at the end of each move; pass it.
+///
+/// `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the
+/// steps move database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old
+/// owner gives up the slot first, so the two nodes redirect clients to each other until the next step.
 ///
 /// Dead primaries get no commands. A primary that gives up its last slot becomes a replica, and gets no later commands.
 /// Before a target claims a slot, the plan checks that the source has not failed over.
@@ -274,13 +277,15 @@ convert_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
 
 /// Plans a repair from each primary's report of its own slots, as ``redis-cli --cluster fix`` does.
 ///
-/// The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. No step loses a
-/// key: the chosen owner receives the keys of all other nodes. A migration that both sides know of is always completed.
-/// `databases` is the number of databases, as in `move_slot`.
+/// Deprecated without `databases` and `maps`: the plan can then lose keys; pass both.
 ///
-/// **Pass `maps`**, the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan
-/// could lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up.
-/// Without `maps`, the plan stops with ``Slot … is already busy`` at an unowned slot that may be such a primary's.
+/// The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. That node receives
+/// the keys of all others that own or import the slot, even if they were counted empty. A migration that both sides
+/// know of is always completed. `databases` is the number of databases, as in `move_slots`.
+///
+/// `maps` are the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan could
+/// lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up. Without
+/// `maps`, the plan stops with ``Slot … is already busy`` at an unowned slot that may be such a primary's.
 #[pyfunction]
 #[pyo3(signature = (nodes, databases=0, *, maps=Vec::new(), force=false))]
 pub(crate) fn fix<'py>(

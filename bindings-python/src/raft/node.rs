@@ -82,8 +82,7 @@ impl Node {
 
     /// Call this when the state machine has applied all entries up to and including `index`.
     ///
-    /// Raises `NotApplying` if `index` is outside the range of entries being applied, or `ConfChangeSkipped` if a
-    /// membership change among them was not passed to `apply_conf_change`.
+    /// Raises `NotApplying` if `index` is outside the range of entries being applied.
     fn applied(&self, py: Python<'_>, index: u64) -> PyResult<()> {
         self.0.lock(py)?.applied(index).map_err(error::raft)
     }

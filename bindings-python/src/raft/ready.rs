@@ -102,9 +102,6 @@ impl ReadyNode {
     }
 
     /// Call this when the last `Ready` has been written, sent and applied. Not used with asynchronous storage.
-    ///
-    /// Raises `ConfChangeSkipped` if a membership change was not passed to `apply_conf_change`. Apply it, then call
-    /// this again.
     fn advance(&self, py: Python<'_>) -> PyResult<()> {
         self.0.lock(py)?.advance().map_err(error::raft)
     }

@@ -203,7 +203,7 @@ pub(crate) fn encode_command<'py>(args: &Bound<'py, PyTuple>) -> PyResult<Bound<
     let arguments = only.as_ref().unwrap_or(args);
     check_not_empty(arguments)?;
     written(py, |buffer| {
-        with_arguments(arguments, |slices| resp::encode_command(slices, buffer))
+        with_arguments(arguments, |slices| resp::write_command(slices, buffer))
     })
 }
 
@@ -223,7 +223,7 @@ pub(crate) fn encode_pipeline(commands: Commands<'_>) -> PyResult<Bound<'_, PyBy
             let arguments =
                 whole(&command)?.ok_or_else(|| data::wrong_type(&command, "a list or tuple of arguments"))?;
             check_not_empty(&arguments)?;
-            with_arguments(&arguments, |slices| resp::encode_command(slices, buffer))?;
+            with_arguments(&arguments, |slices| resp::write_command(slices, buffer))?;
         }
         Ok(())
     })

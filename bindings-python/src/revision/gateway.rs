@@ -39,9 +39,10 @@ impl Gateway {
 
     /// Creates a gateway that forwards requests to a cluster. `members` is the number of its members.
     ///
-    /// It knows no addresses, so it sends ``Host: localhost``, and its member list names the real members. Prefer
-    /// `of_proxy_at`. A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms`
-    /// milliseconds.
+    /// It knows no addresses, so it sends ``Host: localhost``, and its member list names the real members.
+    ///
+    /// Deprecated: clients that read the member list bypass the proxy; use `of_proxy_at`.
+    #[expect(deprecated, reason = "it wraps the deprecated call")]
     #[staticmethod]
     #[pyo3(signature = (members, *, timeout_ms=5_000, cache_ms=1_000))]
     fn of_proxy(members: u32, timeout_ms: u64, cache_ms: u64) -> Self {
@@ -50,9 +51,10 @@ impl Gateway {
         ))))
     }
 
-    /// Creates a gateway that forwards requests to the members at `member_urls`, like `of_proxy`.
+    /// Creates a gateway that forwards requests to the members at `member_urls`.
     ///
     /// Each request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
+    /// A member has `timeout_ms` milliseconds to respond. Serializable reads are cached for `cache_ms` milliseconds.
     #[staticmethod]
     #[pyo3(signature = (url, member_urls, *, timeout_ms=5_000, cache_ms=1_000))]
     fn of_proxy_at(url: &str, member_urls: Vec<String>, timeout_ms: u64, cache_ms: u64) -> Self {

@@ -15,7 +15,7 @@ use super::machine::{Client, Queued};
 use super::queue::{PendingRequest, RequestKind};
 use super::stats::Stats;
 use crate::cluster::{CommandFlag, CommandInfo, keys_of};
-use crate::resp::{View, encode_command};
+use crate::resp::{View, write_command};
 
 /// The commands whose reply depends only on the value of their first argument; sorted.
 const CACHEABLE: &[&str] = &[
@@ -141,7 +141,7 @@ impl Cache {
             .binary_search_by(|known| known.bytes().cmp(name.clone()))
             .ok()?;
         let mut command = Vec::new();
-        encode_command(argv, &mut command);
+        write_command(argv, &mut command);
         let mut entries = self.entries.get_mut(*key).into_iter().flatten();
         let is_fresh = |entry: &Entry| {
             let verified = self.verified.get(&entry.link);
@@ -312,7 +312,7 @@ impl Client {
     pub(super) fn request_ttl(&mut self, index: usize, request: u64) {
         if let Some(miss) = self.cache.as_ref().and_then(|cache| cache.misses.get(&request)) {
             let (key, pending) = (miss.key.clone(), PendingRequest::internal(RequestKind::Ttl(request)));
-            self.push(index, pending, |buffer| encode_command(&[&b"PTTL"[..], &key], buffer));
+            self.push(index, pending, |buffer| write_command(&[&b"PTTL"[..], &key], buffer));
         }
     }
 

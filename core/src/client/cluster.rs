@@ -13,14 +13,13 @@ use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
 use super::replies::{Processed, error_text};
 use super::routed::Routed;
 use super::scan::is_scan;
-use super::suspicion::LOOKUP_INTERVAL_MS;
 use super::timers::earlier;
 use super::topology::{MAP_REQUEST, Topology};
 use super::transaction::Outcome;
 use crate::cluster::{
     Address, CommandName, MergeError, PlanError, Redirect, RouteError, Router, RouterConfig, RouterOutput, SlotMap,
 };
-use crate::resp::{Value, encode_command, with_slices};
+use crate::resp::{Value, with_slices, write_command};
 use crate::sorted_map::SortedMap;
 
 #[derive(Clone, Debug)]
@@ -51,16 +50,13 @@ impl Cluster {
             reads: config.reads.clone(),
             retry_writes: config.retry_writes,
             seed: config.seed,
-            refresh_every_ms: match config.has_legacy_rules {
-                true => defaults.refresh_every_ms,
-                false => LOOKUP_INTERVAL_MS,
-            },
+            refresh_every_ms: config.recovery.map_interval_ms,
             // Retries are limited only by the request's deadline.
             max_retries: u32::MAX - 1,
             ..defaults
         });
         let mut router = router.ok()?;
-        router.set_answer_timeout_ms(if config.has_legacy_rules { config.silence_ms } else { 0 });
+        router.set_answer_timeout_ms(0);
         router.learn();
         router.set_first_turn(config.seed as u32);
         Some(Self {
@@ -177,7 +173,7 @@ impl Client {
             return false;
         };
         let mut bytes = Vec::new();
-        encode_command(argv, &mut bytes);
+        write_command(argv, &mut bytes);
         let queued_at = self.now;
         let send = PendingRequest {
             request: cluster
@@ -187,7 +183,7 @@ impl Client {
             ..PendingRequest::internal(RequestKind::Command)
         };
         self.waiting_upper_bound = self.waiting_upper_bound.saturating_add(size);
-        self.push(index, send, |buffer| encode_command(argv, buffer));
+        self.push(index, send, |buffer| write_command(argv, buffer));
         true
     }
 
@@ -208,7 +204,7 @@ impl Client {
 
     /// Takes a request's unsent commands out of their nodes' queues. Cancel the request afterwards.
     pub(super) fn withdraw_sends(&mut self, request: u64) {
-        let cluster = self.cluster.as_mut().filter(|_| !self.config.has_legacy_rules);
+        let cluster = self.cluster.as_mut().filter(|_| self.config.recovery.withdraws_sends);
         if let Some(cluster) = cluster {
             cluster.routed.withdraw_sends(request, |send, node| {
                 let connections = self.connections.iter_mut();
@@ -301,7 +297,7 @@ impl Client {
                         if is_timeout {
                             error = self.record_timeout(None, &pending, error);
                             // The node may have been replaced long before its silence counts as a failure.
-                            if !self.config.has_legacy_rules {
+                            if self.config.recovery.refreshes_map_on_timeout {
                                 self.refresh_map();
                             }
                         }

@@ -17,7 +17,7 @@ use super::queue::{PendingRequest, RequestKind};
 use super::scan::{RecentCursors, Server};
 use super::scan_progress::{Ownership, Progress};
 use crate::cluster::{RouteError, SLOTS, SlotMap, key_slot, scan_cursor};
-use crate::resp::{Value, encode_command};
+use crate::resp::{Value, write_command};
 
 /// How long a scan may repeat passes that cover no new slot before it fails, in milliseconds.
 const MAX_STALL_MS: u64 = 60_000;
@@ -161,7 +161,7 @@ impl Client {
 
     fn request_view(&mut self, index: usize, pending: PendingRequest) {
         self.push(index, pending, |buffer| {
-            encode_command(&[&b"CLUSTER"[..], b"NODES"], buffer);
+            write_command(&[&b"CLUSTER"[..], b"NODES"], buffer);
         });
     }
 

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use super::endpoint::AddressMapping;
 use super::maintenance::EndpointType;
+use super::recovery::Recovery;
 use super::url::UrlError;
 use crate::cluster::{Address, ReadPolicy};
 use crate::resp::Limits;
@@ -95,21 +96,18 @@ pub struct Config {
     /// retried. Its writes keep waiting until their deadlines, or fail if they have none. Health checks use the same
     /// limit. 0 means no limit. Default 10,000.
     pub silence_ms: u64,
-    /// Whether an unresponsive connection fails writes before their deadlines, and sentinels keep their order. The
-    /// simulator's saved runs depend on both.
-    #[doc(hidden)]
-    pub has_legacy_rules: bool,
+    pub(super) recovery: Recovery,
     /// How long a connection for blocking commands, sessions or subscriptions may stay idle before it is closed, in
     /// milliseconds. 0 means no limit. Default 10,000.
     pub idle_timeout_ms: u64,
     /// Whether errors are wrapped in [`Error::WithCause`](super::Error::WithCause) when their underlying cause is
-    /// known. Default false; all drivers enable it.
+    /// known. [`Client::with_seed`](super::Client::with_seed) always enables it.
     pub names_causes: bool,
     /// The initial reconnect backoff in milliseconds. It doubles with each failed attempt. Default 8; while that is
     /// unchanged, sentinels are asked again after 100.
     pub backoff_ms: u64,
     /// The maximum reconnect backoff in milliseconds. Default 1,000; while that is unchanged, it is 512 for the
-    /// commands of a cluster, and 2,000 for asking sentinels, or 400 after [`for_driver`](Self::for_driver).
+    /// commands of a cluster, and 400 for asking sentinels.
     pub max_backoff_ms: u64,
     /// Whether a write with an unknown outcome is retried, at the risk of running twice. Default false.
     pub retry_writes: bool,
@@ -181,7 +179,7 @@ impl Default for Config {
             timeout_ms: DEFAULT_TIMEOUT_MS,
             outage_timeout_ms: None,
             silence_ms: 10_000,
-            has_legacy_rules: false,
+            recovery: Recovery::default(),
             idle_timeout_ms: 10_000,
             names_causes: false,
             backoff_ms: DEFAULT_BACKOFF_MS,
@@ -309,7 +307,7 @@ impl Config {
 
 debug_without_secrets!(Config {
     servers, tls, username, sentinel_username, reads, database, name, connect_timeout_ms, timeout_ms, outage_timeout_ms, silence_ms,
-    has_legacy_rules, idle_timeout_ms, names_causes, backoff_ms, max_backoff_ms, retry_writes, strict_pipelines, max_waiting,
+    recovery, idle_timeout_ms, names_causes, backoff_ms, max_backoff_ms, retry_writes, strict_pipelines, max_waiting,
     cache_bytes, cache_stale_ms, cache_max_age_ms, limits, seed, address_map, tls_name, sentinel_tls, sentinel_tls_name,
     sentinel_timeout_ms, max_redirects, refresh_ms, health_check_ms, keepalive_ms, resp2, maintenance_notices,
     explains_timeouts, has_credential_provider; password, sentinel_password

@@ -12,7 +12,7 @@ use super::events::{Event, EventKind, Level};
 use super::handshake::auth_command;
 use super::machine::{Client, Queued};
 use super::queue::{PendingRequest, RequestKind};
-use crate::resp::encode_command;
+use crate::resp::write_command;
 
 /// The shortest time between two renewals in milliseconds, however short the lifetime is.
 const MIN_RENEWAL_MS: u64 = 100;
@@ -56,7 +56,7 @@ impl Client {
         self.config.username = username.map(Into::into).or(self.config.username.take());
         self.config.password = Some(password.into());
         let mut auth = Vec::new();
-        encode_command(&auth_command(&self.config).unwrap_or_default(), &mut auth);
+        write_command(&auth_command(&self.config).unwrap_or_default(), &mut auth);
         for index in 0..self.connections.len() {
             let connection = &self.connections[index];
             let is_exempt = matches!(

@@ -14,7 +14,7 @@ use super::machine::Client;
 use super::queue::{PendingRequest, RequestKind};
 use super::timers::earlier;
 use crate::cluster::{Address, CommandName};
-use crate::resp::{View, encode_command};
+use crate::resp::{View, write_command};
 
 /// The most silent nodes that one explanation names.
 const MAX_NAMED_NODES: usize = 3;
@@ -101,7 +101,7 @@ impl Client {
             return;
         }
         let mut query = Vec::new();
-        encode_command(
+        write_command(
             &[b"SENTINEL", b"GET-MASTER-ADDR-BY-NAME", sentinels.name().as_bytes()],
             &mut query,
         );

@@ -12,7 +12,7 @@ use super::error::Error;
 use super::events::{Event, EventKind, Level};
 use super::machine::Client;
 use super::sentinel::Sentinels;
-use crate::resp::{View, encode_command};
+use crate::resp::{View, write_command};
 
 /// The command that a reply answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -121,7 +121,7 @@ impl Handshake {
 
     fn send(&mut self, step: Step, argv: &[&[u8]]) {
         self.steps.push_back(step);
-        encode_command(argv, &mut self.output);
+        write_command(argv, &mut self.output);
     }
 
     fn reply(&mut self, reply: &View<'_>, config: &Config) -> Progress {

@@ -8,7 +8,7 @@ use super::connection::{Connection, Purpose};
 use super::machine::Client;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 use crate::cluster::Address;
-use crate::resp::encode_command;
+use crate::resp::write_command;
 
 /// Returns whether a connection is waiting for a reply that may legitimately take long.
 fn is_blocked(connection: &Connection) -> bool {
@@ -63,7 +63,7 @@ impl Client {
 
     pub(super) fn send_ping(&mut self, index: usize) {
         let ping = PendingRequest::internal(RequestKind::Ping);
-        self.push(index, ping, |buffer| encode_command(&[b"PING"], buffer));
+        self.push(index, ping, |buffer| write_command(&[b"PING"], buffer));
     }
 
     /// Closes a connection whose server has not answered in time. For a health check, also closes the connections that

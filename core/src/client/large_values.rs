@@ -10,7 +10,7 @@ use super::error::Error;
 use super::machine::{Client, Queued, UNBOUNDED};
 use super::queue::{INTERNAL, PendingRequest};
 use crate::cluster::{CommandInfo, Waits, keys_of};
-use crate::resp::{Decoder, View, encode_command, with_slices};
+use crate::resp::{Decoder, View, with_slices, write_command};
 
 /// The size in bytes from which a value costs less to pass by reference than to copy.
 pub const LARGE_VALUE: usize = 32 << 10;
@@ -145,7 +145,7 @@ impl Client {
             let request = self.caller_request(connection, pending).request;
             let Some(references) = self.references.requests.get(&request) else {
                 // The request has ended, so its arguments are gone. A reply is still expected in its place.
-                encode_command(&[b"PING"], &mut bytes);
+                write_command(&[b"PING"], &mut bytes);
                 continue;
             };
             encode_around(&command, references, &mut bytes, |before, index| {

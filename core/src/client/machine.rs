@@ -145,7 +145,20 @@ pub struct Client {
 
 impl Client {
     /// Creates a client. It connects when the first command is submitted.
+    ///
+    /// Pass a random number as `seed`, so that clients do not reconnect in step or choose the same replica. A
+    /// [`Config::seed`] other than 0 takes its place. Errors [name their causes](Error::WithCause).
+    pub fn with_seed(config: Config, seed: u64) -> Self {
+        Self::from_config(config.for_driver(seed))
+    }
+
+    /// Creates a client with exactly these settings. By default its errors name no causes, and its seed is 0.
+    #[deprecated(note = "all such clients share a seed, and their errors name no causes; use `Client::with_seed`")]
     pub fn new(config: Config) -> Self {
+        Self::from_config(config)
+    }
+
+    pub(super) fn from_config(config: Config) -> Self {
         let first = config.servers.first().clone();
         Self {
             connections: alloc::vec![Connection::new(&config.limits, Purpose::Shared, first.clone())],

@@ -11,7 +11,7 @@
 //! ```
 //! use quorate::client::{Client, Config, Output};
 //!
-//! let mut client = Client::new(Config::from_url("redis://10.0.0.1")?);
+//! let mut client = Client::with_seed(Config::from_url("redis://10.0.0.1")?, 7);
 //! let request = client.submit(&["GET", "greeting"], 0)?;                            // 1. submit commands
 //! let mut written = Vec::new();
 //! let mut answer = None;
@@ -93,6 +93,7 @@ mod handshake;
 mod health;
 mod labels;
 mod large_values;
+mod legacy;
 mod machine;
 mod maintenance;
 mod nodes;
@@ -102,6 +103,7 @@ mod pool;
 mod pubsub;
 mod queue;
 mod reconnect;
+mod recovery;
 mod replies;
 mod requests;
 mod retries;

@@ -9,7 +9,7 @@ use super::error::Error;
 use super::machine::{Client, Queued};
 use super::queue::PendingRequest;
 use crate::cluster::{Address, NodeRole, SlotMap, Waits};
-use crate::resp::{Value, View, encode_command, with_slices};
+use crate::resp::{Value, View, with_slices, write_command};
 
 /// A selection of a deployment's data servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -138,7 +138,7 @@ impl Client {
             let pending = self.new_request(Some(0)).with_traits(&traits);
             let existing = self.find(|other| other.purpose == Purpose::Direct && other.address == address);
             let index = existing.unwrap_or_else(|| self.add_connection(Purpose::Direct, address));
-            self.push(index, pending, |buffer| encode_command(argv, buffer));
+            self.push(index, pending, |buffer| write_command(argv, buffer));
             Ok(pending.request)
         })
     }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use super::machine::UNBOUNDED;
 use super::output::Output;
-use crate::resp::{Decoder, View, encode_command};
+use crate::resp::{Decoder, View, write_command};
 
 /// The kind of a subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -63,7 +63,7 @@ pub(super) fn classify(reply: &View<'_>, command: &[u8]) -> Incoming {
         if kind.eq_ignore_ascii_case(unsubscribe.as_bytes()) {
             let is_confirmation = || {
                 let mut confirmed = Vec::new();
-                encode_command(&[unsubscribe.as_bytes(), name], &mut confirmed);
+                write_command(&[unsubscribe.as_bytes(), name], &mut confirmed);
                 command == confirmed
             };
             return match channels == Channels::Sharded && !is_confirmation() {

@@ -108,7 +108,8 @@ impl Client {
             connection.last_failure = Some(explain_tls_failure(connection.last_failure.as_deref()));
         }
         let is_dropped = connection.is_established() && connection.queue.has_in_flight();
-        connection.peer_closes += u32::from(is_dropped && !self.config.has_legacy_rules);
+        connection.peer_closes +=
+            u32::from(is_dropped && connection.peer_closes < self.config.recovery.max_peer_closes);
         let will_reconnect = self.was_connected || (closed_on_hello && connection.skips_hello);
         self.handle_disconnect(index, will_reconnect, None);
     }

@@ -10,7 +10,7 @@ use super::machine::{Client, Queued};
 use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size, is_idempotent};
 use super::scan::is_scan;
 use crate::cluster::{CommandTraits, ReadPolicy, key_slot};
-use crate::resp::{encode_command, with_slices};
+use crate::resp::{with_slices, write_command};
 
 impl Client {
     /// Submits a command, and returns the request ID that its [`Done`](super::Output::Done) or
@@ -105,7 +105,7 @@ impl Client {
             return self.dispatch_tracked(pending, traits, argv, connection);
         }
         let index = connection.unwrap_or_else(|| self.connection_for(traits));
-        self.push(index, pending, |buffer| encode_command(argv, buffer));
+        self.push(index, pending, |buffer| write_command(argv, buffer));
         Ok(())
     }
 
@@ -158,7 +158,7 @@ impl Client {
         }
         let index = connection.unwrap_or_else(|| self.connection_for(traits));
         self.identify_server_for(index, pending.request);
-        self.push(index, pending, |buffer| encode_command(argv, buffer));
+        self.push(index, pending, |buffer| write_command(argv, buffer));
         self.request_ttl(index, pending.request);
         Ok(())
     }
@@ -237,9 +237,9 @@ impl Client {
         }
         self.identify_server_for(self.shared, pending.request);
         self.push(self.shared, pending, |buffer| {
-            encode_command(&[b"MULTI"], buffer);
-            commands.iter().for_each(|argv| encode_command(argv, buffer));
-            encode_command(&[b"EXEC"], buffer);
+            write_command(&[b"MULTI"], buffer);
+            commands.iter().for_each(|argv| write_command(argv, buffer));
+            write_command(&[b"EXEC"], buffer);
         });
         Ok(pending.request)
     }

@@ -14,7 +14,7 @@ use super::connection::Connection;
 use super::machine::Client;
 use super::queue::{PendingRequest, RequestKind};
 use crate::cluster::{Address, CommandName, scan_restart_cursor};
-use crate::resp::{Value, View, encode_command};
+use crate::resp::{Value, View, write_command};
 
 /// How many issued cursors are remembered.
 const MAX_CURSORS: usize = 1024;
@@ -285,7 +285,7 @@ impl Client {
     pub(super) fn identify_server(&mut self, index: usize) {
         if !core::mem::replace(&mut self.connections[index].socket.server_id.is_requested, true) {
             let info = PendingRequest::internal(RequestKind::ServerId);
-            self.push(index, info, |buffer| encode_command(&[b"INFO", b"server"], buffer));
+            self.push(index, info, |buffer| write_command(&[b"INFO", b"server"], buffer));
         }
     }
 }

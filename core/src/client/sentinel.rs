@@ -11,16 +11,15 @@ use super::error::Error;
 use super::events::{Event, EventKind, Level};
 use super::machine::Client;
 use super::queue::{PendingRequest, RequestKind};
-use super::suspicion::LOOKUP_INTERVAL_MS;
 use crate::cluster::Address;
-use crate::resp::{Value, encode_command};
+use crate::resp::{Value, write_command};
 use crate::sentinel::discovery::{self, Discovery, Failure, Output, ReadPreference};
 use crate::sentinel::{self, Millis};
 use crate::sorted_map::SortedMap;
 
 #[derive(Clone, Debug)]
 pub(super) struct Sentinels {
-    discovery: Discovery,
+    pub(super) discovery: Discovery,
     name: String,
     /// The connection that waits for each of discovery's requests.
     waiting: SortedMap<u64, usize>,
@@ -48,12 +47,8 @@ impl Sentinels {
         settings.node_timeout_ms = settings.sentinel_timeout_ms.saturating_mul(2);
         let (backoff_ms, max_backoff_ms) = config.changed_backoff();
         settings.backoff_ms = backoff_ms.map_or(settings.backoff_ms, |ms| millis(ms.max(1)));
-        let max_backoff_ms = max_backoff_ms.or((!config.has_legacy_rules).then_some(LOOKUP_INTERVAL_MS));
-        settings.max_backoff_ms = max_backoff_ms.map_or(settings.max_backoff_ms, millis);
+        settings.max_backoff_ms = millis(max_backoff_ms.unwrap_or(config.recovery.sentinel_interval_ms));
         let mut discovery = Discovery::new(settings).ok()?;
-        if config.has_legacy_rules {
-            discovery = discovery.with_legacy_rules();
-        }
         discovery.set_first_turn(config.seed as u32);
         Some(Self {
             discovery,
@@ -191,7 +186,7 @@ impl Client {
                             },
                             ..PendingRequest::internal(RequestKind::Command)
                         };
-                        self.push(index, pending, |buffer| encode_command(&argv, buffer));
+                        self.push(index, pending, |buffer| write_command(&argv, buffer));
                     }
                 }
                 Output::Resolved { request, link, .. } => {
@@ -229,7 +224,7 @@ impl Client {
         let waited = self.now.saturating_sub(connection.down_since);
         let cause = match connection.state {
             _ if connection.socket.handshake.awaits_credentials => NO_ANSWER_YET.into(),
-            _ if waited < self.config.sentinel_timeout_ms || self.config.has_legacy_rules => return,
+            _ if waited < self.config.sentinel_timeout_ms => return,
             State::Connecting { .. } if has_tls => format!("not connected with TLS within {waited} ms"),
             _ if connection.is_established() && !connection.queue.has_in_flight() => return,
             _ => format!("no answer within {waited} ms"),
@@ -300,7 +295,7 @@ impl Client {
         let awaits_failover = matches!(failure, Failure::NodeUnreachable { .. } | Failure::WrongRole { .. })
             && sentinels.refusal.is_none()
             && !self.provider.is_unanswered
-            && !self.config.has_legacy_rules
+            && self.config.recovery.awaits_first_failover
             && !matches!(self.connections[index].purpose, Purpose::Session(_));
         let (error, is_final) = match sentinels.refusal.take() {
             // Another sentinel may still return the master's address.

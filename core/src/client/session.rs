@@ -8,7 +8,7 @@ use super::machine::{Client, Queued};
 use super::queue::PendingRequest;
 use super::scan::is_scan;
 use crate::cluster::{CommandName, CommandTraits, Instead, key_slot, keys_of};
-use crate::resp::encode_command;
+use crate::resp::write_command;
 
 /// The state that a session's commands have set on its connection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -115,9 +115,9 @@ impl Client {
         pending.skip = u32::from(was_multi_deferred);
         self.push(index, pending, |buffer| {
             if was_multi_deferred {
-                encode_command(&[b"MULTI"], buffer);
+                write_command(&[b"MULTI"], buffer);
             }
-            encode_command(&argv, buffer);
+            write_command(&argv, buffer);
         });
         Ok(pending.request)
     }

@@ -9,11 +9,11 @@ use super::machine::{Client, Queued};
 use super::pubsub::{Channels, Subscription, subscription_of};
 use super::queue::{PendingRequest, RequestKind, RequestQueue};
 use crate::cluster::{Address, key_slot};
-use crate::resp::encode_command;
+use crate::resp::write_command;
 
 fn subscribe_command((channels, name): &Subscription) -> Vec<u8> {
     let mut bytes = Vec::new();
-    encode_command(&[channels.commands()[0].as_bytes(), name], &mut bytes);
+    write_command(&[channels.commands()[0].as_bytes(), name], &mut bytes);
     bytes
 }
 
@@ -23,7 +23,7 @@ pub(super) fn end_unwanted(queue: &mut RequestQueue, (channels, name): &Subscrip
     let argv = [channels.commands()[1].as_bytes(), name];
     // This kind does not follow redirects: the target node may have a new subscription of the same name.
     let pending = PendingRequest::internal(RequestKind::Resubscribe);
-    queue.push(pending, |buffer| encode_command(&argv, buffer));
+    queue.push(pending, |buffer| write_command(&argv, buffer));
 }
 
 impl Client {
@@ -63,7 +63,7 @@ impl Client {
             ..self.new_request(Some(0))
         };
         self.push(index, pending, |buffer| {
-            encode_command(&[command.as_bytes(), name], buffer);
+            write_command(&[command.as_bytes(), name], buffer);
         });
         pending.request
     }

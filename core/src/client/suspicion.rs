@@ -6,13 +6,8 @@ use alloc::vec::Vec;
 use super::connection::{Connection, Purpose, State};
 use super::machine::Client;
 use super::queue::RequestKind;
+use super::recovery::LOOKUP_INTERVAL_MS;
 use crate::cluster::Address;
-
-/// After how many milliseconds without a reply a server is suspected.
-const SUSPECT_AFTER_MS: u64 = 1_000;
-
-/// The milliseconds between two lookups of the primary while it fails.
-pub(super) const LOOKUP_INTERVAL_MS: u64 = 400;
 
 /// How long a replaced server has to answer in any case, in milliseconds. A manual failover holds commands, and answers
 /// them with redirects at about the time that the other nodes learn of it.
@@ -28,14 +23,14 @@ impl Client {
         };
         let since = match connection.state {
             _ if !can_be_replaced || connection.queue.is_empty() => return None,
-            _ if self.config.silence_ms == 0 || self.config.has_legacy_rules => return None,
+            _ if self.config.silence_ms == 0 => return None,
             State::Connecting { deadline } | State::Handshaking { deadline } => {
                 deadline.saturating_sub(self.config.connect_timeout_ms)
             }
             State::Ready | State::Draining => connection.last_activity,
             State::Disconnected { .. } | State::Resolving => return None,
         };
-        Some(since.saturating_add(SUSPECT_AFTER_MS))
+        Some(since.saturating_add(self.config.recovery.suspect_after_ms?))
     }
 
     /// Returns when a connection's silence next makes the client look up the primary.

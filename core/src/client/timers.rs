@@ -121,7 +121,7 @@ impl Client {
     /// Returns when an established connection will have been silent for too long.
     fn silent_at(&self, connection: &Connection) -> Option<u64> {
         let limit = self.config.silence_ms;
-        let is_legacy = self.config.has_legacy_rules;
+        let recovery = &self.config.recovery;
         if self.config.health_check_ms > 0 && connection.is_shared() && !connection.queue.has_in_flight() {
             return Some(connection.last_activity.saturating_add(self.config.health_check_ms));
         }
@@ -135,9 +135,9 @@ impl Client {
         };
         let limit = match connection.purpose {
             _ if limit == 0 || connection.is_retired || (connection.is_dedicated() && may_block()) => return None,
-            // Discovery and the router have their own timers.
+            // Discovery has its own timers.
             Purpose::Discovery { .. } => return None,
-            Purpose::Node { .. } if is_legacy => return None,
+            Purpose::Node { .. } if !recovery.times_nodes => return None,
             // Messages may be rare, so the server gets a `PING` at half the limit.
             Purpose::Subscriptions if !connection.queue.has_in_flight() && !connection.subscribed.is_empty() => {
                 limit.div_ceil(2)
@@ -148,9 +148,8 @@ impl Client {
             {
                 return None;
             }
-            _ if is_legacy => limit,
             // A read that takes longer than the limit would otherwise be repeated until its deadline.
-            _ => limit.saturating_mul(1 << connection.silence_timeouts.min(8)),
+            _ => limit.saturating_mul(1 << connection.silence_timeouts.min(recovery.max_silence_doublings)),
         };
         let silent_at = connection
             .last_activity
@@ -161,7 +160,7 @@ impl Client {
     /// Returns how long a connection's oldest command may take to reach its server. Only commands without a deadline
     /// need this time: other writes [outlast silence](Self::outlasts_silence).
     fn upload_ms(&self, connection: &Connection) -> u64 {
-        if self.config.timeout_ms != 0 || self.config.has_legacy_rules {
+        if self.config.timeout_ms != 0 {
             return 0;
         }
         connection.queue.first().map_or(0, |first| {
@@ -177,7 +176,7 @@ impl Client {
     pub(super) fn outlasts_silence(&self, pending: &PendingRequest) -> bool {
         let config = &self.config;
         let would_fail = pending.request != INTERNAL && !pending.can_resend() && !config.retry_writes;
-        would_fail && (config.timeout_ms != 0 || pending.may_block) && !config.has_legacy_rules
+        would_fail && (config.timeout_ms != 0 || pending.may_block) && config.recovery.keeps_silent_writes
     }
 
     fn handle_silence(&mut self, index: usize) {

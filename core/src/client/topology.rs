@@ -11,7 +11,7 @@ use super::machine::Client;
 use super::queue::{PendingRequest, RequestKind};
 use super::replies::error_text;
 use crate::cluster::{Address, Change, NodeRole, SlotMap};
-use crate::resp::encode_command;
+use crate::resp::write_command;
 
 /// The ID of the slot map request, used instead of a router send ID.
 pub(super) const MAP_REQUEST: u64 = u64::MAX;
@@ -142,7 +142,7 @@ impl Client {
             request: MAP_REQUEST,
             ..PendingRequest::internal(RequestKind::Command)
         };
-        self.push(index, pending, |buffer| encode_command(&[b"CLUSTER", b"SLOTS"], buffer));
+        self.push(index, pending, |buffer| write_command(&[b"CLUSTER", b"SLOTS"], buffer));
     }
 
     /// Handles the decoder's last reply, which answers `CLUSTER SLOTS`.

@@ -12,7 +12,7 @@ use super::server::Server;
 use super::trace::Trace;
 use crate::added::Added;
 use crate::hash::pinned;
-use crate::resp::encode_command;
+use crate::resp::write_command;
 
 /// The synchronization state of a replica, as its primary sees it.
 #[pinned]
@@ -599,9 +599,9 @@ impl Server {
             && self.replicas.selected != Some(database)
         {
             self.replicas.selected = Some(database);
-            encode_command(&[b"SELECT", alloc::format!("{database}").as_bytes()], &mut bytes);
+            write_command(&[b"SELECT", alloc::format!("{database}").as_bytes()], &mut bytes);
         }
-        encode_command(command, &mut bytes);
+        write_command(command, &mut bytes);
         self.feed(&bytes);
     }
 

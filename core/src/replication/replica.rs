@@ -12,7 +12,7 @@ use super::stream::{Stream, Transfer};
 use super::trace::Trace;
 use crate::added::{Added, Unhashed};
 use crate::hash::pinned;
-use crate::resp::encode_command;
+use crate::resp::write_command;
 
 /// The maximum length of a handshake reply or a snapshot header, in bytes.
 const MAX_LINE: usize = 1_024;
@@ -329,7 +329,7 @@ impl Server {
     fn send_to_primary(&mut self, commands: &[&[&[u8]]]) {
         let mut bytes = Vec::new();
         for command in commands {
-            encode_command(command, &mut bytes);
+            write_command(command, &mut bytes);
         }
         let attempt = self.link.attempt;
         self.out.push(Output::SendToPrimary { attempt, bytes });
@@ -427,15 +427,15 @@ impl Server {
         let mut bytes = Vec::new();
         if let Some(password) = &password {
             match &user {
-                Some(user) => encode_command(&[b"AUTH", user.as_bytes(), password.as_bytes()], &mut bytes),
-                None => encode_command(&[b"AUTH", password.as_bytes()], &mut bytes),
+                Some(user) => write_command(&[b"AUTH", user.as_bytes(), password.as_bytes()], &mut bytes),
+                None => write_command(&[b"AUTH", password.as_bytes()], &mut bytes),
             }
         }
-        encode_command(&[b"REPLCONF", b"listening-port", port.as_bytes()], &mut bytes);
+        write_command(&[b"REPLCONF", b"listening-port", port.as_bytes()], &mut bytes);
         if let Some(ip) = &ip {
-            encode_command(&[b"REPLCONF", b"ip-address", ip.as_bytes()], &mut bytes);
+            write_command(&[b"REPLCONF", b"ip-address", ip.as_bytes()], &mut bytes);
         }
-        encode_command(&[b"REPLCONF", b"capa", b"eof", b"capa", b"psync2"], &mut bytes);
+        write_command(&[b"REPLCONF", b"capa", b"eof", b"capa", b"psync2"], &mut bytes);
         let attempt = self.link.attempt;
         self.out.push(Output::SendToPrimary { attempt, bytes });
         self.set_link_state(match password {

@@ -4,15 +4,15 @@ use alloc::vec::Vec;
 
 use super::number::push_u64;
 
-/// Appends one encoded command to `out`. Arguments may contain any bytes, and the first is the command name. If `args`
-/// is empty, nothing is appended; [`try_encode_command`] reports that as an error.
-///
-/// ```
-/// let mut out = Vec::new();
-/// quorate::resp::encode_command(&[b"SET", b"key", b"value"], &mut out);
-/// assert_eq!(out, b"*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$5\r\nvalue\r\n");
-/// ```
+/// Appends one encoded command to `out`. If `args` is empty, it appends nothing, and no reply will come.
+#[deprecated(note = "ignores an empty command silently; use `try_encode_command`")]
 pub fn encode_command(args: &[&[u8]], out: &mut Vec<u8>) {
+    write_command(args, out);
+}
+
+/// Appends a command that the caller knows not to be empty. It is for the core and the bindings.
+#[doc(hidden)]
+pub fn write_command(args: &[&[u8]], out: &mut Vec<u8>) {
     if args.is_empty() {
         return;
     }
@@ -21,8 +21,7 @@ pub fn encode_command(args: &[&[u8]], out: &mut Vec<u8>) {
     push_args(args, out);
 }
 
-/// Appends one encoded command like [`encode_command`], but accepts any byte-like arguments and rejects an empty
-/// command.
+/// Appends one encoded command to `out`. Arguments may contain any bytes, and the first is the command name.
 ///
 /// ```
 /// let mut out = Vec::new();
@@ -37,7 +36,7 @@ pub fn try_encode_command<T: AsRef<[u8]>>(args: &[T], out: &mut Vec<u8>) -> Resu
     if args.is_empty() {
         return Err(EmptyCommand);
     }
-    with_slices(args, |args| encode_command(args, out));
+    with_slices(args, |args| write_command(args, out));
     Ok(())
 }
 
@@ -70,7 +69,7 @@ impl EmptyCommand {
 /// Appends several encoded commands to `out`, to be sent in one write. Commands without arguments are skipped.
 pub fn encode_pipeline<'a>(commands: impl IntoIterator<Item = &'a [&'a [u8]]>, out: &mut Vec<u8>) {
     for command in commands {
-        encode_command(command, out);
+        write_command(command, out);
     }
 }
 
@@ -194,7 +193,7 @@ mod tests {
         ) {
             let args: Vec<&[u8]> = args.iter().map(Vec::as_slice).collect();
             let mut out = Vec::new();
-            encode_command(&args, &mut out);
+            write_command(&args, &mut out);
             let mut decoder = Decoder::default();
             decoder.feed(&out);
             let expected = Value::Array(args.iter().map(|&arg| Value::bulk(arg)).collect());

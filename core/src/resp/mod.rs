@@ -2,7 +2,7 @@
 //!
 //! | | reads | writes |
 //! |---|---|---|
-//! | a client | replies: [`Decoder`] | commands: [`encode_command`], [`encode_pipeline`], [`Prefix`] |
+//! | a client | replies: [`Decoder`] | commands: [`try_encode_command`], [`encode_pipeline`], [`Prefix`] |
 //! | a server | requests: [`RequestDecoder`] | replies: [`Encoder`] |
 //!
 //! A proxy, a recorder or a teaching tool uses both rows.
@@ -14,10 +14,10 @@
 //! they were split. An error persists until [`Decoder::reset`], because the stream cannot be resynchronized after it.
 //!
 //! ```
-//! use quorate::resp::{Data, Decoder, encode_command};
+//! use quorate::resp::{Data, Decoder, try_encode_command};
 //!
 //! let mut request = Vec::new();
-//! encode_command(&[b"HGETALL", b"user:7"], &mut request);          // the bytes to send
+//! try_encode_command(&["HGETALL", "user:7"], &mut request)?;       // the bytes to send
 //!
 //! let mut decoder = Decoder::default();                            // 1. create it
 //! for piece in [&b"%1\r\n$4\r\nna"[..], b"me\r\n$3\r\nAda\r\n:1"] {
@@ -31,7 +31,7 @@
 //!     }
 //! }
 //! assert_eq!(decoder.buffered(), 2);                               // `:1` waits for the rest of its line
-//! # Ok::<(), quorate::resp::Error>(())
+//! # Ok::<(), Box<dyn core::error::Error>>(())
 //! ```
 //!
 //! # Reading a reply
@@ -87,9 +87,11 @@ pub use argument::Argument;
 pub use bytes::Bytes;
 #[cfg(feature = "codec")]
 pub use codec::{Codec, CodecError};
+#[expect(deprecated, reason = "released names stay")]
+pub use command::encode_command;
 #[cfg(feature = "client")]
 pub(crate) use command::with_slices;
-pub use command::{EmptyCommand, Prefix, PrefixError, encode_command, encode_pipeline, try_encode_command};
+pub use command::{EmptyCommand, Prefix, PrefixError, encode_pipeline, try_encode_command, write_command};
 pub use decoder::{Batch, Decoder, State};
 pub use encoder::{EncodeError, Encoder, Protocol};
 pub use error::{CommitError, Error, ErrorKind};

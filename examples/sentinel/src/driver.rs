@@ -14,7 +14,7 @@ use std::process::{Child, Command, ExitCode, ExitStatus, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use quorate::resp::encode_command;
+use quorate::resp::try_encode_command;
 use quorate::sentinel::{
     ClientId, Error as SentinelError, LinkId, Millis, Output, ScriptExit, ScriptId, Sentinel, script_paths,
 };
@@ -124,7 +124,7 @@ impl Driver {
                 }
                 Output::Send { link, argv } => {
                     let (argv, mut bytes) = (argv.iter().map(|arg| &**arg).collect::<Vec<_>>(), Vec::new());
-                    encode_command(&argv, &mut bytes);
+                    try_encode_command(&argv, &mut bytes).expect("the command has a name");
                     if !self.links.get(&link).is_some_and(|connection| connection.send(bytes)) {
                         self.close_link(link)?;
                     }

@@ -7,18 +7,19 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use quorate::cluster::planning::{
-    FixOptions, NodeSlots, PlanningError, Step, fix_with_databases, legacy_reshard, move_slot, try_fix, with_databases,
+    FixOptions, NodeSlots, PlanningError, SlotMove, Step, legacy_fix, move_slots, reshard, try_fix, with_databases,
 };
-use quorate::cluster::{Address as NodeAddress, ClusterNode, Health, NodeRole, OpenWay, SLOTS, SlotMap};
+use quorate::cluster::{Address as NodeAddress, ClusterNode, Health, NodeRole, SLOTS, SlotMap};
 use quorate::resp::{Bytes, Value};
 
 use super::action::Order;
 use super::config::ClusterConfig;
-use super::{Fact, address, machine_at};
+use super::{Fact, address, machine_at, old_plans};
 use crate::network::{Address, ConnectionIds};
 use crate::payload::Effects;
 use crate::redis::payload::{Body, Payload};
 use crate::redis::{command, send};
+use crate::rules::OldRules;
 use crate::scene::Context;
 use crate::time::{MILLISECOND, SECOND, Time};
 
@@ -64,12 +65,15 @@ pub(crate) struct Administrator {
     /// The connection on which the first task is in flight.
     connection: Option<(u64, Address)>,
     attempts: u32,
-    /// For `AwaitEpochs`: the config epochs of the awaited nodes, as reported by each node so far.
-    epoch_reports: Vec<Vec<Option<u64>>>,
+    /// The config epochs or the slot owners that each awaited node has reported so far.
+    reports: Vec<Vec<Option<u64>>>,
     /// The survey results from which a fix is planned.
     survey: Vec<NodeSlots>,
-    /// The maps that a `repair` has read. Other fixes keep none.
+    /// The maps that the survey has read.
     maps: Vec<SlotMap>,
+    /// Whether the survey is for a `repair`, which goes on without the masters that do not answer.
+    is_repair: bool,
+    has_old_plans: bool,
     /// Whether the cluster needs a fix, for example after an abandoned plan.
     needs_fix: bool,
     /// The time of the next timeout or attempt.
@@ -78,16 +82,18 @@ pub(crate) struct Administrator {
 }
 
 impl Administrator {
-    pub(super) fn new(id: u64, config: &ClusterConfig) -> Self {
+    pub(super) fn new(id: u64, config: &ClusterConfig, rules: OldRules) -> Self {
         Self {
             config: config.clone(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
             tasks: VecDeque::new(),
             connection: None,
             attempts: 0,
-            epoch_reports: Vec::new(),
+            reports: Vec::new(),
             survey: Vec::new(),
             maps: Vec::new(),
+            is_repair: false,
+            has_old_plans: rules.slot_plans,
             needs_fix: false,
             due: None,
             token: 0,
@@ -156,7 +162,7 @@ impl Administrator {
                     self.fail(context, effects);
                 } else {
                     self.close(effects);
-                    if self.epoch_reports.is_empty() {
+                    if self.reports.is_empty() {
                         self.attempts = 0;
                     }
                     self.start_task(context, effects);
@@ -207,7 +213,7 @@ impl Administrator {
     fn fail(&mut self, context: Context<'_>, effects: &mut Effects) {
         self.close(effects);
         // A repair continues without a master that does not answer, as `redis-cli` does.
-        if !self.maps.is_empty() && matches!(self.tasks.front(), Some(Task::Inspect(_))) {
+        if self.is_repair && matches!(self.tasks.front(), Some(Task::Inspect(_))) {
             self.tasks.pop_front();
             if self.tasks.is_empty() {
                 self.count_keys(effects);
@@ -219,7 +225,7 @@ impl Administrator {
         if self.attempts >= MAX_ATTEMPTS {
             self.attempts = 0;
             self.tasks.clear();
-            self.epoch_reports.clear();
+            self.reports.clear();
             self.needs_fix = true;
             self.due = None;
             self.start_task(context, effects);
@@ -238,7 +244,9 @@ impl Administrator {
             Task::Plan(order) => order.to().map(address),
             Task::Step(Step::Command { node, .. }) => Some(node.clone()),
             Task::Step(Step::MigrateKeys { from, .. }) | Task::Move { from, .. } => Some(from.clone()),
-            Task::Step(Step::AwaitEpochs { nodes }) => nodes.get(self.epoch_reports.len()).cloned(),
+            Task::Step(Step::AwaitEpochs { nodes } | Step::AwaitAgreement { nodes }) => {
+                nodes.get(self.reports.len()).cloned()
+            }
             // Each attempt asks another node.
             Task::Survey { .. } => Some(address(u64::from(self.attempts) % self.config.machines() + 1)),
             Task::Inspect(node) => Some(node.clone()),
@@ -249,9 +257,10 @@ impl Administrator {
 
     fn request(&self) -> Option<Vec<Bytes>> {
         Some(match self.tasks.front()? {
-            Task::Plan(_) | Task::Survey { .. } | Task::Inspect(_) | Task::Step(Step::AwaitEpochs { .. }) => {
-                command(&["CLUSTER", "NODES"])
-            }
+            Task::Plan(_)
+            | Task::Survey { .. }
+            | Task::Inspect(_)
+            | Task::Step(Step::AwaitEpochs { .. } | Step::AwaitAgreement { .. }) => command(&["CLUSTER", "NODES"]),
             Task::Step(Step::Command { argv, .. }) => argv.iter().map(|word| Bytes::from(word.as_slice())).collect(),
             Task::Step(Step::MigrateKeys { slot, .. }) => {
                 command(&["CLUSTER", "GETKEYSINSLOT", &slot.to_string(), "10"])
@@ -297,20 +306,23 @@ impl Administrator {
                     });
                 }
             }
-            Task::Step(Step::AwaitEpochs { nodes }) => {
+            Task::Step(ref step @ (Step::AwaitEpochs { ref nodes } | Step::AwaitAgreement { ref nodes })) => {
                 let map = map(&address(1));
+                let is_for_epochs = matches!(step, Step::AwaitEpochs { .. });
                 let epoch = |node| map.node(map.find_address(node)?)?.config_epoch;
-                self.epoch_reports.push(nodes.iter().map(epoch).collect());
-                let asked_all = self.epoch_reports.len() == nodes.len();
+                self.reports.push(match is_for_epochs {
+                    true => nodes.iter().map(epoch).collect(),
+                    false => owners(&map),
+                });
+                let asked_all = self.reports.len() == nodes.len();
                 if asked_all {
-                    let epoch_reports = core::mem::take(&mut self.epoch_reports);
-                    let different: BTreeSet<&Option<u64>> = epoch_reports[0].iter().collect();
-                    if different.len() == nodes.len() && epoch_reports.iter().all(|epochs| *epochs == epoch_reports[0])
-                    {
+                    let reports = core::mem::take(&mut self.reports);
+                    let has_collision = is_for_epochs && BTreeSet::from_iter(&reports[0]).len() < nodes.len();
+                    if !has_collision && reports.iter().all(|report| *report == reports[0]) {
                         return true;
                     }
                 }
-                self.tasks.push_front(Task::Step(Step::AwaitEpochs { nodes }));
+                self.tasks.push_front(task);
                 return !asked_all;
             }
             Task::Survey { is_repair } => {
@@ -321,12 +333,13 @@ impl Administrator {
                 if is_repair {
                     self.survey.clear();
                 }
-                self.maps = Vec::from_iter(is_repair.then_some(map));
+                self.is_repair = is_repair;
+                self.maps = Vec::from_iter((is_repair || !self.has_old_plans).then_some(map));
             }
             Task::Inspect(from) => {
                 let map = map(&from);
                 if self.maps.is_empty() {
-                    self.survey.extend(node_slots(&map, from));
+                    self.survey.extend(old_plans::node_slots(&map, from));
                 } else {
                     self.survey.extend(NodeSlots::from_map(&map));
                     self.maps.push(map);
@@ -348,37 +361,21 @@ impl Administrator {
         true
     }
 
-    /// Plans an order from the target's view of the cluster. The plan is empty if no slot needs to move.
+    /// Plans an order from the target's view of the cluster. The plan is empty if the planner refuses it.
     fn plan(&self, order: Order, map: &SlotMap) -> Vec<Step> {
         let Some(to) = map.nodes().iter().find(|node| node.myself) else {
             return Vec::new();
         };
-        let slots: Vec<u16> = match order {
-            Order::MoveSlot { slot, .. } => Vec::from([slot]),
-            Order::Reshard { slots, .. } => {
-                let moves = legacy_reshard(map, slots, &to.id).unwrap_or_default();
-                moves.into_iter().map(|it| it.slot).collect()
-            }
-            Order::Fix | Order::Repair => Vec::new(),
+        #[cfg_attr(not(feature = "broken-rules"), allow(unused_mut))]
+        let mut steps = match self.has_old_plans {
+            true => old_plans::moves(order, map, to),
+            false => moves(order, map, to).unwrap_or_default(),
         };
-        let mut steps = Vec::new();
-        for slot in slots {
-            let Some(from) = map.node_for_slot(slot).filter(|from| from.id != to.id) else {
-                continue;
-            };
-            let (Some(source), Some(target)) = (&from.address, &to.address) else {
-                continue;
-            };
-            let others = primaries(map).filter(|node| node.id != from.id && node.id != to.id);
-            let others: Vec<NodeAddress> = others.filter_map(|node| node.address.clone()).collect();
-            #[cfg_attr(not(feature = "broken-rules"), allow(unused_mut))]
-            let mut moves = with_databases(move_slot(slot, (source, &from.id), (target, &to.id), &others), 1);
-            #[cfg(feature = "broken-rules")]
-            if self.config.is_broken(super::config::BrokenCluster::OldOwnerFirst) {
-                // Skip the steps that open the slot and move its keys.
-                moves[3..].rotate_left(1);
-            }
-            steps.extend(moves);
+        #[cfg(feature = "broken-rules")]
+        if self.config.is_broken(super::config::BrokenCluster::OldOwnerFirst) {
+            // Only `SETSLOT NODE` goes to several nodes in a row, starting with the new owner.
+            let is_same = |one: &Step, next: &Step| matches!((one, next), (Step::Command { argv, .. }, Step::Command { argv: same, .. }) if argv == same);
+            steps.chunk_by_mut(is_same).for_each(|commands| commands.rotate_left(1));
         }
         steps
     }
@@ -399,8 +396,10 @@ impl Administrator {
         };
         let inconsistent: Vec<u16> = (0..SLOTS).filter(|slot| open(slot) || owners(slot) != 1).collect();
         self.needs_fix = !inconsistent.is_empty();
-        if !self.maps.is_empty() {
-            if self.plan_fix().is_err() {
+        if self.is_repair {
+            // A replaced master claims all its slots until it hears of its successor. That needs no repair.
+            let is_failing_over = inconsistent.iter().filter(|slot| owners(slot) > 1).count() > MAX_FIX_SLOTS;
+            if (is_failing_over && !self.has_old_plans) || self.plan_fix().is_err() {
                 return;
             }
             effects.cluster.push(Fact::Reassigns {
@@ -427,40 +426,38 @@ impl Administrator {
     }
 
     fn plan_fix(&self) -> Result<Vec<Step>, PlanningError> {
-        if self.maps.is_empty() {
-            return Ok(fix_with_databases(&self.survey, 1));
+        let options = FixOptions {
+            maps: &self.maps,
+            databases: 1,
+            force: false,
+        };
+        match self.has_old_plans {
+            true => legacy_fix(&self.survey, &options),
+            false => try_fix(&self.survey, &options),
         }
-        try_fix(
-            &self.survey,
-            &FixOptions {
-                maps: &self.maps,
-                databases: 1,
-                force: false,
-            },
-        )
     }
 }
 
-fn primaries(map: &SlotMap) -> impl Iterator<Item = &ClusterNode> {
+pub(super) fn primaries(map: &SlotMap) -> impl Iterator<Item = &ClusterNode> {
     map.nodes().iter().filter(|node| node.role == NodeRole::Primary)
 }
 
-/// Returns a node's slots according to its own `CLUSTER NODES` reply.
-fn node_slots(map: &SlotMap, address: NodeAddress) -> Option<NodeSlots> {
-    let index = map.nodes().iter().position(|node| node.myself)?;
-    let shard = map.shard_of_node(u16::try_from(index).ok()?);
-    let open = |way: OpenWay| {
-        let open = map.open_slots().iter().filter(move |open| open.way == way);
-        open.map(|open| (open.slot, open.peer.clone())).collect()
+fn moves(order: Order, map: &SlotMap, to: &ClusterNode) -> Result<Vec<Step>, PlanningError> {
+    let moves = match order {
+        Order::MoveSlot { slot, .. } => {
+            let from = map.node_for_slot(slot).ok_or(PlanningError::SlotUnassigned(slot))?;
+            let (from, to) = (from.id.clone(), to.id.clone());
+            Vec::from([SlotMove { slot, from, to }])
+        }
+        Order::Reshard { slots, .. } => reshard(map, slots, &to.id, &[])?,
+        Order::Fix | Order::Repair => Vec::new(),
     };
-    Some(NodeSlots {
-        name: map.nodes()[index].id.clone(),
-        address,
-        owned: (0..SLOTS)
-            .filter(|slot| shard.is_some() && map.shard_index(*slot) == shard)
-            .collect(),
-        migrating: open(OpenWay::Migrating),
-        importing: open(OpenWay::Importing),
-        keys: Vec::new(),
-    })
+    Ok(with_databases(move_slots(map, &moves)?, 1))
+}
+
+/// Returns the first slot and the owning machine of each range of slots, in one list.
+fn owners(map: &SlotMap) -> Vec<Option<u64>> {
+    let starts = (0..SLOTS).filter(|slot| *slot == 0 || map.shard_index(*slot) != map.shard_index(slot - 1));
+    let owner = |slot| machine_at(map.node_for_slot(slot)?.address.as_ref()?);
+    starts.flat_map(|slot| [Some(u64::from(slot)), owner(slot)]).collect()
 }

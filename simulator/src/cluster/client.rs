@@ -99,16 +99,22 @@ impl Client {
         let Servers::Cluster { seeds } = seeds(id, settings) else {
             unreachable!("seeds() returns Servers::Cluster");
         };
-        let mut router = Router::new(RouterConfig {
+        let mut router_config = RouterConfig {
             seeds,
             max_redirects: u32::try_from(settings.max_redirects).unwrap_or(u32::MAX),
             avoid_for_ms: settings.node_timeout / MILLISECOND,
-            // Saved runs depend on this value.
-            max_retries: 16,
             seed: config.seed ^ id.wrapping_mul(0x9e37_79b9_7f4a_7c15),
             ..RouterConfig::default()
-        });
+        };
+        let is_old = config.old_rules().redis_clients;
+        if is_old {
+            router_config.max_retries = 16;
+        }
+        let mut router = Router::new(router_config);
         if let Ok(router) = &mut router {
+            if is_old {
+                router.use_legacy_rules();
+            }
             // These clients apply their own reply timeout.
             router.set_answer_timeout_ms(0);
         }
@@ -470,5 +476,28 @@ impl RedisClient for Client {
             _ => {}
         }
         self.drive(context, history, effects);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_router_has_its_defaults_apart_from_the_reply_timeout() {
+        let settings = ClusterConfig {
+            node_timeout: 15_000 * MILLISECOND,
+            max_redirects: 16,
+            ..ClusterConfig::default()
+        };
+        let simulated = Client::new(1, &settings.clone().into(), &settings).router.unwrap();
+        let config = RouterConfig {
+            seeds: (1..=3).map(address).collect(),
+            seed: 1 ^ 0x9e37_79b9_7f4a_7c15,
+            ..RouterConfig::default()
+        };
+        let mut real = Router::new(config).unwrap();
+        real.set_answer_timeout_ms(0);
+        assert_eq!(alloc::format!("{simulated:?}"), alloc::format!("{real:?}"));
     }
 }

@@ -158,16 +158,17 @@ impl ClusterConfig {
     }
 
     /// Returns the settings of server `id`.
-    pub(super) fn server(&self, id: u64, seed: u64) -> Settings {
+    pub(super) fn server(&self, id: u64, world: &Config) -> Settings {
         Settings {
             replication: quorate::replication::Config {
                 min_replicas_to_write: self.min_replicas_to_write,
                 min_replicas_max_lag_s: self.min_replicas_max_lag,
                 diskless_delay_s: self.sync_delay / SECOND,
                 ping_period_s: self.repl_ping_period / SECOND,
-                seed,
+                seed: world.seed,
                 ..quorate::replication::Config::default()
             },
+            old_rules: world.old_rules(),
             save_every: self.save_every,
             founder: self.first_master(id).unwrap_or(id),
             follows: self.first_master(id),
@@ -294,5 +295,24 @@ mod profile {
             Profile::Valkey => "valkey",
         }
         .to_string()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_has_its_defaults_apart_from_the_worlds_timers() {
+        let id = name(1, 0);
+        let simulated = ClusterConfig::default().node(1, id, 7);
+        let real = NodeConfig {
+            announce_ip: host(1),
+            node_timeout: simulated.node_timeout,
+            repl_ping_period_s: simulated.repl_ping_period_s,
+            trace: true,
+            ..NodeConfig::new(id, SERVER_PORT, 7)
+        };
+        assert_eq!(simulated, real);
     }
 }

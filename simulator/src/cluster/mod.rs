@@ -10,6 +10,7 @@ pub(crate) mod invariants;
 pub(crate) mod last_heard;
 mod member;
 mod migration;
+mod old_plans;
 pub(crate) mod questions;
 mod scene;
 mod serving;

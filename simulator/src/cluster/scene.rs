@@ -52,7 +52,7 @@ impl ClusterScene {
         Self {
             servers: machines
                 .clone()
-                .map(|id| Redis::new(id, settings.server(id, config.seed)))
+                .map(|id| Redis::new(id, settings.server(id, config)))
                 .collect(),
             members: machines
                 .map(|id| Member::new(id, settings, config.seed, config.setup.has_worst_driver()))
@@ -63,7 +63,7 @@ impl ClusterScene {
                     false => AnyClient::Parts(Client::new(id, config, settings)),
                 })
                 .collect(),
-            administrator: Administrator::new(clients + 1, settings),
+            administrator: Administrator::new(clients + 1, settings, config.old_rules()),
             history: Vec::new(),
             checker: Checker::new(settings),
             now: 0,

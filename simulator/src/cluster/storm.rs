@@ -53,6 +53,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
         );
         actions.sort_by_key(|(at, _)| *at);
     }
+    crate::storm::choose_redis_client(&mut config);
     config.setup.set_worst_driver(has_worst_disk(seed));
     Storm { config, actions }
 }

@@ -163,8 +163,10 @@ impl EtcdConnection {
                 }
                 return self.front.reply(gateway_stream, reply, now / MILLISECOND);
             }
-            // Recorded runs of the JSON gateway have no message for this.
-            &Ask::Cancel(watch_id) if !self.front.is_grpc() => {
+            &Ask::Cancel(watch_id)
+                if !self.front.is_grpc()
+                    && (self.watch.is_none() || guest.context.config.old_rules().local_watch_cancel) =>
+            {
                 self.cancelled.insert(watch_id);
                 let response = WatchResponse {
                     watch_id,

@@ -74,7 +74,11 @@ impl World {
     pub fn linked_report(&self, script_path: &str, lab: Option<&str>) -> String {
         let (script, mut text) = (
             self.to_script(),
-            format!("{}script: {script_path}", self.guest_report()),
+            format!(
+                "{}{}script: {script_path}",
+                self.guest_report(),
+                crate::rules::notice(self.rules())
+            ),
         );
         if script.len() <= MAX_LINKED_SCRIPT {
             let run = URL_SAFE_NO_PAD.encode(miniz_oxide::deflate::compress_to_vec(script.as_bytes(), 6));

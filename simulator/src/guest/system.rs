@@ -4,6 +4,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+
 use crate::error::Error;
 use crate::kind::Kind;
 use crate::time::{MILLISECOND, SECOND, Time};
@@ -11,6 +13,9 @@ use crate::world::World;
 
 /// The longest time that servers get to start, or to fail over.
 const PATIENCE: Time = 60 * SECOND;
+
+/// All but the unreserved characters of RFC 3986.
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// A deployment for guests: a kind of world, with the settings that suit a real clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,6 +69,19 @@ impl System {
             Self::Etcd => &[("nodes", "3"), ("refusals", "on"), ("whole-comparisons", "off")],
         };
         [&network, machines].concat()
+    }
+
+    /// Returns the URL of the machine at `address`, which is a host and a port. An empty password is none.
+    pub fn url(self, address: &str, password: &str) -> String {
+        let scheme = if self == Self::Etcd { "http" } else { "redis" };
+        match password {
+            "" => format!("{scheme}://{address}"),
+            // Without a user's name, redis-cli would send an empty one.
+            _ => format!(
+                "{scheme}://default:{}@{address}",
+                utf8_percent_encode(password, ESCAPED)
+            ),
+        }
     }
 
     /// Returns its kind and its settings as the first lines of a script. Later lines may replace these settings.

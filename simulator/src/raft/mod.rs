@@ -173,6 +173,7 @@ pub(crate) struct RaftMachine<S = Registers> {
     /// The entries that the node has output for applying and that are not applied yet.
     applies: VecDeque<Entry>,
     pace: Pace,
+    has_old_reads: bool,
     /// The number of starts. It is mixed into the seed, so that each incarnation has different timeouts.
     starts: u64,
     soft_state: SoftState,
@@ -193,6 +194,7 @@ impl<S: Replicated> RaftMachine<S> {
             members: ConfState::default(),
             applies: VecDeque::new(),
             pace: Pace::Prompt,
+            has_old_reads: false,
             starts: 0,
             soft_state: SoftState::default(),
             hard_state: HardState::default(),

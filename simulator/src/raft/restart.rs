@@ -36,6 +36,8 @@ impl<S: Replicated> RaftMachine<S> {
         if world.setup.has_worst_driver() {
             self.pace = Pace::Worst(Worst::new(self.seed, self.id).into());
             self.wipe();
+        } else {
+            self.has_old_reads = world.old_rules().raft_reads;
         }
         self
     }
@@ -121,7 +123,7 @@ impl<S: Replicated> RaftMachine<S> {
             }
             Node::with_broken_rules(config, stored, &rules)?
         };
-        if !matches!(self.pace, Pace::Worst(_)) {
+        if self.has_old_reads {
             node.use_legacy_reads();
         }
         Ok(node)
@@ -157,5 +159,21 @@ impl<S: Replicated> RaftMachine<S> {
             }
             None => first_stored(self.id, &self.config),
         });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_node_equals_one_that_a_driver_creates_with_the_same_settings() {
+        let (world, settings) = (crate::Config::default(), RaftConfig::default());
+        let machine: RaftMachine = RaftMachine::new(1, world.seed, &settings).with_driver_of(&world);
+        let stored = first_stored(1, &settings);
+        assert_eq!(
+            machine.new_node(stored.clone(), false),
+            Node::new(machine.node_config(false), stored)
+        );
     }
 }

@@ -128,10 +128,9 @@ impl WholeClient {
         config.seed = world.seed ^ id.wrapping_mul(0x9e37_79b9_7f4a_7c15);
         // A command may outlast a server that does not answer.
         (config.connect_timeout_ms, config.silence_ms, config.timeout_ms) = (timeout_ms, timeout_ms, 8 * timeout_ms);
-        config.has_legacy_rules = true;
         Self {
             workload: Workload::new(id, world),
-            clients: BTreeMap::from([(None, client::Client::new(config.clone()))]),
+            clients: BTreeMap::from([(None, new_client(config.clone(), world))]),
             config,
             outbound: BTreeMap::new(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
@@ -167,7 +166,7 @@ impl WholeClient {
         let client = self.clients.entry(node).or_insert_with(|| {
             let mut config = self.config.clone();
             config.servers = Servers::One(NodeAddress::new(host(node.unwrap_or(0)), SERVER_PORT));
-            client::Client::new(config)
+            new_client(config, context.config)
         });
         let now = context.now / MILLISECOND;
         let taken = match argv.len() {
@@ -322,9 +321,37 @@ impl RedisClient for WholeClient {
     }
 }
 
+fn new_client(mut config: client::Config, world: &Config) -> client::Client {
+    if world.old_rules().redis_clients {
+        return client::Client::with_legacy_rules(config);
+    }
+    config.explains_timeouts = true;
+    client::Client::with_seed(config, world.seed)
+}
+
 fn encode(value: &Value) -> Vec<u8> {
     let mut encoder = Encoder::new(Protocol::Resp3);
     // Replies of simulated servers can always be encoded.
     let _ = encoder.value(value);
     encoder.take()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_client_equals_a_drivers_with_the_worlds_timeouts() {
+        for url in ["redis-cluster://a?", "redis-sentinel://a?master=m&"] {
+            let url = alloc::format!("{url}connect_timeout_ms=300&silence_ms=300&timeout_ms=2400");
+            let mut config = client::Config::from_url(&url).unwrap();
+            config.explains_timeouts = true;
+            let simulated = WholeClient::new(1, &Config::default(), config.servers.clone());
+            let real = client::Client::with_seed(config, simulated.config.seed);
+            assert_eq!(
+                alloc::format!("{:?}", simulated.clients[&None]),
+                alloc::format!("{real:?}")
+            );
+        }
+    }
 }

@@ -80,16 +80,19 @@ impl Client {
             .map(|index| first + (index + id - 1) % settings.sentinels)
             .map(|node| CoreAddress::new(&host(node), SENTINEL_PORT))
             .collect();
-        let discovery = Discovery::new(DiscoveryConfig {
+        let mut discovery = Discovery::new(DiscoveryConfig {
             give_up_after_ms: None,
             check_every_ms: Some((settings.check_every / 1_000).max(1).cast_signed()),
             seed: config.seed ^ id.wrapping_mul(0x9e37_79b9_7f4a_7c15),
             ..DiscoveryConfig::new(&group, &sentinels)
         });
+        if let (Ok(discovery), true) = (&mut discovery, config.old_rules().redis_clients) {
+            discovery.use_legacy_rules();
+        }
         Self {
             workload: Workload::new(id, config),
             // The discovery's settings are valid for any world settings.
-            discovery: discovery.ok().map(Discovery::with_legacy_rules),
+            discovery: discovery.ok(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
             outbound: BTreeMap::new(),
             master: None,
@@ -387,4 +390,29 @@ impl RedisClient for Client {
 
 fn millis(now: Time) -> Millis {
     (now / 1_000).cast_signed()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn discovery_has_its_defaults_apart_from_the_worlds_timers() {
+        let settings = SentinelConfig {
+            sentinels: 1,
+            check_every: 7_000,
+            ..SentinelConfig::default()
+        };
+        let simulated = Client::new(1, &settings.clone().into(), &settings).discovery;
+        let real = Discovery::new(DiscoveryConfig {
+            give_up_after_ms: None,
+            check_every_ms: Some(7),
+            seed: 1 ^ 0x9e37_79b9_7f4a_7c15,
+            ..DiscoveryConfig::new("m1", &[CoreAddress::new(&host(4), SENTINEL_PORT)])
+        });
+        assert_eq!(
+            alloc::format!("{:?}", simulated.unwrap()),
+            alloc::format!("{:?}", real.unwrap())
+        );
+    }
 }

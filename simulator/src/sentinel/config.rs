@@ -159,7 +159,7 @@ impl SentinelConfig {
     }
 
     /// Returns the settings of server `id`.
-    pub(super) fn server(&self, id: u64, seed: u64) -> Settings {
+    pub(super) fn server(&self, id: u64, world: &Config) -> Settings {
         let index = usize::try_from((id - 1) % self.servers).unwrap_or(usize::MAX);
         let priority = self.priorities.get(index).or(self.priorities.last());
         let master = self.first_master((id - 1) / self.servers);
@@ -169,9 +169,10 @@ impl SentinelConfig {
                 min_replicas_max_lag_s: self.min_replicas_max_lag,
                 priority: priority.copied().unwrap_or(100),
                 diskless_delay_s: self.sync_delay / SECOND,
-                seed,
+                seed: world.seed,
                 ..quorate::replication::Config::default()
             },
+            old_rules: world.old_rules(),
             save_every: self.save_every,
             founder: master,
             follows: (id != master).then_some(master),

@@ -631,3 +631,20 @@ fn add_host_fields(reply: &mut Value, uptime: Time) {
 pub(super) fn voted_for(master: &MasterStatus) -> Option<u64> {
     master.leader.as_deref().and_then(node_of)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_sentinel_has_its_defaults_apart_from_its_address_and_masters() {
+        let settings = SentinelConfig::default();
+        let simulated = SentinelMachine::new(4, &settings.clone().into(), &settings).core_config();
+        let real = CoreConfig {
+            ip: host(4),
+            masters: simulated.masters.clone(),
+            ..CoreConfig::new(&run_id(4, 0), simulated.seed)
+        };
+        assert_eq!(simulated, real);
+    }
+}

@@ -53,7 +53,7 @@ impl SentinelScene {
         let servers = settings.all_servers();
         Self {
             servers: (1..=servers)
-                .map(|id| Redis::new(id, settings.server(id, config.seed)))
+                .map(|id| Redis::new(id, settings.server(id, config)))
                 .collect(),
             sentinels: (servers + 1..=settings.machines())
                 .map(|id| SentinelMachine::new(id, config, settings))

@@ -44,6 +44,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
         actions.extend(deployment(&mut draw, &config));
         actions.sort_by_key(|(at, _)| *at);
     }
+    crate::storm::choose_redis_client(&mut config);
     config.setup.set_worst_driver(seed.is_multiple_of(6));
     Storm { config, actions }
 }

@@ -36,7 +36,7 @@ pub(crate) fn url(data: &[u8]) {
     let Ok(config) = client::Config::from_url(text) else {
         return;
     };
-    let mut client = Client::new(config);
+    let mut client = Client::with_seed(config, 0);
     let _ = client.submit(&[b"GET", b"key"], 1);
     for _ in 0..4 {
         let now = client.next_tick_ms().unwrap_or(1);

@@ -45,6 +45,7 @@ fn final_status(sent: &[u8]) -> Option<String> {
 }
 
 fn proxy(request: &[u8], response: &[u8]) {
+    #[expect(deprecated, reason = "deprecated calls must keep working")]
     let mut gateway = Gateway::of_proxy(Proxy::new(quorate::revision::proxy::Config::new(2)));
     let client = gateway.accept();
     gateway.received(client, request, 0);

@@ -3,7 +3,7 @@
 //! The first byte of the input chooses limits and where the rest is cut; the rest is what a peer sends.
 
 use quorate::resp::{
-    Decoder, Encoder, Limits, Protocol, RequestDecoder, RequestLimits, Value, encode_command, split_inline,
+    Decoder, Encoder, Limits, Protocol, RequestDecoder, RequestLimits, Value, split_inline, write_command,
 };
 
 /// What came out: each reply and where it stood, then the error or how many bytes are left.
@@ -185,7 +185,7 @@ pub(crate) fn requests(data: &[u8]) {
     let mut again = Vec::new();
     for args in &whole.0 {
         let args: Vec<&[u8]> = args.iter().map(Vec::as_slice).collect();
-        encode_command(&args, &mut again);
+        write_command(&args, &mut again);
     }
     let (found, end) = poll_requests(0, &[&again]);
     assert_eq!(found, whole.0, "commands are requests");

@@ -1,13 +1,16 @@
 """Plans on clusters with dead, new and leaving nodes."""
 
 import contextlib
+import dataclasses
 import signal
 import subprocess
 import sys
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from clusters import EXAMPLE, Driver, Member, StrictDriver, cluster, run_plan
+from quorate import blocking
 from quorate.cluster import Address, planning, tag_for_slot
 from quorate.resp import ReplyError
 from sentinels import eventually, free_port, redis_server
@@ -199,3 +202,43 @@ def test_a_primary_leaves_by_an_atomic_migration(group, dialect):
     eventually("the source is a replica", lambda: "master_link_status:up" in source.tell("INFO", "replication"))
     group.run(steps[last_wait:])
     assert target.tell("MGET", *keys) == [b"kept"] * len(keys)
+
+
+def test_fix_drains_nodes_that_were_counted_empty(group, driver):
+    source, target = group.owner(5), group.owner(12_000)
+    keys = {slot: fill(source, slot) for slot in (5, 6, 7)}
+    for slot, moved in ((5, 10), (6, 4), (7, 4)):
+        group.run(group.steps_of(slot, target)[:2])
+        group.migrate_some(slot, source.address, target.address, moved)
+    for slot in (5, 7):
+        source.tell("CLUSTER", "SETSLOT", slot, "STABLE")
+    maps = run_plan.read_maps(driver, source.address)
+    # Only slot 5 is counted, and it gets a key after that.
+    counts = {source.id: [], target.id: [(5, 10)]}
+    nodes = [dataclasses.replace(node, keys=counts.get(node.name, [])) for node in run_plan.survey(driver, maps, 1)]
+    keys[5].append(f"{{{tag_for_slot(5)}}}late")
+    source.tell("SET", keys[5][-1], "kept")
+    driver.run(planning.fix(nodes, 1, maps=list(maps.values())))
+    for owner, slot in ((target, 5), (target, 6), (source, 7)):
+        assert owner.tell("MGET", *keys[slot]) == [b"kept"] * len(keys[slot])
+
+
+def test_fix_without_maps_refuses_a_move_to_a_missing_node(group, driver):
+    source, target = group.owner(5), group.add_primary()
+    source.tell("CLUSTER", "SETSLOT", 5, "MIGRATING", target.id)
+    target.kill()
+    nodes = run_plan.survey(driver, run_plan.read_maps(driver, source.address), 1)
+    with pytest.raises(planning.PlanningError, match=target.id):
+        planning.fix(nodes, 1)
+
+
+def test_the_client_waits_while_two_nodes_redirect_to_each_other(group, driver):
+    source, target = group.owner(5), group.owner(12_000)
+    steps = planning.move_slots(run_plan.read_map(driver, source.address), [planning.SlotMove(5, source.id, target.id)])
+    with blocking.connect(f"redis-cluster://{source.address}") as client, ThreadPoolExecutor(1) as pool:
+        driver.run(steps[:-2])
+        reply = pool.submit(client.incr, tag_for_slot(5))
+        time.sleep(0.2)
+        assert not reply.done()
+        driver.run(steps[-2:])
+        assert reply.result() == 1

@@ -16,7 +16,7 @@ static PASSWORD: Mutex<Option<String>> = Mutex::new(None);
 fn connect() -> Result<Redis, Error> {
     let url = std::env::args().nth(1).expect("a URL");
     if !std::env::args().any(|argument| argument == "--provider") {
-        return quorate_tokio::connect(&url);
+        return quorate_tokio::Redis::connect(&url);
     }
     let mut config = Config::from_url(&url)?;
     *PASSWORD.lock().expect("no panic") = config.password.take();

@@ -44,9 +44,9 @@ function stepsOf(likeness: Likeness): [setup: string[], event: string[]] {
 }
 
 export function scriptOf(likeness: Likeness): string {
-  const [setup, event] = stepsOf(likeness);
+  const [[kind, ...setup], event] = stepsOf(likeness);
   const lines = (verb: string, key: MessageKey) => LANGUAGES.map((language) => `${verb} ${language} ${text(key)(language)}`);
-  return [...setup, ...lines("title", "likeness"), ...lines("say", "before"), ...event, ...lines("say", "after")].join("\n");
+  return [kind, "rules latest", ...setup, ...lines("title", "likeness"), ...lines("say", "before"), ...event, ...lines("say", "after")].join("\n");
 }
 
 /** Runs a script, and returns whether it ends as it expects. A world that is too large for the simulator does not. */

@@ -11,7 +11,7 @@ use super::packages::{
 use super::{VERSION, target, version};
 use crate::args;
 use crate::board::Progress;
-use crate::cmd::{Cmd, cmd};
+use crate::cmd::cmd;
 use crate::commands;
 use crate::plan;
 use crate::report::Count;
@@ -48,10 +48,7 @@ fn writes() -> Vec<Step> {
         header(Step::build(Language::C, "header"), HEADERS),
         Step::build(Language::Rust, "notices").act(format!("write {NOTICES}"), || write_notices(NOTICES)),
         Step::build(Language::Rust, "commands").act(format!("expand {}", commands::TABLE), commands::write),
-        Step::build(Language::Python, "stubs")
-            .after(&[PYTHON_TOOLS])
-            .exclusive(Purpose::Trial.resource())
-            .run(stubs(PACKAGES)),
+        stubs(Step::build(Language::Python, "stubs"), PACKAGES),
         Step::build(Language::Python, "docstrings")
             .after(&[DOCS_GENERATOR, "stubs", "commands"])
             .run(expand_docs(&format!("python {PACKAGES}"))),
@@ -83,11 +80,7 @@ pub(crate) fn checks() -> Vec<Step> {
         Step::new(Language::Python, "docstrings are up to date", Count::One)
             .after(&[DOCS_GENERATOR])
             .run(expand_docs(&format!("python {PACKAGES} --check"))),
-        // Generating stubs builds the extension module with the wheel's flags and target folder.
-        Step::new(Language::Python, "stubs are up to date", Count::One)
-            .after(&[PYTHON_TOOLS])
-            .exclusive(Purpose::Trial.resource())
-            .run(stubs(&folder))
+        stubs(Step::new(Language::Python, "stubs are up to date", Count::One), &folder)
             .run(cmd(format!("diff -u {PACKAGES}/{STUBS} {folder}/{STUBS}"))),
     ]
 }
@@ -98,6 +91,11 @@ fn header(step: Step, out: &str) -> Step {
         .run(generate(&format!("header bindings-c {out}")))
 }
 
-fn stubs(out: &str) -> Cmd {
-    maturin("generate-stubs", Purpose::Trial).arg("--out").arg(out)
+/// Generating stubs builds the extension module with the wheel's flags and target folder.
+fn stubs(step: Step, out: &str) -> Step {
+    let path = format!("{out}/{STUBS}");
+    step.after(&[PYTHON_TOOLS])
+        .exclusive(Purpose::Trial.resource())
+        .run(maturin("generate-stubs", Purpose::Trial).arg("--out").arg(out))
+        .act("mark deprecated calls", move || crate::stubs::mark_deprecated(&path))
 }

@@ -7,7 +7,7 @@ use crate::report::Count;
 use crate::step::{Language, Step};
 
 const FOLDER: &str = "xtask/lint";
-const LINT_TOOLS: &str = "lint tools";
+pub(super) const LINT_TOOLS: &str = "lint tools";
 
 pub(crate) fn steps() -> Vec<Step> {
     let linter = |language, name| {

@@ -118,6 +118,7 @@ fn steps() -> Vec<Step> {
     steps.extend(r#gen::checks());
     steps.extend(python_sources());
     steps.extend(lint::steps());
+    steps.push(manual::deprecated_calls(purpose));
     steps.extend(on_recent_servers(purpose));
     steps.extend(on_etcd_3_5());
     steps.extend(torture::steps());
@@ -469,15 +470,17 @@ fn on_etcd_3_5() -> Vec<Step> {
 }
 
 fn python() -> Vec<Step> {
+    const LISTENERS: &str = "tests/python/test_listeners.py";
     const LEAKS: &str = "tests/python/test_leaks.py";
     let (python, workers) = (tested_python(), plan::cores().min(8));
     let step = |name, count| Step::new(Language::Python, name, count).after(&[PYTHON_WHEEL]);
     vec![
         step("python tests", Count::Pytest).run(pytest(&format!(
-            "-n {workers} --dist worksteal tests/python --ignore {LEAKS}"
+            "-n {workers} --dist worksteal tests/python --ignore {LEAKS} --ignore {LISTENERS}"
         ))),
         // These count the whole process's memory. In a worker, another thread fills the queue of tests at any time.
         step("python leaks", Count::Pytest).run(pytest(LEAKS)),
+        step("listeners", Count::Pytest).after(&[NODE_PACKAGE]).run(pytest(LISTENERS)),
         step("python live", Count::Pytest)
             .after(&[NODE_PACKAGE])
             .live()

@@ -2,6 +2,7 @@
 //! core only once.
 //!
 //! Its doctests are the Rust examples of the READMEs and the manual.
+#![doc(test(attr(deny(deprecated))))]
 
 #[cfg(doctest)]
 #[doc = include_str!("../../../README.md")]

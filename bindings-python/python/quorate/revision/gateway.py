@@ -79,7 +79,7 @@ def _member(url: str, tls: ssl.SSLContext | None) -> _Member:
 class _Driver:
     def __init__(self, gateway: Gateway, members: list[_Member]) -> None:
         self._gateway, self._members = gateway, members
-        self._connections = Connections.of_gateway(gateway)
+        self._connections = Connections(gateway)
         self._tasks: dict[int, asyncio.Task[None]] = {}
         self._writers: dict[int, asyncio.StreamWriter] = {}
         self._clients: set[int] = set()

@@ -1,16 +1,20 @@
 """A simulated world that listens on ports of 127.0.0.1."""
 
-import re
+import contextlib
+import math
 import sys
+import time
 from collections.abc import Sequence
 from typing import Self
 from urllib.parse import quote
 
-from .._quorate import world_for_guests
-from ..sim import MILLISECOND, SECOND, Duration, World
-from ._listener import Listener
-from ._port import HOST
+from .._quorate import Listener, parse_time, system_url, world_for_guests
+from ..sim import Duration, World
 from ._report import report
+
+HOST = "127.0.0.1"
+# Servers run until they are closed, even if the program keeps only their URL.
+open_listeners: set[Listener] = set()
 
 
 class Servers:
@@ -39,8 +43,8 @@ class Servers:
         master_name: str | None = None,
         **settings: bool | float | str,
     ) -> None:
-        self._world = world_for_guests(system, settings)
-        machines = self._world.view()["machines"]
+        world = world_for_guests(system, settings)
+        machines = world.view()["machines"]
         if not isinstance(ports, Sequence):
             raise TypeError(f"ports must be a list, found {ports!r}")
         if len(ports) > len(machines) or not all(isinstance(port, int) and 0 <= port < 1 << 16 for port in ports):
@@ -49,8 +53,11 @@ class Servers:
             if not isinstance(value, str | None):
                 raise TypeError(f"{name.replace('-', '_')} must be a str, found {value!r}")
             if value is not None:
-                self._world.act(f"guest 0 set {name} {quote(value, safe='')}")
-        self._listener = Listener(self._world, real_time, [*ports, *[0] * (len(machines) - len(ports))])
+                world.act(f"guest 0 set {name} {quote(value, safe='')}")
+        # A test may have replaced Python's date, as freezegun does.
+        world.act(f"guest 0 set date {math.ceil(time.time() * 1000)}")
+        self._listener = Listener(world, bool(real_time), list(ports))
+        open_listeners.add(self._listener)
         self.password = password
         """The password of the Redis servers, if they have one."""
         self.master_name = master_name or "m1"
@@ -59,8 +66,7 @@ class Servers:
         """The port of each machine."""
         self.port = self.ports[0]
         """The port of machine 1."""
-        credentials = f"default:{quote(password, safe='')}@" if password else ""
-        self.url = f"{'http' if system == 'etcd' else 'redis'}://{credentials}{HOST}:{self.port}"
+        self.url = system_url(system, f"{HOST}:{self.port}", password or "")
         """The URL of machine 1, with the password."""
         self.sentinels = [
             (HOST, port) for port, machine in zip(self.ports, machines, strict=True) if machine["kind"] == "sentinel"
@@ -70,31 +76,38 @@ class Servers:
     @property
     def world(self) -> World:
         """A copy of the world as it is now, for its views and events."""
-        with self._listener.lock_world() as world:
-            return world.branch()
+        return self._listener.world()
 
     def act(self, action: str) -> None:
-        """Applies an action now, such as ``"crash 1"`` or ``"partition 1 | 2 3"``. Raises `SimError` if it is invalid."""
-        with self._listener.lock_world() as world:
-            world.act(action)
+        """Applies an action now, such as ``"crash 1"`` or ``"partition 1 | 2 3"``.
+
+        Raises `SimError` if it is invalid. Raises `OSError`, after the action, while another program has the port of a
+        restarted machine. That machine listens again once its port is free.
+        """
+        self._listener.act(action)
 
     def after(self, duration: Duration, action: str) -> None:
         """Schedules an action to run after `duration` of simulated time.
 
         With a prefix, as in ``"request 3: crash 1"``, the time counts from the guests' third request for data.
         """
-        with self._listener.lock_world() as world:
-            world.plan(microseconds(duration), action)
+        self._listener.plan(microseconds(duration), action)
 
     def advance(self, duration: Duration) -> None:
         """Advances the simulated clock by `duration` without waiting."""
-        with self._listener.lock_world() as world:
-            world.serve_guests(microseconds(duration), 0)
+        self._listener.advance(microseconds(duration))
+
+    def failover(self, machine: int | None = None) -> tuple[int, int]:
+        """Crashes a master or the leader, and skips ahead until another machine has replaced it. Returns both numbers.
+
+        `machine` defaults to the leader, or to a cluster's first master. Raises `SimError` if it has no such role, or if no
+        other machine takes over within a minute.
+        """
+        return self._listener.failover(machine)
 
     def ask(self, question: str) -> str:
         """Answers a question in the script language, such as ``"leader"`` or ``"masters"``."""
-        with self._listener.lock_world() as world:
-            return world.ask(question)
+        return self._listener.ask(question)
 
     def lost(self) -> list[str]:
         """Returns the acknowledged Redis writes that are gone, however the present faults end."""
@@ -130,6 +143,7 @@ class Servers:
     def close(self) -> None:
         """Closes all ports."""
         self._listener.close()
+        open_listeners.discard(self._listener)
 
     def _findings(self, kind: str) -> list[str]:
         # This takes a while, so it uses a copy, and the servers go on meanwhile.
@@ -141,7 +155,9 @@ class Servers:
     def __exit__(self, kind: object, error: BaseException | None, traceback: object) -> None:
         self.close()
         if error is not None and is_failure(error):
-            error.add_note(self.report())
+            # A forked process has no report.
+            with contextlib.suppress(RuntimeError):
+                error.add_note(self.report())
 
 
 def is_failure(error: BaseException) -> bool:
@@ -156,6 +172,6 @@ def is_failure(error: BaseException) -> bool:
 def microseconds(duration: Duration) -> int:
     if isinstance(duration, int):
         return duration
-    if not (parts := re.fullmatch(r"(\d+(?:\.\d+)?)(us|ms|s)", str(duration))):
+    if (parsed := parse_time(str(duration))) is None:
         raise ValueError(f'expected a duration such as "2s" or "50ms", found {duration!r}')
-    return round(float(parts[1]) * {"us": 1, "ms": MILLISECOND, "s": SECOND}[parts[2]])
+    return parsed

@@ -81,14 +81,15 @@ impl Creation {
     /// Returns the steps that create the cluster, in a safe order: assign slots, set epochs, meet, wait for agreement,
     /// then attach the replicas. `nodes` must be the list that was planned for, and `names` their node IDs.
     ///
-    /// Prefer [`try_steps`](Self::try_steps). If the first node's host is a name, these steps fail at once, before they
-    /// change a server.
+    /// If the first node's host is a name, these steps fail at once, before they change a server.
+    #[deprecated(note = "fails with host names; use `try_steps`")]
     pub fn steps(&self, nodes: &[Address], names: &[String]) -> Vec<Step> {
         self.plan(nodes, names, &Meeting::default())
     }
 
-    /// Returns the [`steps`](Self::steps) after checking the input, for a first node that may have a host name or its
-    /// own bus port.
+    /// Returns the steps that create the cluster: assign slots, set epochs, meet, wait for agreement, then attach the
+    /// replicas. `nodes` must be the list that was planned for, and `names` their node IDs. `meeting` is for a first
+    /// node that has a host name or its own bus port.
     ///
     /// # Errors
     /// - [`PlanningError::InvalidNodes`]: a node or a node ID is missing, or `meeting` lacks a field that the first

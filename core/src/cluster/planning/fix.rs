@@ -4,7 +4,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
-use super::survey::{NodeSlots, holders_by_slot, owners_by_slot, refuse_missing_primaries, without_replicas};
+use super::survey::{
+    NodeSlots, holders_by_slot, owners_by_slot, refuse_missing_primaries, stranded_at, without_replicas,
+};
 use super::{PlanningError, Step, refuse_duplicates, with_databases};
 use crate::cluster::{SLOTS, SlotMap};
 use crate::sorted_map::SortedMap;
@@ -20,26 +22,9 @@ pub struct FixOptions<'a> {
     pub force: bool,
 }
 
-/// Plans a repair of open, unowned and doubly owned slots, as [`fix`] does, but refuses one that could lose the keys of
-/// a primary that is missing from `nodes`. Replicas among `nodes` are skipped. An unowned slot without keys goes back
-/// to the node that the maps name as its owner.
-///
-/// # Errors
-/// - [`PlanningError::PrimaryUnreachable`], unless forced: a primary is missing, and a slot has no owner.
-/// - [`PlanningError::TargetUnreachable`], unless forced. A forced plan collects the moved keys from all primaries.
-/// - [`PlanningError::Twice`]: two nodes have the same address or ID.
-pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step>, PlanningError> {
-    refuse_duplicates(nodes.iter().map(|node| (&node.address, node.name.as_str())))?;
-    let nodes = without_replicas(nodes, options.maps);
-    if !options.force {
-        refuse_missing_primaries(&nodes, options.maps)?;
-    }
-    Ok(plan_for_databases(&nodes, options))
-}
-
 /// Plans a repair from each primary's report of its own slots. The plan closes open slots, assigns unowned slots, and
-/// gives each doubly owned slot to one node. No step loses a key: the chosen owner receives the keys of all other
-/// nodes.
+/// gives each doubly owned slot to one node. Key counts only choose the owner: it receives the keys of every node that
+/// owns or imports the slot, even of one that was counted empty.
 ///
 /// Owners are chosen as by `redis-cli --cluster fix`. A slot with keys on several nodes, or with several owners, goes
 /// to the node with the most keys. Ties go to an owner, then to the first node. An unowned slot without keys goes to
@@ -54,29 +39,82 @@ pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step
 /// The plan moves the keys of database 0. Other databases may hold keys too, and only a slot's owner can be made to
 /// check that. So a slot with a single owner passes only to a node that imports it, and the old owner gets its
 /// `SETSLOT NODE` first, which it refuses while it has keys. Keys in other databases stay where they are if their node
-/// is not the slot's only owner. [`fix_with_databases`] moves those as well.
+/// is not the slot's only owner. With [`FixOptions::databases`], those move as well.
 ///
-/// **`nodes` must be all primaries; if one may be down, use [`try_fix`] with maps.** `nodes` alone do not show whether
-/// a slot is unowned or its primary is down. If no node has a trace of an unowned slot (keys, or an open move among
-/// `nodes`), this plan claims slots with `ADDSLOTS`. It then stops with `Slot … is already busy` if the new owner knows
-/// of another, which protects a missing primary's keys. With maps, such a slot is repaired if no primary is missing.
-pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
-    fix_with_databases(nodes, 0)
+/// **Pass [`FixOptions::maps`].** `nodes` alone do not show whether a slot is unowned or its primary is down. Without
+/// maps, the plan claims such a slot with `ADDSLOTS`, and stops with `Slot … is already busy` if the new owner knows of
+/// another. With maps, replicas among `nodes` are skipped, and an unowned slot without keys goes back to the node that
+/// the maps name as its owner.
+///
+/// # Errors
+/// - [`PlanningError::PrimaryUnreachable`], unless forced: a primary is missing, and a slot has no owner.
+/// - [`PlanningError::TargetUnreachable`], unless forced: a slot is migrating to a missing node. A forced plan collects
+///   the moved keys from all primaries.
+/// - [`PlanningError::Twice`]: two nodes have the same address or ID.
+pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step>, PlanningError> {
+    Ok(plan(&checked(nodes, options)?, options, Survey::MayBeStale))
 }
 
-/// Plans a repair as [`fix`] does, for a cluster with `databases` databases (0 if unknown). See [`with_databases`].
+/// **Can lose the keys of a primary that is down.** Plans a repair as [`try_fix`] does without maps, but cannot refuse
+/// one. It leaves a slot open that is migrating to a missing node.
+#[deprecated(note = "can lose the keys of a primary that is down; use `try_fix` with maps")]
+pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
+    plan(
+        &without_replicas(nodes, &[]),
+        &FixOptions::default(),
+        Survey::MayBeStale,
+    )
+}
+
+/// **Can lose the keys of a primary that is down.** Plans a repair as [`fix`] does, for a cluster with `databases`
+/// databases (0 if unknown).
+#[deprecated(note = "can lose the keys of a primary that is down; use `try_fix` with maps")]
 pub fn fix_with_databases(nodes: &[NodeSlots], databases: u32) -> Vec<Step> {
     let options = FixOptions {
         databases,
         ..FixOptions::default()
     };
-    plan_for_databases(&without_replicas(nodes, &[]), &options)
+    plan(&without_replicas(nodes, &[]), &options, Survey::MayBeStale)
 }
 
-fn plan_for_databases(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Vec<Step> {
+/// Plans a repair that trusts its survey, and can lose keys. The simulator's old rules replay with these steps.
+#[doc(hidden)]
+pub fn legacy_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step>, PlanningError> {
+    let nodes = match options.maps {
+        [] => without_replicas(nodes, &[]),
+        _ => checked(nodes, options)?,
+    };
+    Ok(plan(&nodes, options, Survey::Trusted))
+}
+
+/// Returns the primaries among `nodes`, unless the repair must be refused.
+fn checked(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<NodeSlots>, PlanningError> {
+    refuse_duplicates(nodes.iter().map(|node| (&node.address, node.name.as_str())))?;
+    let nodes = without_replicas(nodes, options.maps);
+    if !options.force {
+        refuse_missing_primaries(&nodes, options.maps)?;
+    }
+    Ok(nodes)
+}
+
+fn plan(nodes: &[NodeSlots], options: &FixOptions<'_>, survey: Survey) -> Vec<Step> {
     match options.databases {
-        1 => plan(nodes, Databases::One, options),
-        databases => with_databases(plan(nodes, Databases::Any, options), databases),
+        1 => plan_slots(nodes, Databases::One, options, survey),
+        databases => with_databases(plan_slots(nodes, Databases::Any, options, survey), databases),
+    }
+}
+
+/// How far a plan relies on its input.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Survey {
+    /// Clients may write after it, and it may lack counts or nodes.
+    MayBeStale,
+    Trusted,
+}
+
+impl Survey {
+    fn may_hold_keys(self, node: &NodeSlots, slot: u16, is_owner: bool) -> bool {
+        node.keys_in(slot) > 0 || (self == Self::MayBeStale && (is_owner || node.opens(slot)))
     }
 }
 
@@ -87,7 +125,7 @@ enum Databases {
     Any,
 }
 
-fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> Vec<Step> {
+fn plan_slots(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>, survey: Survey) -> Vec<Step> {
     let is_checked = options.force || !options.maps.is_empty();
     let (table, holders) = (owners_by_slot(nodes), holders_by_slot(nodes));
     let mut is_open_to_missing_peer = alloc::vec![false; table.len()];
@@ -108,6 +146,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
     let closing = Closing {
         nodes,
         databases,
+        survey,
         is_checked,
         may_empty: &may_empty,
     };
@@ -117,6 +156,10 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
     let mut counts: Vec<usize> = nodes.iter().map(|node| node.owned.len()).collect();
     for (slot, owners) in (0..SLOTS).zip(&table) {
         let open = nodes.iter().any(|node| node.opens(slot));
+        let is_stranded = |node| stranded_at(node, slot, nodes).is_some();
+        if open && !is_checked && survey == Survey::MayBeStale && nodes.iter().any(is_stranded) {
+            continue;
+        }
         let target = match owners[..] {
             // A failover of both sides of a move leaves keys behind, and no open slot.
             [owner] if !open => {
@@ -132,7 +175,12 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
                     false => choose_without_hiding_keys(slot, owner, nodes, databases),
                 };
                 if target == owner || nodes[target].imports(slot) {
-                    let mut steps = closing.close(slot, owner, target);
+                    let mut steps = inform_importers(slot, owner, nodes, options.maps, survey);
+                    if survey == Survey::MayBeStale {
+                        // Until then they consider the cluster down, and reject the keys of other slots too.
+                        closed.append(&mut steps);
+                    }
+                    steps.extend(closing.close(slot, owner, target));
                     let moving = steps.iter().any(|step| matches!(step, Step::MigrateKeys { .. }));
                     let phase = match (may_empty[owner] && target != owner, moving) {
                         (true, _) => &mut emptying,
@@ -173,7 +221,7 @@ fn plan(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_>) -> 
         claimed
             .get_or_insert(target, Vec::new())
             .extend(claim(slot, owners, target, nodes, is_probed));
-        gathered.extend(gather(slot, target, nodes));
+        gathered.extend(gather(slot, owners, target, nodes, survey));
     }
     let await_epochs = || Step::AwaitEpochs {
         nodes: nodes.iter().map(|node| node.address.clone()).collect(),
@@ -244,6 +292,7 @@ fn choose_without_hiding_keys(slot: u16, owner: usize, nodes: &[NodeSlots], data
 struct Closing<'a> {
     nodes: &'a [NodeSlots],
     databases: Databases,
+    survey: Survey,
     /// Whether the primaries that are missing from `nodes` may be ignored.
     is_checked: bool,
     /// For each node, [`may_lose_all_slots`].
@@ -259,13 +308,6 @@ impl Closing<'_> {
         let nodes = self.nodes;
         let text = slot.to_string();
         let (mut steps, mut opened) = (Vec::new(), Vec::new());
-        // A node that imports from a primary that has since been replaced did not learn of the new owner
-        // (`clusterUpdateSlotsConfigWith`). It knows no owner for the slot, and so neither sends nor accepts keys.
-        let unaware = |node: &&NodeSlots| node.source(slot).is_some_and(|from| *from != nodes[owner].name);
-        for node in nodes.iter().filter(unaware) {
-            let words = ["CLUSTER", "SETSLOT", &text, "NODE", &nodes[owner].name];
-            steps.push(Step::command(&node.address, &words));
-        }
         // Redis 8.8 counts no keys in a slot that a node neither owns nor imports, so the owner's destination may hold
         // some though it reports none. If the destination was replaced by its replica, that may be any other primary.
         let has_left = |to: &String| nodes.iter().all(|node| node.name != *to);
@@ -274,7 +316,7 @@ impl Closing<'_> {
             let node = &nodes[index];
             let is_destination =
                 nodes[owner].migrates_to(slot, node) || (is_replaced && index != owner && !self.may_empty[index]);
-            node.keys_in(slot) > 0 || (is_destination && !node.imports(slot))
+            self.survey.may_hold_keys(node, slot, index == owner) || (is_destination && !node.imports(slot))
         };
         let sources = || (0..nodes.len()).filter(|index| *index != target && may_hold_keys(*index));
         // They open the slot before the owner closes it. Otherwise an interrupted plan would leave no trace of their
@@ -327,6 +369,24 @@ impl Closing<'_> {
     }
 }
 
+/// Returns the steps that name a slot's owner to the importers that may know none. An importer ignores claims to the
+/// slot (`clusterUpdateSlotsConfigWith`), so it misses a failover of the source, and then neither sends nor accepts keys.
+fn inform_importers(slot: u16, owner: usize, nodes: &[NodeSlots], maps: &[SlotMap], survey: Survey) -> Vec<Step> {
+    let (text, name) = (slot.to_string(), &nodes[owner].name);
+    // The source may also have been replaced and promoted again.
+    let may_know_none = |node: &NodeSlots| match maps {
+        [] => node.importing.len() > 1,
+        maps => maps.iter().any(|map| map.node_for_slot(slot).is_none()),
+    };
+    let unaware = nodes.iter().filter(|node| {
+        node.source(slot)
+            .is_some_and(|from| from != name || (survey == Survey::MayBeStale && may_know_none(node)))
+    });
+    unaware
+        .map(|node| Step::command(&node.address, &["CLUSTER", "SETSLOT", &text, "NODE", name]))
+        .collect()
+}
+
 /// Returns the steps that give an unowned or doubly owned slot to `target`, and inform all nodes.
 fn claim(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots], is_probed: bool) -> Vec<Step> {
     let (text, name) = (slot.to_string(), nodes[target].name.as_str());
@@ -358,12 +418,13 @@ fn claim(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots], is_pro
 }
 
 /// Returns the steps that move a slot's keys from all other nodes to its new owner.
-fn gather(slot: u16, target: usize, nodes: &[NodeSlots]) -> Vec<Step> {
+fn gather(slot: u16, owners: &[usize], target: usize, nodes: &[NodeSlots], survey: Survey) -> Vec<Step> {
     let to = &nodes[target];
     let sources = nodes
         .iter()
-        .filter(|node| node.name != to.name && node.keys_in(slot) > 0);
-    let steps = sources.flat_map(|from| {
+        .enumerate()
+        .filter(|(index, node)| node.name != to.name && survey.may_hold_keys(node, slot, owners.contains(index)));
+    let steps = sources.flat_map(|(_, from)| {
         [
             open_for_migration(slot, from, to),
             Step::MigrateKeys {

@@ -19,12 +19,14 @@ use super::address::Address;
 
 pub use create::{Creation, Meeting, create};
 pub use databases::with_databases;
-pub use fix::{FixOptions, fix, fix_with_databases, try_fix};
+pub use fix::{FixOptions, legacy_fix, try_fix};
 pub use migrate::{Servers, migrate, migration_over};
-pub use moves::{SlotMove, legacy_move_slots, move_slot, move_slots, with_owner_checks};
+pub use moves::{SlotMove, legacy_move_slots, move_slots, with_owner_checks};
 pub use rebalance::{Balance, rebalance};
 pub use reshard::{legacy_reshard, reshard};
 pub use survey::NodeSlots;
+#[expect(deprecated, reason = "released names stay")]
+pub use {fix::fix, fix::fix_with_databases, moves::move_slot};
 
 /// One step of a plan. Run the steps in order, and wait for each to complete before starting the next.
 #[derive(Clone, Debug, PartialEq, Eq)]

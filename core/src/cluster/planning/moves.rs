@@ -22,16 +22,16 @@ pub struct SlotMove {
     pub to: String,
 }
 
-/// Returns the steps that move a slot while it keeps serving clients. `from` and `to` are each an address and a node
-/// ID. `others` are the remaining primaries.
+/// **A failover during these steps can delete the slot's keys.** Returns the steps of [`move_slots`] for one slot,
+/// without its checks.
 ///
-/// The steps move the keys of database 0. The old owner gives up the slot before the new owner claims it, and refuses
-/// while it has keys of the slot in any database. The slot then stays open, and no key is lost. Between those two steps
-/// the nodes redirect clients to each other (redis#7116). [`with_databases`](super::with_databases) avoids that on a
-/// cluster with one database, and moves all keys on one with more.
-///
-/// Prefer [`move_slots`], which checks the move against the map and handles a primary's last slot.
+/// `from` and `to` are each an address and a node ID. `others` are the remaining primaries.
+#[deprecated(note = "a failover during the move can delete keys; use `move_slots`")]
 pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others: &[Address]) -> Vec<Step> {
+    unchecked_move(slot, from, to, others)
+}
+
+fn unchecked_move(slot: u16, from: (&Address, &str), to: (&Address, &str), others: &[Address]) -> Vec<Step> {
     let text = slot.to_string();
     let own = |node: &Address| Step::command(node, &["CLUSTER", "SETSLOT", &text, "NODE", to.1]);
     let mut steps = alloc::vec![
@@ -49,8 +49,12 @@ pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others
     steps
 }
 
-/// Returns the steps for `moves`, one slot after the other, as in [`move_slot`]. Pass them to
-/// [`with_databases`](super::with_databases).
+/// Returns the steps that move slots, one after the other, while they keep serving clients.
+///
+/// The steps move the keys of database 0. The old owner gives up a slot before the new owner claims it, and refuses
+/// while it has keys of the slot in any database. The slot then stays open, and no key is lost. Between those two steps
+/// the nodes redirect clients to each other (redis#7116). [`with_databases`](super::with_databases) avoids that on a
+/// cluster with one database, and moves all keys on one with more.
 ///
 /// Dead primaries get no commands. A primary gives up its last slot before the new owner claims it, and gets no later
 /// commands, because it becomes a replica. Each move has the checks of [`with_owner_checks`]. An interrupted move may
@@ -113,7 +117,7 @@ pub fn legacy_move_slots(map: &SlotMap, moves: &[SlotMove]) -> Result<Vec<Step>,
             .filter_map(|index| primaries[index].connected().cloned())
             .collect();
         let named = |index: usize| Ok((primaries[index].reachable()?, primaries[index].name.as_str()));
-        let mut planned = move_slot(slot, named(from)?, named(to)?, &others);
+        let mut planned = unchecked_move(slot, named(from)?, named(to)?, &others);
         if empties_source {
             // Repeating IMPORTING shows that the target is still a primary before the source turns into its replica. It
             // also keeps `with_databases` from sending the target's SETSLOT first, after which the source would refuse

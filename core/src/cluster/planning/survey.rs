@@ -24,7 +24,7 @@ pub struct NodeSlots {
     /// The slots that the node is importing, each with the source's node ID.
     pub importing: Vec<(u16, String)>,
     /// The node's key count (`CLUSTER COUNTKEYSINSLOT`, summed over all databases) for each unowned, open or doubly
-    /// owned slot. Slots that are not listed have no keys. Given maps, [`try_fix`](super::try_fix) also moves the keys
+    /// owned slot. Counts choose the owner, and an unlisted slot counts as 0. Given maps, [`try_fix`](super::try_fix) also moves the keys
     /// of any other listed slot back to its owner.
     pub keys: Vec<(u16, u64)>,
 }
@@ -162,22 +162,30 @@ pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) ->
         return refuse(owner.map_or(any, |node| &node.id));
     }
     for node in nodes {
+        // Maps have shown above whether the source is missing, or was only demoted.
         if let Some((_, source)) = node
             .importing
             .iter()
-            .find(|(slot, source)| is_unowned(*slot) && is_missing(source))
+            .find(|(slot, source)| maps.is_empty() && is_unowned(*slot) && is_missing(source))
         {
             return refuse(source);
         }
-        // The target has the keys that moved, unless a replica has replaced it and reports them.
-        for (slot, target) in node.migrating.iter().filter(|(_, target)| missing.contains(target)) {
-            let is_successor =
-                |other: &NodeSlots| other.name != node.name && (other.imports(*slot) || other.keys_in(*slot) > 0);
-            if !nodes.iter().any(is_successor) {
-                let (slot, node) = (*slot, target.clone());
+        for &(slot, _) in &node.migrating {
+            // Only maps can show that the target was demoted or removed.
+            if let Some(target) = stranded_at(node, slot, nodes).filter(|to| maps.is_empty() || missing.contains(*to)) {
+                let node = target.clone();
                 return Err(PlanningError::TargetUnreachable { slot, node });
             }
         }
     }
     Ok(())
+}
+
+/// Returns the target to which `source` migrates a slot, if that is missing from `nodes`. It has the keys that moved,
+/// unless a replica has replaced it and reports them.
+pub(super) fn stranded_at<'a>(source: &'a NodeSlots, slot: u16, nodes: &[NodeSlots]) -> Option<&'a String> {
+    let is_successor = |node: &NodeSlots| node.name != source.name && (node.imports(slot) || node.keys_in(slot) > 0);
+    source
+        .targets(slot)
+        .find(|to| !nodes.iter().any(|node| node.name == **to || is_successor(node)))
 }

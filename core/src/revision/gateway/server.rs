@@ -98,7 +98,8 @@ impl Gateway {
     }
 
     /// Creates a gateway that forwards requests to a cluster through a proxy. It knows no addresses, so it sends
-    /// `Host: localhost`, and its member list names the real members. Prefer [`of_proxy_at`](Self::of_proxy_at).
+    /// `Host: localhost`, and its member list names the real members.
+    #[deprecated(note = "clients that read the member list bypass the proxy; use `of_proxy_at`")]
     pub fn of_proxy(proxy: Proxy) -> Self {
         Self::with_backend(Backend::Proxy(Box::new(Upstream::new(proxy))))
     }

@@ -7,7 +7,7 @@
 //! # Contract
 //!
 //! Pass client messages to [`Proxy::ask`] and member messages to [`Proxy::reply`], call [`Proxy::tick`] at
-//! [`Proxy::next_tick_ms`], and drain [`Proxy::poll`]. `gateway::Gateway::of_proxy` adds HTTP on both sides.
+//! [`Proxy::next_tick_ms`], and drain [`Proxy::poll`]. `gateway::Gateway::of_proxy_at` adds HTTP on both sides.
 //!
 //! ```
 //! use quorate::revision::proxy::{Config, Output, Proxy};

@@ -169,15 +169,6 @@ impl Discovery {
         *self.start_offset = turn;
     }
 
-    /// Selects the legacy rules, on which the simulator's saved runs depend: sentinels are never moved to the back or
-    /// removed, and those reported as down are learned too.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn with_legacy_rules(mut self) -> Self {
-        self.rounds.trust.has_legacy_rules = true;
-        self
-    }
-
     /// Cancels a pending request.
     ///
     /// # Errors

@@ -62,6 +62,7 @@
 
 mod config;
 mod error;
+mod legacy;
 mod listen;
 mod machine;
 mod output;

@@ -43,7 +43,8 @@ pub(super) struct Trust {
     is_answer_untested: bool,
     /// The number of consecutive answers that led to no usable server.
     unusable_answers: usize,
-    pub(super) has_legacy_rules: bool,
+    /// Whether sentinels that are down or misleading keep their place in the list.
+    pub(super) keeps_all_sentinels: bool,
 }
 
 /// A round in progress.
@@ -273,7 +274,7 @@ impl Discovery {
             Query::Sentinels => {
                 let others = replies::instances(reply).unwrap_or_default();
                 round.live_others = others.iter().filter(|other| !other.is_down).count();
-                let keeps_dead = self.rounds.trust.has_legacy_rules;
+                let keeps_dead = self.rounds.trust.keeps_all_sentinels;
                 let live = others.into_iter().filter(|other| keeps_dead || !other.is_down);
                 round.others = Some(live.map(|other| other.address).collect());
             }
@@ -309,7 +310,7 @@ impl Discovery {
         };
         self.rounds.put_first(&sentinel);
         let live = round.others.as_deref().unwrap_or_default();
-        if self.rounds.trust.has_legacy_rules {
+        if self.rounds.trust.keeps_all_sentinels {
             self.learn_sentinels(live);
         } else {
             self.rounds.trust.is_answer_untested = true;

@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use quorate::cluster::{Address, ReadRouter, SlotMap, group_by_slot, key_slot, key_slots, plan};
 use quorate::resp::{Decoder, Limits, RequestDecoder, RequestLimits, Value};
-use quorate::resp::{encode_command, encode_pipeline, split_inline};
+use quorate::resp::{encode_pipeline, split_inline, try_encode_command};
 
 /// The TCP payload of one Ethernet frame, in bytes.
 const PACKET: usize = 1460;
@@ -114,10 +114,10 @@ fn decode(bytes: &[u8]) -> Result<Vec<Value>> {
 /// Sends the commands to a server, and reads replies up to a final `ECHO`.
 fn fetch_replies(port: u16, protocol: u8, commands: &[Vec<&[u8]>]) -> Result<Vec<Value>> {
     let mut pipeline = Vec::new();
-    encode_command(&[b"HELLO", protocol.to_string().as_bytes()], &mut pipeline);
-    encode_command(&[b"FLUSHALL"], &mut pipeline);
+    try_encode_command(&["HELLO", &protocol.to_string()], &mut pipeline).expect("the command has a name");
+    try_encode_command(&["FLUSHALL"], &mut pipeline).expect("the command has a name");
     encode_pipeline(commands.iter().map(Vec::as_slice), &mut pipeline);
-    encode_command(&[&b"ECHO"[..], b"the end"], &mut pipeline);
+    try_encode_command(&["ECHO", "the end"], &mut pipeline).expect("the command has a name");
     let mut socket = TcpStream::connect(("127.0.0.1", port))?;
     socket.write_all(&pipeline)?;
 

@@ -6,7 +6,7 @@ use alloc::string::{String, ToString};
 use quorate::resp::Value;
 
 use super::convert::*;
-use super::{CommandResult, Db, Entry, Impact, Text, lcs};
+use super::{CommandResult, Db, Entry, Text, lcs};
 use crate::redis::ok;
 
 pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<Value>, String> {
@@ -127,11 +127,6 @@ fn get_and_expire(db: &mut Db<'_>, key: &[u8], options: &[&[u8]]) -> CommandResu
     match options.expiry {
         Some((unit, time)) => db.set_expiry(key, Some(deadline(db, "getex", unit, time)?)),
         None if options.persists && expires => db.set_expiry(key, None),
-        // Nothing changes, but the state hashes of released scripts count a write.
-        None if options.persists => {
-            db.opened.push(key.into());
-            db.record(Impact::Write);
-        }
         None => {}
     }
     Ok(value)

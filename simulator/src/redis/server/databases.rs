@@ -63,7 +63,13 @@ impl CommandContext<'_, '_> {
             database,
             now_ms: self.redis.date_ms(self.now),
         };
-        let (answer, changed) = Arc::make_mut(&mut self.redis.data).run(stamp, self.session.resp3, name, args);
+        let (answer, changed) = Arc::make_mut(&mut self.redis.data).run(
+            stamp,
+            self.redis.settings.old_rules,
+            self.session.resp3,
+            name,
+            args,
+        );
         if let Some(process) = self.redis.process.as_mut().filter(|_| !changed.is_empty()) {
             if self.batch == Some(Batch::Empty) && process.server.is_primary() {
                 self.batch = Some(Batch::Open);

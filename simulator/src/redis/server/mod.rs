@@ -42,6 +42,7 @@ use super::{clock_ms, node_at, run_id};
 use crate::network::{Address, ConnectionIds};
 use crate::payload::Effects;
 use crate::random::Random;
+use crate::rules::OldRules;
 use crate::time::Time;
 pub(crate) use admin::Interruption;
 pub(crate) use pubsub::Subscription;
@@ -142,6 +143,7 @@ pub(crate) struct Settings {
     pub(crate) follows: Option<u64>,
     /// The initial content of the auxiliary file, which a cluster node uses as `nodes.conf`.
     pub(crate) file: Option<String>,
+    pub(crate) old_rules: OldRules,
     /// Broken rule: keeps old data when loading the master's snapshot.
     #[cfg(feature = "broken-rules")]
     pub(crate) keeps_data: bool,

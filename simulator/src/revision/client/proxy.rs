@@ -31,7 +31,9 @@ impl Relay {
         let first = connection_ids.last;
         connection_ids.last += STREAMS;
         let mut proxy = Proxy::new(config);
-        proxy.assume_no_authentication();
+        if context.config.old_rules().unchecked_watches {
+            proxy.assume_no_authentication();
+        }
         Self {
             proxy,
             first,

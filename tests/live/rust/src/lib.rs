@@ -1,4 +1,5 @@
 //! A client over a socket, as small as it can be, and redis-servers of our own: what the live tests share.
+#![doc(test(attr(deny(deprecated))))]
 
 pub mod etcd;
 pub mod nodes;
@@ -12,7 +13,7 @@ use std::sync::LazyLock;
 use std::thread;
 use std::time::Duration;
 
-use quorate::resp::{Decoder, Value, encode_command, encode_pipeline};
+use quorate::resp::{Decoder, Value, encode_pipeline, write_command};
 
 /// Returns the port of the server to test against. Without one, reports the test as skipped and returns `None`.
 pub fn port(test: &str) -> Option<u16> {
@@ -98,7 +99,7 @@ impl Client {
     /// Sends a command and waits for its reply.
     pub fn call(&mut self, args: &[&[u8]]) -> Value {
         let mut bytes = Vec::new();
-        encode_command(args, &mut bytes);
+        write_command(args, &mut bytes);
         self.send(&bytes);
         self.reply()
     }

@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicU16, Ordering::SeqCst};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use quorate::resp::{Decoder, Value, encode_command};
+use quorate::resp::{Decoder, Value, write_command};
 
 /// Longer than anything should take, on a machine that is busy with other things.
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -59,7 +59,7 @@ impl Link {
         let mut bytes = Vec::new();
         for command in commands {
             let words: Vec<&[u8]> = command.split(' ').map(str::as_bytes).collect();
-            encode_command(&words, &mut bytes);
+            write_command(&words, &mut bytes);
         }
         self.socket.write_all(&bytes)?;
         commands.iter().map(|_| self.reply()).collect()

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use crate::cluster_net::{self, Cluster, key_of, until};
 use quorate::cluster::planning::SlotMove;
 use quorate::cluster::{Address, ShardSubscriptions, SlotMap, SubscriptionOutput};
-use quorate::resp::{Value, encode_command};
+use quorate::resp::{Value, write_command};
 use quorate_live::{Client, port};
 
 /// A subscriber: connections, one a node, and what became of the subscriptions.
@@ -60,7 +60,7 @@ impl Subscriber {
                 .into_iter()
                 .chain(channels.iter().map(Vec::as_slice))
                 .collect();
-            encode_command(&words, &mut bytes);
+            write_command(&words, &mut bytes);
             self.link(&node).send(&bytes);
             expected.push((node, channels.len()));
         }

@@ -11,7 +11,7 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use quorate::resp::{Decoder, Value, encode_command};
+use quorate::resp::{Decoder, Value, write_command};
 use quorate::sentinel::Address;
 use quorate::sentinel::discovery::{
     Config, Discovery, Failure, InvalidReason, NodeRole, Output, Purpose, ReadPreference, RequestId, Trace,
@@ -190,7 +190,7 @@ impl Client {
 
     fn send(&mut self, link: u64, argv: &[&[u8]]) {
         let mut bytes = Vec::new();
-        encode_command(argv, &mut bytes);
+        write_command(argv, &mut bytes);
         if let Some(socket) = self.sockets.get_mut(&link) {
             // Whether it is broken, reading tells.
             let _ = socket.write_all(&bytes);

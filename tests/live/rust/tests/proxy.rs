@@ -6,7 +6,7 @@ use std::net::{TcpListener, TcpStream};
 use std::thread;
 use std::time::Duration;
 
-use quorate::resp::{Decoder, Encoder, Protocol, RequestDecoder, RequestLimits, Value, encode_command};
+use quorate::resp::{Decoder, Encoder, Protocol, RequestDecoder, RequestLimits, Value, write_command};
 use quorate_live::{Client, Release, port, release};
 
 /// A proxy for one connection; the port that it listens on.
@@ -38,7 +38,7 @@ fn serve(mut client: TcpStream, mut server: TcpStream) {
                     let args: Vec<&[u8]> = request.args().collect();
                     let hello = args[0].eq_ignore_ascii_case(b"HELLO") && args.get(1) == Some(&&b"3"[..]);
                     let mut bytes = Vec::new();
-                    encode_command(&args, &mut bytes);
+                    write_command(&args, &mut bytes);
                     server.write_all(&bytes).expect("the server reads");
                     if hello {
                         encoder.set_protocol(Protocol::Resp3).expect("between two replies");

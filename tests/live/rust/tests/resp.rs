@@ -191,7 +191,7 @@ fn messages_of_a_subscription() {
         let mark = if protocol == 2 { "" } else { ">" };
         let mut subscriber = Client::connect(port, protocol);
         let mut bytes = Vec::new();
-        quorate::resp::encode_command(&[b"SUBSCRIBE", &channel], &mut bytes);
+        quorate::resp::write_command(&[b"SUBSCRIBE", &channel], &mut bytes);
         subscriber.send(&bytes);
         assert_eq!(
             subscriber.message().to_string(),

@@ -8,7 +8,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use quorate::cluster::{Address, RouteError, Router, RouterConfig, RouterOutput, SlotMap};
-use quorate::resp::{Decoder, Value, encode_command};
+use quorate::resp::{Decoder, Value, write_command};
 
 /// How long a node may take to be connected to, or to give its map. How long it may take to answer a command, the router knows.
 const PATIENCE: Duration = Duration::from_secs(2);
@@ -61,7 +61,7 @@ impl Client {
         let last = self.last;
         let words = ["WAIT".to_owned(), replicas.to_string(), milliseconds.to_string()];
         let mut bytes = Vec::new();
-        encode_command(&words.each_ref().map(|word| word.as_bytes()), &mut bytes);
+        write_command(&words.each_ref().map(|word| word.as_bytes()), &mut bytes);
         self.links.get_mut(&last)?.send(ASKED, &bytes, 1).ok()?;
         while self.links.contains_key(&last) {
             let (link, reply) = self

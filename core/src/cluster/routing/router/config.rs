@@ -17,6 +17,7 @@ pub struct RouterConfig {
     /// The policy for choosing the node that serves a read. Default [`ReadPolicy::Primary`].
     pub reads: ReadPolicy,
     /// The maximum number of redirects to follow for a command. Default 16, as in redis-py, node-redis and ioredis.
+    /// From the fourth on, a `MOVED` waits like a retry, so the default outlasts a circle of two seconds.
     pub max_redirects: u32,
     /// The maximum number of retries of a command, not counting redirects. Default 100, which lasts about 36 seconds: a
     /// failover takes at least 15 (`cluster-node-timeout`).

@@ -7,7 +7,7 @@ use super::{Flight, NO_REQUEST, Router, RouterOutput};
 use crate::added::Added;
 use crate::cluster::address::Address;
 use crate::hash::pinned;
-use crate::resp::encode_command;
+use crate::resp::write_command;
 use crate::sorted_map::SortedMap;
 
 /// A check that runs more than this many milliseconds late means that the client stalled, not the nodes. Their replies
@@ -143,7 +143,7 @@ impl Router {
         if is_member {
             self.next += 1;
             let mut bytes = Vec::new();
-            encode_command(&[b"PING"], &mut bytes);
+            write_command(&[b"PING"], &mut bytes);
             self.emit_send(probe, Flight::new(NO_REQUEST, 0, node, now), bytes, false);
         }
     }

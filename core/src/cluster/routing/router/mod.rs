@@ -7,6 +7,7 @@ mod for_client;
 mod learning;
 mod liveness;
 mod output;
+mod redirects;
 mod request;
 mod scan;
 mod zones;
@@ -28,7 +29,7 @@ use zones::Zones;
 use super::merge::merge;
 use super::plan::{PlanError, Scope, plan_for_slot};
 use super::read::{ReadPolicy, ReadRouter};
-use crate::added::Added;
+use crate::added::{Added, Unhashed};
 use crate::cluster::address::Address;
 use crate::cluster::command::{CommandInfo, KeysError, Waits, instead_of, keys_of, waits_of};
 use crate::cluster::map::{Health, NodeRole, SlotMap};
@@ -36,7 +37,7 @@ use crate::cluster::redirect::Redirect;
 use crate::cluster::{SLOTS, key_slot};
 use crate::hash::{self, pinned};
 use crate::random::Random;
-use crate::resp::{Value, encode_command};
+use crate::resp::{Value, write_command};
 use crate::sort::SharedSort;
 use crate::sorted_map::SortedMap;
 
@@ -98,7 +99,7 @@ struct Flight {
 /// ```
 #[pinned(
     "Router config map has_map reads random requests flights next avoided refreshing refreshed stale outputs nodes
-     answer_timeout_ms learning zones"
+     answer_timeout_ms learning zones never_delays_redirects"
 )]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -125,6 +126,8 @@ pub struct Router {
     answer_timeout_ms: Added<u64>,
     learning: Added<Learning>,
     zones: Added<Zones>,
+    #[cfg_attr(feature = "serde", serde(skip))]
+    never_delays_redirects: Unhashed<bool>,
 }
 
 /// The default for [`Router::set_answer_timeout_ms`].
@@ -156,6 +159,7 @@ impl Router {
             answer_timeout_ms: Added(ANSWER_TIMEOUT),
             learning: Added::default(),
             zones: Added::default(),
+            never_delays_redirects: Unhashed::default(),
             config,
         })
     }
@@ -596,7 +600,7 @@ impl Router {
         };
         let mut bytes = Vec::new();
         if asking {
-            encode_command(&[b"ASKING"], &mut bytes);
+            write_command(&[b"ASKING"], &mut bytes);
         }
         let (mut wanted, mut waits) = (0, Waits::No);
         for argv in &request.commands {
@@ -607,7 +611,7 @@ impl Router {
                     state.arguments.iter().filter_map(argument).collect()
                 }
             };
-            encode_command(&argv, &mut bytes);
+            write_command(&argv, &mut bytes);
             wanted += 1;
             // Commands do not block inside a transaction.
             if !transaction {
@@ -782,19 +786,6 @@ impl Router {
     fn reconnect(&mut self, send: u64, node: &Address) {
         if self.nodes.record_reconnect(node, send, self.next) {
             self.outputs.push_back(RouterOutput::Reconnect { node: node.clone() });
-        }
-    }
-
-    fn redirect(&mut self, request: u64, part: usize, address: Address, asking: bool, now: u64) {
-        let limit = self.config.max_redirects;
-        let Some(state) = self.requests.part_mut(request, part) else {
-            return;
-        };
-        state.redirects += 1;
-        let times = state.redirects;
-        match times > limit {
-            true => self.finish(request, Err(RouteError::TooManyRedirects(limit))),
-            false => self.send(request, part, address, asking, now),
         }
     }
 

@@ -10,7 +10,7 @@ use crate::cluster::address::Address;
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::routing::read::ReadPolicy;
 use crate::hash::pinned;
-use crate::resp::{Value, encode_command};
+use crate::resp::{Value, write_command};
 use crate::sorted_map::SortedMap;
 
 /// The zones that nodes reported. The zone is empty if a node has none or does not support zones.
@@ -57,7 +57,7 @@ impl Router {
         let unknown: Vec<(Address, bool)> = unknown.collect();
         for (node, is_replica) in unknown {
             let mut bytes = Vec::new();
-            encode_command(&[b"INFO", b"server"], &mut bytes);
+            write_command(&[b"INFO", b"server"], &mut bytes);
             let send = self.next;
             self.next += 1;
             self.emit_send(send, Flight::new(NO_REQUEST, 0, node, now), bytes, is_replica);

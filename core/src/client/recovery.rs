@@ -1,0 +1,44 @@
+//! How a client recovers from failed servers. Users cannot change these choices.
+
+/// The milliseconds between two lookups of the primary while it fails.
+pub(super) const LOOKUP_INTERVAL_MS: u64 = 400;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Recovery {
+    /// The least time between two fetches of the slot map.
+    pub(super) map_interval_ms: u64,
+    /// The longest backoff between two rounds of asking the sentinels.
+    pub(super) sentinel_interval_ms: u64,
+    /// The time without a reply after which the client checks whether a server was replaced.
+    pub(super) suspect_after_ms: Option<u64>,
+    /// How often the silence limit may double for a slow read.
+    pub(super) max_silence_doublings: u32,
+    /// The most consecutive closes by the server that count toward a connection's backoff.
+    pub(super) max_peer_closes: u32,
+    /// Whether the client itself detects a silent cluster node.
+    pub(super) times_nodes: bool,
+    /// Whether a sent write stays on a silent connection until its deadline.
+    pub(super) keeps_silent_writes: bool,
+    /// Whether the first commands wait for a failover if the sentinels name a master that does not answer.
+    pub(super) awaits_first_failover: bool,
+    /// Whether a cluster's command that has ended is taken out of its node's queue.
+    pub(super) withdraws_sends: bool,
+    pub(super) refreshes_map_on_timeout: bool,
+}
+
+impl Default for Recovery {
+    fn default() -> Self {
+        Self {
+            map_interval_ms: LOOKUP_INTERVAL_MS,
+            sentinel_interval_ms: LOOKUP_INTERVAL_MS,
+            suspect_after_ms: Some(1_000),
+            max_silence_doublings: 8,
+            max_peer_closes: u32::MAX,
+            times_nodes: true,
+            keeps_silent_writes: true,
+            awaits_first_failover: true,
+            withdraws_sends: true,
+            refreshes_map_on_timeout: true,
+        }
+    }
+}
