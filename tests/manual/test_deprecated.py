@@ -1,6 +1,6 @@
 """Neither the manual, nor the examples, nor the drivers use a deprecated call. Clippy and the doctests check Rust.
 
-Each language's checker also gets a control file, in which it must find every deprecated call.
+Each language's checker also gets a control file, in which it must find the marked calls.
 """
 
 import re

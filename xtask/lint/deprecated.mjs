@@ -1,5 +1,5 @@
 // Prints each use of a deprecated declaration, as an editor shows it: `node xtask/lint/deprecated.mjs FILE...`.
-// Every file imports packages from the current folder.
+// Every file imports `quorate` from the current folder.
 import { resolve } from "node:path";
 
 import ts from "typescript";

@@ -56,7 +56,12 @@ interface Ballot {
 
 type Of<Event extends string, Fields = unknown> = { readonly event: Event } & Readonly<Fields>;
 
-/** {@core raft::Trace} `event` names it, and determines the other fields. */
+/**
+ * {@core raft::Trace} `event` names it, and determines the other fields.
+ *
+ * A driver that skips its own membership change also gets `conf_change_skipped`, with an `index`. This union leaves it
+ * out, so that exhaustive switches keep compiling.
+ */
 export type Trace =
   // The node's life.
   | Of<"started", { voters: readonly NodeId[]; term: number; committed: number; applied: number; last: EntryId }>
@@ -95,7 +100,6 @@ export type Trace =
   | Of<"snapshot_as_leader">
   // Membership.
   | Of<"config_switched" | "auto_leave_proposed" | "auto_leave_dropped", { config: TracedMembership }>
-  | Of<"conf_change_skipped", { index: number }>
   | Of<"conf_change_ignored", { kind: EntryKind; change: ConfChange; config: TracedMembership; reason: ConfChangeRefusal }>
   // Proposals and reads.
   | Of<"proposal_dropped", { term: number; reason: Dropped }>
