@@ -260,6 +260,7 @@ fn a_machine_that_is_stopped_just_after_it_restarted_goes_on() {
 fn a_replica_that_loads_for_longer_than_the_timeout_keeps_its_link() {
     holds(
         "sentinel
+        rules latest
         seed 3
         clients 1
         keys 4

@@ -92,3 +92,15 @@ fn storms_under_rules_3_end_as_released() {
         assert_eq!(hashes.fold(0, |all, hash| all ^ hash), expected, "{kind:?} {client:?}");
     }
 }
+
+#[test]
+fn a_getex_that_changes_nothing_is_a_write_only_under_old_rules() {
+    let acknowledged = [3, RULES_VERSION].map(|rules| {
+        let commands = "SET%20k%20v%0D%0AGETEX%20k%20PERSIST%0D%0A";
+        let world = run(&format!(
+            "sentinel\nrules {rules}\nguest 1 connect 1\nguest 1 write {commands}\nrun 1s"
+        ));
+        world.ask("acknowledged").unwrap()
+    });
+    assert_eq!(acknowledged, ["2", "1"]);
+}
