@@ -302,6 +302,7 @@ pub unsafe extern "C" fn quorate_cluster_create_meeting_at(
 /// Returns QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF or QUORATE_ERR_NO_SLOTS for invalid arguments. Returns
 /// QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED if the cluster needs a repair
 /// first. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
+#[expect(deprecated, reason = "it adds the missing checks")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_reshard_checked(
     map: *const quorate_cluster_map,
@@ -315,7 +316,6 @@ pub unsafe extern "C" fn quorate_cluster_reshard_checked(
     cap: usize,
 ) -> quorate_status {
     // SAFETY: the header has the same requirements for both functions.
-    #[expect(deprecated, reason = "it adds the missing checks")]
     boundary::status(|| unsafe {
         add_checks(
             quorate_cluster_reshard(map, slots, to, from, count, steps, error, cap),
@@ -358,6 +358,7 @@ pub unsafe extern "C" fn quorate_cluster_reshard(
 ///
 /// Returns QUORATE_ERR_SLOT_UNASSIGNED if the slot has no owner. Other errors and `error` are as in
 /// quorate_cluster_reshard_checked.
+#[expect(deprecated, reason = "it adds the missing checks")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_move_slot_checked(
     map: *const quorate_cluster_map,
@@ -369,7 +370,6 @@ pub unsafe extern "C" fn quorate_cluster_move_slot_checked(
     cap: usize,
 ) -> quorate_status {
     // SAFETY: the header has the same requirements for both functions.
-    #[expect(deprecated, reason = "it adds the missing checks")]
     boundary::status(|| unsafe {
         add_checks(
             quorate_cluster_move_slot(map, slot, to, steps, error, cap),
@@ -423,6 +423,7 @@ pub struct quorate_cluster_weight {
 ///
 /// Returns QUORATE_ERR_INVALID_WEIGHT if a weight is negative or not finite, or all weights are 0. Other errors and
 /// `error` are as in quorate_cluster_reshard_checked.
+#[expect(deprecated, reason = "it adds the missing checks")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_rebalance_checked(
     map: *const quorate_cluster_map,
@@ -436,7 +437,6 @@ pub unsafe extern "C" fn quorate_cluster_rebalance_checked(
     cap: usize,
 ) -> quorate_status {
     // SAFETY: the header has the same requirements for both functions.
-    #[expect(deprecated, reason = "it adds the missing checks")]
     boundary::status(|| unsafe {
         add_checks(
             quorate_cluster_rebalance(map, weights, count, use_empty, threshold, steps, error, cap),

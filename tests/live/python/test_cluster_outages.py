@@ -235,7 +235,7 @@ def test_fix_without_maps_refuses_a_move_to_a_missing_node(group, driver):
 def test_the_client_waits_while_two_nodes_redirect_to_each_other(group, driver):
     source, target = group.owner(5), group.owner(12_000)
     steps = planning.move_slots(run_plan.read_map(driver, source.address), [planning.SlotMove(5, source.id, target.id)])
-    with blocking.connect(f"redis-cluster://{source.address}") as client, ThreadPoolExecutor(1) as pool:
+    with blocking.connect(f"redis-cluster://{source.address}?max_redirects=40") as client, ThreadPoolExecutor(1) as pool:
         driver.run(steps[:-2])
         reply = pool.submit(client.incr, tag_for_slot(5))
         time.sleep(0.2)
