@@ -128,9 +128,8 @@ const BACK_AND_FORTH: &str = "cluster
     ask c1 foo=1
     until client c1 == ok
     move-slot 12182 1
-    until open 3 == 12182->1
-    rule hold Cluster c10 1
     until owner 3 12182 == 1
+    rule hold Cluster c10 1
     ask c1 foo=2
     until violations != none within 5s";
 
@@ -200,6 +199,7 @@ fn a_node_that_loses_an_unsynced_slot_redirects_clients_in_a_circle() {
         rules latest
         torn-writes off
         driver worst
+        max-redirects 8
         until converged == yes within 20s
         run 2s
         move-slot 5061 3
