@@ -526,3 +526,12 @@ fn create_needs_the_names_of_primaries_with_replicas() {
         .try_steps(&six, &["x".into()], &Meeting::default());
     assert_eq!(steps.expect_err("no replica would be attached").code(), "invalid_nodes");
 }
+
+#[test]
+fn fix_refuses_while_a_replaced_primary_claims_its_successors_slots() {
+    let before = ["a master connected 0-16383", "b slave=a connected"];
+    let after = ["a master,fail connected", "b master connected 0-16383"];
+    let nodes = [survey(&["a"], &before), survey(&["b"], &after)].concat();
+    let refusal = checked(&nodes, &view("a", &before), false).unwrap_err();
+    assert!(refusal.to_string().contains("b is in the middle of a failover"));
+}

@@ -397,9 +397,7 @@ impl Administrator {
         let inconsistent: Vec<u16> = (0..SLOTS).filter(|slot| open(slot) || owners(slot) != 1).collect();
         self.needs_fix = !inconsistent.is_empty();
         if self.is_repair {
-            // A replaced master claims all its slots until it hears of its successor. That needs no repair.
-            let is_failing_over = inconsistent.iter().filter(|slot| owners(slot) > 1).count() > MAX_FIX_SLOTS;
-            if (is_failing_over && !self.has_old_plans) || self.plan_fix().is_err() {
+            if self.plan_fix().is_err() {
                 return;
             }
             effects.cluster.push(Fact::Reassigns {

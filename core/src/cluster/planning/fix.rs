@@ -5,7 +5,8 @@ use alloc::vec::Vec;
 use core::cmp::Reverse;
 
 use super::survey::{
-    NodeSlots, holders_by_slot, owners_by_slot, refuse_missing_primaries, stranded_at, without_replicas,
+    NodeSlots, holders_by_slot, owners_by_slot, refuse_missing_primaries, refuse_unfinished_failover, stranded_at,
+    without_replicas,
 };
 use super::{PlanningError, Step, refuse_duplicates, with_databases};
 use crate::cluster::{SLOTS, SlotMap};
@@ -50,20 +51,20 @@ pub struct FixOptions<'a> {
 /// - [`PlanningError::PrimaryUnreachable`], unless forced: a primary is missing, and a slot has no owner.
 /// - [`PlanningError::TargetUnreachable`], unless forced: a slot is migrating to a missing node. A forced plan collects
 ///   the moved keys from all primaries.
+/// - [`PlanningError::InvalidNodes`]: a replaced primary still claims its successor's slots.
 /// - [`PlanningError::Twice`]: two nodes have the same address or ID.
 pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step>, PlanningError> {
-    Ok(plan(&checked(nodes, options)?, options, Survey::MayBeStale))
+    let nodes = checked(nodes, options)?;
+    refuse_unfinished_failover(&nodes, options.maps)?;
+    Ok(plan(&nodes, options, Survey::MayBeStale))
 }
 
 /// **Can lose the keys of a primary that is down.** Plans a repair as [`try_fix`] does without maps, but cannot refuse
 /// one. It leaves a slot open that is migrating to a missing node.
 #[deprecated(note = "can lose the keys of a primary that is down; use `try_fix` with maps")]
+#[expect(deprecated, reason = "both are deprecated")]
 pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
-    plan(
-        &without_replicas(nodes, &[]),
-        &FixOptions::default(),
-        Survey::MayBeStale,
-    )
+    fix_with_databases(nodes, 0)
 }
 
 /// **Can lose the keys of a primary that is down.** Plans a repair as [`fix`] does, for a cluster with `databases`

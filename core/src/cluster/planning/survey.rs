@@ -1,6 +1,7 @@
 //! The input of a repair: each primary's report of its slots, and the check for missing primaries.
 
 use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -24,8 +25,8 @@ pub struct NodeSlots {
     /// The slots that the node is importing, each with the source's node ID.
     pub importing: Vec<(u16, String)>,
     /// The node's key count (`CLUSTER COUNTKEYSINSLOT`, summed over all databases) for each unowned, open or doubly
-    /// owned slot. Counts choose the owner, and an unlisted slot counts as 0. Given maps, [`try_fix`](super::try_fix) also moves the keys
-    /// of any other listed slot back to its owner.
+    /// owned slot. Counts choose the owner, and an unlisted slot counts as 0. Given maps,
+    /// [`try_fix`](super::try_fix) also moves the keys of any other listed slot back to its owner.
     pub keys: Vec<(u16, u64)>,
 }
 
@@ -179,6 +180,20 @@ pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) ->
         }
     }
     Ok(())
+}
+
+/// Refuses a repair while a replaced primary still claims its successor's slots. Its keys are outdated, however many
+/// it has, and it gives way by itself.
+pub(super) fn refuse_unfinished_failover(nodes: &[NodeSlots], maps: &[SlotMap]) -> Result<(), PlanningError> {
+    let rivals = BTreeSet::from_iter(owners_by_slot(nodes).into_iter().filter(|owners| owners.len() > 1));
+    let mut listed = maps.iter().flat_map(SlotMap::nodes);
+    let is_rival = |name: &String| rivals.iter().flatten().any(|index| nodes[*index].name == *name);
+    match listed.find(|node| node.role == NodeRole::Replica && is_rival(&node.id)) {
+        Some(ClusterNode { id, .. }) => Err(PlanningError::InvalidNodes(format!(
+            "{id} is in the middle of a failover; survey the nodes again"
+        ))),
+        None => Ok(()),
+    }
 }
 
 /// Returns the target to which `source` migrates a slot, if that is missing from `nodes`. It has the keys that moved,
