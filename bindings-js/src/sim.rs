@@ -74,13 +74,14 @@ fn script_of(lines: &str) -> Result<String, Error> {
 impl RawWorld {
     /// Writes the report to the outbox.
     pub fn run(&mut self) {
-        self.world.run();
-        self.report();
+        let report = self.world.run();
+        write_json(&(&report, self.world.report_text(&report)));
     }
 
     /// Writes the report to the outbox.
     pub fn report(&self) {
-        write_json(&(self.world.report(), self.world.report_text()));
+        let report = self.world.report();
+        write_json(&(&report, self.world.report_text(&report)));
     }
 
     /// Returns 0 if the script has no more lines.

@@ -71,7 +71,7 @@ impl World {
     fn run(&self, py: Python<'_>) -> PyResult<Report> {
         let mut world = self.0.lock(py)?;
         let world = world.deref_mut();
-        Ok(py.detach(|| Report(world.run(), world.report_text())))
+        Ok(py.detach(|| Report::new(world.run(), world)))
     }
 
     /// Runs the next line of the world's script and returns its number, or `None` at the end.
@@ -86,7 +86,7 @@ impl World {
     /// Returns the report for the script's lines that have run so far.
     fn report(&self, py: Python<'_>) -> PyResult<Report> {
         let world = self.0.lock(py)?;
-        Ok(Report(world.report(), world.report_text()))
+        Ok(Report::new(world.report(), &world))
     }
 
     /// Processes the next event. Returns whether there was one.
@@ -523,6 +523,13 @@ typed_objects! {
 
 /// A report and its text.
 struct Report(quorate_simulator::Report, String);
+
+impl Report {
+    fn new(report: quorate_simulator::Report, world: &quorate_simulator::World) -> Self {
+        let text = world.report_text(&report);
+        Self(report, text)
+    }
+}
 
 impl<'py> IntoPyObject<'py> for Report {
     type Target = PyAny;

@@ -56,7 +56,7 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
         {
             world.guest_report().lines().for_each(crate::print);
         }
-        crate::print(&world.report_text());
+        crate::print(&world.report_text(&report));
     }
     Ok(if report.is_ok() { Exit::Success } else { Exit::Failure })
 }

@@ -71,8 +71,8 @@ pub fn connect(url: &str) -> Result<Redis, Error> {
     Ok(Redis::new(Config::from_url(url)?.with_tls(false, false)?))
 }
 
-/// An asynchronous Redis client, created by [`Redis::connect`] or a [`Builder`]. Clones share its connections, which close when the last clone
-/// is dropped.
+/// An asynchronous Redis client, created by [`Redis::connect`] or a [`Builder`]. Clones share its connections, which
+/// close when the last clone is dropped.
 #[derive(Clone, Debug)]
 pub struct Redis(Arc<Owner>);
 

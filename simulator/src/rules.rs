@@ -55,7 +55,7 @@ pub(crate) fn parse(value: &str) -> Result<u32, Error> {
         _ if value == "latest" => Ok(RULES_VERSION),
         _ => Err(Error::InvalidValue {
             name: SETTING.into(),
-            value: value.into(),
+            value: format!("{value}; expected {OLDEST} to {RULES_VERSION}, or latest"),
         }),
     }
 }

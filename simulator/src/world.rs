@@ -220,10 +220,10 @@ impl World {
         self.run.as_ref().map(|run| run.report(self)).unwrap_or_default()
     }
 
-    /// Returns the [`report`](Self::report) as text. If the world has old [rules](Self::rules), a line before the
+    /// Returns this world's [`report`](Self::report) as text. With old [rules](Self::rules), a line before the
     /// summary says so.
-    pub fn report_text(&self) -> String {
-        let mut text = self.report().to_string();
+    pub fn report_text(&self, report: &Report) -> String {
+        let mut text = report.to_string();
         let summary = text.rfind('\n').map_or(0, |end| end + 1);
         text.insert_str(summary, &rules::notice(self.rules()));
         text

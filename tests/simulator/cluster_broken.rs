@@ -158,6 +158,12 @@ fn each_invariant_is_seen_to_fail_and_each_rule_keeps_one() {
     assert_eq!(seen, BTreeSet::from_iter(Kind::Cluster.invariants().iter().copied()));
 }
 
+#[test]
+fn the_whole_client_reports_its_redirect_limit() {
+    let found = script(&BACK_AND_FORTH.replace("seed 24", "seed 24\nclient whole\nclient-timeout 1s"));
+    assert!(found.contains(&Invariant::ReachesOwner));
+}
+
 /// Every sixth storm has `driver worst`.
 #[test]
 fn storms_find_a_vote_that_left_before_it_was_durable() {

@@ -30,7 +30,7 @@ fn a_script_keeps_its_rules_when_saved_and_edited() {
     ] {
         let world = run(&format!("sentinel\nclients 1\n{settings}\nrun 1s"));
         assert_eq!(world.ask("setting rules"), Ok(rules.to_string()));
-        assert_eq!(world.report_text().contains("old rules 3"), rules == 3);
+        assert_eq!(world.report_text(&world.report()).contains("old rules 3"), rules == 3);
         let again = run(&world.to_script());
         assert_eq!((again.rules(), again.state_hash()), (rules, world.state_hash()));
         assert_eq!(run(&world.to_script().replace("at 1s", "at 2s")).rules(), rules);
@@ -91,6 +91,16 @@ fn storms_under_rules_3_end_as_released() {
         });
         assert_eq!(hashes.fold(0, |all, hash| all ^ hash), expected, "{kind:?} {client:?}");
     }
+}
+
+/// Until the newest rules are released, an intended change updates these hashes. After that, it needs a new version.
+#[test]
+fn storms_under_the_newest_rules_change_only_on_purpose() {
+    let hashes = Kind::ALL.map(|kind| (1..=24).fold(0, |all, seed| all ^ Storm::new(kind, seed).run().unwrap().hash));
+    assert_eq!(
+        format!("{RULES_VERSION} {hashes:016x?}"),
+        "4 [6ae118f32c665f4a, 6c3b05a21d3c3ac4, 211dfa2108ab8649, 51ece1332f451da3]"
+    );
 }
 
 #[test]

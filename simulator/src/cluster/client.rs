@@ -14,7 +14,7 @@ use quorate::cluster::{
 use quorate::resp::{Bytes, RequestDecoder, Value};
 
 use super::config::ClusterConfig;
-use super::{Fact, address, machine_at};
+use super::{address, machine_at};
 use crate::config::Config;
 use crate::event::What;
 use crate::network::{Address, ConnectionIds};
@@ -62,8 +62,6 @@ pub(crate) struct Client {
     target: u64,
     /// The number of times that the last operation was sent.
     attempts: u64,
-    /// The time at which the last operation started.
-    began: Time,
     token: u64,
     /// The time of the scheduled wake-up.
     wake_at: Option<Time>,
@@ -127,7 +125,6 @@ impl Client {
             maps: VecDeque::new(),
             target: 0,
             attempts: 0,
-            began: 0,
             token: 0,
             wake_at: None,
         }
@@ -154,7 +151,6 @@ impl Client {
         effects: &mut Effects,
     ) {
         self.attempts = 0;
-        self.began = context.now;
         let slot = key_slot(op.key().as_bytes());
         let argv = self.workload.start_operation(op, context, history, effects);
         let now = context.now / MILLISECOND;
@@ -274,9 +270,7 @@ impl Client {
             Err(RouteError::Unknown) => Fate::Unknown,
             Err(error) => {
                 if matches!(error, RouteError::TooManyRedirects(_)) {
-                    let (write, slot) = (self.workload.write(), key_slot(self.workload.key().as_bytes()));
-                    let since = self.began;
-                    effects.cluster.push(Fact::TooManyRedirects { write, slot, since });
+                    effects.cluster.push(self.workload.too_many_redirects());
                 }
                 Fate::Refused
             }

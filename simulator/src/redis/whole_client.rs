@@ -5,7 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use quorate::client::{self, Output, Servers};
-use quorate::cluster::Address as NodeAddress;
+use quorate::cluster::{Address as NodeAddress, RouteError};
 use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 
 use super::payload::{Body, Payload};
@@ -222,10 +222,17 @@ impl WholeClient {
                         }
                     }
                     Some(Output::Done { reply, .. }) => outcomes.push(self.workload.fate(&reply.to_value())),
-                    Some(Output::Failed { error, .. }) => outcomes.push(match error.may_be_done() {
-                        true => Fate::Unknown,
-                        false => Fate::Refused,
-                    }),
+                    Some(Output::Failed { error, .. }) => {
+                        if matches!(error, client::Error::Cluster(RouteError::TooManyRedirects(_)))
+                            && !context.config.old_rules().redis_clients
+                        {
+                            effects.cluster.push(self.workload.too_many_redirects());
+                        }
+                        outcomes.push(match error.may_be_done() {
+                            true => Fate::Unknown,
+                            false => Fate::Refused,
+                        });
+                    }
                     Some(_) => {}
                 }
                 if let Some(link) = unreachable {

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use quorate::resp::{Bytes, Value};
 
 use super::{Fact, command, text, write_name, write_of};
+use crate::cluster;
 use crate::config::Config;
 use crate::event::What;
 use crate::operation::{Fate, Op, Operation};
@@ -32,6 +33,8 @@ pub(crate) struct Workload {
     busy: bool,
     serial: u64,
     pending: Option<Pending>,
+    /// When the last operation started.
+    began: Time,
     /// The time of the next generated operation.
     next: Option<Time>,
 }
@@ -44,6 +47,7 @@ impl Workload {
             busy: client <= config.clients,
             serial: 0,
             pending: None,
+            began: 0,
             next: None,
         }
     }
@@ -54,6 +58,15 @@ impl Workload {
 
     pub(crate) fn is_waiting(&self) -> bool {
         self.pending.is_some()
+    }
+
+    /// Returns the fact that the pending operation has exceeded the redirect limit.
+    pub(crate) fn too_many_redirects(&self) -> cluster::Fact {
+        cluster::Fact::TooManyRedirects {
+            write: self.write(),
+            slot: quorate::cluster::key_slot(self.key().as_bytes()),
+            since: self.began,
+        }
     }
 
     pub(crate) fn next(&self) -> Option<Time> {
@@ -108,6 +121,7 @@ impl Workload {
         history: &mut Vec<Operation>,
         effects: &mut Effects,
     ) -> Vec<Bytes> {
+        self.began = context.now;
         self.next = None;
         self.serial += 1;
         let (client, serial) = (self.client, self.serial);
