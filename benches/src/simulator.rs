@@ -118,7 +118,8 @@ fn nanoseconds(start: ThreadTime) -> f64 {
 /// Runs `events` events on the nodes alone. A tick, a delivered message and a completed write each count as one.
 fn alone(events: usize) {
     let ids: Vec<u64> = (1..=NODES).collect();
-    let node = |&id: &u64| Node::new(raft::Config::new(id, id), Stored::group(&ids)).expect("a valid config");
+    let node =
+        |&id: &u64| Node::without_group_id(raft::Config::new(id, id), Stored::group(&ids)).expect("a valid config");
     let mut group = Alone {
         nodes: ids.iter().map(node).collect(),
         messages: VecDeque::new(),

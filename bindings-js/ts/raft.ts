@@ -9,7 +9,7 @@
  * ```js
  * import { Message, Node, Stored } from "quorate/raft";
  *
- * const node = new Node({ id: 1, seed: 42 }, Stored.group([1, 2, 3])); // 1. make it, of what is stored
+ * const node = new Node({ id: 1, seed: 42 }, Stored.group([1, 2, 3]), { groupId: 7 }); // 1. create it
  *
  * function work() {
  *   for (let outputs = node.drain(); outputs.length > 0; outputs = node.drain()) {

@@ -56,7 +56,9 @@ class Member:
         folder.mkdir(parents=True, exist_ok=True)
         self.disk = Disk(folder / f"{id}.log", range(1, len(ports) + 1))
         self.node = raft.Node(
-            raft.Config(id=id, seed=id, pre_vote=True, check_quorum=True, disable_proposal_forwarding=True), self.disk.stored
+            raft.Config(id=id, seed=id, pre_vote=True, check_quorum=True, disable_proposal_forwarding=True),
+            self.disk.stored,
+            group_id=None,  # Its logs have none. Give a new service an ID, as examples/raft-counter does.
         )
         self.ports = dict(enumerate(ports, 1))
         self.outboxes = {peer: asyncio.Queue[bytes](1000) for peer in self.ports if peer != id}

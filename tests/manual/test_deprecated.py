@@ -32,6 +32,7 @@ def find_uses(folder, language, control, command):
 
 def test_python(tmp_path):
     control = """
+        from quorate import raft
         from quorate.client import Client
         from quorate.cluster import SlotMap, planning
         from quorate.revision.gateway import Gateway
@@ -41,6 +42,7 @@ def test_python(tmp_path):
         planning.fix([], maps=[])  # old
         planning.fix([], 1, maps=[])
         Client("").drain()  # old
+        raft.Node(raft.Config(id=1, seed=1), raft.Stored())  # old
         Gateway.of_proxy(3)  # old
     """
     mypy = [sys.executable, "-m", "mypy", "--enable-error-code=deprecated", "--check-untyped-defs"]
@@ -53,7 +55,7 @@ def test_javascript(tmp_path):
         import { Client } from "quorate/client";
         import * as cluster from "quorate/cluster";
         import { Gateway } from "quorate/gateway";
-        import { ProposalDropped } from "quorate/raft";
+        import { Node, ProposalDropped } from "quorate/raft";
         const node = { address: { host: "a", port: 1 }, name: "a" }, router = new cluster.Router({ seeds: [] });
         cluster.moveSlot(1, node, node); // old
         cluster.fix([], 1); // old
@@ -62,6 +64,7 @@ def test_javascript(tmp_path):
         router.poll(); // old
         router.drain({ connections: true });
         new Client("").drain(); // old
+        new Node({ id: 1, seed: 1 }, {}); // old
         Gateway.ofProxy(3); // old
         ProposalDropped.prototype.reason; // old
     """
@@ -79,6 +82,7 @@ def test_c(tmp_path):
             (void)quorate_cluster_reshard; // old
             (void)quorate_cluster_rebalance; // old
             (void)quorate_cluster_fix; // old
+            (void)quorate_raft_node_new; // old
             (void)quorate_revision_gateway_of_proxy; // old
         }
     """

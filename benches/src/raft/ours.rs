@@ -29,7 +29,7 @@ impl Group for Nodes {
                 ..Config::new(id, id)
             };
             Member {
-                node: Node::new(config, Stored::group(&ids)).expect("a valid config"),
+                node: Node::without_group_id(config, Stored::group(&ids)).expect("a valid config"),
                 inbox: Vec::new(),
                 hard_state: HardState::default(),
                 stored: Vec::new(),

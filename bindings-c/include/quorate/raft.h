@@ -36,8 +36,10 @@
  *         "app_resp", or "unlisted" for an unknown number.
  *
  * The Raft node.
- *     quorate_raft_node_new - Creates a node from copies of `config` and `stored`, and writes it to `node`.
- *     quorate_raft_node_with_group_id - Like quorate_raft_node_new, in a group with an ID from 1 to 9,000,000.
+ *     quorate_raft_node_new - Accepts another group's disk.
+ *     quorate_raft_node_without_group_id - Like quorate_raft_node_with_group_id, in a group that was started without
+ *         an ID or has members of etcd or raft-rs.
+ *     quorate_raft_node_with_group_id - Creates a node from copies of `config` and `stored`, and writes it to `node`.
  *     quorate_raft_node_state - Appends the node's complete state to `buffer`, including unpolled outputs and
  *         outstanding tickets.
  *     quorate_raft_node_from_state - Restores a node from the `len` bytes at `data`, which quorate_raft_node_state
@@ -552,7 +554,7 @@ typedef struct quorate_raft_members quorate_raft_members;
  *     const uint64_t voters[] = {1, 2, 3};
  *     quorate_raft_config_init(&config, 1, 42);
  *     quorate_raft_stored_group(&stored, voters, 3);
- *     quorate_raft_node_new(&config, &stored, &node, NULL, 0);      // 1. create it from the stored state
+ *     quorate_raft_node_with_group_id(&config, &stored, 7, &node, NULL, 0); // 1. create it from the stored state
  *     quorate_raft_node_tick(node);                                 // 2. pass an input
  *     while (quorate_raft_node_poll(node, &output) == QUORATE_OK) { // 3. carry out the outputs
  *         switch (output.kind) {
@@ -1614,12 +1616,9 @@ const char *quorate_raft_message_kind_str(uint32_t kind);
 /* ---- The Raft node. ---- */
 
 /**
- * Creates a node from copies of `config` and `stored`, and writes it to `node`. Free it with quorate_raft_node_free.
- *
- * Returns QUORATE_ERR_INVALID_CONFIG for a setting outside its range, and QUORATE_ERR_INVALID_STORED or a membership
- * error for an inconsistent stored state. Unless `error` is NULL, the reason is then written to its `cap` bytes,
- * NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown enum value.
+ * Accepts another group's disk. Deprecated: it equals quorate_raft_node_without_group_id.
  */
+QUORATE_DEPRECATED("accepts another group's disk; use quorate_raft_node_with_group_id")
 enum quorate_status quorate_raft_node_new(const struct quorate_raft_config *config,
                                           const struct quorate_raft_stored *stored,
                                           struct quorate_raft_node **node,
@@ -1627,8 +1626,23 @@ enum quorate_status quorate_raft_node_new(const struct quorate_raft_config *conf
                                           size_t cap);
 
 /**
- * Like quorate_raft_node_new, in a group with an ID from 1 to 9,000,000. Pass the ID to every member at every start.
+ * Like quorate_raft_node_with_group_id, in a group that was started without an ID or has members of etcd or raft-rs.
+ * The node cannot tell another group's disk from its own.
+ */
+enum quorate_status quorate_raft_node_without_group_id(const struct quorate_raft_config *config,
+                                                       const struct quorate_raft_stored *stored,
+                                                       struct quorate_raft_node **node,
+                                                       char *error,
+                                                       size_t cap);
+
+/**
+ * Creates a node from copies of `config` and `stored`, and writes it to `node`. Free it with quorate_raft_node_free.
  *
+ * Returns QUORATE_ERR_INVALID_CONFIG for a setting outside its range, and QUORATE_ERR_INVALID_STORED or a membership
+ * error for an inconsistent stored state. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+ * NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown enum value.
+ *
+ * The group has an ID from 1 to 9,000,000. Pass the ID to every member at every start.
  * The stored state of another group is rejected with QUORATE_ERR_INVALID_STORED, and its messages with
  * QUORATE_ERR_INVALID_MESSAGE.
  */
@@ -1942,8 +1956,8 @@ const char *quorate_raft_role_str(uint32_t role);
 /* ---- A Raft node with the interface of etcd's RawNode. ---- */
 
 /**
- * Creates a node and writes it to `node`. The other arguments and the errors are those of quorate_raft_node_new. Free
- * it with quorate_raft_ready_node_free.
+ * Creates a node and writes it to `node`. The other arguments and the errors are those of
+ * quorate_raft_node_without_group_id. Free it with quorate_raft_ready_node_free.
  *
  * With `async_storage`, writes and entries to apply are messages to QUORATE_RAFT_APPEND_THREAD and
  * QUORATE_RAFT_APPLY_THREAD. When such a message has been processed, step or send its `responses`. Otherwise,

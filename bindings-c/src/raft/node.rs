@@ -33,7 +33,7 @@ use crate::machine::{Machine, MachineHandle, machine, make, query, update, write
 ///     const uint64_t voters[] = {1, 2, 3};
 ///     quorate_raft_config_init(&config, 1, 42);
 ///     quorate_raft_stored_group(&stored, voters, 3);
-///     quorate_raft_node_new(&config, &stored, &node, NULL, 0);      // 1. create it from the stored state
+///     quorate_raft_node_with_group_id(&config, &stored, 7, &node, NULL, 0); // 1. create it from the stored state
 ///     quorate_raft_node_tick(node);                                 // 2. pass an input
 ///     while (quorate_raft_node_poll(node, &output) == QUORATE_OK) { // 3. carry out the outputs
 ///         switch (output.kind) {
@@ -124,13 +124,24 @@ unsafe fn propose(
 
 // ---- creating and saving
 
-/// Creates a node from copies of `config` and `stored`, and writes it to `node`. Free it with quorate_raft_node_free.
-///
-/// Returns QUORATE_ERR_INVALID_CONFIG for a setting outside its range, and QUORATE_ERR_INVALID_STORED or a membership
-/// error for an inconsistent stored state. Unless `error` is NULL, the reason is then written to its `cap` bytes,
-/// NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown enum value.
+/// Accepts another group's disk. Deprecated: it equals quorate_raft_node_without_group_id.
+#[deprecated(note = "accepts another group's disk; use quorate_raft_node_with_group_id")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_node_new(
+    config: *const quorate_raft_config,
+    stored: *const quorate_raft_stored,
+    node: *mut *mut quorate_raft_node,
+    error: *mut c_char,
+    cap: usize,
+) -> quorate_status {
+    // SAFETY: the header has the same requirements for both functions.
+    boundary::status(|| Ok(unsafe { quorate_raft_node_without_group_id(config, stored, node, error, cap) }))
+}
+
+/// Like quorate_raft_node_with_group_id, in a group that was started without an ID or has members of etcd or raft-rs.
+/// The node cannot tell another group's disk from its own.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_raft_node_without_group_id(
     config: *const quorate_raft_config,
     stored: *const quorate_raft_stored,
     node: *mut *mut quorate_raft_node,
@@ -142,13 +153,18 @@ pub unsafe extern "C" fn quorate_raft_node_new(
     boundary::status(|| unsafe {
         make(node, (error, cap), || {
             let (config, stored) = (required(config)?.to_core()?, required(stored)?.to_core()?);
-            Ok(raft::Node::new(config, stored))
+            Ok(raft::Node::without_group_id(config, stored))
         })
     })
 }
 
-/// Like quorate_raft_node_new, in a group with an ID from 1 to 9,000,000. Pass the ID to every member at every start.
+/// Creates a node from copies of `config` and `stored`, and writes it to `node`. Free it with quorate_raft_node_free.
 ///
+/// Returns QUORATE_ERR_INVALID_CONFIG for a setting outside its range, and QUORATE_ERR_INVALID_STORED or a membership
+/// error for an inconsistent stored state. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+/// NUL-terminated. Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown enum value.
+///
+/// The group has an ID from 1 to 9,000,000. Pass the ID to every member at every start.
 /// The stored state of another group is rejected with QUORATE_ERR_INVALID_STORED, and its messages with
 /// QUORATE_ERR_INVALID_MESSAGE.
 #[unsafe(no_mangle)]

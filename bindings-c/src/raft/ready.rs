@@ -118,8 +118,8 @@ impl ReadyViews {
     }
 }
 
-/// Creates a node and writes it to `node`. The other arguments and the errors are those of quorate_raft_node_new. Free
-/// it with quorate_raft_ready_node_free.
+/// Creates a node and writes it to `node`. The other arguments and the errors are those of
+/// quorate_raft_node_without_group_id. Free it with quorate_raft_ready_node_free.
 ///
 /// With `async_storage`, writes and entries to apply are messages to QUORATE_RAFT_APPEND_THREAD and
 /// QUORATE_RAFT_APPLY_THREAD. When such a message has been processed, step or send its `responses`. Otherwise,

@@ -22,7 +22,7 @@ pub struct RawNode {
 pub fn make_node(len: usize, group_id: f64) -> Option<RawNode> {
     let (config, stored) = Reader::read(len, |inbox| (inbox.config(), inbox.stored()));
     let node = match group_id < 0.0 {
-        true => Node::new(config, stored),
+        true => Node::without_group_id(config, stored),
         false => Node::with_group_id(config, stored, group_id as u64),
     };
     or_report(node).map(|node| RawNode { node })

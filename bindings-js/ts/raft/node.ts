@@ -51,7 +51,7 @@ import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
  * input method throws `Corrupt`.
  *
  * ```js
- * const node = new Node({ id: 1, seed: 42 }, Stored.group([1]));
+ * const node = new Node({ id: 1, seed: 42 }, Stored.group([1]), { groupId: 7 });
  * node.campaign();
  * for (const output of node.drain()) {
  *   if (output.kind === "persist") node.persisted(output.ticket);
@@ -69,11 +69,14 @@ export class Node {
    * @param stored What it finds: `Stored.group` for the first members of a new group, `{}` for one that is added later, and what was
    * persisted for one that starts again.
    * @param options `groupId`, from 1 to 9,000,000, is the same for every member at every start. The disks and messages of other groups
-   * are refused.
+   * are refused. `undefined` is for a group that was started without an ID.
    * @throws {ConfigError}
    * @throws {StoredError}
    * @throws {MembershipError}
    */
+  constructor(config: Config, stored: Stored, options: { readonly groupId: number | undefined });
+  /** @deprecated Accepts another group's disk. Pass `groupId`. */
+  constructor(config: Config, stored: Stored, options?: { readonly groupId?: number | undefined });
   constructor(config: Config, stored: Stored, options: { readonly groupId?: number | undefined } = {}) {
     // A clone and a state bring their own.
     if (config instanceof Handle) {

@@ -1731,14 +1731,14 @@ class Node:
     - `config`: the node's settings.
     - `stored`: the state to start from: `Stored.group` for the initial members of a new group, an empty `Stored` for a
       node that joins later, and the persisted state for one that restarts.
-    - `group_id`: an optional ID from 1 to 9,000,000. Pass the same one to every member at every start. Stored state and
-      messages of other groups are then rejected.
+    - `group_id`: an ID from 1 to 9,000,000. Pass the same one to every member at every start. Stored state and
+      messages of other groups are then rejected. `None` is for a group that was started without an ID.
 
     Raises `ConfigError`, `StoredError` or `MembershipError`. Once an input has contradicted the committed log, every
     input method raises `Corrupt`.
 
     >>> from quorate.raft import Config, Node, Stored
-    >>> node = Node(Config(id=1, seed=42), Stored.group([1, 2, 3]))
+    >>> node = Node(Config(id=1, seed=42), Stored.group([1, 2, 3]), group_id=7)
     >>> for _ in range(node.status().election_timeout):
     ...     node.tick()
     >>> for output in node.drain():
@@ -1758,7 +1758,17 @@ class Node:
         Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Node: ...
-    def __new__(cls, /, config: Config3, stored: Stored, *, group_id: SupportsIndex | None = None) -> Node: ...
+    @overload
+    def __new__(cls, /, config: Config3, stored: Stored, *, group_id: SupportsIndex | None) -> Node:
+        """
+        Deprecated without `group_id`: accepts another group's disk; pass an ID, or None for a group without one.
+        """
+    @overload
+    @deprecated("accepts another group's disk; pass an ID, or None for a group without one.")
+    def __new__(cls, /, config: Config3, stored: Stored, *, group_id: SupportsIndex | None = None) -> Node:
+        """
+        Deprecated without `group_id`: accepts another group's disk; pass an ID, or None for a group without one.
+        """
     def __reduce__(self, /) -> tuple[Any, tuple[type, bytes]]: ...
     def __repr__(self, /) -> str: ...
     def applied(self, /, index: SupportsIndex) -> None:

@@ -6,7 +6,7 @@ input, then process the outputs in order. Messages that depend on a write are he
 cannot be sent too early.
 
 >>> from quorate.raft import Apply, Config, Node, Persist, Send, Stored
->>> node = Node(Config(id=1, seed=42), Stored.group([1]))       # 1. create it from the stored state
+>>> node = Node(Config(id=1, seed=42), Stored.group([1]), group_id=7)  # 1. create it from the stored state
 >>> def work():
 ...     while (output := node.poll()) is not None:              # 3. process its outputs
 ...         match output:
@@ -22,7 +22,7 @@ cannot be sent too early.
 >>> work()
 2 b''
 >>> node.propose(b"x = 1")
-Proposed(index=3, term=2)
+Proposed(index=3, term=7000000002)
 >>> work()
 3 b'x = 1'
 

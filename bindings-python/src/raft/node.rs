@@ -19,14 +19,14 @@ use crate::lock::Lock;
 /// - `config`: the node's settings.
 /// - `stored`: the state to start from: `Stored.group` for the initial members of a new group, an empty `Stored` for a
 ///   node that joins later, and the persisted state for one that restarts.
-/// - `group_id`: an optional ID from 1 to 9,000,000. Pass the same one to every member at every start. Stored state and
-///   messages of other groups are then rejected.
+/// - `group_id`: an ID from 1 to 9,000,000. Pass the same one to every member at every start. Stored state and
+///   messages of other groups are then rejected. `None` is for a group that was started without an ID.
 ///
 /// Raises `ConfigError`, `StoredError` or `MembershipError`. Once an input has contradicted the committed log, every
 /// input method raises `Corrupt`.
 ///
 /// >>> from quorate.raft import Config, Node, Stored
-/// >>> node = Node(Config(id=1, seed=42), Stored.group([1, 2, 3]))
+/// >>> node = Node(Config(id=1, seed=42), Stored.group([1, 2, 3]), group_id=7)
 /// >>> for _ in range(node.status().election_timeout):
 /// ...     node.tick()
 /// >>> for output in node.drain():
@@ -45,12 +45,13 @@ pub(crate) struct Node(Lock<raft::Node>);
 
 #[pymethods]
 impl Node {
+    /// Deprecated without `group_id`: accepts another group's disk; pass an ID, or None for a group without one.
     #[new]
     #[pyo3(signature = (config, stored, *, group_id=None))]
     fn new(config: Config, stored: Stored, group_id: Option<u64>) -> PyResult<Self> {
         let node = match group_id {
             Some(group_id) => raft::Node::with_group_id(config.0, stored.0, group_id),
-            None => raft::Node::new(config.0, stored.0),
+            None => raft::Node::without_group_id(config.0, stored.0),
         };
         Ok(Self(Lock::new(node.map_err(error::raft)?)))
     }

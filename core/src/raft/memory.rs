@@ -9,7 +9,7 @@ use super::{Entry, Error, HardState, Snapshot, Stored};
 /// use quorate::raft::{Config, MemoryLog, Node, Output, Stored};
 ///
 /// let mut log = MemoryLog::new(Stored::group(&[1]));
-/// let mut node = Node::new(Config::new(1, 7), log.stored())?;
+/// let mut node = Node::with_group_id(Config::new(1, 7), log.stored(), 7)?;
 /// node.campaign()?;
 /// while let Some(output) = node.poll() {
 ///     if let Output::Persist { ticket, hard_state, snapshot, entries, .. } = output {
@@ -17,8 +17,8 @@ use super::{Entry, Error, HardState, Snapshot, Stored};
 ///         node.persisted(ticket)?;
 ///     }
 /// }
-/// let again = Node::new(Config::new(1, 7), log.stored())?;             // after a crash
-/// assert_eq!(again.hard_state().term, 2);
+/// let again = Node::with_group_id(Config::new(1, 7), log.stored(), 7)?; // after a crash
+/// assert_eq!(again.hard_state().term, 7_000_000_002);
 /// # Ok::<(), quorate::raft::Error>(())
 /// ```
 #[derive(Clone, Debug, Default)]

@@ -15,7 +15,7 @@
 //! ```
 //! use quorate::raft::{Config, Node, Output, Stored};
 //!
-//! let mut node = Node::new(Config::new(1, 42), Stored::group(&[1]))?;      // 1. create it from stored state
+//! let mut node = Node::with_group_id(Config::new(1, 42), Stored::group(&[1]), 7)?; // 1. create it from stored state
 //! node.campaign()?;                                                        // 2. pass inputs
 //! let mut applied = Vec::new();
 //! for command in [None, Some("x = 1")] {

@@ -119,18 +119,31 @@ pub struct Node {
 }
 
 impl Node {
-    /// Creates a node from its stored state: [`Stored::group`] for the initial members of a new group,
-    /// [`Stored::default`] for one that joins later, and the persisted state for one that restarts.
-    ///
-    /// **It cannot tell another group's disk from its own.** Start a new group [with an ID](Self::with_group_id).
+    /// **Accepts another group's disk, and then differs from its peers silently.** Equals
+    /// [`without_group_id`](Self::without_group_id).
     ///
     /// # Errors
     /// [`Error::Config`], [`Error::Stored`], [`Error::Membership`].
+    #[deprecated(
+        note = "accepts another group's disk; use `with_group_id`, or `without_group_id` for an existing group"
+    )]
     pub fn new(config: Config, stored: Stored) -> Result<Self, Error> {
+        Self::without_group_id(config, stored)
+    }
+
+    /// Creates a node like [`with_group_id`](Self::with_group_id), in a group that was started without an ID or has
+    /// members of etcd or raft-rs. It cannot tell another group's disk from its own.
+    ///
+    /// # Errors
+    /// [`Error::Config`], [`Error::Stored`], [`Error::Membership`].
+    pub fn without_group_id(config: Config, stored: Stored) -> Result<Self, Error> {
         Self::start(config, stored, None, Rules::default())
     }
 
-    /// Creates a node like [`new`](Self::new), in a group with an ID from 1 to [`MAX_GROUP_ID`](super::MAX_GROUP_ID).
+    /// Creates a node from its stored state: [`Stored::group`] for the initial members of a new group,
+    /// [`Stored::default`] for one that joins later, and the persisted state for one that restarts.
+    ///
+    /// The group has an ID from 1 to [`MAX_GROUP_ID`](super::MAX_GROUP_ID).
     /// Pass the ID to every member at every start. Stored state and messages of other groups are then rejected.
     ///
     /// The ID is encoded in the term numbers, so it needs no storage of its own.
@@ -144,12 +157,13 @@ impl Node {
     /// ```
     ///
     /// # Errors
-    /// Those of [`new`](Self::new). [`Error::Stored`] if `stored` was written with another group ID, or without one.
+    /// [`Error::Config`], [`Error::Membership`], and [`Error::Stored`], also if `stored` was written with another group
+    /// ID or without one.
     pub fn with_group_id(config: Config, stored: Stored, group_id: u64) -> Result<Self, Error> {
         Self::start(config, stored, Some(group_id), Rules::default())
     }
 
-    /// Creates a node like [`new`](Self::new) that violates the given safety rules from the start. For tests and
+    /// Creates a node without a group ID that violates the given safety rules from the start. For tests and
     /// teaching.
     ///
     /// # Errors
@@ -864,7 +878,7 @@ mod tests {
 
     #[test]
     fn a_state_with_an_empty_batch_to_apply_is_refused() {
-        let mut node = Node::new(Config::new(1, 1), Stored::group(&[1])).unwrap();
+        let mut node = Node::without_group_id(Config::new(1, 1), Stored::group(&[1])).unwrap();
         assert!(Node::from_state(&node.state()).is_ok());
         node.outputs.push_back(Output::Apply(Vec::new()));
         assert!(matches!(Node::from_state(&node.state()), Err(Error::State { .. })));

@@ -86,7 +86,8 @@ impl Server {
         };
         let stored = storage.stored().clone();
         let mut server = Self {
-            node: Node::new(config, stored.clone())?,
+            // Its logs have no group ID. Start a new service with `Node::with_group_id`.
+            node: Node::without_group_id(config, stored.clone())?,
             storage,
             map: Map::default(),
             applied: 0,

@@ -111,7 +111,7 @@ impl<S: Replicated> RaftMachine<S> {
     fn new_node(&self, mut stored: Stored, trace: bool) -> Result<Node, RaftError> {
         let config = self.node_config(trace);
         #[cfg(not(feature = "broken-rules"))]
-        let mut node = Node::new(config, stored)?;
+        let mut node = Node::without_group_id(config, stored)?;
         #[cfg(feature = "broken-rules")]
         let mut node = {
             let mut rules = Vec::new();
@@ -173,7 +173,7 @@ mod tests {
         let stored = first_stored(1, &settings);
         assert_eq!(
             machine.new_node(stored.clone(), false),
-            Node::new(machine.node_config(false), stored)
+            Node::without_group_id(machine.node_config(false), stored)
         );
     }
 }

@@ -38,7 +38,7 @@ fn member(is_leader: bool) -> Node {
     if is_leader {
         stored.conf_state.learners = vec![2];
     }
-    let mut node = Node::new(Config::new(1, 1), stored).expect("a valid group");
+    let mut node = Node::without_group_id(Config::new(1, 1), stored).expect("a valid group");
     if is_leader {
         node.campaign().expect("a voter");
         settle(&mut node);

@@ -57,7 +57,7 @@ fn start(id: u64, settings: Settings, lives: u64, disk: &Stored) -> Node {
         commit_by_vote: true,
         ..Config::new(id, id * 1000 + lives)
     };
-    Node::new(config, disk.clone()).expect("what is stored fits together")
+    Node::without_group_id(config, disk.clone()).expect("what is stored fits together")
 }
 
 impl Member for Ours {
