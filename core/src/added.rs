@@ -69,7 +69,7 @@ impl<T> DerefMut for Unhashed<T> {
 }
 
 #[cfg(feature = "serde")]
-pub(crate) use as_serde::{NAMES, UNUSED_4};
+pub(crate) use as_serde::{NAMES, UNUSED};
 
 #[cfg(feature = "serde")]
 mod as_serde {
@@ -83,16 +83,15 @@ mod as_serde {
 
     /// The serde newtype names of fields added in version 2, 3 and so on. The reader uses them to skip fields that an
     /// older state lacks.
-    pub(crate) const NAMES: [&str; 3] = ["Added", "Added3", "Added4"];
+    pub(crate) const NAMES: [&str; 4] = ["Added", "Added3", "Added4", "Added5"];
 
-    /// The name under which a field of version 4 is written while it has its default value. Version 3 can hold such a
-    /// state.
-    pub(crate) const UNUSED_4: &str = "Unused4";
+    /// Their names while they have their default values. From version 4 on, an earlier version can hold such a state.
+    pub(crate) const UNUSED: [&str; 4] = ["Unused", "Unused3", "Unused4", "Unused5"];
 
     impl<T: Serialize + Default + PartialEq, const SINCE: usize> Serialize for Added<T, SINCE> {
         fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-            let is_unused = SINCE == 4 && self.0 == T::default();
-            serializer.serialize_newtype_struct(if is_unused { UNUSED_4 } else { NAMES[SINCE - 2] }, &self.0)
+            let is_unused = SINCE >= 4 && self.0 == T::default();
+            serializer.serialize_newtype_struct((if is_unused { UNUSED } else { NAMES })[SINCE - 2], &self.0)
         }
     }
 

@@ -306,22 +306,6 @@ static void reshard(network *net) {
     quorate_cluster_steps_free(steps);
     CHECK_STATUS(quorate_cluster_steps_with_databases(NULL, 1), QUORATE_ERR_NULL);
 
-    for (int call = 0; call < 3; call++) {
-        const quorate_cluster_weight weight = {ids[2], 2};
-        CHECK_STATUS(call == 0   ? quorate_cluster_move_slot_checked(map, 5461, ids[2], 16, &steps, NULL, 0)
-                     : call == 1 ? quorate_cluster_reshard_checked(map, 1, ids[2], &from, 1, 16, &steps, NULL, 0)
-                                 : quorate_cluster_rebalance_checked(map, &weight, 1, 0, 2, 16, &steps, NULL, 0),
-                     QUORATE_OK);
-        for (at = 0; at < 4; at++) {
-            CHECK_STATUS(quorate_cluster_steps_next(steps, &step), QUORATE_OK);
-            CHECK((at == 2) == (step.kind == QUORATE_CLUSTER_STEP_MIGRATE_KEYS_IN_DATABASES));
-        }
-        CHECK(step.kind == QUORATE_CLUSTER_STEP_AWAIT_AGREEMENT);
-        quorate_cluster_steps_free(steps);
-    }
-    CHECK_STATUS(quorate_cluster_move_slot_checked(map, 5461, ids[1], 1, &steps, NULL, 0), QUORATE_ERR_TO_ITSELF);
-    CHECK_STATUS(quorate_cluster_move_slot_checked(map, 5461, ids[2], 1, NULL, NULL, 0), QUORATE_ERR_NULL);
-
     CHECK_STATUS(quorate_cluster_move_slot(map, 5461, ids[2], &steps, NULL, 0), QUORATE_OK);
     CHECK_STATUS(quorate_cluster_steps_with_owner_checks(steps), QUORATE_OK);
     for (at = 0; at < 4; at++) {

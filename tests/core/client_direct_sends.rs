@@ -78,6 +78,7 @@ fn a_read_goes_to_a_replica_although_the_primary_is_connected() {
     let mut net = net("redis-cluster://a:1?reads=replica");
     let mut nodes = |_: &str, command: &str| match command {
         "CLUSTER SLOTS" => Some("*1\r\n*4\r\n:0\r\n:16383\r\n*3\r\n+a\r\n:1\r\n+a\r\n*3\r\n+r\r\n:1\r\n+r\r\n".into()),
+        "ROLE" => Some("*5\r\n+slave\r\n+a\r\n:1\r\n+connected\r\n:1\r\n".into()),
         "GET k" | "SET k 1" | "" => Some("+OK\r\n".into()),
         _ => panic!("{command}"),
     };

@@ -441,6 +441,21 @@ fn a_replica_that_lost_its_primary_is_the_last_resort() {
 }
 
 #[test]
+fn the_primary_is_preferred_to_stale_replicas_while_it_answers() {
+    for sentinel_knows in [true, false] {
+        let mut net = Net::new(|_| {});
+        net.flags(3, "slave,s_down");
+        net.link_status(2, if sentinel_knows { "err" } else { "ok" });
+        net.nodes[1].follows = false;
+        net.ask(ReadPreference::ReplicaOrPrimary);
+        assert_eq!(net.events.last(), Some(&Event::Resolved(at(1), NodeRole::Primary)));
+        net.nodes[0].up = false;
+        net.ask(ReadPreference::ReplicaOrPrimary);
+        assert_eq!(net.events.last(), Some(&Event::Resolved(at(2), NodeRole::Replica)));
+    }
+}
+
+#[test]
 fn servers_are_chosen_in_proportion_to_their_weights() {
     let mut net = Net::new(|config| config.weights = vec![(at(2), 3), (at(1), 0)]);
     let mut chosen = |preference| {

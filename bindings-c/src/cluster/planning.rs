@@ -7,7 +7,7 @@ use quorate::cluster::planning::{
     self, Balance, FixOptions, Meeting, NodeSlots, PlanningError, Servers, SlotMove, Step,
 };
 use quorate::cluster::{ClusterNode, SLOTS, SlotMap};
-use quorate::resp::write_command;
+use quorate::resp::encode_command;
 
 use super::address::quorate_cluster_address;
 use super::map::quorate_cluster_map;
@@ -110,7 +110,7 @@ impl StepViews {
         let words = |argv: &[Vec<u8>]| String::from_utf8_lossy(&argv.join(&b' ')).into_owned();
         let (kind, node, to, slot, nodes, text) = match step {
             Step::Command { node, argv } => {
-                write_command(&argv.iter().map(Vec::as_slice).collect::<Vec<_>>(), &mut self.wire);
+                encode_command(&argv.iter().map(Vec::as_slice).collect::<Vec<_>>(), &mut self.wire);
                 let text = format!("{node} {}", words(argv));
                 (QUORATE_CLUSTER_STEP_COMMAND, Some(node), None, 0, &[][..], text)
             }
@@ -145,7 +145,7 @@ impl StepViews {
                 (kind, Some(from), Some(to), *slot, &[][..], text)
             }
             Step::AwaitMigration { node, argv } => {
-                write_command(&argv.iter().map(Vec::as_slice).collect::<Vec<_>>(), &mut self.wire);
+                encode_command(&argv.iter().map(Vec::as_slice).collect::<Vec<_>>(), &mut self.wire);
                 let text = format!("{node} has moved its slots");
                 (QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, Some(node), None, 0, &[][..], text)
             }
@@ -296,38 +296,9 @@ pub unsafe extern "C" fn quorate_cluster_create_meeting_at(
 /// in proportion to its slot count, lowest slots first. Writes the plan to `steps`; free it with
 /// quorate_cluster_steps_free.
 ///
-/// `databases` is as in quorate_cluster_steps_with_databases. Each move has the checks of
-/// quorate_cluster_steps_with_owner_checks.
-///
 /// Returns QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF or QUORATE_ERR_NO_SLOTS for invalid arguments. Returns
 /// QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED if the cluster needs a repair
 /// first. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
-#[expect(deprecated, reason = "it adds the missing checks")]
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_reshard_checked(
-    map: *const quorate_cluster_map,
-    slots: u16,
-    to: *const c_char,
-    from: *const *const c_char,
-    count: usize,
-    databases: u32,
-    steps: *mut *mut quorate_cluster_steps,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the header has the same requirements for both functions.
-    boundary::status(|| unsafe {
-        add_checks(
-            quorate_cluster_reshard(map, slots, to, from, count, steps, error, cap),
-            steps,
-            databases,
-        )
-    })
-}
-
-/// A failover during this plan can delete keys. Deprecated: use quorate_cluster_reshard_checked, which is the same
-/// with owner checks and the number of databases.
-#[deprecated(note = "can lose keys; use quorate_cluster_reshard_checked")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_reshard(
     map: *const quorate_cluster_map,
@@ -353,35 +324,8 @@ pub unsafe extern "C" fn quorate_cluster_reshard(
 /// Plans a live move of `slot` to the primary with the node ID `to`. Writes the plan to `steps`; free it with
 /// quorate_cluster_steps_free.
 ///
-/// `databases` is as in quorate_cluster_steps_with_databases. Each move has the checks of
-/// quorate_cluster_steps_with_owner_checks.
-///
 /// Returns QUORATE_ERR_SLOT_UNASSIGNED if the slot has no owner. Other errors and `error` are as in
-/// quorate_cluster_reshard_checked.
-#[expect(deprecated, reason = "it adds the missing checks")]
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_move_slot_checked(
-    map: *const quorate_cluster_map,
-    slot: u16,
-    to: *const c_char,
-    databases: u32,
-    steps: *mut *mut quorate_cluster_steps,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the header has the same requirements for both functions.
-    boundary::status(|| unsafe {
-        add_checks(
-            quorate_cluster_move_slot(map, slot, to, steps, error, cap),
-            steps,
-            databases,
-        )
-    })
-}
-
-/// A failover during this plan can delete keys. Deprecated: use quorate_cluster_move_slot_checked, which is the same
-/// with owner checks and the number of databases.
-#[deprecated(note = "can lose keys; use quorate_cluster_move_slot_checked")]
+/// quorate_cluster_reshard.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_move_slot(
     map: *const quorate_cluster_map,
@@ -418,37 +362,8 @@ pub struct quorate_cluster_weight {
 /// primary deviates from its share by more than `threshold` percent; redis-cli's default is 2, and with 0 nothing
 /// moves. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
 ///
-/// `databases` is as in quorate_cluster_steps_with_databases. Each move has the checks of
-/// quorate_cluster_steps_with_owner_checks.
-///
 /// Returns QUORATE_ERR_INVALID_WEIGHT if a weight is negative or not finite, or all weights are 0. Other errors and
-/// `error` are as in quorate_cluster_reshard_checked.
-#[expect(deprecated, reason = "it adds the missing checks")]
-#[unsafe(no_mangle)]
-pub unsafe extern "C" fn quorate_cluster_rebalance_checked(
-    map: *const quorate_cluster_map,
-    weights: *const quorate_cluster_weight,
-    count: usize,
-    use_empty: u8,
-    threshold: f32,
-    databases: u32,
-    steps: *mut *mut quorate_cluster_steps,
-    error: *mut c_char,
-    cap: usize,
-) -> quorate_status {
-    // SAFETY: the header has the same requirements for both functions.
-    boundary::status(|| unsafe {
-        add_checks(
-            quorate_cluster_rebalance(map, weights, count, use_empty, threshold, steps, error, cap),
-            steps,
-            databases,
-        )
-    })
-}
-
-/// A failover during this plan can delete keys. Deprecated: use quorate_cluster_rebalance_checked, which is the same
-/// with owner checks and the number of databases.
-#[deprecated(note = "can lose keys; use quorate_cluster_rebalance_checked")]
+/// `error` are as in quorate_cluster_reshard.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_rebalance(
     map: *const quorate_cluster_map,
@@ -483,7 +398,7 @@ pub unsafe extern "C" fn quorate_cluster_rebalance(
 /// The last steps send the new owner an `EXISTS`, which it answers with `MOVED` if the slots did not arrive.
 ///
 /// Returns QUORATE_ERR_NO_SLOTS if the target already owns all the slots. Other errors and `error` are as in
-/// quorate_cluster_reshard_checked.
+/// quorate_cluster_reshard.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_migrate(
     map: *const quorate_cluster_map,
@@ -553,9 +468,12 @@ pub struct quorate_cluster_node_slots {
     pub keys: *const u64,
 }
 
-/// This plan can leave the keys of other databases than 0 out of reach. Deprecated: use
-/// quorate_cluster_fix_with_databases, which is the same with the number of databases.
-#[deprecated(note = "can hide keys; use quorate_cluster_fix_with_databases")]
+/// {@summary cluster::planning::fix}
+///
+/// `nodes` has the reports of `count` primaries. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
+///
+/// Returns QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan could
+/// lose its keys. Returns QUORATE_ERR_NODE_TWICE if two nodes have the same address or ID.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_fix(
     nodes: *const quorate_cluster_node_slots,
@@ -566,13 +484,8 @@ pub unsafe extern "C" fn quorate_cluster_fix(
     boundary::status(|| Ok(unsafe { quorate_cluster_fix_with_databases(nodes, count, 0, steps) }))
 }
 
-/// {@summary cluster::planning::try_fix}
-///
-/// `nodes` has the reports of `count` primaries. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
-/// `databases` is as in quorate_cluster_steps_with_databases.
-///
-/// Returns QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan could
-/// lose its keys. Returns QUORATE_ERR_NODE_TWICE if two nodes have the same address or ID.
+/// Plans a repair like quorate_cluster_fix, for a cluster with `databases` databases (0 if unknown). See
+/// quorate_cluster_steps_with_databases.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_fix_with_databases(
     nodes: *const quorate_cluster_node_slots,
@@ -587,7 +500,7 @@ pub unsafe extern "C" fn quorate_cluster_fix_with_databases(
 /// Plans a repair like quorate_cluster_fix_with_databases, with an option to force it. If `force` is non-zero, the plan
 /// gives up the keys of missing primaries.
 ///
-/// Returns the same errors. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+/// Returns the errors of quorate_cluster_fix. Unless `error` is NULL, the reason is then written to its `cap` bytes,
 /// NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_try_fix(
@@ -624,24 +537,4 @@ pub unsafe extern "C" fn quorate_cluster_try_fix(
 
 fn steps_of(map: &SlotMap, moves: &[SlotMove]) -> Result<std::vec::IntoIter<Step>, PlanningError> {
     planning::legacy_move_slots(map, moves).map(Vec::into_iter)
-}
-
-/// Completes the plan that a call has written to `steps`, unless its `status` is an error.
-///
-/// # Safety
-/// If `status` is success, `steps` must point to a live handle.
-unsafe fn add_checks(
-    status: quorate_status,
-    steps: *mut *mut quorate_cluster_steps,
-    databases: u32,
-) -> Result<quorate_status, quorate_status> {
-    if status != QUORATE_OK {
-        return Err(status);
-    }
-    // SAFETY: the caller guarantees it.
-    unsafe {
-        update(*steps, |steps| {
-            *steps = planning::with_databases(planning::with_owner_checks(steps.collect()), databases).into_iter();
-        })
-    }
 }

@@ -399,6 +399,18 @@ pub unsafe extern "C" fn quorate_replication_server_replicate_from(
     })
 }
 
+/// {@core replication::Server::announce_version}
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_replication_server_announce_version(
+    server: *mut quorate_replication_server,
+    major: u8,
+    minor: u8,
+    patch: u8,
+) -> quorate_status {
+    // SAFETY: the header requires that `server` is NULL or a live handle.
+    boundary::status(|| unsafe { update(server, |server| server.announce_version(major, minor, patch)) })
+}
+
 /// Executes `REPLICAOF NO ONE`. `now` is Unix time in milliseconds.
 ///
 /// The server generates a new replication ID, and keeps the old one as its second ID up to the current offset. It

@@ -159,6 +159,10 @@ impl RawServer {
         text(len, |host| server.replicate_from(host, port, now as u64))
     }
 
+    pub fn announce_version(&mut self, major: u8, minor: u8, patch: u8) {
+        self.server.announce_version(major, minor, patch);
+    }
+
     pub fn promote(&mut self, now: f64) -> bool {
         self.server.promote(now as u64)
     }

@@ -288,6 +288,13 @@ export class Server {
   }
 
   /** {@core} */
+  announceVersion(major: number, minor: number, patch: number): void {
+    const server = this.#handle.live;
+    for (const [name, part] of Object.entries({ major, minor, patch })) checkCount(part, name, 0xff);
+    ask(() => server.announce_version(major, minor, patch));
+  }
+
+  /** {@core} */
   promote(now: number): boolean {
     const server = this.#handle.live;
     checkCount(now, "now");

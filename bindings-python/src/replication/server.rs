@@ -202,6 +202,14 @@ impl Server {
         Ok(self.0.lock(py)?.replicate_from(host, port, now_ms))
     }
 
+    /// Tells primaries, from the next connection on, that the driver can load the snapshots of this Valkey version.
+    ///
+    /// Otherwise Valkey sends RDB version 11, and fails while a hash field has a TTL. Redis ignores the announcement.
+    fn announce_version(&self, py: Python<'_>, major: u8, minor: u8, patch: u8) -> PyResult<()> {
+        self.0.lock(py)?.announce_version(major, minor, patch);
+        Ok(())
+    }
+
     /// Executes ``REPLICAOF NO ONE``. Returns false, and does nothing, if the server is already a primary.
     ///
     /// The server generates a new replication ID, and keeps the old one as its second ID up to the current offset.

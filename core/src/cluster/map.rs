@@ -98,6 +98,11 @@ impl ClusterNode {
         }
     }
 
+    /// Returns whether the queried node has a working link to this one.
+    pub(super) fn is_reached(&self) -> bool {
+        self.health == Health::Online && self.linked != Some(false) && self.address.is_some()
+    }
+
     /// Returns whether `other` is the same node. Compares IDs, or addresses if either ID is empty.
     pub fn is(&self, other: &Self) -> bool {
         match self.id.is_empty() || other.id.is_empty() {
@@ -351,18 +356,19 @@ impl SlotMap {
 
     /// Returns the assigned slots in ascending order, in as few ranges as possible.
     pub fn ranges(&self) -> Vec<SlotRange> {
-        let mut ranges: Vec<SlotRange> = Vec::new();
-        for slot in 0..SLOTS {
-            let Some(shard) = self.shard_index(slot) else { continue };
-            match ranges.last_mut() {
-                Some(last) if last.shard == shard && *last.slots.end() + 1 == slot => {
-                    last.slots = *last.slots.start()..=slot;
-                }
-                _ => ranges.push(SlotRange {
-                    slots: slot..=slot,
-                    shard,
-                }),
+        let (mut ranges, mut first) = (Vec::new(), 0);
+        while let Some(rest @ [shard, ..]) = self.table.get(first..) {
+            // Most ranges are long, and whole blocks compare much faster than single slots.
+            let block = [*shard; 64];
+            let skipped = block.len() * rest.chunks(block.len()).take_while(|slots| *slots == block).count();
+            let end = first + skipped + rest[skipped..].iter().take_while(|other| *other == shard).count();
+            if *shard != NONE {
+                ranges.push(SlotRange {
+                    slots: first as u16..=(end - 1) as u16,
+                    shard: *shard,
+                });
             }
+            first = end;
         }
         ranges
     }

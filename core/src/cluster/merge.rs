@@ -18,7 +18,7 @@ pub struct Merged {
     /// collision itself by bumping one epoch. The node with the lower ID wins here, because it will get the higher
     /// epoch.
     pub disputed: Vec<u16>,
-    /// The slots for which a view names a different owner with a lower config epoch, in ascending order.
+    /// The slots for which a view names an owner that has a lower config epoch or denies it, in ascending order.
     pub outdated: Vec<u16>,
 }
 
@@ -66,6 +66,9 @@ impl SlotMap {
     /// This is the only sound rule. The number of nodes that agree is irrelevant, because several may be partitioned
     /// off together. A view in which a slot is unassigned does not override one in which it has an owner. The result
     /// has the open slots of all views.
+    ///
+    /// A node's own claim overrides a view that names another owner, if that owner denies it. A node's address is the
+    /// one at which a peer reaches it, because its own line may keep an earlier one.
     pub fn merge(views: &[Self]) -> Merged {
         let mut merged = Merged::default();
         let mut nodes: BTreeMap<String, (u16, u64)> = BTreeMap::new();
@@ -90,9 +93,17 @@ impl SlotMap {
                 }
             }
         }
+        correct_addresses(&mut merged.map, views, &nodes);
+        let own_view = |view| {
+            Some((
+                nodes.get(&own_line(view)?.name())?.0,
+                (view, own_line(view)?.config_epoch),
+            ))
+        };
+        let own_views: OwnViews<'_> = views.iter().filter_map(own_view).collect();
         let shards = merge_shards(&mut merged.map, views, &nodes);
         for slot in 0..SLOTS {
-            merge_slot(&mut merged, slot, views, &nodes, &shards);
+            merge_slot(&mut merged, slot, views, &own_views, &nodes, &shards);
         }
         let mut open: Vec<_> = views.iter().flat_map(Self::open_slots).collect();
         open.shared_sort_by_key(|open| (open.slot, open.way as u8, &open.peer));
@@ -141,6 +152,32 @@ impl SlotMap {
             .copied()
             .max_by_key(covers)
             .ok_or(NoPlurality::NoViews)
+    }
+}
+
+/// The view and the config epoch of each node that was asked, by its index in the merged map.
+type OwnViews<'a> = BTreeMap<u16, (&'a SlotMap, Option<u64>)>;
+
+fn own_line(view: &SlotMap) -> Option<&ClusterNode> {
+    view.nodes().iter().find(|node| node.myself)
+}
+
+/// Replaces the address in a node's own line, if peers reach the node only at another.
+fn correct_addresses(map: &mut SlotMap, views: &[SlotMap], nodes: &BTreeMap<String, (u16, u64)>) {
+    let mut reached = BTreeMap::<u16, &ClusterNode>::new();
+    let lines = views.iter().flat_map(SlotMap::nodes);
+    for line in lines.filter(|line| !line.myself && line.is_reached()) {
+        if let Some(&(index, _)) = nodes.get(&line.name())
+            && let Some(own) = map.node(index).filter(|node| node.myself)
+            && reached.get(&index).is_none_or(|known| known.address != own.address)
+        {
+            reached.insert(index, line);
+        }
+    }
+    for (index, line) in reached {
+        if let Some(node) = map.node_mut(index) {
+            (node.address, node.ip) = (line.address.clone(), line.ip.clone());
+        }
     }
 }
 
@@ -213,15 +250,25 @@ fn merge_slot(
     merged: &mut Merged,
     slot: u16,
     views: &[SlotMap],
+    own_views: &OwnViews<'_>,
     nodes: &BTreeMap<String, (u16, u64)>,
     shards: &BTreeMap<u16, u16>,
 ) {
     let mut best: Option<(u64, u16)> = None;
     let (mut disputed, mut outdated) = (false, false);
+    let claims = |view: &SlotMap| view.node_for_slot(slot).is_some_and(|node| node.myself);
+    let is_claimed = own_views.values().any(|(view, _)| claims(view));
     for owner in views.iter().filter_map(|view| view.node_for_slot(slot)) {
         let Some((index, _)) = nodes.get(&owner.name()) else {
             continue;
         };
+        let is_denied = own_views
+            .get(index)
+            .is_some_and(|(view, epoch)| *epoch >= owner.config_epoch && !claims(view));
+        if is_claimed && is_denied && !owner.myself {
+            outdated = true;
+            continue;
+        }
         let claim = (owner.config_epoch.unwrap_or(0), *index);
         match best {
             None => best = Some(claim),

@@ -193,6 +193,14 @@ impl Server {
         **self.link.database = database;
     }
 
+    /// Tells primaries, from the next connection on, that the driver can load the snapshots of this Valkey version.
+    ///
+    /// Otherwise Valkey sends RDB version 11, and fails while its data needs a later one, as a hash field with a TTL
+    /// does. Redis ignores the announcement.
+    pub fn announce_version(&mut self, major: u8, minor: u8, patch: u8) {
+        *self.version = Some((major, minor, patch));
+    }
+
     // ---- queries
 
     /// Returns the database that the stream has selected. Store it in each snapshot, as `repl-stream-db`: a replica
@@ -435,7 +443,13 @@ impl Server {
         if let Some(ip) = &ip {
             write_command(&[b"REPLCONF", b"ip-address", ip.as_bytes()], &mut bytes);
         }
-        write_command(&[b"REPLCONF", b"capa", b"eof", b"capa", b"psync2"], &mut bytes);
+        // Redis applies the options in order, so it has the capabilities when it refuses the version.
+        let version = self
+            .version
+            .map(|(major, minor, patch)| alloc::format!("{major}.{minor}.{patch}"));
+        let version = version.iter().flat_map(|version| ["version", version]);
+        let words = ["REPLCONF", "capa", "eof", "capa", "psync2"].into_iter().chain(version);
+        write_command(&Vec::from_iter(words.map(str::as_bytes)), &mut bytes);
         let attempt = self.link.attempt;
         self.out.push(Output::SendToPrimary { attempt, bytes });
         self.set_link_state(match password {

@@ -43,7 +43,7 @@ pub enum Access {
 }
 
 /// The replication logic of one Redis server, as a state machine without IO. See the [module](super) for the contract.
-#[pinned("Server config now_ms random history backlog replicas link waits out cron_at_ms failover")]
+#[pinned("Server config now_ms random history backlog replicas link waits out cron_at_ms failover version")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Server {
@@ -60,6 +60,9 @@ pub struct Server {
     cron_at_ms: u64,
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) failover: Added<Option<Failover>, 3>,
+    /// The Valkey version that is announced to a primary.
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) version: Added<Option<(u8, u8, u8)>, 5>,
 }
 
 impl Server {
@@ -86,6 +89,7 @@ impl Server {
             out: Outbox::new(config.trace),
             cron_at_ms: now_ms,
             failover: Added::default(),
+            version: Added::default(),
             config,
         })
     }

@@ -58,10 +58,10 @@ type Result<T> = core::result::Result<T, Malformed>;
 /// The serializer. Lists and maps must have a known length.
 pub(super) struct Writer<'a> {
     bytes: &'a mut Vec<u8>,
-    /// Whether to leave out the fields of version 4 that have their default value.
-    omits_unused: bool,
-    /// Whether a field of version 4 had another value.
-    pub(super) needs_version_4: bool,
+    /// Fields of later versions are left out while they have their default values.
+    version: usize,
+    /// The oldest version, from 3 on, that has all fields with other values.
+    pub(super) needed_version: usize,
 }
 
 impl<'a> Writer<'a> {
@@ -69,15 +69,15 @@ impl<'a> Writer<'a> {
     pub(super) fn new(bytes: &'a mut Vec<u8>) -> Self {
         Self {
             bytes,
-            omits_unused: false,
-            needs_version_4: false,
+            version: usize::MAX,
+            needed_version: 3,
         }
     }
 
-    /// Writes version 3. The bytes are valid unless `needs_version_4` is set afterwards.
-    pub(super) fn for_version_3(bytes: &'a mut Vec<u8>) -> Self {
+    /// The bytes are valid unless `needed_version` exceeds `version` afterwards.
+    pub(super) fn for_version(version: usize, bytes: &'a mut Vec<u8>) -> Self {
         Self {
-            omits_unused: true,
+            version,
             ..Self::new(bytes)
         }
     }
@@ -171,10 +171,16 @@ impl<'a, 'b> Serializer for &'b mut Writer<'a> {
     }
 
     fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Result<()> {
-        if self.omits_unused && name == added::UNUSED_4 {
+        let since = |names: &[&str]| {
+            names
+                .iter()
+                .position(|known| *known == name)
+                .map_or(0, |index| index + 2)
+        };
+        if since(&added::UNUSED) > self.version {
             return Ok(());
         }
-        self.needs_version_4 |= name == added::NAMES[2];
+        self.needed_version = self.needed_version.max(since(&added::NAMES));
         value.serialize(self)
     }
 

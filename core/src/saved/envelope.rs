@@ -6,25 +6,35 @@ use alloc::vec::Vec;
 use serde::Serialize;
 
 use super::compact::{Reader, Writer};
-use super::{InvalidState, encode, expect_end};
+use super::{InvalidState, expect_end};
 use crate::hash::StateHasher;
 
 /// The prefix of each format version, starting at 1. A version identifies the layout of the fields: see
 /// [`Added`](crate::added::Added).
-const VERSIONS: [&str; 4] = ["quorate 0.1.0", "quorate-state 2", "quorate-state 3", "quorate-state 4"];
+const VERSIONS: [&str; 5] = [
+    "quorate 0.1.0",
+    "quorate-state 2",
+    "quorate-state 3",
+    "quorate-state 4",
+    "quorate-state 5",
+];
 
-/// Returns the first line followed by the machine's fields, in version 3 if that can hold them.
+/// Returns the first line followed by the machine's fields, in the oldest version from 3 on that holds them.
 ///
 /// The state hash comes last, where releases without checksums look for it, so that most states survive a downgrade.
 pub(super) fn seal(kind: &str, hash: u64, machine: &impl Serialize) -> Vec<u8> {
-    let mut body = Vec::new();
-    let mut writer = Writer::for_version_3(&mut body);
-    // Derived serializers of plain data cannot fail.
-    let _ = machine.serialize(&mut writer);
-    let (version, body) = match writer.needs_version_4 {
-        false => (VERSIONS[2], body),
-        true => (VERSIONS[3], encode(machine)),
+    let write = |version| {
+        let mut body = Vec::new();
+        let mut writer = Writer::for_version(version, &mut body);
+        // Derived serializers of plain data cannot fail.
+        let _ = machine.serialize(&mut writer);
+        (writer.needed_version, body)
     };
+    let (version, body) = match write(3) {
+        (later @ 4.., _) => write(later),
+        written => written,
+    };
+    let version = VERSIONS[version - 1];
     let checksum = checksum(kind, hash, &body);
     let line = format!("{version} {kind} sum={checksum:016x} {hash:016x}\n");
     [line.as_bytes(), &body].concat()

@@ -18,7 +18,7 @@
 //! # Format
 //! A state is the line `quorate-state 3 KIND sum=CHECKSUM STATE_HASH`, followed by the machine's fields as [`encode`]
 //! writes them. The checksum is the 64-bit FNV-1a of the kind, the state hash and the fields' bytes.
-//! The version is 4 only if the machine uses a field that version 3 lacks.
+//! The version is 4 or 5 only if the machine uses a field that the version before lacks.
 //!
 //! States of earlier releases have no `sum=`, and are verified by their state hash instead. Version 1 begins with
 //! `quorate 0.1.0`.

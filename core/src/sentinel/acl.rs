@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use super::config_file::{HIDDEN, format_line};
 use super::server::Sentinel;
 use super::syntax::{self, CATEGORIES, Command};
+use crate::added::Added;
 use crate::hash::pinned;
 use crate::sorted_map::SortedMap;
 use crate::text::glob;
@@ -25,7 +26,7 @@ pub(super) struct Acl {
     pub(super) persists_requirepass: bool,
 }
 
-#[pinned("User is_enabled has_nopass passwords commands channels keys")]
+#[pinned("User is_enabled has_nopass passwords commands channels keys selectors")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct User {
@@ -39,6 +40,9 @@ pub(super) struct User {
     channels: Vec<String>,
     /// Rules such as `~*`, kept only to be listed.
     pub(super) keys: Vec<String>,
+    /// The rules of each selector. A command is allowed if the rules above or one selector allow all of it.
+    #[cfg_attr(feature = "serde", serde(default))]
+    selectors: Added<Vec<Vec<String>>, 5>,
 }
 
 fn sha256(password: &[u8]) -> String {
@@ -62,15 +66,16 @@ impl User {
             commands: Vec::from(["+@all".into()]),
             channels: Vec::from(["*".into()]),
             keys: Vec::from(["~*".into()]),
+            selectors: Added::default(),
         }
     }
 
     /// Applies rules (`ACLSetUser`). Errors have the same text as in Redis. In a file, granting an unknown command is
     /// allowed, since a newer server may have written it.
     pub(super) fn apply(&mut self, rules: &[String], is_file: bool) -> Result<(), String> {
-        rules.iter().try_for_each(|rule| {
+        join_selectors(rules)?.iter().try_for_each(|rule| {
             self.apply_rule(rule, is_file).map_err(|reason| {
-                let shown = if rule.starts_with(['+', '-', '(']) {
+                let shown = if rule.starts_with(['+', '-', '(']) && !rule.contains(['>', '<']) {
                     rule
                 } else {
                     HIDDEN
@@ -92,8 +97,9 @@ impl User {
             ("allkeys" | "~*", _) => self.keys = Vec::from(["~*".into()]),
             ("resetkeys", _) => self.keys.clear(),
             ("reset", _) => *self = Self::default(),
-            // These concern `RESTORE`, selectors and databases, which a sentinel does not have.
-            ("sanitize-payload" | "skip-sanitize-payload" | "clearselectors" | "alldbs", _) => {}
+            ("clearselectors", _) => self.selectors.clear(),
+            // These concern `RESTORE` and databases, which a sentinel does not have.
+            ("sanitize-payload" | "skip-sanitize-payload" | "alldbs", _) => {}
             (_, (sign @ (">" | "<"), password)) => self.set_password(&sha256(password.as_bytes()), sign == ">")?,
             (_, (sign @ ("#" | "!"), hash)) => self.set_password(hash, sign == "#")?,
             (_, ("&", pattern)) => add(&mut self.channels, pattern),
@@ -106,10 +112,42 @@ impl User {
                 None if is_file && sign == "+" => {}
                 None => return Err("Unknown command or category name in ACL"),
             },
-            (_, ("(", _)) => return Err("Selectors are not supported"),
+            (_, ("(", _)) => self.add_selector(rule, is_file)?,
             _ => return Err("Syntax error"),
         }
         Ok(())
+    }
+
+    fn add_selector(&mut self, rule: &str, is_file: bool) -> Result<(), &'static str> {
+        let inner = rule.strip_prefix('(').and_then(|rest| rest.strip_suffix(')'));
+        let mut selector = Self::default();
+        for rule in inner.unwrap_or_default().split_ascii_whitespace() {
+            let lower = rule.to_ascii_lowercase();
+            let prefixes = [
+                "+",
+                "-",
+                "&",
+                "~",
+                "%",
+                "all",
+                "nocommands",
+                "resetkeys",
+                "resetchannels",
+            ];
+            if !prefixes.iter().any(|prefix| lower.starts_with(prefix)) {
+                return Err("Syntax error");
+            }
+            selector.apply_rule(rule, is_file)?;
+        }
+        self.selectors.push(selector.permissions());
+        Ok(())
+    }
+
+    pub(super) fn selectors(&self) -> impl Iterator<Item = Self> {
+        self.selectors.iter().filter_map(|rules| {
+            let mut selector = Self::default();
+            selector.apply(rules, true).ok().map(|()| selector)
+        })
     }
 
     fn set_password(&mut self, hash: &str, is_valid: bool) -> Result<(), &'static str> {
@@ -135,6 +173,15 @@ impl User {
 
     /// Returns why the user may not run a command: `command` or `channel`, and its name.
     pub(super) fn denial(&self, command: Command, args: &[&[u8]]) -> Option<(&'static str, String)> {
+        let own = self.own_denial(command, args)?;
+        // A denied channel says more than a denied command.
+        self.selectors().try_fold(own, |known, selector| {
+            let other = selector.own_denial(command, args)?;
+            Some(if known.0 == "command" { other } else { known })
+        })
+    }
+
+    fn own_denial(&self, command: Command, args: &[&[u8]]) -> Option<(&'static str, String)> {
         let full_name = command.full_name();
         let matches = |rule: &&String| match rule[1..].strip_prefix('@') {
             Some(category) => category == "all" || command.categories().any(|other| other == category),
@@ -154,12 +201,16 @@ impl User {
             _ => &[],
         };
         let is_pattern = command.name == "psubscribe";
-        let channel = channels.iter().find(|channel| !self.may_use(channel, is_pattern))?;
+        let channel = channels.iter().find(|channel| !self.grants(channel, is_pattern))?;
         Some(("channel", String::from_utf8_lossy(channel).into_owned()))
     }
 
     /// Returns whether the user may use a channel. A pattern must be granted literally.
     pub(super) fn may_use(&self, channel: &[u8], is_pattern: bool) -> bool {
+        self.grants(channel, is_pattern) || self.selectors().any(|selector| selector.grants(channel, is_pattern))
+    }
+
+    fn grants(&self, channel: &[u8], is_pattern: bool) -> bool {
         self.channels
             .iter()
             .map(String::as_bytes)
@@ -183,11 +234,36 @@ impl User {
         let mut rules = Vec::from([String::from(if self.is_enabled { "on" } else { "off" })]);
         rules.extend(self.has_nopass.then(|| "nopass".into()));
         rules.extend(self.passwords.iter().map(|hash| format!("#{hash}")));
-        rules.extend(self.keys.iter().cloned());
-        rules.extend((self.channels != ["*"]).then(|| "resetchannels".into()));
-        rules.extend(self.channel_rules());
-        rules.extend(self.command_rules());
+        rules.extend(self.permissions());
+        for selector in self.selectors.iter() {
+            rules.extend(format!("({})", selector.join(" ")).split(' ').map(String::from));
+        }
         format_line(["user", name].into_iter().chain(rules.iter().map(String::as_str)))
+    }
+
+    fn permissions(&self) -> Vec<String> {
+        let reset = Vec::from_iter((self.channels != ["*"]).then(|| "resetchannels".into()));
+        [self.keys.clone(), reset, self.channel_rules(), self.command_rules()].concat()
+    }
+}
+
+/// Joins the words of each selector into one rule (`ACLMergeSelectorArguments`).
+fn join_selectors(words: &[String]) -> Result<Vec<String>, String> {
+    let is_open = |rule: &str| rule.starts_with('(') && !rule.ends_with(')');
+    let mut rules: Vec<String> = Vec::new();
+    for word in words {
+        match rules.last_mut().filter(|rule| is_open(rule)) {
+            Some(selector) => selector.extend([" ", word]),
+            None => rules.push(word.clone()),
+        }
+    }
+    match rules
+        .last()
+        .filter(|rule| is_open(rule))
+        .and_then(|rule| rule.split([' ', '>', '<']).next())
+    {
+        Some(start) => Err(format!("Unmatched parenthesis in acl selector starting at '{start}'.")),
+        None => Ok(rules),
     }
 }
 

@@ -185,16 +185,31 @@ impl Sentinel {
 
     fn user_value(&self, client: ClientId, user: &User) -> Value {
         let state = if user.is_enabled { "on" } else { "off" };
+        let permissions = |user: &User| {
+            [
+                ("commands", user.command_rules()),
+                ("keys", user.keys.clone()),
+                ("channels", user.channel_rules()),
+            ]
+            .map(|(name, rules)| (name, bulk(&rules.join(" "))))
+        };
+        let [commands, keys, channels] = permissions(user);
         let fields = [
             (
                 "flags",
                 bulks([state].into_iter().chain(user.has_nopass.then_some("nopass"))),
             ),
             ("passwords", bulks(&user.passwords)),
-            ("commands", bulk(&user.command_rules().join(" "))),
-            ("keys", bulk(&user.keys.join(" "))),
-            ("channels", bulk(&user.channel_rules().join(" "))),
-            ("selectors", array([])),
+            commands,
+            keys,
+            channels,
+            (
+                "selectors",
+                array(
+                    user.selectors()
+                        .map(|selector| self.fields(client, permissions(&selector))),
+                ),
+            ),
         ];
         self.fields(client, fields)
     }

@@ -30,6 +30,16 @@ CONVERSATION = [
     ("AUTH", "app", "pw"),
     ("SENTINEL", "MASTERS"),
     ("AUTH", "default", "any"),
+    ("ACL", "SETUSER", "app", "(+client|getname", "+subscribe", "+unsubscribe", "&a)", "(+acl|whoami &b)"),
+    ("ACL", "SETUSER", "app", "(+ping"),
+    ("ACL", "SETUSER", "app", "(nopass)"),
+    ("AUTH", "app", "pw"),
+    ("CLIENT", "GETNAME"),
+    ("ACL", "WHOAMI"),
+    ("SUBSCRIBE", "b"),
+    ("SUBSCRIBE", "a"),
+    ("UNSUBSCRIBE",),
+    ("AUTH", "default", "any"),
     ("ACL", "WHOAMI"),
     ("ACL", "DELUSER", "app", "nope"),
     ("ACL", "DELUSER", "default"),
@@ -44,6 +54,16 @@ CONVERSATION = [
     ("UNSUBSCRIBE",),
     ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "nope"),
 ]
+
+# Our sentinel has the wording of Redis 7.0.
+AS_IN_7_0 = {
+    "NOPERM User app has no permissions to run the 'sentinel|masters' command": (
+        "NOPERM this user has no permissions to run the 'sentinel|masters' command"
+    ),
+    "NOPERM No permissions to access a channel": (
+        "NOPERM this user has no permissions to access one of the channels used as arguments"
+    ),
+}
 
 
 @pytest.fixture(scope="module")
@@ -63,7 +83,7 @@ def converse(sentinel, protocol):
         for command in CONVERSATION:
             client.socket.sendall(encode_command(*command))
             reply = client.message()
-            replies.append((command, str(reply) if isinstance(reply, ReplyError) else reply))
+            replies.append((command, AS_IN_7_0.get(str(reply), str(reply)) if isinstance(reply, ReplyError) else reply))
     return replies
 
 
@@ -91,3 +111,18 @@ def test_help_lists_subcommands_that_exist(real_and_ours, command):
     assert b"HELP" in names
     for name in names:
         assert "unknown subcommand" not in str([real.call(command, name), ours.call(command, name)])
+
+
+def test_a_selector_in_the_file_survives_a_rewrite(real_and_ours):
+    selectors = []
+    for sentinel in real_and_ours:
+        sentinel.kill()
+        sentinel.conf.write_text(sentinel.conf.read_text() + "\nuser reader on nopass (~k &news +ping)\n")
+        sentinel.start()
+        assert sentinel.call("SENTINEL", "FLUSHCONFIG") == b"OK"
+        sentinel.kill()
+        sentinel.start()
+        [selector] = sentinel.call("ACL", "GETUSER", "reader")[-1]
+        selectors.append(selector[:6])
+        assert sentinel.call("ACL", "DELUSER", "reader") == 1
+    assert selectors == [[b"commands", b"-@all +ping", b"keys", b"~k", b"channels", b"&news"]] * 2

@@ -28,8 +28,8 @@ pub struct Config {
     /// The maximum delay between failed rounds, before jitter. It is also the delay before a lost subscription is
     /// reopened. Default 2,000 ms.
     pub max_backoff_ms: Millis,
-    /// The interval between checks that the primary has not changed, while connections to it are open. A working
-    /// connection does not prove that. Default 10,000 ms. With no value, there are no periodic checks.
+    /// The interval between checks that the primary has not changed, and that the replicas in use still follow it. A
+    /// working connection does not prove that. Default 10,000 ms. With no value, there are no periodic checks.
     pub check_every_ms: Option<Millis>,
     /// The number of sentinels to subscribe to, in order to detect a failover immediately. Default 1; 0 disables
     /// subscriptions. Correctness does not depend on them.
@@ -62,7 +62,7 @@ pub struct Config {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Stale {
-    /// Use a stale replica only if no other replica is available, as happens during a failover.
+    /// Use a stale replica only if no other permitted server is available, as happens during a failover.
     #[default]
     LastResort,
     /// Never use a stale replica.

@@ -9,9 +9,10 @@ use super::error::{Error, Failure};
 use super::listen::Listening;
 use super::output::{InvalidReason, NodeRole, Output, Purpose, RequestId, Trace};
 use super::replies::{self, Instance, Role};
+use super::review::Review;
 use super::round::{Round, Rounds};
 use super::selection::{self, Candidate, ReadPreference, RoundRobin};
-use crate::added::Added;
+use crate::added::{Added, Unhashed};
 use crate::cluster::Redirect;
 use crate::hash::{self, pinned};
 use crate::random::Random;
@@ -21,7 +22,7 @@ use crate::sorted_map::SortedMap;
 /// A state machine that finds the primary and its replicas through sentinels. See the [module](super) for the contract.
 #[pinned(
     "Discovery config random now links next_link requests next_request rounds listening primary checked_at
-     replica_turns any_turns out first_turn"
+     replica_turns any_turns out first_turn review"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -46,6 +47,8 @@ pub struct Discovery {
     /// The offset at which the round-robin starts.
     #[cfg_attr(feature = "serde", serde(default))]
     start_offset: Added<u32, 4>,
+    #[cfg_attr(feature = "serde", serde(default))]
+    pub(super) review: Added<Unhashed<Review>, 5>,
 }
 
 /// The current use of a connection.
@@ -131,6 +134,7 @@ impl Discovery {
             replica_balancer: RoundRobin::default(),
             any_balancer: RoundRobin::default(),
             start_offset: Added(0),
+            review: Added::default(),
             outputs: VecDeque::new(),
             config,
         })
@@ -449,6 +453,9 @@ impl Discovery {
     /// Handles a sentinel's answer by starting to probe candidates for each waiting request.
     pub(super) fn round_answered(&mut self, round: &Round, primary: &Address, replicas: Option<&[Instance]>) {
         self.checked_at = self.now;
+        if let Some(replicas) = replicas {
+            self.review_readers(primary, replicas);
+        }
         let waiting: Vec<RequestId> = self
             .requests
             .iter()
@@ -585,23 +592,13 @@ impl Discovery {
         self.close(Some(probe.link));
         let mut rest = probe.rest.clone();
         if lost_primary && self.config.stale == Stale::LastResort {
-            self.requeue_as_stale(at, &mut rest, candidate);
+            // It lost its primary after the sentinel last checked it.
+            rest.push_back(Candidate {
+                stale: true,
+                ..candidate.clone()
+            });
         }
         self.skip_node(request, candidate, failure, rest);
-    }
-
-    /// Requeues a replica that lost its primary after the sentinel last checked it, after the other replicas.
-    fn requeue_as_stale(&self, at: usize, rest: &mut VecDeque<Candidate>, candidate: &Candidate) {
-        let before_primary = self.requests[at].preference == ReadPreference::ReplicaOrPrimary && !rest.is_empty();
-        let index = rest.len() - usize::from(before_primary);
-        let stale = true;
-        rest.insert(
-            index,
-            Candidate {
-                stale,
-                ..candidate.clone()
-            },
-        );
     }
 
     fn skip_node(&mut self, request: RequestId, candidate: &Candidate, failure: Failure, rest: VecDeque<Candidate>) {
@@ -681,7 +678,11 @@ impl Discovery {
         });
     }
 
-    fn invalidate(&mut self, reason: InvalidReason, is_invalid: impl Fn(&Address, NodeRole, ReadPreference) -> bool) {
+    pub(super) fn invalidate(
+        &mut self,
+        reason: InvalidReason,
+        is_invalid: impl Fn(&Address, NodeRole, ReadPreference) -> bool,
+    ) {
         let affected = |(&link, kind): (&LinkId, &Link)| match kind {
             Link::HandedOut {
                 address,
@@ -700,7 +701,7 @@ impl Discovery {
     /// Returns the time of the next periodic check of the primary.
     fn next_check(&self) -> Option<Millis> {
         let every = self.config.check_every_ms?;
-        let handed = self.handed_out().any(|(_, _, role)| role == NodeRole::Primary);
+        let handed = self.handed_out().next().is_some();
         let checks = self.requests.iter().any(|request| request.is_check);
         (handed && !checks).then(|| self.checked_at.saturating_add(every))
     }

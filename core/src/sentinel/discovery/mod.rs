@@ -67,6 +67,7 @@ mod listen;
 mod machine;
 mod output;
 mod replies;
+mod review;
 mod round;
 mod selection;
 

@@ -58,6 +58,8 @@ pub enum InvalidReason {
     Promoted,
     /// The server sent an error that rules out its role. For a primary, that is `READONLY`, `UNBLOCKED`, `REDIRECT` or
     /// `MASTERDOWN`. For a replica, it is `LOADING` or `MASTERDOWN`, which mean that it cannot serve reads.
+    /// It is also the reason when a sentinel reports that a replica has lost its primary, or that reads can return from
+    /// the primary to a replica.
     Refused,
 }
 

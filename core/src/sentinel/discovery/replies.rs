@@ -36,7 +36,7 @@ pub(super) fn address(reply: &Value) -> AddressReply {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Instance {
     pub(super) address: Address,
-    /// Whether the flags include `s_down`, `o_down` or `disconnected`.
+    /// Whether the flags include `s_down`, `o_down` or `disconnected`, or a replica has never synchronized.
     pub(super) is_down: bool,
     /// Whether `master-link-status` is `ok`. Also true if the field is absent, as it is for sentinels.
     pub(super) link_up: bool,
@@ -70,7 +70,8 @@ fn instance(entry: &Value) -> Option<Instance> {
         address: endpoint(field("ip"), field("port"))?,
         is_down: flags
             .split(',')
-            .any(|flag| matches!(flag, "s_down" | "o_down" | "disconnected")),
+            .any(|flag| matches!(flag, "s_down" | "o_down" | "disconnected"))
+            || field("master-link-down-time").is_some_and(|time| time.starts_with('-')),
         link_up: field("master-link-status").is_none_or(|status| status == "ok"),
     })
 }

@@ -183,7 +183,7 @@ impl Discovery {
             queries.push(Query::Sentinels);
         }
         let wants = self.requests.iter().filter(|request| request.is_waiting());
-        if wants.clone().any(|request| request.preference.wants_replicas()) {
+        if self.is_review_due() || wants.clone().any(|request| request.preference.wants_replicas()) {
             queries.push(Query::Replicas);
         }
         self.rounds.next_at = None;

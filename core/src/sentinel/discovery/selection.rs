@@ -19,7 +19,7 @@ pub enum ReadPreference {
     Primary,
     /// Only a replica.
     Replica,
-    /// A replica, or the primary if no replica is available.
+    /// A replica, or the primary if no replica is up and synchronized.
     ReplicaOrPrimary,
     /// The primary or a replica, chosen by weight.
     Any,
@@ -111,15 +111,15 @@ pub(super) fn candidates(
     let first = (start_offset as usize).checked_rem(fresh.len());
     fresh.rotate_left(first.unwrap_or(0));
     let mut order = balancer.order(config, fresh);
+    if preference == ReadPreference::ReplicaOrPrimary {
+        order.push(primary_candidate);
+    }
     if config.stale == Stale::LastResort {
         order.extend(
             stale
                 .into_iter()
                 .filter(|candidate| config.weight(&candidate.address) > 0),
         );
-    }
-    if preference == ReadPreference::ReplicaOrPrimary {
-        order.push(primary_candidate);
     }
     order
 }

@@ -8,6 +8,7 @@ mod learning;
 mod liveness;
 mod output;
 mod redirects;
+mod replicas;
 mod request;
 mod scan;
 mod zones;
@@ -99,7 +100,7 @@ struct Flight {
 /// ```
 #[pinned(
     "Router config map has_map reads random requests flights next avoided refreshing refreshed stale outputs nodes
-     answer_timeout_ms learning zones never_delays_redirects"
+     answer_timeout_ms learning zones never_delays_redirects replicas"
 )]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -128,6 +129,9 @@ pub struct Router {
     zones: Added<Zones>,
     #[cfg_attr(feature = "serde", serde(skip))]
     never_delays_redirects: Unhashed<bool>,
+    /// Only the client checks replicas, and it cannot be saved.
+    #[cfg_attr(feature = "serde", serde(skip))]
+    replicas: Unhashed<Option<replicas::Checks>>,
 }
 
 /// The default for [`Router::set_answer_timeout_ms`].
@@ -160,6 +164,7 @@ impl Router {
             learning: Added::default(),
             zones: Added::default(),
             never_delays_redirects: Unhashed::default(),
+            replicas: Unhashed::default(),
             config,
         })
     }
@@ -327,6 +332,7 @@ impl Router {
             self.avoided.remove(&flight.node);
             if let (NO_REQUEST, Some(reply)) = (flight.request, flight.replies.last()) {
                 self.learn_zone(&flight.node, reply);
+                self.learn_replica_state(id, &flight.node, reply, now);
             }
             self.handle_replies(id, flight, now);
             self.resume_after_learning(now);
@@ -383,7 +389,17 @@ impl Router {
 
     /// Sets a new slot map, usually in response to [`RouterOutput::Refresh`], and sends the requests that waited for
     /// it. `now` is in milliseconds.
+    ///
+    /// A map without slots is from a node that has left the cluster. The router then asks the other nodes, and accepts
+    /// it only if it has no other.
     pub fn topology(&mut self, mut map: SlotMap, now: u64) {
+        if self.refreshing && map.ranges().is_empty() {
+            if self.skip_map_source(now) {
+                return;
+            } else if !self.map.ranges().is_empty() {
+                return self.topology_failed(now);
+            }
+        }
         self.refreshing = false;
         self.stale = false;
         self.zones.fill(&mut map);
@@ -504,6 +520,25 @@ impl Router {
             return;
         }
         (self.refreshing, self.stale, self.refreshed) = (true, false, Some(now));
+        let nodes = self.map_sources();
+        self.outputs.push_back(RouterOutput::Refresh { nodes });
+    }
+
+    /// Avoids the node that was to be asked first, and repeats the refresh if another is left. Returns whether it does.
+    fn skip_map_source(&mut self, now: u64) -> bool {
+        let mut nodes = self.map_sources();
+        if let Some(first) = nodes.first() {
+            let span = self.config.avoid_for_ms.max(self.config.refresh_every_ms);
+            self.avoided.insert(first.clone(), now.saturating_add(span));
+            nodes.rotate_left(1);
+        }
+        let has_other = nodes.first().is_some_and(|node| !self.avoided.contains_key(node));
+        self.outputs
+            .extend(has_other.then_some(RouterOutput::Refresh { nodes }));
+        has_other
+    }
+
+    fn map_sources(&self) -> Vec<Address> {
         let known = self.map.nodes().iter().filter(|node| node.health == Health::Online);
         let known = known.filter_map(|node| node.address.clone());
         let mut nodes: Vec<Address> = Vec::new();
@@ -515,7 +550,7 @@ impl Router {
         // Reachable nodes come first, so that a dead seed does not delay all requests.
         let avoided = &self.avoided;
         nodes.shared_sort_by_key(|node| avoided.contains_key(node));
-        self.outputs.push_back(RouterOutput::Refresh { nodes });
+        nodes
     }
 
     fn begin_unplanned(&mut self, now: u64) {
@@ -553,7 +588,9 @@ impl Router {
         self.requests.planned(id, planned, parts);
         for (part, node) in nodes.into_iter().enumerate() {
             match node {
-                Some(node) if !self.is_avoided(&node) => self.send(id, part, node, false, now),
+                Some(node) if !self.is_avoided(&node) && !self.is_stale_replica(&node, now) => {
+                    self.send(id, part, node, false, now);
+                }
                 _ => self.send_again(id, part, now),
             }
         }
@@ -619,6 +656,9 @@ impl Router {
             }
         }
         let readonly = request.readonly && self.role(&node, state.slot) == Some(NodeRole::Replica);
+        if readonly {
+            self.check_replica(&node, now);
+        }
         let send = self.next;
         self.next += 1;
         if let Some(part) = self.requests.part_mut(id, part) {
@@ -693,6 +733,7 @@ impl Router {
         let node = shard.and_then(|mut shard| match readonly {
             true => {
                 shard.replicas.retain(|index| !is_avoided(self, *index));
+                self.drop_stale_replicas(&mut shard, now);
                 let chosen = self.reads.choose(&self.map, &shard)?;
                 match is_avoided(self, chosen) && self.config.reads != ReadPolicy::Primary {
                     // The primary is the avoided node, so try a replica.
