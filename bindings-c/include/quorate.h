@@ -35,7 +35,7 @@
 /* RESP, the Redis protocol: decoding and encoding of replies, commands and requests. */
 #include "quorate/resp.h"
 
-/* Redis Cluster: hash slots, slot maps, command keys, routing, resharding plans and the cluster node. */
+/* Redis Cluster: hash slots, slot maps, command keys, routing, operations and the cluster node. */
 #include "quorate/cluster.h"
 
 /* Redis Sentinel: the sentinel itself, and the discovery with which clients find the primary. */

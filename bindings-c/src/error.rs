@@ -199,6 +199,8 @@ pub enum quorate_status {
     QUORATE_ERR_NOT_OWNER = -439,
     /// The plan is impossible with these nodes, for example because `CLUSTER MEET` would need a host name.
     QUORATE_ERR_INVALID_NODES = -440,
+    /// {@core cluster::operation::Cause::Stopped}
+    QUORATE_ERR_STOPPED = -441,
     /// A setting is invalid or out of range. This is not specific to Raft.
     QUORATE_ERR_INVALID_CONFIG = -501,
     /// The stored Raft state is inconsistent, or a stored replication offset is out of range.
@@ -559,6 +561,7 @@ impl quorate_status {
         (QUORATE_ERR_SLOT_OPEN, c"slot_open"),
         (QUORATE_ERR_NOT_OWNER, c"not_owner"),
         (QUORATE_ERR_INVALID_NODES, c"invalid_nodes"),
+        (QUORATE_ERR_STOPPED, c"stopped"),
         (QUORATE_ERR_INVALID_CONFIG, c"invalid_config"),
         (QUORATE_ERR_INVALID_STORED, c"invalid_stored"),
         (QUORATE_ERR_PROPOSAL_DROPPED, c"proposal_dropped"),

@@ -1,6 +1,6 @@
 /**
  * Redis Cluster: which slot a key belongs to, which node serves it, where any command goes, and a client that follows the cluster through
- * resharding and failovers; and plans of what its administrator does.
+ * resharding and failovers; and operations that create, reshard and repair it.
  *
  * {@link keySlot} and what else is about slots alone is that of `quorate`. The rest has a WebAssembly module of its own, which is started when
  * something of it is used first; a bundler leaves it out where nothing is.
@@ -25,6 +25,8 @@ function carried<T>(value: T): T {
 // Classes are types too. A name that nobody imports is dropped by a bundler, and with the last of them the module.
 export const ClusterError = /* @__PURE__ */ carried(client.ClusterError);
 export type ClusterError = client.ClusterError;
+export const Operation = /* @__PURE__ */ carried(client.Operation);
+export type Operation = client.Operation;
 export const ReadRouter = /* @__PURE__ */ carried(client.ReadRouter);
 export type ReadRouter = client.ReadRouter;
 export const Router = /* @__PURE__ */ carried(client.Router);

@@ -40,6 +40,7 @@ mod _quorate {
         command::{command_info, keys_of, parse_redirect},
         map::SlotMap,
         node::Node as BusNode,
+        operation::{ClusterOperation, operation_url},
         plan::{Part, Plan, ReadRouter, merge, plan},
         planning::{create, creation_steps, fix, migrate, migration_over, move_slot, move_slots, rebalance, reshard},
         pubsub::ShardSubscriptions,

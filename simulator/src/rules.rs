@@ -22,7 +22,7 @@ pub(crate) const SETTING: &str = "rules";
 pub(crate) struct OldRules {
     /// The client, the router and discovery recover as their `legacy` methods describe.
     pub(crate) redis_clients: bool,
-    /// The administrator moves slots without owner checks, and its repairs trust key counts.
+    /// The administrator runs lists of steps, without owner checks, and its repairs trust key counts.
     pub(crate) slot_plans: bool,
     /// With a prompt driver, a Raft lease lasts until the leader steps down, and a read may be answered twice.
     pub(crate) raft_reads: bool,

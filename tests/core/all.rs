@@ -144,6 +144,8 @@ mod traces;
 
 // What several of them use.
 mod cluster_net;
+mod cluster_operation;
+mod cluster_witnesses;
 mod common;
 mod discovery_net;
 #[path = "common/etcd.rs"]

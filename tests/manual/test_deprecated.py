@@ -38,9 +38,9 @@ def test_python(tmp_path):
         from quorate.revision.gateway import Gateway
         planning.move_slot  # old
         planning.move_slots(SlotMap(), [])  # old
-        planning.fix([], 1)  # old
-        planning.fix([], maps=[])  # old
-        planning.fix([], 1, maps=[])
+        planning.fix([], 1, maps=[])  # old
+        planning.migrate  # old
+        planning.create([]).steps([], [])  # old
         Client("").drain()  # old
         raft.Node(raft.Config(id=1, seed=1), raft.Stored())  # old
         Gateway.of_proxy(3)  # old
@@ -59,7 +59,9 @@ def test_javascript(tmp_path):
         const node = { address: { host: "a", port: 1 }, name: "a" }, router = new cluster.Router({ seeds: [] });
         cluster.moveSlot(1, node, node); // old
         cluster.fix([], 1); // old
-        cluster.fix([], 1, { maps: [] });
+        cluster.fix([], 1, { maps: [] }); // old
+        cluster.moveSlots(new cluster.SlotMap(), [], 1); // old
+        cluster.creationSteps(cluster.createCluster([]), [], []); // old
         router.drain(); // old
         router.poll(); // old
         router.drain({ connections: true });
@@ -82,6 +84,8 @@ def test_c(tmp_path):
             (void)quorate_cluster_reshard; // old
             (void)quorate_cluster_rebalance; // old
             (void)quorate_cluster_fix; // old
+            (void)quorate_cluster_try_fix; // old
+            (void)quorate_cluster_create; // old
             (void)quorate_raft_node_new; // old
             (void)quorate_revision_gateway_of_proxy; // old
         }

@@ -14,7 +14,7 @@ import pytest
 import quorate
 from quorate import aio, blocking, cluster, raft, replication, resp, revision, sentinel, sim, telemetry, testing, trace
 from quorate import client as redis_client
-from quorate.cluster import node, planning
+from quorate.cluster import node, operation, planning
 from quorate.compat import hiredis
 from quorate.revision import client
 from quorate.sentinel import discovery
@@ -27,6 +27,7 @@ MODULES = [
     blocking,
     telemetry,
     cluster,
+    operation,
     planning,
     node,
     sentinel,

@@ -208,7 +208,8 @@ fn a_node_that_loses_an_unsynced_slot_redirects_clients_in_a_circle() {
         max-redirects 8
         until converged == yes within 20s
         run 2s
-        move-slot 5061 3
+        command 3 cluster setslot 5061 importing @1
+        command 3 cluster setslot 5061 node @3
         until owners 5061 == 3 within 10s
         run 1s
         crash 3

@@ -45,6 +45,7 @@ const ACTIONS: Readonly<Record<string, readonly [values: number, english: Templa
   command: [2, "tell @1: $2", "向 @1 发送：$2"],
   "move-slot": [2, "move slot $1 to @2", "把槽 $1 移到 @2"],
   reshard: [2, "give @2 another $1 slots", "再分给 @2 $1 个槽"],
+  "restart-administrator": [0, "restart the administrator", "重启管理员"],
   fix: [0, "close the slots that were left open", "收尾未完成的槽迁移"],
   txn: [2, "@1 runs a transaction: $2", "@1 在一个事务中改动：$2"],
   compact: [2, "@1 compacts the history before revision $2", "@1 压缩修订 $2 之前的历史"],
@@ -98,6 +99,9 @@ const VIOLATIONS: Readonly<Record<string, Template>> = {
   "late-write": "@1 接受了 $2，而它在最近 $3 内只收到 $5 个主节点中 $4 个的消息",
   "lossy-takeover": "@1 接管时没有 $2，它在 $3 前已得到确认，而最多允许 $4",
   "repair-loses-key": "修复转让了槽 $1，而它的键 $2 还在无法访问的 @3 上",
+  "claim-loses-key": "管理员把槽 $1 交给 @2，这会删除 @4 上的键 $3",
+  "close-hides-key": "管理员关闭了槽 $1，而它的键 $2 还在 @3 上",
+  "move-loses-write": "@1 删除了槽 $2 中已确认的写入 $3",
   // etcd.
   "shared-token": "c$1 和 c$2 都以令牌 $3 持有锁",
   "two-holders": "c$1 以令牌 $2 持有锁，而 c$3 仍可凭令牌 $4 行动",

@@ -1,5 +1,5 @@
 /*
- * Redis Cluster: hash slots, slot maps, command keys, routing, resharding plans and the cluster node.
+ * Redis Cluster: hash slots, slot maps, command keys, routing, operations and the cluster node.
  * SPDX-License-Identifier: MIT OR Apache-2.0
  *
  * See <quorate/common.h> for the rules that apply to all functions.
@@ -55,6 +55,17 @@
  *     quorate_cluster_node_config_init - Fills `config` with the defaults, the node ID `id`, the client port and the
  *         random seed.
  *
+ * Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair.
+ *     quorate_cluster_operation_config_init - Writes the default settings to `config`.
+ *     quorate_cluster_operation_new - Starts an operation.
+ *     quorate_cluster_operation_received - Call this with the bytes that a connection has received.
+ *     quorate_cluster_operation_closed - Call this when a connection is lost or could not be opened.
+ *     quorate_cluster_operation_tick - Runs the timers.
+ *     quorate_cluster_operation_stop - Ends the operation with QUORATE_ERR_STOPPED, after the batch of slots that is
+ *         moving.
+ *     quorate_cluster_operation_poll - Writes the next output to `output`.
+ *     quorate_cluster_operation_next_tick - Writes the time of the next quorate_cluster_operation_tick to `at`.
+ *
  * Routing a command to nodes, and merging their replies.
  *     quorate_cluster_read_router_new - Creates a read router with the given policy.
  *     quorate_cluster_read_router_measured - Records a latency sample in microseconds for the node with this ID (or
@@ -76,21 +87,16 @@
  *         does.
  *     quorate_cluster_create_meeting_at - Plans a cluster like quorate_cluster_create, with an explicit address for
  *         `CLUSTER MEET`.
- *     quorate_cluster_reshard_checked - Plans a live move of `slots` slots to the primary with the node ID `to`, as
- *         `redis-cli --cluster reshard` does.
- *     quorate_cluster_reshard - A failover during this plan can delete keys.
- *     quorate_cluster_move_slot_checked - Plans a live move of `slot` to the primary with the node ID `to`.
- *     quorate_cluster_move_slot - A failover during this plan can delete keys.
- *     quorate_cluster_rebalance_checked - Plans the slot moves that give each primary its weighted share, as
- *         `redis-cli --cluster rebalance` does.
- *     quorate_cluster_rebalance - A failover during this plan can delete keys.
- *     quorate_cluster_migrate - Plans an atomic migration of the slots from `first` to `last`, inclusive, to the
- *         primary with the node ID `to`.
+ *     quorate_cluster_reshard - Can lose keys if the cluster changes while the steps run.
+ *     quorate_cluster_move_slot - Can lose keys if the cluster changes while the steps run.
+ *     quorate_cluster_rebalance - Can lose keys if the cluster changes while the steps run.
+ *     quorate_cluster_migrate - Deprecated: use quorate_cluster_operation_new, which also waits through failures.
  *     quorate_cluster_migration_over - Parses the RESP-encoded reply to a QUORATE_CLUSTER_STEP_AWAIT_MIGRATION, the
  *         `len` bytes at `reply`.
- *     quorate_cluster_fix - This plan can leave the keys of other databases than 0 out of reach.
- *     quorate_cluster_fix_with_databases - Plans a repair from each primary's report of its own slots.
- *     quorate_cluster_try_fix - Plans a repair like quorate_cluster_fix_with_databases, with an option to force it.
+ *     quorate_cluster_fix - **Can lose the keys of a primary that is down.** Plans a repair as
+ *         `quorate_cluster_try_fix` does without maps, but cannot refuse one.
+ *     quorate_cluster_fix_with_databases - Can lose keys if the cluster changes while the steps run.
+ *     quorate_cluster_try_fix - Can lose keys if the cluster changes while the steps run.
  *
  * Sharded pub/sub subscriptions that follow their slots.
  *     quorate_cluster_subscriptions_new - Creates a tracker with no subscriptions and an empty slot map.
@@ -189,6 +195,11 @@
  *         there was none.
  *     quorate_cluster_node_error - Writes the message of the last input that `handle` rejected to `buf`: at most
  *         `cap` bytes, NUL-terminated.
+ *
+ * Lifecycle functions of quorate_cluster_operation.
+ *     quorate_cluster_operation_free - Frees `handle`, which invalidates every view that it returned.
+ *     quorate_cluster_operation_clone - Returns an independent copy of `handle` in the same state, or NULL if
+ *         `handle` is NULL or invalid.
  *
  * Lifecycle functions of quorate_cluster_read_router.
  *     quorate_cluster_read_router_free - Frees `handle`, which invalidates every view that it returned.
@@ -445,6 +456,43 @@ typedef enum quorate_cluster_state {
 } quorate_cluster_state;
 
 /**
+ * The kind of an operation's output.
+ */
+typedef enum quorate_cluster_operation_kind {
+    /**
+     * An output of a newer core that this header does not list. Ignore it.
+     */
+    QUORATE_CLUSTER_OPERATION_UNLISTED = 0,
+    /**
+     * Open a connection. Its first bytes follow at once: hold them until it is established. See `link` and `node`.
+     * `text` is the name to verify with TLS.
+     */
+    QUORATE_CLUSTER_OPERATION_CONNECT = 1,
+    /**
+     * Write commands to a connection. They may contain the password. See `link` and `wire`.
+     */
+    QUORATE_CLUSTER_OPERATION_SEND = 2,
+    /**
+     * Close a connection, and discard its unsent bytes. See `link`.
+     */
+    QUORATE_CLUSTER_OPERATION_CLOSE = 3,
+    /**
+     * The operation has advanced, or is waiting. See `done`, `total` and `text`.
+     */
+    QUORATE_CLUSTER_OPERATION_PROGRESS = 4,
+    /**
+     * The goal is reached. This is the last output. `text` has a line for each change, and `slots` are those that
+     * moved. See also `problems`.
+     */
+    QUORATE_CLUSTER_OPERATION_DONE = 5,
+    /**
+     * The operation has ended before its goal. This is the last output. `text` is the message, and `slots` may be
+     * left open. See also `status`, `node` and `done`.
+     */
+    QUORATE_CLUSTER_OPERATION_FAILED = 6,
+} quorate_cluster_operation_kind;
+
+/**
  * The kind of a plan's step, which selects the fields of quorate_cluster_step that apply.
  */
 typedef enum quorate_cluster_step_kind {
@@ -698,6 +746,48 @@ typedef enum quorate_cluster_moved {
 } quorate_cluster_moved;
 
 /**
+ * The kind of an operation's goal.
+ */
+typedef enum quorate_cluster_goal_kind {
+    /**
+     * Lists the cluster's problems, and changes nothing.
+     */
+    QUORATE_CLUSTER_GOAL_CHECK = 0,
+    /**
+     * Forms a cluster of the seeds, which must be empty. A shard's nodes are on different hosts where possible.
+     * `count` is the number of replicas per primary.
+     */
+    QUORATE_CLUSTER_GOAL_CREATE = 1,
+    /**
+     * Adds an empty node. A new primary gets the cluster's functions, and no slots. `node` is its address. With
+     * `primary`, it becomes a replica.
+     */
+    QUORATE_CLUSTER_GOAL_ADD_NODE = 2,
+    /**
+     * Gives a node's slots and replicas to the other primaries, resets it, and makes all nodes forget it. It is
+     * `node`.
+     */
+    QUORATE_CLUSTER_GOAL_REMOVE_NODE = 3,
+    /**
+     * Moves slots, with their keys in all databases. `primary` gets the `count` slots at `slots`.
+     */
+    QUORATE_CLUSTER_GOAL_MOVE_SLOTS = 4,
+    /**
+     * Gives a primary slots from all others, until it has a given number. It is `primary`, and the number is
+     * `count`.
+     */
+    QUORATE_CLUSTER_GOAL_RESHARD = 5,
+    /**
+     * Gives each primary its share of the slots, also one that has none yet. `weights` has `count` elements.
+     */
+    QUORATE_CLUSTER_GOAL_REBALANCE = 6,
+    /**
+     * Completes interrupted moves, assigns unowned slots, and returns stray keys to their slots' owners.
+     */
+    QUORATE_CLUSTER_GOAL_FIX = 7,
+} quorate_cluster_goal_kind;
+
+/**
  * A key specification flag, which describes how a command accesses a key. Named as in the reply to `COMMAND`. The
  * values are bits in the `access` of a quorate_cluster_key.
  */
@@ -865,6 +955,16 @@ typedef struct quorate_cluster_map quorate_cluster_map;
  * After a crash, call quorate_cluster_node_restore instead of restoring a saved state.
  */
 typedef struct quorate_cluster_node quorate_cluster_node;
+
+/**
+ * A state machine that brings a Redis Cluster to a goal while clients use it.
+ *
+ * It never deletes or hides an acknowledged key, unless it is forced. It waits through failovers and restarts. It
+ * cannot be saved: a new operation with the same goal finishes the work of one that has crashed.
+ *
+ * After each input, carry out the outputs of quorate_cluster_operation_poll in order.
+ */
+typedef struct quorate_cluster_operation quorate_cluster_operation;
 
 /**
  * The routing plan of a command: its destinations, and the arguments for each. Its parts are valid until it is
@@ -1442,6 +1542,146 @@ typedef struct quorate_cluster_status {
 } quorate_cluster_status;
 
 /**
+ * The settings of a cluster operation. Start with quorate_cluster_operation_config_init.
+ */
+typedef struct quorate_cluster_operation_config {
+    /**
+     * The nodes through which the others are found. For a new cluster, all its nodes.
+     */
+    const struct quorate_cluster_address *seeds;
+    /**
+     * The number of elements in `seeds`.
+     */
+    size_t seed_count;
+    /**
+     * The user on all nodes, if it is not the default user. NULL or NUL-terminated.
+     */
+    const char *username;
+    /**
+     * The password on all nodes. NULL or NUL-terminated.
+     */
+    const char *password;
+    /**
+     * The longest wait without progress, in milliseconds. Default 120,000.
+     */
+    uint64_t timeout_ms;
+    /**
+     * The most keys in one `MIGRATE`, from 1 to 10,000. A node with large keys sends fewer. Default 250.
+     */
+    uint32_t keys_per_migrate;
+    /**
+     * Whether to report the changes without making them. Default false.
+     */
+    uint8_t dry_run;
+    /**
+     * Whether to give up the keys of primaries that are down, and to reverse a move that cannot finish. Default
+     * false.
+     */
+    uint8_t force;
+    /**
+     * Whether to use atomic slot migration where all nodes have it. Default true.
+     */
+    uint8_t atomic;
+} quorate_cluster_operation_config;
+
+/**
+ * The weight of one primary in a rebalance.
+ */
+typedef struct quorate_cluster_weight {
+    /**
+     * The primary's node ID, NUL-terminated.
+     */
+    const char *id;
+    /**
+     * The relative share of slots. An unlisted primary has weight 1. A primary with weight 0 gives up all its slots.
+     */
+    float weight;
+} quorate_cluster_weight;
+
+/**
+ * The state into which an operation brings a cluster.
+ *
+ * A node is named by its ID or as `host:port`. Where a primary is expected, a replica stands for its primary, so a
+ * goal stays valid after a failover. The fields that its kind does not use must be zero.
+ */
+typedef struct quorate_cluster_goal {
+    /**
+     * A quorate_cluster_goal_kind.
+     */
+    uint32_t kind;
+    /**
+     * The node to add or remove, NUL-terminated.
+     */
+    const char *node;
+    /**
+     * The primary that gets the slots or the replica, NUL-terminated.
+     */
+    const char *primary;
+    /**
+     * The slots to move.
+     */
+    const uint16_t *slots;
+    /**
+     * The weights of primaries.
+     */
+    const struct quorate_cluster_weight *weights;
+    /**
+     * The number of replicas, slots or weights.
+     */
+    size_t count;
+} quorate_cluster_goal;
+
+/**
+ * An output of an operation. Its views are valid until the next poll, or until the operation is freed.
+ */
+typedef struct quorate_cluster_operation_output {
+    /**
+     * The kind of output, which selects the fields that apply.
+     */
+    enum quorate_cluster_operation_kind kind;
+    /**
+     * The error, or QUORATE_OK.
+     */
+    enum quorate_status status;
+    /**
+     * The ID of the connection.
+     */
+    uint64_t link;
+    /**
+     * The node concerned. Its port is 0 if there is none.
+     */
+    struct quorate_cluster_address node;
+    /**
+     * The encoded commands.
+     */
+    struct quorate_bytes wire;
+    /**
+     * A NUL-terminated text, which depends on the kind.
+     */
+    const char *text;
+    /**
+     * A line for each problem that needs an operator, NUL-terminated.
+     */
+    const char *problems;
+    /**
+     * The slots that have moved, or are left open.
+     */
+    const uint16_t *slots;
+    /**
+     * The number of elements in `slots`.
+     */
+    size_t slot_count;
+    /**
+     * The number of slots that have moved.
+     */
+    uint16_t done;
+    /**
+     * The number of slots to move.
+     */
+    uint16_t total;
+} quorate_cluster_operation_output;
+
+/**
  * The part of a command that is sent to one node.
  */
 typedef struct quorate_cluster_part {
@@ -1513,20 +1753,6 @@ typedef struct quorate_cluster_step {
      */
     uint16_t slot;
 } quorate_cluster_step;
-
-/**
- * The weight of one primary in a rebalance.
- */
-typedef struct quorate_cluster_weight {
-    /**
-     * The primary's node ID, NUL-terminated.
-     */
-    const char *id;
-    /**
-     * The relative share of slots. An unlisted primary has weight 1. A primary with weight 0 gives up all its slots.
-     */
-    float weight;
-} quorate_cluster_weight;
 
 /**
  * One primary's report of its own slots, as input for a repair.
@@ -2153,6 +2379,70 @@ enum quorate_status quorate_cluster_node_config_init(struct quorate_cluster_node
                                                      uint16_t port,
                                                      uint64_t seed);
 
+/* ---- Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair. ---- */
+
+/**
+ * Writes the default settings to `config`. It points to the `count` addresses at `seeds`, without copying them.
+ */
+enum quorate_status quorate_cluster_operation_config_init(struct quorate_cluster_operation_config *config,
+                                                          const struct quorate_cluster_address *seeds,
+                                                          size_t count);
+
+/**
+ * Starts an operation. Times are in milliseconds, on a clock that never goes back. It copies `config` and `goal`,
+ * and writes the handle to `operation`. Free that with quorate_cluster_operation_free.
+ *
+ * Returns QUORATE_ERR_INVALID_ARGUMENT if the goal's fields do not fit its kind. For another error in the settings
+ * or the goal, the reason is written to the `cap` bytes of `error`, NUL-terminated, unless that is NULL.
+ */
+enum quorate_status quorate_cluster_operation_new(const struct quorate_cluster_operation_config *config,
+                                                  const struct quorate_cluster_goal *goal,
+                                                  uint64_t now,
+                                                  struct quorate_cluster_operation **operation,
+                                                  char *error,
+                                                  size_t cap);
+
+/**
+ * Call this with the bytes that a connection has received. Input for a closed connection is ignored.
+ */
+enum quorate_status quorate_cluster_operation_received(struct quorate_cluster_operation *operation,
+                                                       uint64_t link,
+                                                       const uint8_t *data,
+                                                       size_t len,
+                                                       uint64_t now);
+
+/**
+ * Call this when a connection is lost or could not be opened. The reason appears in messages. It is NUL-terminated
+ * UTF-8.
+ */
+enum quorate_status quorate_cluster_operation_closed(struct quorate_cluster_operation *operation,
+                                                     uint64_t link,
+                                                     const char *reason,
+                                                     uint64_t now);
+
+/**
+ * Runs the timers.
+ */
+enum quorate_status quorate_cluster_operation_tick(struct quorate_cluster_operation *operation, uint64_t now);
+
+/**
+ * Ends the operation with QUORATE_ERR_STOPPED, after the batch of slots that is moving. Keep driving it until then.
+ */
+enum quorate_status quorate_cluster_operation_stop(struct quorate_cluster_operation *operation);
+
+/**
+ * Writes the next output to `output`. Returns QUORATE_NOTHING, and leaves `output` unchanged, if there is none.
+ */
+enum quorate_status quorate_cluster_operation_poll(struct quorate_cluster_operation *operation,
+                                                   struct quorate_cluster_operation_output *output);
+
+/**
+ * Writes the time of the next quorate_cluster_operation_tick to `at`. Returns QUORATE_NOTHING once the operation has
+ * ended.
+ */
+enum quorate_status quorate_cluster_operation_next_tick(const struct quorate_cluster_operation *operation,
+                                                        uint64_t *at);
+
 /* ---- Routing a command to nodes, and merging their replies. ---- */
 
 /**
@@ -2281,7 +2571,10 @@ uint32_t quorate_cluster_steps_databases(const struct quorate_cluster_steps *ste
  *
  * Returns QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE or QUORATE_ERR_INVALID_NODES if the nodes cannot
  * form a cluster. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
+ *
+ * Deprecated: use quorate_cluster_operation_new, which checks the nodes and can be resumed.
  */
+QUORATE_DEPRECATED("use quorate_cluster_operation_new")
 enum quorate_status quorate_cluster_create(const struct quorate_cluster_address *nodes,
                                            const char *const *ids,
                                            size_t count,
@@ -2295,7 +2588,10 @@ enum quorate_status quorate_cluster_create(const struct quorate_cluster_address 
  * Plans a cluster like quorate_cluster_create, with an explicit address for `CLUSTER MEET`. All nodes meet the first
  * one at `ip` and `bus_port`. `ip` is NUL-terminated, and may be NULL if the first node's host is an IP address.
  * `bus_port` may be 0 if the first node does not set `cluster-port`.
+ *
+ * Deprecated: use quorate_cluster_operation_new, which checks the nodes and can be resumed.
  */
+QUORATE_DEPRECATED("use quorate_cluster_operation_new")
 enum quorate_status quorate_cluster_create_meeting_at(const struct quorate_cluster_address *nodes,
                                                       const char *const *ids,
                                                       size_t count,
@@ -2308,33 +2604,18 @@ enum quorate_status quorate_cluster_create_meeting_at(const struct quorate_clust
                                                       size_t cap);
 
 /**
+ * Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
+ *
  * Plans a live move of `slots` slots to the primary with the node ID `to`, as `redis-cli --cluster reshard` does.
  * `from` has the IDs of `count` source primaries; if `count` is 0, all other primaries are sources. Each contributes
  * in proportion to its slot count, lowest slots first. Writes the plan to `steps`; free it with
  * quorate_cluster_steps_free.
  *
- * `databases` is as in quorate_cluster_steps_with_databases. Each move has the checks of
- * quorate_cluster_steps_with_owner_checks.
- *
  * Returns QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF or QUORATE_ERR_NO_SLOTS for invalid arguments. Returns
  * QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED if the cluster needs a repair
  * first. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
  */
-enum quorate_status quorate_cluster_reshard_checked(const struct quorate_cluster_map *map,
-                                                    uint16_t slots,
-                                                    const char *to,
-                                                    const char *const *from,
-                                                    size_t count,
-                                                    uint32_t databases,
-                                                    struct quorate_cluster_steps **steps,
-                                                    char *error,
-                                                    size_t cap);
-
-/**
- * A failover during this plan can delete keys. Deprecated: use quorate_cluster_reshard_checked, which is the same
- * with owner checks and the number of databases.
- */
-QUORATE_DEPRECATED("can lose keys; use quorate_cluster_reshard_checked")
+QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
 enum quorate_status quorate_cluster_reshard(const struct quorate_cluster_map *map,
                                             uint16_t slots,
                                             const char *to,
@@ -2345,28 +2626,15 @@ enum quorate_status quorate_cluster_reshard(const struct quorate_cluster_map *ma
                                             size_t cap);
 
 /**
+ * Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
+ *
  * Plans a live move of `slot` to the primary with the node ID `to`. Writes the plan to `steps`; free it with
  * quorate_cluster_steps_free.
  *
- * `databases` is as in quorate_cluster_steps_with_databases. Each move has the checks of
- * quorate_cluster_steps_with_owner_checks.
- *
  * Returns QUORATE_ERR_SLOT_UNASSIGNED if the slot has no owner. Other errors and `error` are as in
- * quorate_cluster_reshard_checked.
+ * quorate_cluster_reshard.
  */
-enum quorate_status quorate_cluster_move_slot_checked(const struct quorate_cluster_map *map,
-                                                      uint16_t slot,
-                                                      const char *to,
-                                                      uint32_t databases,
-                                                      struct quorate_cluster_steps **steps,
-                                                      char *error,
-                                                      size_t cap);
-
-/**
- * A failover during this plan can delete keys. Deprecated: use quorate_cluster_move_slot_checked, which is the same
- * with owner checks and the number of databases.
- */
-QUORATE_DEPRECATED("can lose keys; use quorate_cluster_move_slot_checked")
+QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
 enum quorate_status quorate_cluster_move_slot(const struct quorate_cluster_map *map,
                                               uint16_t slot,
                                               const char *to,
@@ -2375,32 +2643,17 @@ enum quorate_status quorate_cluster_move_slot(const struct quorate_cluster_map *
                                               size_t cap);
 
 /**
+ * Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
+ *
  * Plans the slot moves that give each primary its weighted share, as `redis-cli --cluster rebalance` does. `weights`
  * has `count` elements. Primaries without slots take part only if `use_empty` is non-zero. No slot moves unless some
  * primary deviates from its share by more than `threshold` percent; redis-cli's default is 2, and with 0 nothing
  * moves. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
  *
- * `databases` is as in quorate_cluster_steps_with_databases. Each move has the checks of
- * quorate_cluster_steps_with_owner_checks.
- *
  * Returns QUORATE_ERR_INVALID_WEIGHT if a weight is negative or not finite, or all weights are 0. Other errors and
- * `error` are as in quorate_cluster_reshard_checked.
+ * `error` are as in quorate_cluster_reshard.
  */
-enum quorate_status quorate_cluster_rebalance_checked(const struct quorate_cluster_map *map,
-                                                      const struct quorate_cluster_weight *weights,
-                                                      size_t count,
-                                                      uint8_t use_empty,
-                                                      float threshold,
-                                                      uint32_t databases,
-                                                      struct quorate_cluster_steps **steps,
-                                                      char *error,
-                                                      size_t cap);
-
-/**
- * A failover during this plan can delete keys. Deprecated: use quorate_cluster_rebalance_checked, which is the same
- * with owner checks and the number of databases.
- */
-QUORATE_DEPRECATED("can lose keys; use quorate_cluster_rebalance_checked")
+QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
 enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *map,
                                               const struct quorate_cluster_weight *weights,
                                               size_t count,
@@ -2411,6 +2664,8 @@ enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *
                                               size_t cap);
 
 /**
+ * Deprecated: use quorate_cluster_operation_new, which also waits through failures.
+ *
  * Plans an atomic migration of the slots from `first` to `last`, inclusive, to the primary with the node ID `to`.
  * Their keys move in all databases, and clients never see a partly moved slot. `servers` selects the commands:
  * QUORATE_CLUSTER_VALKEY for Valkey 9 or later, or QUORATE_CLUSTER_REDIS for Redis 8.4 or later. Writes the plan to
@@ -2419,8 +2674,9 @@ enum quorate_status quorate_cluster_rebalance(const struct quorate_cluster_map *
  * The last steps send the new owner an `EXISTS`, which it answers with `MOVED` if the slots did not arrive.
  *
  * Returns QUORATE_ERR_NO_SLOTS if the target already owns all the slots. Other errors and `error` are as in
- * quorate_cluster_reshard_checked.
+ * quorate_cluster_reshard.
  */
+QUORATE_DEPRECATED("use quorate_cluster_operation_new")
 enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *map,
                                             uint16_t first,
                                             uint16_t last,
@@ -2441,37 +2697,41 @@ enum quorate_status quorate_cluster_migrate(const struct quorate_cluster_map *ma
 enum quorate_status quorate_cluster_migration_over(const uint8_t *reply, size_t len, bool *over);
 
 /**
- * This plan can leave the keys of other databases than 0 out of reach. Deprecated: use
- * quorate_cluster_fix_with_databases, which is the same with the number of databases.
+ * **Can lose the keys of a primary that is down.** Plans a repair as `quorate_cluster_try_fix` does without maps,
+ * but cannot refuse one. It leaves a slot open that is migrating to a missing node.
+ *
+ * `nodes` has the reports of `count` primaries. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
+ *
+ * Returns QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan
+ * could lose its keys. Returns QUORATE_ERR_NODE_TWICE if two nodes have the same address or ID.
  */
-QUORATE_DEPRECATED("can hide keys; use quorate_cluster_fix_with_databases")
+QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
 enum quorate_status quorate_cluster_fix(const struct quorate_cluster_node_slots *nodes,
                                         size_t count,
                                         struct quorate_cluster_steps **steps);
 
 /**
- * Plans a repair from each primary's report of its own slots. The plan closes open slots, assigns unowned slots, and
- * gives each doubly owned slot to one node. Key counts only choose the owner: it receives the keys of every node
- * that owns or imports the slot, even of one that was counted empty.
+ * Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
  *
- * `nodes` has the reports of `count` primaries. Writes the plan to `steps`; free it with quorate_cluster_steps_free.
- * `databases` is as in quorate_cluster_steps_with_databases.
- *
- * Returns QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan
- * could lose its keys. Returns QUORATE_ERR_NODE_TWICE if two nodes have the same address or ID.
+ * Plans a repair like quorate_cluster_fix, for a cluster with `databases` databases (0 if unknown). See
+ * quorate_cluster_steps_with_databases.
  */
+QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
 enum quorate_status quorate_cluster_fix_with_databases(const struct quorate_cluster_node_slots *nodes,
                                                        size_t count,
                                                        uint32_t databases,
                                                        struct quorate_cluster_steps **steps);
 
 /**
+ * Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
+ *
  * Plans a repair like quorate_cluster_fix_with_databases, with an option to force it. If `force` is non-zero, the plan
  * gives up the keys of missing primaries.
  *
- * Returns the same errors. Unless `error` is NULL, the reason is then written to its `cap` bytes,
+ * Returns the errors of quorate_cluster_fix. Unless `error` is NULL, the reason is then written to its `cap` bytes,
  * NUL-terminated.
  */
+QUORATE_DEPRECATED("can lose keys; use quorate_cluster_operation_new")
 enum quorate_status quorate_cluster_try_fix(const struct quorate_cluster_node_slots *nodes,
                                             size_t count,
                                             uint32_t databases,
@@ -2688,7 +2948,10 @@ enum quorate_status quorate_cluster_router_lost(struct quorate_cluster_router *r
 
 /**
  * Sets a new slot map, usually in response to `QUORATE_CLUSTER_ROUTER_REFRESH`, and sends the requests that waited
- * for it. `now` is in milliseconds. The map is copied.
+ * for it. `now` is in milliseconds.
+ *
+ * A map without slots is from a node that has left the cluster. The router then asks the other nodes, and accepts it
+ * only if it has no other. The map is copied.
  */
 enum quorate_status quorate_cluster_router_topology(struct quorate_cluster_router *router,
                                                     const struct quorate_cluster_map *map,
@@ -3016,6 +3279,19 @@ enum quorate_status quorate_cluster_node_error_code(const struct quorate_cluster
  * no error, or if `handle` is NULL or invalid.
  */
 size_t quorate_cluster_node_error(const struct quorate_cluster_node *handle, char *buf, size_t cap);
+
+/* ---- Lifecycle functions of quorate_cluster_operation. ---- */
+
+/**
+ * Frees `handle`, which invalidates every view that it returned. NULL is ignored.
+ */
+void quorate_cluster_operation_free(struct quorate_cluster_operation *handle);
+
+/**
+ * Returns an independent copy of `handle` in the same state, or NULL if `handle` is NULL or invalid.
+ * Free the copy with quorate_cluster_operation_free.
+ */
+struct quorate_cluster_operation *quorate_cluster_operation_clone(const struct quorate_cluster_operation *handle);
 
 /* ---- Lifecycle functions of quorate_cluster_read_router. ---- */
 

@@ -430,6 +430,10 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_INVALID_NODES = -440,
     /**
+     * The operation was stopped on request.
+     */
+    QUORATE_ERR_STOPPED = -441,
+    /**
      * A setting is invalid or out of range. This is not specific to Raft.
      */
     QUORATE_ERR_INVALID_CONFIG = -501,

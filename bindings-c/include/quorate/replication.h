@@ -78,6 +78,8 @@
  *     quorate_replication_server_snapshot_loaded - Call this when the snapshot is loaded, as
  *         `QUORATE_REPLICATION_OUTPUT_LOAD_SNAPSHOT` requested, or with `ok` false if that failed.
  *     quorate_replication_server_replicate_from - Executes `REPLICAOF host port`.
+ *     quorate_replication_server_announce_version - Tells primaries, from the next connection on, that the driver can
+ *         load the snapshots of this Valkey version.
  *     quorate_replication_server_promote - Executes `REPLICAOF NO ONE`.
  *     quorate_replication_server_check - Checks whether replication allows a client's command.
  *     quorate_replication_server_write - Propagates a client's write to the replicas; call this before executing it
@@ -1227,6 +1229,17 @@ enum quorate_status quorate_replication_server_replicate_from(struct quorate_rep
                                                               const char *host,
                                                               uint16_t port,
                                                               uint64_t now);
+
+/**
+ * Tells primaries, from the next connection on, that the driver can load the snapshots of this Valkey version.
+ *
+ * Otherwise Valkey sends RDB version 11, and fails while its data needs a later one, as a hash field with a TTL
+ * does. Redis ignores the announcement.
+ */
+enum quorate_status quorate_replication_server_announce_version(struct quorate_replication_server *server,
+                                                                uint8_t major,
+                                                                uint8_t minor,
+                                                                uint8_t patch);
 
 /**
  * Executes `REPLICAOF NO ONE`. `now` is Unix time in milliseconds.

@@ -211,7 +211,9 @@ typedef enum quorate_sentinel_invalid_reason {
     QUORATE_SENTINEL_PROMOTED = 1,
     /**
      * The server sent an error that rules out its role. For a primary, that is `READONLY`, `UNBLOCKED`, `REDIRECT`
-     * or `MASTERDOWN`. For a replica, it is `LOADING` or `MASTERDOWN`, which mean that it cannot serve reads.
+     * or `MASTERDOWN`. For a replica, it is `LOADING` or `MASTERDOWN`, which mean that it cannot serve reads. It is
+     * also the reason when a sentinel reports that a replica has lost its primary, or that reads can return from the
+     * primary to a replica.
      */
     QUORATE_SENTINEL_REFUSED = 2,
 } quorate_sentinel_invalid_reason;
@@ -378,7 +380,7 @@ typedef enum quorate_sentinel_script_exit {
  */
 typedef enum quorate_sentinel_stale {
     /**
-     * Use a stale replica only if no other replica is available, as happens during a failover.
+     * Use a stale replica only if no other permitted server is available, as happens during a failover.
      */
     QUORATE_SENTINEL_STALE_LAST_RESORT = 0,
     /**
@@ -400,7 +402,7 @@ typedef enum quorate_sentinel_read_preference {
      */
     QUORATE_SENTINEL_WANT_REPLICA = 1,
     /**
-     * A replica, or the primary if no replica is available.
+     * A replica, or the primary if no replica is up and synchronized.
      */
     QUORATE_SENTINEL_WANT_REPLICA_OR_PRIMARY = 2,
     /**

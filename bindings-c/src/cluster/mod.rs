@@ -1,4 +1,4 @@
-//! Redis Cluster: hash slots, slot maps, command keys, routing, resharding plans and the cluster node.
+//! Redis Cluster: hash slots, slot maps, command keys, routing, operations and the cluster node.
 
 #[cfg(feature = "cluster")]
 pub mod address;
@@ -12,6 +12,8 @@ pub mod node;
 pub mod node_config;
 #[cfg(feature = "cluster")]
 pub mod node_output;
+#[cfg(feature = "cluster")]
+pub mod operation;
 #[cfg(feature = "cluster")]
 pub mod plan;
 #[cfg(feature = "cluster")]

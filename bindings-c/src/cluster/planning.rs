@@ -1,5 +1,7 @@
 //! Administration plans: creating, resharding, rebalancing and repairing a cluster.
 
+#![expect(deprecated, reason = "the lists of steps are deprecated together")]
+
 use core::ffi::c_char;
 use core::ptr::{null, null_mut};
 
@@ -238,6 +240,9 @@ pub unsafe extern "C" fn quorate_cluster_steps_databases(steps: *const quorate_c
 ///
 /// Returns QUORATE_ERR_TOO_FEW_PRIMARIES, QUORATE_ERR_NODE_TWICE or QUORATE_ERR_INVALID_NODES if the nodes cannot form
 /// a cluster. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
+///
+/// Deprecated: use quorate_cluster_operation_new, which checks the nodes and can be resumed.
+#[deprecated(note = "use quorate_cluster_operation_new")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_create(
     nodes: *const quorate_cluster_address,
@@ -260,6 +265,9 @@ pub unsafe extern "C" fn quorate_cluster_create(
 /// Plans a cluster like quorate_cluster_create, with an explicit address for `CLUSTER MEET`. All nodes meet the first
 /// one at `ip` and `bus_port`. `ip` is NUL-terminated, and may be NULL if the first node's host is an IP address.
 /// `bus_port` may be 0 if the first node does not set `cluster-port`.
+///
+/// Deprecated: use quorate_cluster_operation_new, which checks the nodes and can be resumed.
+#[deprecated(note = "use quorate_cluster_operation_new")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_create_meeting_at(
     nodes: *const quorate_cluster_address,
@@ -291,6 +299,8 @@ pub unsafe extern "C" fn quorate_cluster_create_meeting_at(
     })
 }
 
+/// Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
+///
 /// Plans a live move of `slots` slots to the primary with the node ID `to`, as `redis-cli --cluster reshard` does.
 /// `from` has the IDs of `count` source primaries; if `count` is 0, all other primaries are sources. Each contributes
 /// in proportion to its slot count, lowest slots first. Writes the plan to `steps`; free it with
@@ -299,6 +309,7 @@ pub unsafe extern "C" fn quorate_cluster_create_meeting_at(
 /// Returns QUORATE_ERR_NO_SUCH_PRIMARY, QUORATE_ERR_TO_ITSELF or QUORATE_ERR_NO_SLOTS for invalid arguments. Returns
 /// QUORATE_ERR_PRIMARY_UNREACHABLE, QUORATE_ERR_SLOT_OPEN or QUORATE_ERR_SLOT_UNASSIGNED if the cluster needs a repair
 /// first. Unless `error` is NULL, the reason is then written to its `cap` bytes, NUL-terminated.
+#[deprecated(note = "can lose keys; use quorate_cluster_operation_new")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_reshard(
     map: *const quorate_cluster_map,
@@ -321,11 +332,14 @@ pub unsafe extern "C" fn quorate_cluster_reshard(
     })
 }
 
+/// Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
+///
 /// Plans a live move of `slot` to the primary with the node ID `to`. Writes the plan to `steps`; free it with
 /// quorate_cluster_steps_free.
 ///
 /// Returns QUORATE_ERR_SLOT_UNASSIGNED if the slot has no owner. Other errors and `error` are as in
 /// quorate_cluster_reshard.
+#[deprecated(note = "can lose keys; use quorate_cluster_operation_new")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_move_slot(
     map: *const quorate_cluster_map,
@@ -357,6 +371,8 @@ pub struct quorate_cluster_weight {
     pub weight: f32,
 }
 
+/// Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
+///
 /// Plans the slot moves that give each primary its weighted share, as `redis-cli --cluster rebalance` does. `weights`
 /// has `count` elements. Primaries without slots take part only if `use_empty` is non-zero. No slot moves unless some
 /// primary deviates from its share by more than `threshold` percent; redis-cli's default is 2, and with 0 nothing
@@ -364,6 +380,7 @@ pub struct quorate_cluster_weight {
 ///
 /// Returns QUORATE_ERR_INVALID_WEIGHT if a weight is negative or not finite, or all weights are 0. Other errors and
 /// `error` are as in quorate_cluster_reshard.
+#[deprecated(note = "can lose keys; use quorate_cluster_operation_new")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_rebalance(
     map: *const quorate_cluster_map,
@@ -390,6 +407,8 @@ pub unsafe extern "C" fn quorate_cluster_rebalance(
     })
 }
 
+/// Deprecated: use quorate_cluster_operation_new, which also waits through failures.
+///
 /// Plans an atomic migration of the slots from `first` to `last`, inclusive, to the primary with the node ID `to`.
 /// Their keys move in all databases, and clients never see a partly moved slot. `servers` selects the commands:
 /// QUORATE_CLUSTER_VALKEY for Valkey 9 or later, or QUORATE_CLUSTER_REDIS for Redis 8.4 or later. Writes the plan to
@@ -399,6 +418,7 @@ pub unsafe extern "C" fn quorate_cluster_rebalance(
 ///
 /// Returns QUORATE_ERR_NO_SLOTS if the target already owns all the slots. Other errors and `error` are as in
 /// quorate_cluster_reshard.
+#[deprecated(note = "use quorate_cluster_operation_new")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_migrate(
     map: *const quorate_cluster_map,
@@ -474,6 +494,7 @@ pub struct quorate_cluster_node_slots {
 ///
 /// Returns QUORATE_ERR_PRIMARY_UNREACHABLE if the maps name a primary that is missing from `nodes`, and the plan could
 /// lose its keys. Returns QUORATE_ERR_NODE_TWICE if two nodes have the same address or ID.
+#[deprecated(note = "can lose keys; use quorate_cluster_operation_new")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_fix(
     nodes: *const quorate_cluster_node_slots,
@@ -484,8 +505,11 @@ pub unsafe extern "C" fn quorate_cluster_fix(
     boundary::status(|| Ok(unsafe { quorate_cluster_fix_with_databases(nodes, count, 0, steps) }))
 }
 
+/// Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
+///
 /// Plans a repair like quorate_cluster_fix, for a cluster with `databases` databases (0 if unknown). See
 /// quorate_cluster_steps_with_databases.
+#[deprecated(note = "can lose keys; use quorate_cluster_operation_new")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_fix_with_databases(
     nodes: *const quorate_cluster_node_slots,
@@ -497,11 +521,14 @@ pub unsafe extern "C" fn quorate_cluster_fix_with_databases(
     boundary::status(|| Ok(unsafe { quorate_cluster_try_fix(nodes, count, databases, 0, steps, null_mut(), 0) }))
 }
 
+/// Can lose keys if the cluster changes while the steps run. Deprecated: use quorate_cluster_operation_new.
+///
 /// Plans a repair like quorate_cluster_fix_with_databases, with an option to force it. If `force` is non-zero, the plan
 /// gives up the keys of missing primaries.
 ///
 /// Returns the errors of quorate_cluster_fix. Unless `error` is NULL, the reason is then written to its `cap` bytes,
 /// NUL-terminated.
+#[deprecated(note = "can lose keys; use quorate_cluster_operation_new")]
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_try_fix(
     nodes: *const quorate_cluster_node_slots,

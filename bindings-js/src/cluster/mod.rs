@@ -10,6 +10,8 @@ pub mod map;
 #[cfg(feature = "node")]
 pub mod node;
 #[cfg(feature = "cluster")]
+pub mod operation;
+#[cfg(feature = "cluster")]
 pub mod planning;
 #[cfg(feature = "cluster")]
 pub mod redirect;

@@ -1,5 +1,7 @@
 //! Cluster administration plans. Inputs and outputs are JSON.
 
+#![expect(deprecated, reason = "the lists of steps are deprecated together")]
+
 use quorate::cluster::Address;
 use quorate::cluster::planning::{
     self, Balance, Creation, FixOptions, Meeting, NodeSlots, PlanningError, Servers, SlotMove, Step, with_databases,
@@ -76,7 +78,6 @@ pub fn move_slots(map: &RawSlotMap, databases: u32, len: usize) -> Option<usize>
 #[wasm_bindgen]
 pub fn move_slot(slot: u16, databases: u32, len: usize) -> Option<usize> {
     let (from, to, others): ((Address, String), (Address, String), Vec<Address>) = read_json(len)?;
-    #[expect(deprecated, reason = "it wraps the deprecated call")]
     let steps = planning::move_slot(slot, (&from.0, &from.1), (&to.0, &to.1), &others);
     Some(write_steps(&with_databases(steps, databases)))
 }

@@ -2,6 +2,7 @@
 export { type CommandInfo, type KeyAccess, type KeyPosition, type KeySpec, type RequestPolicy, type ResponsePolicy, commandInfo, keysOf } from "./command.js";
 export { ClusterError, type PartFailure } from "./error.js";
 export { type Merged, SlotMap } from "./map.js";
+export { type Goal, Operation, type OperationConfig, type OperationError, type OperationOutput, type OperationReport } from "./operation.js";
 export { type Part, type Plan, type ReadPolicy, ReadRouter, type Scope, merge, plan } from "./plan.js";
 export {
   type Balance,

@@ -116,7 +116,8 @@ export interface NamedNode {
   readonly name: string;
 }
 
-const number: Setting = (value, what) => {
+/** @internal */
+export const number: Setting = (value, what) => {
   if (typeof value !== "number" || !Number.isFinite(value)) throw new ArgumentError(`${what} must be a number, found ${describe(value)}`);
   return String(value);
 };
@@ -128,8 +129,6 @@ const addresses = list(address);
 
 /**
  * {@core cluster::planning::create}
- *
- * {@link creationSteps} returns the steps.
  *
  * @param seed From 0 to 2^64 - 1.
  * @throws {ClusterError} `too_few_primaries`, `node_twice`
@@ -152,6 +151,7 @@ const range = object({ start: slotOf, end: slotOf }, ["start", "end"]);
  * {@summary cluster::planning::Creation::steps}
  *
  * @throws {ClusterError} `invalid_nodes`, `node_twice`
+ * @deprecated These steps check no server, and cannot be resumed. Use `Operation`.
  */
 export function creationSteps(creation: Creation, nodes: Iterable<Address>, names: Iterable<string>, meeting: Meeting = {}): Step[] {
   checkObject(creation, "creation");
@@ -165,8 +165,6 @@ export function creationSteps(creation: Creation, nodes: Iterable<Address>, name
 
 /**
  * {@core cluster::planning::reshard}
- *
- * {@link moveSlots} returns the steps.
  *
  * @throws {ClusterError} `no_such_primary`, `to_itself`, `no_slots`, `primary_unreachable`, `slot_open`, `slot_unassigned`
  */
@@ -200,11 +198,10 @@ export function rebalance(map: SlotMap, balance: Balance = {}): SlotMove[] {
  * @param databases As in {@link moveSlots}.
  * @param options Pass `maps`, so that a primary that is down is noticed.
  * @throws {ClusterError} `primary_unreachable` if the plan could lose the keys of a missing primary, `node_twice`
+ * @deprecated A list of steps can lose keys if the cluster changes while it runs. Use `Operation`.
  */
-export function fix(nodes: Iterable<NodeSlots>, databases: number, options: FixOptions & { readonly maps: object }): StepInDatabases[];
-/** @deprecated Without `databases` and `maps`, the plan can lose keys. Pass both. */
 export function fix(nodes: Iterable<NodeSlots>, databases: number, options?: FixOptions): StepInDatabases[];
-/** @deprecated Without `databases` and `maps`, the plan can lose keys. Pass both. */
+/** @deprecated A list of steps can lose keys if the cluster changes while it runs. Use `Operation`. */
 export function fix(nodes: Iterable<NodeSlots>): Step[];
 export function fix(nodes: Iterable<NodeSlots>, databases = 0, options: FixOptions = {}): StepInDatabases[] {
   checkObject(options, "options");
@@ -223,10 +220,10 @@ const named = object({ address, name: text }, ["address", "name"]);
  * {@summary cluster::planning::move_slot}
  *
  * @param others The remaining primaries.
- * @deprecated A failover during the move can delete keys. Use {@link moveSlots}.
+ * @deprecated A list of steps can lose keys if the cluster changes while it runs. Use `Operation`.
  */
 export function moveSlot(slot: number, from: NamedNode, to: NamedNode, others: Iterable<Address> | undefined, databases: number): StepInDatabases[];
-/** @deprecated A failover during the move can delete keys. Use {@link moveSlots}. */
+/** @deprecated A list of steps can lose keys if the cluster changes while it runs. Use `Operation`. */
 export function moveSlot(slot: number, from: NamedNode, to: NamedNode, others?: Iterable<Address>): Step[];
 export function moveSlot(slot: number, from: NamedNode, to: NamedNode, others: Iterable<Address> = [], databases = 0): StepInDatabases[] {
   checkCount(slot, "slot", 0x3fff);
@@ -247,10 +244,8 @@ const slotMoves = list(object({ slot: slotOf, from: text, to: text }, ["slot", "
  * database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old owner is told first, so the two nodes
  * redirect clients to each other until the next step.
  * @throws {ClusterError} `no_such_primary`, `primary_unreachable`, `to_itself`, `not_owner`, `slot_unassigned`, `slot_open`, `invalid_nodes`
+ * @deprecated A list of steps can lose keys if the cluster changes while it runs. Use `Operation`.
  */
-export function moveSlots(map: SlotMap, moves: Iterable<SlotMove>, databases: number): StepInDatabases[];
-/** @deprecated Without `databases`, the commands of clients may fail at the end of each move. Pass it. */
-export function moveSlots(map: SlotMap, moves: Iterable<SlotMove>, databases?: number): StepInDatabases[];
 export function moveSlots(map: SlotMap, moves: Iterable<SlotMove>, databases = 0): StepInDatabases[] {
   const known = rawMap(map);
   checkCount(databases, "databases", 0xffff_ffff);
@@ -263,6 +258,7 @@ export function moveSlots(map: SlotMap, moves: Iterable<SlotMove>, databases = 0
  *
  * @param servers Whose command it is: servers do it by themselves, `"valkey"` since version 9, `"redis"` since 8.4.
  * @throws {ClusterError} `no_slots`, and those of {@link moveSlots}
+ * @deprecated Use `Operation`, which also waits through failures.
  */
 export function migrateSlots(map: SlotMap, moves: Iterable<SlotMove>, servers: "valkey" | "redis"): StepOfMigration[] {
   const known = rawMap(map);

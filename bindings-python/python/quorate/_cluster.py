@@ -192,7 +192,7 @@ class Merged:  # {@core cluster::Merged}
     epoch.
     """
     outdated: Sequence[int]  # {@core}
-    """The slots for which a view names a different owner with a lower config epoch, in ascending order."""
+    """The slots for which a view names an owner that has a lower config epoch or denies it, in ascending order."""
 
 
 def map_again(state: bytes) -> SlotMap:

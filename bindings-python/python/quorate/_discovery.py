@@ -22,7 +22,7 @@ class ReadPreference(enum.StrEnum):  # {@core sentinel::discovery::ReadPreferenc
     REPLICA = "replica"  # {@core}
     """Only a replica."""
     REPLICA_OR_PRIMARY = "replica_or_primary"  # {@core}
-    """A replica, or the primary if no replica is available."""
+    """A replica, or the primary if no replica is up and synchronized."""
     ANY = "any"  # {@core}
     """The primary or a replica, chosen by weight."""
 
@@ -31,7 +31,7 @@ class Stale(enum.StrEnum):  # {@core sentinel::discovery::Stale}
     """The policy for reading from replicas that have lost their link to the primary, and so may have stale data."""
 
     LAST_RESORT = "last_resort"  # {@core}
-    """Use a stale replica only if no other replica is available, as happens during a failover."""
+    """Use a stale replica only if no other permitted server is available, as happens during a failover."""
     NEVER = "never"  # {@core}
     """Never use a stale replica."""
 

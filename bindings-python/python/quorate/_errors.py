@@ -449,6 +449,28 @@ class PlanningError(ClusterError, ValueError):
     """
 
 
+class OperationError(ClusterError):
+    """A cluster operation ended before its goal.
+
+    Codes: ``invalid_config``, ``node_unreachable``, ``primary_unreachable``, ``refused``, ``timed_out``, ``unknown_node``,
+    ``stopped``, and those of `PlanningError`.
+    """
+
+    node: tuple[str, int] | None
+    """The address of the node concerned, if there is one."""
+    open_slots: list[int]
+    """The slots that may be left migrating or importing. The next operation completes their moves."""
+    slots_moved: int
+    """The number of slots that had moved."""
+
+    def __init__(self, message: str, code: str, node: tuple[str, int] | None, open_slots: list[int], slots_moved: int) -> None:
+        super().__init__(message, code)
+        self.node, self.open_slots, self.slots_moved = node, open_slots, slots_moved
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self.args[0], self.code, self.node, self.open_slots, self.slots_moved)
+
+
 class NodeError(ClusterError, ValueError):
     """A cluster node rejected an input, and is unchanged.
 

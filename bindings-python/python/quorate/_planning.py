@@ -4,9 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import TypeAlias
+from typing import TYPE_CHECKING, TypeAlias
 
 from ._sentinel import Address
+
+if TYPE_CHECKING:
+    from typing_extensions import deprecated
+else:
+
+    def deprecated(_: str) -> object:
+        return lambda function: function
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,6 +120,7 @@ class Creation:  # {@core cluster::planning::Creation}
     10,000.
     """
 
+    @deprecated("checks no server, and cannot be resumed; use quorate.cluster.operation")
     def steps(
         self,
         nodes: Sequence[Address | tuple[str, int]],
@@ -121,7 +129,7 @@ class Creation:  # {@core cluster::planning::Creation}
         ip: str | None = None,
         bus_port: int | None = None,
     ) -> list[Step]:
-        """Returns the steps that create the cluster.
+        """Returns the steps that create the cluster. Deprecated: use `quorate.cluster.operation`.
 
         `nodes` are the addresses that it was planned for, and `names` their node IDs (``CLUSTER MYID``). All nodes meet
         the first. Pass its `ip` if its host is a hostname, and its `bus_port` if it sets ``cluster-port``.

@@ -12,12 +12,13 @@ from quorate._errors import ClientError, ProtocolError, ReplyError, RequestError
 from quorate._etcd.outputs import ClusterOutput
 from quorate._gateway import GatewayOutput
 from quorate._node import Body, Config as Config2, Linked, Output as Output2, Unlinked
+from quorate._operation import Goal, Output as Output3
 from quorate._planning import Creation, NodeSlots, SlotMove, Step
 from quorate._quorate import Session as Session2
-from quorate._raft import ConfChange, ConfChangeV1, ConfState, Config as Config3, EntryId, EntryKind, HardState, MessageKind, Output as Output3, ProposalResult, Ready, Role, Snapshot, Status, Stored, Trace, VoteResult
-from quorate._replication import Config as Config4, Counts, History, Loss, Output as Output4, Replica, Stored as Stored2, WriteStatus
+from quorate._raft import ConfChange, ConfChangeV1, ConfState, Config as Config3, EntryId, EntryKind, HardState, MessageKind, Output as Output4, ProposalResult, Ready, Role, Snapshot, Status, Stored, Trace, VoteResult
+from quorate._replication import Config as Config4, Counts, History, Loss, Output as Output5, Replica, Stored as Stored2, WriteStatus
 from quorate._revision import Asked as Asked2, ClientOutput as ClientOutput2, CompactionResponse, Compare, Config as Config5, DeleteRangeResponse, HashKvResponse, LeaderKey, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse, PutResponse, RangeResponse, Request, RequestOp, Response, SnowflakeConfig, StoreOutput, TxnResponse, WatchResponse
-from quorate._sentinel import Address, Config as Config6, Output as Output5, Status as Status2
+from quorate._sentinel import Address, Config as Config6, Output as Output6, Status as Status2
 from quorate._sim import Event, Moment, Operation, Report, View, Violation
 from quorate._values import Limits, Request as Request2, RequestLimits, Token
 from typing import overload
@@ -25,7 +26,7 @@ from typing_extensions import deprecated
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
 from typing_extensions import Buffer, disjoint_base
 
-__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "Connections", "Decoder", "Discovery", "Election", "Encoder", "Entry", "FaultSearch", "Fence", "Gateway", "Ledger", "Listener", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "check_trace", "command_info", "command_name", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "migrate", "migration_over", "move_slot", "move_slots", "pack_command", "parse_redirect", "parse_time", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "system_url", "tag_for_slot", "to_json", "world_for_guests"]
+__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "ClusterOperation", "Connections", "Decoder", "Discovery", "Election", "Encoder", "Entry", "FaultSearch", "Fence", "Gateway", "Ledger", "Listener", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "check_trace", "command_info", "command_name", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "migrate", "migration_over", "move_slot", "move_slots", "operation_url", "pack_command", "parse_redirect", "parse_time", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "system_url", "tag_for_slot", "to_json", "world_for_guests"]
 
 SLOTS: Final[int]
 """
@@ -610,6 +611,58 @@ class ClusterClient:
 
         To proclaim a value, or to read in a transaction, get the recipe from `recipe`, change it, and pass it here before
         any other input.
+        """
+
+@final
+class ClusterOperation:
+    """
+    A state machine that brings a Redis Cluster to a goal while clients use it. It does no IO; `run` is its driver.
+
+    - `seeds`: one or more addresses, through which the other nodes are found. For `Create`, all nodes.
+    - `now`: the time in milliseconds, on a clock that never goes back.
+    - `username`, `password`: the login on all nodes.
+    - `dry_run`: whether to report the changes without making them.
+    - `force`: whether to give up the keys of primaries that are down, and to reverse a move that cannot finish.
+    - `atomic`: whether to use atomic slot migration where all nodes have it.
+    - `timeout_ms`: the longest wait without progress; 120,000 by default.
+    - `keys_per_migrate`: the most keys in one ``MIGRATE``; 250 by default.
+
+    Raises `OperationError` if the settings or the goal are invalid for any cluster.
+
+    >>> from quorate.cluster.operation import Check, Operation
+    >>> operation = Operation("10.0.0.1:6379", Check(), now=0)
+    >>> connect, send = operation.drain()
+    >>> operation.closed(connect.link, "connection refused", now=1)
+    >>> print(operation.drain()[-1].error)
+    10.0.0.1:6379: unreachable: connection refused
+    """
+    def __copy__(self, /) -> ClusterOperation: ...
+    def __new__(cls, /, seeds: Any, goal: Goal, now: SupportsIndex, *, username: str | None = None, password: str | None = None, dry_run: bool = False, force: bool = False, atomic: bool = True, timeout_ms: SupportsIndex | None = None, keys_per_migrate: SupportsIndex | None = None) -> ClusterOperation: ...
+    def closed(self, /, link: SupportsIndex, reason: str, now: SupportsIndex) -> None:
+        """
+        Call this when a connection is lost or could not be opened. The reason appears in messages.
+        """
+    def drain(self, /) -> list[Output3]:
+        """
+        Returns all pending outputs, in order.
+        """
+    @property
+    def next_tick_ms(self, /) -> int | None:
+        """
+        The time in milliseconds at which `tick` is next due, or `None` once the operation has ended.
+        """
+    def received(self, /, link: SupportsIndex, data: Buffer | str, now: SupportsIndex) -> None:
+        """
+        Call this with the bytes that a connection has received. Input for a closed connection is ignored.
+        """
+    def stop(self, /) -> None:
+        """
+        Ends the operation with the error ``stopped``, after the batch of slots that is moving. Keep driving it until
+        then.
+        """
+    def tick(self, /, now: SupportsIndex) -> None:
+        """
+        Runs the timers.
         """
 
 @final
@@ -1805,7 +1858,7 @@ class Node:
         """
         The current membership: voters and learners.
         """
-    def drain(self, /) -> list[Output3]:
+    def drain(self, /) -> list[Output4]:
         """
         Returns all pending outputs in order, like calling `poll` until it returns `None`.
         """
@@ -1861,7 +1914,7 @@ class Node:
 
         Raises `UnknownTicket` if the ticket is unknown or already persisted.
         """
-    def poll(self, /) -> Output3 | None:
+    def poll(self, /) -> Output4 | None:
         """
         Returns the next output, or `None` if there is none.
         """
@@ -2962,7 +3015,7 @@ class Sentinel:
 
         Raises `UnknownLink` if it was closed in the meantime.
         """
-    def drain(self, /) -> list[Output5]:
+    def drain(self, /) -> list[Output6]:
         """
         Returns all available outputs in order, like calling `poll` until it returns `None`.
 
@@ -3009,7 +3062,7 @@ class Sentinel:
 
         Raises `SentinelError` (code ``unknown_ticket``) if `ticket` is not that of the write in flight.
         """
-    def poll(self, /) -> Output5 | None:
+    def poll(self, /) -> Output6 | None:
         """
         Returns the next output, or `None` if there is none or a `Persist` must be acknowledged first.
         """
@@ -3104,6 +3157,12 @@ class Server:
 
         Raises `ReplicationError` (code ``duplicate_replica`` or ``too_many_replicas``).
         """
+    def announce_version(self, /, major: SupportsIndex, minor: SupportsIndex, patch: SupportsIndex) -> None:
+        """
+        Tells primaries, from the next connection on, that the driver can load the snapshots of this Valkey version.
+
+        Otherwise Valkey sends RDB version 11, and fails while a hash field has a TTL. Redis ignores the announcement.
+        """
     @property
     def backlog(self, /) -> tuple[int, int] | None:
         """
@@ -3145,7 +3204,7 @@ class Server:
         """
         Returns the number of online replicas that have acknowledged at least `offset`.
         """
-    def drain(self, /) -> list[Output4]:
+    def drain(self, /) -> list[Output5]:
         """
         Returns all pending outputs in order, like calling `poll` until it returns `None`.
         """
@@ -3213,7 +3272,7 @@ class Server:
         """
         The time at which `tick` is next due, in milliseconds of Unix time.
         """
-    def poll(self, /) -> Output4 | None:
+    def poll(self, /) -> Output5 | None:
         """
         Returns the next output, or `None` if there is none.
         """
@@ -4432,28 +4491,12 @@ def encode_snapshot(snapshot: Snapshot) -> bytes:
     Implements `Snapshot.encode`.
     """
 
-@overload
-def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex, *, maps: SupportsGetItem[int, SlotMap], force: bool = False) -> list[Step]:
-    """
-    Plans a repair from each primary's report of its own slots, as ``redis-cli --cluster fix`` does.
-
-    Deprecated without `databases` and `maps`: the plan can then lose keys; pass both.
-
-    The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. That node receives
-    the keys of all others that own or import the slot, even if they were counted empty. A migration that both sides
-    know of is always completed. `databases` is the number of databases, as in `move_slots`.
-
-    `maps` are the ``CLUSTER NODES`` of every node in `nodes`. They show which primaries are missing. If the plan could
-    lose their keys, this raises `PlanningError` (code ``primary_unreachable``). `force` gives those keys up. Without
-    `maps`, the plan stops with ``Slot … is already busy`` at an unowned slot that may be such a primary's.
-    """
-@overload
-@deprecated("the plan can then lose keys; pass both.")
+@deprecated("can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.")
 def fix(nodes: SupportsGetItem[int, NodeSlots], databases: SupportsIndex = 0, *, maps: SupportsGetItem[int, SlotMap] = ..., force: bool = False) -> list[Step]:
     """
     Plans a repair from each primary's report of its own slots, as ``redis-cli --cluster fix`` does.
 
-    Deprecated without `databases` and `maps`: the plan can then lose keys; pass both.
+    Deprecated: can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.
 
     The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. That node receives
     the keys of all others that own or import the slot, even if they were counted empty. A migration that both sides
@@ -4544,6 +4587,7 @@ def merge(plan: Plan, replies: SupportsGetItem[int, Any]) -> Any:
     list of replies. Raises `MergeError`, which lists the failed parts with their errors.
     """
 
+@deprecated("use `quorate.cluster.operation`, which also waits through failures.")
 def migrate(map: SlotMap, moves: SupportsGetItem[int, SlotMove], servers: Literal["valkey", "redis"]) -> list[Step]:
     """
     Returns the steps that migrate slots atomically, with their keys in all databases. Clients never see a partly moved
@@ -4553,12 +4597,7 @@ def migrate(map: SlotMap, moves: SupportsGetItem[int, SlotMove], servers: Litera
     ``EXISTS``, which it answers with ``MOVED`` if the slots did not arrive. Raises `PlanningError` if there are no
     moves, a move is invalid or a slot is open.
 
-    >>> from quorate.cluster import SlotMap, planning
-    >>> text = "a 10.0.0.1:6379@16379 master - 0 0 1 connected 0-9999\\nb 10.0.0.2:6379@16379 master - 0 0 2 connected 10000-16383"
-    >>> moves = [planning.SlotMove(slot, "a", "b") for slot in (5, 6, 9)]
-    >>> steps = planning.migrate(SlotMap.from_nodes(text, ("10.0.0.1", 6379)), moves, "valkey")
-    >>> b" ".join(steps[0].argv)
-    b'CLUSTER MIGRATESLOTS SLOTSRANGE 5 6 9 9 NODE b'
+    Deprecated: use `quorate.cluster.operation`, which also waits through failures.
     """
 
 def migration_over(reply: Any) -> bool:
@@ -4571,40 +4610,22 @@ def migration_over(reply: Any) -> bool:
     restart.
     """
 
-@deprecated("a failover during the move can delete keys; use `move_slots`.")
+@deprecated("can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.")
 def move_slot(slot: SupportsIndex, from_: tuple[tuple[str, int], str], to: tuple[tuple[str, int], str], others: SupportsGetItem[int, tuple[str, int]], databases: SupportsIndex = 0) -> list[Step]:
     """
     A failover during these steps can delete the slot's keys. They are those of `move_slots`, without its checks.
 
-    Deprecated: a failover during the move can delete keys; use `move_slots`.
+    Deprecated: can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.
 
     `from_` and `to` are each an address and a node ID. `others` are the addresses of the remaining primaries.
     """
 
-@overload
-def move_slots(map: SlotMap, moves: SupportsGetItem[int, SlotMove], databases: SupportsIndex) -> list[Step]:
-    """
-    Returns the steps for `moves`, one slot after the other.
-
-    Deprecated without `databases`: the commands of clients may fail at the end of each move; pass it.
-
-    `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the
-    steps move database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old
-    owner gives up the slot first, so the two nodes redirect clients to each other until the next step.
-
-    Dead primaries get no commands. A primary that gives up its last slot becomes a replica, and gets no later commands.
-    Before a target claims a slot, the plan checks that the source has not failed over.
-
-    Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between
-    other nodes.
-    """
-@overload
-@deprecated("the commands of clients may fail at the end of each move; pass it.")
+@deprecated("can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.")
 def move_slots(map: SlotMap, moves: SupportsGetItem[int, SlotMove], databases: SupportsIndex = 0) -> list[Step]:
     """
     Returns the steps for `moves`, one slot after the other.
 
-    Deprecated without `databases`: the commands of clients may fail at the end of each move; pass it.
+    Deprecated: can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.
 
     `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the
     steps move database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old
@@ -4615,6 +4636,11 @@ def move_slots(map: SlotMap, moves: SupportsGetItem[int, SlotMove], databases: S
 
     Raises `PlanningError` if a source or a target is down, a source does not own its slot, or a slot is open between
     other nodes.
+    """
+
+def operation_url(url: str) -> tuple[list[str], str | None, str | None, bool]:
+    """
+    Returns the addresses, the user and the password of a URL, and whether it asks for TLS.
     """
 
 def pack_command(cmd: "tuple[Any, ...]") -> bytes:
@@ -4684,8 +4710,7 @@ def reshard(map: SlotMap, slots: SupportsIndex, to: str, from_: SupportsGetItem[
     Chooses `slots` slots to move to the primary `to`, as ``redis-cli --cluster reshard`` does.
 
     Each source in `from_` contributes in proportion to its slot count, lowest slots first. Exactly `slots` slots move
-    if the sources have that many. Nodes are given by ID; if `from_` is empty, all other primaries are sources. Pass the
-    result to `move_slots` for the steps.
+    if the sources have that many. Nodes are given by ID; if `from_` is empty, all other primaries are sources.
 
     Raises `PlanningError` if the arguments are invalid, or if a slot is open, is unassigned or has a dead owner.
     """

@@ -5,6 +5,7 @@ pub(crate) mod command;
 mod error;
 pub(crate) mod map;
 pub(crate) mod node;
+pub(crate) mod operation;
 pub(crate) mod plan;
 pub(crate) mod planning;
 pub(crate) mod pubsub;

@@ -1,5 +1,7 @@
 //! `quorate.cluster.planning`.
 
+#![expect(deprecated, reason = "the lists of steps are deprecated together")]
+
 use std::borrow::Cow;
 use std::collections::HashMap;
 
@@ -107,8 +109,7 @@ pub(crate) fn creation_steps(
 /// Chooses `slots` slots to move to the primary `to`, as ``redis-cli --cluster reshard`` does.
 ///
 /// Each source in `from_` contributes in proportion to its slot count, lowest slots first. Exactly `slots` slots move
-/// if the sources have that many. Nodes are given by ID; if `from_` is empty, all other primaries are sources. Pass the
-/// result to `move_slots` for the steps.
+/// if the sources have that many. Nodes are given by ID; if `from_` is empty, all other primaries are sources.
 ///
 /// Raises `PlanningError` if the arguments are invalid, or if a slot is open, is unassigned or has a dead owner.
 #[pyfunction]
@@ -155,7 +156,7 @@ pub(crate) fn rebalance<'py>(
 
 /// A failover during these steps can delete the slot's keys. They are those of `move_slots`, without its checks.
 ///
-/// Deprecated: a failover during the move can delete keys; use `move_slots`.
+/// Deprecated: can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.
 ///
 /// `from_` and `to` are each an address and a node ID. `others` are the addresses of the remaining primaries.
 #[pyfunction]
@@ -168,7 +169,6 @@ pub(crate) fn move_slot<'py>(
     others: Vec<Address>,
     databases: u32,
 ) -> PyResult<Steps<'py>> {
-    #[expect(deprecated, reason = "it wraps the deprecated call")]
     let planned = planning::move_slot(slot, (&from_.0.0, &from_.1), (&to.0.0, &to.1), &all(others));
     steps(py, planning::with_databases(planned, databases))
 }
@@ -185,7 +185,7 @@ convert_from_python!(Move, "quorate._planning", "SlotMove", |object| {
 
 /// Returns the steps for `moves`, one slot after the other.
 ///
-/// Deprecated without `databases`: the commands of clients may fail at the end of each move; pass it.
+/// Deprecated: can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.
 ///
 /// `databases` is the value of ``CONFIG GET cluster-databases``, or 1 if there is no such setting. Without it, the
 /// steps move database 0, and the old owner refuses to give up a slot that has keys in another. Unless it is 1, the old
@@ -223,12 +223,7 @@ choice!(
 /// ``EXISTS``, which it answers with ``MOVED`` if the slots did not arrive. Raises `PlanningError` if there are no
 /// moves, a move is invalid or a slot is open.
 ///
-/// >>> from quorate.cluster import SlotMap, planning
-/// >>> text = "a 10.0.0.1:6379@16379 master - 0 0 1 connected 0-9999\nb 10.0.0.2:6379@16379 master - 0 0 2 connected 10000-16383"
-/// >>> moves = [planning.SlotMove(slot, "a", "b") for slot in (5, 6, 9)]
-/// >>> steps = planning.migrate(SlotMap.from_nodes(text, ("10.0.0.1", 6379)), moves, "valkey")
-/// >>> b" ".join(steps[0].argv)
-/// b'CLUSTER MIGRATESLOTS SLOTSRANGE 5 6 9 9 NODE b'
+/// Deprecated: use `quorate.cluster.operation`, which also waits through failures.
 #[pyfunction]
 pub(crate) fn migrate<'py>(
     py: Python<'py>,
@@ -277,7 +272,7 @@ convert_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
 
 /// Plans a repair from each primary's report of its own slots, as ``redis-cli --cluster fix`` does.
 ///
-/// Deprecated without `databases` and `maps`: the plan can then lose keys; pass both.
+/// Deprecated: can lose keys if the cluster changes while the steps run; use `quorate.cluster.operation`.
 ///
 /// The plan closes open slots, assigns unowned slots, and gives each doubly owned slot to one node. That node receives
 /// the keys of all others that own or import the slot, even if they were counted empty. A migration that both sides
@@ -304,7 +299,7 @@ pub(crate) fn fix<'py>(
     steps(py, planning::try_fix(&nodes, &options).map_err(refused)?)
 }
 
-fn moves(py: Python<'_>, moves: Vec<planning::SlotMove>) -> PyResult<Moves<'_>> {
+pub(super) fn moves(py: Python<'_>, moves: Vec<planning::SlotMove>) -> PyResult<Moves<'_>> {
     let records = Records::get(py)?;
     let moves = moves
         .into_iter()

@@ -5,7 +5,8 @@
 //! view of the slot owners, [`SlotMap::merge`] reconciles several views, and [`Redirect`] parses errors such as
 //! `MOVED`.
 //!
-//! [`node`] implements a cluster member, and [`bus`] the messages that members exchange.
+//! [`node`] implements a cluster member, and [`bus`] the messages that members exchange. [`operation`] creates,
+//! reshards and repairs a cluster.
 //!
 //! # Contract
 //!
@@ -49,6 +50,8 @@ mod merge;
 mod moved;
 #[cfg(feature = "cluster")]
 pub mod node;
+#[cfg(feature = "cluster")]
+pub mod operation;
 #[cfg(feature = "cluster")]
 pub mod planning;
 mod redirect;

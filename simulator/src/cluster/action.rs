@@ -4,6 +4,8 @@ use alloc::string::String;
 use core::fmt;
 
 use quorate::cluster::SLOTS;
+#[cfg(feature = "broken-rules")]
+use quorate::cluster::operation::BrokenRule;
 
 use crate::action::{Action, Deed, node};
 use crate::sentinel::action::SentinelAction;
@@ -16,8 +18,8 @@ use crate::sentinel::action::SentinelAction;
 /// | `command 4 cluster failover` | runs a command locally on the server; an error reply refuses the action. `@2` expands to the node ID of machine 2, as in `command 4 cluster replicate @2` |
 /// | `move-slot 12182 2` | the administrator moves a slot and its keys to master 2 |
 /// | `reshard 1000 4` | the administrator moves 1000 slots from all other masters to master 4 |
-/// | `fix` | the administrator closes slots that were left open, and assigns up to 64 unassigned ones |
-/// | `repair` | the administrator plans a fix from the masters that answer, for any number of slots. A plan that could lose keys is refused |
+/// | `fix`, `repair` | the administrator completes interrupted moves, and assigns unowned slots |
+/// | `restart-administrator` | the administrator crashes, and starts its current order again |
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum ClusterAction {
@@ -27,15 +29,25 @@ pub enum ClusterAction {
     Order(Order),
 }
 
-/// A task for the simulated cluster administrator, which runs the steps from [`quorate::cluster::planning`].
+/// A task for the simulated cluster administrator, which drives a [`quorate::cluster::operation`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 #[allow(missing_docs, reason = "the table above describes each variant")]
 pub enum Order {
-    MoveSlot { slot: u16, to: u64 },
-    Reshard { slots: u16, to: u64 },
+    MoveSlot {
+        slot: u16,
+        to: u64,
+    },
+    Reshard {
+        slots: u16,
+        to: u64,
+    },
     Fix,
     Repair,
+    Restart,
+    /// Later operations violate a safety rule: `break-administrator trust-counts`.
+    #[cfg(feature = "broken-rules")]
+    Break(BrokenRule),
 }
 
 impl ClusterAction {
@@ -59,6 +71,12 @@ impl ClusterAction {
                 to,
             ),
             ["fix"] => Ok(Self::Order(Order::Fix)),
+            ["restart-administrator"] => Ok(Self::Order(Order::Restart)),
+            #[cfg(feature = "broken-rules")]
+            ["break-administrator", name] => match BrokenRule::ALL.iter().find(|rule| rule.name() == *name) {
+                Some(rule) => Ok(Self::Order(Order::Break(*rule))),
+                None => Err(alloc::format!("the administrator has no rule {name:?}")),
+            },
             ["repair"] => Ok(Self::Order(Order::Repair)),
             words => SentinelAction::parse(words)?.map(Self::Machine),
         })
@@ -74,11 +92,15 @@ impl ClusterAction {
 }
 
 impl Order {
+    pub(super) fn needs_operation(self) -> bool {
+        self.to().is_none() && !matches!(self, Self::Fix | Self::Repair)
+    }
+
     /// Returns the machine that receives the slots.
     pub(super) fn to(self) -> Option<u64> {
         match self {
             Self::MoveSlot { to, .. } | Self::Reshard { to, .. } => Some(to),
-            Self::Fix | Self::Repair => None,
+            _ => None,
         }
     }
 }
@@ -97,6 +119,9 @@ impl fmt::Display for ClusterAction {
             Self::Order(Order::Reshard { slots, to }) => write!(f, "reshard {slots} {to}"),
             Self::Order(Order::Fix) => f.write_str("fix"),
             Self::Order(Order::Repair) => f.write_str("repair"),
+            #[cfg(feature = "broken-rules")]
+            Self::Order(Order::Break(rule)) => write!(f, "break-administrator {}", rule.name()),
+            Self::Order(Order::Restart) => f.write_str("restart-administrator"),
         }
     }
 }

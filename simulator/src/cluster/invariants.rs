@@ -8,6 +8,7 @@ use quorate::cluster::key_slot;
 use quorate::replication::{History, HistoryCause};
 
 use super::config::ClusterConfig;
+use super::key_ledger::{KeyLedger, Machines};
 use super::member::{MAX_TICK_GAP, Member};
 use super::{Fact, machine};
 use crate::invariant::{Found, Invariant, Violations};
@@ -33,6 +34,7 @@ pub(crate) const ALL: [Invariant; 8] = [
 pub(crate) struct Checker {
     config: ClusterConfig,
     tracker: WriteTracker,
+    keys: KeyLedger,
     /// The slots that each machine last claimed, by config epoch.
     claims: BTreeMap<u64, Vec<(u64, SlotSet)>>,
     /// The (node, epoch) pairs of config epochs that were taken without an election.
@@ -52,6 +54,7 @@ impl Checker {
         Self {
             config: config.clone(),
             tracker: WriteTracker::default(),
+            keys: KeyLedger::new(config.node_timeout),
             claims: BTreeMap::new(),
             taken: BTreeSet::new(),
             winners: BTreeMap::new(),
@@ -102,6 +105,7 @@ impl Checker {
                         self.check_window(member, history, now);
                     }
                 }
+                redis::Fact::ReplicasReset => self.keys.role_changed(node, now),
                 redis::Fact::Broken(text) => {
                     self.violations
                         .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));
@@ -115,6 +119,7 @@ impl Checker {
             self.violations
                 .add(Found::new(Invariant::LedgerTruth, &nodes, 0, 0, message));
         }
+        let machines = Machines { servers, members };
         for fact in &effects.cluster {
             match fact {
                 Fact::Voted { epoch, to } => self.voted(node, *epoch, *to),
@@ -123,6 +128,20 @@ impl Checker {
                 Fact::BumpedEpoch { epoch } => _ = self.taken.insert((node, *epoch)),
                 Fact::TooManyRedirects { write, slot, since } => self.check_redirects(*write, *slot, *since),
                 Fact::Reassigns { slots, surveyed } => self.check_reassigned(slots, surveyed, servers, members),
+                Fact::SetsSlot { node, argv } => {
+                    let found = self.keys.check_command(*node, argv, machines, now);
+                    found.into_iter().for_each(|found| self.violations.add(found));
+                }
+                Fact::Deleted {
+                    slot,
+                    writes,
+                    is_commanded,
+                } => {
+                    let mut acknowledged = writes.iter().filter(|write| self.tracker.is_acknowledged(**write));
+                    let found = acknowledged
+                        .find_map(|write| self.keys.check_deleted(node, (*slot, *write), *is_commanded, machines));
+                    found.into_iter().for_each(|found| self.violations.add(found));
+                }
                 Fact::Broken(text) => {
                     self.violations
                         .add(Found::new(Invariant::Fence, &[node], 0, 0, Message::fault(text)));

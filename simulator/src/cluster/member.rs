@@ -12,6 +12,7 @@ use quorate::cluster::key_slot;
 use quorate::cluster::node::{ClusterState, Error as NodeError, LinkId, Node, Output, ReplicationLink, Trace};
 use quorate::resp::{Bytes, Value};
 
+use super::admin_commands::{Watch, deleted};
 use super::config::ClusterConfig;
 use super::last_heard::LastHeard;
 use super::migration::Migration;
@@ -43,6 +44,7 @@ pub(super) struct Process {
     /// The connections whose last command was `ASKING`, and those in `READONLY` mode.
     pub(super) asking: BTreeSet<u64>,
     pub(super) readonly: BTreeSet<u64>,
+    pub(super) watches: BTreeMap<u64, Watch>,
     /// The end of the write pause that lets a replica catch up, on the server's clock.
     paused: Option<u64>,
     pub(super) waiting: VecDeque<Waiting>,
@@ -77,7 +79,7 @@ pub(crate) struct Member {
     /// The last epoch in which it won an election.
     won: u64,
     /// The config epoch and slots that it last announced as a master.
-    claimed: (u64, SlotSet),
+    pub(super) claimed: (u64, SlotSet),
     worst_disk: Option<WorstDisk>,
     /// The last epoch in which it announced a vote, and the last in which it asked for votes.
     voted: u64,
@@ -126,6 +128,14 @@ impl Member {
         Some((node.config_epoch(), node.slots_of(node.id())?))
     }
 
+    /// Returns the number of slots of the node or its master. For a node that is down, these are its last ones.
+    pub(super) fn shard_size(&self) -> u16 {
+        let slots = self
+            .node()
+            .and_then(|node| node.slots_of(node.master().unwrap_or(node.id())));
+        slots.unwrap_or(&self.claimed.1).len()
+    }
+
     // ---- inputs
 
     pub(super) fn start(&mut self, redis: &mut Redis, now: Time, effects: &mut Effects) -> Result<(), Error> {
@@ -161,6 +171,7 @@ impl Member {
             link_ids: BTreeMap::new(),
             asking: BTreeSet::new(),
             readonly: BTreeSet::new(),
+            watches: BTreeMap::new(),
             paused: None,
             waiting: VecDeque::new(),
             migration: None,
@@ -357,6 +368,7 @@ impl Member {
             Body::Close => {
                 process.asking.remove(&connection);
                 process.readonly.remove(&connection);
+                process.watches.remove(&connection);
                 process.waiting.retain(|(_, other, _)| *other != connection);
                 redis.deliver(from, payload, now, effects);
             }
@@ -457,13 +469,24 @@ impl Member {
             _ => {}
         }
         let asking = process.asking.remove(&connection) || name == b"RESTORE-ASKING";
+        if asking && name == b"MULTI" {
+            process.asking.insert(connection);
+        }
         if let Err(refusal) = self.check_routing(redis, connection, argv, asking) {
             return Some(refusal);
         }
         if name == b"MIGRATE" {
             return self.start_migration(redis, (from, connection), argv, now, effects);
         }
-        Some(redis.command(argv, now, effects))
+        if let (b"RESTORE-ASKING", [_, key, _, _, _keep]) = (&*name, argv) {
+            return Some(match redis.data().has(key) {
+                true => error("BUSYKEY Target key name already exists."),
+                false => redis.command(&argv[..4], now, effects),
+            });
+        }
+        let is_client = matches!(from, Address::Client(_));
+        let reply = is_client.then(|| self.admin_command(redis, connection, argv, now, effects));
+        reply.flatten().or_else(|| Some(redis.command(argv, now, effects)))
     }
 
     // ---- outputs
@@ -601,6 +624,10 @@ impl Member {
                 self.emit(channel, || name.to_string(), effects);
             }
             Output::SlotsLost { slots } => {
+                let lost = redis.data().keys().filter(|key| slots.contains(key_slot(key)));
+                effects
+                    .cluster
+                    .extend(lost.map(|key| deleted(redis.data(), key, false)));
                 redis.drop_keys(|key| slots.contains(key_slot(key)), now, effects);
             }
             Output::DeleteAllKeys => redis.drop_keys(|_| true, now, effects),

@@ -78,9 +78,16 @@ impl Member {
         };
         match body {
             Body::Accept => {
+                let mut options = migration
+                    .argv
+                    .iter()
+                    .skip(6)
+                    .take_while(|word| !word.eq_ignore_ascii_case(b"KEYS"));
+                let replaces = options.any(|word| word.eq_ignore_ascii_case(b"REPLACE"));
                 for key in &migration.keys {
                     let (value, writes) = redis.data().dump(key);
-                    let argv = ["RESTORE-ASKING".into(), key.clone(), value.into(), writes.into()].into();
+                    let argv = ["RESTORE-ASKING".into(), key.clone(), value.into(), writes.into()];
+                    let argv = argv.into_iter().chain((!replaces).then(|| "KEEP".into())).collect();
                     send(migration.to, migration.connection, Body::Command(argv), effects);
                 }
             }

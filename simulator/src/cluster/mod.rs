@@ -2,14 +2,17 @@
 //! and an administrator that moves slots.
 
 pub(crate) mod action;
+mod admin_commands;
 mod administrator;
 mod client;
 pub(crate) mod config;
 pub(crate) mod drawing;
 pub(crate) mod invariants;
+mod key_ledger;
 pub(crate) mod last_heard;
 mod member;
 mod migration;
+mod old_administrator;
 mod old_plans;
 pub(crate) mod questions;
 mod scene;
@@ -22,6 +25,7 @@ use alloc::vec::Vec;
 
 use quorate::cluster::Address;
 use quorate::cluster::bus::{NodeId, SlotSet};
+use quorate::resp::Bytes;
 
 use crate::redis::{SERVER_PORT, host, node_at, run_id};
 use crate::time::Time;
@@ -42,6 +46,14 @@ pub(crate) enum Fact {
     TooManyRedirects { write: u64, slot: u16, since: Time },
     /// The administrator is going to give these slots to the masters that answered its survey. The slots are sorted.
     Reassigns { slots: Vec<u16>, surveyed: Vec<u64> },
+    /// The operation has sent `CLUSTER SETSLOT` to a machine.
+    SetsSlot { node: u64, argv: Vec<Bytes> },
+    /// A node has deleted these writes of a slot, for a newer owner or on the operation's command.
+    Deleted {
+        slot: u16,
+        writes: Vec<u64>,
+        is_commanded: bool,
+    },
     /// A node misread its own `nodes.conf`, or received an invalid input.
     Broken(String),
 }

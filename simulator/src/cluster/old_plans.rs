@@ -6,7 +6,7 @@ use quorate::cluster::planning::{NodeSlots, Step, legacy_reshard, with_databases
 use quorate::cluster::{Address as NodeAddress, ClusterNode, OpenWay, SLOTS, SlotMap};
 
 use super::action::Order;
-use super::administrator::primaries;
+use super::old_administrator::primaries;
 
 /// Plans an order without checking the map or the owners.
 pub(super) fn moves(order: Order, map: &SlotMap, to: &ClusterNode) -> Vec<Step> {
@@ -16,7 +16,7 @@ pub(super) fn moves(order: Order, map: &SlotMap, to: &ClusterNode) -> Vec<Step> 
             let moves = legacy_reshard(map, slots, &to.id).unwrap_or_default();
             moves.into_iter().map(|it| it.slot).collect()
         }
-        Order::Fix | Order::Repair => Vec::new(),
+        _ => Vec::new(),
     };
     let mut steps = Vec::new();
     for slot in slots {

@@ -16,7 +16,7 @@ use crate::predicate::{list, or_none, yes_or_no};
 use crate::redis::{self, Redis};
 
 /// The name and argument count of each question.
-pub(crate) const QUESTIONS: [(&str, usize); 40] = [
+pub(crate) const QUESTIONS: [(&str, usize); 41] = [
     ("slot", 1),
     ("owner", 2),
     ("owners", 1),
@@ -42,6 +42,7 @@ pub(crate) const QUESTIONS: [(&str, usize); 40] = [
     ("map", 2),
     ("attempts", 1),
     ("steps", 0),
+    ("administrator", 0),
     ("role", 1),
     ("follows", 1),
     ("link", 1),
@@ -127,6 +128,7 @@ pub(crate) fn answer(scene: &ClusterScene, words: &[&str]) -> Option<String> {
         ["map", name, slot] => or_none(client(name)?.owner(slot_of(slot)?)),
         ["attempts", name] => client(name)?.attempts().to_string(),
         ["steps"] => scene.administrator.steps().to_string(),
+        ["administrator"] => or_none(scene.administrator.status()),
         ["undone"] => redis::undone(&scene.servers, &scene.history),
         words => return redis::answer(&scene.servers, scene.checker.tracker(), words),
     })
@@ -196,6 +198,13 @@ pub(super) fn converged(scene: &ClusterScene) -> bool {
         masters.contains(&master) && linked && first == Some(server.data())
     };
     if !scene.servers.iter().all(follows) || up(scene).any(|node| !open_slots(node).is_empty()) {
+        return false;
+    }
+    // Once the operation has run, it collects the keys that clients cannot find.
+    let hides_keys = |(member, server): (&Member, &Redis)| {
+        own_slots(member).is_some_and(|slots| server.data().keys().any(|key| !slots.contains(key_slot(key))))
+    };
+    if scene.administrator.status().is_some() && scene.members.iter().zip(&scene.servers).any(hides_keys) {
         return false;
     }
     let down = NodeFlags::PFAIL.with(NodeFlags::FAIL).with(NodeFlags::HANDSHAKE);

@@ -8,7 +8,7 @@ use core::fmt::Write as _;
 use quorate::resp::{Bytes, Value};
 
 use super::action::ClusterAction;
-use super::administrator::Administrator;
+use super::administrator::{Administrator, Input};
 use super::client::Client;
 use super::config::ClusterConfig;
 use super::invariants::Checker;
@@ -116,7 +116,8 @@ impl ClusterScene {
                 self.command(*node, &words, effects)
             }
             ClusterAction::Order(order) => {
-                self.administrator.submit(*order, context, effects);
+                self.administrator
+                    .handle(Input::Order(*order), &self.members, context, effects);
                 Ok(())
             }
         }
@@ -224,7 +225,10 @@ impl Scene for ClusterScene {
         };
         match self.clients.get_mut((client as usize).wrapping_sub(1)) {
             Some(state) => state.deliver(payload, context, &mut self.history, effects),
-            None => self.administrator.deliver(payload, context, effects),
+            None => {
+                self.administrator
+                    .handle(Input::Message(payload), &self.members, context, effects);
+            }
         }
     }
 
@@ -232,7 +236,9 @@ impl Scene for ClusterScene {
         self.now = context.now;
         match self.clients.get_mut((client as usize).wrapping_sub(1)) {
             Some(state) => state.wake(token, context, &mut self.history, effects),
-            None => self.administrator.wake(token, context, effects),
+            None => self
+                .administrator
+                .handle(Input::Timer(token), &self.members, context, effects),
         }
     }
 
@@ -242,6 +248,11 @@ impl Scene for ClusterScene {
 
     fn check_action(&self, deed: &Deed) -> Result<(), Error> {
         match deed {
+            Deed::Cluster(ClusterAction::Order(order))
+                if order.needs_operation() && matches!(self.administrator, Administrator::Old(_)) =>
+            {
+                Err(Error::InvalidAction(alloc::format!("{deed} needs the newest rules")))
+            }
             Deed::Cluster(ClusterAction::Order(order)) => match order.to() {
                 Some(to) if self.member(to).is_none() => Err(Error::UnknownNode(to)),
                 _ => Ok(()),

@@ -30,6 +30,10 @@ pub(crate) const RECOVERY_TIMEOUT: Time = 90 * SECOND;
 pub(crate) fn draw(seed: u64) -> Storm {
     let mut draw = Draw::new(seed);
     let mut config = config(&mut draw, seed);
+    // The first seeds keep the storms whose hashes guard the old rules.
+    if seed > 24 && seed % 4 == 1 {
+        return resharding(draw, config);
+    }
     let schedule = FaultSchedule {
         duration: DURATION - WARM_UP,
         mean_gaps_ms: [300, 600, 1_500],
@@ -56,6 +60,58 @@ pub(crate) fn draw(seed: u64) -> Storm {
     crate::storm::choose_redis_client(&mut config);
     config.setup.set_worst_driver(has_worst_disk(seed));
     Storm { config, actions }
+}
+
+/// A storm whose faults strike during slot moves. In the others the cluster is rarely healthy enough for one.
+fn resharding(mut draw: Draw, mut config: Config) -> Storm {
+    let Setup::Cluster(settings) = &mut config.setup else {
+        return Storm {
+            config,
+            actions: Vec::new(),
+        };
+    };
+    settings.spares = 1;
+    let (masters, spare) = (settings.masters, settings.machines());
+    (config.keys, config.think) = (draw.pick(&[2, 4]), draw.pick(&[10, 40]) * MILLISECOND);
+    let words = ["cluster", "meet", "10.0.0.1", "6379"].map(ToString::to_string).into();
+    let mut actions = Vec::from([(
+        0,
+        ClusterAction::Machine(SentinelAction::Command { node: spare, words }).into(),
+    )]);
+    let order = |order| Action::from(ClusterAction::Order(order));
+    let move_time = 24 * (config.latency + config.jitter / 2);
+    // The first move starts as the masters begin to serve, so its slot is empty and gets its first write meanwhile.
+    let mut at = 2 * SECOND;
+    while at < DURATION - SECOND {
+        let slot = workload_slot(&mut draw, &config);
+        let (source, master) = (
+            1 + u64::from(slot) * masters / u64::from(SLOTS),
+            1 + draw.below(masters),
+        );
+        let to = draw.pick(&[master, master, spare]);
+        actions.push((at, order(Order::MoveSlot { slot, to })));
+        for _ in 0..draw.below(4) {
+            let victim = draw.pick(&[source, to]);
+            let (begin, end) = match draw.below(8) {
+                0..3 => (Vec::from([Action::Crash(victim)]), Some(Action::Restart(victim))),
+                3..5 => (Vec::from([Action::Pause(victim)]), Some(Action::Resume(victim))),
+                5..7 => (Vec::from([order(Order::Restart)]), Some(order(Order::Restart))),
+                _ => fault(&mut draw, &config),
+            };
+            let from = at + move_time / 4 + draw.below(move_time);
+            actions.extend(begin.into_iter().map(|action| (from, action)));
+            actions.extend(end.map(|action| ((from + draw.below(3 * SECOND)).min(DURATION), action)));
+        }
+        at += SECOND + draw.below(4 * SECOND);
+    }
+    actions.sort_by_key(|(at, _)| *at);
+    crate::storm::choose_redis_client(&mut config);
+    Storm { config, actions }
+}
+
+/// Draws the slot of one of the clients' keys.
+fn workload_slot(draw: &mut Draw, config: &Config) -> u16 {
+    quorate::cluster::key_slot(alloc::format!("k{}", draw.below(config.keys) + 1).as_bytes())
 }
 
 fn has_worst_disk(seed: u64) -> bool {
@@ -181,8 +237,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
         // that loses such writes.
         27.. if has_worst_disk(config.seed) => (Vec::from([Action::Crash(master)]), Some(Action::Restart(master))),
         27..29 => {
-            let slot = draw.below(config.keys) + 1;
-            let slot = quorate::cluster::key_slot(alloc::format!("k{slot}").as_bytes());
+            let slot = workload_slot(draw, config);
             let order = Order::MoveSlot { slot, to: master };
             (Vec::from([ClusterAction::Order(order).into()]), None)
         }

@@ -95,7 +95,7 @@ impl Data {
         }
     }
 
-    pub(super) fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.keys.size() + self.tables.get(&0).map_or(0, |table| table.size())
     }
 
@@ -153,7 +153,7 @@ impl Data {
         &self.writes
     }
 
-    pub(super) fn writes_to(&self, key: &[u8]) -> Vec<Write> {
+    pub(crate) fn writes_to(&self, key: &[u8]) -> Vec<Write> {
         let key: Arc<str> = String::from_utf8_lossy(key).into();
         let pairs = self.writes_by_key.range((key.clone(), Write::MIN)..=(key, Write::MAX));
         pairs.map(|(_, write)| *write).collect()

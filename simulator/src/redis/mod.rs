@@ -38,7 +38,7 @@ pub(crate) use server::{Redis, Settings, Subscription, role_name};
 #[cfg(feature = "all-kinds")]
 pub(crate) use stale_master::missed_writes;
 pub(crate) use tracker::{WriteTracker, server};
-pub(crate) use whole_client::{AnyClient, RedisClient, WholeClient};
+pub(crate) use whole_client::{AnyClient, RedisClient, WholeClient, encode};
 pub(crate) use workload::Workload;
 
 /// The ID of a write: the client's number and the operation's serial number.

@@ -40,6 +40,10 @@ impl WriteTracker {
         &self.ledger
     }
 
+    pub(crate) fn is_acknowledged(&self, write: Write) -> bool {
+        self.acknowledged.contains_key(&write)
+    }
+
     /// Returns the number of lost writes. A write that was still in flight when its last holder lost it, and arrived
     /// later, does not count.
     pub(crate) fn lost(&self, servers: &[Redis]) -> u64 {

@@ -336,7 +336,7 @@ fn new_client(mut config: client::Config, world: &Config) -> client::Client {
     client::Client::with_seed(config, world.seed)
 }
 
-fn encode(value: &Value) -> Vec<u8> {
+pub(crate) fn encode(value: &Value) -> Vec<u8> {
     let mut encoder = Encoder::new(Protocol::Resp3);
     // Replies of simulated servers can always be encoded.
     let _ = encoder.value(value);

@@ -3,25 +3,20 @@
 from __future__ import annotations
 
 import contextlib
-import runpy
 import signal
 from collections.abc import Iterable, Iterator
 from pathlib import Path
-from types import SimpleNamespace
 from typing import Any
 
 from client import Client
 from quorate.cluster import Address, SlotMap, planning
 from quorate.resp import ReplyError
 from sentinels import Process, eventually, free_port, redis_server
-
-EXAMPLE = str(Path(__file__).parents[3] / "examples" / "resharding" / "run_plan.py")
-run_plan = SimpleNamespace(**runpy.run_path(EXAMPLE))
-Driver = run_plan.Driver
+from step_driver import Driver
 
 
 class StrictDriver(Driver):
-    """The example's driver, without its recovery from refused steps."""
+    """A driver without recovery from refused steps."""
 
     def run_command(self, node, argv):
         self.call(node, argv)
@@ -73,6 +68,10 @@ class Member(Process):
             client.close()
         assert not isinstance(reply, ReplyError), reply
         return reply
+
+    def pipeline(self, commands):
+        with contextlib.closing(Client(self.port, 2)) as client:
+            return client.pipeline(commands)
 
     def view(self) -> SlotMap:
         """What it says in `CLUSTER NODES`."""
@@ -169,11 +168,16 @@ class Group:
 
         return [of(member) for member in self.members]
 
-    def add_primary(self) -> Member:
-        """Starts a primary without slots, and waits until all know it."""
+    def start_member(self) -> Member:
+        """Starts a node that is in no cluster."""
         first = self.members[0]
         node_timeout = int(first.tell("CONFIG", "GET", "cluster-node-timeout")[1])
         self.members.append(Member(first.folder.parent, free_port(), node_timeout, first.command[0], 1))
+        return self.members[-1]
+
+    def add_primary(self) -> Member:
+        """Starts a primary without slots, and waits until all know it."""
+        self.start_member()
         for member in self.alive()[:-1]:
             self.members[-1].tell("CLUSTER", "MEET", *member.address)
         eventually("all know the new node", self.is_well)

@@ -1,15 +1,7 @@
-"""Executes the plans of `quorate.cluster.planning` on a real cluster.
-
-    run_plan.py SLOT FROM_HOST:PORT TO_HOST:PORT    moves one slot
-    run_plan.py fix HOST:PORT [--force]             repairs the cluster; --force gives up the keys of dead primaries
-
-REDISCLI_AUTH holds the password, if there is one. Other programs import `Driver`, `create`, `fix` and `rebalance`.
-"""
+"""Executes the deprecated step lists of `quorate.cluster.planning`, as the programs of earlier releases do."""
 
 import contextlib
-import os
 import socket
-import sys
 import time
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
@@ -247,17 +239,3 @@ def fix(driver: Driver, entry: Address, *, force: bool = False) -> None:
 def parse_address(text: str) -> Address:
     host, _, port = text.rpartition(":")
     return Address(host.strip("[]"), int(port))
-
-
-if __name__ == "__main__":
-    driver = Driver(os.environ.get("REDISCLI_AUTH"))
-    try:
-        match sys.argv[1:]:
-            case ["fix", entry, *flags] if flags in ([], ["--force"]):
-                fix(driver, parse_address(entry), force=bool(flags))
-            case [slot, source, target] if slot.isdigit():
-                move_slot(driver, int(slot), parse_address(source), parse_address(target))
-            case _:
-                sys.exit(__doc__)
-    except (planning.PlanningError, ReplyError, OSError) as error:
-        sys.exit(f"run_plan.py: {error}")

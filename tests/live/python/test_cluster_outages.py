@@ -3,13 +3,12 @@
 import contextlib
 import dataclasses
 import signal
-import subprocess
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from clusters import EXAMPLE, Driver, Member, StrictDriver, cluster, run_plan
+import step_driver
+from clusters import Driver, Member, StrictDriver, cluster
 from quorate import blocking
 from quorate.cluster import Address, planning, tag_for_slot
 from quorate.resp import ReplyError
@@ -41,7 +40,7 @@ def fill(member, slot, count=10):
 
 def assert_fix_without_maps_keeps_keys(group, driver, entry, down, keys):
     """A program that passes no maps is stopped by the servers."""
-    nodes = run_plan.survey(driver, run_plan.read_maps(driver, entry.address), 1)
+    nodes = step_driver.survey(driver, step_driver.read_maps(driver, entry.address), 1)
     with pytest.raises(ReplyError, match="already busy"):
         driver.run(planning.fix(nodes, 1))
     down.start()
@@ -53,14 +52,14 @@ def test_fix_leaves_the_slots_of_a_primary_that_is_down(group, driver):
     entry, down = group.owner(0), group.owner(12_000)
     keys = fill(down, 12_000)
     down.save_and_kill()
-    refusal = subprocess.run([sys.executable, EXAMPLE, "fix", str(entry.address)], capture_output=True, text=True, check=False)
-    assert (refusal.returncode, f"primary {down.id} is unreachable" in refusal.stderr) == (1, True)
+    with pytest.raises(planning.PlanningError, match=f"primary {down.id} is unreachable"):
+        step_driver.fix(driver, entry.address)
     assert_fix_without_maps_keeps_keys(group, driver, entry, down, keys)
 
 
 def test_a_fix_without_maps_leaves_the_only_slot_of_a_primary_that_is_down(group, driver):
     entry, down = group.owner(0), group.add_primary()
-    run_plan.move_slot(driver, 0, entry.address, down.address)
+    step_driver.move_slot(driver, 0, entry.address, down.address)
     keys = fill(down, 0)
     down.save_and_kill()
     assert_fix_without_maps_keeps_keys(group, driver, entry, down, keys)
@@ -68,11 +67,11 @@ def test_a_fix_without_maps_leaves_the_only_slot_of_a_primary_that_is_down(group
 
 def test_a_forced_fix_reassigns_the_slots_of_a_dead_primary(group, driver):
     entry, dead = group.owner(0), group.add_primary()
-    run_plan.move_slot(driver, 0, entry.address, dead.address)
+    step_driver.move_slot(driver, 0, entry.address, dead.address)
     dead.kill()
     with pytest.raises(planning.PlanningError, match=dead.id):
-        run_plan.fix(driver, entry.address)
-    run_plan.fix(driver, entry.address, force=True)
+        step_driver.fix(driver, entry.address)
+    step_driver.fix(driver, entry.address, force=True)
     assert group.owner(0) is not dead
     fill(group.owner(0), 0)
 
@@ -81,13 +80,13 @@ def test_a_primary_leaves_while_another_is_dead_and_the_driver_is_slow(group, dr
     entry, leaving, dead = group.owner(0), group.add_primary(), group.add_primary()
     keys = fill(entry, 1)
     for slot in (0, 1):
-        run_plan.move_slot(driver, slot, entry.address, leaving.address)
+        step_driver.move_slot(driver, slot, entry.address, leaving.address)
     dead.kill()
     eventually(
         "all have lost it",
         lambda: not any(node.linked for one in group.alive() for node in one.view().nodes if node.id == dead.id),
     )
-    view = run_plan.read_map(driver, entry.address)
+    view = step_driver.read_map(driver, entry.address)
     moves = planning.rebalance(view, {leaving.id: 0}, use_empty=True)
     assert dead.id not in {move.to for move in moves}
     # A move of another source follows, of which the emptied primary must not be told.
@@ -108,10 +107,10 @@ def test_a_cluster_is_created_by_host_names_and_with_its_own_bus_ports(tmp_path,
         nodes = [Address("localhost", member.port) for member in members]
         with pytest.raises(planning.PlanningError, match="resolve localhost"):
             planning.create(nodes).steps(nodes, [member.id for member in members])
-        run_plan.create(driver, nodes)
+        step_driver.create(driver, nodes)
         assert all(b"cluster_state:ok" in member.tell("CLUSTER", "INFO") for member in members)
         with pytest.raises(ValueError, match="is not empty"):
-            run_plan.create(driver, nodes)
+            step_driver.create(driver, nodes)
         assert [(len(member.view().nodes), len(member.view().ranges())) for member in members] == [(3, 3)] * 3
 
 
@@ -126,9 +125,9 @@ def test_fix_finds_the_keys_of_a_move_that_both_sides_forgot(group):
     for member in group.members:
         member.tell("CONFIG", "SET", "requirepass", "secret")
     with contextlib.closing(Driver("secret")) as driver:
-        run_plan.fix(driver, source.address)
+        step_driver.fix(driver, source.address)
         assert driver.call(source.address, ["MGET", *keys]) == [b"kept"] * len(keys)
-        assert not run_plan.read_map(driver, source.address).open_slots
+        assert not step_driver.read_map(driver, source.address).open_slots
 
 
 def test_a_move_stops_if_its_source_was_replaced_during_a_stall(tmp_path, monkeypatch):
@@ -150,7 +149,7 @@ def test_a_move_stops_if_its_source_was_replaced_during_a_stall(tmp_path, monkey
             with pytest.raises(ReplyError, match="SETSLOT only with"):
                 driver.run([step])
         # An importer may keep the old owner in its map. Then the two never agree.
-        monkeypatch.setitem(run_plan.wait_until.__globals__, "TIMEOUT_SECONDS", 2)
+        monkeypatch.setitem(step_driver.wait_until.__globals__, "TIMEOUT_SECONDS", 2)
         with pytest.raises((ReplyError, TimeoutError)):
             driver.run(steps[3:])
         assert successor.tell("MGET", *keys) == [b"kept"] * len(keys)
@@ -212,10 +211,10 @@ def test_fix_drains_nodes_that_were_counted_empty(group, driver):
         group.migrate_some(slot, source.address, target.address, moved)
     for slot in (5, 7):
         source.tell("CLUSTER", "SETSLOT", slot, "STABLE")
-    maps = run_plan.read_maps(driver, source.address)
+    maps = step_driver.read_maps(driver, source.address)
     # Only slot 5 is counted, and it gets a key after that.
     counts = {source.id: [], target.id: [(5, 10)]}
-    nodes = [dataclasses.replace(node, keys=counts.get(node.name, [])) for node in run_plan.survey(driver, maps, 1)]
+    nodes = [dataclasses.replace(node, keys=counts.get(node.name, [])) for node in step_driver.survey(driver, maps, 1)]
     keys[5].append(f"{{{tag_for_slot(5)}}}late")
     source.tell("SET", keys[5][-1], "kept")
     driver.run(planning.fix(nodes, 1, maps=list(maps.values())))
@@ -227,14 +226,14 @@ def test_fix_without_maps_refuses_a_move_to_a_missing_node(group, driver):
     source, target = group.owner(5), group.add_primary()
     source.tell("CLUSTER", "SETSLOT", 5, "MIGRATING", target.id)
     target.kill()
-    nodes = run_plan.survey(driver, run_plan.read_maps(driver, source.address), 1)
+    nodes = step_driver.survey(driver, step_driver.read_maps(driver, source.address), 1)
     with pytest.raises(planning.PlanningError, match=target.id):
         planning.fix(nodes, 1)
 
 
 def test_the_client_waits_while_two_nodes_redirect_to_each_other(group, driver):
     source, target = group.owner(5), group.owner(12_000)
-    steps = planning.move_slots(run_plan.read_map(driver, source.address), [planning.SlotMove(5, source.id, target.id)])
+    steps = planning.move_slots(step_driver.read_map(driver, source.address), [planning.SlotMove(5, source.id, target.id)])
     with blocking.connect(f"redis-cluster://{source.address}?max_redirects=40") as client, ThreadPoolExecutor(1) as pool:
         driver.run(steps[:-2])
         reply = pool.submit(client.incr, tag_for_slot(5))

@@ -1,13 +1,11 @@
 """Plans that are made without a number of databases, on servers that forbid scripts."""
 
 import contextlib
-import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from clusters import EXAMPLE, Driver, Group, cluster
+from clusters import Driver, Group, cluster
 from quorate.cluster import planning, tag_for_slot
 from quorate.resp import ReplyError
 from sentinels import eventually
@@ -118,7 +116,7 @@ def test_a_primary_gives_away_its_last_slot(group):
     assert_moved(group, target)
 
 
-def test_the_example_goes_on_when_the_old_owner_has_become_a_replica(group, driver):
+def test_a_driver_goes_on_when_the_old_owner_has_become_a_replica(group, driver):
     source, target = leave_the_owner_one_slot(group)
     steps = group.steps_of(SLOT, target, databases=1)
     driver.run(steps[:4])
@@ -131,7 +129,7 @@ def test_the_example_goes_on_when_the_old_owner_has_become_a_replica(group, driv
 
 
 @pytest.mark.parametrize("reopened", [True, False])
-def test_the_example_keeps_the_owners_copy_after_a_migrate_timed_out(group, driver, reopened):
+def test_a_driver_keeps_the_owners_copy_after_a_migrate_timed_out(group, driver, reopened):
     """Keys move on if the owner still has the slot open. Otherwise they move back."""
     source, target = group.owner(SLOT), group.owner(12_000)
     source.tell("MSET", *(word for key in KEYS[:3] for word in (key, "stale")))
@@ -143,9 +141,3 @@ def test_the_example_keeps_the_owners_copy_after_a_migrate_timed_out(group, driv
         source.tell("CLUSTER", "SETSLOT", SLOT, "STABLE")
     driver.run(planning.fix(group.survey(SLOT), 1))
     assert_moved(group, target if reopened else source)
-
-
-def test_the_example_moves_a_slot_from_the_command_line(group):
-    source, target = group.owner(SLOT), group.owner(12_000)
-    subprocess.run([sys.executable, EXAMPLE, str(SLOT), str(source.address), str(target.address)], check=True)
-    assert_moved(group, target)

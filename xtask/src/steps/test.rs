@@ -412,10 +412,10 @@ fn on_recent_servers(purpose: Purpose) -> Vec<Step> {
     };
     let python = |name, folder| {
         let step = Step::new(Language::Python, name, Count::Pytest)
-            .after(&[SERVERS, PYTHON_WHEEL])
+            .after(&[SERVERS, PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
             .live_on(folder);
-        step.interop()
-            .run(pytest("tests/live/python -k").arg("not etcd and not revision and not raft"))
+        let tests = pytest("tests/live/python -k").arg("not etcd and not revision and not raft");
+        step.interop().run(Purpose::Trial.with_dist_env(tests))
     };
     let plans = |name| {
         let step = Step::new(Language::Python, name, Count::Pytest).after(&[SERVERS, PYTHON_WHEEL]);
@@ -482,10 +482,10 @@ fn python() -> Vec<Step> {
         step("python leaks", Count::Pytest).run(pytest(LEAKS)),
         step("listeners", Count::Pytest).after(&[NODE_PACKAGE]).run(pytest(LISTENERS)),
         step("python live", Count::Pytest)
-            .after(&[NODE_PACKAGE])
+            .after(&[NODE_PACKAGE, C_LIBRARY])
             .live()
             .uses(&[Tool::Etcd])
-            .run(pytest(&format!("-n {workers} --dist loadgroup tests/live/python"))),
+            .run(Purpose::Trial.with_dist_env(pytest(&format!("-n {workers} --dist loadgroup tests/live/python")))),
         step("stubtest", Count::One).run(cmd(format!("{python} -m mypy.stubtest quorate"))),
         step("mypy --strict", Count::One).run(cmd(format!(
             "{python} -m mypy --strict examples/client examples/demo examples/raft examples/raft-counter examples/resharding examples/trace"

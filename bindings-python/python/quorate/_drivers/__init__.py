@@ -17,4 +17,5 @@
 | `event_thread` | `blocking` | calls listeners and log handlers |
 | `connection` | `blocking` | one non-blocking socket: lookup, connect, TLS handshake, reads and writes |
 | `poller` | `blocking` | waits for sockets; wakes that wait from another thread |
+| `operation` | `quorate.cluster.operation` | runs a cluster operation |
 """

@@ -26,8 +26,8 @@ class Settings:
         provider: AsyncProvider | None = None,
         address_map: AddressMap | None = None,
     ) -> None:
-        _check_tls_context("tls", tls, "a rediss:// URL")
-        _check_tls_context("sentinel_tls", sentinel_tls, "sentinel_tls=1 in the URL")
+        check_tls_context("tls", tls, "a rediss:// URL")
+        check_tls_context("sentinel_tls", sentinel_tls, "sentinel_tls=1 in the URL")
         if provider is not None and not callable(provider):
             raise TypeError(f"credentials must be a function that returns them, not {type(provider).__name__}")
         if address_map is not None and (not callable(address_map) or is_async(address_map)):
@@ -75,7 +75,7 @@ class Settings:
         return Endpoint(request.address, request.options, (own or sockets.default_tls_context()) if request.tls else None)
 
 
-def _check_tls_context(name: str, context: ssl.SSLContext | None, alternative: str) -> None:
+def check_tls_context(name: str, context: ssl.SSLContext | None, alternative: str) -> None:
     if context is None:
         return
     # gevent and truststore replace `ssl.SSLContext`, so a valid context need not be an instance of it.

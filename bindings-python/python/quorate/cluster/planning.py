@@ -1,7 +1,4 @@
-"""Cluster administration as lists of steps: creating a cluster, moving and rebalancing slots, and repairs.
-
-The plans are those of ``redis-cli --cluster``. This module does no IO: the caller sends the commands and does the
-waiting.
+"""The arithmetic of cluster administration, which `quorate.cluster.operation` carries out. The lists of steps are deprecated.
 
 >>> from quorate.cluster import SlotMap, planning
 >>> creation = planning.create([(f"10.0.0.{host}", 6379) for host in range(1, 7)], replicas=1)
@@ -9,23 +6,6 @@ waiting.
 [(0, range(0, 5461)), (1, range(5461, 10923)), (2, range(10923, 16384))]
 >>> creation.replicas
 [(4, 0), (5, 1), (3, 2)]
->>> nodes = "aa 10.0.0.1:6379@16379 master - 0 0 1 connected 0-16383\\nbb 10.0.0.2:6379@16379 master - 0 0 2 connected"
->>> cluster = SlotMap.from_nodes(nodes, ("10.0.0.1", 6379))
->>> for step in planning.move_slots(cluster, [planning.SlotMove(42, "aa", "bb")], databases=1):
-...     match step:
-...         case planning.Command(node, argv):
-...             print(node, b" ".join(argv[:4]).decode())
-...         case planning.MigrateKeys(slot, from_, to):
-...             print("the keys of", slot, "from", from_, "to", to)
-...         case planning.AwaitAgreement():
-...             print("both agree on the owners")
-10.0.0.2:6379 CLUSTER SETSLOT 42 IMPORTING
-10.0.0.1:6379 CLUSTER SETSLOT 42 MIGRATING
-the keys of 42 from 10.0.0.1:6379 to 10.0.0.2:6379
-both agree on the owners
-10.0.0.1:6379 CLUSTER SETSLOT 42 MIGRATING
-10.0.0.2:6379 CLUSTER SETSLOT 42 NODE
-10.0.0.1:6379 CLUSTER SETSLOT 42 NODE
 """
 
 from .._errors import PlanningError

@@ -82,7 +82,7 @@ impl Creation {
     /// then attach the replicas. `nodes` must be the list that was planned for, and `names` their node IDs.
     ///
     /// If the first node's host is a name, these steps fail at once, before they change a server.
-    #[deprecated(note = "fails with host names; use `try_steps`")]
+    #[deprecated(note = "fails with host names; use `cluster::operation`")]
     pub fn steps(&self, nodes: &[Address], names: &[String]) -> Vec<Step> {
         self.plan(nodes, names, &Meeting::default())
     }
@@ -95,6 +95,7 @@ impl Creation {
     /// - [`PlanningError::InvalidNodes`]: a node or a node ID is missing, or `meeting` lacks a field that the first
     ///   node needs.
     /// - [`PlanningError::Twice`]: two nodes have the same address or ID.
+    #[deprecated(note = "checks no server, and cannot be resumed; use `cluster::operation`")]
     pub fn try_steps(
         &self,
         nodes: &[Address],

@@ -21,17 +21,6 @@ use super::Step;
 /// | more | [`Step::MigrateKeysInDatabases`] moves the keys of every database. The old owner still checks that none is left |
 ///
 /// For a repair, set [`FixOptions::databases`](super::FixOptions::databases), which also chooses owners.
-///
-/// ```
-/// use quorate::cluster::planning::{SlotMove, Step, move_slots, with_databases};
-/// use quorate::cluster::{Address, SlotMap};
-///
-/// let nodes = b"aa a:1@2 master - 0 0 1 connected 0-16383\nbb b:1@2 master - 0 0 2 connected";
-/// let map = SlotMap::from_nodes(nodes, &Address::new("a", 1)).expect("a map");
-/// let moves = [SlotMove { slot: 42, from: "aa".into(), to: "bb".into() }];
-/// let steps = with_databases(move_slots(&map, &moves).expect("a valid move"), 16);
-/// assert!(matches!(steps[2], Step::MigrateKeysInDatabases { slot: 42, databases: 16, .. }));
-/// ```
 pub fn with_databases(steps: Vec<Step>, databases: u32) -> Vec<Step> {
     match databases {
         0 => steps,

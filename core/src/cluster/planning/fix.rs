@@ -23,6 +23,7 @@ pub struct FixOptions<'a> {
     pub force: bool,
 }
 
+/// **Can lose keys if the cluster changes while the steps run.**
 /// Plans a repair from each primary's report of its own slots. The plan closes open slots, assigns unowned slots, and
 /// gives each doubly owned slot to one node. Key counts only choose the owner: it receives the keys of every node that
 /// owns or imports the slot, even of one that was counted empty.
@@ -53,6 +54,7 @@ pub struct FixOptions<'a> {
 ///   the moved keys from all primaries.
 /// - [`PlanningError::InvalidNodes`]: a replaced primary still claims its successor's slots.
 /// - [`PlanningError::Twice`]: two nodes have the same address or ID.
+#[deprecated(note = "can lose keys; use `cluster::operation`")]
 pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step>, PlanningError> {
     let nodes = checked(nodes, options)?;
     refuse_unfinished_failover(&nodes, options.maps)?;
@@ -61,7 +63,7 @@ pub fn try_fix(nodes: &[NodeSlots], options: &FixOptions<'_>) -> Result<Vec<Step
 
 /// **Can lose the keys of a primary that is down.** Plans a repair as [`try_fix`] does without maps, but cannot refuse
 /// one. It leaves a slot open that is migrating to a missing node.
-#[deprecated(note = "can lose the keys of a primary that is down; use `try_fix` with maps")]
+#[deprecated(note = "can lose the keys of a primary that is down; use `cluster::operation`")]
 #[expect(deprecated, reason = "both are deprecated")]
 pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
     fix_with_databases(nodes, 0)
@@ -69,7 +71,7 @@ pub fn fix(nodes: &[NodeSlots]) -> Vec<Step> {
 
 /// **Can lose the keys of a primary that is down.** Plans a repair as [`fix`] does, for a cluster with `databases`
 /// databases (0 if unknown).
-#[deprecated(note = "can lose the keys of a primary that is down; use `try_fix` with maps")]
+#[deprecated(note = "can lose the keys of a primary that is down; use `cluster::operation`")]
 pub fn fix_with_databases(nodes: &[NodeSlots], databases: u32) -> Vec<Step> {
     let options = FixOptions {
         databases,

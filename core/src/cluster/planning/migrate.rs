@@ -31,20 +31,7 @@ pub enum Servers {
 ///
 /// # Errors
 /// [`PlanningError::NoSlots`], [`PlanningError::SlotOpen`], and those of [`move_slots`](super::move_slots).
-///
-/// ```
-/// use quorate::cluster::planning::{Servers, SlotMove, Step, migrate};
-/// use quorate::cluster::{Address, SlotMap};
-///
-/// let nodes = "a 10.0.0.1:6379@16379 master - 0 0 1 connected 0-9999\nb 10.0.0.2:6379@16379 master - 0 0 2 connected 10000-16383\n";
-/// let map = SlotMap::from_nodes(nodes.as_bytes(), &Address::new("10.0.0.1", 6379)).expect("a map");
-/// let moves = [5, 6, 9].map(|slot| SlotMove { slot, from: "a".into(), to: "b".into() });
-/// let steps = migrate(&map, &moves, Servers::Valkey)?;
-/// let Step::Command { argv, .. } = &steps[0] else { panic!() };
-/// assert_eq!(argv.join(&b' '), b"CLUSTER MIGRATESLOTS SLOTSRANGE 5 6 9 9 NODE b");
-/// assert!(matches!(steps[1], Step::AwaitMigration { .. }));
-/// # Ok::<(), quorate::cluster::planning::PlanningError>(())
-/// ```
+#[deprecated(note = "use `cluster::operation`, which also waits through failures")]
 pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Vec<Step>, PlanningError> {
     let primaries = primaries(map);
     // Moves between the same primaries are batched, and are checked in that order.
@@ -217,9 +204,9 @@ pub fn migration_over(reply: &Value) -> Result<bool, PlanningError> {
 }
 
 /// The states of a finished migration.
-const FINAL_STATES: [&str; 5] = ["success", "completed", "failed", "cancelled", "canceled"];
+pub(crate) const FINAL_STATES: [&str; 5] = ["success", "completed", "failed", "cancelled", "canceled"];
 
-fn field<'a>(entry: &'a Value, name: &str) -> Option<&'a Value> {
+pub(crate) fn field<'a>(entry: &'a Value, name: &str) -> Option<&'a Value> {
     let mut fields = entry.fields()?;
     let found = fields.find(|(key, _)| key.as_bytes() == Some(name.as_bytes()));
     found.map(|(_, value)| value)

@@ -1,4 +1,5 @@
-//! Cluster administration as lists of steps: create a cluster, move slots, rebalance them, and repair a cluster.
+//! The arithmetic of cluster administration, which [`operation`](super::operation) carries out. The lists of steps are
+//! deprecated.
 
 mod create;
 mod databases;
@@ -19,14 +20,15 @@ use super::address::Address;
 
 pub use create::{Creation, Meeting, create};
 pub use databases::with_databases;
-pub use fix::{FixOptions, legacy_fix, try_fix};
-pub use migrate::{Servers, migrate, migration_over};
-pub use moves::{SlotMove, legacy_move_slots, move_slots, with_owner_checks};
+pub use fix::{FixOptions, legacy_fix};
+pub(super) use migrate::{FINAL_STATES, field};
+pub use migrate::{Servers, migration_over};
+pub use moves::{SlotMove, legacy_move_slots, with_owner_checks};
 pub use rebalance::{Balance, rebalance};
 pub use reshard::{legacy_reshard, reshard};
 pub use survey::NodeSlots;
 #[expect(deprecated, reason = "released names stay")]
-pub use {fix::fix, fix::fix_with_databases, moves::move_slot};
+pub use {fix::fix, fix::fix_with_databases, fix::try_fix, migrate::migrate, moves::move_slot, moves::move_slots};
 
 /// One step of a plan. Run the steps in order, and wait for each to complete before starting the next.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -26,7 +26,7 @@ pub struct SlotMove {
 /// without its checks.
 ///
 /// `from` and `to` are each an address and a node ID. `others` are the remaining primaries.
-#[deprecated(note = "a failover during the move can delete keys; use `move_slots`")]
+#[deprecated(note = "a failover during the move can delete keys; use `cluster::operation`")]
 pub fn move_slot(slot: u16, from: (&Address, &str), to: (&Address, &str), others: &[Address]) -> Vec<Step> {
     unchecked_move(slot, from, to, others)
 }
@@ -49,6 +49,7 @@ fn unchecked_move(slot: u16, from: (&Address, &str), to: (&Address, &str), other
     steps
 }
 
+/// **Can lose keys if the cluster changes while the steps run.**
 /// Returns the steps that move slots, one after the other, while they keep serving clients.
 ///
 /// The steps move the keys of database 0. The old owner gives up a slot before the new owner claims it, and refuses
@@ -67,6 +68,7 @@ fn unchecked_move(slot: u16, from: (&Address, &str), to: (&Address, &str), other
 ///   source, or to none.
 /// - [`PlanningError::SlotOpen`]: the slot is open between other nodes.
 /// - [`PlanningError::InvalidNodes`]: a primary gives away its last slot before it receives one.
+#[deprecated(note = "can lose keys; use `cluster::operation`")]
 pub fn move_slots(map: &SlotMap, moves: &[SlotMove]) -> Result<Vec<Step>, PlanningError> {
     legacy_move_slots(map, moves).map(with_owner_checks)
 }

@@ -248,7 +248,7 @@ impl Redis {
         self.process_outputs(now, effects);
     }
 
-    pub(super) fn info(&self) -> String {
+    pub(crate) fn info(&self) -> String {
         let Some(process) = &self.process else {
             return String::new();
         };

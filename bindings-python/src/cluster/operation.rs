@@ -1,0 +1,255 @@
+//! `quorate.cluster.operation`.
+
+use pyo3::exceptions::{PyNotImplementedError, PyValueError};
+use pyo3::inspect::PyStaticExpr;
+use pyo3::prelude::*;
+use pyo3::type_hint_identifier;
+use pyo3::types::{PyBytes, PyString};
+use quorate::client;
+use quorate::cluster::{Address, operation};
+
+use super::planning::moves;
+use super::records::address;
+use crate::data::{Data, convert_from_python, convert_to_python, wrong_type};
+use crate::lock::Lock;
+use crate::record::{make, records};
+
+records!("quorate._operation" {
+    connect = "Connect",
+    send = "Send",
+    close = "Close",
+    progress = "Progress",
+    done = "Done",
+    failed = "Failed",
+    report = "Report",
+});
+
+/// A state machine that brings a Redis Cluster to a goal while clients use it. It does no IO; `run` is its driver.
+///
+/// - `seeds`: one or more addresses, through which the other nodes are found. For `Create`, all nodes.
+/// - `now`: the time in milliseconds, on a clock that never goes back.
+/// - `username`, `password`: the login on all nodes.
+/// - `dry_run`: whether to report the changes without making them.
+/// - `force`: whether to give up the keys of primaries that are down, and to reverse a move that cannot finish.
+/// - `atomic`: whether to use atomic slot migration where all nodes have it.
+/// - `timeout_ms`: the longest wait without progress; 120,000 by default.
+/// - `keys_per_migrate`: the most keys in one ``MIGRATE``; 250 by default.
+///
+/// Raises `OperationError` if the settings or the goal are invalid for any cluster.
+///
+/// >>> from quorate.cluster.operation import Check, Operation
+/// >>> operation = Operation("10.0.0.1:6379", Check(), now=0)
+/// >>> connect, send = operation.drain()
+/// >>> operation.closed(connect.link, "connection refused", now=1)
+/// >>> print(operation.drain()[-1].error)
+/// 10.0.0.1:6379: unreachable: connection refused
+#[pyclass(frozen, module = "quorate._quorate")]
+pub(crate) struct ClusterOperation(Lock<operation::Operation>);
+
+#[pymethods]
+impl ClusterOperation {
+    #[new]
+    #[pyo3(signature = (
+        seeds, goal, now, *, username=None, password=None, dry_run=false, force=false, atomic=true, timeout_ms=None,
+        keys_per_migrate=None
+    ))]
+    #[expect(clippy::too_many_arguments, reason = "they are Python's keyword arguments")]
+    fn new(
+        seeds: &Bound<'_, PyAny>,
+        goal: Goal,
+        now: u64,
+        username: Option<String>,
+        password: Option<String>,
+        dry_run: bool,
+        force: bool,
+        atomic: bool,
+        timeout_ms: Option<u64>,
+        keys_per_migrate: Option<u32>,
+    ) -> PyResult<Self> {
+        let mut config = operation::Config::new(match name(seeds) {
+            Ok(_) => vec![parse_address(seeds)?],
+            Err(_) => seeds
+                .try_iter()?
+                .map(|seed| parse_address(&seed?))
+                .collect::<PyResult<_>>()?,
+        });
+        (config.username, config.password) = (username, password);
+        (config.dry_run, config.force, config.atomic) = (dry_run, force, atomic);
+        config.timeout_ms = timeout_ms.unwrap_or(config.timeout_ms);
+        config.keys_per_migrate = keys_per_migrate.unwrap_or(config.keys_per_migrate);
+        match operation::Operation::new(config, goal.0, now) {
+            Ok(machine) => Ok(Self(Lock::new(machine))),
+            Err(error) => Err(PyErr::from_value(exception(seeds.py(), &error)?)),
+        }
+    }
+
+    /// Call this with the bytes that a connection has received. Input for a closed connection is ignored.
+    fn received(&self, py: Python<'_>, link: u64, data: Data<'_>, now: u64) -> PyResult<()> {
+        self.0.lock(py)?.received(link, data.as_slice(), now);
+        Ok(())
+    }
+
+    /// Call this when a connection is lost or could not be opened. The reason appears in messages.
+    fn closed(&self, py: Python<'_>, link: u64, reason: &str, now: u64) -> PyResult<()> {
+        self.0.lock(py)?.closed(link, reason, now);
+        Ok(())
+    }
+
+    /// Runs the timers.
+    fn tick(&self, py: Python<'_>, now: u64) -> PyResult<()> {
+        self.0.lock(py)?.tick(now);
+        Ok(())
+    }
+
+    /// Ends the operation with the error ``stopped``, after the batch of slots that is moving. Keep driving it until
+    /// then.
+    fn stop(&self, py: Python<'_>) -> PyResult<()> {
+        self.0.lock(py)?.stop();
+        Ok(())
+    }
+
+    /// Returns all pending outputs, in order.
+    fn drain(&self, py: Python<'_>) -> PyResult<Vec<Output>> {
+        let mut machine = self.0.lock(py)?;
+        Ok(std::iter::from_fn(|| machine.poll()).map(Output).collect())
+    }
+
+    /// The time in milliseconds at which `tick` is next due, or `None` once the operation has ended.
+    #[getter]
+    fn next_tick_ms(&self, py: Python<'_>) -> PyResult<Option<u64>> {
+        Ok(self.0.lock(py)?.next_tick_ms())
+    }
+
+    fn __copy__(&self, py: Python<'_>) -> PyResult<Self> {
+        Ok(Self(Lock::new(self.0.lock(py)?.clone())))
+    }
+}
+
+type UrlParts = (Vec<String>, Option<String>, Option<String>, bool);
+
+/// Returns the addresses, the user and the password of a URL, and whether it asks for TLS.
+#[pyfunction]
+pub(crate) fn operation_url(url: &str) -> PyResult<UrlParts> {
+    let config = client::Config::from_url(url).map_err(|error| PyValueError::new_err(error.to_string()))?;
+    let seeds = match (config.servers, config.database, url.contains('?')) {
+        (client::Servers::One(seed), 0, false) if seed.port != 0 => vec![seed],
+        (client::Servers::Cluster { seeds }, 0, false) => seeds,
+        _ => {
+            return Err(PyValueError::new_err(
+                "an operation's URL has only a login and the addresses of cluster nodes",
+            ));
+        }
+    };
+    Ok((
+        seeds.iter().map(Address::to_string).collect(),
+        config.username,
+        config.password,
+        config.tls,
+    ))
+}
+
+fn name(node: &Bound<'_, PyAny>) -> PyResult<String> {
+    if node.is_instance_of::<PyString>() {
+        return node.extract();
+    }
+    let (host, port): (String, u16) = node.extract().map_err(|_| wrong_type(node, "str or (host, port)"))?;
+    Ok(Address::new(host, port).to_string())
+}
+
+fn parse_address(node: &Bound<'_, PyAny>) -> PyResult<Address> {
+    let name = name(node)?;
+    let shown = name.rsplit('@').next().unwrap_or_default();
+    let invalid = || PyValueError::new_err(format!("expected an address as host:port, found {shown:?}"));
+    Address::parse(&name).ok_or_else(invalid)
+}
+
+pub(crate) struct Goal(operation::Goal);
+
+convert_from_python!(Goal, "quorate._operation", "Goal", |object| read_goal(&object)?);
+
+fn read_goal(goal: &Bound<'_, PyAny>) -> PyResult<operation::Goal> {
+    use operation::Goal;
+
+    let module = goal.py().import("quorate._operation")?;
+    let is = |class: &str| goal.is_instance(&module.getattr(class)?);
+    let node = |field: &str| name(&goal.getattr(field)?);
+    Ok(if is("Check")? {
+        Goal::Check
+    } else if is("Create")? {
+        let replicas = goal.getattr("replicas")?.extract()?;
+        Goal::Create { replicas }
+    } else if is("AddNode")? {
+        let is_replica = !goal.getattr("replica_of")?.is_none();
+        Goal::AddNode {
+            node: parse_address(&goal.getattr("node")?)?,
+            replica_of: is_replica.then(|| node("replica_of")).transpose()?,
+        }
+    } else if is("RemoveNode")? {
+        Goal::RemoveNode { node: node("node")? }
+    } else if is("MoveSlots")? {
+        let slots = goal.getattr("slots")?.try_iter()?.map(|slot| slot?.extract());
+        Goal::MoveSlots {
+            slots: slots.collect::<PyResult<_>>()?,
+            to: node("to")?,
+        }
+    } else if is("Reshard")? {
+        Goal::Reshard {
+            total: goal.getattr("total")?.extract()?,
+            to: node("to")?,
+        }
+    } else if is("Rebalance")? {
+        let weights = goal.getattr("weights")?;
+        let weight = |node: Bound<'_, PyAny>| Ok((name(&node)?, weights.get_item(node.unbind())?.extract()?));
+        Goal::Rebalance {
+            weights: weights.try_iter()?.map(|node| weight(node?)).collect::<PyResult<_>>()?,
+        }
+    } else {
+        Goal::Fix
+    })
+}
+
+pub(crate) struct Output(operation::Output);
+
+convert_to_python!(
+    Output(operation::Output),
+    "quorate._operation",
+    "Output",
+    |py, output| convert_output(py, output)
+);
+
+fn convert_output(py: Python<'_>, output: operation::Output) -> PyResult<Bound<'_, PyAny>> {
+    use operation::Output;
+
+    let records = Records::get(py)?;
+    match output {
+        Output::Connect { link, node, tls_name } => make!(records.connect, py, link, address(py, &node)?, tls_name),
+        Output::Send { link, bytes } => make!(records.send, py, link, PyBytes::new(py, &bytes)),
+        Output::Close { link } => make!(records.close, py, link),
+        Output::Progress { done, total, text } => make!(records.progress, py, done, total, text),
+        Output::Done { report } => {
+            let report = make!(
+                records.report,
+                py,
+                report.changes,
+                report.problems,
+                moves(py, report.moves)?
+            )?;
+            make!(records.done, py, report)
+        }
+        Output::Failed { error } => make!(records.failed, py, exception(py, &error)?),
+        // Unreachable: the enum is `non_exhaustive`, but the binding is built with its own version of the core.
+        other => Err(PyNotImplementedError::new_err(format!("{other:?}"))),
+    }
+}
+
+fn exception<'py>(py: Python<'py>, error: &operation::Error) -> PyResult<Bound<'py, PyAny>> {
+    let node = error.node.as_ref().map(|node| address(py, node)).transpose()?;
+    let arguments = (
+        error.to_string(),
+        error.code(),
+        node,
+        &error.open_slots,
+        error.slots_moved,
+    );
+    py.import("quorate._errors")?.call_method1("OperationError", arguments)
+}

@@ -1,0 +1,222 @@
+//! The goal and the settings of an operation.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+use core::fmt;
+
+use super::Cause;
+use crate::cluster::planning::{self, PlanningError};
+use crate::cluster::{Address, SLOTS};
+
+/// The state into which an operation brings a cluster.
+///
+/// A node is named by its ID or as `host:port`. Where a primary is expected, a replica stands for its primary, so a
+/// goal stays valid after a failover.
+#[derive(Clone, Debug, PartialEq)]
+#[cfg_attr(feature = "serde", derive(serde::Deserialize), serde(rename_all = "snake_case"))]
+#[non_exhaustive]
+pub enum Goal {
+    /// Lists the cluster's problems, and changes nothing.
+    Check,
+    /// Forms a cluster of the seeds, which must be empty. A shard's nodes are on different hosts where possible.
+    Create {
+        /// The number of replicas per primary.
+        replicas: usize,
+    },
+    /// Adds an empty node. A new primary gets the cluster's functions, and no slots.
+    AddNode {
+        /// The new node's address.
+        node: Address,
+        /// The primary that the node replicates, if it is to be a replica.
+        replica_of: Option<String>,
+    },
+    /// Gives a node's slots and replicas to the other primaries, resets it, and makes all nodes forget it.
+    RemoveNode {
+        /// The node to remove.
+        node: String,
+    },
+    /// Moves slots, with their keys in all databases.
+    MoveSlots {
+        /// The slots, from 0 to 16383.
+        slots: Vec<u16>,
+        /// The primary that gets them.
+        to: String,
+    },
+    /// Gives a primary slots from all others, until it has a given number.
+    Reshard {
+        /// The number of slots that the primary has in the end, at least.
+        total: u16,
+        /// The primary that gets them.
+        to: String,
+    },
+    /// Gives each primary its share of the slots, also one that has none yet.
+    Rebalance {
+        /// The weights by node. An unlisted primary has weight 1. A node with weight 0 ends without slots.
+        weights: Vec<(String, f32)>,
+    },
+    /// Completes interrupted moves, assigns unowned slots, and returns stray keys to their slots' owners.
+    Fix,
+}
+
+impl Goal {
+    /// Returns the addresses that the goal names.
+    pub(super) fn addresses(&self) -> Vec<Address> {
+        match self {
+            Self::Check | Self::Create { .. } | Self::Fix => Vec::new(),
+            Self::AddNode { node, replica_of } => {
+                let primary = replica_of.as_deref().and_then(Address::parse);
+                primary.into_iter().chain([node.clone()]).collect()
+            }
+            Self::RemoveNode { node } | Self::MoveSlots { to: node, .. } | Self::Reshard { to: node, .. } => {
+                Vec::from_iter(Address::parse(node))
+            }
+            Self::Rebalance { weights } => weights.iter().filter_map(|(node, _)| Address::parse(node)).collect(),
+        }
+    }
+}
+
+/// The settings of a cluster operation.
+#[derive(Clone, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Deserialize), serde(default))]
+#[non_exhaustive]
+pub struct Config {
+    /// The nodes through which the others are found. For a new cluster, all its nodes.
+    pub seeds: Vec<Address>,
+    /// The user on all nodes, if it is not the default user.
+    pub username: Option<String>,
+    /// The password on all nodes.
+    pub password: Option<String>,
+    /// Whether to report the changes without making them. Default false.
+    pub dry_run: bool,
+    /// Whether to give up the keys of primaries that are down, and to reverse a move that cannot finish. Default false.
+    pub force: bool,
+    /// Whether to use atomic slot migration where all nodes have it. Default true.
+    pub atomic: bool,
+    /// The longest wait without progress, in milliseconds. Default 120,000.
+    pub timeout_ms: u64,
+    /// The most keys in one `MIGRATE`, from 1 to 10,000. A node with large keys sends fewer. Default 250.
+    pub keys_per_migrate: u32,
+    /// A safety rule to violate. For tests.
+    #[cfg(feature = "broken-rules")]
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub broken: Option<BrokenRule>,
+}
+
+impl Config {
+    /// Creates the default settings for a cluster.
+    pub fn new(seeds: Vec<Address>) -> Self {
+        Self {
+            seeds,
+            username: None,
+            password: None,
+            dry_run: false,
+            force: false,
+            atomic: true,
+            timeout_ms: 120_000,
+            keys_per_migrate: 250,
+            #[cfg(feature = "broken-rules")]
+            broken: None,
+        }
+    }
+
+    pub(super) fn check(&self, goal: &Goal) -> Result<(), Cause> {
+        let reason = match goal {
+            _ if self.seeds.is_empty() => "seeds must have at least one address".into(),
+            _ if self.username.is_some() && self.password.is_none() => "username needs a password".into(),
+            _ if self.timeout_ms == 0 => "timeout_ms must be at least 1".into(),
+            _ if !(1..=10_000).contains(&self.keys_per_migrate) => "keys_per_migrate must be from 1 to 10000".into(),
+            Goal::Check | Goal::Create { .. } | Goal::AddNode { .. } if self.force => {
+                "force has no effect on this goal".into()
+            }
+            Goal::Create { replicas } => return Ok(planning::create(&self.seeds, *replicas, 0).map(drop)?),
+            Goal::MoveSlots { slots, .. } => match slots.iter().max().ok_or(PlanningError::NoSlots)? {
+                slot @ SLOTS.. => format!("a slot must be from 0 to 16383, found {slot}"),
+                _ => return Ok(()),
+            },
+            Goal::Reshard { total, .. } if *total > SLOTS => format!("total must be at most 16384, found {total}"),
+            Goal::Rebalance { weights } if weights.iter().any(|(_, weight)| !(0.0..=f32::MAX).contains(weight)) => {
+                return Err(PlanningError::InvalidWeight.into());
+            }
+            _ => return Ok(()),
+        };
+        Err(Cause::InvalidConfig(reason))
+    }
+
+    /// Returns the arguments of `AUTH`, which are none without a password.
+    pub(super) fn login(&self) -> Vec<&str> {
+        self.username.iter().chain(&self.password).map(String::as_str).collect()
+    }
+
+    #[cfg(feature = "broken-rules")]
+    pub(super) fn breaks(&self, rule: BrokenRule) -> bool {
+        self.broken == Some(rule)
+    }
+
+    #[cfg(not(feature = "broken-rules"))]
+    pub(super) fn breaks(&self, _: BrokenRule) -> bool {
+        false
+    }
+}
+
+impl Default for Config {
+    fn default() -> Self {
+        Self::new(Vec::new())
+    }
+}
+
+/// Omits the password.
+impl fmt::Debug for Config {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Config")
+            .field("seeds", &self.seeds)
+            .finish_non_exhaustive()
+    }
+}
+
+/// A way in which tools have lost keys.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[cfg_attr(
+    not(feature = "broken-rules"),
+    expect(unreachable_pub, reason = "the feature exports it")
+)]
+#[non_exhaustive]
+pub enum BrokenRule {
+    /// An owner that was counted empty goes on accepting keys.
+    TrustCounts,
+    /// The target claims drained slots without another look at the source.
+    SkipOwnerCheck,
+    /// A slot is closed while the target of its move is down.
+    ForgetTarget,
+    /// The slots of a primary that is down count as unowned.
+    ForgetOwner,
+    /// The hidden copy of a key that is on two nodes is deleted.
+    DropDuplicates,
+    /// Keys outside a node's slots are ignored.
+    IgnoreStrays,
+}
+
+#[cfg(feature = "broken-rules")]
+impl BrokenRule {
+    /// All rules.
+    pub const ALL: &[Self] = &[
+        Self::TrustCounts,
+        Self::SkipOwnerCheck,
+        Self::ForgetTarget,
+        Self::ForgetOwner,
+        Self::DropDuplicates,
+        Self::IgnoreStrays,
+    ];
+
+    /// Returns the rule's name in scripts.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::TrustCounts => "trust-counts",
+            Self::SkipOwnerCheck => "skip-owner-check",
+            Self::ForgetTarget => "forget-target",
+            Self::ForgetOwner => "forget-owner",
+            Self::DropDuplicates => "drop-duplicates",
+            Self::IgnoreStrays => "ignore-strays",
+        }
+    }
+}

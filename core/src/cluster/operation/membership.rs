@@ -1,0 +1,264 @@
+//! Creates a cluster, and adds and removes nodes. Each function returns whether its goal is reached.
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::health;
+use super::obstacle::Obstacle;
+use super::output::describe;
+use super::planner::Planner;
+use super::status::Status;
+use super::survey::Survey;
+use crate::cluster::Address;
+use crate::cluster::planning::{self, PlanningError};
+use crate::host::is_ip;
+
+const NOT_EMPTY: &str = "is not empty: it has keys or slots, or knows the nodes of another cluster";
+
+impl Planner {
+    pub(super) fn create(&mut self, survey: &Survey, replicas: usize) -> Result<bool, Obstacle> {
+        let nodes = self.config.seeds.iter().map(|seed| survey.at(seed));
+        let nodes = nodes.collect::<Result<Vec<_>, _>>()?;
+        // The plan's indexes are those of the seeds, and so of `nodes`.
+        let creation = planning::create(&self.config.seeds, replicas, 0)?;
+        let slots_of = |index: usize| -> Vec<u16> {
+            let ranges = creation.primaries.iter().filter(|(primary, _)| *primary == index);
+            ranges.flat_map(|(_, slots)| slots.clone()).collect()
+        };
+        for (index, node) in nodes.iter().enumerate() {
+            if nodes[..index].iter().any(|earlier| earlier.id() == node.id()) {
+                return Err(PlanningError::Twice(node.address().clone()).into());
+            }
+            let is_listed = |id: &str| nodes.iter().any(|other| other.id() == id);
+            let is_planned =
+                |&(replica, primary): &(usize, usize)| replica == index && node.primary() == Some(nodes[primary].id());
+            // An earlier run may have given it its role.
+            let fits = match node.is_primary() {
+                true if node.slots.is_empty() => node.keys() == 0,
+                true => node.slots == slots_of(index),
+                false => creation.replicas.iter().any(is_planned),
+            };
+            if !fits || !node.map.nodes().iter().all(|known| is_listed(&known.id)) {
+                return Err(Obstacle::invalid(node.address(), NOT_EMPTY));
+            }
+        }
+        for &(index, _) in creation
+            .primaries
+            .iter()
+            .filter(|(index, _)| nodes[*index].slots.is_empty())
+        {
+            self.note_change(format!("assign {} to {}", describe(&slots_of(index)), nodes[index]));
+        }
+        let pairs = Vec::from_iter(
+            creation
+                .replicas
+                .iter()
+                .map(|&(replica, primary)| (nodes[replica], nodes[primary])),
+        );
+        for (replica, primary) in pairs.iter().filter(|(replica, _)| replica.is_primary()) {
+            self.note_change(format!("make {replica} a replica of {primary}"));
+        }
+        if self.is_read_only() {
+            return Ok(true);
+        }
+        for (index, node) in nodes.iter().enumerate() {
+            if node.is_alone() && !node.is_meeting && node.me.config_epoch == Some(0) {
+                self.command(node, &["CLUSTER", "SET-CONFIG-EPOCH", &(index + 1).to_string()]);
+            }
+            if node.slots.is_empty() {
+                self.change_slots(node, "ADDSLOTS", &slots_of(index));
+            }
+        }
+        let meetings = nodes
+            .iter()
+            .enumerate()
+            .map(|(index, node)| self.join(survey, node, &nodes[..index]));
+        health::require(meetings.filter_map(Result::err).collect())?;
+        let attached = pairs.iter().map(|(replica, primary)| self.attach(replica, primary));
+        health::require(attached.filter_map(Result::err).collect())?;
+        self.settle(survey)
+    }
+
+    pub(super) fn add_node(
+        &mut self,
+        survey: &Survey,
+        address: &Address,
+        replica_of: Option<&str>,
+    ) -> Result<bool, Obstacle> {
+        let node = survey.at(address)?;
+        let primary = replica_of
+            .map(|name| self.primary_for(survey, survey.resolve(name)?))
+            .transpose()?;
+        let is_member = survey.node(node.id()).is_some() && !node.is_alone();
+        let has_role = node.primary() == Some(primary.unwrap_or(node).id());
+        let is_empty = node.is_primary() && node.slots.is_empty() && node.keys() == 0;
+        let knows_member = node.map.nodes().iter().any(|known| survey.node(&known.id).is_some());
+        if !(is_member && has_role) {
+            if !is_empty || !(node.is_alone() || knows_member) {
+                let reason = if is_member {
+                    "is a member already, in another role"
+                } else {
+                    NOT_EMPTY
+                };
+                return Err(Obstacle::invalid(address, reason));
+            }
+            self.note_change(match primary {
+                Some(primary) => format!("add {address} as a replica of {primary}"),
+                None => format!("add {address} as a primary"),
+            });
+        }
+        if self.is_read_only() {
+            return Ok(true);
+        }
+        let others = Vec::from_iter(survey.nodes.iter().filter(|other| other.id() != node.id()));
+        self.join(survey, node, &others)?;
+        if let Some(primary) = primary.filter(|primary| primary.id() != node.id()) {
+            self.attach(node, primary)?;
+        }
+        health::require(health::members(survey))?;
+        if survey.unowned().is_empty() {
+            health::require(health::serving(survey))?;
+        }
+        for other in others
+            .iter()
+            .filter(|other| node.is_primary() && !other.slots.is_empty())
+        {
+            self.copy_functions(other, node);
+        }
+        Ok(true)
+    }
+
+    pub(super) fn remove_node(&mut self, survey: &Survey, name: &str) -> Result<bool, Obstacle> {
+        let Some(id) = self
+            .leaving
+            .clone()
+            .map_or_else(|| self.find_leaving(survey, name), |id| Ok(Some(id)))?
+        else {
+            return Ok(true);
+        };
+        self.leaving = Some(id.clone());
+        let node = survey
+            .nodes
+            .iter()
+            .chain(&survey.outsiders)
+            .find(|node| node.id() == id);
+        let is_reset = node.is_some_and(|node| node.is_alone() && node.slots.is_empty());
+        if !is_reset && !self.move_slots(survey)? {
+            return Ok(false);
+        }
+        if !self.is_read_only() && node.is_some_and(|node| !node.slots.is_empty()) {
+            // A failover has given it slots since the plan was made.
+            self.plan = None;
+            return Ok(false);
+        }
+        let is_staying = |other: &&Status| other.id() != id;
+        let primaries = survey
+            .primaries()
+            .filter(is_staying)
+            .filter(|other| !other.slots.is_empty());
+        let neediest = primaries.min_by_key(|other| survey.replicas_of(other.id()).count());
+        if let Some((replica, primary)) = survey
+            .replicas_of(&id)
+            .next()
+            .zip(neediest)
+            .filter(|_| !self.is_read_only())
+        {
+            self.note_change(format!("make {replica} a replica of {primary}"));
+            return self.attach(replica, primary).map(|()| false);
+        }
+        self.note_change(format!("remove {name}"));
+        if self.is_read_only() {
+            return Ok(true);
+        }
+        // The node keeps its ID until all have forgotten it, so that a new run finds it. With that ID it could not
+        // rejoin for a minute.
+        node.inspect(|node| self.command(node, &["CLUSTER", "RESET", "SOFT"]));
+        let aware = survey
+            .nodes
+            .iter()
+            .filter(is_staying)
+            .filter(|other| other.view_of(&id).is_some());
+        aware
+            .clone()
+            .for_each(|other| self.command(other, &["CLUSTER", "FORGET", &id]));
+        node.inspect(|node| self.command(node, &["CLUSTER", "RESET", "HARD"]));
+        Ok(aware.count() == 0)
+    }
+
+    /// Returns the ID of the node to remove, or `None` if an earlier run may have removed it.
+    fn find_leaving(&mut self, survey: &Survey, name: &str) -> Result<Option<String>, Obstacle> {
+        let is_gone = match Address::parse(name) {
+            Some(address) => survey.at(&address).is_ok_and(Status::is_alone),
+            None => name.len() == 40 && name.bytes().all(|digit| digit.is_ascii_hexdigit()),
+        };
+        match survey.resolve(name) {
+            Err(_) if is_gone => {
+                self.note_problem(format!("{name} is not a member, so nothing was removed"));
+                Ok(None)
+            }
+            id => Ok(Some(id?.into())),
+        }
+    }
+
+    /// Introduces the members that answered at an address that no peer knows, as after a restart of all of them.
+    pub(super) fn reintroduce(&mut self, survey: &Survey) -> Result<(), Obstacle> {
+        for node in survey.nodes.iter().filter(|node| survey.listing(node).is_none()) {
+            for viewer in survey.nodes.iter().filter(|viewer| viewer.id() != node.id()) {
+                if viewer
+                    .view_of(node.id())
+                    .is_some_and(|line| !line.is_reached() && line.address.as_ref() != Some(node.address()))
+                {
+                    self.note_change(format!("tell the other nodes the address {node}"));
+                    self.meet(survey, viewer, node)?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Waits until a node and all `others` know each other. It meets each, which is faster than gossip.
+    fn join(&mut self, survey: &Survey, node: &Status, others: &[&Status]) -> Result<(), Obstacle> {
+        let mut result = Ok(());
+        for other in others
+            .iter()
+            .filter(|other| other.view_of(node.id()).and(node.view_of(other.id())).is_none())
+        {
+            self.meet(survey, node, other)?;
+            result = Err(Obstacle::unsettled(
+                node.address(),
+                format!("has not met {other} on the cluster bus port"),
+            ));
+        }
+        result
+    }
+
+    fn meet(&mut self, survey: &Survey, node: &Status, other: &Status) -> Result<(), Obstacle> {
+        let address = survey
+            .listing(other)
+            .and_then(|line| line.address.as_ref())
+            .unwrap_or(other.address());
+        let ip = Some(&address.host)
+            .filter(|host| is_ip(host))
+            .or(other.local_ip.as_ref());
+        let ip =
+            ip.ok_or_else(|| Obstacle::invalid(address, "does not answer CLIENT INFO; name it by its IP address"))?;
+        let (port, bus_port) = (address.port.to_string(), other.me.bus_port.map(|port| port.to_string()));
+        let words = ["CLUSTER", "MEET", ip, &port].into_iter().chain(bus_port.as_deref());
+        self.command(node, &Vec::from_iter(words));
+        Ok(())
+    }
+
+    /// Waits until a node replicates a primary. Before its first snapshot it cannot replace that primary.
+    fn attach(&mut self, replica: &Status, primary: &Status) -> Result<(), Obstacle> {
+        if replica.primary() != Some(primary.id()) {
+            self.command(replica, &["CLUSTER", "REPLICATE", primary.id()]);
+        } else if replica.info("master_link_status") == "up" {
+            return Ok(());
+        }
+        Err(Obstacle::unsettled(
+            replica.address(),
+            format!("has not synchronized with {primary}"),
+        ))
+    }
+}

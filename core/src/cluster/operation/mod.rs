@@ -1,0 +1,44 @@
+//! Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair.
+//!
+//! An [`Operation`] surveys all nodes, takes one step towards its [`Goal`], and surveys again. Its durable state is the
+//! cluster's own, so after a crash a new operation with the same goal finishes the work.
+//!
+//! ```
+//! use quorate::cluster::Address;
+//! use quorate::cluster::operation::{Config, Goal, Operation, Output};
+//!
+//! let mut operation = Operation::new(Config::new(vec![Address::new("10.0.0.1", 6379)]), Goal::Check, 0)?;
+//! while let Some(output) = operation.poll() {
+//!     match output {
+//!         Output::Connect { link, .. } => operation.closed(link, "connection refused", 1),
+//!         Output::Failed { error } => assert_eq!(error.code(), "node_unreachable"),
+//!         _ => {}
+//!     }
+//! }
+//! assert_eq!(operation.next_tick_ms(), None);
+//! # Ok::<(), quorate::cluster::operation::Error>(())
+//! ```
+
+mod census;
+mod config;
+mod connections;
+mod drain;
+mod functions;
+mod health;
+mod machine;
+mod membership;
+mod moves;
+mod obstacle;
+mod output;
+mod planner;
+mod repair;
+mod status;
+mod survey;
+mod task;
+mod transfer;
+
+#[cfg(feature = "broken-rules")]
+pub use config::BrokenRule;
+pub use config::{Config, Goal};
+pub use machine::Operation;
+pub use output::{Cause, Error, Output, Report};

@@ -1,0 +1,353 @@
+//! Brings every slot to one owner that all nodes know, and that has all its keys.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::Goal;
+use super::config::BrokenRule;
+use super::health::{self, WrongView};
+use super::obstacle::Obstacle;
+use super::output::describe;
+use super::planner::Planner;
+use super::status::Status;
+use super::survey::Survey;
+use super::task::Kind;
+use super::transfer::MAX_OPEN_SLOTS;
+use crate::cluster::planning::PlanningError;
+use crate::cluster::{ClusterNode, NodeRole, OpenWay, SLOTS};
+use crate::sorted_map::SortedMap;
+
+/// How long gossip may take to correct a node's view.
+const GOSSIP_MS: u64 = 1_000;
+
+const ADVICE: &str = "wait for its return or its failover, or give up those keys with force";
+
+/// In the order of their urgency.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Action {
+    /// No key can move while a slot is unowned.
+    Assign,
+    /// Completes a move. Reversing it would hide the keys that have moved.
+    Finish,
+    /// Returns stray keys to their owner.
+    Gather,
+    Close,
+}
+
+struct Repair<'a> {
+    action: Action,
+    from: &'a Status,
+    to: &'a Status,
+    slots: Vec<u16>,
+}
+
+impl Repair<'_> {
+    fn text(&self) -> String {
+        let (from, to, slots) = (self.from, self.to, describe(&self.slots));
+        match self.action {
+            Action::Assign => format!("assign the unowned {slots} to {to}"),
+            Action::Finish => format!("finish moving {slots} from {from} to {to}"),
+            Action::Gather => format!("return any keys of {slots} from {from} to {to}"),
+            Action::Close => format!("close {slots} on {from}"),
+        }
+    }
+}
+
+impl Planner {
+    /// Returns whether the cluster is sound. If not, it has queued the next step towards that.
+    pub(super) fn settle(&mut self, survey: &Survey) -> Result<bool, Obstacle> {
+        if !self.is_read_only() {
+            self.cancel_failed_imports(survey);
+        }
+        health::require(health::members(survey))?;
+        health::require(health::migrations(survey))?;
+        let unowned = survey.unowned();
+        self.require_owners(survey, &unowned)?;
+        if unowned.is_empty() && !self.is_read_only() {
+            self.require_agreement(survey)?;
+            health::require(health::serving(survey))?;
+        }
+        let drained = self.drained.take().filter(|_| unowned.is_empty());
+        if drained.is_some_and(|drained| self.claim_if_unchanged(survey, drained)) || !self.has_census(survey) {
+            return Ok(false);
+        }
+        let repairs = self.repairs(survey, &unowned)?;
+        if self.is_read_only() {
+            repairs.iter().for_each(|repair| self.note_change(repair.text()));
+            return Ok(true);
+        }
+        // A primary that gives away its last slot drops the keys that it holds for others.
+        let empties =
+            |repair: &&Repair<'_>| repair.action == Action::Finish && repair.slots.len() == repair.from.slots.len();
+        let next = repairs.iter().min_by_key(|repair| {
+            (
+                empties(repair),
+                empties(repair) && self.stray_slots(repair.from).next().is_some(),
+            )
+        });
+        Ok(next.map(|repair| self.start(survey, repair)).is_none())
+    }
+
+    /// Fails if unowned slots may belong to a primary that is down. The others may not know its latest claims.
+    fn require_owners(&self, survey: &Survey, unowned: &[u16]) -> Result<(), Obstacle> {
+        if unowned.is_empty() || self.config.breaks(BrokenRule::ForgetOwner) {
+            return Ok(());
+        }
+        let listed = unowned
+            .iter()
+            .filter_map(|slot| survey.absent_node(&listed_owner(survey, *slot)?.id));
+        let mut listed = Vec::from_iter(listed);
+        listed.dedup_by_key(|node| &node.id);
+        for node in &listed {
+            if let Some(replica) = survey.replicas_of(&node.id).next() {
+                let advice =
+                    format!("its replica {replica} has not replaced it; CLUSTER FAILOVER TAKEOVER forces that");
+                return Err(health::primary_down(node, &advice));
+            }
+        }
+        let is_missing =
+            |node: &&ClusterNode| node.role == NodeRole::Primary && self.primary_for(survey, &node.id).is_err();
+        match listed.into_iter().chain(survey.absent.iter().filter(is_missing)).next() {
+            Some(node) if !self.config.force => Err(health::primary_down(
+                node,
+                &format!("may have the keys of {}; {ADVICE}", describe(unowned)),
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// Waits for all nodes to know the owners, and tells those that gossip does not convince.
+    fn require_agreement(&mut self, survey: &Survey) -> Result<(), Obstacle> {
+        let wrong = health::views(survey);
+        let (fingerprint, earlier) = (survey.fingerprint(), self.disagreement.take());
+        let Some(first) = wrong.first() else { return Ok(()) };
+        let since = earlier
+            .filter(|(known, _)| *known == fingerprint)
+            .map(|(_, since)| since);
+        self.disagreement = Some((fingerprint, since.unwrap_or(self.now)));
+        for WrongView { viewer, owner, slots } in &wrong {
+            let mut rivals = slots
+                .iter()
+                .filter_map(|slot| survey.absent_node(&viewer.map.node_for_slot(*slot)?.id));
+            if let Some(rival) = rivals.find(|rival| rival.config_epoch > owner.me.config_epoch && !self.config.force) {
+                return Err(health::primary_down(
+                    rival,
+                    &format!("may have taken {} from {owner}; {ADVICE}", describe(slots)),
+                ));
+            }
+            // An importer ignores claims to its slot, so it misses a failover of the source.
+            let is_deaf = slots
+                .iter()
+                .all(|slot| viewer.open_to(*slot, OpenWay::Importing).is_some());
+            if since.is_none_or(|since| !is_deaf && self.now - since < GOSSIP_MS) {
+                continue;
+            }
+            if viewer.is_primary() {
+                self.set_slots(viewer, slots, &["NODE", owner.id()], Kind::Claim);
+            } else {
+                // A replica refuses `SETSLOT`, but believes any claim to a slot without an owner.
+                let assigned = slots
+                    .iter()
+                    .copied()
+                    .filter(|slot| viewer.map.shard_index(*slot).is_some());
+                self.change_slots(viewer, "DELSLOTS", &Vec::from_iter(assigned));
+            }
+        }
+        Err(first.obstacle())
+    }
+
+    /// Queues `CLUSTER ADDSLOTS` or `DELSLOTS`, unless there are no slots.
+    pub(super) fn change_slots(&mut self, node: &Status, subcommand: &str, slots: &[u16]) {
+        let numbers = Vec::from_iter(slots.iter().map(u16::to_string));
+        let words = ["CLUSTER", subcommand]
+            .into_iter()
+            .chain(numbers.iter().map(String::as_str));
+        if !slots.is_empty() {
+            self.command(node, &Vec::from_iter(words));
+        }
+    }
+
+    fn repairs<'a>(&self, survey: &'a Survey, unowned: &[u16]) -> Result<Vec<Repair<'a>>, Obstacle> {
+        let mut repairs = SortedMap::new();
+        let mut add = |action, from: &'a Status, to: &'a Status, slot| {
+            let repair = Repair {
+                action,
+                from,
+                to,
+                slots: Vec::new(),
+            };
+            repairs
+                .get_or_insert((action, from.id(), to.id()), repair)
+                .slots
+                .push(slot);
+        };
+        let mut unused = Vec::new();
+        for &slot in unowned {
+            match self.heir(survey, slot) {
+                Some(heir) => add(Action::Assign, heir, heir, slot),
+                None if self.goal == Goal::Fix || self.config.force || self.plan.is_some() => unused.push(slot),
+                None => return Err(PlanningError::SlotUnassigned(slot).into()),
+            }
+        }
+        let takers = survey
+            .primaries()
+            .filter(|node| Some(node.id()) != self.leaving.as_deref());
+        let takers = Vec::from_iter(takers);
+        let share = usize::from(SLOTS).div_ceil(takers.len().max(1));
+        let room = takers
+            .iter()
+            .flat_map(|node| core::iter::repeat_n(*node, share.saturating_sub(node.slots.len())));
+        room.zip(unused)
+            .for_each(|(node, slot)| add(Action::Assign, node, node, slot));
+
+        let strays = self
+            .census
+            .iter()
+            .flat_map(|census| census.strays.keys())
+            .map(|(slot, _)| *slot);
+        for slot in survey.open_slots().chain(strays).collect::<BTreeSet<u16>>() {
+            if let Some(owner) = survey.owner(slot)
+                && let Some((action, from, to)) = self.repair_of(survey, owner, slot)?
+            {
+                add(action, from, to, slot);
+            }
+        }
+        Ok(repairs
+            .iter_mut()
+            .map(|(_, repair)| Repair {
+                slots: core::mem::take(&mut repair.slots),
+                ..*repair
+            })
+            .collect())
+    }
+
+    /// Returns the primary that has a link to an unowned slot: its keys, an import, or a place in a node's map.
+    fn heir<'a>(&self, survey: &'a Survey, slot: u16) -> Option<&'a Status> {
+        let holder = self.holders(survey, slot).max_by_key(|node| self.strays(node, slot));
+        holder.or_else(|| self.primary_for(survey, &listed_owner(survey, slot)?.id).ok())
+    }
+
+    /// Returns the primaries that may have keys of a slot that they do not own.
+    fn holders<'a>(&self, survey: &'a Survey, slot: u16) -> impl Iterator<Item = &'a Status> {
+        survey.primaries().filter(move |node| {
+            (self.strays(node, slot) > 0 || node.open_to(slot, OpenWay::Importing).is_some())
+                && node.slots.binary_search(&slot).is_err()
+        })
+    }
+
+    fn repair_of<'a>(
+        &self,
+        survey: &'a Survey,
+        owner: &'a Status,
+        slot: u16,
+    ) -> Result<Option<(Action, &'a Status, &'a Status)>, Obstacle> {
+        let close = |node| Some((Action::Close, node, node));
+        if let Some(id) = owner.open_to(slot, OpenWay::Migrating) {
+            return Ok(match self.destination(survey, owner, id, slot)? {
+                None => close(owner),
+                Some(target) if self.refusal.is_none() => Some((Action::Finish, owner, target)),
+                // The move cannot finish. It is undone if the target has no keys, and then accepts none either.
+                Some(_) if self.config.force => close(owner),
+                Some(target) => match (self.strays(target, slot), target.open_to(slot, OpenWay::Importing)) {
+                    (0, Some(_)) => close(target),
+                    (0, None) => close(owner),
+                    (_, Some(_)) => None,
+                    (_, None) => Some((Action::Finish, owner, target)),
+                },
+            });
+        }
+        let is_open = |node: &&Status| node.open_to(slot, OpenWay::Migrating).is_some();
+        Ok(match self.holders(survey, slot).next() {
+            Some(holder) if self.refusal.is_none() && self.is_planned(survey, slot, holder) => {
+                Some((Action::Finish, owner, holder))
+            }
+            Some(holder) => Some((Action::Gather, holder, owner)),
+            None => close(survey.primaries().find(is_open).unwrap_or(owner)),
+        })
+    }
+
+    /// Returns the primary that has the keys that `owner` has migrated to the node `id`, unless they are given up.
+    fn destination<'a>(
+        &self,
+        survey: &'a Survey,
+        owner: &Status,
+        id: &str,
+        slot: u16,
+    ) -> Result<Option<&'a Status>, Obstacle> {
+        // If the target failed over before this run, its successor is the promoted replica that has the moved keys.
+        let successor = || {
+            let batch = owner.map.open_slots().iter().filter(|open| open.peer == id);
+            let mut holders = batch.flat_map(|open| self.holders(survey, open.slot));
+            holders.find(|node| node.info("master_replid2").bytes().any(|digit| digit != b'0'))
+        };
+        match (
+            self.primary_for(survey, id).ok().or_else(successor),
+            survey.absent_node(id),
+        ) {
+            (None, Some(node)) if !self.config.force && !self.config.breaks(BrokenRule::ForgetTarget) => {
+                Err(health::primary_down(
+                    node,
+                    &format!("may have keys of slot {slot}, which was moving to it; {ADVICE}"),
+                ))
+            }
+            (target, _) => Ok(target.filter(|target| target.id() != owner.id())),
+        }
+    }
+
+    fn start(&mut self, survey: &Survey, repair: &Repair<'_>) {
+        let &Repair {
+            action,
+            from,
+            to,
+            ref slots,
+        } = repair;
+        self.note_change(repair.text());
+        self.census = None;
+        match action {
+            Action::Assign => self.assign(survey, to, slots),
+            Action::Finish => {
+                // Clients find the moved keys only while both sides have the slot open.
+                for (node, way, word, other) in [
+                    (to, OpenWay::Importing, "IMPORTING", from),
+                    (from, OpenWay::Migrating, "MIGRATING", to),
+                ] {
+                    let closed = slots
+                        .iter()
+                        .copied()
+                        .filter(|slot| node.open_to(*slot, way) != Some(other.id()));
+                    self.set_slots(node, &Vec::from_iter(closed), &[word, other.id()], Kind::Command);
+                }
+                self.open_and_drain(from, to, slots);
+            }
+            Action::Gather => {
+                for slots in slots.chunks(MAX_OPEN_SLOTS) {
+                    // `MIGRATE` is redirected unless the slot is open.
+                    self.set_slots(from, slots, &["IMPORTING", to.id()], Kind::Command);
+                    self.drain(from, to, slots);
+                    self.set_slots(from, slots, &["STABLE"], Kind::Command);
+                }
+            }
+            Action::Close => self.set_slots(from, slots, &["STABLE"], Kind::Claim),
+        }
+    }
+
+    fn assign(&mut self, survey: &Survey, to: &Status, slots: &[u16]) {
+        if let Some(model) = survey.primaries().max_by_key(|node| node.slots.len()) {
+            self.copy_functions(model, to);
+        }
+        // The new epoch overrules an earlier owner.
+        self.command(to, &["CLUSTER", "BUMPEPOCH"]);
+        for node in [to]
+            .into_iter()
+            .chain(survey.primaries().filter(|node| node.id() != to.id()))
+        {
+            self.set_slots(node, slots, &["NODE", to.id()], Kind::Claim);
+        }
+    }
+}
+
+fn listed_owner(survey: &Survey, slot: u16) -> Option<&ClusterNode> {
+    survey.nodes.iter().find_map(|node| node.map.node_for_slot(slot))
+}

@@ -1,0 +1,201 @@
+//! One node's answer to a survey.
+
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+use core::fmt;
+
+use super::Cause;
+use super::connections::{Peer, Pipeline};
+use super::obstacle::{Obstacle, require_success, text};
+use crate::cluster::planning::{FINAL_STATES, Servers, field};
+use crate::cluster::{Address, ClusterNode, NodeRole, OpenWay, SlotMap, SlotRange};
+use crate::resp::Value;
+use crate::sort::SharedSort;
+
+/// The default of `cluster-node-timeout`, for servers that forbid `CONFIG`.
+pub(super) const DEFAULT_NODE_TIMEOUT_MS: u64 = 15_000;
+
+#[derive(Clone)]
+pub(super) struct Status {
+    pub(super) peer: Peer,
+    pub(super) map: SlotMap,
+    pub(super) ranges: Vec<SlotRange>,
+    /// The node's own line.
+    pub(super) me: ClusterNode,
+    /// The slots that it claims, in order.
+    pub(super) slots: Vec<u16>,
+    /// Its open slots in order, each with the index of its entry in the map.
+    open: Vec<(u16, usize)>,
+    pub(super) is_meeting: bool,
+    pub(super) node_timeout_ms: u64,
+    /// The IP address at which it accepted the connection.
+    pub(super) local_ip: Option<String>,
+    /// Its kind of atomic slot migration.
+    pub(super) dialect: Option<Servers>,
+    /// Its atomic migrations, latest first, if it may be asked for them.
+    pub(super) migrations: Option<Vec<Migration>>,
+    /// The replies to `CLUSTER INFO` and `INFO`.
+    info: String,
+}
+
+#[derive(Clone)]
+pub(super) struct Migration {
+    pub(super) id: String,
+    pub(super) state: String,
+    pub(super) error: String,
+}
+
+impl Status {
+    /// Returns the survey's commands. Migrations come first, so that the map shows the result of a finished one.
+    pub(super) fn query(dialect: Option<Servers>) -> Pipeline {
+        let migrations = match dialect {
+            Some(Servers::Redis) => Pipeline::of(&["CLUSTER", "MIGRATION", "STATUS", "ALL"]),
+            Some(Servers::Valkey) => Pipeline::of(&["CLUSTER", "GETSLOTMIGRATIONS"]),
+            None => Pipeline::default(),
+        };
+        migrations
+            .and(&["CLIENT", "INFO"])
+            .and(&["CONFIG", "GET", "cluster-node-timeout"])
+            .and(&["INFO"])
+            .and(&["CLUSTER", "INFO"])
+            .and(&["CLUSTER", "NODES"])
+    }
+
+    pub(super) fn parse(peer: Peer, replies: &[Value]) -> Result<Self, Obstacle> {
+        let invalid = |reason: String| Obstacle::new(&peer.address, Cause::Refused(reason));
+        let [migrations @ .., client, timeout, info, cluster_info, nodes] = replies else {
+            return Err(invalid("too few replies".into()));
+        };
+        require_success(&peer.address, &replies[replies.len() - 3..])?;
+        let nodes = text(nodes);
+        let map = SlotMap::from_nodes(nodes.as_bytes(), &peer.address).map_err(|error| invalid(error.to_string()))?;
+        let me = map.nodes().iter().find(|node| node.myself).cloned();
+        let me = me.ok_or_else(|| invalid("its CLUSTER NODES has no line with myself".into()))?;
+        let ranges = map.ranges();
+        let is_mine = |range: &&SlotRange| map.node_for_slot(*range.slots.start()).is_some_and(|node| node.myself);
+        let mut open = Vec::from_iter(map.open_slots().iter().map(|open| open.slot).zip(0..));
+        open.shared_sort();
+        let timeout = timeout.items().last().and_then(|value| text(value).parse::<u32>().ok());
+        let local = text(client);
+        let local = local
+            .split(' ')
+            .find_map(|word| Address::parse(word.strip_prefix("laddr=")?));
+        let migrations = migrations.first().filter(|reply| !reply.is_error());
+        let mut status = Self {
+            slots: ranges
+                .iter()
+                .filter(is_mine)
+                .flat_map(|range| range.slots.clone())
+                .collect(),
+            is_meeting: nodes.contains(" handshake "),
+            node_timeout_ms: timeout.map_or(DEFAULT_NODE_TIMEOUT_MS, u64::from),
+            local_ip: local.map(|address| address.host),
+            dialect: None,
+            migrations: migrations.map(|reply| reply.items().iter().map(Migration::parse).collect()),
+            info: [text(cluster_info), text(info)].join("\n"),
+            peer,
+            map,
+            ranges,
+            me,
+            open,
+        };
+        status.dialect = match status.info("cluster_slot_migration_active_tasks") {
+            "" => (status.number("valkey_version") >= 9).then_some(Servers::Valkey),
+            _ => Some(Servers::Redis),
+        };
+        Ok(status)
+    }
+
+    pub(super) fn id(&self) -> &str {
+        &self.me.id
+    }
+
+    pub(super) fn address(&self) -> &Address {
+        &self.peer.address
+    }
+
+    pub(super) fn is_primary(&self) -> bool {
+        self.me.role == NodeRole::Primary
+    }
+
+    /// Returns whether it knows no other node.
+    pub(super) fn is_alone(&self) -> bool {
+        self.map.nodes().len() == 1
+    }
+
+    /// Returns the ID of its shard's primary, which may be its own.
+    pub(super) fn primary(&self) -> Option<&str> {
+        let shard = self.map.shard_of_node(self.map.find_id(self.id())?)?;
+        Some(&self.map.node(self.map.shards().get(usize::from(shard))?.primary?)?.id)
+    }
+
+    /// Returns its line about a node.
+    pub(super) fn view_of(&self, id: &str) -> Option<&ClusterNode> {
+        self.map.node(self.map.find_id(id)?)
+    }
+
+    /// Returns the other side of a slot that it is migrating or importing.
+    pub(super) fn open_to(&self, slot: u16, way: OpenWay) -> Option<&str> {
+        let at = self.open.binary_search_by_key(&slot, |(slot, _)| *slot).ok()?;
+        let open = self.map.open_slots().get(self.open[at].1)?;
+        (open.way == way).then_some(&open.peer)
+    }
+
+    /// Returns a field of `INFO` or `CLUSTER INFO`, which is empty if it is missing.
+    pub(super) fn info(&self, name: &str) -> &str {
+        let value = self
+            .info
+            .lines()
+            .find_map(|line| line.strip_prefix(name)?.strip_prefix(':'));
+        value.unwrap_or_default()
+    }
+
+    /// Returns a numeric field or a major version, or 0.
+    pub(super) fn number(&self, name: &str) -> u64 {
+        let digits = self.info(name).split('.').next();
+        digits.and_then(|digits| digits.parse().ok()).unwrap_or(0)
+    }
+
+    pub(super) fn databases(&self) -> Vec<(u32, u64)> {
+        databases(&self.info)
+    }
+
+    pub(super) fn keys(&self) -> u64 {
+        self.databases()
+            .iter()
+            .fold(0, |sum, (_, keys)| sum.saturating_add(*keys))
+    }
+
+    pub(super) fn running_migration(&self) -> Option<&Migration> {
+        // Redis retries a failed import for ever, and counts it as active meanwhile.
+        let is_active = self.number("cluster_slot_migration_active_tasks") > 0;
+        let mut migrations = self.migrations.iter().flatten();
+        migrations.find(|migration| is_active || !FINAL_STATES.contains(&&*migration.state))
+    }
+}
+
+impl fmt::Display for Status {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.address().fmt(f)
+    }
+}
+
+impl Migration {
+    fn parse(entry: &Value) -> Self {
+        let value = |name| field(entry, name).map(text).unwrap_or_default();
+        Self {
+            id: value("id"),
+            state: value("state"),
+            error: value("last_error") + &value("message"),
+        }
+    }
+}
+
+/// Returns the number and the key count of each database that `INFO` lists. It omits the empty ones.
+pub(super) fn databases(info: &str) -> Vec<(u32, u64)> {
+    let parse = |line: &str| {
+        let (database, rest) = line.strip_prefix("db")?.split_once(":keys=")?;
+        Some((database.parse().ok()?, rest.split(',').next()?.parse().ok()?))
+    };
+    info.lines().filter_map(parse).collect()
+}

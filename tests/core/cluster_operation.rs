@@ -1,0 +1,131 @@
+//! The operation's handling of its inputs. Storms and live tests cover its work on clusters.
+
+use quorate::cluster::Address;
+use quorate::cluster::operation::{Config, Error, Goal, Operation, Output, Report};
+use quorate::resp::RequestDecoder;
+
+fn config() -> Config {
+    let mut config = Config::new(vec![Address::new("a", 1)]);
+    (config.password, config.timeout_ms) = (Some("secret".into()), 2_000);
+    config
+}
+
+/// Runs an operation against servers whose replies arrive one byte at a time, a millisecond after each pipeline.
+fn run(goal: Goal, mut answer: impl FnMut(&str, &str) -> String) -> Result<Report, Error> {
+    let (mut operation, mut hosts, mut now) = (Operation::new(config(), goal, 0)?, vec![String::new()], 0);
+    loop {
+        match operation.poll() {
+            Some(Output::Connect { node, .. }) => hosts.push(node.host),
+            Some(Output::Send { link, bytes }) => {
+                let mut requests = RequestDecoder::default();
+                requests.feed(&bytes);
+                now += 1;
+                while let Some(request) = requests.poll().unwrap() {
+                    let command = Vec::from_iter(request.args().map(String::from_utf8_lossy)).join(" ");
+                    answer(&hosts[link as usize], &command)
+                        .bytes()
+                        .for_each(|byte| operation.received(link, &[byte], now));
+                }
+            }
+            Some(Output::Done { report }) => return Ok(report),
+            Some(Output::Failed { error }) => return Err(error),
+            Some(_) => assert!(!format!("{operation:?}").contains("secret")),
+            None => {
+                now = operation.next_tick_ms().expect("a timer until the end");
+                operation.tick(now);
+            }
+        }
+    }
+}
+
+/// Two primaries that accept every command and never change. Slot 0 always has a key.
+fn frozen_cluster(host: &str, command: &str) -> String {
+    let nodes = "a a:1@2 master - 0 0 1 connected 0-99\nb b:1@2 master - 0 0 2 connected 100-16383";
+    let text = match command {
+        "CLUSTER NODES" => nodes.replace(&format!("{host}:1@2 "), &format!("{host}:1@2 myself,")),
+        "CLUSTER INFO" => "cluster_state:ok".into(),
+        _ if command.starts_with("CLUSTER GETKEYSINSLOT 0") => return "*1\r\n$0\r\n\r\n".into(),
+        _ => "NOKEY".into(),
+    };
+    format!("${}\r\n{text}\r\n", text.len())
+}
+
+fn move_slot(slot: u16) -> Goal {
+    Goal::MoveSlots {
+        slots: vec![slot],
+        to: "b:1".into(),
+    }
+}
+
+#[test]
+fn invalid_goals_are_refused_before_any_connection() {
+    for (goal, code) in [
+        (move_slot(16_384), "invalid_config"),
+        (Goal::Create { replicas: 0 }, "too_few_primaries"),
+        (
+            Goal::Rebalance {
+                weights: vec![("a".into(), f32::NAN)],
+            },
+            "invalid_weight",
+        ),
+    ] {
+        assert_eq!(Operation::new(config(), goal, 0).unwrap_err().code(), code);
+    }
+}
+
+#[test]
+fn steps_without_an_effect_end_in_a_timeout() {
+    assert_eq!(run(Goal::Check, frozen_cluster), Ok(Report::default()));
+    for slot in [0, 1] {
+        assert_eq!(run(move_slot(slot), frozen_cluster).unwrap_err().code(), "timed_out");
+    }
+}
+
+#[test]
+fn a_silent_or_foreign_server_is_named() {
+    for reply in ["", "HTTP/1.1 400\r\n"] {
+        let answer = |host: &str, command: &str| {
+            if host == "b" {
+                reply.into()
+            } else {
+                frozen_cluster(host, command)
+            }
+        };
+        let error = run(Goal::Fix, answer).unwrap_err();
+        assert_eq!(
+            (error.code(), error.node),
+            ("node_unreachable", Some(Address::new("b", 1)))
+        );
+    }
+}
+
+#[test]
+fn an_error_that_echoes_the_password_is_cut() {
+    let error = run(move_slot(0), |host, command| match command.strip_prefix("MIGRATE") {
+        Some(rest) => format!("-ERR unknown command 'MIGRATE', with args beginning with:{rest}\r\n"),
+        None => frozen_cluster(host, command),
+    });
+    assert_eq!(error.unwrap_err().to_string(), "a:1: ERR unknown command 'MIGRATE'");
+}
+
+#[test]
+fn a_reply_of_the_wrong_type_at_any_point_causes_no_panic() {
+    for reply in [
+        ":-1\r\n",
+        "*0\r\n",
+        "$-1\r\n",
+        "-BUSYKEY\r\n",
+        "*2\r\n*0\r\n:1\r\n",
+        "+a\r\n+b\r\n",
+    ] {
+        for wrong in 0..40 {
+            let mut count = 0..;
+            let result = run(move_slot(0), |host, command| match count.next().unwrap() {
+                number if number == wrong => reply.into(),
+                60.. => "-NOAUTH\r\n".into(),
+                _ => frozen_cluster(host, command),
+            });
+            assert_eq!(result.unwrap_err().code(), "refused");
+        }
+    }
+}
