@@ -359,6 +359,10 @@ mod tests {
                 alloc::format!("{:?}", simulated.clients[&None]),
                 alloc::format!("{real:?}")
             );
+            let mut old = Config::default();
+            old.set("rules", "3").unwrap();
+            let old = WholeClient::new(1, &old, simulated.config.servers.clone());
+            assert_ne!(alloc::format!("{:?}", old.clients[&None]), alloc::format!("{real:?}"));
         }
     }
 }

@@ -647,4 +647,14 @@ mod tests {
         };
         assert_eq!(simulated, real);
     }
+
+    #[test]
+    fn a_sentinel_has_a_drivers_defaults_with_the_worlds_address_and_timeouts() {
+        let simulated = SentinelMachine::new(4, &Config::default(), &SentinelConfig::default()).core_config();
+        let mut master = MasterConfig::new(&group_name(0), &host(1), SERVER_PORT, 2);
+        (master.down_after, master.failover_timeout) = (3_000, 10_000);
+        let mut real = CoreConfig::new(&simulated.id, simulated.seed);
+        (real.ip, real.masters) = (host(4), Vec::from([master]));
+        assert_eq!(simulated, real);
+    }
 }
