@@ -47,5 +47,7 @@ if __name__ == "__main__":
         report = operation.run(args.seeds.split(","), goal, password=password, dry_run=args.dry_run, force=args.force)
     except (operation.OperationError, ValueError) as error:
         sys.exit(f"admin.py: {error}")
+    except KeyboardInterrupt:
+        sys.exit("admin.py: interrupted; run it again to finish")
     print("\n".join([*report.changes, *report.problems]) or "ok")
     sys.exit(goal == operation.Check() and bool(report.problems))

@@ -435,6 +435,10 @@ def test_what_is_shown_is_of_the_types_that_say_so() -> None:
         all_shown(world)
         world.seek(world.now // 2)
         all_shown(world)
+    world = World("cluster")
+    world.act("move-slot 0 2")
+    assert world.until("open 2 != none")
+    all_shown(world)
     # Servers of these worlds have no disk to wait for.
     seen.update({("ServerView", "durable_at"), ("MemberView", "durable_at")})
     # Members of etcd show what any node of Raft does.

@@ -61,8 +61,7 @@
  *     quorate_cluster_operation_received - Call this with the bytes that a connection has received.
  *     quorate_cluster_operation_closed - Call this when a connection is lost or could not be opened.
  *     quorate_cluster_operation_tick - Runs the timers.
- *     quorate_cluster_operation_stop - Ends the operation with QUORATE_ERR_STOPPED, after the batch of slots that is
- *         moving.
+ *     quorate_cluster_operation_stop - Ends the operation with QUORATE_ERR_STOPPED, once no slot is half moved.
  *     quorate_cluster_operation_poll - Writes the next output to `output`.
  *     quorate_cluster_operation_next_tick - Writes the time of the next quorate_cluster_operation_tick to `at`.
  *
@@ -2392,8 +2391,8 @@ enum quorate_status quorate_cluster_operation_config_init(struct quorate_cluster
  * Starts an operation. Times are in milliseconds, on a clock that never goes back. It copies `config` and `goal`,
  * and writes the handle to `operation`. Free that with quorate_cluster_operation_free.
  *
- * Returns QUORATE_ERR_INVALID_ARGUMENT if the goal's fields do not fit its kind. For another error in the settings
- * or the goal, the reason is written to the `cap` bytes of `error`, NUL-terminated, unless that is NULL.
+ * Returns QUORATE_ERR_INVALID_CONFIG or a planning error for invalid settings or an invalid goal. Unless `error` is
+ * NULL, the reason is then written to its `cap` bytes, NUL-terminated.
  */
 enum quorate_status quorate_cluster_operation_new(const struct quorate_cluster_operation_config *config,
                                                   const struct quorate_cluster_goal *goal,
@@ -2426,7 +2425,7 @@ enum quorate_status quorate_cluster_operation_closed(struct quorate_cluster_oper
 enum quorate_status quorate_cluster_operation_tick(struct quorate_cluster_operation *operation, uint64_t now);
 
 /**
- * Ends the operation with QUORATE_ERR_STOPPED, after the batch of slots that is moving. Keep driving it until then.
+ * Ends the operation with QUORATE_ERR_STOPPED, once no slot is half moved. Keep driving it until then.
  */
 enum quorate_status quorate_cluster_operation_stop(struct quorate_cluster_operation *operation);
 

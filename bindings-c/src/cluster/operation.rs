@@ -4,7 +4,7 @@ use core::ffi::c_char;
 use core::ptr::null;
 
 use quorate::cluster::Address;
-use quorate::cluster::operation::{Config, Error, Goal, Operation, Output};
+use quorate::cluster::operation::{Cause, Config, Error, Goal, Operation, Output};
 
 use super::address::quorate_cluster_address;
 use super::planning::quorate_cluster_weight;
@@ -255,8 +255,8 @@ pub unsafe extern "C" fn quorate_cluster_operation_config_init(
 /// {@core cluster::operation::Operation::new} It copies `config` and `goal`, and writes the handle to `operation`. Free
 /// that with quorate_cluster_operation_free.
 ///
-/// Returns QUORATE_ERR_INVALID_ARGUMENT if the goal's fields do not fit its kind. For another error in the settings or
-/// the goal, the reason is written to the `cap` bytes of `error`, NUL-terminated, unless that is NULL.
+/// Returns QUORATE_ERR_INVALID_CONFIG or a planning error for invalid settings or an invalid goal. Unless `error` is
+/// NULL, the reason is then written to its `cap` bytes, NUL-terminated.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_operation_new(
     config: *const quorate_cluster_operation_config,
@@ -276,7 +276,13 @@ pub unsafe extern "C" fn quorate_cluster_operation_new(
             config.password = read_optional(given.password)?.map(String::from);
             (config.timeout_ms, config.keys_per_migrate) = (given.timeout_ms, given.keys_per_migrate);
             (config.dry_run, config.force, config.atomic) = (given.dry_run != 0, given.force != 0, given.atomic != 0);
-            Ok(Operation::new(config, required(goal)?.to_core()?, now))
+            match required(goal)?.to_core() {
+                Err(QUORATE_ERR_INVALID_ARGUMENT) => Ok(Err(Cause::InvalidConfig(
+                    "the goal's fields do not fit its kind".into(),
+                )
+                .into())),
+                goal => Ok(Operation::new(config, goal?, now)),
+            }
         })
     })
 }
@@ -322,7 +328,7 @@ pub unsafe extern "C" fn quorate_cluster_operation_tick(
     boundary::status(|| unsafe { update(operation, |operation| operation.tick(now)) })
 }
 
-/// Ends the operation with QUORATE_ERR_STOPPED, after the batch of slots that is moving. Keep driving it until then.
+/// Ends the operation with QUORATE_ERR_STOPPED, once no slot is half moved. Keep driving it until then.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_cluster_operation_stop(operation: *mut quorate_cluster_operation) -> quorate_status {
     // SAFETY: the header requires that `operation` is NULL or a live handle.

@@ -657,8 +657,7 @@ class ClusterOperation:
         """
     def stop(self, /) -> None:
         """
-        Ends the operation with the error ``stopped``, after the batch of slots that is moving. Keep driving it until
-        then.
+        Ends the operation with the error ``stopped``, once no slot is half moved. Keep driving it until then.
         """
     def tick(self, /, now: SupportsIndex) -> None:
         """

@@ -101,8 +101,7 @@ impl ClusterOperation {
         Ok(())
     }
 
-    /// Ends the operation with the error ``stopped``, after the batch of slots that is moving. Keep driving it until
-    /// then.
+    /// Ends the operation with the error ``stopped``, once no slot is half moved. Keep driving it until then.
     fn stop(&self, py: Python<'_>) -> PyResult<()> {
         self.0.lock(py)?.stop();
         Ok(())

@@ -85,7 +85,7 @@ def test_a_cluster_grows_and_shrinks_under_writes(group):
             planned = run(seed, goal, dry_run=True)
             assert (counts(group), len(group.members[0].view().nodes)) == before
             report = run(seed, goal, progress=progress.append)
-            assert (report.moves, report.changes[0], report.problems) == (planned.moves, planned.changes[0], [])
+            assert (report.moves, report.changes, report.problems) == (planned.moves, planned.changes, [])
             assert new.tell("FCALL", "one", 0) == 1
         assert (counts(group), progress[-1].done, progress[-1].total) == ([4_096] * 4 + [0], 4_096, 4_096)
         assert [run(seed, goal).changes for goal in goals] == [[]] * 3
@@ -246,7 +246,8 @@ def test_a_full_target_ends_a_move_and_only_slots_with_moved_keys_stay_open(grou
         drive(source.address, MoveSlots(range(4), target.id), fill, atomic=False, keys_per_migrate=2)
     assert (raised.value.code, raised.value.node, ledger.missing()) == ("refused", target.address, [])
     run(source.address, Fix(), force=True)
-    assert (source.tell("DBSIZE"), run(source.address, Check()).problems) == (16, [])
+    assert source.tell("DBSIZE") == 16
+    assert run(source.address, Check()).problems == [f"{target.address}: has reached its maxmemory"]
 
 
 def test_a_stop_or_an_interrupt_leaves_no_slot_open(group):
@@ -272,6 +273,69 @@ def test_an_atomic_migration_is_repeated_after_a_restart(group, server, side):
     assert (source.tell("DBSIZE"), target.tell("EXISTS", *ledger.keys)) == (0, 10)
 
 
+@pytest.mark.parametrize("cause", ["NOREPLICAS", "MISCONF", "OOM"])
+def test_a_receiver_that_refuses_writes_gets_no_slot(replicated, cause):
+    source, target, ledger = replicated.owner(5), replicated.owner(12_000), Ledger(replicated, [5])
+    ledger.write(3)
+    settings = {"NOREPLICAS": ("min-replicas-to-write", 2), "MISCONF": ("save", "999 1"), "OOM": ("maxmemory", 1)}
+    target.tell("CONFIG", "SET", *settings[cause])
+    if cause == "MISCONF":
+        (target.folder / "dump.rdb").mkdir()
+        target.tell("BGSAVE")
+        eventually("the save has failed", lambda: target.call("PING") != b"PONG")
+    is_valkey_import = cause == "NOREPLICAS" and "valkey_version" in target.tell("INFO")
+    error = failure(source.address, MoveSlots([5], target.id), timeout_ms=4_000, atomic=not is_valkey_import)
+    assert (error.code, error.node, error.open_slots, cause in str(error)) == ("refused", target.address, [], True)
+    assert source.tell("EXISTS", *ledger.keys) == 3
+
+
+@pytest.mark.server("Redis server v=8")
+def test_redis_does_not_import_atomically_without_restore(group):
+    source, _, target = group.members
+    source.tell("HSET", tag_for_slot(5), "field", "kept")
+    target.kill()
+    target.command += ["--rename-command", "RESTORE", "OTHER"]
+    target.start()
+    assert "has renamed" in run(source.address, MoveSlots([5], target.id)).problems[0]
+    assert target.tell("HGET", tag_for_slot(5), "field") == b"kept"
+
+
+@pytest.mark.server("Redis server v=8")
+def test_an_unforeseen_error_in_an_import_is_reported(group):
+    source, _, target = group.members
+    Ledger(group, [5]).write()
+    refuse = once("IMPORT", lambda: target.tell("CONFIG", "SET", "min-replicas-to-write", 1))
+    with pytest.raises(OperationError, match="refused imported commands"):
+        drive(source.address, MoveSlots([5], target.id), refuse)
+
+
+@pytest.mark.parametrize("server", ATOMIC)
+def test_a_stop_or_a_timeout_cancels_an_atomic_migration(group, server):
+    (source, _, target), stop = group.members, threading.Event()
+    Ledger(group, [5]).write()
+    target.tell("CLIENT", "PAUSE", 20_000, "WRITE")
+    if server == "Valkey":
+        threading.Timer(2, stop.set).start()
+    error = failure(source.address, MoveSlots([5], target.id), timeout_ms=2_000, stop=stop)
+    target.tell("CLIENT", "UNPAUSE")
+    run(source.address, Fix())
+    assert (error.code, group.owner(5)) == ("stopped" if server == "Valkey" else "timed_out", source)
+
+
+def test_force_does_not_give_up_keys_that_a_replica_has(group):
+    source, new, replica, ledger = group.members[0], group.add_primary(), group.start_member(), Ledger(group, [7])
+    run(source.address, AddNode(replica.address, new.id))
+    replica.tell("CONFIG", "SET", "cluster-replica-no-failover", "yes")
+    ledger.write()
+    half_move(source, new, 7, ledger.keys)
+    synchronize(new, replica)
+    new.kill()
+    eventually("it is down", lambda: "TAKEOVER" in str(failure(source.address, Fix(), force=True, timeout_ms=500)))
+    replica.tell("CLUSTER", "FAILOVER", "TAKEOVER")
+    run(source.address, Fix())
+    assert ledger.missing() == []
+
+
 @pytest.mark.server("Valkey")
 @pytest.mark.parametrize("atomic", [False, True])
 def test_keys_of_all_databases_move(tmp_path, atomic):
@@ -281,6 +345,9 @@ def test_keys_of_all_databases_move(tmp_path, atomic):
             source.tell_in(database, "SET", tag_for_slot(0), database)
         run(source.address, MoveSlots(range(300), target.id), atomic=atomic)
         assert [target.tell_in(database, "GET", tag_for_slot(0)) for database in (0, 3, 15)] == [b"0", b"3", b"15"]
+        small = group.add_primary()
+        assert "out of range" in str(failure(source.address, MoveSlots([0], small.id), atomic=atomic))
+        assert small.tell("DBSIZE") == 0
 
 
 def test_a_login_tls_and_own_bus_ports(tmp_path, capsys):

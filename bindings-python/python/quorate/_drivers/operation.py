@@ -43,7 +43,7 @@ def run(
     - `seeds`: one or more addresses, or a URL with addresses and a login.
     - `tls`: a context, or true for the system's certificates. `tls_name` is then the name to verify on all nodes.
     - `progress`: a function that gets each `Progress`, or whether to show a bar. A terminal gets one by default.
-    - `stop`: setting this event ends the operation after the batch of slots that is moving. So does Ctrl-C, or an
+    - `stop`: setting this event ends the operation once no slot is half moved. So does Ctrl-C, or an
       exception from `progress`; a second one ends it at once.
 
     The other arguments are those of `Operation`.

@@ -202,7 +202,7 @@ fn others(slots: &SlotSet) -> impl Iterator<Item = u16> {
     (0..SLOTS).filter(|slot| !slots.contains(*slot))
 }
 
-fn numbers(replies: &[Value]) -> impl DoubleEndedIterator<Item = u64> {
+pub(super) fn numbers(replies: &[Value]) -> impl DoubleEndedIterator<Item = u64> {
     replies.iter().map(|reply| match reply {
         Value::Integer(number) => number.unsigned_abs(),
         _ => 0,

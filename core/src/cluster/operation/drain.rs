@@ -12,6 +12,7 @@ use super::status::{Status, databases};
 use super::task::{Kind, Task};
 use crate::cluster::{Address, key_slot, tag_for_slot};
 use crate::hash::StateHasher;
+use crate::host::is_ip;
 use crate::resp::{Bytes, Value};
 
 /// The size at which a `MIGRATE` aims. Both nodes serve no client while it runs.
@@ -78,15 +79,18 @@ impl Planner {
     pub(super) fn drain(&mut self, from: &Status, to: &Status, slots: &[u16]) {
         let is_from_owner = slots.iter().any(|slot| from.slots.binary_search(slot).is_ok());
         let (owner, importer) = if is_from_owner { (from, to) } else { (to, from) };
-        let key_size = (from.number("used_memory_dataset") / from.keys().max(1)).max(1);
         let listed = from.view_of(to.id()).and_then(|line| line.address.as_ref());
         let drain = Drain {
             from: from.peer.clone(),
-            to: listed.unwrap_or(to.address()).clone(),
+            to: listed
+                .filter(|address| is_ip(&address.host))
+                .unwrap_or(to.address())
+                .clone(),
             owner: owner.peer.clone(),
             importer: importer.peer.clone(),
             database: 0,
-            keys_per_migrate: (BYTES_PER_MIGRATE / key_size).clamp(1, self.config.keys_per_migrate.into()) as usize,
+            keys_per_migrate: (BYTES_PER_MIGRATE / from.key_size()).clamp(1, self.config.keys_per_migrate.into())
+                as usize,
         };
         let query = Pipeline::of(&["INFO", "keyspace"]);
         self.tasks

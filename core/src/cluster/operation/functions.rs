@@ -61,7 +61,7 @@ impl Planner {
                 None => {
                     self.note_change(format!("copy the function library {title} to {node}"));
                     let load = Pipeline::default().and_bytes(&["FUNCTION", "LOAD"], &[code(library)]);
-                    loads.push(Task::new(peer, load, Kind::Command));
+                    loads.extend((!self.is_read_only()).then(|| Task::new(peer, load, Kind::Command)));
                 }
             }
         }

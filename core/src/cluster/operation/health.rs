@@ -129,7 +129,7 @@ pub(super) fn primary_down(node: &ClusterNode, consequence: &str) -> Obstacle {
     }
 }
 
-/// Describes the members that are known to be down, and the replicas that have lost their primaries.
+/// Describes the members that are known to be down, the replicas that have lost their primaries, and full primaries.
 pub(super) fn outages(survey: &Survey) -> Vec<String> {
     let down = survey.absent.iter().filter_map(|node| match &node.address {
         Some(_) if node.health == Health::Online => None,
@@ -140,6 +140,9 @@ pub(super) fn outages(survey: &Survey) -> Vec<String> {
         .nodes
         .iter()
         .filter(|node| node.info("master_link_status") == "down");
-    down.chain(unlinked.map(|node| format!("{node}: is not synchronized with its primary")))
+    let unlinked = unlinked.map(|node| format!("{node}: is not synchronized with its primary"));
+    let full = survey.primaries().filter(|node| node.free_memory() == Some(0));
+    down.chain(unlinked)
+        .chain(full.map(|node| format!("{node}: has reached its maxmemory")))
         .collect()
 }

@@ -91,7 +91,7 @@ impl Operation {
         self.advance(now);
     }
 
-    /// Ends the operation with the error `stopped`, after the batch of slots that is moving. Keep driving it until then.
+    /// Ends the operation with the error `stopped`, once no slot is half moved. Keep driving it until then.
     pub fn stop(&mut self) {
         self.is_stopping = true;
     }
@@ -155,8 +155,15 @@ impl Operation {
         self.planner.has_progressed |= arrived > self.slots_moved;
         self.slots_moved = self.slots_moved.max(arrived);
         self.phase = Phase::Working(None);
-        if self.is_stopping && self.planner.drained.is_none() && health::migrations(survey).is_empty() {
+        if self.is_stopping && self.planner.drained.is_none() {
             self.decision = Err(Cause::Stopped.into());
+            if let (Err(running), [_, ..]) = (
+                health::require(health::migrations(survey)),
+                &self.planner.attempts.slots[..],
+            ) {
+                survey.primaries().for_each(|node| self.planner.cancel_migration(node));
+                self.decision = Err(running);
+            }
         } else if self.is_survey_fresh() || self.planner.is_read_only() || self.is_overdue(Wait::UntilTimeout) {
             self.decision = self.planner.decide(survey);
             if matches!(self.decision, Ok(false)) {
@@ -172,7 +179,7 @@ impl Operation {
     fn work(&mut self) {
         let now = self.planner.now;
         if core::mem::take(&mut self.planner.has_progressed) {
-            (self.last_progress, self.waiting_since) = (now, None);
+            (self.last_progress, self.waiting_since, self.planner.last_failure) = (now, None, None);
         }
         let Some(task) = self.planner.tasks.pop_front() else {
             return match core::mem::replace(&mut self.decision, Ok(false)) {
@@ -181,14 +188,14 @@ impl Operation {
                     let report = core::mem::take(&mut self.planner.report);
                     self.end(Output::Done { report });
                 }
-                Ok(false) if self.is_overdue(Wait::UntilTimeout) => self.fail(self.stalled().into()),
+                Ok(false) if self.is_overdue(Wait::UntilTimeout) => self.wait(self.stalled()),
                 Ok(false) => self.start_survey(),
                 Err(obstacle) => self.wait(obstacle),
             };
         };
-        let cause = match task.kind {
+        let obstacle = match task.kind {
             Kind::Claim if !self.is_survey_fresh() => {
-                Cause::Unsettled("the nodes answer too slowly for a safe handover".into())
+                Obstacle::unsettled(&task.peer.address, "the nodes answer too slowly for a safe handover")
             }
             Kind::Drain(..) if self.is_overdue(Wait::UntilTimeout) => self.stalled(),
             kind => {
@@ -198,14 +205,18 @@ impl Operation {
                 return;
             }
         };
-        self.decision = Err(self.planner.abandon_tasks(Obstacle::new(&task.peer.address, cause)));
+        self.decision = Err(self.planner.abandon_tasks(obstacle));
     }
 
-    fn stalled(&self) -> Cause {
-        Cause::Unsettled(format!(
-            "no progress in {} ms at this step: {}",
-            self.planner.config.timeout_ms, self.planner.step
-        ))
+    fn stalled(&self) -> Obstacle {
+        let Planner {
+            config,
+            step,
+            last_failure,
+            ..
+        } = &self.planner;
+        let reason = format!("no progress in {} ms at this step: {step}", config.timeout_ms);
+        last_failure.clone().unwrap_or_else(|| Cause::Unsettled(reason).into())
     }
 
     fn is_overdue(&self, wait: Wait) -> bool {
@@ -226,7 +237,7 @@ impl Operation {
             false => Wait::Briefly,
         };
         if self.is_overdue(obstacle.wait.min(limit)) {
-            return self.fail(obstacle);
+            return self.give_up(obstacle);
         }
         let now = self.planner.now;
         let waited = now - *self.waiting_since.get_or_insert(now);
@@ -239,6 +250,20 @@ impl Operation {
         }
         let until = now.saturating_add((waited / 8).clamp(2, MAX_PAUSE_MS));
         self.phase = Phase::Paused { until };
+    }
+
+    /// Fails, after closing the slots that a receiver has refused, or cancelling the atomic migration.
+    fn give_up(&mut self, obstacle: Obstacle) {
+        let is_migrating = !self.planner.attempts.slots.is_empty();
+        let is_refused = matches!(obstacle.cause, Cause::Refused(_))
+            && self.planner.last_failure.is_some()
+            && !self.planner.opened.is_empty();
+        if self.planner.refusal.is_some() || self.is_stopping || !(is_migrating || is_refused) {
+            return self.fail(obstacle);
+        }
+        (self.is_stopping, self.last_progress) = (!is_refused, self.planner.now);
+        self.planner.refusal = Some(obstacle.waiting(Wait::Never));
+        self.start_survey();
     }
 
     fn report_progress(&mut self, text: String) {

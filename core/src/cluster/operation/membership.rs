@@ -87,6 +87,9 @@ impl Planner {
         replica_of: Option<&str>,
     ) -> Result<bool, Obstacle> {
         let node = survey.at(address)?;
+        if replica_of.is_some_and(|name| survey.resolve(name).is_ok_and(|id| id == node.id())) {
+            return Err(Obstacle::invalid(address, "cannot be its own replica"));
+        }
         let primary = replica_of
             .map(|name| self.primary_for(survey, survey.resolve(name)?))
             .transpose()?;
@@ -108,21 +111,20 @@ impl Planner {
                 None => format!("add {address} as a primary"),
             });
         }
-        if self.is_read_only() {
-            return Ok(true);
-        }
         let others = Vec::from_iter(survey.nodes.iter().filter(|other| other.id() != node.id()));
-        self.join(survey, node, &others)?;
-        if let Some(primary) = primary.filter(|primary| primary.id() != node.id()) {
-            self.attach(node, primary)?;
-        }
-        health::require(health::members(survey))?;
-        if survey.unowned().is_empty() {
-            health::require(health::serving(survey))?;
+        if !self.is_read_only() {
+            self.join(survey, node, &others)?;
+            if let Some(primary) = primary.filter(|primary| primary.id() != node.id()) {
+                self.attach(node, primary)?;
+            }
+            health::require(health::members(survey))?;
+            if survey.unowned().is_empty() {
+                health::require(health::serving(survey))?;
+            }
         }
         for other in others
             .iter()
-            .filter(|other| node.is_primary() && !other.slots.is_empty())
+            .filter(|other| primary.is_none() && !other.slots.is_empty())
         {
             self.copy_functions(other, node);
         }

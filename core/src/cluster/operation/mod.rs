@@ -19,6 +19,7 @@
 //! # Ok::<(), quorate::cluster::operation::Error>(())
 //! ```
 
+mod atomic;
 mod census;
 mod config;
 mod connections;

@@ -35,7 +35,10 @@ impl Planner {
         match self.refusal.clone() {
             Some(_) if self.goal == Goal::Fix && survey.open_slots().next().is_none() => return Ok(true),
             Some(refusal) => return Err(refusal),
-            None if self.plan.is_none() => self.adopt(survey, self.choose(survey)?),
+            None if self.plan.is_none() => {
+                let moves = self.choose(survey)?;
+                self.adopt(survey, moves);
+            }
             None => {}
         }
         for Assignment { to, slots } in self.plan.iter().flatten().filter(|_| !self.is_read_only()) {
@@ -90,6 +93,9 @@ impl Planner {
             let slots = Vec::from_iter(group.iter().map(|one| one.slot));
             if let (Some(from), Some(to)) = (survey.node(&from), survey.node(&to)) {
                 self.note_change(format!("move {} from {from} to {to}", describe(&slots)));
+                if self.is_read_only() {
+                    self.copy_functions(from, to);
+                }
             }
             plan.push(Assignment { to, slots });
         }
@@ -97,7 +103,7 @@ impl Planner {
         self.report.moves.extend(moves);
     }
 
-    fn choose(&self, survey: &Survey) -> Result<Vec<SlotMove>, Obstacle> {
+    fn choose(&mut self, survey: &Survey) -> Result<Vec<SlotMove>, Obstacle> {
         let primary = |name: &str| self.primary_for(survey, survey.resolve(name)?);
         match &self.goal {
             Goal::MoveSlots { slots, to } => {
@@ -113,7 +119,7 @@ impl Planner {
                     count => Ok(planning::reshard(&claims(survey), count, to.id(), &[])?),
                 }
             }
-            Goal::Rebalance { weights } => self.rebalance(survey, weights),
+            Goal::Rebalance { weights } => self.rebalance(survey, &weights.clone()),
             _ => match self.leaving.as_ref().and_then(|id| survey.node(id)) {
                 Some(node) if !node.slots.is_empty() => evacuate(survey, node),
                 _ => Ok(Vec::new()),
@@ -121,7 +127,7 @@ impl Planner {
         }
     }
 
-    fn rebalance(&self, survey: &Survey, named: &[(String, f32)]) -> Result<Vec<SlotMove>, Obstacle> {
+    fn rebalance(&mut self, survey: &Survey, named: &[(String, f32)]) -> Result<Vec<SlotMove>, Obstacle> {
         if let Some(node) = survey.nodes.iter().find(|node| node.is_meeting) {
             return Err(Obstacle::unsettled(node.address(), "is meeting a new node"));
         }
@@ -130,6 +136,9 @@ impl Planner {
             let id = survey.resolve(name)?;
             // An emptied primary becomes a replica of another, which must keep its slots.
             if *weight == 0.0 && survey.node(id).is_none_or(|node| !node.is_primary()) {
+                self.note_problem(format!(
+                    "{name} is no running primary, so its weight of 0 has no effect"
+                ));
                 continue;
             }
             let primary = self.primary_for(survey, id)?;

@@ -8,7 +8,7 @@ use crate::cluster::planning::PlanningError;
 use crate::resp::Value;
 
 /// Parts of the error replies that waiting does not cure. `MIGRATE` quotes its target's.
-const PERMANENT_ERRORS: [&str; 12] = [
+const PERMANENT_ERRORS: [&str; 13] = [
     "NOAUTH",
     "WRONGPASS",
     "NOPERM",
@@ -16,6 +16,7 @@ const PERMANENT_ERRORS: [&str; 12] = [
     "ERR AUTH",
     "invalid password",
     "OOM ",
+    "MISCONF",
     "unknown command",
     "cluster support disabled",
     "payload version",

@@ -6,6 +6,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::atomic::Attempts;
 use super::census::Census;
 use super::health::{self, WrongView};
 use super::moves::Assignment;
@@ -14,7 +15,7 @@ use super::output::describe;
 use super::status::{DEFAULT_NODE_TIMEOUT_MS, Status};
 use super::survey::Survey;
 use super::task::Task;
-use super::transfer::{Attempts, Drained};
+use super::transfer::Drained;
 use super::{Cause, Config, Goal, Report};
 use crate::cluster::OpenWay;
 use crate::sort::SharedSort;
@@ -45,6 +46,8 @@ pub(super) struct Planner {
     pub(super) disagreement: Option<(u64, u64)>,
     pub(super) attempts: Attempts,
     pub(super) migrate_failures: u32,
+    /// The latest failure of a task since the last progress.
+    pub(super) last_failure: Option<Obstacle>,
     /// The error that ends the operation, once it has closed the slots that it can.
     pub(super) refusal: Option<Obstacle>,
 }
@@ -69,6 +72,7 @@ impl Planner {
             disagreement: None,
             attempts: Attempts::default(),
             migrate_failures: 0,
+            last_failure: None,
             refusal: None,
         }
     }
@@ -110,7 +114,7 @@ impl Planner {
     pub(super) fn abandon_tasks(&mut self, mut obstacle: Obstacle) -> Obstacle {
         self.tasks.clear();
         (self.census, self.drained) = (None, None);
-        self.attempts.forget();
+        self.last_failure = Some(obstacle.clone());
         if obstacle.wait == Wait::Never && !self.opened.is_empty() && self.refusal.is_none() {
             self.refusal = Some(obstacle.clone());
             obstacle.wait = Wait::UntilTimeout;
@@ -147,9 +151,7 @@ impl Planner {
                 Some(node) if node.is_primary() => return Ok(node),
                 Some(node) => node.primary(),
                 None => {
-                    let successor = survey
-                        .primaries()
-                        .find(|node| former(node.id()) == Some(id) && !node.slots.is_empty());
+                    let successor = survey.primaries().find(|node| former(node.id()) == Some(id));
                     successor.map(Status::id).or(former(id))
                 }
             };

@@ -59,7 +59,7 @@ impl Planner {
     /// Returns whether the cluster is sound. If not, it has queued the next step towards that.
     pub(super) fn settle(&mut self, survey: &Survey) -> Result<bool, Obstacle> {
         if !self.is_read_only() {
-            self.cancel_failed_imports(survey);
+            self.watch_imports(survey)?;
         }
         health::require(health::members(survey))?;
         health::require(health::migrations(survey))?;
@@ -100,13 +100,9 @@ impl Planner {
             .filter_map(|slot| survey.absent_node(&listed_owner(survey, *slot)?.id));
         let mut listed = Vec::from_iter(listed);
         listed.dedup_by_key(|node| &node.id);
-        for node in &listed {
-            if let Some(replica) = survey.replicas_of(&node.id).next() {
-                let advice =
-                    format!("its replica {replica} has not replaced it; CLUSTER FAILOVER TAKEOVER forces that");
-                return Err(health::primary_down(node, &advice));
-            }
-        }
+        listed
+            .iter()
+            .try_for_each(|node| self.may_give_up(survey, node).map(drop))?;
         let is_missing =
             |node: &&ClusterNode| node.role == NodeRole::Primary && self.primary_for(survey, &node.id).is_err();
         match listed.into_iter().chain(survey.absent.iter().filter(is_missing)).next() {
@@ -116,6 +112,16 @@ impl Planner {
             )),
             _ => Ok(()),
         }
+    }
+
+    /// Returns whether the keys of a primary that is down may be given up. Fails if a replica still has them. A primary
+    /// without slots, or without a majority of others, is not failed over automatically.
+    fn may_give_up(&self, survey: &Survey, node: &ClusterNode) -> Result<bool, Obstacle> {
+        let Some(replica) = survey.replicas_of(&node.id).next() else {
+            return Ok(self.config.force);
+        };
+        let advice = format!("its replica {replica} has not replaced it; CLUSTER FAILOVER TAKEOVER forces that");
+        Err(health::primary_down(node, &advice))
     }
 
     /// Waits for all nodes to know the owners, and tells those that gossip does not convince.
@@ -131,7 +137,9 @@ impl Planner {
             let mut rivals = slots
                 .iter()
                 .filter_map(|slot| survey.absent_node(&viewer.map.node_for_slot(*slot)?.id));
-            if let Some(rival) = rivals.find(|rival| rival.config_epoch > owner.me.config_epoch && !self.config.force) {
+            if let Some(rival) = rivals.find(|rival| rival.config_epoch > owner.me.config_epoch)
+                && !self.may_give_up(survey, rival)?
+            {
                 return Err(health::primary_down(
                     rival,
                     &format!("may have taken {} from {owner}; {ADVICE}", describe(slots)),
@@ -286,7 +294,7 @@ impl Planner {
             self.primary_for(survey, id).ok().or_else(successor),
             survey.absent_node(id),
         ) {
-            (None, Some(node)) if !self.config.force && !self.config.breaks(BrokenRule::ForgetTarget) => {
+            (None, Some(node)) if !self.may_give_up(survey, node)? && !self.config.breaks(BrokenRule::ForgetTarget) => {
                 Err(health::primary_down(
                     node,
                     &format!("may have keys of slot {slot}, which was moving to it; {ADVICE}"),
@@ -322,6 +330,7 @@ impl Planner {
                 self.open_and_drain(from, to, slots);
             }
             Action::Gather => {
+                self.prepare_receiver(from, to);
                 for slots in slots.chunks(MAX_OPEN_SLOTS) {
                     // `MIGRATE` is redirected unless the slot is open.
                     self.set_slots(from, slots, &["IMPORTING", to.id()], Kind::Command);

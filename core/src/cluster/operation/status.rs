@@ -41,6 +41,7 @@ pub(super) struct Status {
 #[derive(Clone)]
 pub(super) struct Migration {
     pub(super) id: String,
+    pub(super) operation: String,
     pub(super) state: String,
     pub(super) error: String,
 }
@@ -166,6 +167,34 @@ impl Status {
             .fold(0, |sum, (_, keys)| sum.saturating_add(*keys))
     }
 
+    /// Returns the average size of its keys in bytes, at least 1.
+    pub(super) fn key_size(&self) -> u64 {
+        (self.number("used_memory_dataset") / self.keys().max(1)).max(1)
+    }
+
+    /// Returns the bytes that are left until it refuses writes, if it has such a limit.
+    pub(super) fn free_memory(&self) -> Option<u64> {
+        let limit = self.number("maxmemory");
+        (limit > 0 && self.info("maxmemory_policy") == "noeviction")
+            .then(|| limit.saturating_sub(self.number("used_memory")))
+    }
+
+    /// Returns the major and minor version of Redis.
+    pub(super) fn release(&self) -> Vec<u32> {
+        self.info("redis_version")
+            .split('.')
+            .take(2)
+            .flat_map(str::parse)
+            .collect()
+    }
+
+    /// Returns the name and version of each module.
+    pub(super) fn modules(&self) -> impl Iterator<Item = &str> {
+        self.info
+            .lines()
+            .filter_map(|line| line.strip_prefix("module:")?.split(",api=").next())
+    }
+
     pub(super) fn running_migration(&self) -> Option<&Migration> {
         // Redis retries a failed import for ever, and counts it as active meanwhile.
         let is_active = self.number("cluster_slot_migration_active_tasks") > 0;
@@ -185,6 +214,7 @@ impl Migration {
         let value = |name| field(entry, name).map(text).unwrap_or_default();
         Self {
             id: value("id"),
+            operation: value("operation"),
             state: value("state"),
             error: value("last_error") + &value("message"),
         }

@@ -244,9 +244,10 @@ impl Survey {
             .iter()
             .filter_map(|seed| match (self.at(seed), self.nodes.first()) {
                 (Err(failure), None) => Some(failure),
-                (Ok(_), None) => {
-                    Some(Obstacle::invalid(seed, "is in no cluster: it knows no slots").waiting(Wait::UntilTimeout))
-                }
+                (Ok(_), None) => Some(
+                    Obstacle::invalid(seed, "knows no slots; pass a member of the cluster as the seed")
+                        .waiting(Wait::UntilTimeout),
+                ),
                 (Ok(node), Some(member)) if self.is_foreign(node) => {
                     Some(Obstacle::invalid(seed, format!("is not in the cluster of {member}")))
                 }

@@ -3,11 +3,12 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
+use super::atomic::Preparation;
 use super::census::Count;
 use super::connections::{Peer, Pipeline};
 use super::drain::{Drain, Stage};
 use super::functions::Listing;
-use super::obstacle::{Obstacle, is_error_with, require_success, text};
+use super::obstacle::{Obstacle, is_error_with, require_success};
 use super::planner::Planner;
 use super::status::Status;
 use crate::resp::Value;
@@ -27,7 +28,7 @@ pub(super) enum Kind {
     Claim,
     /// Tells a source its slots' new owner. It may have become a replica by then.
     Release,
-    StartMigration,
+    Atomic(Preparation),
     Count(Count),
     Drain(Box<Drain>, Stage),
     Functions(Listing),
@@ -62,11 +63,10 @@ impl Planner {
 
     /// Handles a task's replies. The tasks that follow from them run before the queued ones.
     pub(super) fn complete(&mut self, peer: &Peer, kind: Kind, replies: &[Value]) -> Result<(), Obstacle> {
-        let refusal = |part| replies.iter().find(|reply| is_error_with(reply, part));
         let next = match kind {
-            Kind::Release if refusal("SETSLOT only with").is_some() => Vec::new(),
-            Kind::StartMigration if refusal("").is_some_and(|error| self.falls_back(&text(error))) => Vec::new(),
-            Kind::Command | Kind::Claim | Kind::Release | Kind::StartMigration => {
+            Kind::Release if replies.iter().any(|reply| is_error_with(reply, "SETSLOT only with")) => Vec::new(),
+            Kind::Atomic(step) => return self.prepared(peer, step, replies),
+            Kind::Command | Kind::Claim | Kind::Release => {
                 return require_success(&peer.address, replies);
             }
             Kind::Count(count) => self.counted(peer, count, replies)?,

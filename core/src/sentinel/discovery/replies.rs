@@ -66,13 +66,15 @@ fn instance(entry: &Value) -> Option<Instance> {
         _ => None,
     };
     let flags = field("flags").unwrap_or_default();
+    let link_up = field("master-link-status").is_none_or(|status| status == "ok");
+    let was_never_linked = !link_up && field("master-link-down-time").is_some_and(|time| time.starts_with('-'));
     Some(Instance {
         address: endpoint(field("ip"), field("port"))?,
         is_down: flags
             .split(',')
             .any(|flag| matches!(flag, "s_down" | "o_down" | "disconnected"))
-            || field("master-link-down-time").is_some_and(|time| time.starts_with('-')),
-        link_up: field("master-link-status").is_none_or(|status| status == "ok"),
+            || was_never_linked,
+        link_up,
     })
 }
 
