@@ -73,6 +73,7 @@ fn cluster_storms_with_rare_interleavings_recover() {
         (5_564, "two masters are demoted during an election"),
         (5_831, "an importer knows no owner, although its source is one"),
         (5_876, "a replica hears late that its master is a replica"),
+        (16_076, "votes for an abandoned election arrive late"),
     ] {
         let outcome = Storm::new(Kind::Cluster, seed).run().expect("a valid config");
         assert!(outcome.is_ok(), "{situation}: {}\n{}", outcome.text(), outcome.script);

@@ -151,6 +151,8 @@ impl Node {
         self.current_epoch = self.current_epoch.saturating_add(1);
         self.election.epoch = self.current_epoch;
         self.election.sent = true;
+        // Votes for an abandoned election may have arrived since this one was scheduled.
+        self.election.votes = 0;
         self.trace(|node| Trace::ElectionStarted {
             epoch: node.current_epoch,
             needed: node.needed_votes(),
