@@ -325,6 +325,10 @@ test("Figure 2 highlights a rule exactly when the engine's state changes as that
 test("Figure 2 shows the rules that answer a message, with the message's values", async () => {
   const page = await browser.open({ still: true });
   await press(page, "Figure 2");
+  // The panel's module loads on first use, and the steps below never yield to the network.
+  await inLab(page, async (lab) => {
+    while (!lab.renderRoot.querySelector(".applied")) await new Promise(requestAnimationFrame);
+  });
   const elected = "nodes 3;timers off;timeout 1;until leader == 1;run 100ms";
   const diverged = `${elected};partition 1 | 2 3;propose 1 x=1;timeout 2;until leader == 2;propose 2 y=1;run 100ms`;
   const behind = `${elected};partition 1 2 | 3;propose 1 x=1;run 100ms;heal`;
