@@ -81,7 +81,7 @@ def test_timeout_on_a_stopped_master(connectors, start, tmp_path):
 def test_sentinel_failover(connectors, start, tmp_path):
     master = start(Server, tmp_path, free_port())
     replica = start(Server, tmp_path, free_port(), master.port)
-    eventually("it follows", lambda: replica.replication()["master_link_status"] == "up")
+    eventually("the replica is online", lambda: master.call("ROLE")[2])
     sentinel = start(Sentinel, tmp_path, free_port(), master.port, quorum=1, down_after=60_000, failover_timeout=60_000)
     clients = [listening(connect, f"redis-sentinel://{name(sentinel)}?master={NAME}") for connect in connectors]
     scripts = [redis.register_script(f"return redis.call('INCR', KEYS[1]) and {i}") for i, (redis, _) in enumerate(clients)]

@@ -84,8 +84,9 @@ fn a_hanging_master_is_explained_and_its_failover_is_reported() {
     }
     let mut master = Process::server(&[]);
     let replica = Process::server(&["--replicaof", "127.0.0.1", &master.port.to_string()]);
-    until("the replica follows", || {
-        replica.say("INFO replication").contains("master_link_status:up")
+    // `ROLE` lists only online replicas. The replica's own link is up before that.
+    until("the replica is online", || {
+        master.say("INFO replication").contains("state=online")
     });
     let sentinel = Process::real_sentinel(&master_lines(MASTER, master.port, 1));
     until("it knows the replica", || sentinel.number(MASTER, "num-slaves") == 1);
