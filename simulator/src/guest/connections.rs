@@ -29,6 +29,9 @@ use crate::time::{MILLISECOND, Time};
 /// The time that a guest is assumed to wait before it retries.
 const BACKOFF: Time = 500 * MILLISECOND;
 
+/// The size up to which replies are joined. One buffer for all could not be freed while its guest reads it.
+const MAX_JOINED_BYTES: usize = 1 << 19;
+
 /// An output for a guest (an external program that is connected to a world).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum GuestOutput {
@@ -117,7 +120,9 @@ impl GuestContext<'_> {
             return held.push(output);
         }
         match (outputs.back_mut(), output) {
-            (Some(GuestOutput::Data(last, before)), GuestOutput::Data(number, bytes)) if *last == number => {
+            (Some(GuestOutput::Data(last, before)), GuestOutput::Data(number, bytes))
+                if *last == number && before.len() < MAX_JOINED_BYTES =>
+            {
                 before.extend(bytes);
             }
             (_, output) => outputs.push_back(output),
