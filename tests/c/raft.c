@@ -516,6 +516,9 @@ static void contexts(void) {
         CHECK_STATUS(quorate_raft_decode_entry_context(group->decoder, &read, &content, &context), QUORATE_OK);
         CHECK_BYTES(context.data, context.len, "why");
         CHECK_BYTES(content.data.data, content.data.len, "x");
+        CHECK_STATUS(quorate_raft_node_context_at(group->of[id].node, 99, &context), QUORATE_NOTHING);
+        CHECK_STATUS(quorate_raft_node_context_at(group->of[id].node, 4, &context), QUORATE_OK);
+        CHECK_BYTES(context.data, context.len, "why");
     }
     group_free(group);
 

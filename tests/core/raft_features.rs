@@ -594,6 +594,7 @@ fn a_context_goes_wherever_its_entry_goes() {
         };
         let alone = std::iter::from_fn(|| leader.poll()).find_map(applied).unwrap();
         assert_eq!((alone[0].kind, &*alone[0].data), (EntryKind::Normal, &b"x"[..]));
+        assert_eq!([2, 3].map(|index| leader.context_at(index)), [Some(&b"why"[..]), None]);
         let whole = std::iter::from_fn(|| other.poll_with_contexts())
             .find_map(applied)
             .unwrap();

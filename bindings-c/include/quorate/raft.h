@@ -84,6 +84,8 @@
  *     quorate_raft_node_status - Writes the node's status to `status`, for monitoring and tests.
  *     quorate_raft_node_entries - Writes the in-memory entries from index `low` up to but excluding `high` to
  *         `entries`, in their stored form, with contexts.
+ *     quorate_raft_node_context_at - Writes the context of the entry at `index` to `context`, which is empty if it
+ *         has none, and valid until the next call on `node`.
  *     quorate_raft_node_term_at - Writes the term of the entry at `index` to `term`.
  *     quorate_raft_node_error_details - Writes the details of the last input that the node rejected to `error`.
  *
@@ -1933,6 +1935,15 @@ enum quorate_status quorate_raft_node_entries(struct quorate_raft_node *node,
                                               struct quorate_raft_entries *entries);
 
 /**
+ * Writes the context of the entry at `index` to `context`, which is empty if it has none, and valid until the next call
+ * on `node`. Returns QUORATE_NOTHING if the entry is beyond the end of the log, or a compaction or a snapshot has
+ * replaced it.
+ */
+enum quorate_status quorate_raft_node_context_at(struct quorate_raft_node *node,
+                                                 uint64_t index,
+                                                 struct quorate_bytes *context);
+
+/**
  * Writes the term of the entry at `index` to `term`. Returns QUORATE_NOTHING, and leaves `term` unchanged, if the
  * entry is compacted or beyond the end of the log.
  */
@@ -2289,7 +2300,7 @@ enum quorate_status quorate_raft_encode_entry_as(const struct quorate_raft_entry
  * Contexts are a raft-rs extension: opaque bytes that are delivered with each applied entry. etcd members ignore them.
  * An entry with a context packs both context and payload into `data`, and its `kind` is only a marker, so split it
  * with quorate_raft_decode_entry_context. Stored and sent entries therefore keep their contexts. Entries to apply have
- * theirs removed, unless you use quorate_raft_node_poll_with_contexts.
+ * theirs in quorate_raft_node_context_at.
  */
 enum quorate_status quorate_raft_entry_with_context(const struct quorate_raft_entry *entry,
                                                     const uint8_t *context,

@@ -651,6 +651,19 @@ pub unsafe extern "C" fn quorate_raft_node_entries(
     })
 }
 
+/// Writes the context of the entry at `index` to `context`, which is empty if it has none, and valid until the next call
+/// on `node`. Returns QUORATE_NOTHING if the entry is beyond the end of the log, or a compaction or a snapshot has
+/// replaced it.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_raft_node_context_at(
+    node: *mut quorate_raft_node,
+    index: u64,
+    context: *mut quorate_bytes,
+) -> quorate_status {
+    // SAFETY: the header requires that `node` is NULL or a live handle, and `context` is NULL or writable.
+    boundary::status(|| unsafe { write_view(node, context, |node, _| node.context_at(index).map(quorate_bytes::of)) })
+}
+
 /// Writes the term of the entry at `index` to `term`. Returns QUORATE_NOTHING, and leaves `term` unchanged, if the
 /// entry is compacted or beyond the end of the log.
 #[unsafe(no_mangle)]

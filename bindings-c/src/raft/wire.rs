@@ -425,7 +425,7 @@ pub unsafe extern "C" fn quorate_raft_encode_entry_as(
 /// Contexts are a raft-rs extension: opaque bytes that are delivered with each applied entry. etcd members ignore them.
 /// An entry with a context packs both context and payload into `data`, and its `kind` is only a marker, so split it
 /// with quorate_raft_decode_entry_context. Stored and sent entries therefore keep their contexts. Entries to apply have
-/// theirs removed, unless you use quorate_raft_node_poll_with_contexts.
+/// theirs in quorate_raft_node_context_at.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_raft_entry_with_context(
     entry: *const quorate_raft_entry,

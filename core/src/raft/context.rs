@@ -25,8 +25,7 @@ impl Entry {
     /// Contexts are a raft-rs extension: opaque bytes that are delivered with each applied entry. etcd members ignore
     /// them. An entry with a context packs both context and payload into `data`, and its `kind` is only a marker, so
     /// read it with [`content`](Self::content) and [`context`](Self::context). Stored and sent entries therefore keep
-    /// their contexts. Entries to apply have theirs removed, unless you use
-    /// [`Node::poll_with_contexts`](super::Node::poll_with_contexts).
+    /// their contexts. Entries to apply have theirs in [`Node::context_at`](super::Node::context_at).
     ///
     /// ```
     /// use quorate::raft::{Entry, EntryKind};

@@ -131,7 +131,7 @@ impl Log {
         }
     }
 
-    fn entry(&self, index: u64) -> Option<&Entry> {
+    pub(super) fn entry(&self, index: u64) -> Option<&Entry> {
         let position = index.checked_sub(self.first_index())?;
         self.entries.get(usize::try_from(position).ok()?)
     }

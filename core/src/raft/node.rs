@@ -202,8 +202,7 @@ impl Node {
 
     /// Returns the next output, or `None` if there is none.
     ///
-    /// Entries to apply have only their commands. If proposers attach contexts, use
-    /// [`poll_with_contexts`](Self::poll_with_contexts).
+    /// Entries to apply have only their commands in `data`. [`context_at`](Self::context_at) returns their contexts.
     pub fn poll(&mut self) -> Option<Output> {
         self.fill_outputs();
         // Edited in the queue, because an output is large and each move of it is a `memcpy`.
@@ -724,6 +723,12 @@ impl Node {
     /// result is empty if `low` is compacted.
     pub fn entries(&self, low: u64, high: u64) -> Vec<Entry> {
         self.raft.log.slice(low, high, u64::MAX)
+    }
+
+    /// Returns the [context](Entry::with_context) of the entry at `index`, which is empty if it has none. The result is
+    /// `None` if the entry is beyond the end of the log, or a compaction or a snapshot has replaced it.
+    pub fn context_at(&self, index: u64) -> Option<&[u8]> {
+        self.raft.log.entry(index).map(Entry::context)
     }
 
     /// Returns the term of the entry at `index`, or `None` if it is compacted or beyond the end of the log.
