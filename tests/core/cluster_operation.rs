@@ -129,3 +129,39 @@ fn a_reply_of_the_wrong_type_at_any_point_causes_no_panic() {
         }
     }
 }
+
+/// Moves a slot between nodes with these `INFO` replies, and returns the error and the commands.
+fn move_between(infos: [&str; 2]) -> (String, String) {
+    let mut sent = String::new();
+    let result = run(move_slot(0), |host, command| {
+        sent += command;
+        let info = infos[usize::from(host == "b")];
+        match command {
+            "INFO" => format!("${}\r\n{info}\r\n", info.len()),
+            "FUNCTION RESTORE NOKEY" => "-ERR DUMP payload version or checksum are wrong\r\n".into(),
+            _ => frozen_cluster(host, command),
+        }
+    });
+    (result.unwrap_err().to_string(), sent)
+}
+
+#[test]
+fn a_receiver_that_cannot_read_the_sources_format_is_refused_before_a_slot_opens() {
+    let (error, sent) = move_between(["redis_version:8.8.0", "redis_version:7.0.15"]);
+    assert!(error.starts_with("b:1: cannot read the DUMP format"), "{error}");
+    assert!(!sent.contains("SETSLOT"));
+}
+
+#[test]
+fn redis_imports_atomically_only_with_the_sources_version_and_modules() {
+    let info = |rest| format!("cluster_slot_migration_active_tasks:0\nredis_version:{rest}");
+    let source = info("8.10.0\nmodule:name=bf,ver=2,api=1");
+    for (receiver, reason) in [
+        ("8.8.0", "is older"),
+        ("8.10.0\nmodule:name=bf,ver=1,api=1", "lacks a module"),
+    ] {
+        let (error, sent) = move_between([&source, &info(receiver)]);
+        assert!(error.contains(reason) && !sent.contains("MIGRATION IMPORT"), "{error}");
+    }
+    assert!(move_between([&source, &source]).1.contains("MIGRATION IMPORT"));
+}

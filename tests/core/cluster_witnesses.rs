@@ -1,6 +1,7 @@
 //! The router and `merge` are not misled by one node's wrong view.
 
-use quorate::cluster::{Address, Router, RouterConfig, RouterOutput, SlotMap};
+use quorate::cluster::{Address, ReadPolicy, Router, RouterConfig, RouterOutput, SlotMap};
+use quorate::resp::Value;
 
 /// Returns the view of the node `asked`, from lines of `ID HOST EPOCH SLOTS`.
 fn view(asked: &str, lines: &[&str]) -> SlotMap {
@@ -68,5 +69,39 @@ fn an_empty_map_makes_the_router_ask_each_other_node_once() {
         }
         assert_eq!(asked, expected);
         assert!(router.map().coverage().is_full());
+    }
+}
+
+#[test]
+fn a_busy_replica_is_checked_again_and_left_once_its_link_is_down() {
+    let nodes = b"a a:1@2 master - 0 0 1 connected 0-16383\nb b:1@2 slave a 0 0 1 connected";
+    let (seeds, reads) = (vec![Address::new("a", 1)], ReadPolicy::RandomReplica);
+    let map = SlotMap::from_nodes(nodes, &seeds[0]).unwrap();
+    let mut router = Router::new(RouterConfig {
+        seeds,
+        reads,
+        ..RouterConfig::default()
+    })
+    .unwrap();
+    router.learn();
+    router.topology(map, 0);
+    let unlinked = Value::Array(["slave", "a", "1", "connect"].map(Value::bulk).into());
+    for (now, role, expected) in [(0, Value::SimpleError("BUSY".into()), "b"), (2_000, unlinked, "a")] {
+        router.submit(&["GET", "k"], now).unwrap();
+        let reply = loop {
+            match router.poll().unwrap() {
+                RouterOutput::Send { id, node, bytes, .. } => {
+                    let reply = if bytes.ends_with(b"ROLE\r\n") {
+                        role.clone()
+                    } else {
+                        Value::bulk(node.host)
+                    };
+                    router.reply(id, reply, now).unwrap();
+                }
+                RouterOutput::Done { reply, .. } => break reply,
+                _ => {}
+            }
+        };
+        assert_eq!(reply, Ok(Value::bulk(expected)));
     }
 }

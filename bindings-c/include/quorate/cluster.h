@@ -2980,7 +2980,8 @@ enum quorate_status quorate_cluster_router_set_answer_timeout(struct quorate_clu
 /**
  * Enables queries for information that is in neither the command table nor the slot map: `COMMAND INFO` before an
  * unknown command, such as a module's, is sent, and `INFO` for the nodes' availability zones if the read policy uses
- * them. Without this, `quorate_cluster_router_submit` rejects unknown commands.
+ * them. `ROLE` keeps reads away from a replica that has lost its primary. Without this,
+ * `quorate_cluster_router_submit` rejects unknown commands.
  */
 enum quorate_status quorate_cluster_router_learn(struct quorate_cluster_router *router);
 

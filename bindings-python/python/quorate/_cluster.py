@@ -396,7 +396,7 @@ class RouterConfig:  # {@members cluster::RouterConfig}
     """
     learn: bool = field(default=False, kw_only=True)
     """Whether to query nodes for the metadata of unknown commands, such as those of modules, and for their availability
-    zones if the read policy needs them. Default false: unknown commands are refused.
+    zones and replication links if the read policy needs them. Default false: unknown commands are refused.
     """
 
     def __post_init__(self) -> None:

@@ -58,7 +58,6 @@ impl Cluster {
         let mut router = router.ok()?;
         router.set_answer_timeout_ms(0);
         router.learn();
-        router.check_replicas();
         router.set_first_turn(config.seed as u32);
         Some(Self {
             routed: Routed::new(router),

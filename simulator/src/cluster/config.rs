@@ -303,20 +303,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_has_its_defaults_apart_from_the_worlds_timers() {
-        let id = name(1, 0);
-        let simulated = ClusterConfig::default().node(1, id, 7);
-        let real = NodeConfig {
-            announce_ip: host(1),
-            node_timeout: simulated.node_timeout,
-            repl_ping_period_s: simulated.repl_ping_period_s,
-            trace: true,
-            ..NodeConfig::new(id, SERVER_PORT, 7)
-        };
-        assert_eq!(simulated, real);
-    }
-
-    #[test]
     fn a_node_has_a_drivers_defaults_with_the_worlds_address_and_timeout() {
         let mut real = NodeConfig::new(NodeId::NULL, SERVER_PORT, 7);
         (real.announce_ip, real.node_timeout, real.trace) = (host(1), 2_000, true);

@@ -637,18 +637,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sentinel_has_its_defaults_apart_from_its_address_and_masters() {
-        let settings = SentinelConfig::default();
-        let simulated = SentinelMachine::new(4, &settings.clone().into(), &settings).core_config();
-        let real = CoreConfig {
-            ip: host(4),
-            masters: simulated.masters.clone(),
-            ..CoreConfig::new(&run_id(4, 0), simulated.seed)
-        };
-        assert_eq!(simulated, real);
-    }
-
-    #[test]
     fn a_sentinel_has_a_drivers_defaults_with_the_worlds_address_and_timeouts() {
         let simulated = SentinelMachine::new(4, &Config::default(), &SentinelConfig::default()).core_config();
         let mut master = MasterConfig::new(&group_name(0), &host(1), SERVER_PORT, 2);

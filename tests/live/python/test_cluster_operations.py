@@ -89,7 +89,9 @@ def test_a_cluster_grows_and_shrinks_under_writes(group):
             assert new.tell("FCALL", "one", 0) == 1
         assert (counts(group), progress[-1].done, progress[-1].total) == ([4_096] * 4 + [0], 4_096, 4_096)
         assert [run(seed, goal).changes for goal in goals] == [[]] * 3
-        run(new.address, RemoveNode(new.id))
+        planned = run(seed, RemoveNode(new.id), dry_run=True).changes
+        assert f"give the replica {replica.address} another primary" in planned
+        assert run(new.address, RemoveNode(new.id)).changes == planned
     assert (len(new.view().nodes), new.tell("DBSIZE"), replica.tell("ROLE")[0]) == (1, 0, b"slave")
     assert "is not a member" in run(seed, RemoveNode(new.address)).problems[0]
     assert (ledger.missing(), run(seed, Rebalance()).moves) == ([], [])
@@ -307,6 +309,46 @@ def test_an_unforeseen_error_in_an_import_is_reported(group):
     refuse = once("IMPORT", lambda: target.tell("CONFIG", "SET", "min-replicas-to-write", 1))
     with pytest.raises(OperationError, match="refused imported commands"):
         drive(source.address, MoveSlots([5], target.id), refuse)
+    assert any("imported or replicated commands" in line for line in run(source.address, Check()).problems)
+    stop = threading.Event()
+    stop.set()
+    assert "imported or replicated commands" in str(failure(source.address, Fix(), stop=stop))
+
+
+@pytest.mark.server("Redis server v=8")
+def test_a_new_run_cancels_an_earlier_import_whose_commands_are_refused(group):
+    source, _, target = group.members
+    source.pipeline([("SET", f"{{{tag_for_slot(5)}}}{number}", os.urandom(100_000)) for number in range(100)])
+    source.tell("CONFIG", "SET", "rdb-key-save-delay", 200_000)
+    target.tell("CONFIG", "SET", "min-replicas-to-write", 1)
+    target.tell("CLUSTER", "MIGRATION", "IMPORT", 5, 5)
+    assert failure(source.address, MoveSlots([5], target.id)).code == "migration_failed"
+    assert (group.owner(5), source.tell("DBSIZE")) == (source, 100)
+
+
+@pytest.mark.parametrize("server", ATOMIC)
+def test_a_slot_with_unusually_large_keys_is_refused_if_it_does_not_fit(group, server):
+    source, _, target = group.members
+    source.pipeline([("SET", f"{{{tag_for_slot(6)}}}{number}", "") for number in range(5_000)])
+    source.pipeline([("SET", f"{{{tag_for_slot(5)}}}{number}", os.urandom(100_000)) for number in range(150)])
+    used = int(re.search(r"used_memory:(\d+)", target.tell("INFO", "memory"))[1])
+    target.tell("CONFIG", "SET", "maxmemory", used + 4_000_000)
+    assert "OOM" in str(failure(source.address, MoveSlots([5], target.id)))
+    run(source.address, MoveSlots([6], target.id))
+    assert target.tell("DBSIZE") == 5_000
+
+
+def test_stray_keys_on_a_promoted_node_do_not_make_it_a_dead_targets_successor(replicated):
+    source, other, ledger = replicated.owner(7), replicated.replica(12_000), Ledger(replicated, [7])
+    other.tell("CLUSTER", "FAILOVER", "TAKEOVER")
+    run(source.address, AddNode((new := replicated.start_member()).address))
+    ledger.write(4)
+    half_move(source, other, 7, ledger.keys[:1], "COPY")
+    half_move(source, new, 7, ledger.keys[2:])
+    new.kill()
+    eventually("all have flagged it", lambda: any("is down" in line for line in run(source.address, Check()).problems))
+    error = failure(source.address, Fix(), timeout_ms=3_000)
+    assert (error.code, error.node, error.open_slots) == ("primary_unreachable", new.address, [7])
 
 
 @pytest.mark.parametrize("server", ATOMIC)
@@ -332,7 +374,7 @@ def test_force_does_not_give_up_keys_that_a_replica_has(group):
     new.kill()
     eventually("it is down", lambda: "TAKEOVER" in str(failure(source.address, Fix(), force=True, timeout_ms=500)))
     replica.tell("CLUSTER", "FAILOVER", "TAKEOVER")
-    run(source.address, Fix())
+    run(source.address, Fix(), force=True)
     assert ledger.missing() == []
 
 

@@ -4,19 +4,16 @@
 //! each known cause of such errors is ruled out first.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Cause;
-use super::census::numbers;
 use super::connections::{Peer, Pipeline};
 use super::obstacle::{Obstacle, Wait, require_success, text};
-use super::output::{describe, ranges};
 use super::planner::Planner;
-use super::status::Status;
+use super::size::Estimate;
+use super::status::{Migration, Status};
 use super::survey::Survey;
 use super::task::{Kind, Task};
-use crate::cluster::Address;
 use crate::cluster::planning::{PlanningError, Servers};
 use crate::resp::Value;
 
@@ -35,8 +32,8 @@ const IMPORT_ERRORS: &str = "unexpected_error_replies";
 pub(super) struct Attempts {
     /// The slots of the last migration, if it has started.
     pub(super) slots: Vec<u16>,
-    /// The link of a Redis receiver, and its count of errors before the migration.
-    receiver: Option<(u64, u64)>,
+    /// The run ID of a Redis receiver, and its count of errors before the migration.
+    receiver: Option<(String, u64)>,
     failures: u32,
     /// The reason for which it had failed before it was cancelled.
     error: Option<String>,
@@ -45,11 +42,6 @@ pub(super) struct Attempts {
 #[derive(Clone)]
 pub(super) enum Preparation {
     Commands,
-    /// Redis ignores `maxmemory` in an import.
-    Size {
-        receiver: Address,
-        max_keys: u64,
-    },
     Start(Vec<u16>),
 }
 
@@ -73,55 +65,39 @@ impl Planner {
         None
     }
 
-    /// Starts to migrate the first batch of `slots`.
-    pub(super) fn migrate_atomically(
-        &mut self,
-        dialect: Servers,
-        from: &Status,
-        to: &Status,
-        slots: &[u16],
-    ) -> Result<(), Obstacle> {
+    /// Fails if the last migration has left its slots among those that are still to move.
+    pub(super) fn check_last_migration(&mut self, from: &Status, to: &Status, slots: &[u16]) -> Result<(), Obstacle> {
         match core::mem::take(&mut self.attempts.slots).first() {
             Some(slot) if slots.contains(slot) => return Err(self.migration_failed(from, to)),
             Some(_) => self.attempts = Attempts::default(),
             None => {}
         }
+        Ok(())
+    }
+
+    /// Starts to migrate the first batch of `slots`.
+    pub(super) fn migrate_atomically(&mut self, dialect: Servers, from: &Status, to: &Status, slots: &[u16]) {
         let slots = &slots[..slots.len().min(MAX_SLOTS)];
-        self.prepare_receiver(from, to);
-        let mut queue = |node: &Status, pipeline, step| {
+        self.tasks.extend(Estimate::start(from, to, slots));
+        let mut queue = |node: &Status, words: Vec<&str>, step| {
             self.tasks
-                .push_back(Task::new(&node.peer, pipeline, Kind::Atomic(step)));
+                .push_back(Task::new(&node.peer, Pipeline::of(&words), Kind::Atomic(step)));
         };
-        if let Some(free) = to.free_memory() {
-            let (receiver, max_keys) = (to.address().clone(), free / from.key_size());
-            queue(
-                from,
-                Pipeline::default().for_slots("COUNTKEYSINSLOT", slots, &[]),
-                Preparation::Size { receiver, max_keys },
-            );
-        }
-        let bounds = ranges(slots).into_iter().flat_map(<[u16; 2]>::from);
-        let bounds = Vec::from_iter(bounds.map(|slot| slot.to_string()));
-        let bounds = Vec::from_iter(bounds.iter().map(String::as_str));
-        let (runner, words) = match dialect {
+        let runner = match dialect {
             Servers::Redis => {
                 let query = ["COMMAND", "INFO"].into_iter().chain(IMPORTED_COMMANDS.split(' '));
-                queue(to, Pipeline::of(&Vec::from_iter(query)), Preparation::Commands);
-                self.attempts.receiver = Some((to.peer.link, to.number(IMPORT_ERRORS)));
-                (to, [&["CLUSTER", "MIGRATION", "IMPORT"], &bounds[..]].concat())
+                queue(to, query.collect(), Preparation::Commands);
+                self.attempts.receiver = Some((to.info("run_id").into(), to.number(IMPORT_ERRORS)));
+                to
             }
-            Servers::Valkey => (
-                from,
-                [
-                    &["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"],
-                    &bounds[..],
-                    &["NODE", to.id()],
-                ]
-                .concat(),
-            ),
+            Servers::Valkey => from,
         };
-        queue(runner, Pipeline::of(&words), Preparation::Start(slots.into()));
-        Ok(())
+        let words = dialect.migration_command(slots, to.id());
+        queue(
+            runner,
+            words.iter().map(String::as_str).collect(),
+            Preparation::Start(slots.into()),
+        );
     }
 
     pub(super) fn prepared(&mut self, peer: &Peer, step: Preparation, replies: &[Value]) -> Result<(), Obstacle> {
@@ -131,13 +107,6 @@ impl Planner {
                     "{} has renamed a write command, or refuses COMMAND INFO",
                     peer.address
                 ));
-            }
-            (Preparation::Size { receiver, max_keys }, _)
-                if numbers(replies).fold(0, u64::saturating_add) > max_keys =>
-            {
-                let reason =
-                    format!("OOM: its maxmemory leaves room for about {max_keys} keys, and the next slots have more");
-                return Err(Obstacle::new(&receiver, Cause::Refused(reason)).waiting(Wait::Never));
             }
             (Preparation::Start(_), [error]) if error.is_error() && rules_out_atomic(&text(error)) => {
                 self.fall_back(&text(error));
@@ -177,15 +146,14 @@ impl Planner {
     /// Cancels the imports that have failed, which Redis would retry for ever, and one whose commands are refused.
     pub(super) fn watch_imports(&mut self, survey: &Survey) -> Result<(), Obstacle> {
         for node in survey.primaries() {
-            if self
-                .attempts
-                .receiver
-                .is_some_and(|(link, errors)| link == node.peer.link && node.number(IMPORT_ERRORS) > errors)
-            {
+            let errors_before = match &self.attempts.receiver {
+                Some((run_id, errors)) if run_id == node.info("run_id") => Some(*errors),
+                // An earlier run has started it, so any error may be its own.
+                _ => node.running_migration().filter(is_import).map(|_| 0),
+            };
+            if errors_before.is_some_and(|errors| node.number(IMPORT_ERRORS) > errors) {
                 self.cancel_migration(node);
-                let slots = describe(&self.attempts.slots);
-                let reason =
-                    format!("it has refused imported commands, see its log; if it now owns {slots}, keys are lost");
+                let reason = "it has refused imported commands; if the import has finished, their keys are lost".into();
                 return Err(
                     Obstacle::new(node.address(), PlanningError::MigrationFailed(reason).into()).waiting(Wait::Never),
                 );
@@ -210,6 +178,17 @@ impl Planner {
         };
         self.command(node, words);
     }
+}
+
+fn is_import(migration: &&Migration) -> bool {
+    migration.operation == "import"
+}
+
+/// Describes a node that may have dropped keys in any of its imports.
+pub(super) fn import_errors(node: &Status) -> Option<String> {
+    node.migrations.as_ref()?.iter().find(is_import)?;
+    (node.number(IMPORT_ERRORS) > 0)
+        .then(|| format!("{node}: has refused imported or replicated commands; see its log, then run CONFIG RESETSTAT"))
 }
 
 /// Atomic migration needs the support of modules, and Valkey's logs in with `primaryauth`.

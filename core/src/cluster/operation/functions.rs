@@ -1,4 +1,4 @@
-//! Copies function libraries, which do not move with slots.
+//! Copies function libraries, which do not move with slots. Their dump also shows whether keys can move.
 
 use alloc::format;
 use alloc::vec::Vec;
@@ -23,6 +23,19 @@ impl Planner {
         if from.number("number_of_libraries") > 0 {
             let target = to.peer.clone();
             self.tasks.push_back(list(&from.peer, Listing::OfSource { target }));
+        }
+    }
+
+    /// Lets a receiver of another version judge the source's `DUMP` format. Otherwise it would refuse the first key of
+    /// an open slot. `FUNCTION RESTORE` checks the format first, and then adds no library that is present.
+    pub(super) fn compare_formats(&mut self, from: &Status, to: &Status) {
+        if ["redis_version", "valkey_version"]
+            .iter()
+            .any(|name| from.info(name) != to.info(name))
+        {
+            let dump = Pipeline::of(&["FUNCTION", "DUMP"]);
+            self.tasks
+                .push_back(Task::new(&from.peer, dump, Kind::Format(to.peer.clone())));
         }
     }
 
@@ -66,6 +79,25 @@ impl Planner {
             }
         }
         Ok(loads)
+    }
+}
+
+/// Handles the source's dump, and then the receiver's verdict. A server without functions gives neither.
+pub(super) fn format_replied(peer: &Peer, receiver: &Peer, replies: &[Value]) -> Result<Vec<Task>, Obstacle> {
+    match replies {
+        [Value::BulkString(dump)] if peer != receiver => {
+            let restore = Pipeline::default().and_bytes(&["FUNCTION", "RESTORE"], &[dump]);
+            Ok(Vec::from([Task::new(
+                receiver,
+                restore,
+                Kind::Format(receiver.clone()),
+            )]))
+        }
+        [verdict] if is_error_with(verdict, "payload version") => Err(Obstacle::invalid(
+            &peer.address,
+            "cannot read the DUMP format of the source, which runs another version",
+        )),
+        _ => Ok(Vec::new()),
     }
 }
 

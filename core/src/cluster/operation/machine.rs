@@ -255,7 +255,7 @@ impl Operation {
     /// Fails, after closing the slots that a receiver has refused, or cancelling the atomic migration.
     fn give_up(&mut self, obstacle: Obstacle) {
         let is_migrating = !self.planner.attempts.slots.is_empty();
-        let is_refused = matches!(obstacle.cause, Cause::Refused(_))
+        let is_refused = (obstacle.wait == Wait::Never || matches!(obstacle.cause, Cause::Refused(_)))
             && self.planner.last_failure.is_some()
             && !self.planner.opened.is_empty();
         if self.planner.refusal.is_some() || self.is_stopping || !(is_migrating || is_refused) {
@@ -280,11 +280,9 @@ impl Operation {
     }
 
     fn fail(&mut self, obstacle: Obstacle) {
-        let open_slots = super::output::ranges(&self.planner.opened)
-            .into_iter()
-            .flat_map(|(first, last)| first..=last);
         let error = Error {
-            open_slots: open_slots.collect(),
+            open_slots: self.planner.opened.iter().collect(),
+            problems: core::mem::take(&mut self.planner.report.problems).into(),
             slots_moved: self.slots_moved,
             ..self.planner.refusal.take().unwrap_or(obstacle).into()
         };

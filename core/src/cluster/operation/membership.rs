@@ -145,6 +145,9 @@ impl Planner {
             .iter()
             .chain(&survey.outsiders)
             .find(|node| node.id() == id);
+        for replica in survey.replicas_of(&id) {
+            self.note_change(format!("give the replica {replica} another primary"));
+        }
         let is_reset = node.is_some_and(|node| node.is_alone() && node.slots.is_empty());
         if !is_reset && !self.move_slots(survey)? {
             return Ok(false);
@@ -166,7 +169,6 @@ impl Planner {
             .zip(neediest)
             .filter(|_| !self.is_read_only())
         {
-            self.note_change(format!("make {replica} a replica of {primary}"));
             return self.attach(replica, primary).map(|()| false);
         }
         self.note_change(format!("remove {name}"));

@@ -33,6 +33,7 @@ mod obstacle;
 mod output;
 mod planner;
 mod repair;
+mod size;
 mod status;
 mod survey;
 mod task;

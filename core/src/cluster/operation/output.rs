@@ -1,5 +1,6 @@
 //! The outputs, the result and the errors of an operation.
 
+use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -80,6 +81,8 @@ pub struct Error {
     pub open_slots: Vec<u16>,
     /// The number of slots that had moved.
     pub slots_moved: u16,
+    /// The [problems](Report::problems) that were found before. The message ends with them.
+    pub problems: Box<[String]>,
 }
 
 impl Error {
@@ -105,6 +108,7 @@ impl From<Cause> for Error {
             node: None,
             open_slots: Vec::new(),
             slots_moved: 0,
+            problems: Box::default(),
         }
     }
 }
@@ -118,10 +122,12 @@ impl fmt::Display for Error {
         if self.slots_moved > 0 {
             write!(f, "; slots moved: {}", self.slots_moved)?;
         }
-        match &self.open_slots[..] {
-            [] => Ok(()),
-            slots => write!(f, "; left open: {}", describe(slots)),
+        if !self.open_slots.is_empty() {
+            write!(f, "; left open: {}", describe(&self.open_slots))?;
         }
+        self.problems
+            .iter()
+            .try_for_each(|problem| write!(f, "; also: {problem}"))
     }
 }
 
@@ -155,20 +161,14 @@ pub enum Cause {
     Stopped,
 }
 
-/// Returns the first and last slot of each range of slots.
-pub(super) fn ranges(slots: &[u16]) -> Vec<(u16, u16)> {
-    let mut set = SlotSet::new();
-    slots.iter().for_each(|slot| _ = set.insert(*slot));
-    set.ranges()
-}
-
 /// Describes slots for a message: `slot 5`, or `4 slots (5-7, 9)`.
 pub(super) fn describe(slots: &[u16]) -> String {
     const MAX_RANGES: usize = 8;
     if let [slot] = slots {
         return format!("slot {slot}");
     }
-    let ranges = ranges(slots).into_iter().enumerate().take(MAX_RANGES + 1);
+    let ranges = SlotSet::from_iter(slots.iter().copied()).ranges();
+    let ranges = ranges.into_iter().enumerate().take(MAX_RANGES + 1);
     let texts = ranges.map(|(index, (first, last))| match index {
         MAX_RANGES => "...".into(),
         _ if first == last => first.to_string(),

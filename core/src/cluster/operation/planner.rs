@@ -6,11 +6,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::atomic::Attempts;
+use super::atomic::{Attempts, import_errors};
 use super::census::Census;
 use super::health::{self, WrongView};
 use super::moves::Assignment;
-use super::obstacle::{Obstacle, Wait};
+use super::obstacle::Obstacle;
 use super::output::describe;
 use super::status::{DEFAULT_NODE_TIMEOUT_MS, Status};
 use super::survey::Survey;
@@ -18,7 +18,7 @@ use super::task::Task;
 use super::transfer::Drained;
 use super::{Cause, Config, Goal, Report};
 use crate::cluster::OpenWay;
-use crate::sort::SharedSort;
+use crate::cluster::bus::SlotSet;
 use crate::sorted_map::SortedMap;
 
 #[derive(Clone)]
@@ -40,8 +40,8 @@ pub(super) struct Planner {
     replicated: SortedMap<String, String>,
     pub(super) census: Option<Census>,
     pub(super) drained: Option<Drained>,
-    /// The slots that may be open, possibly with repetitions.
-    pub(super) opened: Vec<u16>,
+    /// The slots that may be open.
+    pub(super) opened: SlotSet,
     /// The fingerprint of the claims on which nodes disagree, and since when.
     pub(super) disagreement: Option<(u64, u64)>,
     pub(super) attempts: Attempts,
@@ -68,7 +68,7 @@ impl Planner {
             replicated: SortedMap::new(),
             census: None,
             drained: None,
-            opened: Vec::new(),
+            opened: SlotSet::new(),
             disagreement: None,
             attempts: Attempts::default(),
             migrate_failures: 0,
@@ -83,10 +83,12 @@ impl Planner {
             node.primary()
                 .map(|primary| self.replicated.insert(node.id().into(), primary.into()));
         }
-        self.opened.retain(|slot| survey.owner(*slot).is_none());
-        self.opened.extend(survey.open_slots());
-        self.opened.shared_sort();
-        self.opened.dedup();
+        let unowned = self.opened.iter().filter(|slot| survey.owner(*slot).is_none());
+        self.opened = unowned.chain(survey.open_slots()).collect();
+        survey
+            .primaries()
+            .filter_map(import_errors)
+            .for_each(|problem| self.note_problem(problem));
     }
 
     /// Queues the next tasks, also if it has to wait afterwards. Returns whether the goal is reached after them.
@@ -111,14 +113,10 @@ impl Planner {
     }
 
     /// Forgets the tasks after a failed one, and all that they would have established.
-    pub(super) fn abandon_tasks(&mut self, mut obstacle: Obstacle) -> Obstacle {
+    pub(super) fn abandon_tasks(&mut self, obstacle: Obstacle) -> Obstacle {
         self.tasks.clear();
         (self.census, self.drained) = (None, None);
         self.last_failure = Some(obstacle.clone());
-        if obstacle.wait == Wait::Never && !self.opened.is_empty() && self.refusal.is_none() {
-            self.refusal = Some(obstacle.clone());
-            obstacle.wait = Wait::UntilTimeout;
-        }
         obstacle
     }
 

@@ -14,7 +14,7 @@ use super::planner::Planner;
 use super::status::Status;
 use super::survey::Survey;
 use super::task::Kind;
-use super::transfer::MAX_OPEN_SLOTS;
+use super::transfer::{MAX_OPEN_SLOTS, first_batch};
 use crate::cluster::planning::PlanningError;
 use crate::cluster::{ClusterNode, NodeRole, OpenWay, SLOTS};
 use crate::sorted_map::SortedMap;
@@ -146,10 +146,10 @@ impl Planner {
                 ));
             }
             // An importer ignores claims to its slot, so it misses a failover of the source.
-            let is_deaf = slots
+            let is_importing = slots
                 .iter()
                 .all(|slot| viewer.open_to(*slot, OpenWay::Importing).is_some());
-            if since.is_none_or(|since| !is_deaf && self.now - since < GOSSIP_MS) {
+            if since.is_none_or(|since| !is_importing && self.now - since < GOSSIP_MS) {
                 continue;
             }
             if viewer.is_primary() {
@@ -193,8 +193,8 @@ impl Planner {
         };
         let mut unused = Vec::new();
         for &slot in unowned {
-            match self.heir(survey, slot) {
-                Some(heir) => add(Action::Assign, heir, heir, slot),
+            match self.likely_owner(survey, slot) {
+                Some(node) => add(Action::Assign, node, node, slot),
                 None if self.goal == Goal::Fix || self.config.force || self.plan.is_some() => unused.push(slot),
                 None => return Err(PlanningError::SlotUnassigned(slot).into()),
             }
@@ -232,7 +232,7 @@ impl Planner {
     }
 
     /// Returns the primary that has a link to an unowned slot: its keys, an import, or a place in a node's map.
-    fn heir<'a>(&self, survey: &'a Survey, slot: u16) -> Option<&'a Status> {
+    fn likely_owner<'a>(&self, survey: &'a Survey, slot: u16) -> Option<&'a Status> {
         let holder = self.holders(survey, slot).max_by_key(|node| self.strays(node, slot));
         holder.or_else(|| self.primary_for(survey, &listed_owner(survey, slot)?.id).ok())
     }
@@ -284,24 +284,25 @@ impl Planner {
         id: &str,
         slot: u16,
     ) -> Result<Option<&'a Status>, Obstacle> {
-        // If the target failed over before this run, its successor is the promoted replica that has the moved keys.
-        let successor = || {
+        let known = self.primary_for(survey, id).ok();
+        // Nothing proves that a promoted replica with keys of the batch has replaced the target: they may be older strays.
+        let target = known.or_else(|| {
             let batch = owner.map.open_slots().iter().filter(|open| open.peer == id);
             let mut holders = batch.flat_map(|open| self.holders(survey, open.slot));
             holders.find(|node| node.info("master_replid2").bytes().any(|digit| digit != b'0'))
-        };
-        match (
-            self.primary_for(survey, id).ok().or_else(successor),
-            survey.absent_node(id),
-        ) {
-            (None, Some(node)) if !self.may_give_up(survey, node)? && !self.config.breaks(BrokenRule::ForgetTarget) => {
-                Err(health::primary_down(
-                    node,
-                    &format!("may have keys of slot {slot}, which was moving to it; {ADVICE}"),
-                ))
-            }
-            (target, _) => Ok(target.filter(|target| target.id() != owner.id())),
+        });
+        if let (None, Some(node)) = (known, survey.absent_node(id))
+            && !self.may_give_up(survey, node)?
+            && !self.config.breaks(BrokenRule::ForgetTarget)
+        {
+            let advice = match target {
+                Some(target) => &format!("if {target} has replaced it, force finishes the move there without loss"),
+                None => ADVICE,
+            };
+            let consequence = format!("may have keys of slot {slot}, which was moving to it; {advice}");
+            return Err(health::primary_down(node, &consequence));
         }
+        Ok(target.filter(|target| target.id() != owner.id()))
     }
 
     fn start(&mut self, survey: &Survey, repair: &Repair<'_>) {
@@ -317,17 +318,9 @@ impl Planner {
             Action::Assign => self.assign(survey, to, slots),
             Action::Finish => {
                 // Clients find the moved keys only while both sides have the slot open.
-                for (node, way, word, other) in [
-                    (to, OpenWay::Importing, "IMPORTING", from),
-                    (from, OpenWay::Migrating, "MIGRATING", to),
-                ] {
-                    let closed = slots
-                        .iter()
-                        .copied()
-                        .filter(|slot| node.open_to(*slot, way) != Some(other.id()));
-                    self.set_slots(node, &Vec::from_iter(closed), &[word, other.id()], Kind::Command);
-                }
-                self.open_and_drain(from, to, slots);
+                self.open(from, to, slots);
+                self.prepare_receiver(from, to);
+                self.drain_batch(from, to, first_batch(from, slots));
             }
             Action::Gather => {
                 self.prepare_receiver(from, to);

@@ -7,9 +7,10 @@ use super::atomic::Preparation;
 use super::census::Count;
 use super::connections::{Peer, Pipeline};
 use super::drain::{Drain, Stage};
-use super::functions::Listing;
+use super::functions::{Listing, format_replied};
 use super::obstacle::{Obstacle, is_error_with, require_success};
 use super::planner::Planner;
+use super::size::Estimate;
 use super::status::Status;
 use crate::resp::Value;
 
@@ -32,6 +33,9 @@ pub(super) enum Kind {
     Count(Count),
     Drain(Box<Drain>, Stage),
     Functions(Listing),
+    /// Tests whether this receiver reads the source's format.
+    Format(Peer),
+    Size(Estimate),
 }
 
 impl Task {
@@ -69,6 +73,8 @@ impl Planner {
             Kind::Command | Kind::Claim | Kind::Release => {
                 return require_success(&peer.address, replies);
             }
+            Kind::Format(receiver) => format_replied(peer, &receiver, replies)?,
+            Kind::Size(estimate) => estimate.replied(peer, replies)?,
             Kind::Count(count) => self.counted(peer, count, replies)?,
             Kind::Drain(drain, stage) => self.continue_drain(peer, *drain, stage, replies)?,
             Kind::Functions(listing) => self.functions_listed(peer, listing, replies)?,

@@ -29,6 +29,12 @@ fn identity(node: &Status) -> (u64, Option<u64>) {
     (node.peer.link, node.me.config_epoch)
 }
 
+/// Returns the slots whose keys move next.
+pub(super) fn first_batch<'a>(from: &Status, slots: &'a [u16]) -> &'a [u16] {
+    let fitting = MAX_OPEN_KEYS * from.slots.len() as u64 / from.keys().max(1);
+    &slots[..slots.len().min(fitting.clamp(1, MAX_OPEN_SLOTS as u64) as usize)]
+}
+
 impl Planner {
     /// Starts to move the first batch of `slots`.
     pub(super) fn transfer(
@@ -43,15 +49,28 @@ impl Planner {
             let reason = "NOREPLICAS: it has min-replicas-to-write, and no good replica";
             return Err(Obstacle::new(to.address(), Cause::Refused(reason.into())));
         }
-        match self.dialect(survey, from, to) {
-            Some(dialect) => self.migrate_atomically(dialect, from, to, slots)?,
-            None => self.open_and_drain(from, to, slots),
+        self.check_last_migration(from, to, slots)?;
+        let dialect = self.dialect(survey, from, to);
+        self.prepare_receiver(from, to);
+        self.compare_formats(from, to);
+        let batch = first_batch(from, slots);
+        match dialect {
+            Some(dialect) => self.migrate_atomically(dialect, from, to, slots),
+            None if self.config.breaks(BrokenRule::TrustCounts) && from.keys() == 0 => {
+                self.set_slots(to, batch, &["IMPORTING", from.id()], Kind::Command);
+                self.claim(from, to, batch);
+            }
+            None => {
+                self.open(from, to, batch);
+                self.drain_batch(from, to, batch);
+            }
         }
         Ok(())
     }
 
     /// Queues the tasks that precede a node's keys. `PING` fails on a node that cannot save, which an atomic import
     /// would crash. A node without the sender's database would put that database's keys into another.
+    /// Functions are compared for each batch, because a deployment may load one during a long move.
     pub(super) fn prepare_receiver(&mut self, from: &Status, to: &Status) {
         let last = from.databases().last().map_or(0, |(database, _)| *database);
         let ping = Pipeline::in_database(last).and(&["PING"]);
@@ -59,17 +78,21 @@ impl Planner {
         self.copy_functions(from, to);
     }
 
-    /// Opens the first batch of `slots`, and moves its keys. The claim follows after the next survey.
-    pub(super) fn open_and_drain(&mut self, from: &Status, to: &Status, slots: &[u16]) {
-        let fitting = MAX_OPEN_KEYS * from.slots.len() as u64 / from.keys().max(1);
-        let slots = &slots[..slots.len().min(fitting.clamp(1, MAX_OPEN_SLOTS as u64) as usize)];
-        self.opened.extend(slots);
-        self.prepare_receiver(from, to);
-        self.set_slots(to, slots, &["IMPORTING", from.id()], Kind::Command);
-        if self.config.breaks(BrokenRule::TrustCounts) && from.keys() == 0 {
-            return self.claim(from, to, slots);
+    /// Opens slots on both sides, unless they are open there.
+    pub(super) fn open(&mut self, from: &Status, to: &Status, slots: &[u16]) {
+        slots.iter().for_each(|slot| _ = self.opened.insert(*slot));
+        for (node, way, word, other) in [
+            (to, OpenWay::Importing, "IMPORTING", from),
+            (from, OpenWay::Migrating, "MIGRATING", to),
+        ] {
+            let is_closed = |slot: &u16| node.open_to(*slot, way) != Some(other.id());
+            let closed = Vec::from_iter(slots.iter().copied().filter(is_closed));
+            self.set_slots(node, &closed, &[word, other.id()], Kind::Command);
         }
-        self.set_slots(from, slots, &["MIGRATING", to.id()], Kind::Command);
+    }
+
+    /// Moves the keys of open slots. The claim follows after the next survey.
+    pub(super) fn drain_batch(&mut self, from: &Status, to: &Status, slots: &[u16]) {
         self.drain(from, to, slots);
         if self.config.breaks(BrokenRule::SkipOwnerCheck) {
             return self.set_slots(to, slots, &["NODE", to.id()], Kind::Command);

@@ -6,11 +6,11 @@ use alloc::vec::Vec;
 use super::moves::{CheckedMove, check_moves};
 use super::primaries::{Primary, primaries};
 use super::{PlanningError, SlotMove, Step};
+use crate::cluster::bus::SlotSet;
 use crate::cluster::map::SlotMap;
 use crate::cluster::topology::Reply;
 use crate::cluster::{Address, tag_for_slot};
 use crate::resp::Value;
-use crate::sort::SharedSort;
 
 /// The server family, which determines the commands for atomic slot migration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -78,36 +78,29 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
         if let Some(Ok(key)) = slots.iter().rfind(stays).map(|slot| tag_for_slot(*slot)) {
             checks.push(Step::command(target, &["EXISTS", &key]));
         }
-        let export = |slots: &[u16], status_command| {
-            migration(
-                source,
-                &["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"],
-                slots,
-                &["NODE", name],
-                status_command,
-            )
+        let migration = |node: &Address, slots: &[u16], status_command: &[&str]| {
+            let words = servers.migration_command(slots, name);
+            let wait = Step::AwaitMigration {
+                node: node.clone(),
+                argv: status_command.iter().map(|word| word.as_bytes().to_vec()).collect(),
+            };
+            [
+                Step::command(node, &Vec::from_iter(words.iter().map(String::as_str))),
+                wait,
+            ]
         };
         const STATUS: &[&str] = &["CLUSTER", "GETSLOTMIGRATIONS"];
         match (servers, slots.split_last()) {
-            (Servers::Redis, _) => {
-                let status = ["CLUSTER", "MIGRATION", "STATUS", "ALL"];
-                steps.extend(migration(
-                    target,
-                    &["CLUSTER", "MIGRATION", "IMPORT"],
-                    &slots,
-                    &[],
-                    &status,
-                ));
-            }
+            (Servers::Redis, _) => steps.extend(migration(target, &slots, &["CLUSTER", "MIGRATION", "STATUS", "ALL"])),
             // Without slots, Valkey becomes a replica and forgets its migrations. Only its map shows that the last slot
             // has left.
             (Servers::Valkey, Some((last, rest))) if empties_source => {
                 if !rest.is_empty() {
-                    steps.extend(export(rest, STATUS));
+                    steps.extend(migration(source, rest, STATUS));
                 }
-                steps.extend(export(&[*last], &["CLUSTER", "NODES"]));
+                steps.extend(migration(source, &[*last], &["CLUSTER", "NODES"]));
             }
-            (Servers::Valkey, _) => steps.extend(export(&slots, STATUS)),
+            (Servers::Valkey, _) => steps.extend(migration(source, &slots, STATUS)),
         }
     }
     steps.push(Step::AwaitAgreement {
@@ -117,32 +110,20 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
     Ok(steps)
 }
 
-/// Returns the command that starts a migration, with the slots between `before` and `after`, and the wait for its end.
-fn migration(node: &Address, before: &[&str], slots: &[u16], after: &[&str], status_command: &[&str]) -> [Step; 2] {
-    let ranges = ranges(slots.to_vec());
-    let ranges: Vec<&str> = ranges.iter().map(String::as_str).collect();
-    let wait = Step::AwaitMigration {
-        node: node.clone(),
-        argv: status_command.iter().map(|word| word.as_bytes().to_vec()).collect(),
-    };
-    [Step::command(node, &[before, &ranges, after].concat()), wait]
-}
-
-/// Merges slots into ranges. Returns the first and last slot of each range, as command arguments.
-fn ranges(mut slots: Vec<u16>) -> Vec<String> {
-    slots.shared_sort();
-    slots.dedup();
-    let mut ranges: Vec<(u16, u16)> = Vec::new();
-    for slot in slots {
-        match ranges.last_mut().filter(|(_, last)| *last + 1 == slot) {
-            Some((_, last)) => *last = slot,
-            None => ranges.push((slot, slot)),
+impl Servers {
+    /// Returns the command that starts a migration to the node with the ID `target`.
+    pub(crate) fn migration_command(self, slots: &[u16], target: &str) -> Vec<String> {
+        let (before, after) = match self {
+            Self::Redis => (["CLUSTER", "MIGRATION", "IMPORT"], None),
+            Self::Valkey => (["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"], Some(["NODE", target])),
+        };
+        let mut words = Vec::from(before.map(String::from));
+        for (first, last) in SlotSet::from_iter(slots.iter().copied()).ranges() {
+            words.extend([first.to_string(), last.to_string()]);
         }
+        words.extend(after.into_iter().flatten().map(String::from));
+        words
     }
-    ranges
-        .iter()
-        .flat_map(|(first, last)| [first.to_string(), last.to_string()])
-        .collect()
 }
 
 /// Parses the reply in a [`Step::AwaitMigration`]. Returns whether the node's latest migration has succeeded and none

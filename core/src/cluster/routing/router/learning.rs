@@ -111,7 +111,8 @@ impl Learned {
 impl Router {
     /// Enables queries for information that is in neither the command table nor the slot map: `COMMAND INFO` before an
     /// unknown command, such as a module's, is sent, and `INFO` for the nodes' availability zones if the read policy
-    /// uses them. Without this, [`submit`](Self::submit) rejects unknown commands.
+    /// uses them. `ROLE` keeps reads away from a replica that has lost its primary. Without this,
+    /// [`submit`](Self::submit) rejects unknown commands.
     pub fn learn(&mut self) {
         self.learning.is_on = true;
     }

@@ -129,9 +129,7 @@ pub struct Router {
     zones: Added<Zones>,
     #[cfg_attr(feature = "serde", serde(skip))]
     never_delays_redirects: Unhashed<bool>,
-    /// Only the client checks replicas, and it cannot be saved.
-    #[cfg_attr(feature = "serde", serde(skip))]
-    replicas: Unhashed<Option<replicas::Checks>>,
+    replicas: Added<replicas::Checks, 5>,
 }
 
 /// The default for [`Router::set_answer_timeout_ms`].
@@ -164,7 +162,7 @@ impl Router {
             learning: Added::default(),
             zones: Added::default(),
             never_delays_redirects: Unhashed::default(),
-            replicas: Unhashed::default(),
+            replicas: Added::default(),
             config,
         })
     }
@@ -671,6 +669,15 @@ impl Router {
             ..Flight::new(id, part, node, now)
         };
         self.emit_send(send, flight, bytes, readonly);
+    }
+
+    /// Sends a command of the router's own, and returns the send ID.
+    fn query(&mut self, node: Address, argv: &[&[u8]], is_replica: bool, now: u64) -> u64 {
+        let (send, mut bytes) = (self.next, Vec::new());
+        self.next += 1;
+        write_command(argv, &mut bytes);
+        self.emit_send(send, Flight::new(NO_REQUEST, 0, node, now), bytes, is_replica);
+        send
     }
 
     fn emit_send(&mut self, id: u64, flight: Flight, bytes: Vec<u8>, readonly: bool) {

@@ -3,16 +3,19 @@
 
 use alloc::vec::Vec;
 
-use super::{Flight, NO_REQUEST, Router};
+use super::{NO_REQUEST, Router};
 use crate::cluster::{Address, Shard};
-use crate::resp::{Value, write_command};
+use crate::hash::pinned;
+use crate::resp::Value;
 use crate::sorted_map::SortedMap;
 
 const CHECK_INTERVAL_MS: u64 = 1_000;
 
 pub(super) type Checks = SortedMap<Address, Check>;
 
+#[pinned("Check send valid_until is_stale")]
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Check {
     send: u64,
     valid_until: u64,
@@ -20,40 +23,30 @@ pub(super) struct Check {
 }
 
 impl Router {
-    #[cfg(feature = "client")]
-    pub(crate) fn check_replicas(&mut self) {
-        *self.replicas = Some(Checks::new());
-    }
-
     pub(super) fn check_replica(&mut self, node: &Address, now: u64) {
-        let Some(checks) = &mut *self.replicas else { return };
-        if checks.get(node).is_some_and(|check| now < check.valid_until) {
+        if !self.learning.is_on || self.replicas.get(node).is_some_and(|check| now < check.valid_until) {
             return;
         }
-        let (send, valid_until) = (self.next, now.saturating_add(CHECK_INTERVAL_MS));
-        self.next += 1;
-        checks.retain(|_, check| now < check.valid_until || self.flights.contains_key(&check.send));
-        checks.insert(
-            node.clone(),
-            Check {
-                send,
-                valid_until,
-                is_stale: false,
-            },
-        );
-        let mut bytes = Vec::new();
-        write_command(&[b"ROLE"], &mut bytes);
-        self.emit_send(send, Flight::new(NO_REQUEST, 0, node.clone(), now), bytes, true);
+        let check = Check {
+            send: self.query(node.clone(), &[b"ROLE"], true, now),
+            valid_until: now.saturating_add(CHECK_INTERVAL_MS),
+            is_stale: false,
+        };
+        self.replicas
+            .retain(|_, check| now < check.valid_until || self.flights.contains_key(&check.send));
+        self.replicas.insert(node.clone(), check);
     }
 
     /// Handles the reply to `ROLE`. If the replica is stale, the reads behind it are routed again.
     pub(super) fn learn_replica_state(&mut self, send: u64, node: &Address, reply: &Value, now: u64) {
-        let check = self.replicas.as_mut().and_then(|checks| checks.get_mut(node));
+        let check = self.replicas.get_mut(node);
         let Some(check) = check.filter(|check| check.send == send) else {
             return;
         };
         // A refusal would fill the server's ACL log.
-        let interval = CHECK_INTERVAL_MS * if reply.is_error() { 3_600 } else { 1 };
+        let text = reply.as_bytes().unwrap_or_default();
+        let is_refused = text.starts_with(b"NOPERM") || text.starts_with(b"ERR");
+        let interval = CHECK_INTERVAL_MS * if is_refused { 3_600 } else { 1 };
         check.valid_until = now.saturating_add(interval);
         check.is_stale = reply
             .items()
@@ -79,7 +72,7 @@ impl Router {
     }
 
     pub(super) fn is_stale_replica(&self, node: &Address, now: u64) -> bool {
-        let check = self.replicas.as_ref().and_then(|checks| checks.get(node));
+        let check = self.replicas.get(node);
         check.is_some_and(|check| check.is_stale && now < check.valid_until)
     }
 

@@ -5,12 +5,12 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::str;
 
-use super::{Flight, NO_REQUEST, Router};
+use super::Router;
 use crate::cluster::address::Address;
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::routing::read::ReadPolicy;
 use crate::hash::pinned;
-use crate::resp::{Value, write_command};
+use crate::resp::Value;
 use crate::sorted_map::SortedMap;
 
 /// The zones that nodes reported. The zone is empty if a node has none or does not support zones.
@@ -56,11 +56,7 @@ impl Router {
         let unknown = unknown.filter(|(node, _)| !self.zones.reported.contains_key(node) && !self.is_avoided(node));
         let unknown: Vec<(Address, bool)> = unknown.collect();
         for (node, is_replica) in unknown {
-            let mut bytes = Vec::new();
-            write_command(&[b"INFO", b"server"], &mut bytes);
-            let send = self.next;
-            self.next += 1;
-            self.emit_send(send, Flight::new(NO_REQUEST, 0, node, now), bytes, is_replica);
+            self.query(node, &[b"INFO", b"server"], is_replica, now);
         }
     }
 
