@@ -222,6 +222,25 @@ impl RawClient {
         self.client.set_event_level(levels.get(level).copied());
     }
 
+    pub fn messages_dropped(&mut self, count: u32, now: f64) {
+        self.client.messages_dropped(count.into(), now as u64);
+    }
+
+    pub fn track_peers(&mut self) {
+        self.client.track_peers();
+    }
+
+    /// Writes the fields `host` and `port` to the outbox, if there is such a server.
+    pub fn take_peer(&mut self, first: f64, count: f64) {
+        let peer = self.client.take_peer(first as u64..(first + count) as u64);
+        exchange::write(|bytes| {
+            let mut record = Record(bytes);
+            record.text("host", peer.as_ref().map(|peer| &*peer.host));
+            record.number("port", peer.as_ref().map(|peer| peer.port.into()));
+            record.end();
+        });
+    }
+
     pub fn cancel(&mut self, request: f64, now: f64) -> bool {
         or_report(self.client.cancel(request as u64, now as u64)).is_some()
     }

@@ -26,7 +26,7 @@ import type { ClientListener } from "./client/listeners.js";
 import { Messages } from "./client/messages.js";
 import { addressesOf, callOnEach } from "./client/nodes.js";
 import { checkNoExtra, checkOptions, isFromMap, nonNegative, timeLimit } from "./client/options.js";
-import { Script, type ScriptInput, type ScriptOptions, scriptCommand } from "./client/script.js";
+import { Script, type ScriptInput, type ScriptOptions, scriptCommand, submitScript } from "./client/script.js";
 import { runSession, startMonitor } from "./client/sessions.js";
 import { type RedisOptions, setUp } from "./client/setup.js";
 import { Subscription, type TopicOptions, topicsOf } from "./client/subscription.js";
@@ -66,7 +66,7 @@ export function connect(url = "redis://localhost", options: RedisOptions = {}, .
 
 /** What {@link Redis.subscribe} listens to beside channels. */
 export interface SubscribeOptions extends TopicOptions {
-  /** How many messages wait to be read, at the most. */
+  /** The most messages that wait to be read. By default, 128 MiB of them do. */
   readonly limit?: number;
 }
 
@@ -163,7 +163,7 @@ export class Redis extends Sender {
   runScript<T = Reply>(script: Script, input?: ScriptInput): Promise<T>;
   async runScript<T>(script: Script, input?: ScriptInput, ...extra: unknown[]): Promise<T> {
     const argv = scriptCommand(script, input, extra);
-    const run = (): Promise<T> => this.#driver.ask((client, now) => client.submitScript(argv, now), this.#signals);
+    const run = (): Promise<T> => this.#driver.ask((client, now) => submitScript(client, script, argv, now), this.#signals);
     return this.#telemetry ? this.#telemetry.script(script, run) : run();
   }
 
@@ -202,15 +202,15 @@ export class Redis extends Sender {
   /**
    * Listens to channels, and to those that patterns match, until `close()`, or until the `for await` over it ends.
    *
-   * Who reads too slowly misses the oldest messages beyond `limit`, and {@link Messages.missed} counts them.
+   * Beyond 128 MiB of unread messages, or `limit` of them, the oldest are dropped. That is an event, and {@link Messages.missed} counts them.
    */
   subscribe(channels: string | readonly string[], options?: SubscribeOptions): Promise<Subscription>;
   async subscribe(channels: string | readonly string[], options: SubscribeOptions = {}, ...extra: unknown[]): Promise<Subscription> {
     checkNoExtra(extra, "subscribe(channels, options)");
     checkOptions(options, ["patterns", "sharded", "limit"], "subscribe");
-    const { limit = 10_000 } = options;
+    const { limit } = options;
     const topics = topicsOf(channels, options);
-    const messages = new Subscription(this.#driver, nonNegative(limit, "limit"));
+    const messages = new Subscription(this.#driver, limit === undefined ? undefined : nonNegative(limit, "limit"));
     try {
       await messages.add(topics, this.#signals);
     } catch (error) {
@@ -232,7 +232,8 @@ export class Redis extends Sender {
   async monitor(options: { readonly limit?: number } = {}, ...extra: unknown[]): Promise<Messages<string | Uint8Array>> {
     checkNoExtra(extra, "monitor(options)");
     checkOptions(options, ["limit"], "monitor");
-    return startMonitor(nonNegative(options.limit ?? 10_000, "limit"), this.#signals, this.#driver);
+    const limit = options.limit ?? undefined;
+    return startMonitor(limit === undefined ? undefined : nonNegative(limit, "limit"), this.#signals, this.#driver);
   }
 
   /** Says this from now on where connections log in, and to those that stand: tokens that run out are renewed in time. */

@@ -151,6 +151,10 @@ declare module "node:path" {
   export function join(...parts: string[]): string;
   export function resolve(path: string): string;
 }
+declare module "node:perf_hooks" {
+  export const performance: { readonly nodeTiming?: { readonly idleTime?: number } };
+}
+
 declare module "node:timers" {
   export interface Timeout {
     ref(): void;

@@ -19,8 +19,14 @@ pub(crate) async fn connect(host: &str, port: u16, timeout_ms: u64, keepalive_ms
     let stream = connect_to_any(&addresses, timeout_ms).await?;
     stream.set_nodelay(true)?;
     if keepalive_ms > 0 {
-        let idle = Duration::from_secs(keepalive_ms.div_ceil(1_000).min(MAX_KEEPALIVE_SECONDS));
-        SockRef::from(&stream).set_tcp_keepalive(&TcpKeepalive::new().with_time(idle))?;
+        let idle = keepalive_ms.div_ceil(1_000).min(MAX_KEEPALIVE_SECONDS);
+        let keepalive = TcpKeepalive::new().with_time(Duration::from_secs(idle));
+        // A silent peer is given up after twice the idle time.
+        #[cfg(any(target_os = "linux", target_os = "macos", target_os = "freebsd", windows))]
+        let keepalive = keepalive
+            .with_interval(Duration::from_secs(idle.div_ceil(3)))
+            .with_retries(3);
+        SockRef::from(&stream).set_tcp_keepalive(&keepalive)?;
     }
     Ok(stream)
 }
@@ -73,6 +79,8 @@ mod tests {
         for keepalive_ms in [0, 1, 15_000, u64::MAX] {
             let stream = connect("127.0.0.1", listener.local_addr()?.port(), 200, keepalive_ms).await?;
             assert_eq!(SockRef::from(&stream).keepalive()?, keepalive_ms > 0);
+            #[cfg(target_os = "linux")]
+            assert_eq!(SockRef::from(&stream).tcp_keepalive_retries()? == 3, keepalive_ms > 0);
         }
         Ok(())
     }

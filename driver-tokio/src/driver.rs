@@ -1,13 +1,13 @@
 //! The task that performs all IO.
 
 use std::future::Future;
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use quorate::client::{Channels, Event, Level, Output};
-use tokio::task::JoinSet;
+use tokio::task::{JoinSet, yield_now};
 use tokio::time::Sleep;
 
 use crate::credentials::Provider;
@@ -22,6 +22,10 @@ const READ_BUFFER_SIZE: usize = 32 << 10;
 
 const MAX_SLEEP_MS: u64 = 24 * 3_600_000;
 
+/// After this time, connections are read before they are written. The runtime may have been blocked while a server
+/// closed one, and a write to it would have an unknown outcome.
+const MAX_UNREAD_MS: u64 = 100;
+
 /// The IO task. It completes when the client is closed, or its last clone is dropped.
 pub(crate) struct Driver {
     shared: Arc<Shared>,
@@ -34,6 +38,8 @@ pub(crate) struct Driver {
     events: Vec<Event>,
     buffer: Vec<u8>,
     timer: Pin<Box<Sleep>>,
+    /// When it last read its connections, or `None` while it lets the runtime poll them first.
+    read_at: Option<u64>,
 }
 
 impl Driver {
@@ -47,6 +53,7 @@ impl Driver {
             provider_calls: JoinSet::new(),
             events: Vec::new(),
             buffer: Vec::with_capacity(READ_BUFFER_SIZE),
+            read_at: Some(0),
             timer: Box::pin(tokio::time::sleep(Duration::ZERO)),
         }
     }
@@ -137,7 +144,8 @@ impl Driver {
                 }
                 Output::Monitored { session, line } => {
                     if let Some(monitor) = state.monitors.get(&session) {
-                        _ = monitor.try_send(line.to_vec());
+                        let is_dropped = monitor.try_send(line.to_vec()).is_err();
+                        state.client.messages_dropped(is_dropped.into(), now);
                     }
                 }
                 Output::Ended { session } => _ = state.monitors.remove(&session),
@@ -157,7 +165,9 @@ impl Driver {
                 state.complete(request, reply, now);
             }
             if let Some((topic, message)) = published {
-                state.subscribers.deliver(&topic, &message);
+                state
+                    .client
+                    .messages_dropped(state.subscribers.deliver(&topic, &message), now);
             }
         }
     }
@@ -225,13 +235,20 @@ impl Future for Driver {
             Some(Level::Debug)
         };
         state.client.set_event_level(level);
-        let mut now;
+        let mut now = shared.now();
+        match self.read_at.take() {
+            Some(at) if now - at > MAX_UNREAD_MS && pin!(yield_now()).poll(context).is_pending() => {
+                return Poll::Pending;
+            }
+            Some(_) => {}
+            None => _ = self.poll_links(&mut state, now, context),
+        }
         let mut has_ticked = false;
         let next = loop {
-            now = shared.now();
             self.drain(&mut state, now);
             // New input may produce output, which is written immediately.
             if self.poll_links(&mut state, now, context) {
+                now = shared.now();
                 continue;
             }
             let next = state.client.next_tick_ms();
@@ -241,6 +258,7 @@ impl Future for Driver {
             state.client.tick(now);
             has_ticked = true;
         };
+        self.read_at = Some(now);
         if let Some(at) = next {
             // A far deadline would overflow `Instant`. An early wakeup sets the timer again.
             let at = shared.start + Duration::from_millis(at.min(now + MAX_SLEEP_MS));

@@ -44,8 +44,9 @@ impl Error {
         let client::Error::WithCause { error, cause } = error else {
             return Self::Client(error);
         };
-        // A split command's error lists its failed parts itself.
-        match matches!(*error, client::Error::Cluster(RouteError::Merge(_))) {
+        // A split command's error lists its failed parts itself. A session whose slot has moved has reached its server.
+        let has_moved = matches!(*error, client::Error::SessionLost(_)) && cause.starts_with("slot ");
+        match has_moved || matches!(*error, client::Error::Cluster(RouteError::Merge(_))) {
             true => Self::Client(*error),
             false => Self::Unreachable { error: *error, cause },
         }

@@ -10,8 +10,16 @@ macro_rules! observed {
         #[cfg(feature = "opentelemetry")]
         let observer = $redis.0.1.as_ref();
         #[cfg(feature = "opentelemetry")]
-        let span = observer.map(|observer| observer.start($crate::telemetry::Operation::$kind $arguments));
-        let result = async { $call }.await;
+        let mut span = observer.map(|observer| observer.start($crate::telemetry::Operation::$kind $arguments));
+        let result = async {
+            let call = $call;
+            #[cfg(feature = "opentelemetry")]
+            if let Some(span) = &mut span {
+                span.requests = call.requests.clone();
+            }
+            call.await
+        }
+        .await;
         #[cfg(feature = "opentelemetry")]
         if let Some(mut span) = span {
             span.record(&result);
@@ -42,6 +50,7 @@ mod tls;
 
 use std::future::Future;
 use std::hash::{BuildHasher, RandomState};
+use std::ops::Range;
 use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
@@ -148,7 +157,7 @@ impl Redis {
         observed!(
             self,
             command(argv),
-            ReplyFuture::new(&self.0.0, self.0.0.submit(submit)?).await
+            ReplyFuture::new(&self.0.0, self.0.0.submit(submit)?)
         )
     }
 
@@ -168,15 +177,15 @@ impl Redis {
     /// [`Error::Client`] or [`Error::Unreachable`] as soon as one command fails without a reply.
     pub async fn pipeline<A: AsRef<[u8]>>(&self, commands: &[Vec<A>]) -> Result<Vec<Value>, Error> {
         observed!(self, batch("PIPELINE", commands), {
-            let Some(pipeline) = self.0.0.submit_all(commands)? else {
+            let Some((first, replies)) = self.0.0.submit_all(commands)? else {
                 return Ok(Vec::new());
             };
-            let replies = PipelineFuture {
+            PipelineFuture {
                 shared: &self.0.0,
-                pipeline,
+                requests: first..first + commands.len() as u64,
+                replies,
                 is_complete: false,
-            };
-            replies.await
+            }
         })
     }
 
@@ -186,7 +195,7 @@ impl Redis {
     /// The same as for [`call`](Self::call).
     pub async fn call_script<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
         let submit = |client: &mut Client, now| client.submit_script(argv, now);
-        observed!(self, script(argv), self.submit(submit)?.await)
+        observed!(self, script(argv), self.submit(submit)?)
     }
 
     /// Runs commands as a transaction, and returns the reply of `EXEC`, which includes the errors of individual
@@ -196,11 +205,12 @@ impl Redis {
     /// The same as for [`call`](Self::call).
     pub async fn transaction<A: AsRef<[u8]>>(&self, commands: &[Vec<A>]) -> Result<Value, Error> {
         let submit = |client: &mut Client, now| client.submit_transaction(commands, now);
-        observed!(self, batch("MULTI", commands), self.submit(submit)?.await)
+        observed!(self, batch("MULTI", commands), self.submit(submit)?)
     }
 
     /// Subscribes to a channel or a pattern until the returned [`Messages`] is dropped. Up to `limit` unread messages
-    /// are buffered; while the buffer is full, new ones are dropped.
+    /// are buffered; pass [`Messages::DEFAULT_LIMIT`] so that a burst fits. While the buffer is full, new ones are
+    /// dropped, and an event says so.
     ///
     /// # Errors
     /// The same as for [`call`](Self::call).
@@ -266,7 +276,7 @@ impl Session {
     /// The same as for [`Redis::call`].
     pub async fn call<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<Value, Error> {
         let submit = |client: &mut Client, now| client.submit_in(self.id, argv, now);
-        observed!(self.redis, command(argv), self.redis.submit(submit)?.await)
+        observed!(self.redis, command(argv), self.redis.submit(submit)?)
     }
 }
 
@@ -299,7 +309,7 @@ impl Monitor {
 /// The future of a command in flight. Dropping it cancels the command.
 struct ReplyFuture<'a> {
     shared: &'a Shared,
-    request: u64,
+    requests: Range<u64>,
     reply: oneshot::Receiver<Reply>,
     is_complete: bool,
 }
@@ -316,7 +326,7 @@ impl<'a> ReplyFuture<'a> {
     fn new(shared: &'a Shared, (request, reply): (u64, oneshot::Receiver<Reply>)) -> Self {
         Self {
             shared,
-            request,
+            requests: request..request + 1,
             reply,
             is_complete: false,
         }
@@ -344,7 +354,8 @@ impl Future for ReplyFuture<'_> {
 /// The future of a pipeline in flight. Dropping it cancels the remaining commands.
 struct PipelineFuture<'a> {
     shared: &'a Shared,
-    pipeline: (u64, oneshot::Receiver<Replies>),
+    requests: Range<u64>,
+    replies: oneshot::Receiver<Replies>,
     is_complete: bool,
 }
 
@@ -352,7 +363,7 @@ impl Future for PipelineFuture<'_> {
     type Output = Result<Vec<Value>, Error>;
 
     fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Self::Output> {
-        let replies = Pin::new(&mut self.pipeline.1).poll(context);
+        let replies = Pin::new(&mut self.replies).poll(context);
         self.is_complete = replies.is_ready();
         replies.map(|replies| replies.map_err(|_| Error::Closed)?)
     }
@@ -361,7 +372,7 @@ impl Future for PipelineFuture<'_> {
 impl Drop for PipelineFuture<'_> {
     fn drop(&mut self) {
         if !self.is_complete {
-            self.shared.cancel_all(self.pipeline.0);
+            self.shared.cancel_all(self.requests.start);
         }
     }
 }
@@ -369,7 +380,7 @@ impl Drop for PipelineFuture<'_> {
 impl Drop for ReplyFuture<'_> {
     fn drop(&mut self) {
         if !self.is_complete {
-            self.shared.cancel(self.request);
+            self.shared.cancel(self.requests.start);
         }
     }
 }

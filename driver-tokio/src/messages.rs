@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::future::poll_fn;
 use std::pin::pin;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::task::Poll;
 
-use quorate::client::{Channels, Client};
-use tokio::sync::{Notify, mpsc};
+use quorate::client::{Channels, Client, MAX_UNREAD_BYTES, MESSAGE_OVERHEAD};
+use tokio::sync::{Notify, Semaphore, mpsc};
 
 use crate::shared::Shared;
 use crate::subscribers::Topic;
@@ -24,16 +24,40 @@ pub struct Message {
     pub payload: Vec<u8>,
 }
 
-/// The counts of a subscriber's dropped messages and interruptions.
+/// The counts of a subscriber's unread bytes, dropped messages and interruptions.
 #[derive(Debug, Default)]
-pub(crate) struct Missed {
-    pub(crate) messages: AtomicU64,
+pub(crate) struct Counters {
+    unread_bytes: AtomicUsize,
+    dropped: AtomicU64,
     interruptions: AtomicU64,
     /// Signalled when a server refuses to resume the subscription.
     refused: Notify,
 }
 
-impl Missed {
+impl Message {
+    fn size(&self) -> usize {
+        self.channel.len() + self.payload.len() + MESSAGE_OVERHEAD
+    }
+}
+
+impl Counters {
+    /// Buffers a message, and returns whether there was room.
+    pub(crate) fn offer(&self, buffer: &mpsc::Sender<Message>, message: &Message) -> bool {
+        let is_full = buffer.max_capacity() == Semaphore::MAX_PERMITS
+            && self.unread_bytes.load(Ordering::Relaxed) >= MAX_UNREAD_BYTES;
+        let Some(room) = buffer.try_reserve().ok().filter(|_| !is_full) else {
+            self.dropped.fetch_add(1, Ordering::Relaxed);
+            return false;
+        };
+        self.unread_bytes.fetch_add(message.size(), Ordering::Relaxed);
+        room.send(message.clone());
+        true
+    }
+
+    fn read(&self, message: Option<Message>) -> Option<Message> {
+        message.inspect(|message| _ = self.unread_bytes.fetch_sub(message.size(), Ordering::Relaxed))
+    }
+
     pub(crate) fn interrupt(&self, is_refused: bool) {
         self.interruptions.fetch_add(1, Ordering::Relaxed);
         if is_refused {
@@ -49,21 +73,24 @@ pub struct Messages {
     topics: BTreeSet<Topic>,
     id: u64,
     messages: mpsc::Receiver<Message>,
-    missed: Arc<Missed>,
+    counters: Arc<Counters>,
 }
 
 impl Messages {
+    /// The limit that keeps 128 MiB of unread messages, however many they are.
+    pub const DEFAULT_LIMIT: usize = usize::MAX;
+
     /// Creates a subscription without channels.
     pub(crate) fn new(shared: Arc<Shared>, limit: usize) -> Self {
-        let (sender, messages) = mpsc::channel(limit.max(1));
-        let missed = Arc::new(Missed::default());
-        let id = shared.lock().subscribers.add(sender, Arc::clone(&missed));
+        let (sender, messages) = mpsc::channel(limit.clamp(1, Semaphore::MAX_PERMITS));
+        let counters = Arc::new(Counters::default());
+        let id = shared.lock().subscribers.add(sender, Arc::clone(&counters));
         Self {
             shared,
             topics: BTreeSet::new(),
             id,
             messages,
-            missed,
+            counters,
         }
     }
 
@@ -97,13 +124,13 @@ impl Messages {
 
     /// Returns the next message if one is buffered, without waiting.
     pub fn try_next(&mut self) -> Option<Message> {
-        self.messages.try_recv().ok()
+        self.counters.read(self.messages.try_recv().ok())
     }
 
     /// Returns the next message, or `None` when the client is closed. It keeps waiting while a server refuses to resume
     /// the subscription; [`recv`](Self::recv) reports that as an error.
     pub async fn next(&mut self) -> Option<Message> {
-        self.messages.recv().await
+        self.counters.read(self.messages.recv().await)
     }
 
     /// Returns the next message. It is cancel safe.
@@ -113,13 +140,13 @@ impl Messages {
     /// client keeps trying, so a later call may succeed.
     pub async fn recv(&mut self) -> Result<Message, Error> {
         loop {
-            let mut refused = pin!(self.missed.refused.notified());
+            let mut refused = pin!(self.counters.refused.notified());
             let next = poll_fn(|context| match self.messages.poll_recv(context) {
                 Poll::Ready(message) => Poll::Ready(Some(message)),
                 Poll::Pending => refused.as_mut().poll(context).map(|()| None),
             });
             if let Some(message) = next.await {
-                return message.ok_or(Error::Closed);
+                return self.counters.read(message).ok_or(Error::Closed);
             }
             let client = &self.shared.lock().client;
             if let Some(error) = self
@@ -134,13 +161,13 @@ impl Messages {
 
     /// Returns the number of messages that were dropped because the buffer was full.
     pub fn missed(&self) -> u64 {
-        self.missed.messages.load(Ordering::Relaxed)
+        self.counters.dropped.load(Ordering::Relaxed)
     }
 
     /// Returns how many times any of the client's subscriptions was interrupted, such as by a lost connection, since
     /// this one began. An unknown number of messages may have been missed each time.
     pub fn interruptions(&self) -> u64 {
-        self.missed.interruptions.load(Ordering::Relaxed)
+        self.counters.interruptions.load(Ordering::Relaxed)
     }
 }
 

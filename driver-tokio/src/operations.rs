@@ -43,7 +43,7 @@ impl Redis {
     /// The same as for [`call`](Self::call). Blocking commands are refused.
     pub async fn call_on<A: AsRef<[u8]>>(&self, node: &str, argv: &[A]) -> Result<Value, Error> {
         let submit = |client: &mut Client, now| client.submit_to(node, argv, now);
-        observed!(self, on_node(node, argv), self.submit(submit)?.await)
+        observed!(self, on_node(node, argv), self.submit(submit)?)
     }
 
     /// Sends a command to each of the current servers at once, and returns their results by address.
@@ -64,7 +64,7 @@ impl Redis {
         }
         let mut results = BTreeMap::new();
         for (call, node) in calls {
-            let result = observed!(self, on_node(&node, argv), call?.await);
+            let result = observed!(self, on_node(&node, argv), call?);
             results.insert(node, result);
         }
         Ok(results)

@@ -199,7 +199,7 @@ impl State {
     }
 
     pub(crate) fn monitor(&mut self, session: u64, limit: usize) -> mpsc::Receiver<Vec<u8>> {
-        let (sender, lines) = mpsc::channel(limit.max(1));
+        let (sender, lines) = mpsc::channel(limit.clamp(1, tokio::sync::Semaphore::MAX_PERMITS));
         self.monitors.insert(session, sender);
         lines
     }

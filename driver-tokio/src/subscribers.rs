@@ -2,19 +2,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use quorate::client::{Channels, Client};
 use tokio::sync::mpsc;
 
-use crate::messages::{Message, Missed};
+use crate::messages::{Counters, Message};
 
 /// A channel, pattern or shard channel.
 pub(crate) type Topic = (Channels, Vec<u8>);
 
 struct Subscriber {
     messages: mpsc::Sender<Message>,
-    missed: Arc<Missed>,
+    counters: Arc<Counters>,
 }
 
 #[derive(Default)]
@@ -26,9 +25,9 @@ pub(crate) struct Subscribers {
 
 impl Subscribers {
     /// Adds a subscriber without topics, and returns its ID.
-    pub(crate) fn add(&mut self, messages: mpsc::Sender<Message>, missed: Arc<Missed>) -> u64 {
+    pub(crate) fn add(&mut self, messages: mpsc::Sender<Message>, counters: Arc<Counters>) -> u64 {
         self.last_id += 1;
-        self.by_id.insert(self.last_id, Subscriber { messages, missed });
+        self.by_id.insert(self.last_id, Subscriber { messages, counters });
         self.last_id
     }
 
@@ -52,13 +51,13 @@ impl Subscribers {
         }
     }
 
-    pub(crate) fn deliver(&self, topic: &Topic, message: &Message) {
+    /// Returns the number of subscribers that had no room for the message.
+    pub(crate) fn deliver(&self, topic: &Topic, message: &Message) -> u64 {
         let ids = self.by_topic.get(topic).into_iter().flatten();
-        for subscriber in ids.filter_map(|id| self.by_id.get(id)) {
-            if subscriber.messages.try_send(message.clone()).is_err() {
-                subscriber.missed.messages.fetch_add(1, Ordering::Relaxed);
-            }
-        }
+        let subscribers = ids.filter_map(|id| self.by_id.get(id));
+        subscribers
+            .map(|subscriber| u64::from(!subscriber.counters.offer(&subscriber.messages, message)))
+            .sum()
     }
 
     pub(crate) fn interrupt(&self, client: &Client) {
@@ -66,7 +65,7 @@ impl Subscribers {
         let refused = self.by_topic.iter().filter(|(topic, _)| is_refused(topic));
         let refused: BTreeSet<&u64> = refused.flat_map(|(_, ids)| ids).collect();
         for (id, subscriber) in &self.by_id {
-            subscriber.missed.interrupt(refused.contains(id));
+            subscriber.counters.interrupt(refused.contains(id));
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
@@ -9,14 +10,12 @@ use opentelemetry::KeyValue;
 use opentelemetry::global::{BoxedSpan, BoxedTracer};
 use opentelemetry::metrics::{Histogram, Meter};
 use opentelemetry::trace::{Span, SpanKind, Status, Tracer};
-use quorate::client::{Config, Stats, command_name, is_server_error_code, script_hash};
+use quorate::client::{Config, Stats, command_name, is_server_error_code, script_hash, telemetry as names};
 use quorate::cluster::Address;
 use quorate::resp::Value;
 
 use crate::Error;
 use crate::shared::Shared;
-
-const BUCKETS: [f64; 9] = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1.0, 5.0, 10.0];
 
 /// The tracer and instruments for [`Builder::telemetry`](crate::Builder::telemetry). Create it once, and give each
 /// client a clone: statistics are summed over the clients of one address and database.
@@ -66,7 +65,7 @@ impl Telemetry {
     pub fn new(tracer: BoxedTracer, meter: &Meter) -> Self {
         let groups = Groups::default();
         for (field, _) in Stats::default().fields() {
-            let (name, groups) = (format!("quorate.client.{field}"), groups.clone());
+            let (name, groups) = ([names::STATS_PREFIX, field].concat(), groups.clone());
             if Stats::GAUGES.contains(&field) {
                 let unit = if field.ends_with("_bytes") { "By" } else { "" };
                 let gauge = meter.i64_observable_up_down_counter(name).with_unit(unit);
@@ -81,10 +80,10 @@ impl Telemetry {
             }
         }
         let duration = meter
-            .f64_histogram("db.client.operation.duration")
+            .f64_histogram(names::DURATION)
             .with_unit("s")
-            .with_description("Duration of database client operations.")
-            .with_boundaries(BUCKETS.into());
+            .with_description(names::DURATION_DESCRIPTION)
+            .with_boundaries(names::BUCKETS.into());
         Self {
             tracer: Arc::new(tracer),
             duration: duration.build(),
@@ -94,6 +93,7 @@ impl Telemetry {
 
     pub(crate) fn attach(self, shared: &Arc<Shared>) -> Observer {
         let server = server_of(shared.lock().client.config());
+        shared.lock().client.track_peers();
         let shared = Arc::clone(shared);
         let mut groups = self.groups.lock();
         let group = groups.entry(server.clone()).or_default();
@@ -112,14 +112,26 @@ fn server_of(config: &Config) -> Server {
 }
 
 fn attributes_of((address, database): &Server) -> Vec<KeyValue> {
-    let mut attributes = vec![
-        KeyValue::new("db.system.name", "redis"),
-        KeyValue::new("db.namespace", database.to_string()),
-        KeyValue::new("server.address", address.host.clone()),
-    ];
-    // A Unix socket has no port.
-    attributes.extend((address.port > 0).then(|| KeyValue::new("server.port", i64::from(address.port))));
-    attributes
+    database_attributes(*database)
+        .into_iter()
+        .chain(address_attributes(address, SERVER))
+        .collect()
+}
+
+fn database_attributes(database: u32) -> Vec<KeyValue> {
+    vec![
+        KeyValue::new(names::SYSTEM_NAME, names::SYSTEM),
+        KeyValue::new(names::NAMESPACE, database.to_string()),
+    ]
+}
+
+const SERVER: [&str; 2] = [names::SERVER_ADDRESS, names::SERVER_PORT];
+const PEER: [&str; 2] = [names::PEER_ADDRESS, names::PEER_PORT];
+
+/// A Unix socket has no port.
+fn address_attributes(address: &Address, [host, port]: [&'static str; 2]) -> impl Iterator<Item = KeyValue> {
+    let port = (address.port > 0).then(|| KeyValue::new(port, i64::from(address.port)));
+    [KeyValue::new(host, address.host.clone())].into_iter().chain(port)
 }
 
 /// The description of a call.
@@ -151,7 +163,7 @@ impl Operation {
         let hash = argv.get(1).map(|source| script_hash(source.as_ref()));
         Self {
             name: command_name(argv).map(|name| name.replace("EVAL", "EVALSHA")),
-            detail: hash.map(|hash| KeyValue::new("db.stored_procedure.name", hash)),
+            detail: hash.map(|hash| KeyValue::new(names::SCRIPT_NAME, hash)),
             ..Self::default()
         }
     }
@@ -164,7 +176,7 @@ impl Operation {
         Self {
             name: Some(common.map_or_else(|| kind.into(), |name| format!("{kind} {name}"))),
             node: None,
-            detail: (size > 1).then(|| KeyValue::new("db.operation.batch.size", size)),
+            detail: (size > 1).then(|| KeyValue::new(names::BATCH_SIZE, size)),
             is_batch: true,
         }
     }
@@ -194,13 +206,13 @@ fn describe_error(error: &Error) -> Vec<KeyValue> {
         Error::Reply(text) => match text.split(' ').next().filter(|word| is_server_error_code(word)) {
             Some(code) => {
                 let with_code = |key| KeyValue::new(key, code.to_owned());
-                return ["error.type", "db.response.status_code"].map(with_code).into();
+                return [names::ERROR_TYPE, names::STATUS_CODE].map(with_code).into();
             }
-            None => "_OTHER",
+            None => names::OTHER,
         },
-        Error::Url(_) | Error::Type(_) => "_OTHER",
+        Error::Url(_) | Error::Type(_) => names::OTHER,
     };
-    vec![KeyValue::new("error.type", kind)]
+    vec![KeyValue::new(names::ERROR_TYPE, kind)]
 }
 
 /// The telemetry of one client.
@@ -215,22 +227,25 @@ impl Observer {
     /// Starts a span, as a child of the current context.
     pub(crate) fn start(&self, operation: Operation) -> Box<Call<'_>> {
         let address = operation.node.unwrap_or_else(|| self.server.0.clone());
-        let mut attributes = attributes_of(&(address, self.server.1));
+        // The SDK does not replace an attribute, so the server is added at the end.
+        let mut attributes = database_attributes(self.server.1);
         let name = operation.name;
-        attributes.extend(name.clone().map(|name| KeyValue::new("db.operation.name", name)));
+        attributes.extend(name.clone().map(|name| KeyValue::new(names::OPERATION_NAME, name)));
         let tracer = &*self.telemetry.tracer;
         let span = tracer
-            .span_builder(name.unwrap_or_else(|| "redis".into()))
+            .span_builder(name.unwrap_or_else(|| names::SYSTEM.into()))
             .with_kind(SpanKind::Client)
             .with_attributes(attributes.iter().cloned().chain(operation.detail))
             .start(tracer);
         Box::new(Call {
-            duration: &self.telemetry.duration,
+            observer: self,
+            requests: 0..0,
+            address,
             started: Instant::now(),
             is_batch: operation.is_batch,
             span,
             attributes,
-            failure: vec![KeyValue::new("error.type", "cancelled")],
+            failure: vec![KeyValue::new(names::ERROR_TYPE, "cancelled")],
         })
     }
 }
@@ -248,7 +263,10 @@ impl Drop for Observer {
 
 /// A call in progress. Dropping it ends its span.
 pub(crate) struct Call<'a> {
-    duration: &'a Histogram<f64>,
+    observer: &'a Observer,
+    pub(crate) requests: Range<u64>,
+    /// The server to name if the call is not sent to exactly one.
+    address: Address,
     started: Instant,
     is_batch: bool,
     span: BoxedSpan,
@@ -271,12 +289,19 @@ impl Call<'_> {
 
 impl Drop for Call<'_> {
     fn drop(&mut self) {
+        let peer = self.observer.shared.lock().client.take_peer(self.requests.clone());
+        let mut server = Vec::from_iter(address_attributes(peer.as_ref().unwrap_or(&self.address), SERVER));
+        server.extend(peer.iter().flat_map(|peer| address_attributes(peer, PEER)));
+        self.span.set_attributes(server.iter().cloned());
+        self.attributes.append(&mut server);
         if !self.failure.is_empty() {
             self.span.set_attributes(self.failure.iter().cloned());
             self.span.set_status(Status::error(""));
         }
         self.attributes.append(&mut self.failure);
-        self.duration
+        self.observer
+            .telemetry
+            .duration
             .record(self.started.elapsed().as_secs_f64(), &self.attributes);
         self.span.end();
     }

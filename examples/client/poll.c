@@ -43,7 +43,7 @@ typedef struct link {
     const char *cause; /* Why the connection failed, or NULL. */
     struct ssl_st *tls;
     char *out; /* What is to be written. */
-    size_t length, room;
+    size_t start, length, room;
 } link_t;
 
 typedef struct driver {
@@ -51,6 +51,7 @@ typedef struct driver {
     link_t links[LINKS];
     nfds_t count;
     uint64_t overdue; /* The time of the tick that was due at the last poll, or 0. */
+    time_t read_at;   /* The second in which the sockets were last read before a write. */
 } driver;
 
 static uint64_t now_ms(void) {
@@ -75,6 +76,8 @@ static bool connect_next(link_t *link) {
             setsockopt(link->socket, SOL_SOCKET, SO_KEEPALIVE, &(int){link->keepalive_s > 0}, sizeof(int));
 #ifdef TCP_KEEPIDLE
             setsockopt(link->socket, IPPROTO_TCP, TCP_KEEPIDLE, &link->keepalive_s, sizeof(int));
+            setsockopt(link->socket, IPPROTO_TCP, TCP_KEEPINTVL, &(int){(link->keepalive_s + 2) / 3}, sizeof(int));
+            setsockopt(link->socket, IPPROTO_TCP, TCP_KEEPCNT, &(int){3}, sizeof(int));
 #endif
             setsockopt(link->socket, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){.tv_usec = TICK_MS * 1000}, sizeof(struct timeval));
             if (connect(link->socket, at->ai_addr, at->ai_addrlen) == 0 || errno == EINPROGRESS || errno == EINTR) {
@@ -117,14 +120,18 @@ static link_t *link_of(driver *it, uint64_t number) {
 }
 
 static void write_later(link_t *link, const quorate_bytes *wire) {
-    if (link->length + wire->len > link->room) {
-        link->room = 2 * (link->length + wire->len);
+    if (link->start > link->length) {
+        memmove(link->out, link->out + link->start, link->length);
+        link->start = 0;
+    }
+    if (link->start + link->length + wire->len > link->room) {
+        link->room = 2 * (link->start + link->length + wire->len);
         link->out = realloc(link->out, link->room);
         if (link->out == NULL) {
             abort();
         }
     }
-    memcpy(link->out + link->length, wire->data, wire->len);
+    memcpy(link->out + link->start + link->length, wire->data, wire->len);
     link->length += wire->len;
 }
 
@@ -238,7 +245,7 @@ static bool move_bytes(driver *it, link_t *link, bool waits) {
         return link->tls != NULL || quorate_client_connected(it->client, link->number, now_ms()) == QUORATE_OK;
     }
     while (link->length > 0) {
-        ssize_t sent = send(link->socket, link->out, link->length, MSG_NOSIGNAL | MSG_DONTWAIT);
+        ssize_t sent = send(link->socket, link->out + link->start, link->length, MSG_NOSIGNAL | MSG_DONTWAIT);
         if (sent < 0) {
             if (errno != EAGAIN && errno != EINTR) {
                 link->cause = strerror(errno);
@@ -250,7 +257,7 @@ static bool move_bytes(driver *it, link_t *link, bool waits) {
             break;
         }
         link->length -= (size_t)sent;
-        memmove(link->out, link->out + sent, link->length);
+        link->start += (size_t)sent;
     }
     return receive(it, link, waits ? 0 : MSG_DONTWAIT) >= 0;
 }
@@ -266,8 +273,8 @@ static void wait_for_news(driver *it) {
         next = it->links[i].attempt_deadline < next ? it->links[i].attempt_deadline : next;
     }
     int timeout = next <= now ? 0 : next - now > 60000 ? 60000 : (int)(next - now);
-    /* What is written last is written at once; with a single connection there is nothing else to wait for than its replies. */
-    if (it->count == 1 && it->links[0].is_up && timeout > TICK_MS) {
+    /* With a single connection and nothing to write, there is nothing else to wait for than its replies. */
+    if (it->count == 1 && it->links[0].is_up && it->links[0].length == 0 && timeout > TICK_MS) {
         if (!move_bytes(it, &it->links[0], true)) {
             lose_link(it, &it->links[0]);
         }
@@ -318,6 +325,15 @@ static bool carry_out(driver *it, const quorate_client_output *output) {
 
 /* Does what the client says until there is news, which is valid until the client is used again. */
 static void next_news(driver *it, quorate_client_output *output) {
+    /* A server may have closed a connection while this program was busy. A write to it would have an unknown outcome. */
+    if (time(NULL) != it->read_at) {
+        it->read_at = time(NULL);
+        for (nfds_t i = it->count; i-- > 0;) {
+            if (it->links[i].is_up && receive(it, &it->links[i], MSG_DONTWAIT) < 0) {
+                lose_link(it, &it->links[i]);
+            }
+        }
+    }
     for (;;) {
         if (quorate_client_poll(it->client, output) != QUORATE_OK) {
             wait_for_news(it);

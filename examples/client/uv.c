@@ -242,11 +242,26 @@ static void wake(uv_timer_t *timer) {
     uv_check_start(&it->after_io, ticked);
 }
 
+/* A server may have closed a connection while the loop was blocked. A write to it would have an unknown outcome. */
+static void drop_closed_links(driver *it) {
+    uint64_t polled_at = now_ms(it);
+    uv_update_time(it->timer.loop);
+    for (link_t *link = it->links, *next; link != NULL && now_ms(it) - polled_at > 100; link = next) {
+        uv_os_fd_t socket;
+        next = link->next;
+        if (!link->is_busy && uv_is_active((uv_handle_t *)&link->socket) && uv_fileno((uv_handle_t *)&link->socket, &socket) == 0 &&
+            recv(socket, &(char){0}, 1, MSG_PEEK) == 0) {
+            drop_link(link, true);
+        }
+    }
+}
+
 /* Does what the client says. Call it after each input. */
 static void go_on(driver *it) {
     quorate_client_output output;
     uint64_t next;
     link_t *link;
+    drop_closed_links(it);
     while (it->client != NULL && quorate_client_poll(it->client, &output) == QUORATE_OK) {
         switch (output.kind) {
         case QUORATE_CLIENT_CONNECT:

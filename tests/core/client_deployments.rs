@@ -64,7 +64,7 @@ fn an_option_that_cannot_work_is_refused_by_its_name() {
         "redis://h?family=6",
         "redis://h?protocol=4",
         "redis://h?cache_mb=1&protocol=2",
-        "redis://h?max_connections=5",
+        "redis://h?max_connections=0",
         "redis://h?decode_responses=True",
         "redis://h?enableOfflineQueue=false",
         "redis://h?keyPrefix=app:",

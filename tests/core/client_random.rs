@@ -5,16 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::prelude::*;
 use quorate::client::{Channels, Client, Config, EventKind, Level, Nodes};
 
-use crate::client_guarantees::LOADING;
 use crate::client_servers::{Net, OK, cluster, sentinel};
 
-const URLS: [&str; 5] = [
+const URLS: [&str; 7] = [
+    "redis-cluster://a:1?max_connections=1",
+    "redis-sentinel://s1?master=orders&max_connections=1",
     "redis://a:1?maintenance_notices=internal-ip&health_check_ms=700&cache_mb=1",
     "redis://a:1?protocol=2&silence_ms=900",
     "redis-cluster://a:1?maintenance_notices=1&refresh_ms=1500&health_check_ms=700&silence_ms=900",
     "redis-sentinel://s1,s2?master=orders&health_check_ms=700",
     "redis-sentinel://s1,s2?master=orders&reads=replica&silence_ms=900",
 ];
+
+const LOADING: &str = "-LOADING Redis is loading the dataset in memory\r\n";
 
 const NOTICES: [&str; 4] = [
     ">4\r\n+MOVING\r\n:1\r\n:2\r\n+b:1\r\n",
@@ -55,6 +58,13 @@ impl Run {
             4 => client.submit_nodes([Nodes::All, Nodes::Primaries][choice % 2], now),
             5 => client.submit(&["BLPOP", "bar", "1"], now),
             6 => Ok(client.subscribe(Channels::Named, b"c", now)),
+            14 => client.submit(&["WAIT", "1", ["5", "9"][choice % 2]], now),
+            15 => {
+                let pipeline = [vec!["SET", "foo", &mark], vec!["WAIT", "1", "5"], vec!["GET", "foo"]];
+                return self.pending.extend(client.submit_all(&pipeline, now).unwrap());
+            }
+            16 => Ok(client.subscribe(Channels::Named, b"__keyspace@0__:c", now)),
+            17 => client.submit(&["HSCAN", "bar", "0"], now),
             13 => net
                 .submit_by_reference(&format!("SET foo {mark}"), &[2])
                 .map(Option::unwrap),
@@ -103,7 +113,8 @@ impl Run {
                     *self.writes.entry(command.rsplit(' ').next()?.into()).or_default() += 1;
                     Some(OK.into())
                 }
-                (_, "SUBSCRIBE") => Some(">3\r\n+subscribe\r\n+c\r\n:1\r\n".into()),
+                (_, "SUBSCRIBE") => Some(format!(">3\r\n+subscribe\r\n+{}\r\n:1\r\n", &command[10..])),
+                (_, "WAIT") => Some(":1\r\n".into()),
                 (_, "ROLE") => sentinel(address, command, address),
                 _ => cluster(address, command),
             }
@@ -139,7 +150,7 @@ proptest! {
     fn every_request_ends_once_and_every_connection_is_accounted_for(
         url in prop::sample::select(&URLS[..]),
         has_provider: bool,
-        steps in prop::collection::vec((0..14_u8, 0..12_usize, 0..900_u64, servers()), 0..60),
+        steps in prop::collection::vec((0..18_u8, 0..12_usize, 0..900_u64, servers()), 0..60),
     ) {
         let mut config = Config::from_url(&format!("{url}&timeout_ms=3000")).unwrap().for_driver(1);
         config.explains_timeouts = true;
@@ -153,7 +164,8 @@ proptest! {
             run.wait(milliseconds, servers);
             run.answer_provider(choice);
         }
-        run.wait(4_000, Servers::Healthy);
+        // A notice extends the deadlines by 20 seconds.
+run.wait(if url.contains("notices") { 21_000 } else { 4_000 }, Servers::Healthy);
         prop_assert_eq!(&run.pending, &BTreeSet::new());
         prop_assert!(run.writes.values().all(|count| *count == 1), "{:?}", run.writes);
         prop_assert!(!run.writes.contains_key(""), "a placeholder was sent");

@@ -1113,8 +1113,15 @@ fn commands_of_modules_are_asked_about_once() {
     // `foo` is of slot 12182, `bar` of 5061, whose replica answers.
     let sent = drain(&mut router);
     let ends: Vec<&str> = sent.iter().filter_map(|sent| Some(sent.split_once(' ')?.1)).collect();
-    assert_eq!(ends, ["b:1 JSON.GET foo .", "a1:1 json.get bar . (readonly)"]);
-    for (sent, request) in sent.iter().zip([first, second]) {
+    assert_eq!(
+        ends,
+        [
+            "b:1 JSON.GET foo .",
+            "a1:1 ROLE (readonly)",
+            "a1:1 json.get bar . (readonly)"
+        ]
+    );
+    for (sent, request) in [(&sent[0], first), (&sent[2], second)] {
         let id = sent.split(' ').next().expect("an id").parse().expect("a number");
         router.reply(id, ok(), 0).expect("it is under way");
         assert_eq!(drain(&mut router), [format!("done {request} \"OK\"")]);

@@ -183,6 +183,10 @@ typedef enum quorate_client_event_kind {
      * The credential provider has failed with `cause`.
      */
     QUORATE_CLIENT_EVENT_CREDENTIALS_FAILED = 12,
+    /**
+     * The replies of `address` are not cached, because of `cause`.
+     */
+    QUORATE_CLIENT_EVENT_CACHE_DISABLED = 13,
 } quorate_client_event_kind;
 
 /**

@@ -943,7 +943,7 @@ typedef enum quorate_status {
      */
     QUORATE_ERR_UNREACHABLE = -1003,
     /**
-     * A session's connection was lost, along with its watched keys. Nothing was sent.
+     * A session has lost its watched keys, because its connection was lost or its slot has moved. Nothing was sent.
      */
     QUORATE_ERR_SESSION_LOST = -1004,
     /**

@@ -52,6 +52,7 @@ pub enum quorate_client_event_kind {
     QUORATE_CLIENT_EVENT_TIMEOUT = 10,
     QUORATE_CLIENT_EVENT_MAINTENANCE = 11,
     QUORATE_CLIENT_EVENT_CREDENTIALS_FAILED = 12,
+    QUORATE_CLIENT_EVENT_CACHE_DISABLED = 13,
 }
 
 use quorate_client_event_kind::*;
@@ -100,6 +101,7 @@ impl quorate_client_event {
                 EventKind::Timeout => QUORATE_CLIENT_EVENT_TIMEOUT,
                 EventKind::Maintenance => QUORATE_CLIENT_EVENT_MAINTENANCE,
                 EventKind::CredentialsFailed => QUORATE_CLIENT_EVENT_CREDENTIALS_FAILED,
+                EventKind::CacheDisabled => QUORATE_CLIENT_EVENT_CACHE_DISABLED,
                 _ => QUORATE_CLIENT_EVENT_UNLISTED,
             },
             level: match event.level {

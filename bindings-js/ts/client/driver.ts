@@ -15,6 +15,7 @@ import type { Messages } from "./messages.js";
 import { Receiver } from "./receiver.js";
 import { CLOSED_GAUGES, type ClientStats, type EventLevel } from "./reports.js";
 import { RequestTable } from "./request-table.js";
+import { Stalls } from "./stalls.js";
 import { Subscribers } from "./subscribers.js";
 import { Timer } from "./timer.js";
 import { Call, Calls, type Waiting } from "./waiting.js";
@@ -37,6 +38,8 @@ export class Driver {
   readonly #connections: Connections;
   readonly #causes = new Causes();
   readonly #timer = new Timer((now) => this.#handle((client) => client.tick(now), now));
+  readonly #stalls = new Stalls();
+  readonly #resume = (): void => this.#handle(() => {}, this.#timer.now());
   readonly #waiting = new RequestTable<Waiting>();
   readonly #flattensMap = (request: number): boolean => this.#waiting.get(request)?.flattensMap === true;
   readonly #largeArguments = new LargeArguments();
@@ -55,6 +58,11 @@ export class Driver {
   #writes = 0;
   /** The number of running operations that take several steps. */
   #operations = 0;
+  /** The number of messages that were dropped in this turn. */
+  #dropped = 0;
+  /** The latest requests. */
+  #firstSubmitted = 0;
+  #countSubmitted = 0;
 
   constructor(client: Client, listeners: Listeners, options: ConnectionOptions, credentials: CredentialProvider | undefined) {
     this.#client = client;
@@ -105,6 +113,8 @@ export class Driver {
       this.check(signals);
       const requests = this.#client.submitAll(commands, this.#beforeInput());
       if (requests.length === 0) return resolve([]);
+      this.#firstSubmitted = requests[0]!;
+      this.#countSubmitted = requests.length;
       const calls = new Calls(requests, ...this.#abortable(requests, signals, resolve, reject));
       for (const request of requests) this.#waiting.add(request, calls);
       this.#soon();
@@ -161,6 +171,13 @@ export class Driver {
     return this.#finalStats ? { ...this.#finalStats } : this.#client.stats();
   }
 
+  /** Starts a call. Returns its result, and a function that names its server once it has ended. */
+  withPeer<T>(start: () => T): [T, () => { host?: string; port?: number }] {
+    this.#countSubmitted = 0;
+    const [result, first, count] = [start(), this.#firstSubmitted, this.#countSubmitted];
+    return [result, () => (this.#state === "closed" ? {} : this.#client.takePeer(first, count))];
+  }
+
   #take(request: number): Waiting | undefined {
     this.#largeArguments.end(request);
     return this.#waiting.take(request);
@@ -168,6 +185,8 @@ export class Driver {
 
   #start(submit: Input<number>, signals: Signals, resolve: (reply: never) => void, reject: (error: Error) => void, flattensMap = false): void {
     const request = submit(this.#client, this.#beforeInput());
+    this.#firstSubmitted = request;
+    this.#countSubmitted = 1;
     if (signals.length === 0) this.#waiting.add(request, new Call(resolve, reject, flattensMap));
     else this.#waiting.add(request, new Call(...this.#abortable([request], signals, resolve, reject), flattensMap));
     // If nobody else asks, it need not wait for the end of the turn.
@@ -251,6 +270,7 @@ export class Driver {
 
   /** Acts on new requests. Cache hits resolve without I/O, so a loop of them is paused now and then, or it would starve the event loop. */
   #flush(): void {
+    if (this.#connections.size > 0 && this.#stalls.defers(this.#timer.lastReading, this.#resume)) return;
     if (this.#firstHitAt !== undefined && this.#timer.now() - this.#firstHitAt >= MAX_HIT_RUN_MS) return;
     const before = this.#waiting.size;
     this.#turn();
@@ -277,6 +297,7 @@ export class Driver {
   /** Passes an event of a socket, the timer or the credential provider to the client, and acts on the result. */
   #handle(input: Input, now: number): void {
     if (this.#state === "closed") return;
+    this.#stalls.polled(now);
     try {
       this.#followListeners();
       input(this.#client, now);
@@ -312,6 +333,10 @@ export class Driver {
 
   #carryOutAll(): void {
     for (const output of this.#client.drainForDriver(this.#flattensMap)) this.#carryOut(output);
+    if (this.#dropped === 0) return;
+    this.#client.messagesDropped(this.#dropped, this.#timer.now());
+    this.#dropped = 0;
+    this.#carryOutAll();
   }
 
   #carryOut(output: DriverOutput): void {
@@ -335,14 +360,16 @@ export class Driver {
       case "failed":
         return this.#fail(output.request, output.error);
       case "message":
-        return this.subscribers.deliver(output);
+        this.#dropped += this.subscribers.deliver(output);
+        return;
       case "interrupted":
         return this.subscribers.interrupt(({ name, kind }) => {
           const error = this.#client.subscriptionError(name, kind);
           return error && this.#causes.attach(error);
         });
       case "monitored":
-        return this.monitors.get(output.session)?.put(output.line);
+        this.#dropped += this.monitors.get(output.session)?.put(output.line, output.line.length) ?? 0;
+        return;
       case "ended":
         return this.monitors.get(output.session)?.close();
       case "event":

@@ -59,7 +59,12 @@ export class Listeners {
 
 /** Reports an exception of the user's code that no call can be rejected with. */
 export function warn(source: string, cause: unknown): void {
-  const warning = new Error(`${source} failed${cause instanceof Error ? `: ${cause.message}` : ""}`, { cause });
+  emitWarning(`${source} failed${cause instanceof Error ? `: ${cause.message}` : ""}`, { cause });
+}
+
+/** Emits a process warning, which Node prints by default. */
+export function emitWarning(message: string, options?: ErrorOptions): void {
+  const warning = new Error(message, options);
   warning.name = "QuorateWarning";
   process.emit("warning", warning);
 }

@@ -488,6 +488,22 @@ export class Client {
     return readRecord(new Reader(memory().u8, {}, raw.outbox()));
   }
 
+  /** @internal */
+  messagesDropped(count: number, now: number): void {
+    ask(() => this.#handle.live.messages_dropped(count, now));
+  }
+
+  /** @internal */
+  trackPeers(): void {
+    ask(() => this.#handle.live.track_peers());
+  }
+
+  /** @internal */
+  takePeer(first: number, count: number): { host?: string; port?: number } {
+    ask(() => this.#handle.live.take_peer(first, count));
+    return readRecord(new Reader(memory().u8, {}, raw.outbox()));
+  }
+
   /** Gives back the memory that it holds. Each further use throws a {@link FreedError}; freeing twice is harmless. */
   free(): void {
     this.#handle.free();

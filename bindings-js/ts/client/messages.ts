@@ -1,6 +1,8 @@
 /** The queue between the Node driver and a reader of a subscription or monitor. */
 import { clearTimeout, setTimeout } from "node:timers";
+import { Backlog } from "./backlog.js";
 import { ClientError } from "./error.js";
+import { emitWarning } from "./listeners.js";
 import type { Message } from "./machine.js";
 import { checkNoExtra, checkOptions, timeLimit } from "./options.js";
 
@@ -20,9 +22,9 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
   missed = 0;
   /** How often the connection was lost. An unknown number of messages may have been missed each time. */
   interruptions = 0;
-  readonly #limit: number;
+  readonly #hasOwnLimit: boolean;
   readonly #onClose: () => void;
-  readonly #queue: Item[] = [];
+  readonly #queue: Backlog<Item>;
   /** Errors not yet thrown, each with the number of items that were ever queued before it. */
   readonly #errors: { readonly error: Error; readonly position: number }[] = [];
   readonly #readers: Reader<Item>[] = [];
@@ -30,20 +32,26 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
   #isClosed = false;
 
   /** @internal */
-  constructor(limit: number, onClose: () => void) {
-    this.#limit = limit;
+  constructor(limit: number | undefined, onClose: () => void) {
+    this.#queue = new Backlog(limit);
+    this.#hasOwnLimit = limit !== undefined;
     this.#onClose = onClose;
   }
 
-  /** @internal */
-  put(message: Item): void {
+  /**
+   * Returns the number of items that were dropped to make room.
+   *
+   * @internal
+   */
+  put(message: Item, size: number): number {
     const reader = this.#readers.shift();
-    if (reader) return reader.resolve({ value: message, done: false });
+    reader?.resolve({ value: message, done: false });
+    if (reader) return 0;
     this.#queuedTotal += 1;
-    if (this.#queue.push(message) > this.#limit) {
-      this.#queue.shift();
-      this.missed += 1;
-    }
+    const dropped = this.#queue.push(message, size);
+    if (dropped > 0 && this.missed === 0 && !this.#hasOwnLimit) queueMicrotask(() => emitWarning("a subscriber is too far behind, and loses its oldest messages"));
+    this.missed += dropped;
+    return dropped;
   }
 
   /** @internal */

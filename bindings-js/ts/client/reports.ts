@@ -7,7 +7,7 @@ export const LEVELS = ["debug", "info", "warning"] as const;
 /** The log level of an event: `debug` for routine work, `info` for a change or a recovery, `warning` for a failure. */
 export type EventLevel = (typeof LEVELS)[number];
 
-/** Something that a client did or noticed. It never contains keys, values or passwords. Addresses are `host:port`, before any address map. */
+/** Something that a client did or noticed. It never contains keys, values or passwords. Addresses are `host:port`, before any address map. Later releases may add kinds. */
 export type ClientEvent = {
   readonly level: EventLevel;
   /** A line for a log. */
@@ -25,6 +25,8 @@ export type ClientEvent = {
   | { readonly kind: "timeout"; readonly address?: string; readonly command: string; readonly cause: string }
   | { readonly kind: "maintenance"; readonly address: string; readonly target?: string; readonly cause: string }
   | { readonly kind: "credentials_failed"; readonly cause: string }
+  | { readonly kind: "messages_dropped"; readonly count: number }
+  | { readonly kind: "cache_disabled"; readonly address: string; readonly cause: string }
 );
 
 /** {@core client::Stats} */

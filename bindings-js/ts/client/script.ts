@@ -1,9 +1,9 @@
 /** A Lua script that is sent by its hash. */
 import { type CommandArgument, sentForAll } from "../argument.js";
 import { checkFlag, checkText } from "../check.js";
-import { ArgumentError } from "../error.js";
+import { ArgumentError, QuorateError } from "../error.js";
 import type { Reply } from "../resp/value.js";
-import { scriptHash } from "./machine.js";
+import { type Client, scriptHash } from "./machine.js";
 import { checkNoExtra, checkOptions } from "./options.js";
 
 /** The `KEYS` and `ARGV` of a script. */
@@ -66,4 +66,18 @@ export function scriptCommand(script: Script, input: ScriptInput | undefined, ex
   checkNoExtra(extra, "runScript(script, { keys, arguments })");
   if (!(script instanceof Script)) throw new ArgumentError("script must come from redis.script(source)");
   return script.command(input);
+}
+
+/**
+ * Submits a script's command by its hash, and with its source only if the client does not know that.
+ *
+ * @internal
+ */
+export function submitScript(client: Client, { sha, readOnly }: Script, argv: readonly CommandArgument[], now: number): number {
+  try {
+    return client.submitScript([readOnly ? "EVALSHA_RO" : "EVALSHA", sha, ...argv.slice(2)], now);
+  } catch (error) {
+    if (!(error instanceof QuorateError) || error.code !== "invalid_argument") throw error;
+    return client.submitScript(argv, now);
+  }
 }

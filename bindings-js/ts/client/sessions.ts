@@ -49,7 +49,7 @@ export async function runSession<T>(run: (submit: Submit) => Promise<T>, signals
 }
 
 /** Starts `MONITOR` on a reserved connection, and returns its lines. */
-export async function startMonitor(limit: number, signals: Signals, driver: Driver): Promise<Messages<string | Uint8Array>> {
+export async function startMonitor(limit: number | undefined, signals: Signals, driver: Driver): Promise<Messages<string | Uint8Array>> {
   driver.check(signals);
   const session = driver.tell((client) => client.session())!;
   const lines = new Messages<string | Uint8Array>(limit, () => {

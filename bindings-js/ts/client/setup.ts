@@ -48,5 +48,6 @@ export function setUp(url: string, options: RedisOptions, owner: object): { driv
     { tls: tls !== undefined, sentinelTls: sentinelTls !== undefined, credentialProvider: credentials !== undefined, explainsTimeouts: true },
   );
   const driver = new Driver(client, new Listeners(owner), { tls, sentinelTls, addressMap }, credentials);
+  if (options.telemetry !== undefined) client.trackPeers();
   return { driver, telemetry: options.telemetry === undefined ? undefined : new Telemetry(options.telemetry, client.settings(), driver) };
 }

@@ -50,9 +50,13 @@ export class Subscribers {
     return this.removeTopics(subscriber, topics);
   }
 
-  deliver(message: Message): void {
+  /** Returns the number of older messages that were dropped for it. */
+  deliver(message: Message): number {
+    const size = message.channel.length + message.payload.length;
+    let dropped = 0;
     const kind = message.sharded ? "sharded" : message.pattern === undefined ? "channel" : "pattern";
-    for (const subscriber of this.#byTopic.get(keyOf(message.pattern ?? message.channel, kind)) ?? []) subscriber.put(message);
+    for (const subscriber of this.#byTopic.get(keyOf(message.pattern ?? message.channel, kind)) ?? []) dropped += subscriber.put(message, size);
+    return dropped;
   }
 
   /** Counts a possible gap, and gives each subscriber the errors of its topics that are new to it. */

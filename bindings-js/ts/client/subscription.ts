@@ -19,7 +19,7 @@ export class Subscription extends Messages {
   readonly #driver: Driver;
 
   /** @internal */
-  constructor(driver: Driver, limit: number) {
+  constructor(driver: Driver, limit: number | undefined) {
     super(limit, () => this.#release(driver.subscribers.remove(this)));
     this.#driver = driver;
   }

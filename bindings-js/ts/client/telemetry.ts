@@ -6,6 +6,7 @@
 import type { CommandArgument } from "../argument.js";
 import { ArgumentError, QuorateError } from "../error.js";
 import { ReplyError } from "../resp/value.js";
+import * as names from "./constants.js";
 import type { Driver } from "./driver.js";
 import { warn } from "./listeners.js";
 import { commandName, isServerErrorCode } from "./machine.js";
@@ -14,6 +15,11 @@ import { CLOSED_GAUGES, type ClientStats, type Settings } from "./reports.js";
 import type { Script } from "./script.js";
 
 type Attributes = Record<string, string | number>;
+
+interface Peer {
+  readonly host?: string;
+  readonly port?: number;
+}
 
 interface Span {
   setAttributes(attributes: Attributes): unknown;
@@ -49,10 +55,6 @@ export interface TelemetryOptions {
 /** `SpanKind.CLIENT` and `SpanStatusCode.ERROR` of `@opentelemetry/api`. */
 const CLIENT = 2;
 const ERROR = 2;
-/** The conventions' value for a name that is unknown, or may be data. */
-const OTHER = "_OTHER";
-/** The conventions' buckets, in seconds. */
-const BUCKETS = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10];
 
 /**
  * Records the operations of one client.
@@ -60,6 +62,7 @@ const BUCKETS = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10];
  * @internal
  */
 export class Telemetry {
+  readonly #driver: Driver;
   readonly #tracer: Tracer | undefined;
   readonly #duration: Histogram | undefined;
   readonly #attributes: Attributes;
@@ -70,12 +73,13 @@ export class Telemetry {
     if (tracer === undefined && meter === undefined) throw new ArgumentError("telemetry needs a tracer or a meter");
     if (tracer !== undefined) checkFunction(tracer?.startSpan, "telemetry.tracer.startSpan");
     if (meter !== undefined) checkFunction(meter?.addBatchObservableCallback, "telemetry.meter.addBatchObservableCallback");
+    this.#driver = driver;
     this.#tracer = tracer;
-    this.#attributes = { "db.system.name": "redis", "db.namespace": String(database), "server.address": host, ...(port > 0 && { "server.port": port }) };
-    this.#duration = meter?.createHistogram("db.client.operation.duration", {
-      description: "Duration of database client operations.",
+    this.#attributes = { [names.SYSTEM_NAME]: names.SYSTEM, [names.NAMESPACE]: String(database), [names.SERVER_ADDRESS]: host, ...(port > 0 && { [names.SERVER_PORT]: port }) };
+    this.#duration = meter?.createHistogram(names.DURATION, {
+      description: names.DURATION_DESCRIPTION,
       unit: "s",
-      advice: { explicitBucketBoundaries: BUCKETS },
+      advice: { explicitBucketBoundaries: names.BUCKETS },
     });
     if (meter !== undefined) observe(meter, this.#attributes, driver);
   }
@@ -83,27 +87,30 @@ export class Telemetry {
   /** Records a command. `node` is its server, if the caller chose one. */
   command<T>(argv: readonly CommandArgument[], run: () => Promise<T>, node?: string): Promise<T> {
     const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(typeof node === "string" ? node : "") ?? [];
-    return this.#record(nameOf(argv), run, host === undefined ? {} : { "server.address": host, "server.port": Number(port) }, {});
+    return this.#record(nameOf(argv), run, host === undefined ? {} : { [names.SERVER_ADDRESS]: host, [names.SERVER_PORT]: Number(port) }, {});
   }
 
   script<T>({ sha, readOnly }: Script, run: () => Promise<T>): Promise<T> {
-    return this.#record(readOnly ? "EVALSHA_RO" : "EVALSHA", run, {}, { "db.stored_procedure.name": sha });
+    return this.#record(readOnly ? "EVALSHA_RO" : "EVALSHA", run, {}, { [names.SCRIPT_NAME]: sha });
   }
 
   /** Records a pipeline or a transaction. */
   batch<T>(kind: "PIPELINE" | "MULTI", commands: readonly (readonly CommandArgument[])[], run: () => Promise<T>): Promise<T> {
     const [first, ...others] = new Set(commands.map(nameOf));
-    const name = first === undefined || first === OTHER || others.length > 0 ? kind : `${kind} ${first}`;
-    return this.#record(name, run, {}, commands.length === 1 ? {} : { "db.operation.batch.size": commands.length }, true);
+    const name = first === undefined || first === names.OTHER || others.length > 0 ? kind : `${kind} ${first}`;
+    return this.#record(name, run, {}, commands.length === 1 ? {} : { [names.BATCH_SIZE]: commands.length }, true);
   }
 
   async #record<T>(name: string, run: () => Promise<T>, server: Attributes, spanOnly: Attributes, isBatch = false): Promise<T> {
-    const attributes = { ...this.#attributes, ...server, "db.operation.name": name };
+    const attributes = { ...this.#attributes, ...server, [names.OPERATION_NAME]: name };
     const span = guarded(() => this.#tracer?.startSpan(name, { kind: CLIENT, attributes: { ...attributes, ...spanOnly } }));
     const start = performance.now();
     let failure: Attributes | undefined;
+    let takePeer = (): Peer => ({});
     try {
-      const result = await run();
+      let pending: Promise<T>;
+      [pending, takePeer] = this.#driver.withPeer(run);
+      const result = await pending;
       const error: unknown = isBatch && Array.isArray(result) ? result.find((reply) => reply instanceof ReplyError) : undefined;
       if (error !== undefined) failure = describeFailure(error);
       return result;
@@ -111,9 +118,10 @@ export class Telemetry {
       failure = describeFailure(error);
       throw error;
     } finally {
-      guarded(() => this.#duration?.record((performance.now() - start) / 1000, { ...attributes, ...failure }));
+      const peer = describePeer(takePeer());
+      guarded(() => this.#duration?.record((performance.now() - start) / 1000, { ...attributes, ...peer, ...failure }));
       guarded(() => {
-        if (failure) span?.setAttributes(failure);
+        span?.setAttributes({ ...peer, ...failure });
         if (failure) span?.setStatus({ code: ERROR });
         span?.end();
       });
@@ -133,16 +141,21 @@ function guarded<T>(run: () => T): T | undefined {
 
 function nameOf(argv: readonly CommandArgument[]): string {
   try {
-    return commandName(argv.slice(0, 2)) ?? OTHER;
+    return commandName(argv.slice(0, 2)) ?? names.OTHER;
   } catch {
     // The call itself reports an invalid argument.
-    return OTHER;
+    return names.OTHER;
   }
 }
 
+function describePeer({ host, port }: Peer): Attributes {
+  if (host === undefined) return {};
+  return { [names.SERVER_ADDRESS]: host, [names.PEER_ADDRESS]: host, ...(port && { [names.SERVER_PORT]: port, [names.PEER_PORT]: port }) };
+}
+
 function describeFailure(error: unknown): Attributes {
-  if (!(error instanceof ReplyError)) return { "error.type": error instanceof QuorateError ? error.code : OTHER };
-  return isServerErrorCode(error.code) ? { "error.type": error.code, "db.response.status_code": error.code } : { "error.type": OTHER };
+  if (!(error instanceof ReplyError)) return { [names.ERROR_TYPE]: error instanceof QuorateError ? error.code : names.OTHER };
+  return isServerErrorCode(error.code) ? { [names.ERROR_TYPE]: error.code, [names.STATUS_CODE]: error.code } : { [names.ERROR_TYPE]: names.OTHER };
 }
 
 /** The clients that report to one meter with the same attributes. Their statistics are added up, since a series has one value. */
@@ -171,7 +184,7 @@ function createGroup(meter: Meter, attributes: Attributes, zeros: ClientStats): 
   const group: Group = { open: new Set(), closed: zeros };
   const fields = Object.keys(zeros) as (keyof ClientStats)[];
   const instruments = fields.map((field) => {
-    const name = `quorate.client.${field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)}`;
+    const name = `${names.STATS_PREFIX}${field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)}`;
     const options = { unit: field.endsWith("Bytes") ? "By" : "" };
     return field in CLOSED_GAUGES ? meter.createObservableUpDownCounter(name, options) : meter.createObservableCounter(name, options);
   });

@@ -23,6 +23,11 @@ export class Timer {
     return (this.#lastReading = Math.trunc(performance.now()));
   }
 
+  /** The latest result of {@link now}. */
+  get lastReading(): number {
+    return this.#lastReading;
+  }
+
   /** Arranges a tick at `deadline` or earlier. The timer keeps the process alive only if `keepAlive` is set. */
   schedule(deadline: number | undefined, keepAlive: boolean): void {
     // Most calls move the deadline later. An early tick is cheaper than a new timer for each.

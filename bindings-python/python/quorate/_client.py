@@ -28,6 +28,8 @@ EventKind: TypeAlias = (
     | Literal["timeout"]
     | Literal["maintenance"]
     | Literal["credentials_failed"]
+    | Literal["messages_dropped"]
+    | Literal["cache_disabled"]
 )
 """What an `Event` reports. The manual lists the fields of each kind. Later releases may add kinds."""
 
@@ -172,7 +174,7 @@ class Event:  # {@members client::Event}
     slot: int | None = None  # {@core}
     """The hash slot."""
     count: int | None = None  # {@core}
-    """The number of commands, slots or cached replies."""
+    """The number of commands, slots, messages or cached replies."""
     cause: str | None = None  # {@core}
     """The reason, from the operating system, the TLS library, the server or the client."""
 

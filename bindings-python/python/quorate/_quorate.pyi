@@ -2475,6 +2475,10 @@ class RedisClient:
         """
         Call this when `count` bytes were read into `_unfilled`.
         """
+    def _messages_dropped(self, /, count: SupportsIndex, now: SupportsIndex) -> None:
+        """
+        Reports that the driver has dropped messages, which becomes an `Event`.
+        """
     def _only_reply(self, /, link: SupportsIndex, buffer: Buffer | str, count: SupportsIndex, now: SupportsIndex) -> tuple[int, Any] | None:
         """
         Passes the first `count` bytes of `buffer` to `_received`. Returns the request and the reply of a `Done`, if that
@@ -2492,6 +2496,14 @@ class RedisClient:
     def _submit(self, /, argv: Iterable[Any], now: SupportsIndex) -> int:
         """
         Submits a command like `submit`, but keeps large `bytes` and `str` arguments instead of copying them.
+        """
+    def _take_peer(self, /, first: SupportsIndex, count: SupportsIndex) -> Address | None:
+        """
+        Returns the one server to which consecutive requests were sent.
+        """
+    def _track_peers(self, /) -> None:
+        """
+        Remembers the server of each request from now on.
         """
     def _unfilled(self, /, link: SupportsIndex) -> memoryview | None:
         """
@@ -2642,7 +2654,8 @@ class RedisClient:
         Submits an ``EVAL`` or ``EVAL_RO`` command, and returns its request ID.
 
         Only the script's hash is sent, unless the server lacks the script. It runs at most once, but later commands may
-        overtake it. Raises `ClientError` like `submit`, or with code ``invalid_argument`` for any other command.
+        overtake it. Raises `ClientError` like `submit`, or with code ``invalid_argument`` for any other command
+        except the ``EVALSHA`` or ``EVALSHA_RO`` of a source that was recently submitted.
         """
     def submit_to(self, /, node: str, argv: Iterable[Any], now: SupportsIndex) -> int:
         """

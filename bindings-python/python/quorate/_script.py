@@ -50,7 +50,7 @@ class _Script:
         if not isinstance(target, Sender) or is_async(target.call) != is_async(self._redis.call):
             raise TypeError(f"client must be a Redis, a Session or a Batch of the script's driver, not {type(target).__name__}")
         if isinstance(target, Observable):
-            return target._execute(Driver.submit_script, argv)
+            return target._execute(Driver.submit_script, (self._sha, argv))
         return target.call(*argv)
 
 

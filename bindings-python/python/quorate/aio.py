@@ -188,11 +188,12 @@ class Redis(AsyncCommands, Observable):
         *channels: str | bytes,
         patterns: Iterable[str | bytes] = (),
         sharded: Iterable[str | bytes] = (),
-        limit: int = 10_000,
+        limit: int | None = None,
     ) -> AsyncIterator[Messages[Message]]:
         """Subscribes to channels, patterns and `sharded` channels (``SSUBSCRIBE``) until the ``async with`` block ends.
 
-        Beyond `limit` unread messages the oldest are dropped, and `Messages.missed` counts them.
+        Beyond 128 MiB of unread messages, or `limit` of them, the oldest are dropped. That is an event and a log line, and
+        `Messages.missed` counts them.
         """
         messages = Messages[Message](limit, channel_list(channels, patterns, sharded))
         messages._redis = self
@@ -216,7 +217,7 @@ class Redis(AsyncCommands, Observable):
             self._notify(Driver.end_session, state)
 
     @asynccontextmanager
-    async def monitor(self, *, limit: int = 10_000) -> AsyncIterator[Messages[str | bytes]]:
+    async def monitor(self, *, limit: int | None = None) -> AsyncIterator[Messages[str | bytes]]:
         """Yields the lines of ``MONITOR`` until the ``async with`` block or the connection ends."""
         lines = Messages[str | bytes](limit)
         async with self.session() as session:
@@ -255,6 +256,13 @@ class Redis(AsyncCommands, Observable):
     ) -> None:
         await self.aclose()
 
+    def __del__(self) -> None:
+        super().__del__()
+        # The event loop refers to the driver, and would keep its connections open.
+        driver = getattr(self, "_driver", None)
+        if driver is not None and driver.is_usable():
+            driver.loop.call_soon_threadsafe(driver.close)
+
     async def _drain(self, seconds: float) -> None:
         self._settings.refuses_calls = True
         driver, self._driver = self._latest_driver, None
@@ -282,14 +290,16 @@ class Redis(AsyncCommands, Observable):
                 await asyncio.wait(driver.provider_tasks, timeout=CLEANUP_SECONDS)
 
     async def _execute(self, operation: Operation, argument: object) -> Any:
-        with nullcontext([]) if self._tracer is None else self._tracer.trace(operation, argument) as results:
+        with nullcontext() if self._tracer is None else self._tracer.trace(operation, argument) as trace:
             driver = self._current_driver()
             future, now = driver.loop.create_future(), now_ms()
-            requests = operation(driver, future, argument, now)
+            requests = (trace.submit if trace else operation)(driver, future, argument, now)
             try:
                 driver.schedule_flush(now)
-                results.append(await future)
-                return results[0]
+                result = await future
+                if trace:
+                    trace.result = result
+                return result
             except BaseException:
                 driver.stop_waiting(future, requests)
                 raise
@@ -412,7 +422,9 @@ class Messages(MessageQueue[Item]):
     ) -> None:
         """Removes these channels from the subscription, or all if none is given. Their unread messages stay."""
         self._check_changeable()
-        await self._redis._execute(Driver.remove_channels, (self, channel_list(channels, patterns, sharded) or self._channels))
+        await self._redis._execute(
+            Driver.remove_channels, (self, channel_list(channels, patterns, sharded) or [*self._channels])
+        )
 
     def __aiter__(self) -> Messages[Item]:
         return self

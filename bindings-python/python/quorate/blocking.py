@@ -138,11 +138,12 @@ class Redis(BlockingCommands, Observable):
         *channels: str | bytes,
         patterns: Iterable[str | bytes] = (),
         sharded: Iterable[str | bytes] = (),
-        limit: int = 10_000,
+        limit: int | None = None,
     ) -> Iterator[Messages[Message]]:
         """Subscribes to channels, patterns and `sharded` channels (``SSUBSCRIBE``) until the ``with`` block ends.
 
-        Beyond `limit` unread messages the oldest are dropped, and `Messages.missed` counts them.
+        Beyond 128 MiB of unread messages, or `limit` of them, the oldest are dropped. That is an event and a log line, and
+        `Messages.missed` counts them.
         """
         messages = Messages[Message](self, limit, channel_list(channels, patterns, sharded))
         # Not `finally`: an interrupted cleanup gets a second try. If that is interrupted too, the I/O thread finds the flag.
@@ -170,7 +171,7 @@ class Redis(BlockingCommands, Observable):
             raise
 
     @contextmanager
-    def monitor(self, *, limit: int = 10_000) -> Iterator[Messages[str | bytes]]:
+    def monitor(self, *, limit: int | None = None) -> Iterator[Messages[str | bytes]]:
         """Yields the lines of ``MONITOR`` until the ``with`` block or the connection ends."""
         lines = Messages[str | bytes](self, limit)
         with self.session() as session:
@@ -213,9 +214,10 @@ class Redis(BlockingCommands, Observable):
         call, driver = Call(operation, argument, session), session.driver if session else None
         if self._tracer is None:
             return self._dispatcher().find(driver).execute(call)
-        with self._tracer.trace(operation, argument) as results:
-            results.append(self._dispatcher().find(driver).execute(call))
-            return results[0]
+        with self._tracer.trace(operation, argument) as trace:
+            call.operation = trace.submit
+            trace.result = self._dispatcher().find(driver).execute(call)
+            return trace.result
 
     def _drivers(self) -> Iterable[Driver]:
         dispatcher = self._by_process.get(os.getpid())
@@ -265,7 +267,7 @@ class Messages(MessageQueue[Item]):
     again. With several readers, each item goes to one of them.
     """
 
-    def __init__(self, redis: Redis, limit: int, channels: Iterable[Channel] = ()) -> None:
+    def __init__(self, redis: Redis, limit: int | None, channels: Iterable[Channel] = ()) -> None:
         super().__init__(limit, channels)
         self._redis = redis
 
@@ -309,7 +311,7 @@ class Messages(MessageQueue[Item]):
     ) -> None:
         """Removes these channels from the subscription, or all if none is given. Their unread messages stay."""
         self._check_changeable()
-        self._change(Driver.remove_channels, channel_list(channels, patterns, sharded) or self._channels)
+        self._change(Driver.remove_channels, channel_list(channels, patterns, sharded) or [*self._channels])
 
     def __iter__(self) -> Messages[Item]:
         return self

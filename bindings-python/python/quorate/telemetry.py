@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from ._drivers import constants as names
 from ._drivers.base import now_ms
 from ._drivers.observable import Observable
 from ._errors import ClientError
@@ -38,7 +39,8 @@ def instrument(
     Each command, script, pipeline and transaction gets a span and a ``db.client.operation.duration``. Each field of
     `quorate.client.Stats` becomes an instrument ``quorate.client.FIELD``, summed over the clients of one address and database.
 
-    ``server.address`` is the URL's first address, or the node of ``call_on``. ``error.type`` is the code of a `ClientError`,
+    ``server.address`` and ``network.peer.address`` name the server that got the operation. If there was none, or several,
+    ``server.address`` is the URL's first address. ``error.type`` is the code of a `ClientError`,
     the prefix of a well-known error reply, ``_OTHER`` for other error replies, or the name of any other exception's class.
     The first error reply in a pipeline or a transaction fails its span.
 
@@ -51,16 +53,20 @@ def instrument(
     except ModuleNotFoundError:
         raise ModuleNotFoundError("quorate.telemetry needs opentelemetry-api: pip install 'quorate[opentelemetry]'") from None
     from ._telemetry.instruments import observe
-    from ._telemetry.spans import SCHEMA_URL, OperationTracer, server_attributes
+    from ._telemetry.spans import OperationTracer, server_attributes
 
     if not isinstance(redis, Observable):
         raise TypeError(f"expected a Redis of quorate.aio or quorate.blocking, found {type(redis).__name__}")
     if redis._tracer is not None:
         raise ClientError("the client is instrumented already", "invalid_argument")
     machine = redis._settings.new_machine(now_ms())
-    attributes = {"db.system.name": "redis", "db.namespace": str(machine.database), **server_attributes(machine.first_address)}
-    tracer = trace.get_tracer("quorate", __version__, tracer_provider, SCHEMA_URL)
-    meter = metrics.get_meter("quorate", __version__, meter_provider, SCHEMA_URL)
+    attributes = {
+        names.SYSTEM_NAME: names.SYSTEM,
+        names.NAMESPACE: str(machine.database),
+        **server_attributes(machine.first_address),
+    }
+    tracer = trace.get_tracer("quorate", __version__, tracer_provider, names.SCHEMA_URL)
+    meter = metrics.get_meter("quorate", __version__, meter_provider, names.SCHEMA_URL)
     # The global provider is a proxy until one is set, so it cannot be told by its identity.
     observe(redis, attributes, meter, None if meter_provider is metrics.get_meter_provider() else meter_provider)
     redis._tracer = OperationTracer(tracer, meter, attributes)

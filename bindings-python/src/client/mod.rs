@@ -239,7 +239,8 @@ impl RedisClient {
     /// Submits an ``EVAL`` or ``EVAL_RO`` command, and returns its request ID.
     ///
     /// Only the script's hash is sent, unless the server lacks the script. It runs at most once, but later commands may
-    /// overtake it. Raises `ClientError` like `submit`, or with code ``invalid_argument`` for any other command.
+    /// overtake it. Raises `ClientError` like `submit`, or with code ``invalid_argument`` for any other command
+    /// except the ``EVALSHA`` or ``EVALSHA_RO`` of a source that was recently submitted.
     fn submit_script(&self, py: Python<'_>, argv: Argv<'_>, now: u64) -> PyResult<u64> {
         let client = &mut self.0.lock(py)?.client;
         with_arguments(&argv.0, |argv| client.submit_script(argv, now))?.map_err(|refused| error::client(&refused))
@@ -381,6 +382,28 @@ impl RedisClient {
         machine.has_events = level.is_some();
         machine.client.set_event_level(level.map(|level| level.0));
         Ok(())
+    }
+
+    /// Reports that the driver has dropped messages, which becomes an `Event`.
+    fn _messages_dropped(&self, py: Python<'_>, count: u64, now: u64) -> PyResult<()> {
+        self.0.lock(py)?.client.messages_dropped(count, now);
+        Ok(())
+    }
+
+    /// Remembers the server of each request from now on.
+    fn _track_peers(&self, py: Python<'_>) -> PyResult<()> {
+        self.0.lock(py)?.client.track_peers();
+        Ok(())
+    }
+
+    /// Returns the one server to which consecutive requests were sent.
+    fn _take_peer(&self, py: Python<'_>, first: u64, count: u32) -> PyResult<Option<Address>> {
+        Ok(self
+            .0
+            .lock(py)?
+            .client
+            .take_peer(first..first.saturating_add(count.into()))
+            .map(Address))
     }
 
     /// Cancels a request, so that it gets neither a `Done` nor a `Failed`. If it is still unsent, it never will be

@@ -2,8 +2,6 @@
 
 use alloc::vec::Vec;
 
-use super::machine::Client;
-
 /// The bounds of the delay between two connection attempts, in milliseconds (section 5).
 const MIN_DELAY_MS: u64 = 10;
 const MAX_DELAY_MS: u64 = 250;
@@ -40,12 +38,5 @@ impl Attempts {
             order: pairs.flatten().collect(),
             delay_ms: share.clamp(MIN_DELAY_MS, MAX_DELAY_MS),
         }
-    }
-}
-
-impl Client {
-    /// Returns the connect timeout in milliseconds, for [`Attempts::new`].
-    pub fn connect_timeout_ms(&self) -> u64 {
-        self.config.connect_timeout_ms
     }
 }

@@ -11,7 +11,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::config::{Config, Servers};
-use super::machine::{Client, Queued};
+use super::context::Context;
+use super::outbox::{Outbox, Queued};
 use super::queue::{PendingRequest, RequestKind};
 use super::stats::Stats;
 use crate::cluster::{CommandFlag, CommandInfo, keys_of};
@@ -305,56 +306,47 @@ impl Cache {
             self.entries.remove(key);
         }
     }
-}
 
-impl Client {
-    /// Queues `PTTL` after a request, if that request is a cache miss.
-    pub(super) fn request_ttl(&mut self, index: usize, request: u64) {
-        if let Some(miss) = self.cache.as_ref().and_then(|cache| cache.misses.get(&request)) {
-            let (key, pending) = (miss.key.clone(), PendingRequest::internal(RequestKind::Ttl(request)));
-            self.push(index, pending, |buffer| write_command(&[&b"PTTL"[..], &key], buffer));
+    /// Queues `PTTL` after a request, if that is a miss.
+    pub(super) fn request_ttl(&self, cx: &mut Context<'_>, index: usize, request: u64) {
+        if let Some(miss) = self.misses.get(&request) {
+            cx.push(
+                index,
+                PendingRequest::internal(RequestKind::Ttl(request)),
+                &[b"PTTL", &miss.key],
+            );
         }
     }
 
     /// Drops everything that a command may make stale.
-    pub(super) fn invalidate_written(&mut self, argv: &[&[u8]]) {
-        if let Some(cache) = &mut self.cache
-            && cache.invalidate_keys_of(argv)
-        {
-            let dropped = cache.order.len();
-            cache.clear();
-            self.record_cache_flush(dropped, "a command may write to any key");
+    pub(super) fn invalidate_written(&mut self, argv: &[&[u8]], outbox: &mut Outbox) {
+        if self.invalidate_keys_of(argv) {
+            outbox.record_cache_flush(self.order.len(), "a command may write to any key");
+            self.clear();
         }
     }
 
     /// Drops all entries, and tells the callers.
-    pub(super) fn flush_cache(&mut self, cause: &str) {
-        if let Some(cache) = &mut self.cache {
-            let dropped = cache.order.len();
-            cache.clear();
-            self.outputs.push_back(Queued::Invalidated(None));
-            self.record_cache_flush(dropped, cause);
-        }
+    pub(super) fn flush(&mut self, cause: &str, outbox: &mut Outbox) {
+        outbox.push(Queued::Invalidated(None));
+        outbox.record_cache_flush(self.order.len(), cause);
+        self.clear();
     }
 
-    /// Handles the decoder's last reply, which is a push outside pub/sub.
-    pub(super) fn invalidation_received(&mut self, index: usize) {
-        let push = self.connections[index].socket.decoder.last().next();
-        let Some(mut items) = push.as_ref().map(View::items) else {
+    /// Handles a push outside pub/sub.
+    pub(super) fn pushed(&mut self, push: &View<'_>, outbox: &mut Outbox) {
+        let mut items = push.items();
+        if items.next().and_then(|kind| kind.as_bytes()) != Some(b"invalidate") {
             return;
-        };
-        let kind = items.next().and_then(|kind| kind.as_bytes());
-        let (Some(cache), Some(b"invalidate")) = (&mut self.cache, kind) else {
-            return;
-        };
+        }
         // After `FLUSHALL`, a null means all keys.
         let Some(keys) = items.next().filter(|keys| !keys.is_null()) else {
-            return self.flush_cache("a server has flushed its data");
+            return self.flush("a server has flushed its data", outbox);
         };
         for key in keys.items().filter_map(|key| key.as_bytes()) {
             // A reply that has not arrived yet is newer than this change, or gets its own invalidation.
-            cache.invalidate(key, |miss| miss.reply.is_some());
-            self.outputs.push_back(Queued::Invalidated(Some(key.to_vec())));
+            self.invalidate(key, |miss| miss.reply.is_some());
+            outbox.push(Queued::Invalidated(Some(key.to_vec())));
         }
     }
 }

@@ -10,25 +10,21 @@
 //!
 //! With `strict_pipelines`, every command runs alone, which orders them across keys and nodes too.
 
-use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::error::Error;
-use super::machine::{Client, Queued};
 use super::queue::{PendingRequest, command_size};
 use crate::cluster::Router;
-use crate::resp::Value;
 
 /// The placeholder send ID of a delayed command that has not succeeded yet.
 const UNFINISHED: u64 = u64::MAX;
 
 #[derive(Clone, Debug)]
-struct HeldBack {
-    pending: PendingRequest,
+pub(super) struct HeldBack {
+    pub(super) pending: PendingRequest,
     runs_alone: bool,
-    argv: Vec<Vec<u8>>,
+    pub(super) argv: Vec<Vec<u8>>,
     size: usize,
 }
 
@@ -44,6 +40,8 @@ struct Pipeline {
     delayed: BTreeMap<Vec<u8>, BTreeMap<u64, u64>>,
     /// The commands that later ones no longer wait for.
     cancelled: BTreeSet<u64>,
+    /// The sockets that have answered its writes, while it holds commands back. A `WAIT` is among those.
+    written: Vec<u64>,
 }
 
 impl Pipeline {
@@ -78,6 +76,7 @@ impl Pipelines {
             held_back: VecDeque::new(),
             delayed: BTreeMap::new(),
             cancelled: BTreeSet::new(),
+            written: Vec::new(),
         };
         self.all.insert(requests.start, pipeline);
     }
@@ -96,23 +95,26 @@ impl Pipelines {
         Some((pipeline.requests, held_back.collect()))
     }
 
+    pub(super) fn holds_back(&self) -> bool {
+        !self.holding_back.is_empty()
+    }
+
+    /// Returns the sockets that have answered the writes of a command's pipeline.
+    pub(super) fn written(&mut self, pending: &PendingRequest) -> Option<&mut Vec<u64>> {
+        Some(&mut self.all.get_mut(&pending.pipeline()?)?.written)
+    }
+
     /// Returns whether no command can have overtaken another.
     pub(super) fn is_in_order(&self) -> bool {
         self.with_delays == 0
     }
 
     /// Returns whether a command can go to the router now. Otherwise it is held back.
-    pub(super) fn admit<A: AsRef<[u8]>>(
-        &mut self,
-        pending: PendingRequest,
-        is_blocking: bool,
-        argv: &[A],
-        router: &Router,
-    ) -> bool {
+    pub(super) fn admit<A: AsRef<[u8]>>(&mut self, pending: PendingRequest, argv: &[A], router: &Router) -> bool {
         let Some(pipeline) = pending.pipeline().and_then(|first| self.all.get_mut(&first)) else {
             return true;
         };
-        let runs_alone = is_blocking || (pending.name.is_empty() && !router.has_learned(argv));
+        let runs_alone = pending.may_block || (pending.name.is_empty() && !router.has_learned(argv));
         if pipeline.held_back.is_empty() {
             if pipeline.start(runs_alone) {
                 return true;
@@ -131,7 +133,7 @@ impl Pipelines {
     }
 
     /// Removes and returns a held-back command that can start now.
-    fn next(&mut self, router: &Router) -> Option<HeldBack> {
+    pub(super) fn next(&mut self, router: &Router) -> Option<HeldBack> {
         let (position, held) = self.holding_back.iter().enumerate().find_map(|(position, first)| {
             let pipeline = self.all.get_mut(first)?;
             let next = pipeline.held_back.front()?;
@@ -198,7 +200,7 @@ impl Pipelines {
     }
 
     /// Records that a send has run. Returns whether it overtook an earlier command with one of its keys.
-    fn succeeded(&mut self, pending: &PendingRequest, router: &Router, send: u64) -> bool {
+    pub(super) fn succeeded(&mut self, pending: &PendingRequest, router: &Router, send: u64) -> bool {
         let Some(pipeline) = pending.pipeline().and_then(|first| self.all.get_mut(&first)) else {
             return false;
         };
@@ -221,60 +223,5 @@ impl Pipelines {
             commands.insert(pending.request, send);
         }
         has_overtaken
-    }
-}
-
-impl Client {
-    /// Routes one held-back command that can start now. Returns whether there was one.
-    pub(super) fn resume_pipeline(&mut self) -> bool {
-        let Some(held) = self
-            .cluster
-            .as_mut()
-            .and_then(|cluster| cluster.pipelines.next(cluster.routed.router()))
-        else {
-            return false;
-        };
-        if let Err(error) = self.route_admitted(held.pending, &held.argv) {
-            self.fail_routed(&held.pending, error);
-        }
-        self.poll_router();
-        true
-    }
-
-    /// Checks the order of an answered send. If it overtook an earlier command, returns a substitute reply for the
-    /// router.
-    pub(super) fn check_order(&mut self, pending: &PendingRequest, send: u64, is_rejected: bool) -> Option<Value> {
-        let cluster = self.cluster.as_mut()?;
-        if is_rejected {
-            cluster.pipelines.delayed(pending, cluster.routed.router_mut(), send);
-            return None;
-        }
-        if !cluster.pipelines.succeeded(pending, cluster.routed.router_mut(), send) {
-            return None;
-        }
-        if pending.is_idempotent {
-            cluster.pipelines.delayed(pending, cluster.routed.router_mut(), send);
-            return Some(Value::SimpleError(b"TRYAGAIN".to_vec().into()));
-        }
-        cluster.cancel(pending.request);
-        self.fail_routed(pending, Error::OutOfOrder);
-        Some(Value::Null)
-    }
-
-    /// Fails a request that has left the router, together with the unfinished commands of its pipeline.
-    pub(super) fn fail_routed(&mut self, pending: &PendingRequest, mut error: Error) {
-        let mut failed = Vec::from([pending.request]);
-        if let (Some(first), Some(cluster)) = (pending.pipeline(), &mut self.cluster) {
-            // Without a map, no command was sent.
-            if !error.may_be_done() && !cluster.routed.router().map().nodes().is_empty() {
-                error = Error::Pipeline(Box::new(error));
-            }
-            if let Some((requests, held_back)) = cluster.pipelines.remove(first) {
-                failed.extend(requests.filter(|request| cluster.cancel(*request).is_some()));
-                failed.extend(held_back);
-            }
-        }
-        self.outputs
-            .extend(failed.into_iter().map(|request| Queued::Failed(request, error.clone())));
     }
 }

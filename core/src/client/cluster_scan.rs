@@ -11,13 +11,14 @@ use alloc::string::ToString;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::context::Context;
 use super::error::Error;
-use super::machine::{Client, Queued};
+use super::outbox::Queued;
 use super::queue::{PendingRequest, RequestKind};
 use super::scan::{RecentCursors, Server};
 use super::scan_progress::{Ownership, Progress};
 use crate::cluster::{RouteError, SLOTS, SlotMap, key_slot, scan_cursor};
-use crate::resp::{Value, write_command};
+use crate::resp::Value;
 
 /// How long a scan may repeat passes that cover no new slot before it fails, in milliseconds.
 const MAX_STALL_MS: u64 = 60_000;
@@ -150,57 +151,85 @@ fn page(reply: Value) -> Option<(u64, Vec<Value>)> {
     Some((cursor, keys.into_vec()))
 }
 
-impl Client {
+fn request_view(cx: &mut Context<'_>, index: usize, pending: PendingRequest) {
+    cx.push(index, pending, &[b"CLUSTER", b"NODES"]);
+}
+
+/// Parses the decoder's last reply as a node's view. If `CLUSTER NODES` is forbidden, uses the router's map
+/// instead.
+fn view(cx: &Context<'_>, index: usize) -> (Ownership, SlotMap) {
+    let connection = &cx.connections[index];
+    let reply = connection.socket.decoder.last().next();
+    let text = reply
+        .filter(|reply| !reply.is_error())
+        .and_then(|reply| reply.as_bytes());
+    let own = text.and_then(|text| SlotMap::from_nodes(text, &connection.address).ok());
+    let map = own.or_else(|| cx.map().cloned()).unwrap_or_default();
+    let myself = map.nodes().iter().find(|node| node.myself);
+    let node = myself.or_else(|| map.node(map.find_address(&connection.address)?));
+    (node.map(|node| Ownership::of(node, &map)).unwrap_or_default(), map)
+}
+
+/// Handles the decoder's last reply, which is the view at the end of a pass. Returns the next pass, if one is
+/// needed.
+fn end_pass(cx: &mut Context<'_>, index: usize, mut position: Position) -> Result<Option<Position>, Error> {
+    let (end, view) = view(cx, index);
+    let start = position.start.take().filter(|start| !end.has_changed_since(start));
+    let is_stalled = start.is_some_and(|start| !Arc::make_mut(&mut position.progress).add_pass(&start, &end, &view));
+    position.stalled_since = is_stalled.then_some(position.stalled_since.unwrap_or(cx.now));
+
+    let routed = cx.map().unwrap_or(&view);
+    let is_assigned = |slot| view.shard_index(slot).or(routed.shard_index(slot)).is_some();
+    let Some(uncovered) = (0..SLOTS).find(|slot| !position.progress.is_covered(*slot) && is_assigned(*slot)) else {
+        return Ok(None);
+    };
+    if position
+        .stalled_since
+        .is_some_and(|since| cx.now.saturating_sub(since) >= MAX_STALL_MS)
+    {
+        let cause =
+            format!("the scan cannot cover slot {uncovered}: it stays open, or the nodes disagree on its owner");
+        return Err(cx.config.with_cause(Error::Cluster(RouteError::TimedOut), Some(cause)));
+    }
+    let next = position.progress.next_pass_for(uncovered, &view);
+    // No redirect corrects the route of a `SCAN`.
+    let [owner, routed_to] = [&view, routed].map(|map| map.node_for_slot(next).map(|node| &node.id));
+    if is_stalled || owner != routed_to {
+        cx.refresh_map();
+    }
+    Ok(Some(position.new_pass(next)))
+}
+
+impl ClusterScans {
     /// Requests a node's view of the cluster, if this request begins a pass of that node.
-    pub(super) fn begin_pass(&mut self, index: usize, request: u64) {
-        let scan = self.cluster_scans.in_flight.get(&request);
+    pub(super) fn begin_pass(&self, cx: &mut Context<'_>, index: usize, request: u64) {
+        let scan = self.in_flight.get(&request);
         if scan.is_some_and(|scan| scan.position.node_cursor == 0) {
-            self.request_view(index, PendingRequest::internal(RequestKind::PassStart(request)));
+            request_view(cx, index, PendingRequest::internal(RequestKind::PassStart(request)));
         }
     }
 
-    fn request_view(&mut self, index: usize, pending: PendingRequest) {
-        self.push(index, pending, |buffer| {
-            write_command(&[&b"CLUSTER"[..], b"NODES"], buffer);
-        });
-    }
-
-    /// Parses the decoder's last reply as a node's view. If `CLUSTER NODES` is forbidden, uses the router's map
-    /// instead.
-    fn view(&self, index: usize) -> (Ownership, SlotMap) {
-        let connection = &self.connections[index];
-        let reply = connection.socket.decoder.last().next();
-        let text = reply
-            .filter(|reply| !reply.is_error())
-            .and_then(|reply| reply.as_bytes());
-        let own = text.and_then(|text| SlotMap::from_nodes(text, &connection.address).ok());
-        let map = own.or_else(|| self.map().cloned()).unwrap_or_default();
-        let myself = map.nodes().iter().find(|node| node.myself);
-        let node = myself.or_else(|| map.node(map.find_address(&connection.address)?));
-        (node.map(|node| Ownership::of(node, &map)).unwrap_or_default(), map)
-    }
-
     /// Handles the decoder's last reply, which is the view at the start of a pass.
-    pub(super) fn pass_started(&mut self, index: usize, request: u64) {
-        let (ownership, _) = self.view(index);
-        if let Some(scan) = self.cluster_scans.in_flight.get_mut(&request) {
+    pub(super) fn pass_started(&mut self, cx: &Context<'_>, index: usize, request: u64) {
+        let (ownership, _) = view(cx, index);
+        if let Some(scan) = self.in_flight.get_mut(&request) {
             scan.position.start = Some(Arc::new(ownership));
         }
     }
 
     /// Handles the decoder's last reply, which answers a send of a scan. Returns false if it should go to the router.
-    pub(super) fn scan_replied(&mut self, index: usize, send: u64, pending: PendingRequest) -> bool {
-        let Some(mut scan) = self.cluster_scans.in_flight.remove(&pending.request) else {
+    pub(super) fn replied(&mut self, cx: &mut Context<'_>, index: usize, send: u64, pending: PendingRequest) -> bool {
+        let Some(mut scan) = self.in_flight.remove(&pending.request) else {
             return false;
         };
-        let connection = &self.connections[index];
+        let connection = &cx.connections[index];
         let server = Server::of(connection);
         let reply = connection.socket.decoder.last().next();
         if let Some((_, keys)) = scan.last_page.take().filter(|(last, _)| *last == send) {
-            self.cancel_routed(pending.request);
-            match self.end_pass(index, scan.position) {
-                Ok(next) => self.return_page(&pending, next, keys),
-                Err(error) => self.fail(&pending, error),
+            cx.cluster.as_mut().and_then(|cluster| cluster.cancel(pending.request));
+            match end_pass(cx, index, scan.position) {
+                Ok(next) => self.return_page(cx, &pending, next, keys),
+                Err(error) => cx.outbox.fail(&pending, error),
             }
         } else if scan
             .position
@@ -210,10 +239,14 @@ impl Client {
         {
             let slot = scan.position.slot;
             scan.position = scan.position.new_pass(slot);
-            self.cancel_routed(pending.request);
-            let result = self.route_command(pending, false, &scan.command());
-            self.cluster_scans.in_flight.insert(pending.request, scan);
-            result.unwrap_or_else(|error| self.fail(&pending, error));
+            cx.cluster.as_mut().and_then(|cluster| cluster.cancel(pending.request));
+            let (connections, config, now) = (&mut *cx.connections, cx.config, cx.now);
+            let cluster = cx.cluster.as_mut().ok_or(Error::NoServers);
+            let result = cluster.and_then(|cluster| cluster.route(pending, &scan.command(), connections, config, now));
+            self.in_flight.insert(pending.request, scan);
+            if let Err(error) = result {
+                cx.outbox.fail(&pending, error);
+            }
         } else {
             let Some((node_cursor, mut keys)) = reply.and_then(|reply| page(reply.to_value())) else {
                 return false;
@@ -222,10 +255,11 @@ impl Client {
             keys.retain(|key| !key.as_bytes().is_some_and(is_covered));
             if node_cursor == 0 {
                 scan.last_page = Some((send, keys));
-                self.cluster_scans.in_flight.insert(pending.request, scan);
+                self.in_flight.insert(pending.request, scan);
                 // The view request reuses the send's ID, so the router repeats the page if the connection is lost.
                 let request = PendingRequest::internal(RequestKind::Command);
-                self.request_view(
+                request_view(
+                    cx,
                     index,
                     PendingRequest {
                         request: send,
@@ -234,58 +268,35 @@ impl Client {
                 );
                 return true;
             }
-            self.cancel_routed(pending.request);
+            cx.cluster.as_mut().and_then(|cluster| cluster.cancel(pending.request));
             (scan.position.node_cursor, scan.position.server) = (node_cursor, Some(server));
-            self.return_page(&pending, Some(scan.position), keys);
+            self.return_page(cx, &pending, Some(scan.position), keys);
         }
-        self.pass_to_router(send, Value::Null);
+        if let Some(cluster) = &mut cx.cluster {
+            cluster.reply(send, Value::Null, cx.now);
+        }
         true
     }
 
-    /// Handles the decoder's last reply, which is the view at the end of a pass. Returns the next pass, if one is
-    /// needed.
-    fn end_pass(&mut self, index: usize, mut position: Position) -> Result<Option<Position>, Error> {
-        let (end, view) = self.view(index);
-        let start = position.start.take().filter(|start| !end.has_changed_since(start));
-        let is_stalled =
-            start.is_some_and(|start| !Arc::make_mut(&mut position.progress).add_pass(&start, &end, &view));
-        position.stalled_since = is_stalled.then_some(position.stalled_since.unwrap_or(self.now));
-
-        let routed = self.map().unwrap_or(&view);
-        let is_assigned = |slot| view.shard_index(slot).or(routed.shard_index(slot)).is_some();
-        let Some(uncovered) = (0..SLOTS).find(|slot| !position.progress.is_covered(*slot) && is_assigned(*slot)) else {
-            return Ok(None);
-        };
-        if position
-            .stalled_since
-            .is_some_and(|since| self.now.saturating_sub(since) >= MAX_STALL_MS)
-        {
-            let cause =
-                format!("the scan cannot cover slot {uncovered}: it stays open, or the nodes disagree on its owner");
-            return Err(self.with_cause(Error::Cluster(RouteError::TimedOut), Some(cause)));
-        }
-        let next = position.progress.next_pass_for(uncovered, &view);
-        // No redirect corrects the route of a `SCAN`.
-        let [owner, routed_to] = [&view, routed].map(|map| map.node_for_slot(next).map(|node| &node.id));
-        if is_stalled || owner != routed_to {
-            self.refresh_map();
-        }
-        Ok(Some(position.new_pass(next)))
-    }
-
-    fn return_page(&mut self, pending: &PendingRequest, next: Option<Position>, keys: Vec<Value>) {
+    fn return_page(
+        &mut self,
+        cx: &mut Context<'_>,
+        pending: &PendingRequest,
+        next: Option<Position>,
+        keys: Vec<Value>,
+    ) {
         let new_pass = next.as_ref().filter(|next| next.node_cursor == 0);
         let stalled_since = new_pass.and_then(|next| next.stalled_since);
-        let cursor = next.map_or(b"0".to_vec(), |next| self.cluster_scans.issue(next));
+        let cursor = next.map_or(b"0".to_vec(), |next| self.issue(next));
         let reply = Value::Array(Vec::from([Value::bulk(cursor), Value::Array(keys.into())]).into());
         let page = Queued::reply(pending.request, &reply);
         let Some(since) = stalled_since else {
-            return self.outputs.push_back(page);
+            return cx.outbox.push(page);
         };
         // Wait as long as the stall has lasted, so that the delay doubles.
-        let delay = self.now.saturating_sub(since).max(self.config.backoff_ms);
-        let due_at = self.now.saturating_add(delay.min(self.config.max_backoff_ms));
-        let delayed = &mut self.cluster_scans.delayed_pages;
+        let delay = cx.now.saturating_sub(since).max(cx.config.backoff_ms);
+        let due_at = cx.now.saturating_add(delay.min(cx.config.max_backoff_ms));
+        let delayed = &mut self.delayed_pages;
         delayed.insert(pending.request, (due_at.min(pending.deadline), page));
     }
 }

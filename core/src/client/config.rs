@@ -4,6 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::endpoint::AddressMapping;
+use super::error::Error;
 use super::maintenance::EndpointType;
 use super::recovery::Recovery;
 use super::url::UrlError;
@@ -160,6 +161,9 @@ pub struct Config {
     /// Whether a timeout's error is wrapped in [`Error::WithCause`](super::Error::WithCause) with what the client saw
     /// meanwhile. For that, all sentinels are asked shortly before a deadline. Default false.
     pub explains_timeouts: bool,
+    /// The most connections to one server for sessions, blocking commands and pipelines with `WAIT`. Further ones wait
+    /// for a free connection. With the default, `None`, only sessions beyond 32 wait, and only briefly.
+    pub max_connections: Option<usize>,
     pub(super) has_credential_provider: bool,
 }
 
@@ -204,6 +208,7 @@ impl Default for Config {
             resp2: false,
             maintenance_notices: None,
             explains_timeouts: false,
+            max_connections: None,
             has_credential_provider: false,
         }
     }
@@ -272,6 +277,13 @@ impl Config {
         }
     }
 
+    pub(super) fn with_cause(&self, error: Error, cause: Option<String>) -> Error {
+        match cause.filter(|_| self.names_causes) {
+            Some(cause) => error.caused_by(cause),
+            None => error,
+        }
+    }
+
     /// Returns the initial and the maximum backoff in milliseconds, each of them `None` if it has its default.
     pub(super) fn changed_backoff(&self) -> (Option<u64>, Option<u64>) {
         (
@@ -310,5 +322,5 @@ debug_without_secrets!(Config {
     recovery, idle_timeout_ms, names_causes, backoff_ms, max_backoff_ms, retry_writes, strict_pipelines, max_waiting,
     cache_bytes, cache_stale_ms, cache_max_age_ms, limits, seed, address_map, tls_name, sentinel_tls, sentinel_tls_name,
     sentinel_timeout_ms, max_redirects, refresh_ms, health_check_ms, keepalive_ms, resp2, maintenance_notices,
-    explains_timeouts, has_credential_provider; password, sentinel_password
+    explains_timeouts, max_connections, has_credential_provider; password, sentinel_password
 });

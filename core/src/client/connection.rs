@@ -1,18 +1,21 @@
 //! A logical connection, which survives reconnects. The [module](super#the-states-of-a-connection) shows its states.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::config::Config;
 use super::handshake::Handshake;
+use super::outbox::{Outbox, Queued};
 use super::pipeline::HeldReply;
 use super::pubsub::Subscribed;
-use super::queue::RequestQueue;
+use super::queue::{INTERNAL, PendingRequest, RequestQueue};
 use super::retries::Retries;
 use super::scan::ServerId;
-use super::session::SessionState;
 use super::transaction::QueuedReplies;
+use super::writes::SocketWrites;
 use crate::cluster::Address;
-use crate::resp::{Decoder, Limits};
+use crate::resp::{Decoder, Limits, View};
 
 /// The kind of traffic that a connection carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,9 +26,11 @@ pub(super) enum Purpose {
     Reader,
     /// One blocking command or pipeline at a time.
     Dedicated,
-    /// The commands of one caller, which may change the connection's state.
-    Session(SessionState),
+    /// The commands of the session with this ID, which may change the connection's state.
+    Session(u64),
     Subscriptions,
+    /// The subscriptions to the keyspace events of one primary of a cluster.
+    NodeEvents,
     /// The commands that the cluster router sends to one node.
     Node {
         is_dedicated: bool,
@@ -41,6 +46,8 @@ pub(super) enum Purpose {
     Direct,
     /// One question to a sentinel, whose answer explains a timeout.
     Survey,
+    /// One `INFO`, which a proxy may answer by closing the connection.
+    Probe,
     /// A free entry of the connection table.
     Unused,
 }
@@ -59,6 +66,10 @@ pub(super) enum State {
     },
     /// It is waiting for sentinels or a slot map to provide the server's address.
     Resolving,
+    /// It is waiting for another connection's socket, at most until this time.
+    Queued {
+        until: Option<u64>,
+    },
     Connecting {
         deadline: u64,
     },
@@ -124,10 +135,13 @@ pub(super) struct Socket {
     /// The replies that preceded the final one of the first request.
     pub(super) queued: QueuedReplies,
     pub(super) server_id: ServerId,
+    pub(super) writes: SocketWrites,
     /// Whether the driver has reported its close. The replies that are still buffered are read first.
     pub(super) is_closed: bool,
     /// Whether the client closes it because of a failure.
     pub(super) has_failed: bool,
+    /// Whether the credentials have changed while a session had it.
+    pub(super) has_old_login: bool,
     /// Whether it counts as connected in events, so that its end is reported too.
     pub(super) is_announced: bool,
     /// Until when a maintenance excuses the server's silence.
@@ -145,8 +159,10 @@ impl Socket {
             handshake: Handshake::default(),
             queued: QueuedReplies::default(),
             server_id: ServerId::default(),
+            writes: SocketWrites::default(),
             is_closed: false,
             has_failed: false,
+            has_old_login: false,
             is_announced: false,
             may_be_silent_until: 0,
             kept_until: None,
@@ -200,6 +216,85 @@ impl Connection {
         matches!(self.purpose, Purpose::Dedicated | Purpose::Node { is_dedicated: true })
     }
 
+    /// Returns whether it serves one caller at a time, and so counts toward `max_connections`.
+    pub(super) fn is_pooled(&self) -> bool {
+        self.is_dedicated() || self.session().is_some()
+    }
+
+    pub(super) fn session(&self) -> Option<u64> {
+        match self.purpose {
+            Purpose::Session(session) => Some(session),
+            _ => None,
+        }
+    }
+
+    pub(super) fn is_subscriber(&self) -> bool {
+        matches!(self.purpose, Purpose::Subscriptions | Purpose::NodeEvents)
+    }
+
+    /// Returns whether it is waiting for a reply that may legitimately take long.
+    pub(super) fn is_blocked(&self) -> bool {
+        let may_block = self.queue.first().is_some_and(|first| first.may_block);
+        self.queue.has_in_flight() && (self.is_dedicated() || self.is_retired || may_block)
+    }
+
+    /// Returns the decoder's last reply.
+    pub(super) fn reply(&self) -> Option<View<'_>> {
+        self.socket.decoder.last().next()
+    }
+
+    /// Returns the callers' requests, including those that are to be retried.
+    pub(super) fn requests(&self) -> impl Iterator<Item = &PendingRequest> {
+        let all = self
+            .queue
+            .iter()
+            .chain(self.held.iter().map(HeldReply::request))
+            .chain(self.retries.requests());
+        all.take_while(|_| self.has_callers())
+            .filter(|pending| pending.request != INTERNAL)
+    }
+
+    /// Asks the driver to close the socket. Returns whether there was one.
+    pub(super) fn close_socket(&self, outbox: &mut Outbox) -> bool {
+        let socket = &self.socket;
+        outbox.extend(socket.link.filter(|_| !socket.is_closed).map(Queued::Close));
+        socket.link.is_some()
+    }
+
+    /// Records a close that the driver has reported. Returns whether a handshake without `HELLO` is to be tried next.
+    pub(super) fn closed_by_peer(&mut self, has_tls: bool, config: &Config) -> bool {
+        let decoder = &self.socket.decoder;
+        let has_received_nothing = decoder.offset() == 0 && decoder.buffered() == 0;
+        // Some proxies (twemproxy) answer `HELLO` by closing, and may accept a handshake without it.
+        let closed_on_hello = has_received_nothing && matches!(self.state, State::Handshaking { .. });
+        self.skips_hello ^= closed_on_hello;
+        if closed_on_hello {
+            let hint = if has_tls { "a client certificate" } else { "TLS" };
+            let option = config
+                .name
+                .as_ref()
+                .map_or("", |_| ", or be a proxy that refuses client_name");
+            let cause = self.last_failure.as_deref().unwrap_or("connection closed");
+            self.last_failure = Some(format!(
+                "{cause} (before any reply; the server may require {hint}{option})"
+            ));
+        }
+        if has_tls && matches!(self.state, State::Connecting { .. }) {
+            self.last_failure = Some(explain_tls_failure(self.last_failure.as_deref()));
+        }
+        let is_dropped = self.is_established() && self.queue.has_in_flight();
+        self.peer_closes += u32::from(is_dropped && self.peer_closes < config.recovery.max_peer_closes);
+        closed_on_hello && self.skips_hello
+    }
+
+    /// Expires the requests without a deadline, such as `BLPOP key 0`, that have had no connection for too long.
+    pub(super) fn limit_outage(&mut self, config: &Config, now: u64) {
+        let is_too_long = |since: u64| config.is_outage_too_long(now.saturating_sub(since));
+        if is_too_long(self.down_since) {
+            self.queue.expire_stalled(is_too_long, now);
+        }
+    }
+
     /// Returns whether its queue holds callers' request IDs, rather than the router's or discovery's.
     pub(super) fn has_callers(&self) -> bool {
         !matches!(self.purpose, Purpose::Node { .. } | Purpose::Discovery { .. })
@@ -224,5 +319,16 @@ impl Connection {
             && (self.queue.cancel(request)
                 || self.retries.cancel(request)
                 || self.held.iter_mut().any(|held| held.cancel(request)))
+    }
+}
+
+/// Adds the likely causes to a close that happened before TLS was established. A server at `maxclients` cannot send its
+/// error at that point.
+fn explain_tls_failure(cause: Option<&str>) -> String {
+    let cause = cause.unwrap_or("connection closed");
+    let words = cause.to_ascii_lowercase();
+    match ["closed", "reset", "eof"].iter().any(|word| words.contains(word)) {
+        true => format!("{cause} (before TLS was established; the server may be full, or not use TLS)"),
+        false => cause.into(),
     }
 }

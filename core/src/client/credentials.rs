@@ -4,13 +4,15 @@
 //! that answer's lifetime. Handshakes wait for it; established connections do not.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::config::Config;
 use super::connection::{Purpose, State};
+use super::context::Context;
 use super::events::{Event, EventKind, Level};
 use super::handshake::auth_command;
-use super::machine::{Client, Queued};
+use super::outbox::Queued;
+use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
 use crate::resp::write_command;
 
@@ -20,6 +22,8 @@ const MIN_RENEWAL_MS: u64 = 100;
 /// The state of the credential provider's answers.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Provider {
+    /// Incremented whenever the credentials change.
+    version: u64,
     /// Until when the last answer can be used for handshakes.
     valid_until: u64,
     renew_at: Option<u64>,
@@ -41,47 +45,51 @@ pub(super) fn is_wrong_password(error: &[u8]) -> bool {
 /// The cause of a delay while the provider has not answered.
 pub(super) const NO_ANSWER_YET: &str = "no answer from the credential provider yet";
 
-impl Client {
-    /// Updates the credentials of open and future connections, except for open sessions and sentinels. Without
-    /// `username`, the user stays the same. A connection that rejects them is replaced, so later commands report the
-    /// error. `now` is in milliseconds.
-    pub fn login(&mut self, username: Option<&str>, password: &str, now: u64) {
-        self.now = now;
-        self.credentials_version += 1;
-        self.provider.is_same_user &= !self.is_other_user(username);
-        // Another user may not have permission to read the cached keys.
-        if self.is_other_user(username) {
-            self.flush_cache("the user has changed");
-        }
-        self.config.username = username.map(Into::into).or(self.config.username.take());
-        self.config.password = Some(password.into());
+pub(super) fn is_other_user(config: &Config, username: Option<&str>) -> bool {
+    username.is_some_and(|user| user != config.username.as_deref().unwrap_or("default"))
+}
+
+fn next_attempt_at(cx: &Context<'_>) -> u64 {
+    cx.now.saturating_add(cx.config.max_backoff_ms.max(MIN_RENEWAL_MS))
+}
+
+impl Provider {
+    pub(super) fn version(&self) -> u64 {
+        self.version
+    }
+
+    /// Sends the changed credentials on the open connections.
+    pub(super) fn changed(&mut self, cx: &mut Context<'_>, is_same_user: bool) {
+        self.version += 1;
+        self.is_same_user &= is_same_user;
         let mut auth = Vec::new();
-        write_command(&auth_command(&self.config).unwrap_or_default(), &mut auth);
-        for index in 0..self.connections.len() {
-            let connection = &self.connections[index];
+        write_command(&auth_command(cx.config).unwrap_or_default(), &mut auth);
+        for index in 0..cx.connections.len() {
+            let connection = &mut cx.connections[index];
+            connection.socket.has_old_login |= connection.session().is_some() && connection.socket.link.is_some();
             let is_exempt = matches!(
                 connection.purpose,
                 Purpose::Session(_) | Purpose::Discovery { .. } | Purpose::Survey
             );
             if !is_exempt && connection.state == State::Ready {
-                self.push_bytes(index, PendingRequest::internal(RequestKind::Login), &auth);
+                cx.push_bytes(index, PendingRequest::internal(RequestKind::Login), &auth);
             }
         }
     }
 
-    fn is_other_user(&self, username: Option<&str>) -> bool {
-        username.is_some_and(|user| user != self.config.username.as_deref().unwrap_or("default"))
-    }
-
-    /// Call this with the provider's answer to [`CredentialsNeeded`](super::Output::CredentialsNeeded). Without
-    /// `username`, the user stays the same. With `lifetime_ms`, the client asks again before the credentials expire,
-    /// and updates its connections as [`login`](Self::login) does. `now` is in milliseconds.
-    pub fn credentials_provided(&mut self, username: Option<&str>, password: &str, lifetime_ms: Option<u64>, now: u64) {
-        self.now = now;
-        let is_same_user = !self.is_other_user(username);
-        let is_applied =
-            is_same_user && self.config.password.as_deref() == Some(password) && !self.provider.was_refused;
-        self.provider = Provider {
+    /// Records an answer. Returns whether the connections lack it.
+    pub(super) fn answered(
+        &mut self,
+        cx: &Context<'_>,
+        username: Option<&str>,
+        password: &str,
+        lifetime_ms: Option<u64>,
+    ) -> bool {
+        let now = cx.now;
+        let is_same_user = !is_other_user(cx.config, username);
+        let is_applied = is_same_user && cx.config.password.as_deref() == Some(password) && !self.was_refused;
+        *self = Self {
+            version: self.version,
             is_same_user,
             was_refused: false,
             valid_until: lifetime_ms.map_or(u64::MAX, |lifetime| now.saturating_add(lifetime)),
@@ -89,102 +97,89 @@ impl Client {
             asked_until: 0,
             is_unanswered: false,
         };
-        if !is_applied {
-            self.login(username, password, now);
-        }
-        for index in self.awaiting_credentials() {
-            self.start_handshake(index, true);
-            self.schedule(index);
-        }
+        !is_applied
     }
 
-    /// Call this when the provider could not answer [`CredentialsNeeded`](super::Output::CredentialsNeeded). The
-    /// connection attempts that wait for it fail with `cause`, which must not contain a secret. `now` is in
-    /// milliseconds.
-    pub fn credentials_failed(&mut self, cause: &str, now: u64) {
-        self.now = now;
-        self.provider.asked_until = 0;
-        self.provider.renew_at = self.provider.renew_at.map(|_| self.next_attempt_at());
-        self.emit(|_| Event::new(EventKind::CredentialsFailed, Level::Warning, None, Some(cause)));
-        for index in self.awaiting_credentials() {
-            self.close_with_cause(index, format!("the credential provider failed: {cause}"));
-        }
-    }
-
-    fn next_attempt_at(&self) -> u64 {
-        self.now.saturating_add(self.config.max_backoff_ms.max(MIN_RENEWAL_MS))
+    pub(super) fn failed(&mut self, cx: &mut Context<'_>, cause: &str) {
+        self.asked_until = 0;
+        self.renew_at = self.renew_at.map(|_| next_attempt_at(cx));
+        cx.outbox
+            .emit(|| Event::new(EventKind::CredentialsFailed, Level::Warning, None, Some(cause)));
     }
 
     /// Handles the error reply to `AUTH` on an open connection.
-    pub(super) fn login_refused(&mut self, index: usize, error: &str) {
+    pub(super) fn login_refused(&mut self, cx: &mut Context<'_>, index: usize, error: &str) {
         if !is_wrong_password(error.as_bytes()) {
             // A subscriber cannot send `AUTH` under RESP2.
-            return self.drain(index);
+            return cx.connections.drain(index);
         }
-        let connection = &mut self.connections[index];
-        if !self.provider.is_same_user {
+        let connection = &mut cx.connections[index];
+        if !self.is_same_user {
             (connection.last_failure, connection.socket.has_failed) = (Some(error.into()), true);
-            return self.drain(index);
+            return cx.connections.drain(index);
         }
         // The connection is still logged in, and the server may not have learned the new token yet.
         let address = connection.address.clone();
-        self.provider.renew_at = Some(self.next_attempt_at());
-        self.provider.was_refused = true;
-        self.emit(|_| {
+        self.renew_at = Some(next_attempt_at(cx));
+        self.was_refused = true;
+        cx.outbox.emit(|| {
             let cause = format!("{address} refused its answer: {error}");
             Event::new(EventKind::CredentialsFailed, Level::Warning, None, Some(&cause))
         });
     }
 
-    fn awaiting_credentials(&self) -> Vec<usize> {
-        self.indexes(|connection| connection.socket.handshake.awaits_credentials)
+    /// Returns whether a handshake has to wait for an answer, and asks for it.
+    pub(super) fn must_wait(&mut self, cx: &mut Context<'_>) -> bool {
+        let is_expired = self.valid_until <= cx.now;
+        if is_expired {
+            self.ask(cx);
+        }
+        is_expired
     }
 
-    /// Starts a connection's handshake, or lets it wait for the provider.
-    pub(super) fn begin_handshake(&mut self, index: usize) {
-        if self.config_of(index).has_credential_provider && self.provider.valid_until <= self.now {
-            self.connections[index].socket.handshake.awaits_credentials = true;
-            self.ask_provider();
-        } else {
-            self.start_handshake(index, false);
+    /// Call this when a server has refused a handshake with this version of the credentials.
+    pub(super) fn handshake_refused(&mut self, version: u64) {
+        if version == self.version {
+            self.valid_until = 0;
         }
     }
 
-    /// Repeats a handshake whose credentials the server has refused. The provider may have newer ones.
-    pub(super) fn repeat_handshake(&mut self, index: usize) {
-        if self.connections[index].socket.handshake.credentials_version == self.credentials_version {
-            self.provider.valid_until = 0;
+    fn ask(&mut self, cx: &mut Context<'_>) {
+        self.is_unanswered = true;
+        if self.asked_until <= cx.now {
+            self.asked_until = cx.now.saturating_add(cx.config.connect_timeout_ms);
+            cx.outbox.push(Queued::CredentialsNeeded);
         }
-        self.begin_handshake(index);
-    }
-
-    fn ask_provider(&mut self) {
-        let provider = &mut self.provider;
-        provider.is_unanswered = true;
-        if provider.asked_until <= self.now {
-            provider.asked_until = self.now.saturating_add(self.config.connect_timeout_ms);
-            self.outputs.push_back(Queued::CredentialsNeeded);
-        }
-        provider.renew_at = provider.renew_at.map(|_| provider.asked_until);
+        self.renew_at = self.renew_at.map(|_| self.asked_until);
     }
 
     /// Returns when the credentials of open connections are due for renewal.
-    pub(super) fn renewal_at(&self) -> Option<u64> {
-        self.provider.renew_at.filter(|_| !self.links.is_empty())
+    pub(super) fn renewal_at(&self, connections: &Connections) -> Option<u64> {
+        self.renew_at.filter(|_| connections.has_sockets())
     }
 
-    pub(super) fn tick_provider(&mut self) {
-        if self.renewal_at().is_some_and(|at| at <= self.now) {
-            self.ask_provider();
+    pub(super) fn tick(&mut self, cx: &mut Context<'_>) {
+        if self.renewal_at(cx.connections).is_some_and(|at| at <= cx.now) {
+            self.ask(cx);
         }
     }
+}
 
-    /// Describes a handshake that has timed out.
-    pub(super) fn explain_slow_handshake(&self, index: usize) -> String {
-        let limit = self.config.connect_timeout_ms;
-        match self.connections[index].socket.handshake.awaits_credentials {
-            true => format!("no answer from the credential provider within {limit} ms"),
-            false => format!("no reply to the handshake within {limit} ms"),
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::client::context::fixture::Fixture;
+
+    #[test]
+    fn concurrent_handshakes_ask_once_and_an_old_refusal_does_not_ask_again() {
+        let (mut fixture, mut provider) = (Fixture::new("redis://a"), Provider::default());
+        assert!(provider.must_wait(&mut fixture.cx()) && provider.must_wait(&mut fixture.cx()));
+        assert!(fixture.outbox.pop().is_some() && fixture.outbox.is_empty());
+        assert!(provider.answered(&fixture.cx(), None, "token", None));
+        provider.changed(&mut fixture.cx(), true);
+        for version in [0, 1] {
+            provider.handshake_refused(version);
+            assert_eq!(provider.must_wait(&mut fixture.cx()), version == 1);
         }
     }
 }

@@ -3,17 +3,20 @@
 //! Discovery stops at the first sentinel that answers. So shortly before a deadline, a survey asks all of them.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::config::{Config, Servers};
 use super::connection::{Connection, Purpose};
+use super::context::Context;
 use super::credentials::NO_ANSWER_YET;
 use super::error::Error;
-use super::events::{Event, EventKind, Level};
-use super::machine::Client;
+use super::outbox::Outbox;
+use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
+use super::sentinel::Sentinels;
 use super::timers::earlier;
-use crate::cluster::{Address, CommandName};
+use crate::cluster::Address;
 use crate::resp::{View, write_command};
 
 /// The most silent nodes that one explanation names.
@@ -59,41 +62,33 @@ fn is_for_master(connection: &Connection) -> bool {
     )
 }
 
-impl Client {
-    // ---- surveys
+/// Returns how long before a deadline the sentinels are asked, in milliseconds.
+fn survey_lead_ms(config: &Config) -> u64 {
+    (config.timeout_ms / 2).clamp(1, 1_000)
+}
 
-    /// Returns how long before a deadline the sentinels are asked, in milliseconds.
-    fn survey_lead_ms(&self) -> u64 {
-        (self.config.timeout_ms / 2).clamp(1, 1_000)
-    }
-
-    pub(super) fn survey_at(&self) -> Option<u64> {
-        if !(self.sentinels.is_some() && self.config.explains_timeouts && self.was_connected) {
+impl Survey {
+    pub(super) fn next_tick_ms(&self, connections: &Connections, config: &Config) -> Option<u64> {
+        if !(config.explains_timeouts && connections.was_connected) {
             return None;
         }
-        let connections = self.connections.iter().filter(|other| is_for_master(other));
+        let connections = connections.iter().filter(|other| is_for_master(other));
         let deadline = connections
             .map(|other| other.queue.next_deadline())
             .fold(None, earlier)?;
-        Some(deadline.saturating_sub(self.survey_lead_ms()).max(self.survey.next_at))
+        Some(deadline.saturating_sub(survey_lead_ms(config)).max(self.next_at))
     }
 
-    pub(super) fn tick_survey(&mut self) {
-        if self.survey_at().is_none_or(|at| at > self.now) {
-            return;
-        }
-        let next_at = self.now.saturating_add(self.survey_lead_ms());
-        self.survey = Survey {
+    /// Asks all sentinels, if a request is about to time out.
+    pub(super) fn start(&mut self, cx: &mut Context<'_>, sentinels: &Sentinels) {
+        let next_at = cx.now.saturating_add(survey_lead_ms(cx.config));
+        *self = Survey {
             next_at,
             ..Survey::default()
         };
-        for index in self.indexes(|other| other.purpose == Purpose::Survey) {
-            self.close(index);
-        }
         // The timer comes from a lower bound, whose request may have been answered.
         let expires = |other: &Connection| other.queue.iter().any(|pending| pending.deadline <= next_at);
-        let Some(sentinels) = &self.sentinels else { return };
-        if !self
+        if !cx
             .connections
             .iter()
             .any(|other| is_for_master(other) && expires(other))
@@ -106,22 +101,30 @@ impl Client {
             &mut query,
         );
         for address in sentinels.addresses() {
-            self.survey.asked += 1;
-            let index = self.add_connection(Purpose::Survey, address);
-            self.connections[index].skips_hello = true;
-            self.push_bytes(index, PendingRequest::internal(RequestKind::Survey), &query);
+            self.asked += 1;
+            let index = cx.connections.add(Purpose::Survey, address);
+            cx.connections[index].skips_hello = true;
+            cx.push_bytes(index, PendingRequest::internal(RequestKind::Survey), &query);
         }
     }
 
     /// Handles the decoder's last reply, which is a sentinel's answer.
-    pub(super) fn survey_replied(&mut self, index: usize) {
-        let reply = self.connections[index].socket.decoder.last().next();
-        self.survey.answers.extend(reply.as_ref().and_then(named_master));
-        self.drain(index);
+    pub(super) fn replied(&mut self, cx: &mut Context<'_>, index: usize) {
+        let reply = cx.connections[index].socket.decoder.last().next();
+        self.answers.extend(reply.as_ref().and_then(named_master));
+        cx.connections.drain(index);
     }
+}
 
-    // ---- explanations
+/// The client's knowledge at the time of a timeout.
+pub(super) struct Diagnosis<'a> {
+    pub(super) config: &'a Config,
+    pub(super) now: u64,
+    pub(super) connections: &'a Connections,
+    pub(super) survey: &'a Survey,
+}
 
+impl Diagnosis<'_> {
     /// Returns when a request that has timed out began to wait.
     fn waiting_since(&self, pending: &PendingRequest) -> u64 {
         match pending.deadline.checked_sub(self.config.timeout_ms) {
@@ -134,7 +137,7 @@ impl Client {
     fn describe_server(&self, index: usize, pending: &PendingRequest, was_sent: bool) -> String {
         let connection = &self.connections[index];
         let (address, since) = (&connection.address, self.waiting_since(pending));
-        let is_master = self.sentinels.is_some() && is_for_master(connection);
+        let is_master = matches!(self.config.servers, Servers::Sentinels { .. }) && is_for_master(connection);
         let role = if is_master { "master " } else { "" };
         // Earlier requests that have timed out are still in flight.
         let owed_since = if connection.queue.has_in_flight() {
@@ -158,7 +161,10 @@ impl Client {
             }
             _ => format!("{role}{address} silent for {silence}"),
         };
-        if is_master && self.survey.asked > 0 && self.now <= self.survey.next_at.saturating_add(self.survey_lead_ms()) {
+        if is_master
+            && self.survey.asked > 0
+            && self.now <= self.survey.next_at.saturating_add(survey_lead_ms(self.config))
+        {
             text = format!("{text}; {}", self.survey.describe(address));
         }
         text
@@ -187,16 +193,20 @@ impl Client {
     }
 
     /// Counts and reports a timeout on a connection, or else in the router. Returns the caller's error.
-    pub(super) fn record_timeout(&mut self, index: Option<usize>, pending: &PendingRequest, error: Error) -> Error {
-        self.counters.timeouts += 1;
-        if self.event_level.is_none() && !self.config.explains_timeouts {
-            return error;
-        }
+    pub(super) fn record_timeout(
+        &self,
+        outbox: &mut Outbox,
+        index: Option<usize>,
+        pending: &PendingRequest,
+        error: Error,
+    ) -> Error {
         let seen = match index {
+            _ if outbox.event_level.is_none() && !self.config.explains_timeouts => None,
             // The server was not silent: it has rejected each attempt.
             Some(_) if pending.tries > 0 && matches!(error, Error::WithCause { .. }) && !error.may_be_done() => None,
             Some(index) if self.connections[index].socket.handshake.awaits_credentials => Some(NO_ANSWER_YET.into()),
             Some(index) => self
+                .connections
                 .was_connected
                 .then(|| self.describe_server(index, pending, error.may_be_done() || pending.may_have_run)),
             None => self.describe_nodes(pending),
@@ -206,22 +216,15 @@ impl Client {
             (error, Some(seen)) => error.caused_by(seen),
             (error, None) => error,
         };
-        self.emit_timeout(index, pending.name, &explained);
+        outbox.record_timeout(
+            index.map(|index| &self.connections[index].address),
+            pending.name,
+            &explained,
+        );
         if self.config.explains_timeouts {
             explained
         } else {
             error
         }
-    }
-
-    fn emit_timeout(&mut self, index: Option<usize>, name: CommandName, error: &Error) {
-        self.emit(|client| {
-            let address = index.map(|index| &client.connections[index].address);
-            let cause = match error {
-                Error::WithCause { cause, .. } => cause.clone(),
-                error => error.to_string(),
-            };
-            Event::new(EventKind::Timeout, Level::Warning, address, Some(&cause)).with_command(name)
-        });
     }
 }

@@ -3,7 +3,7 @@
 use alloc::string::String;
 
 use super::config::{Config, Servers};
-use super::machine::Client;
+use super::connection::Connection;
 use crate::cluster::Address;
 
 /// An entry of [`Config::address_map`].
@@ -63,15 +63,9 @@ impl Config {
     }
 }
 
-impl Client {
-    /// Returns the options for the latest [`Connect`](super::Output::Connect) output.
-    pub fn connect_options(&self) -> &ConnectOptions {
-        &self.output_buffers.endpoint.options
-    }
-
-    pub(super) fn endpoint_of(&self, index: usize) -> Endpoint {
-        let connection = &self.connections[index];
-        let config = self.config_of(index);
+impl Endpoint {
+    /// Returns the endpoint of a connection, given its settings, and the address to which its server has `moved`.
+    pub(super) fn of(connection: &Connection, config: &Config, moved: Option<&Address>) -> Self {
         let address = config.map_address(&connection.address);
         // After `MOVING`, the certificate is still that of the database's own name.
         let options = ConnectOptions {
@@ -80,8 +74,7 @@ impl Client {
             tls_name: config.tls_name.clone().unwrap_or_else(|| address.host.clone()),
             keepalive_ms: config.keepalive_ms,
         };
-        let moved = self.maintenance.endpoint(&connection.address, self.now);
-        Endpoint {
+        Self {
             address: moved.map_or(address, |moved| config.map_address(moved)),
             tls: config.tls,
             options,

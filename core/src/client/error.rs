@@ -69,8 +69,8 @@ pub enum Error {
         /// The server's address.
         address: Address,
     },
-    /// A session's connection was lost, along with its watched keys. Nothing was sent.
-    #[error("the session's connection to {0} was lost, along with its watched keys; start a new session")]
+    /// A session has lost its watched keys, because its connection was lost or its slot has moved. Nothing was sent.
+    #[error("the session on {0} was lost, along with its watched keys; start a new session")]
     SessionLost(Address),
     /// The server sent invalid RESP.
     #[error("{address} sent invalid RESP: {error}")]
@@ -128,6 +128,12 @@ pub enum Error {
     /// A blocking command was given to [`submit_to`](super::Client::submit_to).
     #[error("{0} may block, so it cannot be sent to a chosen node; submit it as an ordinary command")]
     BlocksNode(String),
+    /// `WAIT` or `WAITAOF` cannot confirm the earlier writes, for this reason.
+    #[error("the earlier writes cannot be confirmed, and may be lost: {0}")]
+    Unconfirmed(String),
+    /// `WAIT` or `WAITAOF` follows a write in a transaction, where the server would not count that write.
+    #[error("WAIT does not cover the writes of its own transaction; send it after EXEC")]
+    WaitInTransaction,
 }
 
 impl Error {
@@ -168,9 +174,12 @@ impl Error {
     /// Returns the stable error code, which is the same in every binding.
     pub fn code(&self) -> &'static str {
         match self {
-            Self::EmptyCommand | Self::NoServers | Self::NotAScript | Self::InvalidNode | Self::BlocksNode(_) => {
-                "invalid_argument"
-            }
+            Self::EmptyCommand
+            | Self::NoServers
+            | Self::NotAScript
+            | Self::InvalidNode
+            | Self::BlocksNode(_)
+            | Self::WaitInTransaction => "invalid_argument",
             Self::ChangesConnection { .. } | Self::ChangesSession(_) => "changes_connection",
             Self::Full(_) => "full",
             Self::Unreachable(_) => "unreachable",
@@ -178,7 +187,11 @@ impl Error {
             Self::Cluster(error) => error.code(),
             Self::Refused { .. } => "refused",
             Self::TimedOut { .. } => "timed_out",
-            Self::Unknown { .. } | Self::NotAtomic(_) | Self::OutOfOrder | Self::WriteTimedOut(_) => "unknown_outcome",
+            Self::Unknown { .. }
+            | Self::NotAtomic(_)
+            | Self::OutOfOrder
+            | Self::WriteTimedOut(_)
+            | Self::Unconfirmed(_) => "unknown_outcome",
             Self::Pipeline(error) | Self::Resent(error) | Self::WithCause { error, .. } => error.code(),
             Self::SessionLost(_) => "session_lost",
             Self::Protocol { .. } => "protocol_error",
@@ -198,7 +211,7 @@ impl Error {
             Self::Unknown { .. }
                 | Self::NotAtomic(_)
                 | Self::OutOfOrder
-                | Self::WriteTimedOut(_)
+                | Self::WriteTimedOut(_) | Self::Unconfirmed(_)
                 | Self::Pipeline(_)
                 | Self::Resent(_)
                 | Self::Protocol { .. }

@@ -1,12 +1,10 @@
 //! Events, which tell an operator what a client does. They are built only while a driver has asked for them.
 
-use alloc::boxed::Box;
 use alloc::string::String;
 use core::fmt;
 
 use super::error::display_name;
-use super::machine::{Client, Queued};
-use crate::cluster::{Address, CommandName, Redirect};
+use crate::cluster::{Address, CommandName};
 
 /// What an [`Event`] reports. Each kind lists the fields that it sets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,6 +34,10 @@ pub enum EventKind {
     Maintenance,
     /// The credential provider has failed with `cause`.
     CredentialsFailed,
+    /// `count` messages or lines of a monitor were dropped, because a reader was too far behind.
+    MessagesDropped,
+    /// The replies of `address` are not cached, because of `cause`.
+    CacheDisabled,
 }
 
 impl EventKind {
@@ -54,6 +56,8 @@ impl EventKind {
             Self::Timeout => "timeout",
             Self::Maintenance => "maintenance",
             Self::CredentialsFailed => "credentials_failed",
+            Self::MessagesDropped => "messages_dropped",
+            Self::CacheDisabled => "cache_disabled",
         }
     }
 }
@@ -98,7 +102,7 @@ pub struct Event {
     pub channel: Option<String>,
     /// The hash slot.
     pub slot: Option<u16>,
-    /// The number of commands, slots or cached replies.
+    /// The number of commands, slots, messages or cached replies.
     pub count: Option<u64>,
     /// The reason, from the operating system, the TLS library, the server or the client.
     pub cause: Option<String>,
@@ -166,88 +170,9 @@ impl fmt::Display for Event {
             EventKind::Maintenance if self.target.is_some() => write!(f, "{address} moves to {target}"),
             EventKind::Maintenance => write!(f, "maintenance notice from {address}"),
             EventKind::CredentialsFailed => f.write_str("the credential provider failed"),
+            EventKind::MessagesDropped => write!(f, "a subscriber is too far behind; dropped messages: {count}"),
+            EventKind::CacheDisabled => write!(f, "the replies of {address} are not cached"),
         }?;
         self.cause.as_ref().map_or(Ok(()), |cause| write!(f, ": {cause}"))
-    }
-}
-
-impl Client {
-    /// Sets the lowest level of the [`Event`](super::Output::Event) outputs. With `None`, the default, there are none.
-    pub fn set_event_level(&mut self, level: Option<Level>) {
-        self.event_level = level;
-    }
-
-    /// Emits an event if its level is enabled. `build` does not run while events are off.
-    pub(super) fn emit(&mut self, build: impl FnOnce(&Self) -> Event) {
-        if let Some(lowest) = self.event_level {
-            let event = build(self);
-            self.outputs
-                .extend((event.level >= lowest).then(|| Queued::Event(Box::new(event))));
-        }
-    }
-
-    /// Reports the end of a connection's socket, before it is discarded.
-    pub(super) fn record_disconnect(&mut self, index: usize) {
-        let connection = &self.connections[index];
-        let socket = &connection.socket;
-        let has_failed = socket.is_closed || socket.has_failed;
-        let kind = match socket.is_announced {
-            true => EventKind::Disconnect,
-            false if has_failed && !connection.is_established() => EventKind::ConnectFailed,
-            false => return,
-        };
-        self.connections[index].was_lost |= has_failed;
-        self.counters.connection_failures += u64::from(has_failed);
-        self.emit(|client| {
-            let connection = &client.connections[index];
-            let (level, cause) = match connection.last_failure.as_deref() {
-                _ if !has_failed => (Level::Debug, "the client no longer needs this connection"),
-                cause => (Level::Warning, cause.unwrap_or("connection closed")),
-            };
-            Event::new(kind, level, Some(&connection.address), Some(cause))
-        });
-    }
-
-    /// Reports that `count` commands, of which `first` is the first, are sent again.
-    pub(super) fn record_retry(&mut self, address: &Address, first: CommandName, count: usize, cause: Option<&str>) {
-        if count > 0 {
-            self.counters.retries += count as u64;
-            let cause = Some(cause.unwrap_or("connection lost"));
-            self.emit(|_| {
-                let event = Event::new(EventKind::Retry, Level::Info, Some(address), cause);
-                event.with_command(first).with_count(count)
-            });
-        }
-    }
-
-    pub(super) fn record_redirect(&mut self, index: usize, name: CommandName, redirect: &Redirect) {
-        let (cause, slot, target) = match redirect.clone().seen_at(&self.connections[index].address) {
-            Redirect::Moved { slot, address } => ("MOVED", slot, address),
-            Redirect::Ask { slot, address } => ("ASK", slot, address),
-            _ => return,
-        };
-        self.counters.redirects += 1;
-        self.emit(|client| {
-            let address = Some(&client.connections[index].address);
-            Event {
-                slot: Some(slot),
-                target: Some(target),
-                ..Event::new(EventKind::Redirect, Level::Debug, address, Some(cause)).with_command(name)
-            }
-        });
-    }
-
-    pub(super) fn record_failover(&mut self, from: &Address, to: &Address) {
-        self.counters.failovers += 1;
-        self.emit(|_| Event {
-            target: Some(to.clone()),
-            ..Event::new(EventKind::Failover, Level::Warning, Some(from), None)
-        });
-    }
-
-    pub(super) fn record_cache_flush(&mut self, count: usize, cause: &str) {
-        if count > 0 {
-            self.emit(|_| Event::new(EventKind::CacheFlush, Level::Info, None, Some(cause)).with_count(count));
-        }
     }
 }

@@ -6,11 +6,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::config::Config;
-use super::connection::{Purpose, State};
+use super::connection::Purpose;
 use super::credentials::is_wrong_password;
-use super::error::Error;
-use super::events::{Event, EventKind, Level};
-use super::machine::Client;
 use super::sentinel::Sentinels;
 use crate::resp::{View, write_command};
 
@@ -27,7 +24,7 @@ enum Step {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Progress {
+pub(super) enum HandshakeStatus {
     Waiting,
     Done,
     /// The server is temporarily unavailable, and replied with this error.
@@ -48,6 +45,9 @@ pub(super) struct Handshake {
     is_reader: bool,
     /// Whether the server sends invalidations on this socket.
     pub(super) is_tracking: bool,
+    pub(super) tracking_error: Option<String>,
+    /// Whether every command moves the offset for which `WAIT` waits, as before Redis 7.2.
+    pub(super) has_global_offset: bool,
     /// The role that `HELLO` reported.
     pub(super) is_master: Option<bool>,
     /// The client's `credentials_version` when the handshake began.
@@ -60,8 +60,31 @@ pub(super) struct Handshake {
 }
 
 impl Handshake {
+    /// `has_waited` is whether the credential provider has just answered for it.
+    pub(super) fn new(config: &Config, is_reader: bool, credentials_version: u64, has_waited: bool) -> Self {
+        Self {
+            is_reader,
+            credentials_version,
+            has_cached_credentials: config.has_credential_provider && !has_waited,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn start(&mut self, config: &Config, purpose: Purpose, skips_hello: bool) -> HandshakeStatus {
+        let progress = match config.resp2 || (skips_hello && config.maintenance_notices.is_none()) {
+            true => self.begin_resp2(config),
+            false => self.begin(config),
+        };
+        // A load balancer accepts connections even without a backend. A write sent there would have an unknown outcome.
+        if progress == HandshakeStatus::Done && !matches!(purpose, Purpose::Discovery { .. }) {
+            self.send(Step::Optional, &[b"PING"]);
+            return HandshakeStatus::Waiting;
+        }
+        progress
+    }
+
     /// Sends `HELLO` and all that follows it in one write.
-    fn begin(&mut self, config: &Config) -> Progress {
+    fn begin(&mut self, config: &Config) -> HandshakeStatus {
         let mut hello: Vec<&[u8]> = alloc::vec![b"HELLO", b"3"];
         if let Some(password) = password(config) {
             let user = config.username.as_deref().unwrap_or("default");
@@ -89,13 +112,13 @@ impl Handshake {
             ];
             self.send(Step::Notices, &argv);
         }
-        Progress::Waiting
+        HandshakeStatus::Waiting
     }
 
-    fn begin_resp2(&mut self, config: &Config) -> Progress {
+    fn begin_resp2(&mut self, config: &Config) -> HandshakeStatus {
         self.must_fall_back = false;
         if config.maintenance_notices.is_some() {
-            return Progress::Refused("maintenance_notices needs RESP3, which the server lacks".into());
+            return HandshakeStatus::Refused("maintenance_notices needs RESP3, which the server lacks".into());
         }
         if let Some(auth) = auth_command(config) {
             self.send(Step::Auth, &auth);
@@ -105,8 +128,8 @@ impl Handshake {
         }
         self.select(config);
         match self.steps.is_empty() {
-            true => Progress::Done,
-            false => Progress::Waiting,
+            true => HandshakeStatus::Done,
+            false => HandshakeStatus::Waiting,
         }
     }
 
@@ -124,26 +147,33 @@ impl Handshake {
         write_command(argv, &mut self.output);
     }
 
-    fn reply(&mut self, reply: &View<'_>, config: &Config) -> Progress {
+    pub(super) fn reply(&mut self, reply: &View<'_>, config: &Config) -> HandshakeStatus {
+        // A server that is full or in protected mode says so without being asked.
+        if self.awaits_credentials {
+            return HandshakeStatus::Busy(without_arguments(reply.as_bytes().unwrap_or_default()));
+        }
         let step = self.steps.pop_front();
         if let Some(error) = reply.as_bytes().filter(|_| reply.is_error()) {
             let is = |prefixes: &[&[u8]]| prefixes.iter().any(|prefix| error.starts_with(prefix));
             let message = || without_arguments(error);
             let is_login = matches!(step, Some(Step::Hello | Step::Auth));
             match step {
-                _ if is(&[b"LOADING", b"BUSY", b"ERR max number of clients"]) => return Progress::Busy(message()),
+                _ if is(&[b"LOADING", b"BUSY", b"ERR max number of clients"]) => {
+                    return HandshakeStatus::Busy(message());
+                }
                 // The commands after a failed `HELLO` ran unauthenticated.
                 _ if self.must_fall_back || self.is_outdated => {}
                 _ if is_login && self.has_cached_credentials && is_wrong_password(error) => {
                     self.is_outdated = true;
                 }
                 Some(Step::Hello) if is(&[b"NOAUTH", b"WRONGPASS", b"NOPERM", b"DENIED", b"ERR Client names"]) => {
-                    return Progress::Refused(message());
+                    return HandshakeStatus::Refused(message());
                 }
                 Some(Step::Hello) => self.must_fall_back = true,
-                Some(Step::Auth | Step::Select) => return Progress::Refused(message()),
-                Some(Step::Notices) => return Progress::Refused(format!("maintenance_notices: {}", message())),
-                Some(Step::Optional | Step::Tracking) | None => {}
+                Some(Step::Auth | Step::Select) => return HandshakeStatus::Refused(message()),
+                Some(Step::Notices) => return HandshakeStatus::Refused(format!("maintenance_notices: {}", message())),
+                Some(Step::Tracking) => self.tracking_error = Some(message()),
+                Some(Step::Optional) | None => {}
             }
         } else if step == Some(Step::Tracking) {
             // In RESP2 the server accepts it, and then sends no invalidations.
@@ -151,12 +181,15 @@ impl Handshake {
         } else if step == Some(Step::Hello) {
             let role = reply.pairs().find(|(name, _)| name.as_bytes() == Some(b"role"));
             self.is_master = role.map(|(_, role)| role.as_bytes() == Some(b"master"));
+            let version = reply.pairs().find(|(name, _)| name.as_bytes() == Some(b"version"));
+            let version = version.and_then(|(_, version)| version.as_bytes()).unwrap_or_default();
+            self.has_global_offset = version.starts_with(b"6.") || version.starts_with(b"7.0.");
         }
         match (self.steps.is_empty(), self.must_fall_back) {
-            (false, _) => Progress::Waiting,
-            (true, _) if self.is_outdated => Progress::Outdated,
+            (false, _) => HandshakeStatus::Waiting,
+            (true, _) if self.is_outdated => HandshakeStatus::Outdated,
             (true, true) => self.begin_resp2(config),
-            (true, false) => Progress::Done,
+            (true, false) => HandshakeStatus::Done,
         }
     }
 }
@@ -190,124 +223,9 @@ pub(super) fn auth_command(config: &Config) -> Option<Vec<&[u8]>> {
 }
 
 /// Returns the settings for a connection's server: sentinels have their own.
-fn config_for<'a>(purpose: Purpose, config: &'a Config, sentinels: Option<&'a Sentinels>) -> &'a Config {
+pub(super) fn config_for<'a>(purpose: Purpose, config: &'a Config, sentinels: Option<&'a Sentinels>) -> &'a Config {
     match sentinels {
         Some(sentinels) if purpose.is_sentinel() => &sentinels.config,
         _ => config,
-    }
-}
-
-impl Client {
-    pub(super) fn config_of(&self, index: usize) -> &Config {
-        config_for(self.connections[index].purpose, &self.config, self.sentinels.as_ref())
-    }
-
-    /// Sends the handshake. `has_waited` is whether the credential provider has just answered for it.
-    pub(super) fn start_handshake(&mut self, index: usize, has_waited: bool) {
-        let is_reader = self.is_replica_connection(index);
-        let connection = &mut self.connections[index];
-        let config = config_for(connection.purpose, &self.config, self.sentinels.as_ref());
-        let handshake = &mut connection.socket.handshake;
-        *handshake = Handshake {
-            is_reader,
-            credentials_version: self.credentials_version,
-            has_cached_credentials: config.has_credential_provider && !has_waited,
-            ..Handshake::default()
-        };
-        let mut progress = match config.resp2 || (connection.skips_hello && config.maintenance_notices.is_none()) {
-            true => handshake.begin_resp2(config),
-            false => handshake.begin(config),
-        };
-        // A load balancer accepts connections even without a backend. A write sent there would have an unknown outcome.
-        if progress == Progress::Done && !matches!(connection.purpose, Purpose::Discovery { .. }) {
-            handshake.send(Step::Optional, &[b"PING"]);
-            progress = Progress::Waiting;
-        }
-        self.advance_handshake(index, progress);
-    }
-
-    /// Passes the decoder's last reply to the handshake.
-    pub(super) fn handshake_replied(&mut self, index: usize) {
-        let connection = &mut self.connections[index];
-        let config = config_for(connection.purpose, &self.config, self.sentinels.as_ref());
-        let socket = &mut connection.socket;
-        match socket.decoder.last().next() {
-            Some(reply) if reply.is_push() => self.notice_received(index),
-            // A server that is full or in protected mode says so without being asked.
-            Some(reply) if socket.handshake.awaits_credentials => {
-                let message = without_arguments(reply.as_bytes().unwrap_or_default());
-                self.advance_handshake(index, Progress::Busy(message));
-            }
-            Some(reply) => {
-                let progress = socket.handshake.reply(&reply, config);
-                self.advance_handshake(index, progress);
-            }
-            None => {}
-        }
-    }
-
-    fn advance_handshake(&mut self, index: usize, progress: Progress) {
-        let connection = &mut self.connections[index];
-        let is_discovery = matches!(connection.purpose, Purpose::Discovery { .. } | Purpose::Survey);
-        match progress {
-            Progress::Waiting => {}
-            Progress::Outdated => self.repeat_handshake(index),
-            // The server may just have been down when `HELLO` was sent, and RESP2 would change the reply types.
-            Progress::Done if connection.skips_hello && !connection.has_retried_hello && !is_discovery => {
-                (
-                    connection.skips_hello,
-                    connection.has_retried_hello,
-                    connection.failures,
-                ) = (false, true, 0);
-                self.was_connected = true;
-                self.close(index);
-            }
-            Progress::Done => {
-                connection.has_retried_hello &= connection.skips_hello;
-                match connection.purpose {
-                    Purpose::Discovery { link, .. } => {
-                        connection.state = State::Ready;
-                        self.discovery_connected(link);
-                    }
-                    Purpose::Survey => connection.state = State::Ready,
-                    _ => self.become_ready(index),
-                }
-            }
-            // The credentials changed during the handshake.
-            Progress::Refused(_) if connection.socket.handshake.credentials_version != self.credentials_version => {
-                self.close(index);
-            }
-            Progress::Busy(message) => self.close_with_cause(index, message),
-            Progress::Refused(message) => {
-                let address = connection.address.clone();
-                self.close_with_error(index, Error::Refused { address, message });
-            }
-        }
-    }
-
-    /// Lets commands use a connection whose handshake has succeeded.
-    pub(super) fn become_ready(&mut self, index: usize) {
-        let is_moving = self.is_on_old_endpoint(index);
-        let connection = &mut self.connections[index];
-        // A chosen node's answer says nothing about the configured servers.
-        self.was_connected |= connection.purpose != Purpose::Direct;
-        let level = if connection.was_lost { Level::Info } else { Level::Debug };
-        (connection.socket.is_announced, connection.was_lost) = (true, false);
-        (connection.failures, connection.last_failure) = (0, None);
-        connection.last_activity = self.now;
-        // A session would not survive a reconnect, so it keeps its old credentials, as open sessions do.
-        let is_outdated = connection.socket.handshake.credentials_version != self.credentials_version;
-        connection.state = match (is_outdated || is_moving) && !matches!(connection.purpose, Purpose::Session(_)) {
-            true => State::Draining,
-            false => State::Ready,
-        };
-        self.emit(|client| {
-            Event::new(
-                EventKind::Connect,
-                level,
-                Some(&client.connections[index].address),
-                None,
-            )
-        });
     }
 }

@@ -1,10 +1,8 @@
-//! The client of the simulator's old rules. Nothing else uses it.
+//! The recovery of the simulator's old rules. Nothing else uses it.
 
-use super::config::Config;
-use super::machine::Client;
 use super::recovery::Recovery;
 
-const LEGACY: Recovery = Recovery {
+pub(super) const LEGACY: Recovery = Recovery {
     map_interval_ms: 1_000,
     sentinel_interval_ms: 2_000,
     suspect_after_ms: None,
@@ -16,23 +14,3 @@ const LEGACY: Recovery = Recovery {
     withdraws_sends: false,
     refreshes_map_on_timeout: false,
 };
-
-impl Client {
-    /// Creates a client with which the simulator's saved runs replay.
-    #[doc(hidden)]
-    pub fn with_legacy_rules(config: Config) -> Self {
-        let mut client = Self::from_config(Config {
-            recovery: LEGACY,
-            ..config
-        });
-        if let Some(cluster) = &mut client.cluster {
-            let router = cluster.routed.router_mut();
-            router.use_legacy_rules();
-            router.set_answer_timeout_ms(client.config.silence_ms);
-        }
-        if let Some(sentinels) = &mut client.sentinels {
-            sentinels.discovery.use_legacy_rules();
-        }
-        client
-    }
-}

@@ -3,16 +3,16 @@
 //! | Notice | Meaning | Reaction |
 //! |---|---|---|
 //! | `MOVING id seconds endpoint` | The server closes its connections after `seconds` | Reconnect before then |
-//! | `MIGRATING`, `FAILING_OVER`, `SMIGRATING` | Replies may be slow | Do not take silence for a failure |
+//! | `MIGRATING`, `FAILING_OVER`, `SMIGRATING` | Replies may be slow | Extend the deadlines, and do not take silence for a failure |
 //! | `MIGRATED`, `FAILED_OVER`, `SMIGRATED` | That is over | Undo it; a cluster fetches its slot map |
 
-use super::connection::Purpose;
+use super::connection::{Connection, Purpose};
+use super::context::Context;
 use super::events::{Event, EventKind, Level};
-use super::machine::Client;
 use crate::cluster::Address;
 use crate::resp::View;
 
-/// How long silence is tolerated after a maintenance was due to start, in milliseconds. It is redis-py's default.
+/// How long silence is tolerated after a maintenance was due to start, in milliseconds.
 const TOLERATED_SILENCE_MS: u64 = 20_000;
 
 /// The kind of address that a server names in a `MOVING` notice.
@@ -67,17 +67,21 @@ struct Move {
 }
 
 #[derive(Clone, Debug, Default)]
-pub(super) struct Maintenance(Option<Move>);
+pub(super) struct Maintenance {
+    moving: Option<Move>,
+    /// The earliest deadline of a request, while a maintenance is announced.
+    min_deadline: u64,
+}
 
 impl Maintenance {
     /// Returns the endpoint that currently stands in for a server's own.
     pub(super) fn endpoint(&self, server: &Address, now: u64) -> Option<&Address> {
-        let current = self.0.as_ref().filter(|it| it.from == *server && now < it.ends_at);
+        let current = self.moving.as_ref().filter(|it| it.from == *server && now < it.ends_at);
         current?.to.as_ref()
     }
 
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
-        self.0.as_ref()?.replace_at
+        self.moving.as_ref()?.replace_at
     }
 }
 
@@ -108,68 +112,111 @@ impl Notice {
     }
 }
 
-impl Client {
+impl Maintenance {
+    pub(super) fn min_deadline(&self) -> u64 {
+        self.min_deadline
+    }
+
     /// Handles the decoder's last reply, which is a push, if it is a maintenance notice that the client has asked for.
-    pub(super) fn notice_received(&mut self, index: usize) {
-        let connection = &mut self.connections[index];
+    pub(super) fn pushed(&mut self, cx: &mut Context<'_>, index: usize) {
+        let connection = &mut cx.connections[index];
         let push = connection.socket.decoder.last().next();
-        let Some(notice) = self.config.maintenance_notices.and_then(|_| Notice::parse(&push?)) else {
+        let Some(notice) = cx.config.maintenance_notices.and_then(|_| Notice::parse(&push?)) else {
             return;
         };
-        let (address, due_at) = (connection.address.clone(), self.now.saturating_add(notice.delay_ms));
+        let (address, due_at) = (connection.address.clone(), cx.now.saturating_add(notice.delay_ms));
         match notice.name {
             "MOVING" => {
                 // Every connection gets a copy.
-                let known = self.maintenance.0.as_ref();
-                if known.is_some_and(|known| known.id == notice.id && known.from == address && self.now < known.ends_at)
-                {
+                let known = self.moving.as_ref();
+                if known.is_some_and(|known| known.id == notice.id && known.from == address && cx.now < known.ends_at) {
                     return;
                 }
                 let wait = notice.endpoint.as_ref().map_or(notice.delay_ms / 2, |_| 0);
-                self.maintenance.0 = Some(Move {
+                self.moving = Some(Move {
                     id: notice.id,
                     from: address.clone(),
                     to: notice.endpoint.clone(),
                     ends_at: due_at,
-                    replace_at: Some(self.now.saturating_add(wait)),
+                    replace_at: Some(cx.now.saturating_add(wait)),
                     last_old_link: 0,
                 });
             }
             "MIGRATING" | "FAILING_OVER" | "SMIGRATING" => {
                 connection.socket.may_be_silent_until = due_at.saturating_add(TOLERATED_SILENCE_MS);
+                self.min_deadline = self.min_deadline.max(connection.socket.may_be_silent_until);
+                cx.connections
+                    .iter_mut()
+                    .for_each(|other| other.queue.extend_deadlines(self.min_deadline));
+                if let Some(cluster) = &mut cx.cluster {
+                    cluster.routed.extend_deadlines(self.min_deadline);
+                }
             }
             _ => {
-                connection.socket.may_be_silent_until = 0;
-                self.refresh_map();
+                (connection.socket.may_be_silent_until, self.min_deadline) = (0, 0);
+                cx.refresh_map();
             }
         }
-        self.emit(|_| Event {
+        cx.outbox.emit(|| Event {
             target: notice.endpoint,
             ..Event::new(EventKind::Maintenance, Level::Info, Some(&address), Some(notice.name))
         });
-        self.tick_maintenance();
-        self.poll_router();
+        self.tick(cx);
     }
 
     /// Replaces the connections to an endpoint that is moving, when that is due. Sessions keep theirs until they end.
-    pub(super) fn tick_maintenance(&mut self) {
-        let is_due = |it: &&mut Move| it.replace_at.is_some_and(|at| at <= self.now);
-        let Some(due) = self.maintenance.0.as_mut().filter(is_due) else {
+    pub(super) fn tick(&mut self, cx: &mut Context<'_>) {
+        let is_due = |it: &&mut Move| it.replace_at.is_some_and(|at| at <= cx.now);
+        let Some(due) = self.moving.as_mut().filter(is_due) else {
             return;
         };
-        (due.replace_at, due.last_old_link) = (None, self.last_link);
-        for index in 0..self.connections.len() {
-            if self.is_on_old_endpoint(index) && !matches!(self.connections[index].purpose, Purpose::Session(_)) {
-                self.drain(index);
+        (due.replace_at, due.last_old_link) = (None, cx.connections.last_link());
+        for index in 0..cx.connections.len() {
+            if self.is_on_old_endpoint(&cx.connections[index])
+                && !matches!(cx.connections[index].purpose, Purpose::Session(_))
+            {
+                cx.connections.drain(index);
             }
         }
     }
 
-    pub(super) fn is_on_old_endpoint(&self, index: usize) -> bool {
-        let connection = &self.connections[index];
-        let (Some(latest), Some(link)) = (&self.maintenance.0, connection.socket.link) else {
+    pub(super) fn is_on_old_endpoint(&self, connection: &Connection) -> bool {
+        let (Some(latest), Some(link)) = (&self.moving, connection.socket.link) else {
             return false;
         };
         latest.from == connection.address && link <= latest.last_old_link
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::client::context::fixture::{Fixture, request};
+    use crate::client::queue::PendingRequest;
+
+    #[test]
+    fn a_notice_extends_deadlines_until_its_end_is_announced() {
+        let (mut fixture, mut maintenance) = (Fixture::new("redis://a?maintenance_notices=1"), Maintenance::default());
+        let (pending, argv) = request(1, "GET a");
+        fixture.cx().push(
+            0,
+            PendingRequest {
+                deadline: 1_000,
+                ..pending
+            },
+            &argv,
+        );
+        for (notice, deadline) in [
+            (">3\r\n+FAILING_OVER\r\n:1\r\n:2\r\n", 22_000),
+            (">2\r\n+FAILED_OVER\r\n:1\r\n", 0),
+        ] {
+            fixture.receive(0, notice);
+            maintenance.pushed(&mut fixture.cx(), 0);
+            assert_eq!(maintenance.min_deadline(), deadline);
+        }
+        assert_eq!(
+            [21_999, 22_000].map(|now| fixture.connections[0].queue.expire(now).len()),
+            [0, 1]
+        );
     }
 }

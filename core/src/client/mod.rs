@@ -75,7 +75,7 @@
 //! ```
 //!
 //! A standalone server skips `Resolving`. With Sentinel, discovery connects, performs the handshake, and hands over a
-//! ready socket.
+//! ready socket. At [`Config::max_connections`], a connection is `Queued` until it can take over a socket or open one.
 
 mod addresses;
 mod cache;
@@ -84,27 +84,26 @@ mod cluster_pipeline;
 mod cluster_scan;
 mod config;
 mod connection;
+mod context;
 mod credentials;
 mod diagnosis;
 mod endpoint;
 mod error;
 mod events;
 mod handshake;
-mod health;
 mod labels;
 mod large_values;
 mod legacy;
 mod machine;
 mod maintenance;
 mod nodes;
+mod outbox;
 mod output;
 mod pipeline;
 mod pool;
 mod pubsub;
 mod queue;
-mod reconnect;
 mod recovery;
-mod replies;
 mod requests;
 mod retries;
 mod routed;
@@ -113,14 +112,17 @@ mod scan_progress;
 mod scripts;
 mod sentinel;
 mod session;
+mod session_backlog;
 mod stats;
 mod subscriptions;
-mod suspicion;
+pub mod telemetry;
 mod timers;
 mod topology;
 mod transaction;
 mod url;
 mod url_options;
+mod waits;
+mod writes;
 
 pub use addresses::Attempts;
 pub use config::{Config, Servers};
@@ -136,4 +138,5 @@ pub use output::Output;
 pub use pubsub::Channels;
 pub use scripts::script_hash;
 pub use stats::Stats;
+pub use subscriptions::{MAX_UNREAD_BYTES, MESSAGE_OVERHEAD};
 pub use url::UrlError;

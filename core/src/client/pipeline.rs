@@ -4,12 +4,13 @@
 //! If no later write has run, the pipeline is retried from the rejected command on. Otherwise the caller gets the
 //! replies unchanged.
 
-use alloc::string::ToString;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::machine::{Client, Queued};
+use super::connection::Connection;
+use super::outbox::{Outbox, Queued};
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
-use crate::cluster::Redirect;
+use crate::cluster::{Binding, Redirect};
 
 #[derive(Clone, Debug)]
 pub(super) struct HeldReply {
@@ -20,8 +21,8 @@ pub(super) struct HeldReply {
 }
 
 impl HeldReply {
-    pub(super) fn request(&self) -> u64 {
-        self.pending.request
+    pub(super) fn request(&self) -> &PendingRequest {
+        &self.pending
     }
 
     /// Detaches the reply from its caller if it belongs to `request`. Returns whether it does.
@@ -34,58 +35,61 @@ impl HeldReply {
     }
 }
 
-impl Client {
-    /// Holds the decoder's last reply, which answers `pending`, if its pipeline may be retried. Returns whether it did.
-    pub(super) fn hold_pipeline_reply(
+/// Commands to send again.
+pub(super) struct Retry {
+    pub(super) commands: Vec<(PendingRequest, Vec<u8>)>,
+    pub(super) must_reconnect: bool,
+    pub(super) cause: Option<String>,
+}
+
+impl Connection {
+    /// Holds the last reply, which answers `pending`. Returns the retry, once that is decided.
+    pub(super) fn hold_reply(
         &mut self,
-        index: usize,
         pending: PendingRequest,
         rejection: Option<&Redirect>,
-    ) -> bool {
-        let connection = &mut self.connections[index];
-        if connection.held.is_empty() && rejection.is_none() {
-            return false;
-        }
-        self.scans.answered(pending.request, connection);
-        let reply = connection.socket.decoder.last().next();
-        connection.held.push(HeldReply {
+        outbox: &mut Outbox,
+    ) -> Option<Retry> {
+        self.held.push(HeldReply {
             pending,
-            command: connection.queue.bytes(&pending).to_vec(),
-            reply: reply.map(|reply| reply.raw().to_vec()).unwrap_or_default(),
+            command: self.queue.bytes(&pending).to_vec(),
+            reply: self.reply().map(|reply| reply.raw().to_vec()).unwrap_or_default(),
             rejection: rejection.cloned(),
         });
-        connection.pop();
-        if rejection.is_none() && !pending.is_idempotent {
-            self.release_held_replies(index);
-        } else if connection.queue.first().and_then(PendingRequest::pipeline) != pending.pipeline() {
-            self.retry_held(index);
+        self.pop();
+        let first = pending.pipeline()?;
+        let is_partly_done = self.held[0].pending.request != first;
+        let rejections = || self.held.iter().filter_map(|held| held.rejection.as_ref());
+        let can_repeat = match pending.binding {
+            // `WAIT` is repeated only together with all the writes before it.
+            Binding::Connection => self.socket.writes.last_request < first,
+            _ => rejection.is_some() || pending.is_idempotent,
+        };
+        if can_repeat && self.queue.first().and_then(PendingRequest::pipeline) == Some(first) {
+            return None;
         }
-        true
+        let must_reconnect = rejections().any(Redirect::is_replica_error);
+        let cause = rejections().next().map(ToString::to_string);
+        if !can_repeat {
+            self.release_held_replies(outbox);
+            return None;
+        }
+        let kind = RequestKind::Pipeline { first, is_partly_done };
+        let wanted = self.held.drain(..).filter(|held| held.pending.request != INTERNAL);
+        let commands = wanted
+            .map(|held| (PendingRequest { kind, ..held.pending }, held.command))
+            .collect();
+        Some(Retry {
+            commands,
+            must_reconnect,
+            cause,
+        })
     }
 
     /// Delivers the held replies to their callers.
-    pub(super) fn release_held_replies(&mut self, index: usize) {
-        let held = core::mem::take(&mut self.connections[index].held).into_iter();
+    pub(super) fn release_held_replies(&mut self, outbox: &mut Outbox) {
+        let held = core::mem::take(&mut self.held).into_iter();
         let held = held.filter(|held| held.pending.request != INTERNAL);
-        self.outputs
-            .extend(held.map(|held| Queued::Reply(held.pending.request, held.reply)));
-    }
-
-    fn retry_held(&mut self, index: usize) {
-        let held = core::mem::take(&mut self.connections[index].held);
-        let rejections = || held.iter().filter_map(|held| held.rejection.as_ref());
-        let must_reconnect = rejections().any(Redirect::is_replica_error);
-        let cause = rejections().next().map(ToString::to_string);
-        let Some(rejected) = held.first().map(|held| held.pending) else {
-            return;
-        };
-        let first = rejected.pipeline().unwrap_or(INTERNAL);
-        let kind = RequestKind::Pipeline {
-            first,
-            is_partly_done: rejected.request != first,
-        };
-        let commands = held.into_iter().filter(|held| held.pending.request != INTERNAL);
-        let commands = commands.map(|held| (PendingRequest { kind, ..held.pending }, held.command));
-        self.retry(index, commands.collect(), must_reconnect, cause);
+        outbox.extend(held.map(|held| Queued::Reply(held.pending.request, held.reply)));
     }
 }

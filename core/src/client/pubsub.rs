@@ -3,8 +3,9 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::machine::UNBOUNDED;
+use super::outbox::UNBOUNDED;
 use super::output::Output;
+use crate::cluster::is_node_local;
 use crate::resp::{Decoder, View, write_command};
 
 /// The kind of a subscription.
@@ -99,4 +100,8 @@ pub(super) fn message<'a>(reply: &View<'a>) -> Option<Output<'a>> {
         is_sharded: kind == b"smessage",
         payload: items.next()??,
     })
+}
+
+pub(super) fn is_keyspace_event(reply: &View<'_>) -> bool {
+    matches!(message(reply), Some(Output::Message { channel, is_sharded: false, .. }) if is_node_local(channel, false))
 }

@@ -4,8 +4,8 @@ use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::scan::is_scan;
-use crate::cluster::{CommandName, CommandTraits, Waits};
+use super::config::Config;
+use crate::cluster::{Binding, CommandName, CommandTraits, Waits};
 
 /// The request number of a command that no caller waits for. Callers' requests are numbered from 1.
 pub(super) const INTERNAL: u64 = 0;
@@ -35,6 +35,10 @@ pub(super) enum RequestKind {
     Ping,
     /// The question to a sentinel of who the master is.
     Survey,
+    /// `WAIT` or `WAITAOF` for one or more callers, with the ID of this send.
+    Wait(u64),
+    /// Makes a later `WAIT` cover the client's writes up to this number, whichever connections they used.
+    Barrier(u64),
 }
 
 /// A command that has no reply yet.
@@ -54,7 +58,13 @@ pub(super) struct PendingRequest {
     pub(super) tries: u32,
     pub(super) name: CommandName,
     pub(super) kind: RequestKind,
+    /// These four are from the [command table](CommandTraits).
+    pub(super) binding: Binding,
     pub(super) is_idempotent: bool,
+    pub(super) may_write: bool,
+    pub(super) has_user_errors: bool,
+    /// Whether the commands behind it stay unsent until its reply, so that they can still move to another connection.
+    pub(super) is_fence: bool,
     /// Whether the command itself asks the server to wait, as `BLPOP` and `WAIT` do.
     pub(super) may_block: bool,
     /// Whether it was sent on an earlier socket, which was lost before the reply.
@@ -76,7 +86,11 @@ impl PendingRequest {
             tries: 0,
             name: "",
             kind,
+            binding: Binding::None,
             is_idempotent: false,
+            may_write: false,
+            has_user_errors: false,
+            is_fence: false,
             may_block: false,
             may_have_run: false,
             has_references: false,
@@ -87,7 +101,10 @@ impl PendingRequest {
     pub(super) fn with_traits(self, traits: &CommandTraits) -> Self {
         Self {
             name: traits.name,
-            is_idempotent: is_idempotent(traits),
+            binding: traits.binding,
+            is_idempotent: traits.is_idempotent,
+            may_write: traits.may_write,
+            has_user_errors: traits.has_user_errors,
             may_block: traits.waits != Waits::No,
             ..self
         }
@@ -99,10 +116,30 @@ impl PendingRequest {
         self.is_idempotent && !matches!(self.kind, RequestKind::Pipeline { .. })
     }
 
+    /// Returns whether it is sent again after its connection was lost in flight.
+    pub(super) fn survives_loss(&self, config: &Config) -> bool {
+        self.can_resend() || (config.retry_writes && self.binding.survives_loss())
+    }
+
+    /// Returns the entry of a node's queue for one of its sends.
+    pub(super) fn as_send(&self, send: u64) -> Self {
+        Self {
+            request: send,
+            may_write: self.may_write,
+            has_user_errors: self.has_user_errors,
+            has_references: self.has_references,
+            ..Self::internal(RequestKind::Command)
+        }
+    }
+
+    pub(super) fn is_shared_wait(&self) -> bool {
+        matches!(self.kind, RequestKind::Wait(_))
+    }
+
     /// Returns whether a cluster's replica must not answer it. A replica would miss a pipeline's writes, and does not
     /// know the cursors of other nodes.
     pub(super) fn needs_primary(&self) -> bool {
-        self.pipeline().is_some() || is_scan(self.name)
+        self.pipeline().is_some() || self.binding == Binding::Cursor
     }
 
     pub(super) fn pipeline(&self) -> Option<u64> {
@@ -111,11 +148,6 @@ impl PendingRequest {
             _ => None,
         }
     }
-}
-
-/// Returns whether a command can safely run twice. The servers flag only commands with keys as read-only.
-pub(super) fn is_idempotent(traits: &CommandTraits) -> bool {
-    traits.is_readonly || matches!(traits.name, "ping" | "echo" | "time" | "info")
 }
 
 /// How many answered bytes may stay at the front of the buffer, and how much capacity an empty one keeps.
@@ -137,6 +169,8 @@ pub(super) struct RequestQueue {
     indexed: u64,
     /// The bytes of unsent, cancelled commands that are still in the buffer.
     cancelled: u64,
+    /// Whether a request may be a fence.
+    may_have_fence: bool,
     /// Whether an unsent command may have references.
     pub(super) has_references: bool,
 }
@@ -158,6 +192,7 @@ impl RequestQueue {
             self.next_deadline = Some(pending.deadline);
         }
         self.has_references |= pending.has_references;
+        self.may_have_fence |= pending.is_fence;
         self.pending.push_back(PendingRequest { start, end, ..pending });
         (end - start) as usize
     }
@@ -182,11 +217,11 @@ impl RequestQueue {
         self.pending.iter()
     }
 
-    /// Iterates over the requests from this index of the buffer on.
+    /// Iterates over the sent requests from this index of the buffer on.
     pub(super) fn starting_at(&self, index: usize) -> impl Iterator<Item = &PendingRequest> {
         let offset = self.start + index as u64;
         let first = self.pending.partition_point(|pending| pending.start < offset);
-        self.pending.range(first..)
+        self.pending.range(first..).take_while(|pending| self.is_sent(pending))
     }
 
     pub(super) fn next_deadline(&self) -> Option<u64> {
@@ -229,14 +264,44 @@ impl RequestQueue {
         self.buffer.get(range).unwrap_or_default()
     }
 
-    /// Marks all commands as sent, and returns the range of those that were not.
+    /// Marks the commands up to the first fence as sent, and returns the range of those that were not.
     pub(super) fn send(&mut self) -> Range<usize> {
         if self.cancelled > 0 {
             self.drop_cancelled();
         }
-        let range = (self.sent - self.start) as usize..self.buffer.len();
-        self.sent = self.end();
-        range
+        let fence = self.fence().map(|fence| fence.end);
+        self.may_have_fence = fence.is_some();
+        let from = (self.sent - self.start) as usize;
+        self.sent = fence.unwrap_or(self.end());
+        from..(self.sent - self.start) as usize
+    }
+
+    pub(super) fn fence(&self) -> Option<&PendingRequest> {
+        self.may_have_fence
+            .then(|| self.iter().find(|pending| pending.is_fence))?
+    }
+
+    pub(super) fn has_unsent(&self) -> bool {
+        self.sent < self.end()
+    }
+
+    /// Removes the unsent requests, apart from those that concern this socket. Returns them with their commands.
+    pub(super) fn take_unsent(&mut self) -> Vec<(PendingRequest, Vec<u8>)> {
+        self.drop_cancelled();
+        let stays = |pending: &PendingRequest| matches!(pending.kind, RequestKind::Login | RequestKind::ServerId);
+        let unsent = self
+            .pending
+            .range(self.count_sent()..)
+            .filter(|pending| !stays(pending));
+        let taken = unsent.map(|pending| (*pending, self.bytes(pending).to_vec())).collect();
+        self.retain(self.count_sent(), stays);
+        taken
+    }
+
+    /// Moves the callers' deadlines that come before `until` to that time.
+    pub(super) fn extend_deadlines(&mut self, until: u64) {
+        let requests = self.pending.iter_mut().filter(|pending| pending.request != INTERNAL);
+        requests.for_each(|pending| pending.deadline = pending.deadline.max(until));
     }
 
     /// Cancels a request. If it is still unsent, it never will be sent. Returns whether it was found.

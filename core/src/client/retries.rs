@@ -33,8 +33,8 @@ impl Retries {
         found.and_then(|key| self.commands.remove(&key)).is_some()
     }
 
-    pub(super) fn requests(&self) -> impl Iterator<Item = u64> {
-        self.commands.keys().map(|(request, _)| *request)
+    pub(super) fn requests(&self) -> impl Iterator<Item = &PendingRequest> {
+        self.commands.values().map(|(pending, _)| pending)
     }
 
     pub(super) fn remove_internal(&mut self) {

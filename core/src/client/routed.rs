@@ -8,7 +8,7 @@ use alloc::collections::{BTreeMap, VecDeque};
 use alloc::vec::Vec;
 
 use super::config::Config;
-use super::machine::UNBOUNDED;
+use super::outbox::UNBOUNDED;
 use super::queue::PendingRequest;
 use super::timers::earlier;
 use crate::cluster::{Address, IDS_PER_COMMAND, RouteError, Router, RouterOutput};
@@ -207,6 +207,21 @@ impl Routed {
         match self.index_of(send).and_then(|index| self.unregistered.get(index)) {
             Some(command) => Some(&command.as_ref()?.pending),
             None => self.requests.get(&self.router.request_of(send)?),
+        }
+    }
+
+    pub(super) fn requests(&self) -> impl Iterator<Item = &PendingRequest> {
+        self.requests
+            .values()
+            .chain(self.unregistered.iter().flatten().map(|command| &command.pending))
+    }
+
+    /// Moves the deadlines that come before `until` to that time.
+    pub(super) fn extend_deadlines(&mut self, until: u64) {
+        self.router_mut();
+        for (request, pending) in self.requests.iter_mut().filter(|(_, pending)| pending.deadline < until) {
+            pending.deadline = until;
+            _ = self.router.deadline(*request, until);
         }
     }
 

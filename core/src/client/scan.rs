@@ -10,11 +10,13 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::connection::Connection;
-use super::machine::Client;
+use super::config::Servers;
+use super::connection::{Connection, Purpose};
+use super::context::Context;
+use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
-use crate::cluster::{Address, CommandName, scan_restart_cursor};
-use crate::resp::{Value, View, write_command};
+use crate::cluster::{Address, Binding, scan_restart_cursor};
+use crate::resp::{Value, View};
 
 /// How many issued cursors are remembered.
 const MAX_CURSORS: usize = 1024;
@@ -31,8 +33,24 @@ pub(super) struct ServerId {
 }
 
 impl ServerId {
+    /// Asks a connection's server for its `run_id`, once on each socket.
+    pub(super) fn request(cx: &mut Context<'_>, index: usize) {
+        if !core::mem::replace(&mut cx.connections[index].socket.server_id.is_requested, true) {
+            cx.push(
+                index,
+                PendingRequest::internal(RequestKind::ServerId),
+                &[b"INFO", b"server"],
+            );
+        }
+    }
+
+    /// Returns whether two sockets are known to lead to different processes.
+    pub(super) fn differs(&self, other: &Self) -> bool {
+        self.run_id.is_some() && other.run_id.is_some() && self.run_id != other.run_id
+    }
+
     /// Reads the reply to `INFO server`.
-    pub(super) fn replied(&mut self, reply: &View<'_>) {
+    fn replied(&mut self, reply: &View<'_>) {
         let mut lines = reply.as_bytes().unwrap_or_default().split(|byte| *byte == b'\n');
         self.run_id = lines.find_map(|line| line.strip_prefix(b"run_id:")).map(<[u8]>::to_vec);
     }
@@ -41,6 +59,8 @@ impl ServerId {
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Server {
     address: Address,
+    /// Its socket, which identifies it while a probe is in flight.
+    link: Option<u64>,
     /// Whether `INFO` was sent on the socket. It was not if the scan was sent again after a lost connection.
     was_queried: bool,
     run_id: Option<Vec<u8>>,
@@ -51,6 +71,7 @@ impl Server {
         let id = &connection.socket.server_id;
         Self {
             address: connection.address.clone(),
+            link: connection.socket.link.filter(|_| connection.has_callers()),
             was_queried: id.is_requested,
             run_id: id.run_id.clone(),
         }
@@ -60,6 +81,7 @@ impl Server {
     pub(super) fn is_same_process(&self, issuer: &Self) -> bool {
         match (&self.run_id, &issuer.run_id) {
             (Some(one), Some(other)) => one == other,
+            _ if self.link.is_some() && self.link == issuer.link => true,
             _ => self.was_queried && issuer.was_queried && self.address == issuer.address,
         }
     }
@@ -131,10 +153,19 @@ pub(super) struct Scans {
     /// By request. Those that a session has queued after `MULTI` are under the session's number.
     in_flight: BTreeMap<u64, Request>,
     issued: RecentCursors<Issued>,
+    info: InfoSupport,
 }
 
-pub(super) fn is_scan(name: CommandName) -> bool {
-    name.ends_with("scan")
+/// Whether `INFO` is safe on a connection that callers use. twemproxy answers it by closing the connection.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum InfoSupport {
+    /// It counts as safe on a server that has accepted `HELLO`.
+    #[default]
+    Unknown,
+    /// Only a probe may send it.
+    Doubtful,
+    Answered,
+    Closes,
 }
 
 impl Scans {
@@ -155,6 +186,12 @@ impl Scans {
     /// Takes over the cursors that were issued to another client.
     pub(super) fn inherit(&mut self, previous: &Self) {
         self.issued.clone_from(&previous.issued);
+        let servers = self
+            .issued
+            .entries
+            .iter_mut()
+            .filter_map(|(_, issued)| issued.server.as_mut());
+        servers.for_each(|server| server.link = None);
     }
 
     /// Records a `SCAN`, `HSCAN`, `SSCAN` or `ZSCAN`. If its cursor is an alias, returns the command with the real
@@ -192,8 +229,67 @@ impl Scans {
         })
     }
 
+    /// Asks a connection's server for its `run_id`, unless that could make a proxy close the connection.
+    pub(super) fn identify_server(&self, cx: &mut Context<'_>, index: usize) {
+        let speaks_resp3 = !cx.config.resp2 && cx.connections.iter().all(|other| !other.skips_hello);
+        match self.info {
+            _ if !matches!(cx.config.servers, Servers::One(_)) => ServerId::request(cx, index),
+            // If the server closes the connection on `HELLO`, the queued `INFO` is dropped.
+            InfoSupport::Unknown if speaks_resp3 => ServerId::request(cx, index),
+            InfoSupport::Answered => ServerId::request(cx, index),
+            InfoSupport::Closes => cx.connections[index].socket.server_id.is_requested = true,
+            _ if cx.connections.iter().any(|other| other.purpose == Purpose::Probe) => {}
+            _ => {
+                let probe = cx.connections.existing_or_new(None, Purpose::Probe);
+                cx.connections[probe].skips_hello = true;
+                ServerId::request(cx, probe);
+            }
+        }
+    }
+
+    /// Handles the last reply of a connection, which answers `INFO`.
+    pub(super) fn identified(&mut self, connections: &mut Connections, index: usize) {
+        let socket = &mut connections[index].socket;
+        socket.decoder.last().for_each(|reply| socket.server_id.replied(&reply));
+        self.info = InfoSupport::Answered;
+        if connections[index].purpose == Purpose::Probe {
+            connections.drain(index);
+        }
+    }
+
+    /// Call this when a server has closed a connection.
+    pub(super) fn closed_by_peer(&mut self, connection: &Connection) {
+        let (_, count) = connection
+            .queue
+            .summarize_sent(|pending| pending.kind == RequestKind::ServerId);
+        match connection.purpose {
+            _ if count == 0 || self.info == InfoSupport::Answered => {}
+            Purpose::Probe => self.info = InfoSupport::Closes,
+            _ => self.info = InfoSupport::Doubtful,
+        }
+    }
+
+    /// Updates the scan state for a session's command, which has a `position` if it follows `MULTI`. Returns a
+    /// replacement command, if one is needed.
+    pub(super) fn track_in_session(
+        &mut self,
+        session: u64,
+        pending: &PendingRequest,
+        position: Option<usize>,
+        argv: &[&[u8]],
+    ) -> Option<Vec<Vec<u8>>> {
+        match (pending.name, position) {
+            ("exec", _) => self.execute(session, pending.request),
+            ("discard", _) => self.forget(session),
+            (_, None) if pending.binding == Binding::Cursor => return self.begin(pending.request, None, argv, false),
+            (_, Some(_)) if pending.binding == Binding::Cursor => return self.begin(session, position, argv, false),
+            _ => {}
+        }
+        None
+    }
+
     /// Transfers the scans that a session has queued to the request of its `EXEC`.
-    pub(super) fn execute(&mut self, session: u64, request: u64) {
+    fn execute(&mut self, session: u64, request: u64) {
         if let Some(queued) = self.in_flight.remove(&session) {
             self.in_flight.insert(request, queued);
         }
@@ -267,25 +363,23 @@ fn item_of(array: &mut Value, index: usize) -> Option<&mut Value> {
     }
 }
 
-impl Client {
-    /// Returns whether any scan is in flight.
-    #[inline]
-    pub(super) fn is_scanning(&self) -> bool {
-        !(self.scans.is_empty() && self.cluster_scans.is_empty())
-    }
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::client::context::fixture::Fixture;
 
-    /// Asks a connection's server for its `run_id`, if this request has a scan.
-    pub(super) fn identify_server_for(&mut self, index: usize, request: u64) {
-        if self.scans.contains(request) || self.cluster_scans.contains(request) {
-            self.identify_server(index);
-        }
-    }
-
-    /// Asks a connection's server for its `run_id`, once on each socket.
-    pub(super) fn identify_server(&mut self, index: usize) {
-        if !core::mem::replace(&mut self.connections[index].socket.server_id.is_requested, true) {
-            let info = PendingRequest::internal(RequestKind::ServerId);
-            self.push(index, info, |buffer| write_command(&[b"INFO", b"server"], buffer));
+    #[test]
+    fn info_stays_off_the_shared_connection_unless_a_probe_survives_it() {
+        for expected in ["", "INFO server"] {
+            let (mut fixture, mut scans) = (Fixture::new("redis://a?protocol=2"), Scans::default());
+            scans.identify_server(&mut fixture.cx(), 0);
+            assert_eq!([0, 1].map(|index| fixture.send(index)), ["", "INFO server"]);
+            match expected {
+                "" => scans.closed_by_peer(&fixture.connections[1]),
+                _ => scans.identified(&mut fixture.connections, 1),
+            }
+            scans.identify_server(&mut fixture.cx(), 0);
+            assert_eq!(fixture.send(0), expected);
         }
     }
 }

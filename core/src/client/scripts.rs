@@ -3,21 +3,17 @@
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use sha1::{Digest, Sha1};
 
-use super::error::Error;
-use super::machine::Client;
 use super::queue::PendingRequest;
-use crate::cluster::CommandTraits;
-use crate::resp::with_slices;
+use crate::cluster::CommandName;
+use crate::sorted_map::SortedMap;
 
 /// The start of the server's own error. A script may return another `NOSCRIPT` error after it has written.
 const NOT_CACHED: &[u8] = b"-NOSCRIPT No matching script";
-
-/// The requests whose `EVALSHA` is in flight, each with the `EVAL` that replaces it if necessary.
-pub(super) type Scripts = BTreeMap<u64, (PendingRequest, Vec<Vec<u8>>)>;
 
 /// Returns the SHA-1 hash by which servers know a script, in lower-case hexadecimal.
 ///
@@ -28,48 +24,96 @@ pub fn script_hash(source: &[u8]) -> String {
     format!("{:x}", Sha1::digest(source))
 }
 
-impl Client {
-    /// Submits an `EVAL` or `EVAL_RO` command, and returns its request ID. Only the script's hash is sent, unless the
-    /// server lacks the script, as after a restart or a failover. It runs at most once, within one deadline, but may be
-    /// overtaken by later commands. In pipelines, transactions and sessions, send `EVAL` itself. `now` is in
-    /// milliseconds.
-    ///
-    /// # Errors
-    /// [`Error::NotAScript`] for any other command; otherwise the same as for [`submit`](Self::submit).
-    pub fn submit_script<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, Error> {
-        self.now = now;
-        let mut by_hash: Vec<&[u8]> = argv.iter().map(AsRef::as_ref).collect();
-        let (name, source): (&[u8], _) = match (self.check(&by_hash)?.name, by_hash.get(1)) {
-            ("eval", Some(source)) => (b"EVALSHA", source),
-            ("eval_ro", Some(source)) => (b"EVALSHA_RO", source),
-            _ => return Err(Error::NotAScript),
-        };
-        let hash = script_hash(source);
-        (by_hash[0], by_hash[1]) = (name, hash.as_bytes());
-        let traits = CommandTraits::of(&by_hash);
-        let pending = self.new_request(Some(0)).with_traits(&traits);
-        let result = self.dispatch(pending, &traits, &by_hash, None);
-        if result.is_ok() {
-            let argv = argv.iter().map(|argument| argument.as_ref().to_vec());
-            self.scripts.insert(pending.request, (pending, argv.collect()));
+/// The most bytes of sources that are remembered, beside the latest one.
+const MAX_BYTES: usize = 4 << 20;
+/// The approximate size of a remembered script without its source.
+const OVERHEAD: usize = 200;
+
+#[derive(Clone, Debug)]
+pub(super) struct Script {
+    pub(super) hash: Arc<[u8]>,
+    source: Arc<[u8]>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Scripts {
+    by_hash: SortedMap<Arc<[u8]>, Script>,
+    by_source: SortedMap<Arc<[u8]>, Script>,
+    bytes: usize,
+    /// The requests whose `EVALSHA` is in flight, with their arguments from the number of keys on.
+    in_flight: BTreeMap<u64, (PendingRequest, Script, Vec<Vec<u8>>)>,
+}
+
+impl Scripts {
+    /// Returns the script of a command. A source is hashed only the first time.
+    pub(super) fn find(&mut self, name: CommandName, argument: &[u8]) -> Option<Script> {
+        match name {
+            "eval" | "eval_ro" => self
+                .by_source
+                .get(argument)
+                .cloned()
+                .or_else(|| Some(self.add(argument))),
+            "evalsha" | "evalsha_ro" => self.by_hash.get(argument).cloned(),
+            _ => None,
         }
-        self.poll_router();
-        result.map(|()| pending.request)
     }
 
-    /// Sends a script's source if the encoded `reply` says that the server lacks it. Returns whether it did.
-    pub(super) fn resend_script(&mut self, request: u64, reply: &[u8]) -> bool {
-        let Some((pending, argv)) = self.scripts.remove(&request).filter(|_| reply.starts_with(NOT_CACHED)) else {
-            return false;
-        };
-        let result = with_slices(&argv, |argv| {
-            let traits = CommandTraits::of(argv);
-            self.dispatch(pending.with_traits(&traits), &traits, argv, None)
-        });
-        if let Err(error) = result {
-            self.fail(&pending, error);
+    fn add(&mut self, source: &[u8]) -> Script {
+        if self.bytes > MAX_BYTES {
+            (self.by_hash, self.by_source, self.bytes) = Default::default();
         }
-        self.poll_router();
-        true
+        self.bytes += OVERHEAD + source.len();
+        let script = Script {
+            hash: script_hash(source).as_bytes().into(),
+            source: source.into(),
+        };
+        self.by_hash.insert(script.hash.clone(), script.clone());
+        self.by_source.insert(script.source.clone(), script.clone());
+        script
+    }
+
+    pub(super) fn sent(&mut self, pending: PendingRequest, script: Script, arguments: Vec<Vec<u8>>) {
+        self.in_flight.insert(pending.request, (pending, script, arguments));
+    }
+
+    pub(super) fn contains(&self, request: u64) -> bool {
+        self.in_flight.contains_key(&request)
+    }
+
+    pub(super) fn forget(&mut self, request: u64) {
+        self.in_flight.remove(&request);
+    }
+
+    /// Returns the `EVAL` that replaces a request, if its encoded reply says that the server lacks the script.
+    pub(super) fn replied(&mut self, request: u64, reply: &[u8]) -> Option<(PendingRequest, Vec<Vec<u8>>)> {
+        let (pending, script, mut argv) = self
+            .in_flight
+            .remove(&request)
+            .filter(|_| reply.starts_with(NOT_CACHED))?;
+        let name = if pending.may_write { "EVAL" } else { "EVAL_RO" };
+        argv.splice(..0, [name.into(), script.source.to_vec()]);
+        Some((pending, argv))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::client::context::fixture::request;
+
+    #[test]
+    fn a_script_in_flight_keeps_its_source_when_the_registry_is_emptied() {
+        let mut scripts = Scripts::default();
+        let hash = scripts.find("eval", b"return 1").expect("a script").hash;
+        let script = scripts.find("evalsha", &hash).expect("it is known");
+        scripts.sent(request(1, "EVALSHA_RO").0, script, [b"0".into()].into());
+        for byte in *b"ab" {
+            scripts.find("eval", &[byte].repeat(MAX_BYTES));
+        }
+        assert!(scripts.find("evalsha", &hash).is_none());
+        assert_eq!(
+            scripts.replied(1, NOT_CACHED).expect("a command").1.join(&b' '),
+            b"EVAL_RO return 1 0"
+        );
     }
 }

@@ -1,18 +1,20 @@
 //! Sentinel support: discovery queries the sentinels over its own connections, and hands over a socket to the master.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::config::{Config, Servers};
-use super::connection::{Purpose, Socket, State};
+use super::connection::{Purpose, State};
+use super::context::Context;
 use super::credentials::NO_ANSWER_YET;
 use super::error::Error;
 use super::events::{Event, EventKind, Level};
-use super::machine::Client;
+use super::handshake::config_for;
+use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
 use crate::cluster::Address;
-use crate::resp::{Value, write_command};
+use crate::resp::Value;
 use crate::sentinel::discovery::{self, Discovery, Failure, Output, ReadPreference};
 use crate::sentinel::{self, Millis};
 use crate::sorted_map::SortedMap;
@@ -80,55 +82,44 @@ fn address_of(address: &sentinel::Address) -> Address {
     Address::new(&address.host, address.port)
 }
 
-fn millis(time: u64) -> Millis {
+pub(super) fn millis(time: u64) -> Millis {
     Millis::try_from(time).unwrap_or(Millis::MAX)
 }
 
-impl Client {
+/// The part of one of discovery's outputs that concerns the rest of the client.
+pub(super) enum Discovered {
+    Connect(usize),
+    /// The socket of `from` leads to the server for which `to` waits.
+    Verified {
+        from: usize,
+        to: usize,
+    },
+    Failed(usize, Failure),
+    /// A failover has replaced this connection's server.
+    Replaced(usize),
+}
+
+impl Sentinels {
     /// Asks discovery for a socket to the master, or to a replica.
-    pub(super) fn discover(&mut self, index: usize) {
-        let Some(sentinels) = &mut self.sentinels else { return };
-        let preference = match self.connections[index].purpose {
+    pub(super) fn request(&mut self, cx: &mut Context<'_>, index: usize) {
+        let preference = match cx.connections[index].purpose {
             Purpose::Reader => ReadPreference::ReplicaOrPrimary,
             _ => ReadPreference::Primary,
         };
-        self.connections[index].state = match sentinels.discovery.request(preference, millis(self.now)) {
+        cx.connections[index].state = match self.discovery.request(preference, millis(cx.now)) {
             Ok(request) => {
-                sentinels.waiting.insert(request, index);
+                self.waiting.insert(request, index);
                 State::Resolving
             }
             // Too many requests are pending.
             Err(_) => State::Disconnected {
-                retry_at: self.now.saturating_add(self.config.max_backoff_ms),
+                retry_at: cx.now.saturating_add(cx.config.max_backoff_ms),
             },
         };
-        self.poll_discovery();
     }
 
-    /// Passes an input to discovery, and processes its outputs. Discovery rejects inputs for links that it has
-    /// abandoned.
-    fn feed_discovery<T>(&mut self, input: impl FnOnce(&mut Discovery, Millis) -> T) {
-        if let Some(sentinels) = &mut self.sentinels {
-            input(&mut sentinels.discovery, millis(self.now));
-            self.poll_discovery();
-        }
-    }
-
-    pub(super) fn tick_discovery(&mut self) {
-        self.feed_discovery(Discovery::tick);
-    }
-
-    /// Asks the sentinels whether the master has changed.
-    pub(super) fn check_master(&mut self) {
-        self.feed_discovery(Discovery::check);
-    }
-
-    pub(super) fn discovery_connected(&mut self, link: u64) {
-        self.feed_discovery(|discovery, now| discovery.connected(link, now));
-    }
-
-    pub(super) fn discovery_replied(&mut self, index: usize, link: u64, mut reply: Value) {
-        let connection = &mut self.connections[index];
+    pub(super) fn replied(&mut self, cx: &mut Context<'_>, index: usize, link: u64, mut reply: Value) {
+        let connection = &mut cx.connections[index];
         let is_info = connection.queue.first().is_some_and(|pending| pending.name == "info");
         connection.pop();
         // An ACL without `@dangerous` forbids both `ROLE` and `INFO`, so use the role from `HELLO`.
@@ -139,44 +130,47 @@ impl Client {
                 None => reply,
             };
         }
-        self.feed_discovery(|discovery, now| discovery.reply(link, &reply, now));
+        _ = self.discovery.reply(link, &reply, millis(cx.now));
     }
 
-    /// Handles the loss of one of discovery's own connections.
-    pub(super) fn discovery_lost(&mut self, index: usize, link: u64) {
-        let connection = &self.connections[index];
-        if let (Some(sentinels), Some(cause)) = (&mut self.sentinels, &connection.last_failure) {
-            sentinels.last_failure = Some(format!("{}: {cause}", connection.address));
+    /// Records that another connection has the socket of one of discovery's links.
+    pub(super) fn moved(&mut self, link: u64, index: usize) {
+        self.links.insert(link, index);
+    }
+
+    /// Frees one of discovery's own connections, which has lost its socket.
+    pub(super) fn probe_lost(&mut self, connections: &mut Connections, index: usize) {
+        if let Some(cause) = &connections[index].last_failure {
+            self.last_failure = Some(format!("{}: {cause}", connections[index].address));
         }
-        self.release(index);
-        self.discovery_disconnected(link);
+        connections.release(index);
     }
 
-    pub(super) fn discovery_disconnected(&mut self, link: u64) {
-        if let Some(sentinels) = &mut self.sentinels {
-            sentinels.links.remove(&link);
-        }
-        self.feed_discovery(|discovery, now| discovery.disconnected(link, now));
+    pub(super) fn disconnected(&mut self, link: u64, now: u64) {
+        self.links.remove(&link);
+        _ = self.discovery.disconnected(link, millis(now));
     }
 
-    fn poll_discovery(&mut self) {
-        while let Some(sentinels) = &mut self.sentinels
-            && let Some(output) = sentinels.discovery.poll()
-        {
+    /// Carries out discovery's outputs, up to one that needs the client.
+    pub(super) fn poll(&mut self, cx: &mut Context<'_>) -> Option<Discovered> {
+        while let Some(output) = self.discovery.poll() {
             match output {
                 Output::Connect { link, address, purpose } => {
                     let is_sentinel = purpose != discovery::Purpose::Node;
-                    let has_tls = if is_sentinel {
-                        sentinels.config.tls
-                    } else {
-                        self.config.tls
-                    };
+                    let has_tls = if is_sentinel { self.config.tls } else { cx.config.tls };
                     // Certificates are issued for host names, not for resolved addresses.
                     let host = if has_tls { &address.host } else { address.target() };
-                    self.connect_for_discovery(link, Address::new(host, address.port), is_sentinel);
+                    let index = cx.connections.add(
+                        Purpose::Discovery { link, is_sentinel },
+                        Address::new(host, address.port),
+                    );
+                    // Discovery reads the replies of sentinels as RESP2.
+                    (cx.connections[index].skips_hello, cx.connections[index].down_since) = (is_sentinel, cx.now);
+                    self.links.insert(link, index);
+                    return Some(Discovered::Connect(index));
                 }
                 Output::Send { link, argv } => {
-                    if let Some(&index) = sentinels.links.get(&link) {
+                    if let Some(&index) = self.links.get(&link) {
                         let argv: Vec<&[u8]> = argv.iter().map(|argument| &**argument).collect();
                         let pending = PendingRequest {
                             name: if argv.first() == Some(&&b"INFO"[..]) {
@@ -186,141 +180,74 @@ impl Client {
                             },
                             ..PendingRequest::internal(RequestKind::Command)
                         };
-                        self.push(index, pending, |buffer| write_command(&argv, buffer));
+                        cx.push(index, pending, &argv);
                     }
                 }
                 Output::Resolved { request, link, .. } => {
-                    (sentinels.refusal, sentinels.last_failure) = (None, None);
-                    let waiting = sentinels.waiting.remove(&request);
-                    if let (Some(to), Some(&from)) = (waiting, sentinels.links.get(&link)) {
-                        sentinels.links.insert(link, to);
-                        self.hand_over(from, to, link);
+                    (self.refusal, self.last_failure) = (None, None);
+                    let waiting = self.waiting.remove(&request);
+                    if let (Some(to), Some(&from)) = (waiting, self.links.get(&link)) {
+                        cx.connections[from].socket.discovery_link = Some(link);
+                        return Some(Discovered::Verified { from, to });
                     }
                 }
-                Output::Failed { request, failure } => self.discovery_failed(request, failure),
+                Output::Failed { request, failure } => {
+                    if let Some(index) = self.waiting.remove(&request) {
+                        return Some(Discovered::Failed(index, failure));
+                    }
+                }
                 Output::Invalidate { link, .. } => {
-                    if let Some(index) = sentinels.links.remove(&link) {
-                        self.master_replaced(index);
+                    if let Some(index) = self.links.remove(&link) {
+                        return Some(Discovered::Replaced(index));
                     }
                 }
                 Output::PrimaryChanged { from: Some(from), to } => {
-                    self.record_failover(&address_of(&from), &address_of(&to));
+                    cx.outbox.record_failover(&address_of(&from), &address_of(&to));
                 }
                 Output::Close { link } => {
-                    if let Some(index) = sentinels.links.remove(&link) {
-                        self.record_abandoned_probe(index);
-                        self.close_socket(index);
-                        self.release(index);
+                    if let Some(index) = self.links.remove(&link) {
+                        self.record_abandoned_probe(cx, index);
+                        cx.connections[index].close_socket(cx.outbox);
+                        cx.connections.release(index);
                     }
                 }
                 _ => {}
             }
         }
+        None
     }
 
     /// Reports a connection that discovery closes, if that is because its server has not answered in time.
-    fn record_abandoned_probe(&mut self, index: usize) {
-        let (connection, has_tls) = (&self.connections[index], self.config_of(index).tls);
-        let waited = self.now.saturating_sub(connection.down_since);
+    fn record_abandoned_probe(&mut self, cx: &mut Context<'_>, index: usize) {
+        let connection = &cx.connections[index];
+        let has_tls = config_for(connection.purpose, cx.config, Some(self)).tls;
+        let waited = cx.now.saturating_sub(connection.down_since);
         let cause = match connection.state {
             _ if connection.socket.handshake.awaits_credentials => NO_ANSWER_YET.into(),
-            _ if waited < self.config.sentinel_timeout_ms => return,
+            _ if waited < cx.config.sentinel_timeout_ms => return,
             State::Connecting { .. } if has_tls => format!("not connected with TLS within {waited} ms"),
             _ if connection.is_established() && !connection.queue.has_in_flight() => return,
             _ => format!("no answer within {waited} ms"),
         };
         let address = connection.address.clone();
-        if let Some(sentinels) = &mut self.sentinels {
-            sentinels
-                .last_failure
-                .get_or_insert_with(|| format!("{address}: {cause}"));
-        }
-        self.counters.connection_failures += 1;
-        self.emit(|_| Event::new(EventKind::ConnectFailed, Level::Warning, Some(&address), Some(&cause)));
+        self.last_failure.get_or_insert_with(|| format!("{address}: {cause}"));
+        cx.outbox.counters.connection_failures += 1;
+        cx.outbox
+            .emit(|| Event::new(EventKind::ConnectFailed, Level::Warning, Some(&address), Some(&cause)));
     }
 
-    fn connect_for_discovery(&mut self, link: u64, address: Address, is_sentinel: bool) {
-        let index = self.add_connection(Purpose::Discovery { link, is_sentinel }, address);
-        // Discovery reads the replies of sentinels as RESP2.
-        self.connections[index].skips_hello = is_sentinel;
-        self.connections[index].down_since = self.now;
-        if let Some(sentinels) = &mut self.sentinels {
-            sentinels.links.insert(link, index);
-        }
-        self.connect(index);
-    }
-
-    /// Moves the socket that discovery has verified to the connection that waits for it.
-    fn hand_over(&mut self, from: usize, to: usize, link: u64) {
-        let probe = &mut self.connections[from];
-        let mut socket = core::mem::replace(&mut probe.socket, Socket::new(&self.config.limits));
-        let (address, last_received) = (probe.address.clone(), probe.last_received);
-        self.release(from);
-        socket.discovery_link = Some(link);
-        if let Some(link) = socket.link {
-            self.links.insert(link, to);
-        }
-        let connection = &mut self.connections[to];
-        // Its queue may already hold a scan's `INFO`.
-        socket.server_id = core::mem::take(&mut connection.socket.server_id);
-        (connection.socket, connection.address, connection.last_received) = (socket, address, last_received);
-        self.become_ready(to);
-        self.schedule(to);
-    }
-
-    fn no_master_error(&self, failure: Failure) -> Error {
-        let Some(sentinels) = &self.sentinels else {
-            return Error::NoServers;
-        };
-        let (name, failure) = (sentinels.name.clone(), failure.into());
-        self.with_cause(Error::NoMaster { name, failure }, sentinels.last_failure.clone())
+    pub(super) fn no_master_error(&self, failure: Failure) -> Error {
+        let (name, failure) = (self.name.clone(), failure.into());
+        self.config
+            .with_cause(Error::NoMaster { name, failure }, self.last_failure.clone())
     }
 
     /// Returns the error that a connection waiting for discovery would get if discovery gave up now, or `None` if no
     /// attempt has failed yet.
-    pub(super) fn pending_discovery_error(&self, index: usize) -> Option<Error> {
-        let sentinels = self.sentinels.as_ref()?;
-        let (request, _) = sentinels.waiting.iter().find(|(_, waiting)| **waiting == index)?;
-        let failure = sentinels.discovery.failure_of(*request).cloned();
-        let refusal = sentinels.refusal.clone().map(|(refusal, _)| refusal);
+    pub(super) fn pending_error(&self, index: usize) -> Option<Error> {
+        let (request, _) = self.waiting.iter().find(|(_, waiting)| **waiting == index)?;
+        let failure = self.discovery.failure_of(*request).cloned();
+        let refusal = self.refusal.clone().map(|(refusal, _)| refusal);
         refusal.or_else(|| Some(self.no_master_error(failure?)))
-    }
-
-    fn discovery_failed(&mut self, request: u64, failure: Failure) {
-        let Some(sentinels) = &mut self.sentinels else { return };
-        let Some(index) = sentinels.waiting.remove(&request) else {
-            return;
-        };
-        // The sentinels know the master, so the settings are right, and a failover may bring a server that answers.
-        let awaits_failover = matches!(failure, Failure::NodeUnreachable { .. } | Failure::WrongRole { .. })
-            && sentinels.refusal.is_none()
-            && !self.provider.is_unanswered
-            && self.config.recovery.awaits_first_failover
-            && !matches!(self.connections[index].purpose, Purpose::Session(_));
-        let (error, is_final) = match sentinels.refusal.take() {
-            // Another sentinel may still return the master's address.
-            Some((refusal, is_sentinel)) => (refusal, !is_sentinel),
-            None => (self.no_master_error(failure), false),
-        };
-        if matches!(error, Error::Refused { .. }) {
-            self.report_subscriptions(index, &error);
-        }
-        self.connections[index].last_failure = Some(error.to_string());
-        let will_reconnect = awaits_failover || (self.was_connected && !is_final);
-        self.handle_disconnect(index, will_reconnect, Some(&error));
-    }
-
-    /// Disconnects from a master that a failover has replaced. A blocked command could wait there forever, so its
-    /// connection is closed instead of drained.
-    fn master_replaced(&mut self, index: usize) {
-        let connection = &mut self.connections[index];
-        connection.socket.discovery_link = None;
-        match connection.is_retired || connection.queue.first().is_some_and(|first| first.may_block) {
-            true => self.close(index),
-            false => {
-                self.limit_wait(index);
-                self.drain(index);
-            }
-        }
     }
 }

@@ -1,39 +1,45 @@
 //! Sessions: a connection reserved for one caller, on which `WATCH`, `MULTI` and `EXEC` are sent unchanged.
 
+use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::connection::{Purpose, State};
+use super::connection::{Connection, Purpose};
+use super::context::Context;
 use super::error::Error;
-use super::machine::{Client, Queued};
-use super::queue::PendingRequest;
-use super::scan::is_scan;
-use crate::cluster::{CommandName, CommandTraits, Instead, key_slot, keys_of};
-use crate::resp::write_command;
+use super::outbox::{Queued, UNBOUNDED};
+use super::pool::Connections;
+use super::queue::{INTERNAL, PendingRequest};
+use crate::cluster::{Address, Binding, CommandName, Redirect, key_slot, keys_of};
+use crate::resp::{Decoder, write_command};
+use crate::sorted_map::SortedMap;
 
 /// The state that a session's commands have set on its connection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct SessionState {
+struct SessionState {
     /// Whether the connection was lost, and with it the watched keys.
     is_broken: bool,
     is_watching: bool,
     is_in_multi: bool,
     /// The number of commands since `MULTI`.
     queued: u32,
+    has_queued_write: bool,
     is_monitoring: bool,
     /// Whether a command has failed or was cancelled, so that the flags above may be wrong.
-    pub(super) has_error: bool,
+    has_error: bool,
     /// Whether `MULTI` is held back until a key determines the cluster node.
     is_multi_deferred: bool,
 }
 
 impl SessionState {
-    fn record(&mut self, name: CommandName) {
-        match name {
+    fn record(&mut self, pending: &PendingRequest) {
+        self.has_queued_write |= self.is_in_multi && pending.may_write;
+        match pending.name {
             "watch" => self.is_watching = true,
             "unwatch" if !self.is_in_multi => self.is_watching = false,
             "multi" => self.is_in_multi = true,
             "exec" | "discard" if self.is_in_multi => {
-                (self.is_in_multi, self.is_watching, self.queued) = (false, false, 0);
+                (self.is_in_multi, self.is_watching, self.queued, self.has_queued_write) = Default::default();
             }
             "monitor" => self.is_monitoring = true,
             _ => self.queued += u32::from(self.is_in_multi),
@@ -46,176 +52,310 @@ impl SessionState {
     }
 }
 
-impl Client {
-    /// Starts a session, and returns its ID. Commands that are [submitted in it](Self::submit_in) use a dedicated
-    /// connection. If that connection is lost, so are the watched keys: the session accepts no more commands, and the
-    /// caller must start a new one. In a cluster, a session is bound to the node that serves its first key.
-    pub fn session(&mut self) -> u64 {
-        let index = self.dedicated_connection();
-        let connection = &mut self.connections[index];
-        (connection.purpose, connection.slot) = (Purpose::Session(SessionState::default()), None);
-        self.last_request += 1;
-        self.sessions.insert(self.last_request, index);
-        self.last_request
+/// The keys for which a session has followed `ASK`. Other keys of their slot may still be on its owner, and would seem
+/// to be missing after `ASKING`.
+#[derive(Clone, Debug, Default)]
+struct MovedKeys {
+    keys: Vec<Vec<u8>>,
+    /// In a transaction: whether it has such a key, and whether it has another.
+    transaction: Option<(bool, bool)>,
+}
+
+impl MovedKeys {
+    /// Returns whether a command follows `ASKING`, or `None` if it must not be sent. The server refuses several keys
+    /// unless it has them all, so one moved key among them is enough.
+    fn needs_asking(&mut self, name: CommandName, follows_multi: bool, argv: &[&[u8]]) -> Option<bool> {
+        let keys = keys_in(argv);
+        let has_moved_key = keys.iter().any(|key| self.keys.iter().any(|moved| moved == key));
+        let begins = self.transaction.is_none() && (follows_multi || name == "multi");
+        if self.transaction.is_none() && !begins {
+            return Some(has_moved_key);
+        }
+        let (has_moved, has_other) = self.transaction.get_or_insert_default();
+        *has_moved |= has_moved_key;
+        *has_other |= !keys.is_empty() || name.is_empty();
+        let is_unsafe = name == "exec" && *has_other && !*has_moved;
+        self.transaction.take_if(|_| matches!(name, "exec" | "discard"));
+        (!is_unsafe).then_some(begins)
+    }
+}
+
+fn keys_in<'a>(argv: &[&'a [u8]]) -> Vec<&'a [u8]> {
+    let positions = keys_of(argv).unwrap_or_default();
+    positions
+        .iter()
+        .filter_map(|key| argv.get(key.index as usize).copied())
+        .collect()
+}
+
+#[derive(Clone, Debug, Default)]
+struct Session {
+    index: usize,
+    state: SessionState,
+    has_written: bool,
+    moved: Option<MovedKeys>,
+    /// Its calls of `WAIT` that went to the shared connections.
+    shared_waits: Vec<u64>,
+}
+
+impl Session {
+    /// Takes another connection, and leaves its own to later sessions.
+    fn change_connection(&mut self, cx: &mut Context<'_>, node: Option<Address>) {
+        let (old, new) = (self.index, cx.connections.dedicated());
+        let purpose = core::mem::replace(&mut cx.connections[old].purpose, Purpose::Dedicated);
+        if cx.connections[old].socket.has_old_login {
+            cx.connections.drain(old);
+        }
+        let slot = cx.connections[old].slot;
+        let connection = &mut cx.connections[new];
+        (connection.purpose, connection.slot, connection.is_owner_known) = (purpose, slot, node.is_some());
+        node.inspect(|node| connection.address.clone_from(node));
+        self.index = new;
+    }
+}
+
+/// Where a session's command goes.
+pub(super) struct Place {
+    pub(super) index: usize,
+    /// Its index in the reply of `EXEC`, if it is in a transaction.
+    pub(super) position: Option<usize>,
+    /// Whether a deferred `MULTI` is sent with it.
+    pub(super) follows_multi: bool,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Sessions(SortedMap<u64, Session>);
+
+impl Sessions {
+    pub(super) fn begin(&mut self, connections: &mut Connections, id: u64) {
+        let index = connections.dedicated();
+        let connection = &mut connections[index];
+        (connection.purpose, connection.slot, connection.is_owner_known) = (Purpose::Session(id), None, false);
+        self.0.insert(
+            id,
+            Session {
+                index,
+                ..Session::default()
+            },
+        );
     }
 
-    /// Submits a command in a session, and returns its request ID. `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD`
-    /// are allowed here. So is `MONITOR`, whose `Done` is followed by [`Monitored`](super::Output::Monitored) outputs
-    /// until the session ends. `now` is in milliseconds.
-    ///
-    /// # Errors
-    /// [`Error::UnknownSession`]; [`Error::SessionLost`] if the session's connection was lost; otherwise the same as
-    /// for [`submit`](Self::submit).
-    pub fn submit_in<A: AsRef<[u8]>>(&mut self, session: u64, argv: &[A], now: u64) -> Result<u64, Error> {
-        self.now = now;
-        let index = *self.sessions.get(&session).ok_or(Error::UnknownSession(session))?;
-        let argv: Vec<&[u8]> = argv.iter().map(AsRef::as_ref).collect();
-        let traits = CommandTraits::of(&argv);
-        match traits.instead {
-            None => _ = self.check(&argv)?,
-            Some((_, Instead::Transaction) | ("watch" | "unwatch" | "monitor", _)) => {}
-            Some((name, _)) if self.config.names_causes => return Err(Error::changes_session(name)),
-            Some((name, instead)) => return Err(Error::changes_connection(name, instead)),
-        }
-        let connection = &self.connections[index];
-        let mut state = match connection.purpose {
-            Purpose::Session(state) if !state.is_broken => state,
-            _ => return Err(Error::SessionLost(connection.address.clone())),
-        };
-        let mut pending = PendingRequest {
-            is_idempotent: false,
-            ..self.new_request(traits.waits.max_ms()).with_traits(&traits)
-        };
-        let connection = &self.connections[index];
-        let is_unbound = self.cluster.is_some() && connection.slot.is_none();
-        let can_move = is_unbound && connection.queue.is_empty() && (state.is_clean() || state.is_multi_deferred);
-        if is_unbound {
-            self.bind_session(index, &argv, can_move);
-        }
-        let was_multi_deferred = core::mem::take(&mut state.is_multi_deferred);
-        let position = state.is_in_multi.then_some(state.queued as usize);
-        state.record(traits.name);
-        state.is_multi_deferred = can_move && !was_multi_deferred && traits.name == "multi" && argv.len() == 1;
-        self.connections[index].purpose = Purpose::Session(state);
-        if state.is_multi_deferred {
-            self.outputs
-                .push_back(Queued::Reply(pending.request, b"+OK\r\n".to_vec()));
-            return Ok(pending.request);
-        }
-        self.invalidate_written(&argv);
-        let replaced = self.track_scans(session, &pending, position, &argv);
-        let argv = replaced
-            .as_ref()
-            .map_or(argv, |command| command.iter().map(Vec::as_slice).collect());
-        // `INFO` cannot be sent inside a transaction, so any client that has scanned sends it before `MULTI`.
-        let begins_multi = was_multi_deferred || (traits.name == "multi" && position.is_none());
-        if (begins_multi && self.scans.has_issued()) || (position.is_none() && is_scan(traits.name)) {
-            self.identify_server(index);
-        }
-        pending.skip = u32::from(was_multi_deferred);
-        self.push(index, pending, |buffer| {
-            if was_multi_deferred {
-                write_command(&[b"MULTI"], buffer);
-            }
-            write_command(&argv, buffer);
-        });
-        Ok(pending.request)
+    pub(super) fn contains(&self, id: u64) -> bool {
+        self.0.contains_key(&id)
     }
 
-    /// Updates the scan state for a session's command, which has a `position` if it follows `MULTI`. Returns a
-    /// replacement command, if one is needed.
-    fn track_scans(
+    /// Checks that a session accepts a command. Returns false for a `WAIT` that follows no write of the session, and so
+    /// refers to those of the client.
+    pub(super) fn takes(
         &mut self,
-        session: u64,
+        connections: &Connections,
+        id: u64,
         pending: &PendingRequest,
-        position: Option<usize>,
-        argv: &[&[u8]],
-    ) -> Option<Vec<Vec<u8>>> {
-        match (pending.name, position) {
-            ("exec", _) => self.scans.execute(session, pending.request),
-            ("discard", _) => self.scans.forget(session),
-            (name, None) if is_scan(name) => return self.scans.begin(pending.request, None, argv, false),
-            (name, Some(_)) if is_scan(name) => return self.scans.begin(session, position, argv, false),
-            _ => {}
+    ) -> Result<bool, Error> {
+        let session = self.0.get_mut(&id).ok_or(Error::UnknownSession(id))?;
+        match pending.binding {
+            _ if session.state.is_broken => Err(Error::SessionLost(connections[session.index].address.clone())),
+            Binding::Connection if session.state.has_queued_write => Err(Error::WaitInTransaction),
+            Binding::Connection if !session.has_written && !session.state.is_in_multi => {
+                session.shared_waits.push(pending.request);
+                Ok(false)
+            }
+            _ => Ok(true),
         }
-        None
     }
 
-    /// Binds a cluster session to the slot of a command's first key. If `can_move`, a socket to another node is
-    /// dropped.
-    fn bind_session(&mut self, index: usize, argv: &[&[u8]], can_move: bool) {
-        let keys = keys_of(argv).unwrap_or_default();
-        let Some(key) = keys.first().and_then(|key| argv.get(key.index as usize)) else {
+    /// Records a command, and binds a cluster's session to its first key. Returns `None` for a `MULTI` that is deferred
+    /// until that key is known. Otherwise pass the command to [`send`](Self::send).
+    pub(super) fn place(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: u64,
+        pending: &mut PendingRequest,
+        argv: &[&[u8]],
+    ) -> Option<Place> {
+        let session = self.0.get_mut(&id)?;
+        let (connection, state) = (&mut cx.connections[session.index], session.state);
+        let is_stateless = cx.cluster.is_some() && (state.is_clean() || state.is_multi_deferred);
+        let can_move = is_stateless && connection.slot.is_none() && connection.queue.is_empty();
+        if let Some(slot) = cx.cluster.as_ref().and_then(|_| Some(key_slot(keys_in(argv).first()?))) {
+            connection.slot.get_or_insert(slot);
+            pending.is_fence = is_stateless && !session.has_written;
+            let node = connection.socket.link.map(|_| connection.address.clone());
+            if can_move && node.is_some() && node != cx.owner_of(slot) {
+                session.change_connection(cx, None);
+            }
+        }
+        session.has_written |= pending.may_write;
+        session.state.record(pending);
+        session.state.is_multi_deferred =
+            can_move && !state.is_multi_deferred && pending.name == "multi" && argv.len() == 1;
+        if session.state.is_multi_deferred {
+            cx.outbox.push(Queued::Reply(pending.request, b"+OK\r\n".to_vec()));
+            return None;
+        }
+        Some(Place {
+            index: session.index,
+            position: state.is_in_multi.then_some(state.queued as usize),
+            follows_multi: state.is_multi_deferred,
+        })
+    }
+
+    pub(super) fn send(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: u64,
+        pending: PendingRequest,
+        follows_multi: bool,
+        argv: &[&[u8]],
+    ) {
+        let Some(session) = self.0.get_mut(&id) else { return };
+        let index = session.index;
+        let asking = session.moved.as_mut().map_or(Some(false), |moved| {
+            moved.needs_asking(pending.name, follows_multi, argv)
+        });
+        let Some(asking) = asking.filter(|_| !session.state.is_broken) else {
+            let slot = cx.connections[index].slot.unwrap_or(0);
+            return self.fail_moved(
+                cx,
+                index,
+                &pending,
+                format!("slot {slot} is migrating; WATCH all of the transaction's keys first"),
+            );
+        };
+        let prefix = [("ASKING", asking), ("MULTI", follows_multi)]
+            .into_iter()
+            .filter(|(_, is_sent)| *is_sent);
+        let skip = prefix.clone().count() as u32;
+        cx.connections
+            .push(index, PendingRequest { skip, ..pending }, cx.now, |buffer| {
+                prefix.for_each(|(name, _)| write_command(&[name.as_bytes()], buffer));
+                write_command(argv, buffer);
+            });
+    }
+
+    /// Handles `MOVED` or `ASK` for the first command of a connection. A session that has nothing on this node follows a
+    /// migration; any other ends.
+    pub(super) fn redirected(&mut self, cx: &mut Context<'_>, index: usize, first: PendingRequest, redirect: Redirect) {
+        let is_ask = matches!(redirect, Redirect::Ask { .. });
+        let connection = &mut cx.connections[index];
+        let mut commands = Vec::from([(
+            PendingRequest {
+                tries: first.tries + 1,
+                ..first
+            },
+            connection.queue.bytes(&first).to_vec(),
+        )]);
+        connection.pop();
+        let id = connection.session().unwrap_or(INTERNAL);
+        let (Redirect::Moved { slot, address } | Redirect::Ask { slot, address }, Some(session)) =
+            (redirect, self.0.get_mut(&id))
+        else {
             return;
         };
-        let slot = key_slot(key);
-        self.connections[index].slot = Some(slot);
-        let is_on_other_node = self.owner_of(slot).as_ref() != Some(&self.connections[index].address);
-        if can_move && is_on_other_node && self.close_socket(index) {
-            self.discard_socket(index);
-            self.connections[index].state = State::Disconnected { retry_at: 0 };
+        let can_follow = first.is_fence && first.request != INTERNAL && first.tries < cx.config.max_redirects;
+        if !can_follow || !(is_ask || session.moved.is_some()) {
+            let verb = if is_ask { "is migrating to" } else { "belongs to" };
+            cx.refresh_map();
+            return self.fail_moved(cx, index, &first, format!("slot {slot} {verb} {address}"));
+        }
+        commands.extend(connection.queue.take_unsent());
+        if first.skip > 0 {
+            // It may be inside the transaction.
+            cx.connections.drain(index);
+        }
+        session.change_connection(cx, Some(address));
+        session.moved = is_ask.then(|| {
+            with_command(&commands[0].1, |_, argv| MovedKeys {
+                keys: keys_in(argv).into_iter().map(<[u8]>::to_vec).collect(),
+                transaction: None,
+            })
+        });
+        for (pending, bytes) in commands {
+            with_command(&bytes, |follows_multi, argv| {
+                self.send(cx, id, pending, follows_multi, argv);
+            });
         }
     }
 
-    /// Returns the session that a connection belongs to.
-    pub(super) fn session_at(&self, index: usize) -> Option<u64> {
-        let found = self.sessions.iter().find(|(_, at)| **at == index);
-        found.map(|(session, _)| *session)
+    fn fail_moved(&mut self, cx: &mut Context<'_>, index: usize, pending: &PendingRequest, cause: String) {
+        let error = cx
+            .config
+            .with_cause(Error::SessionLost(cx.connections[index].address.clone()), Some(cause));
+        cx.outbox.fail(pending, error.clone());
+        self.end_with(cx, index, &error);
     }
 
-    pub(super) fn break_session(&mut self, index: usize) {
-        if let Purpose::Session(state) = &mut self.connections[index].purpose {
-            state.is_broken = true;
-        }
-        self.outputs.extend(self.session_at(index).map(Queued::Ended));
+    /// Breaks the session on a connection, if there is one. The command that has failed may have been its `WATCH` or
+    /// `MULTI`, without which the unsent ones must not run.
+    pub(super) fn interrupt(&mut self, cx: &mut Context<'_>, index: usize) {
+        let error = Error::SessionLost(cx.connections[index].address.clone());
+        self.end_with(cx, index, &error);
     }
 
-    /// Ends the session on a connection, if there is one, because one of its commands failed before being sent. That
-    /// may have been its `WATCH` or `MULTI`, without which the later ones must not run.
-    pub(super) fn session_skipped_command(&mut self, index: usize) {
-        let connection = &mut self.connections[index];
-        if matches!(connection.purpose, Purpose::Session(state) if !state.is_broken) {
-            let error = Error::SessionLost(connection.address.clone());
+    fn end_with(&mut self, cx: &mut Context<'_>, index: usize, error: &Error) {
+        let connection = &mut cx.connections[index];
+        if let Some(id) = connection.session()
+            && self
+                .0
+                .get_mut(&id)
+                .is_some_and(|session| !core::mem::replace(&mut session.state.is_broken, true))
+        {
             for (pending, _) in connection.queue.extract(|_, is_sent| !is_sent) {
-                self.fail(&pending, error.clone());
+                cx.outbox.fail(&pending, error.clone());
             }
-            self.break_session(index);
+            cx.outbox.push(Queued::Ended(id));
         }
     }
 
-    /// Ends a cluster session whose command was redirected: the watched keys may be on another node by now.
-    pub(super) fn session_moved(&mut self, index: usize, redirected: &PendingRequest) {
-        self.fail(redirected, Error::SessionLost(self.connections[index].address.clone()));
-        self.break_session(index);
-        self.refresh_map();
-        self.poll_router();
+    /// Call this when a command has failed or was cancelled, so that its recorded effect may be missing.
+    pub(super) fn command_failed(&mut self, connection: &Connection) {
+        if let Some(session) = connection.session().and_then(|id| self.0.get_mut(&id)) {
+            session.state.has_error = true;
+        }
     }
 
-    /// Ends a session. Its keys are unwatched, its queued commands do not run, and its pending requests get no reply.
-    /// `now` is in milliseconds.
-    ///
-    /// # Errors
-    /// [`Error::UnknownSession`] if the session is unknown or has already ended.
-    pub fn end_session(&mut self, session: u64, now: u64) -> Result<(), Error> {
-        self.now = now;
-        let index = self.sessions.remove(&session).ok_or(Error::UnknownSession(session))?;
-        let is_moving = self.is_on_old_endpoint(index);
-        let connection = &mut self.connections[index];
-        let requests = connection.queue.iter().map(|pending| pending.request);
-        requests.chain([session]).for_each(|request| self.scans.forget(request));
-        let is_clean = matches!(connection.purpose, Purpose::Session(state) if state.is_clean());
-        let is_current = connection.socket.handshake.credentials_version == self.credentials_version && !is_moving;
-        // In a cluster, the next session may need another node.
-        if !(is_clean && is_current && connection.is_idle() && self.cluster.is_none()) {
-            connection.queue.clear();
-            self.close(index);
+    /// Removes a session. Returns its connection, whether the server holds no state of it, and its requests elsewhere.
+    pub(super) fn remove(&mut self, id: u64) -> Result<(usize, bool, Vec<u64>), Error> {
+        let session = self.0.remove(&id).ok_or(Error::UnknownSession(id))?;
+        Ok((session.index, session.state.is_clean(), session.shared_waits))
+    }
+}
+
+/// Decodes a queued request. Passes on whether `MULTI` precedes its command, and that command.
+fn with_command<T>(bytes: &[u8], use_it: impl FnOnce(bool, &[&[u8]]) -> T) -> T {
+    let mut decoder = Decoder::new(UNBOUNDED);
+    decoder.feed(bytes);
+    let commands = decoder.poll_all().into_iter().flatten();
+    let mut commands =
+        Vec::from_iter(commands.map(|command| Vec::from_iter(command.items().filter_map(|word| word.as_bytes()))));
+    let argv = commands.pop().unwrap_or_default();
+    use_it(commands.last().is_some_and(|before| before[..] == [b"MULTI"]), &argv)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::client::context::fixture::request;
+
+    #[test]
+    fn asking_is_sent_only_with_a_key_that_has_moved() {
+        let mut moved = MovedKeys {
+            keys: [b"a".into()].into(),
+            transaction: None,
+        };
+        let (yes, no) = (Some(true), Some(false));
+        for (commands, expected) in [
+            ("GET a,GET b,MGET a b,UNWATCH", [yes, no, yes, no]),
+            ("MULTI,INCR a,INCR b,EXEC", [yes, no, no, no]),
+            ("WATCH a,MULTI,INCR b,EXEC", [yes, yes, no, None]),
+        ] {
+            let requests = commands.split(',').map(|command| request(1, command));
+            assert!(
+                requests
+                    .map(|(pending, argv)| moved.needs_asking(pending.name, false, &argv))
+                    .eq(expected),
+                "{commands}"
+            );
         }
-        let connection = &mut self.connections[index];
-        connection.purpose = Purpose::Dedicated;
-        if connection.socket.link.is_none() && connection.state != State::Resolving {
-            connection.failures = 0;
-            connection.state = State::Disconnected { retry_at: 0 };
-        }
-        Ok(())
     }
 }

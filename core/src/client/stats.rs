@@ -1,9 +1,5 @@
 //! A client's statistics.
 
-use super::connection::Connection;
-use super::machine::{Client, Queued};
-use super::queue::INTERNAL;
-
 /// A snapshot of a client's gauges, and of its counters since it was created.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -60,35 +56,5 @@ impl Stats {
             connections, in_flight, in_flight_bytes, replies, failures, timeouts, retries, redirects, failovers,
             connection_failures, cache_hits, cache_misses, cache_entries, cache_bytes
         }
-    }
-}
-
-fn count_requests(connection: &Connection) -> usize {
-    let queued = connection.queue.iter().map(|pending| pending.request);
-    let held = connection.held.iter().map(|held| held.request());
-    let requests = queued.chain(held).chain(connection.retries.requests());
-    requests.filter(|request| *request != INTERNAL).count()
-}
-
-impl Client {
-    /// Returns the current statistics. The cost grows with the number of requests in flight.
-    pub fn stats(&self) -> Stats {
-        let established = self.connections.iter().filter(|other| other.is_established());
-        let with_callers = self.connections.iter().filter(|other| other.has_callers());
-        let is_outcome = |queued: &&Queued| matches!(queued, Queued::Reply(..) | Queued::Failed(..));
-        let in_flight = with_callers.map(count_requests).sum::<usize>()
-            + self.cluster.as_ref().map_or(0, |cluster| cluster.count_requests())
-            + self.cluster_scans.count_delayed()
-            + self.outputs.iter().filter(is_outcome).count();
-        let mut stats = Stats {
-            connections: established.count() as u64,
-            in_flight: in_flight as u64,
-            in_flight_bytes: self.waiting() as u64,
-            ..self.counters
-        };
-        if let Some(cache) = &self.cache {
-            cache.add_to(&mut stats);
-        }
-        stats
     }
 }

@@ -1,12 +1,18 @@
-//! A connection's timers: deadlines, silence, idleness and retries.
+//! Computes when a connection is due for a deadline, a retry, a health check or a close.
+//!
+//! A blocked connection is expected to be silent, so a second one sends `PING` to its server. A frozen primary closes no
+//! connection and sends no redirect, so the client asks the sentinels or the other nodes while it waits.
 
-use alloc::format;
-use alloc::string::ToString;
+use alloc::vec::Vec;
 
+use super::cluster::{Cluster, caller_request};
+use super::config::{Config, Servers};
 use super::connection::{Connection, Purpose, State};
-use super::error::Error;
-use super::machine::Client;
+use super::large_values::References;
+use super::pool::Connections;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
+use super::recovery::LOOKUP_INTERVAL_MS;
+use crate::cluster::Address;
 
 /// The slowest upload that is not taken for a dead server: about 1 Mbit/s.
 const MIN_UPLOAD_BYTES_PER_MS: u64 = 131;
@@ -21,13 +27,32 @@ pub(super) fn earlier(one: Option<u64>, other: Option<u64>) -> Option<u64> {
     }
 }
 
-impl Client {
-    /// Returns when [`tick_connection`](Self::tick_connection) or a health check is next due for a connection.
-    pub(super) fn next_timer(&self, connection: &Connection) -> Option<u64> {
+/// How long a replaced server has to answer in any case, in milliseconds. A manual failover holds commands, and answers
+/// them with redirects at about the time that the other nodes learn of it.
+const GRACE_MS: u64 = 100;
+
+/// When the client last sent health checks, and last looked up a silent primary.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct LastChecks {
+    pub(super) health: u64,
+    pub(super) lookup: u64,
+}
+
+pub(super) struct Timers<'a> {
+    pub(super) config: &'a Config,
+    pub(super) cluster: Option<&'a Cluster>,
+    pub(super) references: &'a References,
+    pub(super) last: LastChecks,
+}
+
+impl Timers<'_> {
+    /// Returns when a connection's first timer is due.
+    pub(super) fn next(&self, connection: &Connection) -> Option<u64> {
         let state_timer = match connection.state {
             State::Disconnected { retry_at } => (!connection.queue.is_empty()).then_some(retry_at),
             State::Connecting { deadline } | State::Handshaking { deadline } => Some(deadline),
             State::Resolving => None,
+            State::Queued { until } => until,
             State::Ready | State::Draining => self.silent_at(connection).or_else(|| self.idle_at(connection)),
         };
         let request_timer = earlier(connection.queue.next_deadline(), connection.retries.due_at());
@@ -36,90 +61,8 @@ impl Client {
         earlier(earlier(state_timer, request_timer), server_timer)
     }
 
-    pub(super) fn tick_connection(&mut self, index: usize) {
-        let now = self.now;
-        let is_due = |at: Option<u64>| at.is_some_and(|at| at <= now);
-        let connection = &self.connections[index];
-        let limit = self.config.connect_timeout_ms;
-        match connection.state {
-            _ if is_due(self.abandon_at(connection)) => {
-                self.close_with_cause(index, "no reply, and a failover has replaced the server".into());
-            }
-            State::Connecting { deadline } if deadline <= now => {
-                self.unresponsive(index, format!("not connected within {limit} ms"));
-            }
-            State::Handshaking { deadline } if deadline <= now => {
-                self.unresponsive(index, self.explain_slow_handshake(index));
-            }
-            State::Ready | State::Draining if is_due(self.silent_at(connection)) => self.handle_silence(index),
-            State::Ready if is_due(self.idle_at(connection)) => self.close(index),
-            _ => {}
-        }
-        if is_due(self.connections[index].queue.next_deadline()) {
-            self.expire(index);
-        }
-        self.open(index);
-        for (pending, bytes) in self.connections[index].retries.take_due(now) {
-            if pending.deadline <= now {
-                let connection = &self.connections[index];
-                let error = Error::timed_out(pending.name, connection.address.clone(), false);
-                let error = self.with_cause(error, connection.retries.cause.clone());
-                self.time_out(index, &pending, error);
-            } else if pending.kind != RequestKind::Resubscribe || self.is_subscribed(index, &bytes) {
-                self.push_bytes(index, pending, &bytes);
-            }
-        }
-    }
-
-    /// Fails the requests whose deadline has passed.
-    fn expire(&mut self, index: usize) {
-        let expired = self.connections[index].queue.expire(self.now);
-        if expired
-            .iter()
-            .any(|(pending, sent)| *sent && pending.pipeline().is_some())
-        {
-            self.release_held_replies(index);
-        }
-        for (pending, sent) in &expired {
-            self.time_out(index, pending, self.timeout_error(index, pending, *sent));
-        }
-        if expired.iter().any(|(_, sent)| !sent) {
-            self.session_skipped_command(index);
-        }
-        // Otherwise the server could pop an element for a caller that has timed out.
-        if self.connections[index].purpose == Purpose::Dedicated && expired.iter().any(|(_, sent)| *sent) {
-            self.close(index);
-        }
-    }
-
-    fn time_out(&mut self, index: usize, pending: &PendingRequest, error: Error) {
-        let error = match pending.request {
-            INTERNAL => error,
-            _ => self.record_timeout(Some(index), pending, error),
-        };
-        self.fail(pending, error);
-    }
-
-    fn timeout_error(&self, index: usize, pending: &PendingRequest, is_sent: bool) -> Error {
-        let connection = &self.connections[index];
-        let may_have_run = is_sent || (pending.may_have_run && self.config.names_causes);
-        let error = Error::timed_out(pending.name, connection.address.clone(), may_have_run);
-        let cause = match self.pending_discovery_error(index) {
-            // The address is still that of a sentinel.
-            Some(error) if !self.was_connected && self.config.names_causes => return error,
-            Some(error) => Some(error.to_string()),
-            None if pending.may_have_run && connection.peer_closes > 1 => Some(format!(
-                "the server closed the connection {} times instead; the reply may exceed its client-output-buffer-limit",
-                connection.peer_closes
-            )),
-            None if is_sent => None,
-            None => connection.last_failure.clone(),
-        };
-        self.with_cause(error, cause)
-    }
-
     /// Returns when an established connection will have been silent for too long.
-    fn silent_at(&self, connection: &Connection) -> Option<u64> {
+    pub(super) fn silent_at(&self, connection: &Connection) -> Option<u64> {
         let limit = self.config.silence_ms;
         let recovery = &self.config.recovery;
         if self.config.health_check_ms > 0 && connection.is_shared() && !connection.queue.has_in_flight() {
@@ -138,8 +81,11 @@ impl Client {
             // Discovery has its own timers.
             Purpose::Discovery { .. } => return None,
             Purpose::Node { .. } if !recovery.times_nodes => return None,
+            _ if connection.queue.first().is_some_and(PendingRequest::is_shared_wait) => return None,
             // Messages may be rare, so the server gets a `PING` at half the limit.
-            Purpose::Subscriptions if !connection.queue.has_in_flight() && !connection.subscribed.is_empty() => {
+            Purpose::Subscriptions | Purpose::NodeEvents
+                if !connection.queue.has_in_flight() && !connection.subscribed.is_empty() =>
+            {
                 limit.div_ceil(2)
             }
             _ if !connection.queue.has_in_flight() => return None,
@@ -166,7 +112,7 @@ impl Client {
         connection.queue.first().map_or(0, |first| {
             let referenced = self
                 .references
-                .length_of(self.caller_request(connection, first).request);
+                .length_of(caller_request(self.cluster, connection, first).request);
             (connection.queue.bytes(first).len() as u64).saturating_add(referenced as u64) / MIN_UPLOAD_BYTES_PER_MS
         })
     }
@@ -175,51 +121,81 @@ impl Client {
     /// deadline or its blocking timeout.
     pub(super) fn outlasts_silence(&self, pending: &PendingRequest) -> bool {
         let config = &self.config;
-        let would_fail = pending.request != INTERNAL && !pending.can_resend() && !config.retry_writes;
+        let would_fail = pending.request != INTERNAL && !pending.survives_loss(config);
         would_fail && (config.timeout_ms != 0 || pending.may_block) && config.recovery.keeps_silent_writes
     }
 
-    fn handle_silence(&mut self, index: usize) {
-        let connection = &self.connections[index];
-        if !connection.queue.has_in_flight() {
-            return self.send_ping(index);
-        }
-        let outlasts = |pending: &PendingRequest| {
-            connection.queue.is_sent(pending) && self.outlasts_silence(&self.caller_request(connection, pending))
-        };
-        // A draining connection's server has already been replaced.
-        if connection.state == State::Ready && connection.queue.iter().any(outlasts) {
-            return self.retire(index);
-        }
-        self.connections[index].silence_timeouts += 1;
-        self.unresponsive(index, format!("no reply for {} ms", self.config.silence_ms));
-    }
-
-    /// Leaves the writes in flight on a silent connection until their deadlines. Everything else moves to a new
-    /// connection.
-    fn retire(&mut self, index: usize) {
-        let old = &mut self.connections[index];
-        (old.state, old.is_retired) = (State::Draining, true);
-        if let Purpose::Node { .. } = old.purpose {
-            return self.retire_node(index);
-        }
-        let is_resent = |pending: &PendingRequest| pending.request != INTERNAL && pending.can_resend();
-        let ((first, count), address) = (old.queue.summarize_sent(is_resent), old.address.clone());
-        let moved = old.queue.extract(|pending, is_sent| !is_sent || pending.can_resend());
-        let retries = core::mem::take(&mut old.retries);
-        self.record_retry(&address, first, count, Some("no reply in time"));
-        self.shared = self.existing_or_new(None, Purpose::Shared);
-        self.connections[self.shared].retries = retries;
-        for (pending, bytes) in moved {
-            self.push_bytes(self.shared, pending, &bytes);
-        }
-    }
-
     /// Returns when an idle connection is closed. The shared connection to each server stays open.
-    fn idle_at(&self, connection: &Connection) -> Option<u64> {
-        let is_unsubscribed = connection.purpose == Purpose::Subscriptions && connection.subscribed.is_empty();
+    pub(super) fn idle_at(&self, connection: &Connection) -> Option<u64> {
+        let is_unsubscribed = connection.is_subscriber() && connection.subscribed.is_empty();
         let is_surplus = connection.is_dedicated() || is_unsubscribed || connection.purpose == Purpose::Direct;
         let limit = self.config.idle_timeout_ms;
         (is_surplus && connection.is_idle() && limit > 0).then(|| connection.last_activity.saturating_add(limit))
+    }
+
+    /// Returns when this connection next needs a round of health checks.
+    pub(super) fn health_check_at(&self, connection: &Connection) -> Option<u64> {
+        let since = match connection.purpose {
+            _ if self.config.silence_ms == 0 => return None,
+            Purpose::HealthCheck => self.last.health,
+            _ if connection.is_blocked() => self.last.health.max(connection.last_activity),
+            _ => return None,
+        };
+        Some(since.saturating_add(self.config.silence_ms.div_ceil(2)))
+    }
+
+    /// Returns from when a connection's server is suspected, if it stays silent.
+    fn suspected_at(&self, connection: &Connection) -> Option<u64> {
+        let can_be_replaced = match connection.purpose {
+            Purpose::Shared => matches!(self.config.servers, Servers::Sentinels { .. }),
+            Purpose::Node { is_dedicated } => !is_dedicated,
+            _ => false,
+        };
+        let since = match connection.state {
+            _ if !can_be_replaced || connection.queue.is_empty() => return None,
+            _ if self.config.silence_ms == 0 => return None,
+            State::Connecting { deadline } | State::Handshaking { deadline } => {
+                deadline.saturating_sub(self.config.connect_timeout_ms)
+            }
+            State::Ready | State::Draining => connection.last_activity,
+            State::Disconnected { .. } | State::Resolving | State::Queued { .. } => return None,
+        };
+        Some(since.saturating_add(self.config.recovery.suspect_after_ms?))
+    }
+
+    /// Returns when a connection's silence next makes the client look up the primary.
+    pub(super) fn lookup_at(&self, connection: &Connection) -> Option<u64> {
+        let suspected_at = self.suspected_at(connection)?;
+        // `WAIT` is silent on purpose, and no caller waits for a health check.
+        let (first, last) = (connection.queue.first()?, connection.queue.last()?);
+        if last.kind == RequestKind::Ping || caller_request(self.cluster, connection, first).may_block {
+            return None;
+        }
+        Some(suspected_at.max(self.last.lookup.saturating_add(LOOKUP_INTERVAL_MS)))
+    }
+
+    /// Moves the suspected nodes to the end of those that are asked for the slot map.
+    pub(super) fn suspected_last(&self, nodes: Vec<Address>, connections: &Connections, now: u64) -> Vec<Address> {
+        let is_suspected = |connection: &&Connection| self.suspected_at(connection).is_some_and(|at| at <= now);
+        let suspected: Vec<&Connection> = connections.iter().filter(is_suspected).collect();
+        let (mut first, last): (Vec<_>, Vec<_>) = nodes
+            .into_iter()
+            .partition(|node| suspected.iter().all(|connection| connection.address != *node));
+        first.extend(last);
+        first
+    }
+
+    /// Returns until when a connection whose server a failover has replaced stays open in any case.
+    pub(super) fn grace_until(&self, connection: &Connection, now: u64) -> Option<u64> {
+        let is_waiting = self.suspected_at(connection).is_some() && connection.socket.link.is_some();
+        connection
+            .socket
+            .kept_until
+            .or(is_waiting.then(|| now.saturating_add(GRACE_MS)))
+    }
+
+    /// Returns when a connection to a replaced server is closed, if it stays silent.
+    pub(super) fn abandon_at(&self, connection: &Connection) -> Option<u64> {
+        Some(connection.socket.kept_until?.max(self.suspected_at(connection)?))
     }
 }

@@ -4,14 +4,14 @@ use alloc::collections::{BTreeSet, VecDeque};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::connection::State;
+use super::config::Config;
 use super::error::Error;
 use super::events::{Event, EventKind, Level};
-use super::machine::Client;
-use super::queue::{PendingRequest, RequestKind};
-use super::replies::error_text;
+use super::outbox::Outbox;
+use super::timers::earlier;
+use super::transaction::error_text;
 use crate::cluster::{Address, Change, NodeRole, SlotMap};
-use crate::resp::write_command;
+use crate::resp::View;
 
 /// The ID of the slot map request, used instead of a router send ID.
 pub(super) const MAP_REQUEST: u64 = u64::MAX;
@@ -24,16 +24,18 @@ pub(super) struct Topology {
     /// The nodes that have not been queried yet.
     candidates: VecDeque<Address>,
     /// When the next candidate is queried.
-    pub(super) deadline: Option<u64>,
+    deadline: Option<u64>,
     /// When the map is fetched again without a reason.
-    pub(super) refresh_at: Option<u64>,
+    refresh_at: Option<u64>,
     /// The connections that need a map to find their node.
     waiting: Vec<usize>,
+    /// The latest map as a node gave it. The router's own also follows redirects.
+    fetched: SlotMap,
     /// The latest refusal of a handshake or of `CLUSTER SLOTS`.
     pub(super) refusal: Option<Error>,
 }
 
-fn addresses(map: &SlotMap) -> BTreeSet<Address> {
+pub(super) fn addresses(map: &SlotMap) -> BTreeSet<Address> {
     map.nodes().iter().filter_map(|node| node.address.clone()).collect()
 }
 
@@ -66,136 +68,97 @@ impl MapChange {
     }
 }
 
-fn role_of(map: &SlotMap, address: &Address) -> Option<NodeRole> {
+pub(super) fn role_of(map: &SlotMap, address: &Address) -> Option<NodeRole> {
     Some(map.node(map.find_address(address)?)?.role)
 }
 
-impl Client {
-    pub(super) fn owner_of(&self, slot: u16) -> Option<Address> {
-        self.map()?.node_for_slot(slot)?.address.clone()
+impl Topology {
+    pub(super) fn next_tick_ms(&self) -> Option<u64> {
+        earlier(self.deadline, self.refresh_at)
     }
 
-    /// Returns the address of some node. The choice varies with `failures` and with the random seed.
-    pub(super) fn any_node(&self, failures: u32) -> Option<Address> {
-        let nodes = self.map()?.nodes().iter();
-        let known: Vec<&Address> = nodes.filter_map(|node| node.address.as_ref()).collect();
-        let index = self
-            .config
-            .seed
-            .wrapping_add(failures.into())
-            .checked_rem(known.len() as u64)?;
-        known.get(index as usize).map(|address| (*address).clone())
+    pub(super) fn is_fetching(&self) -> bool {
+        self.deadline.is_some()
     }
 
-    /// Makes the router request a new slot map. Call [`poll_router`](Self::poll_router) afterwards.
-    pub(super) fn refresh_map(&mut self) {
-        if let Some(cluster) = &mut self.cluster {
-            cluster.routed.router_mut().refresh(self.now);
-        }
+    pub(super) fn is_node_overdue(&self, now: u64) -> bool {
+        self.deadline.is_some_and(|deadline| deadline <= now)
     }
 
-    pub(super) fn wait_for_map(&mut self, index: usize) {
-        let Some(cluster) = &mut self.cluster else { return };
-        self.connections[index].state = State::Resolving;
-        cluster.topology.waiting.push(index);
-        self.refresh_map();
-        self.poll_router();
+    /// Returns whether the periodic refresh is due, and schedules the next.
+    pub(super) fn take_due_refresh(&mut self, config: &Config, now: u64) -> bool {
+        let due = self.refresh_at.as_mut().filter(|at| **at <= now);
+        due.map(|at| *at = now.saturating_add(config.refresh_ms)).is_some()
     }
 
-    pub(super) fn no_map_error(&self) -> Error {
-        let refusal = self
-            .cluster
-            .as_ref()
-            .and_then(|cluster| cluster.topology.refusal.clone());
-        refusal.unwrap_or_else(|| self.with_node_failure(Error::Unreachable(self.config.servers.first().clone())))
+    pub(super) fn begin(&mut self, candidates: Vec<Address>) {
+        self.candidates = candidates.into();
     }
 
-    pub(super) fn fetch_map(&mut self, candidates: Vec<Address>) {
-        let candidates = self.suspected_last(candidates);
-        if let Some(cluster) = &mut self.cluster {
-            cluster.topology.candidates = candidates.into();
-            self.query_next_node();
-        }
-    }
-
-    /// Requests the slot map from the next candidate. Earlier candidates may still answer.
-    pub(super) fn query_next_node(&mut self) {
-        let Some(cluster) = &mut self.cluster else { return };
-        let topology = &mut cluster.topology;
-        let Some(node) = topology.candidates.pop_front() else {
-            topology.deadline = None;
-            cluster.routed.router_mut().topology_failed(self.now);
-            for index in core::mem::take(&mut topology.waiting) {
-                self.connections[index].state = State::Disconnected { retry_at: self.now };
-                self.fail_all(index, &self.no_map_error());
-                self.session_skipped_command(index);
-            }
-            return;
-        };
-        let timeout = match topology.candidates.is_empty() {
-            true => self.config.connect_timeout_ms.max(MAP_TIMEOUT_MS),
+    /// Returns the next node to ask. Earlier ones may still answer.
+    pub(super) fn next_node(&mut self, config: &Config, now: u64) -> Option<Address> {
+        let node = self.candidates.pop_front();
+        let timeout = match self.candidates.is_empty() {
+            true => config.connect_timeout_ms.max(MAP_TIMEOUT_MS),
             false => MAP_TIMEOUT_MS,
         };
-        topology.deadline = Some(self.now.saturating_add(timeout));
-        let index = self.node_connection(node, false, false);
-        let pending = PendingRequest {
-            request: MAP_REQUEST,
-            ..PendingRequest::internal(RequestKind::Command)
-        };
-        self.push(index, pending, |buffer| write_command(&[b"CLUSTER", b"SLOTS"], buffer));
+        self.deadline = node.as_ref().map(|_| now.saturating_add(timeout));
+        node
     }
 
-    /// Handles the decoder's last reply, which answers `CLUSTER SLOTS`.
-    pub(super) fn map_replied(&mut self, index: usize) {
-        let connection = &self.connections[index];
-        let (Some(cluster), Some(reply)) = (&mut self.cluster, connection.socket.decoder.last().next()) else {
-            return;
-        };
-        let topology = &mut cluster.topology;
+    pub(super) fn add_waiting(&mut self, index: usize) {
+        self.waiting.push(index);
+    }
+
+    pub(super) fn take_waiting(&mut self) -> Vec<usize> {
+        core::mem::take(&mut self.waiting)
+    }
+
+    /// Handles a node's reply to `CLUSTER SLOTS`. A usable map ends the fetch.
+    pub(super) fn replied(&mut self, node: &Address, reply: View<'_>, config: &Config, now: u64) -> Option<SlotMap> {
         if let Some(message) = error_text(&reply) {
-            topology.refusal = Some(Error::Refused {
-                address: connection.address.clone(),
-                message: String::from_utf8_lossy(message).into_owned(),
-            });
+            let (address, message) = (node.clone(), String::from_utf8_lossy(message).into_owned());
+            self.refusal = Some(Error::Refused { address, message });
         }
-        let map = SlotMap::from_slots(reply, &connection.address).ok();
-        let Some(map) = map.filter(|map| !map.nodes().is_empty()) else {
-            return self.query_next_node();
+        let map = SlotMap::from_slots(reply, node)
+            .ok()
+            .filter(|map| !map.nodes().is_empty())?;
+        (self.candidates, self.deadline, self.refusal) = Default::default();
+        self.refresh_at = (config.refresh_ms > 0).then(|| now.saturating_add(config.refresh_ms));
+        Some(map)
+    }
+
+    /// Reports how a map from `node` differs from the previous one. Returns the primaries that were failed over.
+    pub(super) fn compare(&mut self, map: &SlotMap, node: &Address, outbox: &mut Outbox) -> Vec<Address> {
+        let Some(change) = MapChange::between(&core::mem::replace(&mut self.fetched, map.clone()), map) else {
+            return Vec::new();
         };
-        let waiting = core::mem::take(topology).waiting;
-        topology.refresh_at = (self.config.refresh_ms > 0).then(|| self.now.saturating_add(self.config.refresh_ms));
-        let gone = &addresses(cluster.routed.router().map()) - &addresses(&map);
-        let change = MapChange::between(&core::mem::replace(&mut cluster.fetched_map, map.clone()), &map);
-        cluster.routed.router_mut().topology(map, self.now);
-        self.answer_node_lists(index);
-        if let Some(change) = change {
-            self.record_map_change(index, &change);
-            for replaced in self.indexes(|other| change.failovers.iter().any(|(from, _)| *from == other.address)) {
-                self.limit_wait(replaced);
-            }
-        }
-        for index in waiting {
-            self.connections[index].state = State::Disconnected { retry_at: self.now };
-            self.open(index);
-        }
-        gone.iter().for_each(|node| self.drain_node(node));
-        // These connections held writes for an unresponsive node that is no longer a primary.
-        for index in self.indexes(|other| other.is_retired && !self.is_primary(&other.address)) {
-            self.close(index);
-        }
+        outbox.emit(|| Event::new(EventKind::MapChange, Level::Info, Some(node), None).with_count(change.moved_slots));
+        change
+            .failovers
+            .iter()
+            .for_each(|(from, to)| outbox.record_failover(from, to));
+        change.failovers.into_iter().map(|(from, _)| from).collect()
     }
+}
 
-    fn record_map_change(&mut self, index: usize, change: &MapChange) {
-        self.emit(|client| {
-            let source = Some(&client.connections[index].address);
-            Event::new(EventKind::MapChange, Level::Info, source, None).with_count(change.moved_slots)
-        });
-        for (from, to) in &change.failovers {
-            self.record_failover(from, to);
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refusal_keeps_the_fetch_going_and_a_map_ends_it() {
+        let (mut topology, config, mut decoder) =
+            (Topology::default(), Config::default(), crate::resp::Decoder::default());
+        topology.begin(["a", "b", "c"].map(|host| Address::new(host, 1)).into());
+        decoder.feed(b"-NOPERM\r\n*1\r\n*3\r\n:0\r\n:9\r\n*2\r\n+b\r\n:1\r\n");
+        for is_refused in [true, false] {
+            let node = topology.next_node(&config, 0).expect("a node");
+            let map = topology.replied(&node, decoder.poll().expect("RESP").expect("a reply"), &config, 0);
+            assert_eq!(
+                [map.is_none(), topology.is_fetching(), topology.refusal.is_some()],
+                [is_refused; 3]
+            );
         }
-    }
-
-    fn is_primary(&self, address: &Address) -> bool {
-        self.map().and_then(|map| role_of(map, address)) == Some(NodeRole::Primary)
     }
 }

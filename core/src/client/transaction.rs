@@ -4,9 +4,13 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::Error;
-use super::replies::error_text;
 use crate::cluster::{CommandName, Redirect};
 use crate::resp::{Value, View};
+
+/// Returns the text of an error reply.
+pub(super) fn error_text<'a>(reply: &View<'a>) -> Option<&'a [u8]> {
+    reply.is_error().then(|| reply.as_bytes()).flatten()
+}
 
 /// The replies that precede a request's final one.
 #[derive(Clone, Debug, Default)]
@@ -58,10 +62,10 @@ impl QueuedReplies {
 
     /// Returns the redirect or temporary error that rejected a request, if any. In that case no part of the request has
     /// run.
-    pub(super) fn redirect(&self, last: &View<'_>) -> Option<Redirect> {
+    pub(super) fn redirect(&self, last: &View<'_>, has_user_errors: bool) -> Option<Redirect> {
         let last = error_text(last)?;
         // A server that rejects `EXEC` itself gives its reason after this prefix (`execCommandAbort`).
         let reason = last.strip_prefix(b"EXECABORT Transaction discarded because of: ");
-        Redirect::parse(self.first_error.as_deref().or(reason).unwrap_or(last))
+        Redirect::rejection(self.first_error.as_deref().or(reason).unwrap_or(last), has_user_errors)
     }
 }

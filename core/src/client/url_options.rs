@@ -138,7 +138,6 @@ impl Parameter<'_> {
             (name, _) if name.starts_with("ssl") || name == "tls" => {
                 "is not supported: use a rediss scheme, and pass other TLS settings to the driver"
             }
-            ("max_connections", _) => "is not supported: all callers share one connection to each server",
             ("decode_responses" | "encoding", _) => "is not supported: pass the encoding to the driver",
             ("retry_on_timeout" | "retry_on_error" | "maxRetriesPerRequest", _) => {
                 "is not supported: commands are retried until timeout_ms, and writes only with retry_writes=1"
@@ -200,7 +199,7 @@ impl Config {
             "timeout_ms" if option.name == "socket_timeout" && option.milliseconds()? == 0 => {
                 return Err(option.invalid("must be above 0"));
             }
-            "sentinel_timeout_ms" | "backoff_ms" | "max_backoff_ms" | "max_waiting_mb"
+            "sentinel_timeout_ms" | "backoff_ms" | "max_backoff_ms" | "max_waiting_mb" | "max_connections"
                 if option.number::<u64>()? == 0 =>
             {
                 return Err(option.invalid("must be at least 1"));
@@ -224,6 +223,7 @@ impl Config {
             "max_redirects" => self.max_redirects = option.number()?,
             "refresh_ms" => self.refresh_ms = option.number()?,
 
+            "max_connections" => self.max_connections = Some(option.number()?),
             "max_waiting_mb" => self.max_waiting = saturating_usize(option.bytes_from_mb()?),
             "max_reply_mb" => self.limits.max_reply = limit(option.bytes_from_mb()?),
             "max_bulk_mb" => self.limits.max_bulk = limit(option.bytes_from_mb()?),

@@ -5,6 +5,18 @@ use core::fmt;
 use super::SLOTS;
 use super::address::{Address, number, port_or};
 
+/// The starts of the rejections of Redis 7.0 to 8.8 and Valkey 9.1. A script's first write on a replica adds its line.
+const SERVER_TEXTS: [&str; 8] = [
+    "CLUSTERDOWN Hash slot not served",
+    "CLUSTERDOWN The cluster is down",
+    "MASTERDOWN Link with MASTER is down",
+    "READONLY Can not run script with write flag on readonly replica",
+    "READONLY You can't write against a read only ",
+    "TRYAGAIN Multiple keys request during rehashing of slot",
+    "TRYAGAIN Slot is being trimmed",
+    "UNBLOCKED force unblock from blocking operation",
+];
+
 /// An error reply that affects routing: a redirect, or a refusal that depends on the state of the node or cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -83,6 +95,18 @@ impl Redirect {
             },
             _ => return None,
         })
+    }
+
+    /// Parses the error with which a server has rejected a command before it had an effect. If user code may have chosen
+    /// the error, it must have the server's own wording.
+    pub(crate) fn rejection(error: &[u8], has_user_errors: bool) -> Option<Self> {
+        let redirect = Self::parse(error)?;
+        let is_own = || match redirect {
+            Self::Moved { .. } | Self::Ask { .. } => error.split(|&byte| byte == b' ').count() == 3,
+            Self::Loading => error.ends_with(b" is loading the dataset in memory"),
+            _ => SERVER_TEXTS.iter().any(|text| error.starts_with(text.as_bytes())),
+        };
+        (!has_user_errors || is_own()).then_some(redirect)
     }
 
     /// Returns whether only a replica sends this error. A client that expected a primary must discover it again.

@@ -1,5 +1,6 @@
-//! Generates the command methods of the Python and Node clients from `xtask/commands.txt`.
+//! Generates the command methods of the Python and Node clients from `xtask/commands.txt`, and their constants.
 
+mod constants;
 mod python;
 mod table;
 mod typescript;
@@ -40,6 +41,7 @@ fn files() -> Result<Vec<(String, String)>, String> {
     let table = read(TABLE)?;
     let mut files = python::files(&methods(&table, Language::Python)?);
     files.push(typescript::file(&methods(&table, Language::Node)?));
+    files.extend(constants::files()?);
     Ok(files)
 }
 

@@ -6,7 +6,7 @@ import math
 import os
 import socket
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from time import monotonic_ns
 from traceback import walk_tb
 from typing import Any, Protocol, TypeAlias, final
@@ -30,7 +30,7 @@ from .._errors import ClientError, ReplyError
 from . import sockets, statistics
 from .endpoint import AddressMapError, Endpoint
 from .events import Listener
-from .messages import Channel, MessageQueue, channel_of, ended_error
+from .messages import Channel, Item, MessageQueue, channel_of, ended_error
 from .outputs import Parts, Write
 from .provider import Answer, AsyncProvider, ProviderCalls
 from .reading import READ_SIZE, RECORD_SIZE, Source
@@ -142,8 +142,15 @@ class Driver(ABC):
         self.pending[request] = waiter
         return (request,)
 
-    def submit_script(self, waiter: Waiter, argv: Argv, now: int) -> Sequence[int]:
-        request = self.machine.submit_script(argv, now)
+    def submit_script(self, waiter: Waiter, script: tuple[str, Argv], now: int) -> Sequence[int]:
+        """Submits an ``EVAL`` by its hash, and with its source only if the machine does not know that."""
+        sha, argv = script
+        try:
+            request = self.machine.submit_script((str(argv[0]).replace("EVAL", "EVALSHA"), sha, *argv[2:]), now)
+        except ClientError as error:
+            if error.code != "invalid_argument":
+                raise
+            request = self.machine.submit_script(argv, now)
         self.pending[request] = waiter
         return (request,)
 
@@ -208,15 +215,15 @@ class Driver(ABC):
     def add_channels(self, waiter: Waiter, change: ChannelChange, now: int) -> Sequence[int]:
         queue, channels = change
         self._check_subscription(queue)
-        queue._channels = list(dict.fromkeys([*queue._channels, *channels]))
+        queue._channels.update(dict.fromkeys(channels))
         return self._join_channels(waiter, queue, channels, now)
 
     def remove_channels(self, waiter: Waiter, change: ChannelChange, now: int) -> Sequence[int]:
         """Removes channels from a subscription. It cannot be cancelled."""
         queue, channels = change
         self._check_subscription(queue)
-        removed = set(channels)
-        queue._channels = [channel for channel in queue._channels if channel not in removed]
+        for channel in channels:
+            queue._channels.pop(channel, None)
         self._leave_channels(waiter, queue, channels, now)
         return ()
 
@@ -294,7 +301,7 @@ class Driver(ABC):
             raise ClientError("the subscription is in use by the call that a signal handler interrupted", "invalid_argument")
 
     def _join_channels(
-        self, waiter: Waiter, queue: MessageQueue[Message], channels: Sequence[Channel], now: int
+        self, waiter: Waiter, queue: MessageQueue[Message], channels: Iterable[Channel], now: int
     ) -> Sequence[int]:
         """Subscribes even to channels that have subscribers: only the server's answer shows that a subscription works."""
         requests = []
@@ -304,7 +311,7 @@ class Driver(ABC):
             requests.append(self.machine.subscribe(name, now, pattern=pattern, sharded=sharded))
         return self._add_batch(waiter, requests, raises_reply_errors=True)
 
-    def _leave_channels(self, waiter: Waiter, queue: MessageQueue[Message], channels: Sequence[Channel], now: int) -> None:
+    def _leave_channels(self, waiter: Waiter, queue: MessageQueue[Message], channels: Iterable[Channel], now: int) -> None:
         requests = []
         for channel in channels:
             queues = self.subscribers.get(channel, set())
@@ -366,7 +373,7 @@ class Driver(ABC):
         match output:
             case Message():
                 for queue in self.subscribers.get(channel_of(output, self.settings.encoding), ()):
-                    queue._add(output)
+                    self._deliver(queue, output, len(output.channel) + len(output.payload))
             case Connect(link):
                 if self.process != os.getpid():
                     self.close("the process forked during the call")
@@ -385,7 +392,7 @@ class Driver(ABC):
                     queue._set_errors(self._with_cause(error) for error in errors if error is not None)
             case Monitored(number, line):
                 if lines := self.monitors.get(number):
-                    lines._add(line)
+                    self._deliver(lines, line, len(line))
             case Ended(number):
                 self._end_monitor(number)
             case Event():
@@ -395,6 +402,10 @@ class Driver(ABC):
                 provider = self.settings.provider
                 if provider is not None and not self.is_closed and (call := self.provider_calls.start()):
                     self._ask_provider(provider, call)
+
+    def _deliver(self, queue: MessageQueue[Item], item: Item, size: int) -> None:
+        if dropped := queue._add(item, size):
+            self.machine._messages_dropped(dropped, now_ms())
 
     def _end_monitor(self, session: int) -> None:
         if lines := self.monitors.pop(session, None):

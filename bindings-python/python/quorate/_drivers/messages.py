@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import os
 from collections import deque
 from collections.abc import Iterable
@@ -9,6 +10,7 @@ from typing import TYPE_CHECKING, Generic, TypeAlias, TypeVar
 
 from .._client import Message
 from .._errors import ClientError
+from .constants import MAX_UNREAD_BYTES, MESSAGE_OVERHEAD
 
 if TYPE_CHECKING:
     from .base import Driver, Waiter
@@ -49,18 +51,21 @@ def _encode(name: Name, encoding: str) -> bytes:
 class MessageQueue(Generic[Item]):
     """The base of both ``Messages`` classes. One driver adds items, and any number of readers take them, without a lock."""
 
-    def __init__(self, limit: int, channels: Iterable[Channel] = ()) -> None:
-        if not limit >= 1:
+    def __init__(self, limit: int | None, channels: Iterable[Channel] = ()) -> None:
+        if limit is not None and not limit >= 1:
             raise ClientError(f"limit must be at least 1, not {limit!r}", "invalid_argument")
         self.missed = 0
         """The number of items that were dropped because they were not read in time."""
         self.interruptions = 0
         """The number of possible gaps: messages that are published while the connection is down are lost."""
-        self._limit = limit
-        self._channels = list(channels)
+        self._limit: float = math.inf if limit is None else limit
+        self._max_bytes: float = MAX_UNREAD_BYTES if limit is None else math.inf
+        self._channels = dict.fromkeys(channels)
         self._driver: Driver | None = None
         self._process = os.getpid()
-        self._items: deque[Item] = deque()
+        # Each item, with the bytes that were added before it.
+        self._items: deque[tuple[Item, int]] = deque()
+        self._added_bytes = 0
         self._added = 0
         # Each error, with the number of items that came before it.
         self._errors: deque[tuple[int, Exception]] = deque(maxlen=_MAX_UNREAD_ERRORS)
@@ -74,7 +79,7 @@ class MessageQueue(Generic[Item]):
         self._check_process()
         try:
             if not self._errors or self._errors[0][0] > self._added - len(self._items):
-                return self._items.popleft() if self._items else None
+                return self._items.popleft()[0] if self._items else None
             _, error = self._errors.popleft()
         except IndexError:
             # Another thread took it first.
@@ -93,23 +98,26 @@ class MessageQueue(Generic[Item]):
             raise ended_error()
 
     def _missing(self, channels: Iterable[Channel]) -> list[Channel]:
-        present = set(self._channels)
-        return [channel for channel in channels if channel not in present]
+        return [channel for channel in channels if channel not in self._channels]
 
     def _is_empty(self) -> bool:
         return not self._items and not self._errors
 
-    def _add(self, item: Item) -> None:
-        if len(self._items) >= self._limit:
-            try:
-                self._items.popleft()
+    def _add(self, item: Item, size: int) -> int:
+        """Returns the number of old items that were dropped to make room."""
+        items, missed = self._items, self.missed
+        try:
+            while items and (len(items) >= self._limit or self._added_bytes - items[0][1] >= self._max_bytes):
+                items.popleft()
                 self.missed += 1
-            except IndexError:
-                pass
-        self._items.append(item)
+        except IndexError:
+            pass
+        items.append((item, self._added_bytes))
         self._added += 1
+        self._added_bytes += size + MESSAGE_OVERHEAD
         if self._readers:
             self._wake_readers()
+        return self.missed - missed
 
     def _set_errors(self, errors: Iterable[Exception]) -> None:
         """Takes the current reasons why channels cannot resume, and queues the new ones."""

@@ -4,29 +4,59 @@ from __future__ import annotations
 
 import os
 from abc import ABC, abstractmethod
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from contextlib import AbstractContextManager
 from typing import Any, Protocol
 
 from .._client import EventLevel, Stats
+from .._sentinel import Address
 from . import statistics
-from .base import Driver, Operation
+from .base import Driver, Operation, Waiter
 from .events import Listener
 from .settings import Settings
+
+
+class Trace:
+    """An operation that is measured. Run `submit` in its place, and set its `result`."""
+
+    def __init__(self, operation: Operation) -> None:
+        self.result: Any = None
+        self._operation = operation
+        self._submitted: tuple[Driver, Sequence[int]] | None = None
+
+    def submit(self, driver: Driver, waiter: Waiter, argument: Any, now: int) -> Sequence[int]:
+        driver.machine._track_peers()
+        requests = self._operation(driver, waiter, argument, now)
+        self._submitted = (driver, requests) if requests else None
+        return requests
+
+    def take_peer(self) -> Address | None:
+        """Returns the server that got the operation, if there was exactly one."""
+        if self._submitted is None:
+            return None
+        driver, requests = self._submitted
+        return driver.machine._take_peer(requests[0], len(requests))
 
 
 class Tracer(Protocol):
     """Measures operations. `quorate.telemetry` supplies one."""
 
-    def trace(self, operation: Operation, argument: Any, /) -> AbstractContextManager[list[Any]]: ...
+    def trace(self, operation: Operation, argument: Any, /) -> AbstractContextManager[Trace]: ...
 
 
 class Observable(ABC):
     """A base of both ``Redis`` classes."""
 
+    _last_stats: list[Stats] | None = None
+    """The place where its metrics find its statistics after it was dropped."""
+
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
         self._tracer: Tracer | None = None
+
+    def __del__(self) -> None:
+        if self._last_stats is not None:
+            self._last_stats[0] = self.stats()
 
     def add_listener(self, listener: Listener, *, level: EventLevel = "debug") -> None:
         """Calls `listener` with each `quorate.client.Event` of `level` or above. Adding it again changes its level.

@@ -16,6 +16,7 @@ from opentelemetry import metrics
 
 from .._client import Stats
 from .._drivers import statistics
+from .._drivers.constants import STATS_PREFIX
 from .._drivers.observable import Observable
 from .spans import Attributes
 
@@ -23,13 +24,13 @@ _Key: TypeAlias = tuple[tuple[str, str | int], ...]
 
 
 class _Clients:
-    """The clients of one provider. Those that are gone leave their last collected counters, so that no sum falls."""
+    """The clients of one provider. Those that are gone leave their last counters, so that no sum falls."""
 
     def __init__(self, meter: metrics.Meter) -> None:
-        self._live: dict[weakref.ref[Observable], tuple[_Key, Stats]] = {}
+        self._live: dict[weakref.ref[Observable], tuple[_Key, list[Stats]]] = {}
         self._gone: dict[_Key, Stats] = {}
         for field in fields(Stats):
-            name, callbacks = f"quorate.client.{field.name}", [partial(self._collect, field.name)]
+            name, callbacks = STATS_PREFIX + field.name, [partial(self._collect, field.name)]
             if field.name in statistics.GAUGES:
                 meter.create_observable_up_down_counter(name, callbacks, "By" if name.endswith("_bytes") else "")
             else:
@@ -38,22 +39,22 @@ class _Clients:
     def add(self, client: Observable, attributes: Attributes) -> None:
         with _registry.counting:
             self._retire()
-            self._live[weakref.ref(client)] = tuple(attributes.items()), Stats()
+            client._last_stats = [Stats()]
+            self._live[weakref.ref(client)] = tuple(attributes.items()), client._last_stats
 
     def _retire(self) -> None:
         for reference in [reference for reference in self._live if reference() is None]:
-            key, last = self._live.pop(reference)
+            key, [last] = self._live.pop(reference)
             self._gone[key] = statistics.total([self._gone.get(key, Stats()), statistics.without_gauges(last)])
 
     def _collect(self, name: str, _: metrics.CallbackOptions) -> list[metrics.Observation]:
         with _registry.counting:
             self._retire()
             sums = {key: getattr(stats, name) for key, stats in self._gone.items()}
-            for reference, (key, stats) in list(self._live.items()):
+            for reference, (key, last) in list(self._live.items()):
                 if (client := reference()) is not None:
-                    stats = client.stats()
-                    self._live[reference] = key, stats
-                sums[key] = sums.get(key, 0) + getattr(stats, name)
+                    last[0] = client.stats()
+                sums[key] = sums.get(key, 0) + getattr(last[0], name)
         return [metrics.Observation(value, dict(key)) for key, value in sums.items()]
 
 

@@ -9,23 +9,21 @@ from typing import Any, TypeAlias
 
 from opentelemetry import metrics, trace
 
+from .._drivers import constants as names
 from .._drivers.base import Argv, Driver, Operation
+from .._drivers.observable import Trace
 from .._errors import ClientError, ReplyError
-from .._quorate import command_name, is_server_error_code, script_hash
+from .._quorate import command_name, is_server_error_code
 from .._sentinel import Address
 
 Attributes: TypeAlias = dict[str, str | int]
 
-SCHEMA_URL = "https://opentelemetry.io/schemas/1.33.0"
-"""The first version in which the conventions for databases are stable."""
-
-_BUCKETS = (0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10)
-_ONLY_FOR_SPANS = ("db.operation.batch.size", "db.stored_procedure.name")
+_ONLY_FOR_SPANS = (names.BATCH_SIZE, names.SCRIPT_NAME)
 
 
-def server_attributes(address: Address) -> Attributes:
+def server_attributes(address: Address, host: str = names.SERVER_ADDRESS, port: str = names.SERVER_PORT) -> Attributes:
     """Returns the attributes of a server. A Unix socket has no port."""
-    return {"server.address": address.host, "server.port": address.port} if address.port else {"server.address": address.host}
+    return {host: address.host, port: address.port} if address.port else {host: address.host}
 
 
 class OperationTracer:
@@ -35,35 +33,39 @@ class OperationTracer:
         self._tracer = tracer
         self._attributes = attributes
         self._duration = meter.create_histogram(
-            "db.client.operation.duration",
+            names.DURATION,
             "s",
-            "Duration of database client operations.",
-            explicit_bucket_boundaries_advisory=_BUCKETS,
+            names.DURATION_DESCRIPTION,
+            explicit_bucket_boundaries_advisory=names.BUCKETS,
         )
 
     @contextmanager
-    def trace(self, operation: Operation, argument: Any) -> Iterator[list[Any]]:
-        """Surrounds an operation. Append its result to the list, so that error replies in a batch count as a failure."""
-        results: list[Any] = []
+    def trace(self, operation: Operation, argument: Any) -> Iterator[Trace]:
+        """Surrounds an operation. Error replies in a batch count as a failure."""
+        traced = Trace(operation)
         described = _describe(operation, argument)
         if described is None:
-            yield results
+            yield traced
             return
         attributes = self._attributes | described
-        name = str(attributes.get("db.operation.name", "redis"))
+        name = str(attributes.get(names.OPERATION_NAME, names.SYSTEM))
         span = self._tracer.start_span(name, kind=trace.SpanKind.CLIENT, attributes=attributes)
         attributes = {key: value for key, value in attributes.items() if key not in _ONLY_FOR_SPANS}
         started = perf_counter()
         failure = None
         try:
-            yield results
+            yield traced
             if operation in (Driver.submit_pipeline, Driver.submit_transaction):
-                errors = (reply for replies in results for reply in replies or () if isinstance(reply, ReplyError))
+                errors = (reply for reply in traced.result or () if isinstance(reply, ReplyError))
                 failure = next(map(_describe_error, errors), None)
         except BaseException as error:
             failure = _describe_error(error)
             raise
         finally:
+            if peer := traced.take_peer():
+                server = server_attributes(peer) | server_attributes(peer, names.PEER_ADDRESS, names.PEER_PORT)
+                attributes |= server
+                span.set_attributes(server)
             if failure:
                 attributes |= failure
                 span.set_attributes(failure)
@@ -82,8 +84,8 @@ def _describe(operation: Operation, argument: Any) -> Attributes | None:
         case Driver.submit_to_node:
             return _describe_command(argument[1]) | _describe_node(argument[0])
         case Driver.submit_script:
-            name = argument[0].replace("EVAL", "EVALSHA")
-            return {"db.operation.name": name, "db.stored_procedure.name": script_hash(argument[1])}
+            name = argument[1][0].replace("EVAL", "EVALSHA")
+            return {names.OPERATION_NAME: name, names.SCRIPT_NAME: argument[0]}
         case Driver.submit_pipeline:
             return _describe_batch("PIPELINE", argument)
         case Driver.submit_transaction:
@@ -100,15 +102,15 @@ def _name(argv: Argv) -> str | None:
 
 def _describe_command(argv: Argv) -> Attributes:
     name = _name(argv)
-    return {"db.operation.name": name} if name else {}
+    return {names.OPERATION_NAME: name} if name else {}
 
 
 def _describe_batch(kind: str, commands: Sequence[Argv]) -> Attributes:
-    names = {_name(argv) for argv in commands}
-    common = names.pop() if len(names) == 1 else None
-    attributes: Attributes = {"db.operation.name": f"{kind} {common}" if common else kind}
+    distinct = {_name(argv) for argv in commands}
+    common = distinct.pop() if len(distinct) == 1 else None
+    attributes: Attributes = {names.OPERATION_NAME: f"{kind} {common}" if common else kind}
     if len(commands) > 1:
-        attributes["db.operation.batch.size"] = len(commands)
+        attributes[names.BATCH_SIZE] = len(commands)
     return attributes
 
 
@@ -120,7 +122,7 @@ def _describe_node(node: object) -> Attributes:
 
 def _describe_error(error: BaseException) -> Attributes:
     if not isinstance(error, ReplyError):
-        return {"error.type": error.code if isinstance(error, ClientError) else type(error).__qualname__}
+        return {names.ERROR_TYPE: error.code if isinstance(error, ClientError) else type(error).__qualname__}
     if is_server_error_code(error.code.encode(errors="replace")):
-        return {"error.type": error.code, "db.response.status_code": error.code}
-    return {"error.type": "_OTHER"}
+        return {names.ERROR_TYPE: error.code, names.STATUS_CODE: error.code}
+    return {names.ERROR_TYPE: names.OTHER}

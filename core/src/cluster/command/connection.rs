@@ -103,8 +103,7 @@ pub(crate) enum Waits {
     /// The command waits for other clients. It needs a dedicated connection, so that it does not delay other commands.
     OwnConnection(Option<u64>),
     /// `WAIT` and `WAITAOF` refer to earlier writes on the same connection (`client.woff`). On a dedicated connection
-    /// they would succeed at once and prove nothing. So they share the connection of the writes, and delay later
-    /// commands.
+    /// they would succeed at once and prove nothing. So they share the connection of the writes.
     SameConnection(Option<u64>),
 }
 

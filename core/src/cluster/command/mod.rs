@@ -7,6 +7,7 @@ mod keys;
 #[cfg(feature = "client")]
 mod recent;
 mod table;
+mod traits;
 
 use core::fmt;
 
@@ -16,8 +17,9 @@ pub use connection::Instead;
 pub(crate) use connection::{Waits, instead_of, waits_of};
 pub(super) use keys::known_keys;
 pub use keys::{KeyAccess, KeyPosition, KeysError, keys_of};
+pub(crate) use traits::{Binding, CommandTraits, implied_slot};
 #[cfg(feature = "client")]
-pub(crate) use recent::{CommandCache, CommandTraits};
+pub(crate) use {recent::CommandCache, traits::is_node_local};
 
 /// A command's metadata, as reported by `COMMAND`. [`CommandInfo::find`] looks it up in a built-in table, without a
 /// server.

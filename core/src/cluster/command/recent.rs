@@ -1,36 +1,13 @@
 //! A cache of command lookups. Most traffic uses a few commands, and a lookup takes as long as the rest of a send.
 
-use super::connection::{Instead, Waits, instead_of, waits_of};
-use super::{CommandFlag, CommandInfo, CommandName};
-
-/// The properties of a command that a client needs before sending it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct CommandTraits {
-    /// The command's name and the alternative to it, if it would change the connection's state.
-    pub(crate) instead: Option<(&'static str, Instead)>,
-    pub(crate) waits: Waits,
-    pub(crate) is_readonly: bool,
-    /// The name in the command table, or empty if the command is unknown.
-    pub(crate) name: CommandName,
-}
-
-impl CommandTraits {
-    pub(crate) fn of(argv: &[&[u8]]) -> Self {
-        let info = CommandInfo::find(argv);
-        Self {
-            instead: instead_of(argv),
-            waits: waits_of(argv),
-            is_readonly: info.is_some_and(CommandInfo::is_readonly),
-            name: info.map_or("", |info| info.name),
-        }
-    }
-}
+use super::connection::{Waits, instead_of, waits_of};
+use super::{CommandFlag, CommandInfo, CommandTraits};
 
 const CAPACITY: usize = 16;
 
 /// A direct-mapped cache of recent commands whose properties depend only on the name. Keys are case-sensitive.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct CommandCache([(u128, bool, CommandName); CAPACITY]);
+pub(crate) struct CommandCache([(u128, CommandTraits); CAPACITY]);
 
 impl CommandCache {
     /// Returns the properties of a command.
@@ -43,15 +20,9 @@ impl CommandCache {
             if !is_plain(name) {
                 return CommandTraits::of(argv);
             }
-            let traits = CommandTraits::of(argv);
-            *known = (key, traits.is_readonly, traits.name);
+            *known = (key, CommandTraits::of(argv));
         }
-        CommandTraits {
-            instead: None,
-            waits: Waits::No,
-            is_readonly: known.1,
-            name: known.2,
-        }
+        known.1
     }
 }
 

@@ -6,15 +6,18 @@ use super::replies::Instance;
 use super::{InvalidReason, NodeRole, ReadPreference, Stale};
 use crate::hash::serde_names;
 
-#[serde_names("Review due_at lacked_replica")]
+const MAX_DOUBLINGS: u32 = 3;
+
+#[serde_names("Review due_at return_at attempts")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Review {
     /// While the primary is down, a reader returns to its stale replica after each review. So they are rare.
     due_at: Millis,
-    /// Whether no replica was synchronized at some time since the last review. A reader that merely cannot reach the
-    /// replicas stays with the primary.
-    lacked_replica: bool,
+    /// When readers on the primary next try the replicas, and how often they have in a row. Each attempt on an
+    /// unreachable replica delays their reads, so the interval doubles.
+    return_at: Millis,
+    attempts: u32,
 }
 
 impl Discovery {
@@ -28,11 +31,10 @@ impl Discovery {
         let is_usable =
             |replica: &Instance| replica.link_up && !replica.is_down && self.config.weight(&replica.address) > 0;
         let has_replica = replicas.clone().any(is_usable);
-        self.review.lacked_replica |= !has_replica;
         if !self.is_review_due() {
             return;
         }
-        let can_return = has_replica && core::mem::take(&mut self.review.lacked_replica);
+        let can_return = has_replica && self.now >= self.review.return_at;
         let must_leave = has_replica || self.config.stale == Stale::Never;
         let links = self.links.len();
         self.invalidate(InvalidReason::Refused, |address, role, preference| match role {
@@ -45,7 +47,13 @@ impl Discovery {
             }
         });
         if self.links.len() < links {
-            self.review.due_at = self.now.saturating_add(self.config.check_every_ms.unwrap_or(0));
+            let attempts = self.review.attempts.min(MAX_DOUBLINGS);
+            let interval = self.config.check_every_ms.unwrap_or(0);
+            self.review.due_at = self.now.saturating_add(interval);
+            self.review.return_at = self.now.saturating_add(interval.saturating_mul(1 << attempts));
+            self.review.attempts = attempts + 1;
+        } else if can_return {
+            self.review.attempts = 0;
         }
     }
 }

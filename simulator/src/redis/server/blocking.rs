@@ -113,6 +113,10 @@ impl CommandContext<'_, '_> {
             .filter(|server| server.is_primary());
         let server = primary.ok_or("ERR WAIT cannot be used with replica instances.")?;
         let have = server.count_acknowledged(self.session.offset).cast_signed();
+        // Redis 7.0 does this after every command. Clients send `WAIT 0` for it, to cover their other connections.
+        if replicas == 0 {
+            self.session.offset = server.history().offset;
+        }
         if is_new && have < replicas {
             server.propagate(0, &[b"REPLCONF", b"GETACK", b"*"], clock);
         }

@@ -32,7 +32,7 @@ use super::plan::{PlanError, Scope, plan_for_slot};
 use super::read::{ReadPolicy, ReadRouter};
 use crate::added::{Added, Unhashed};
 use crate::cluster::address::Address;
-use crate::cluster::command::{CommandInfo, KeysError, Waits, instead_of, keys_of, waits_of};
+use crate::cluster::command::{Binding, CommandInfo, KeysError, Waits, implied_slot, instead_of, keys_of, waits_of};
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::redirect::Redirect;
 use crate::cluster::{SLOTS, key_slot};
@@ -200,7 +200,7 @@ impl Router {
                 false => Request::new(
                     alloc::vec![owned(argv)],
                     info.is_some_and(CommandInfo::is_readonly),
-                    None,
+                    info.and_then(|info| implied_slot(info.name, argv)),
                 ),
             },
         )
@@ -259,6 +259,9 @@ impl Router {
     }
 
     fn enqueue(&mut self, submitted: Request, now: u64) -> Result<u64, RouteError> {
+        if submitted.readonly && !*submitted.primary_only {
+            self.look_for_replicas(now);
+        }
         let request = self.next;
         self.next += 1;
         self.requests.insert(request, submitted);
@@ -610,7 +613,10 @@ impl Router {
         let Some(request) = self.requests.get(id) else {
             return;
         };
-        if sent && !request.readonly && !self.config.retry_writes {
+        let traits = request.traits();
+        let is_safe = request.readonly || (traits.is_idempotent && request.slot.is_none());
+        let can_resend = traits.binding.survives_loss() && (is_safe || self.config.retry_writes);
+        if (sent && !can_resend) || traits.binding == Binding::Connection {
             return match request.parts.len() {
                 1 => self.finish(id, Err(RouteError::Unknown)),
                 _ => self.complete_part(id, part, None),
@@ -779,7 +785,14 @@ impl Router {
 
     /// Handles the complete set of replies to a send.
     fn handle_replies(&mut self, id: u64, mut flight: Flight, now: u64) {
-        let redirect = flight.replies.iter().find_map(redirect_of);
+        let traits = || {
+            self.requests
+                .get(flight.request)
+                .map(Request::traits)
+                .unwrap_or_default()
+        };
+        let mut errors = flight.replies.iter().filter(|reply| reply.is_error());
+        let redirect = errors.find_map(|error| Redirect::rejection(error.as_bytes()?, traits().has_user_errors));
         // In a transaction, a redirect can be any of the replies. Errors from running its commands are nested in the
         // reply to `EXEC`.
         let Some(reply) = flight.replies.pop() else { return };
@@ -787,6 +800,15 @@ impl Router {
         let Some(redirect) = redirect.map(|redirect| redirect.seen_at(&flight.node)) else {
             return self.complete_part(request, part, Some(reply));
         };
+        if !traits()
+            .binding
+            .survives(&redirect, now.saturating_sub(*flight.sent_at))
+        {
+            if flight.waits.is_dedicated() {
+                self.request_map(now);
+            }
+            return self.complete_part(request, part, Some(reply));
+        }
         match redirect {
             Redirect::Moved { slot, address } => {
                 // Of all the sends in flight when a slot moved, only the first `MOVED` changes the map.
@@ -810,8 +832,6 @@ impl Router {
                 self.redirect(request, part, address, false, now);
             }
             Redirect::CrossSlot => self.complete_part(request, part, Some(reply)),
-            // `WAIT` refers to the writes on the old connection. On another connection it would prove nothing.
-            Redirect::Unblocked if !flight.waits.is_dedicated() => self.complete_part(request, part, Some(reply)),
             // The command was not executed, and can be retried later or on another node.
             _ => {
                 if redirect != Redirect::TryAgain {
@@ -923,11 +943,4 @@ fn check<A: AsRef<[u8]>>(argv: &[A]) -> Result<(), RouteError> {
 
 fn owned<A: AsRef<[u8]>>(argv: &[A]) -> Vec<Vec<u8>> {
     argv.iter().map(|argument| argument.as_ref().to_vec()).collect()
-}
-
-fn redirect_of(reply: &Value) -> Option<Redirect> {
-    match reply {
-        Value::SimpleError(error) | Value::BulkError(error) => Redirect::parse(error),
-        _ => None,
-    }
 }

@@ -4,12 +4,13 @@
 use alloc::vec::Vec;
 
 use super::{NO_REQUEST, Router};
-use crate::cluster::{Address, Shard};
+use crate::cluster::{Address, ReadPolicy, Shard};
 use crate::hash::pinned;
 use crate::resp::Value;
 use crate::sorted_map::SortedMap;
 
 const CHECK_INTERVAL_MS: u64 = 1_000;
+const MAX_MAP_AGE_MS: u64 = 10_000;
 
 pub(super) type Checks = SortedMap<Address, Check>;
 
@@ -23,6 +24,17 @@ pub(super) struct Check {
 }
 
 impl Router {
+    /// Renews an old map before a read. No redirect announces a replica that is back, or new.
+    pub(super) fn look_for_replicas(&mut self, now: u64) {
+        let is_old = self
+            .refreshed
+            .is_some_and(|at| now.saturating_sub(at) >= MAX_MAP_AGE_MS);
+        if is_old && self.learning.is_on && self.config.reads != ReadPolicy::Primary {
+            self.avoided.retain(|_, until| *until > now);
+            self.request_map(now);
+        }
+    }
+
     pub(super) fn check_replica(&mut self, node: &Address, now: u64) {
         if !self.learning.is_on || self.replicas.get(node).is_some_and(|check| now < check.valid_until) {
             return;

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use crate::added::Added;
 use crate::cluster::address::Address;
+use crate::cluster::command::CommandTraits;
 use crate::cluster::routing::plan::Plan;
 use crate::hash::pinned;
 use crate::resp::Value;
@@ -89,6 +90,11 @@ pub(super) struct Request {
 }
 
 impl Request {
+    /// Returns the traits of its command, or of a transaction's `EXEC`.
+    pub(super) fn traits(&self) -> CommandTraits {
+        CommandTraits::of(self.commands.last().map_or(&[], Vec::as_slice))
+    }
+
     pub(super) fn new(commands: Vec<Vec<Vec<u8>>>, readonly: bool, slot: Option<u16>) -> Self {
         Self {
             commands,

@@ -1,20 +1,19 @@
 //! Processes a connection: matches replies to requests, retries rejected commands, and sends queued commands.
 
-use alloc::boxed::Box;
 use alloc::string::String;
-use alloc::vec::Vec;
 use core::ops::Range;
 
-use super::connection::{Purpose, State};
-use super::error::Error;
-use super::events::{Event, EventKind, Level};
-use super::machine::{Client, Queued};
-use super::pubsub::{self, Incoming};
-use super::queue::{INTERNAL, PendingRequest, RequestKind};
-use super::subscriptions::end_unwanted;
-use super::transaction::Outcome;
+use super::Client;
+use crate::client::cluster::caller_request;
+use crate::client::connection::{Purpose, State};
+use crate::client::context::context;
+use crate::client::error::Error;
+use crate::client::outbox::Queued;
+use crate::client::pipeline::Retry;
+use crate::client::queue::{INTERNAL, PendingRequest, RequestKind};
+use crate::client::subscriptions::{Received, move_subscription};
+use crate::client::transaction::{Outcome, error_text};
 use crate::cluster::Redirect;
-use crate::resp::View;
 
 /// The result of one step of [`Client::process`].
 pub(super) enum Processed {
@@ -29,11 +28,6 @@ pub(super) enum Processed {
     SendHandshake,
     Continue,
     Idle,
-}
-
-/// Returns the text of an error reply.
-pub(super) fn error_text<'a>(reply: &View<'a>) -> Option<&'a [u8]> {
-    reply.is_error().then(|| reply.as_bytes()).flatten()
 }
 
 /// Delivers the decoder's last reply to its caller, if there still is one.
@@ -65,18 +59,10 @@ impl Client {
                 self.closed_by_peer(index);
                 return Processed::Continue;
             }
-            Ok(None) if connection.state != State::Ready => return Processed::Idle,
-            Ok(None) => {
-                let range = connection.queue.send();
-                return if range.is_empty() {
-                    Processed::Idle
-                } else if core::mem::take(&mut connection.queue.has_references) {
-                    self.send_with_references(index, range);
-                    Processed::Continue
-                } else {
-                    Processed::Send(range)
-                };
+            Ok(None) if connection.state != State::Ready || self.subscriptions.is_paused(index) => {
+                return Processed::Idle;
             }
+            Ok(None) => return self.send(index),
             Err(error) => {
                 let address = connection.address.clone();
                 self.close_with_error(index, Error::Protocol { address, error });
@@ -87,70 +73,106 @@ impl Client {
             self.handshake_replied(index);
             return Processed::Continue;
         }
+        let (is_error, is_null) = (reply.is_error(), reply.is_null());
         match connection.purpose {
             Purpose::Discovery { link, .. } if !reply.is_push() => {
                 let reply = reply.to_value();
-                self.discovery_replied(index, link, reply);
-                return Processed::Continue;
+                self.feed_discovery(|sentinels, cx| sentinels.replied(cx, index, link, reply));
             }
-            Purpose::Subscriptions => {
-                let queue = &connection.queue;
-                let command = queue.first().map(|first| queue.bytes(first)).unwrap_or_default();
-                match pubsub::classify(&reply, command) {
-                    Incoming::Message => return Processed::Message,
-                    Incoming::SlotMoved(name) => {
-                        self.follow_channel(index, name);
-                        return Processed::Continue;
-                    }
-                    Incoming::Subscribed(subscription) if !self.wanted_subscriptions.contains(&subscription) => {
-                        end_unwanted(&mut connection.queue, &subscription);
-                    }
-                    Incoming::Subscribed(subscription) => {
-                        self.subscription_errors.remove(&subscription);
-                        let is_renewed = queue
-                            .first()
-                            .is_some_and(|first| first.kind == RequestKind::Resubscribe);
-                        if is_renewed && self.event_level.is_some_and(|lowest| lowest <= Level::Info) {
-                            self.outputs.push_back(Queued::Event(Box::new(Event {
-                                channel: Some(String::from_utf8_lossy(&subscription.1).into_owned()),
-                                ..Event::new(EventKind::Resubscribe, Level::Info, Some(&connection.address), None)
-                            })));
-                        }
-                        connection.subscribed.insert(subscription);
-                    }
-                    Incoming::Unsubscribed(subscription) => _ = connection.subscribed.remove(&subscription),
-                    // An invalidation is ignored, since no cached reply came over this connection.
-                    Incoming::Other if reply.is_push() => {
-                        self.notice_received(index);
-                        return Processed::Continue;
-                    }
-                    Incoming::Other => {}
+            Purpose::Subscriptions | Purpose::NodeEvents => {
+                match self.subscriptions.received(&mut context!(self), index) {
+                    Received::Message => return Processed::Message,
+                    Received::Reply => return self.replied(index, is_error, is_null),
+                    Received::Other => self.maintenance.pushed(&mut context!(self), index),
                 }
             }
             _ if reply.is_push() => {
-                self.invalidation_received(index);
-                self.notice_received(index);
-                return Processed::Continue;
+                if let Some(cache) = &mut self.cache {
+                    cache.pushed(&reply, &mut self.outbox);
+                }
+                self.maintenance.pushed(&mut context!(self), index);
             }
-            _ => {}
+            _ => return self.replied(index, is_error, is_null),
         }
+        self.poll_router();
+        Processed::Continue
+    }
+
+    fn send(&mut self, index: usize) -> Processed {
+        let connection = &mut self.connections[index];
+        let range = connection.queue.send();
+        if range.is_empty() {
+            return Processed::Idle;
+        }
+        if self.requests.tracks_peers() {
+            for pending in connection.queue.starting_at(range.start) {
+                if let RequestKind::Wait(send) = pending.kind {
+                    self.waits
+                        .callers(send)
+                        .for_each(|request| self.requests.sent(request, &connection.address));
+                }
+                self.requests.sent(
+                    caller_request(self.cluster.as_ref(), connection, pending).request,
+                    &connection.address,
+                );
+            }
+        }
+        if !connection.queue.has_references {
+            return Processed::Send(range);
+        }
+        connection.queue.has_references = connection.queue.has_unsent();
+        self.requests.references.send(&mut context!(self), index, range);
+        Processed::Continue
+    }
+
+    /// Notes for `WAIT` that a connection's first command has run, if it writes.
+    #[inline]
+    pub(super) fn record_write(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        let Some(first) = connection.queue.first().filter(|first| first.may_write) else {
+            return;
+        };
+        self.waits
+            .writes
+            .record(&mut connection.socket.writes, first.request, self.now);
+        if let Some(cluster) = self.cluster.as_mut().filter(|cluster| cluster.pipelines.holds_back())
+            && let Some(links) = cluster
+                .pipelines
+                .written(&caller_request(Some(cluster), connection, first))
+        {
+            links.extend(connection.socket.link.filter(|link| !links.contains(link)));
+        }
+    }
+
+    /// Handles the decoder's last reply, which answers a command.
+    #[inline(always)]
+    fn replied(&mut self, index: usize, is_error: bool, is_null: bool) -> Processed {
+        let connection = &mut self.connections[index];
         // An unsolicited reply is a line of `MONITOR`, or the error that a server sends before it closes.
         let Some(first) = connection.queue.first().filter(|first| connection.queue.is_sent(first)) else {
-            return self.session_at(index).map_or(Processed::Continue, Processed::Monitored);
+            return connection.session().map_or(Processed::Continue, Processed::Monitored);
         };
         // The server sends the invalidations for earlier writes ahead of this reply.
-        if let (Some(cache), Some(link)) = (&mut self.cache, socket.link) {
+        if let (Some(cache), Some(link)) = (&mut self.cache, connection.socket.link) {
             cache.verified(link, first.queued_at);
         }
-        let is_error = reply.is_error();
         // Nearly all replies go straight to their callers.
         let is_plain = !is_error && first.skip == 0 && connection.held.is_empty();
         if is_plain && first.request != INTERNAL && !matches!(connection.purpose, Purpose::Node { .. }) {
             let request = first.request;
+            // A blocking command that has timed out has written nothing.
+            if first.may_write && !(is_null && first.may_block) {
+                self.waits
+                    .writes
+                    .record(&mut connection.socket.writes, request, self.now);
+            }
             connection.pop();
             return Processed::Reply(request);
         }
-        let first = *first;
+        let (first, socket) = (*first, &mut connection.socket);
+        let Some(reply) = socket.decoder.last().next() else {
+            return Processed::Continue;
+        };
         if socket.queued.count < first.skip {
             socket.queued.push(&reply);
             if let Purpose::Node { .. } = connection.purpose {
@@ -158,6 +180,10 @@ impl Client {
                 self.pass_to_router(first.request, reply);
             }
             return Processed::Continue;
+        }
+        // A script may fail after it has written.
+        if !is_error || (first.has_user_errors && socket.queued.redirect(&reply, true).is_none()) {
+            self.record_write(index);
         }
         if first.request == INTERNAL && self.internal_replied(index, first) {
             return Processed::Continue;
@@ -174,13 +200,15 @@ impl Client {
         };
         match (first.kind, &mut self.cache) {
             (RequestKind::Ttl(read), Some(cache)) => cache.ttl_replied(read, socket.link, first.queued_at, &reply),
-            (RequestKind::ServerId, _) => socket.server_id.replied(&reply),
-            (RequestKind::PassStart(scan), _) => self.pass_started(index, scan),
+            (RequestKind::ServerId, _) => self.scans.identified(&mut self.connections, index),
+            (RequestKind::Wait(send), _) => self.waits.replied(&mut self.connections, index, send),
+            (RequestKind::Barrier(latest), _) => socket.writes.barrier_replied(latest, error_text(&reply)),
+            (RequestKind::PassStart(scan), _) => self.cluster_scans.pass_started(&context!(self), index, scan),
             (RequestKind::Login, _) if reply.is_error() => {
                 let error = String::from_utf8_lossy(error_text(&reply).unwrap_or_default()).into_owned();
-                self.login_refused(index, &error);
+                self.provider.login_refused(&mut context!(self), index, &error);
             }
-            (RequestKind::Survey, _) => self.survey_replied(index),
+            (RequestKind::Survey, _) => self.survey.replied(&mut context!(self), index),
             (RequestKind::Ping, _) => {}
             _ => return false,
         }
@@ -208,12 +236,13 @@ impl Client {
             return Processed::Continue;
         };
         let queued = &connection.socket.queued;
-        let (outcome, redirect) = (queued.outcome(&reply, first.name), queued.redirect(&reply));
+        let (outcome, redirect) = (
+            queued.outcome(&reply, first.name),
+            queued.redirect(&reply, first.has_user_errors),
+        );
         let error = error_text(&reply).map(|text| String::from_utf8_lossy(text).into_owned());
-        if let (Purpose::Session(state), Some(_)) = (&mut connection.purpose, &error) {
-            state.has_error = true;
-        }
         if let Outcome::NotAtomic(error) = outcome {
+            self.sessions.command_failed(connection);
             connection.pop();
             self.fail(&first, error);
             return Processed::Continue;
@@ -224,26 +253,52 @@ impl Client {
         {
             return Processed::Continue;
         }
-        let rejection = redirect.filter(|redirect| first.tries < self.max_tries(index, redirect));
-        if first.pipeline().is_some() && self.hold_pipeline_reply(index, first, rejection.as_ref()) {
-            return Processed::Continue;
+        let waited_ms = self.now.saturating_sub(first.queued_at);
+        let is_replica = redirect.as_ref().is_some_and(Redirect::is_replica_error);
+        let rejection = redirect.filter(|redirect| {
+            first.binding.survives(redirect, waited_ms) && first.tries < self.max_tries(index, redirect)
+        });
+        if is_replica && self.connections[index].purpose == Purpose::Dedicated {
+            self.connections.drain(index);
         }
         let connection = &mut self.connections[index];
+        if error.is_some() {
+            self.sessions.command_failed(connection);
+        }
+        if first.pipeline().is_some() && (rejection.is_some() || !connection.held.is_empty()) {
+            self.scans.answered(first.request, connection);
+            if let Some(retry) = connection.hold_reply(first, rejection.as_ref(), &mut self.outbox) {
+                self.retry(index, retry);
+            }
+            return Processed::Continue;
+        }
         let is_wanted = first.request != INTERNAL || first.kind == RequestKind::Resubscribe;
         if is_wanted && (rejection.is_some() || (first.request == INTERNAL && error.is_some())) {
             let bytes = connection.queue.bytes(&first).to_vec();
             connection.pop();
             if rejection.is_none() {
-                self.resubscription_refused(index, &bytes, error.clone().unwrap_or_default());
+                self.subscriptions.resubscription_refused(
+                    &mut context!(self),
+                    index,
+                    &bytes,
+                    error.clone().unwrap_or_default(),
+                );
             }
             let must_reconnect = rejection.as_ref().is_some_and(Redirect::is_replica_error);
-            self.retry(index, [(first, bytes)].into(), must_reconnect, error);
+            self.retry(
+                index,
+                Retry {
+                    commands: [(first, bytes)].into(),
+                    must_reconnect,
+                    cause: error,
+                },
+            );
             return Processed::Continue;
         }
         connection.pop();
         match outcome {
             Outcome::Aborted(reply) if first.request != INTERNAL => {
-                self.outputs.push_back(Queued::reply(first.request, &reply));
+                self.outbox.push(Queued::reply(first.request, &reply));
                 Processed::Continue
             }
             _ => deliver(&first),
@@ -252,21 +307,22 @@ impl Client {
 
     /// Handles `MOVED` and `ASK` on a cluster's connections that the router does not own. Returns whether it did.
     fn redirected(&mut self, index: usize, first: PendingRequest, redirect: &Redirect) -> bool {
-        self.record_redirect(index, first.name, redirect);
+        self.outbox
+            .record_redirect(&self.connections[index].address, first.name, redirect);
         let connection = &mut self.connections[index];
         match (redirect.clone().seen_at(&connection.address), connection.purpose) {
             _ if self.cluster.is_none() => return false,
             (Redirect::Moved { slot, address }, Purpose::Subscriptions) => {
                 let bytes = connection.queue.bytes(&first).to_vec();
                 connection.pop();
-                self.move_subscription(index, (slot, Some(address)), first, &bytes);
+                move_subscription(&mut context!(self), index, (slot, Some(address)), first, &bytes);
             }
-            (Redirect::Moved { .. } | Redirect::Ask { .. }, Purpose::Session(_)) => {
-                connection.pop();
-                self.session_moved(index, &first);
+            (redirect @ (Redirect::Moved { .. } | Redirect::Ask { .. }), Purpose::Session(_)) => {
+                self.sessions.redirected(&mut context!(self), index, first, redirect);
             }
             _ => return false,
         }
+        self.poll_router();
         true
     }
 
@@ -287,22 +343,25 @@ impl Client {
     }
 
     /// Retries rejected commands after a backoff, on a new socket if `must_reconnect`.
-    pub(super) fn retry(
+    fn retry(
         &mut self,
         index: usize,
-        commands: Vec<(PendingRequest, Vec<u8>)>,
-        must_reconnect: bool,
-        cause: Option<String>,
+        Retry {
+            commands,
+            must_reconnect,
+            cause,
+        }: Retry,
     ) {
         if must_reconnect {
-            self.drain(index);
+            self.connections.drain(index);
         }
         let (name, tries) = commands.first().map_or(("", 0), |(first, _)| (first.name, first.tries));
         let address = self.connections[index].address.clone();
-        self.record_retry(&address, name, commands.len(), cause.as_deref());
+        self.outbox
+            .record_retry(&address, name, commands.len(), cause.as_deref());
         let due_at = self.now.saturating_add(self.backoff(tries));
         let index = if self.connections[index].is_retired {
-            self.shared
+            self.connections.shared()
         } else {
             index
         };

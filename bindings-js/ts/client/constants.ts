@@ -1,0 +1,21 @@
+/** Generated from core/src/client by `cargo xtask gen`. Do not edit. */
+export const MAX_UNREAD_BYTES = 128 << 20;
+export const MESSAGE_OVERHEAD = 128;
+export const SYSTEM_NAME = "db.system.name";
+export const SYSTEM = "redis";
+export const NAMESPACE = "db.namespace";
+export const OPERATION_NAME = "db.operation.name";
+export const BATCH_SIZE = "db.operation.batch.size";
+export const SCRIPT_NAME = "db.stored_procedure.name";
+export const STATUS_CODE = "db.response.status_code";
+export const ERROR_TYPE = "error.type";
+export const OTHER = "_OTHER";
+export const SERVER_ADDRESS = "server.address";
+export const SERVER_PORT = "server.port";
+export const PEER_ADDRESS = "network.peer.address";
+export const PEER_PORT = "network.peer.port";
+export const DURATION = "db.client.operation.duration";
+export const DURATION_DESCRIPTION = "Duration of database client operations.";
+export const STATS_PREFIX = "quorate.client.";
+export const SCHEMA_URL = "https://opentelemetry.io/schemas/1.33.0";
+export const BUCKETS = [0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1.0, 5.0, 10.0];

@@ -1,0 +1,279 @@
+//! Tells the parts of a lost socket, fails or keeps its requests, and schedules the next attempt.
+
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::Client;
+use crate::client::connection::{Purpose, Socket, State};
+use crate::client::context::context;
+use crate::client::error::Error;
+use crate::client::outbox::Queued;
+use crate::client::queue::{INTERNAL, PendingRequest, RequestKind};
+use crate::client::subscriptions::resubscribe;
+use crate::client::topology::MAP_REQUEST;
+use crate::cluster::Address;
+
+impl Client {
+    /// Fails a request with an error.
+    pub(super) fn fail(&mut self, pending: &PendingRequest, error: Error) {
+        match (pending.kind, &mut self.cache) {
+            (RequestKind::Ttl(read), Some(cache)) => cache.cancel(read),
+            (RequestKind::Wait(send), _) => self.waits.send_failed(send, &error),
+            _ => self.outbox.fail(pending, error),
+        }
+    }
+
+    /// Fails all requests in a connection's queue.
+    pub(super) fn fail_all(&mut self, index: usize, error: &Error) {
+        self.connections[index].release_held_replies(&mut self.outbox);
+        for pending in self.connections[index].queue.clear() {
+            self.fail(&pending, error.clone());
+        }
+    }
+
+    /// Closes a connection's socket, and handles it as a disconnect.
+    pub(super) fn close(&mut self, index: usize) {
+        if self.connections[index].close_socket(&mut self.outbox) {
+            self.handle_disconnect(index, self.connections.was_connected, None);
+        }
+    }
+
+    pub(super) fn close_with_cause(&mut self, index: usize, cause: String) {
+        let connection = &mut self.connections[index];
+        connection.last_failure = Some(cause);
+        connection.socket.has_failed = connection.socket.link.is_some();
+        self.close(index);
+    }
+
+    /// Closes a connection after an error that a retry would not fix.
+    pub(super) fn close_with_error(&mut self, index: usize, error: Error) {
+        let cause = error.to_string();
+        match (self.connections[index].purpose, &mut self.sentinels) {
+            (Purpose::Discovery { is_sentinel, .. }, Some(sentinels)) => sentinels.refusal = Some((error, is_sentinel)),
+            (Purpose::Node { .. }, _) => self.node_refused(index, error),
+            _ => {
+                self.subscriptions
+                    .connection_refused(&mut context!(self), index, &error);
+                self.fail_all(index, &error);
+            }
+        }
+        self.close_with_cause(index, cause);
+    }
+
+    /// Handles a close that the driver has reported.
+    pub(super) fn closed_by_peer(&mut self, index: usize) {
+        let has_tls = self.config_of(index).tls;
+        let connection = &mut self.connections[index];
+        self.scans.closed_by_peer(connection);
+        let will_reconnect = connection.closed_by_peer(has_tls, &self.config) || self.connections.was_connected;
+        self.handle_disconnect(index, will_reconnect, None);
+    }
+
+    /// Handles the loss of a connection's socket, or a failed discovery of its server.
+    ///
+    /// If `will_reconnect`, retryable requests stay queued for the next socket. Of the others, the unsent ones fail
+    /// with `error`.
+    pub(super) fn handle_disconnect(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
+        let old = self.discard_socket(index);
+        if self.connections[index].session().is_some()
+            && self.connections.wait_for_full_server(index, &self.config, self.now)
+        {
+            return;
+        }
+        let connection = &mut self.connections[index];
+        let was_established = connection.is_established();
+        match connection.purpose {
+            Purpose::Discovery { link, .. } => {
+                return self.feed_discovery(|sentinels, cx| {
+                    sentinels.probe_lost(cx.connections, index);
+                    sentinels.disconnected(link, cx.now);
+                });
+            }
+            Purpose::Node { .. } => return self.node_lost(index),
+            Purpose::HealthCheck => return self.health_check_lost(index),
+            Purpose::Survey | Purpose::Probe => return self.connections.release(index),
+            _ => {}
+        }
+        // A chosen node has no replacement to wait for.
+        let will_reconnect = match connection.purpose {
+            Purpose::Direct => was_established || (connection.skips_hello && connection.failures == 0),
+            _ => will_reconnect,
+        };
+        if connection.failures == 0 {
+            connection.down_since = self.now;
+        }
+        connection.failures = connection.failures.saturating_add(1);
+        connection.is_owner_known = false;
+        let (failures, is_retired) = (connection.failures.max(connection.peer_closes), connection.is_retired);
+        self.fail_lost_requests(index, will_reconnect && !is_retired, error);
+        match self.connections[index].purpose {
+            Purpose::Session(_) => self.sessions.interrupt(&mut context!(self), index),
+            Purpose::Subscriptions | Purpose::NodeEvents => resubscribe(&mut context!(self), index, was_established),
+            Purpose::Shared | Purpose::Reader if was_established => self.isolate_first_read(index),
+            _ => {}
+        }
+        self.connections[index].limit_outage(&self.config, self.now);
+        // After losing an established connection, the first attempt has no backoff.
+        let backoff = if failures > 1 { self.backoff(failures - 2) } else { 0 };
+        self.connections[index].state = State::Disconnected {
+            retry_at: self.now.saturating_add(backoff),
+        };
+        let connection = &self.connections[index];
+        if is_retired || (connection.purpose == Purpose::Direct && connection.queue.is_empty()) {
+            self.connections.release(index);
+        }
+        if let Some(link) = old.discovery_link {
+            self.feed_discovery(|sentinels, cx| sentinels.disconnected(link, cx.now));
+        }
+        self.open(index);
+        self.poll_router();
+    }
+
+    /// Moves the first read off a connection that its server keeps closing. A reply that exceeds the server's output
+    /// buffer limit causes that, and would make the other callers lose their replies each time.
+    fn isolate_first_read(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        let first = connection.queue.first();
+        let Some(&first) = first.filter(|first| connection.peer_closes > 1 && first.may_have_run && first.can_resend())
+        else {
+            return;
+        };
+        for (pending, bytes) in connection.queue.extract(|pending, _| pending.request == first.request) {
+            let own = self.connections.dedicated();
+            self.identify_server_for(own, pending.request);
+            self.push_bytes(own, pending, &bytes);
+        }
+    }
+
+    /// Resets a connection's socket, and drops the cache entries that depended on it. Returns the old socket.
+    fn discard_socket(&mut self, index: usize) -> Socket {
+        self.outbox.record_disconnect(&mut self.connections[index]);
+        self.waits.socket_closed(&mut self.connections, index);
+        let old = self.connections.take_socket(index);
+        if let (Some(link), Some(cache)) = (old.link, &mut self.cache) {
+            let dropped = cache.disconnected(link);
+            self.outbox.record_cache_flush(dropped, "their connection was closed");
+            self.outbox
+                .extend(old.handshake.is_tracking.then_some(Queued::Invalidated(None)));
+        }
+        old
+    }
+
+    fn fail_lost_requests(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
+        self.connections[index].release_held_replies(&mut self.outbox);
+        let connection = &mut self.connections[index];
+        let is_session = matches!(connection.purpose, Purpose::Session(_));
+        let stays = |pending: &PendingRequest, was_sent: bool| {
+            let can_stay = will_reconnect && !is_session && pending.request != INTERNAL;
+            can_stay && (!was_sent || pending.survives_loss(&self.config))
+        };
+        let (first, count) = connection.queue.summarize_sent(|pending| stays(pending, true));
+        let lost = connection.queue.rewind(stays);
+        let (address, cause) = (connection.address.clone(), connection.last_failure.clone());
+        let was_established = connection.is_established();
+        self.outbox.record_retry(&address, first, count, cause.as_deref());
+        for (pending, was_sent) in lost {
+            let address = address.clone();
+            let error = match error {
+                _ if was_sent => Error::unknown(pending.name, address),
+                _ if is_session && will_reconnect => self
+                    .config
+                    .with_cause(Error::SessionLost(address), cause.clone().filter(|_| !was_established)),
+                Some(error) => error.clone(),
+                None => self.config.with_cause(Error::Unreachable(address), cause.clone()),
+            };
+            self.fail(&pending, error);
+        }
+    }
+
+    /// Frees a health check's connection. The next round opens another if it is still needed.
+    fn health_check_lost(&mut self, index: usize) {
+        let has_failed = self.connections[index].last_failure.is_some();
+        self.connections.release(index);
+        if has_failed {
+            self.refresh_map();
+            self.poll_router();
+        }
+    }
+
+    /// Fails the requests that wait for a node which refuses the handshake or does not speak RESP.
+    fn node_refused(&mut self, index: usize, error: Error) {
+        let connection = &self.connections[index];
+        let Some(cluster) = &mut self.cluster else { return };
+        cluster.topology.refusal = Some(error.clone());
+        // Other parts of a split command may have run, which only the router knows.
+        let sends = connection
+            .queue
+            .iter()
+            .filter(|send| !cluster.routed.router().is_split(send.request));
+        let requests = sends.filter_map(|send| cluster.request_of(send.request));
+        for pending in requests.copied().collect::<Vec<_>>() {
+            if cluster.cancel(pending.request).is_some() {
+                cluster.fail(&pending, error.clone(), &mut self.outbox);
+            }
+        }
+    }
+
+    /// Handles the loss of a node's socket. The router decides whether its sends are retried.
+    pub(super) fn node_lost(&mut self, index: usize) {
+        let connection = &mut self.connections[index];
+        let Some(cluster) = &mut self.cluster else { return };
+        connection.state = State::Disconnected { retry_at: self.now };
+        if let Some(cause) = connection.last_failure.take() {
+            cluster.record_failure(&connection.address, &cause, self.now);
+        }
+        let (lost, address) = (connection.queue.rewind(|_, _| false), connection.address.clone());
+        let is_member = cluster.map().find_address(&connection.address).is_some();
+        if connection.is_retired || connection.is_dedicated() || !(is_member || connection.skips_hello) {
+            self.connections.release(index);
+        }
+        self.report_lost_sends(&address, lost);
+    }
+
+    /// Moves the retryable sends off a node's silent connection, and lets the next send open a new one.
+    pub(super) fn retire_node(&mut self, index: usize) {
+        self.connections.forget_node(index);
+        let address = self.connections[index].address.clone();
+        let queue = &mut self.connections[index].queue;
+        let Some(cluster) = &mut self.cluster else { return };
+        let can_resend =
+            |send: u64| send == MAP_REQUEST || cluster.request_of(send).is_some_and(PendingRequest::can_resend);
+        let moved = queue.extract(|send, is_sent| !is_sent || can_resend(send.request));
+        cluster.refresh(self.now);
+        self.report_lost_sends(&address, moved.into_iter().map(|(send, _)| (send, false)).collect());
+    }
+
+    fn report_lost_sends(&mut self, node: &Address, sends: Vec<(PendingRequest, bool)>) {
+        let mut has_lost_map = false;
+        let mut resent = Vec::new();
+        for (send, was_sent) in sends {
+            match (send.request, &mut self.cluster) {
+                (MAP_REQUEST, _) => has_lost_map = true,
+                (INTERNAL, _) | (_, None) => self.fail(
+                    &send,
+                    if was_sent {
+                        Error::unknown(send.name, node.clone())
+                    } else {
+                        Error::Unreachable(node.clone())
+                    },
+                ),
+                (id, Some(cluster)) => {
+                    let name = cluster.lost(id, was_sent, &self.config, self.now);
+                    resent.extend(name.filter(|_| was_sent || send.may_have_run));
+                }
+            }
+        }
+        self.outbox
+            .record_retry(node, resent.first().unwrap_or(&""), resent.len(), None);
+        if has_lost_map {
+            self.query_next_node();
+        }
+        self.poll_router();
+    }
+
+    /// Returns the backoff in milliseconds: exponential in `failures`, with 50% jitter.
+    pub(super) fn backoff(&mut self, failures: u32) -> u64 {
+        self.random
+            .backoff(self.config.backoff_ms, self.config.max_backoff_ms, failures)
+    }
+}

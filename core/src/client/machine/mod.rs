@@ -1,0 +1,287 @@
+//! The client, which passes inputs and outputs between its parts. Only this module sees them all.
+
+mod connect;
+mod disconnect;
+mod outputs;
+mod replies;
+mod routing;
+mod sessions;
+mod submit;
+mod timeouts;
+
+use alloc::string::String;
+use core::ops::Range;
+
+use self::outputs::OutputBuffers;
+use crate::client::cache::Cache;
+use crate::client::cluster::Cluster;
+use crate::client::cluster_scan::ClusterScans;
+use crate::client::config::Config;
+use crate::client::connection::{Connection, Purpose, State};
+use crate::client::credentials::Provider;
+use crate::client::diagnosis::Survey;
+use crate::client::endpoint::ConnectOptions;
+use crate::client::error::Error;
+use crate::client::events::Level;
+use crate::client::legacy::LEGACY;
+use crate::client::maintenance::Maintenance;
+use crate::client::outbox::Outbox;
+use crate::client::pool::Connections;
+use crate::client::requests::Requests;
+use crate::client::scan::Scans;
+use crate::client::sentinel::Sentinels;
+use crate::client::session::Sessions;
+use crate::client::session_backlog::SessionBacklog;
+use crate::client::stats::Stats;
+use crate::client::subscriptions::Subscriptions;
+use crate::client::timers::LastChecks;
+use crate::client::waits::SharedWaits;
+use crate::cluster::{Address, SlotMap};
+use crate::random::Random;
+
+/// A Redis client that does no IO, for a standalone server, Sentinel or a cluster. See the [module](crate::client) for the
+/// contract.
+#[derive(Clone, Debug)]
+pub struct Client {
+    config: Config,
+    now: u64,
+    random: Random,
+    connections: Connections,
+    requests: Requests,
+    sentinels: Option<Sentinels>,
+    cluster: Option<Cluster>,
+    subscriptions: Subscriptions,
+    sessions: Sessions,
+    session_backlog: SessionBacklog,
+    waits: SharedWaits,
+    cache: Option<Cache>,
+    scans: Scans,
+    cluster_scans: ClusterScans,
+    provider: Provider,
+    maintenance: Maintenance,
+    survey: Survey,
+    last_checks: LastChecks,
+    /// Whether a tick is deferred until `poll` has read the buffered replies.
+    is_tick_deferred: bool,
+    outbox: Outbox,
+    buffers: OutputBuffers,
+}
+
+impl Client {
+    /// Creates a client. It connects when the first command is submitted.
+    ///
+    /// Pass a random number as `seed`, so that clients do not reconnect in step or choose the same replica. A
+    /// [`Config::seed`] other than 0 takes its place. Errors [name their causes](Error::WithCause).
+    pub fn with_seed(config: Config, seed: u64) -> Self {
+        Self::from_config(config.for_driver(seed))
+    }
+
+    /// Creates a client with exactly these settings. By default its errors name no causes, and its seed is 0.
+    #[deprecated(note = "all such clients share a seed, and their errors name no causes; use `Client::with_seed`")]
+    pub fn new(config: Config) -> Self {
+        Self::from_config(config)
+    }
+
+    fn from_config(config: Config) -> Self {
+        Self {
+            now: 0,
+            random: Random::new(config.seed),
+            connections: Connections::new(&config),
+            requests: Requests::default(),
+            sentinels: Sentinels::new(&config),
+            cluster: Cluster::new(&config),
+            subscriptions: Subscriptions::default(),
+            sessions: Sessions::default(),
+            session_backlog: SessionBacklog::default(),
+            waits: SharedWaits::default(),
+            cache: (config.cache_bytes > 0).then(|| Cache::new(&config)),
+            scans: Scans::default(),
+            cluster_scans: ClusterScans::default(),
+            provider: Provider::default(),
+            maintenance: Maintenance::default(),
+            survey: Survey::default(),
+            last_checks: LastChecks::default(),
+            is_tick_deferred: false,
+            outbox: Outbox::default(),
+            buffers: OutputBuffers::new(config.servers.first().clone()),
+            config,
+        }
+    }
+
+    /// Creates a client with which the simulator's saved runs replay.
+    #[doc(hidden)]
+    pub fn with_legacy_rules(config: Config) -> Self {
+        let mut client = Self::from_config(Config {
+            recovery: LEGACY,
+            ..config
+        });
+        if let Some(cluster) = &mut client.cluster {
+            let router = cluster.routed.router_mut();
+            router.use_legacy_rules();
+            router.set_answer_timeout_ms(client.config.silence_ms);
+        }
+        if let Some(sentinels) = &mut client.sentinels {
+            sentinels.discovery.use_legacy_rules();
+        }
+        client
+    }
+
+    // ---- inputs
+
+    /// Takes over state from the client that this new one replaces, as when a driver has lost track of its sockets. It
+    /// copies the cursors of unfinished scans, the slot map, the counters, and whether requests wait for a server that is down.
+    /// Requests and connections are not transferred. `now` is in milliseconds.
+    pub fn inherit(&mut self, previous: &Self, now: u64) {
+        self.now = now;
+        self.connections.was_connected |= previous.connections.was_connected;
+        self.waits.writes = previous.waits.writes.clone();
+        self.waits.writes.lose_up_to(
+            previous.waits.writes.latest(),
+            Error::Unconfirmed("their connections were closed".into()),
+        );
+        self.outbox.counters = previous.stats();
+        self.scans.inherit(&previous.scans);
+        self.cluster_scans.inherit(&previous.cluster_scans);
+        if let (Some(cluster), Some(map)) = (&mut self.cluster, previous.map().filter(|map| !map.nodes().is_empty())) {
+            cluster.routed.router_mut().topology(map.clone(), now);
+            self.poll_router();
+        }
+    }
+
+    /// Call this when a connection is established. `now` is in milliseconds.
+    ///
+    /// # Errors
+    /// [`Error::UnknownLink`] if the connection is unknown or closed.
+    pub fn connected(&mut self, link: u64, now: u64) -> Result<(), Error> {
+        self.now = now;
+        let index = self.connections.index_of(link)?;
+        if let State::Connecting { deadline } = self.connections[index].state {
+            self.connections[index].state = State::Handshaking { deadline };
+            self.begin_handshake(index);
+            self.connections.schedule(index);
+        }
+        Ok(())
+    }
+
+    /// Call this with the bytes that were read from a connection. `now` is in milliseconds.
+    ///
+    /// # Errors
+    /// [`Error::UnknownLink`] if the connection is unknown or closed.
+    pub fn received(&mut self, link: u64, bytes: &[u8], now: u64) -> Result<(), Error> {
+        self.now = now;
+        let index = self.connections.index_of(link)?;
+        let connection = &mut self.connections[index];
+        (connection.last_activity, connection.last_received) = (now, now);
+        connection.socket.kept_until = None;
+        connection.socket.decoder.feed(bytes);
+        self.connections.schedule(index);
+        Ok(())
+    }
+
+    /// Call this when a connection attempt fails or a connection closes. Replies that were already received are still
+    /// delivered. `now` is in milliseconds.
+    ///
+    /// # Errors
+    /// [`Error::UnknownLink`] if the connection is unknown or already closed.
+    pub fn closed(&mut self, link: u64, now: u64) -> Result<(), Error> {
+        self.closed_with_cause(link, "", now)
+    }
+
+    /// Reports a failed or closed connection like [`closed`](Self::closed), with the operating system's or TLS
+    /// library's error message. With [`Config::names_causes`], errors include `cause`. `now` is in milliseconds.
+    ///
+    /// # Errors
+    /// [`Error::UnknownLink`] if the connection is unknown or already closed.
+    pub fn closed_with_cause(&mut self, link: u64, cause: &str, now: u64) -> Result<(), Error> {
+        self.now = now;
+        let index = self.connections.index_of(link)?;
+        self.connections.forget_link(link);
+        let connection = &mut self.connections[index];
+        connection.socket.is_closed = true;
+        connection.last_failure = (!cause.is_empty()).then(|| String::from(cause));
+        // After reading the buffered reply, discovery would hand over a closed socket.
+        let is_probe = matches!(connection.purpose, Purpose::Discovery { .. }) && connection.is_established();
+        match connection.socket.decoder.buffered() > 0 && !is_probe {
+            true => self.connections.schedule(index),
+            false => self.closed_by_peer(index),
+        }
+        Ok(())
+    }
+
+    /// Sets the lowest level of the [`Event`](crate::client::Output::Event) outputs. With `None`, the default, there are none.
+    pub fn set_event_level(&mut self, level: Option<Level>) {
+        self.outbox.event_level = level;
+    }
+
+    /// Reports that the driver has dropped `count` messages, because a reader was too far behind. That becomes an event,
+    /// at most once a second. `now` is in milliseconds.
+    pub fn messages_dropped(&mut self, count: u64, now: u64) {
+        self.outbox.record_dropped(count, now);
+    }
+
+    /// Makes the client remember the server of each request, for [`take_peer`](Self::take_peer).
+    pub fn track_peers(&mut self) {
+        self.requests.track_peers();
+    }
+
+    /// Returns the server to which these requests were last sent, unless there were several, and forgets them. The
+    /// latest 65,536 requests are kept.
+    pub fn take_peer(&mut self, requests: Range<u64>) -> Option<Address> {
+        self.requests.take_peer(requests)
+    }
+
+    // ---- queries
+
+    /// Returns the settings, with the current credentials.
+    pub fn config(&self) -> &Config {
+        &self.config
+    }
+
+    /// Returns the connect timeout in milliseconds, for [`Attempts::new`](crate::client::Attempts::new).
+    pub fn connect_timeout_ms(&self) -> u64 {
+        self.config.connect_timeout_ms
+    }
+
+    /// Returns the options for the latest [`Connect`](crate::client::Output::Connect) output.
+    pub fn connect_options(&self) -> &ConnectOptions {
+        &self.buffers.endpoint.options
+    }
+
+    /// Returns the latest known slot map, or `None` if this is not a cluster client.
+    pub fn map(&self) -> Option<&SlotMap> {
+        self.cluster.as_ref().map(Cluster::map)
+    }
+
+    /// Returns the total size in bytes of the commands awaiting replies. A driver can use it for backpressure.
+    pub fn waiting(&self) -> usize {
+        // Commands queued on node connections are already counted with the router's requests.
+        let others = self
+            .connections
+            .iter()
+            .filter(|other| !matches!(other.purpose, Purpose::Node { .. }));
+        let queued: usize = others.map(|connection| connection.queue.waiting()).sum();
+        (queued + self.session_backlog.bytes() + self.cluster.as_ref().map_or(0, Cluster::waiting))
+            .saturating_add(self.requests.references.bytes)
+    }
+
+    /// Returns the current statistics. The cost grows with the number of requests in flight.
+    pub fn stats(&self) -> Stats {
+        let established = self.connections.iter().filter(|other| other.is_established());
+        let in_flight = self.connections.iter().flat_map(Connection::requests).count()
+            + self.waits.len()
+            + self.session_backlog.count_requests()
+            + self.cluster.as_ref().map_or(0, |cluster| cluster.count_requests())
+            + self.cluster_scans.count_delayed()
+            + self.outbox.count_outcomes();
+        let mut stats = Stats {
+            connections: established.count() as u64,
+            in_flight: in_flight as u64,
+            in_flight_bytes: self.waiting() as u64,
+            ..self.outbox.counters
+        };
+        if let Some(cache) = &self.cache {
+            cache.add_to(&mut stats);
+        }
+        stats
+    }
+}

@@ -1,0 +1,321 @@
+//! Acts on the timers that are due.
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::{String, ToString};
+
+use super::Client;
+use crate::client::cluster::caller_request;
+use crate::client::connection::{Connection, Purpose, State};
+use crate::client::context::context;
+use crate::client::diagnosis::Diagnosis;
+use crate::client::error::Error;
+use crate::client::queue::{INTERNAL, PendingRequest, RequestKind};
+use crate::client::sentinel::millis;
+use crate::client::subscriptions::is_subscribed;
+use crate::client::timers::{Timers, earlier};
+use crate::cluster::Address;
+use crate::resp::write_command;
+
+impl Client {
+    /// Runs the timers that are due. Call this at [`next_tick_ms`](Self::next_tick_ms). Replies that were already
+    /// [received](Self::received) do not time out. `now` is in milliseconds.
+    pub fn tick(&mut self, now: u64) {
+        self.now = now;
+        self.is_tick_deferred = self.connections.has_unread_bytes();
+        if self.is_tick_deferred {
+            return;
+        }
+        self.check_health();
+        self.outbox.record_dropped(0, now);
+        self.subscriptions.tick(&mut context!(self));
+        self.provider.tick(&mut context!(self));
+        self.maintenance.tick(&mut context!(self));
+        for index in 0..self.connections.len() {
+            self.tick_connection(index);
+        }
+        self.tick_lookup();
+        self.tick_survey();
+        self.feed_discovery(|sentinels, cx| sentinels.discovery.tick(millis(cx.now)));
+        self.tick_router();
+    }
+
+    /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is set. Any
+    /// input may change it.
+    pub fn next_tick_ms(&self) -> Option<u64> {
+        let routing_timer = match (&self.sentinels, &self.cluster) {
+            (Some(sentinels), _) => earlier(
+                sentinels.next_tick_ms(),
+                self.survey.next_tick_ms(&self.connections, &self.config),
+            ),
+            (None, Some(cluster)) => earlier(
+                cluster.next_tick_ms(),
+                earlier(self.cluster_scans.next_tick_ms(), self.subscriptions.next_tick_ms()),
+            ),
+            (None, None) => None,
+        };
+        let timers = self.connections.iter().map(|connection| self.timers().next(connection));
+        let mut other_timer = earlier(
+            self.provider.renewal_at(&self.connections),
+            earlier(self.maintenance.next_tick_ms(), self.outbox.next_tick_ms()),
+        );
+        if !self.waits.is_idle() {
+            other_timer = earlier(other_timer, self.waits.next_tick_ms(&self.connections));
+        }
+        timers.fold(earlier(routing_timer, other_timer), earlier)
+    }
+
+    pub(super) fn timers(&self) -> Timers<'_> {
+        Timers {
+            config: &self.config,
+            cluster: self.cluster.as_ref(),
+            references: &self.requests.references,
+            last: self.last_checks,
+        }
+    }
+
+    fn tick_connection(&mut self, index: usize) {
+        let now = self.now;
+        let is_due = |at: Option<u64>| at.is_some_and(|at| at <= now);
+        let connection = &self.connections[index];
+        let limit = self.config.connect_timeout_ms;
+        match connection.state {
+            _ if is_due(self.timers().abandon_at(connection)) => {
+                self.close_with_cause(index, "no reply, and a failover has replaced the server".into());
+            }
+            State::Connecting { deadline } if deadline <= now => {
+                self.unresponsive(index, format!("not connected within {limit} ms"));
+            }
+            State::Handshaking { deadline } if deadline <= now => {
+                self.unresponsive(index, self.explain_slow_handshake(index));
+            }
+            State::Ready | State::Draining if is_due(self.timers().silent_at(connection)) => self.handle_silence(index),
+            State::Ready if is_due(self.timers().idle_at(connection)) => self.close(index),
+            _ => {}
+        }
+        if is_due(self.connections[index].queue.next_deadline()) {
+            self.expire(index);
+        }
+        self.open(index);
+        for (pending, bytes) in self.connections[index].retries.take_due(now) {
+            if pending.deadline <= now {
+                let connection = &self.connections[index];
+                let error = Error::timed_out(pending.name, connection.address.clone(), false);
+                let error = self.config.with_cause(error, connection.retries.cause.clone());
+                self.time_out(index, &pending, error);
+            } else if pending.kind != RequestKind::Resubscribe || is_subscribed(&self.connections[index], &bytes) {
+                self.push_bytes(index, pending, &bytes);
+            }
+        }
+    }
+
+    /// Describes a handshake that has timed out.
+    fn explain_slow_handshake(&self, index: usize) -> String {
+        let limit = self.config.connect_timeout_ms;
+        match self.connections[index].socket.handshake.awaits_credentials {
+            true => format!("no answer from the credential provider within {limit} ms"),
+            false => format!("no reply to the handshake within {limit} ms"),
+        }
+    }
+
+    /// Fails the requests whose deadline has passed.
+    fn expire(&mut self, index: usize) {
+        let expired = self.connections[index].queue.expire(self.now);
+        if expired
+            .iter()
+            .any(|(pending, sent)| *sent && pending.pipeline().is_some())
+        {
+            self.connections[index].release_held_replies(&mut self.outbox);
+        }
+        for (pending, sent) in &expired {
+            self.time_out(index, pending, self.timeout_error(index, pending, *sent));
+        }
+        if expired.iter().any(|(_, sent)| !sent) {
+            self.sessions.interrupt(&mut context!(self), index);
+        }
+        // Otherwise the server could pop an element for a caller that has timed out.
+        if self.connections[index].purpose == Purpose::Dedicated && expired.iter().any(|(_, sent)| *sent) {
+            self.close(index);
+        }
+    }
+
+    fn time_out(&mut self, index: usize, pending: &PendingRequest, error: Error) {
+        let error = match pending.request {
+            INTERNAL => error,
+            _ => self.record_timeout(Some(index), pending, error),
+        };
+        self.fail(pending, error);
+    }
+
+    fn timeout_error(&self, index: usize, pending: &PendingRequest, is_sent: bool) -> Error {
+        let connection = &self.connections[index];
+        let may_have_run = is_sent || (pending.may_have_run && self.config.names_causes);
+        let error = Error::timed_out(pending.name, connection.address.clone(), may_have_run);
+        let cause = match self
+            .sentinels
+            .as_ref()
+            .and_then(|sentinels| sentinels.pending_error(index))
+        {
+            // The address is still that of a sentinel.
+            Some(error) if !self.connections.was_connected && self.config.names_causes => return error,
+            Some(error) => Some(error.to_string()),
+            None if pending.may_have_run && connection.peer_closes > 1 => Some(format!(
+                "the server closed the connection {} times instead; the reply may exceed its client-output-buffer-limit",
+                connection.peer_closes
+            )),
+            None if is_sent => None,
+            None => connection.last_failure.clone(),
+        };
+        self.config.with_cause(error, cause)
+    }
+
+    fn handle_silence(&mut self, index: usize) {
+        let connection = &self.connections[index];
+        if !connection.queue.has_in_flight() {
+            return self.send_ping(index);
+        }
+        let outlasts = |pending: &PendingRequest| {
+            connection.queue.is_sent(pending)
+                && self
+                    .timers()
+                    .outlasts_silence(&caller_request(self.cluster.as_ref(), connection, pending))
+        };
+        // A draining connection's server has already been replaced.
+        if connection.state == State::Ready && connection.queue.iter().any(outlasts) {
+            return self.retire(index);
+        }
+        self.connections[index].silence_timeouts += 1;
+        self.unresponsive(index, format!("no reply for {} ms", self.config.silence_ms));
+    }
+
+    /// Leaves the writes in flight on a silent connection until their deadlines. Everything else moves to a new
+    /// connection.
+    fn retire(&mut self, index: usize) {
+        let old = &mut self.connections[index];
+        (old.state, old.is_retired) = (State::Draining, true);
+        if let Purpose::Node { .. } = old.purpose {
+            return self.retire_node(index);
+        }
+        let is_resent = |pending: &PendingRequest| pending.request != INTERNAL && pending.can_resend();
+        let ((first, count), address) = (old.queue.summarize_sent(is_resent), old.address.clone());
+        let moved = old.queue.extract(|pending, is_sent| !is_sent || pending.can_resend());
+        self.outbox
+            .record_retry(&address, first, count, Some("no reply in time"));
+        let shared = self.connections.renew_shared();
+        for (pending, bytes) in moved {
+            self.push_bytes(shared, pending, &bytes);
+        }
+    }
+
+    /// Pings the servers of blocked connections if a round is due, and closes the connections that are no longer
+    /// needed.
+    fn check_health(&mut self) {
+        let is_due = |connection: &Connection| {
+            self.timers()
+                .health_check_at(connection)
+                .is_some_and(|at| at <= self.now)
+        };
+        if !self.connections.iter().any(is_due) {
+            return;
+        }
+        self.last_checks.health = self.now;
+        for index in self
+            .connections
+            .indexes(|connection| connection.is_retired && self.callers(connection).next().is_none())
+        {
+            self.close(index);
+        }
+        let blocked = self.connections.iter().filter(|connection| connection.is_blocked());
+        let mut servers: BTreeSet<Address> = blocked.map(|connection| connection.address.clone()).collect();
+        for index in self
+            .connections
+            .indexes(|connection| connection.purpose == Purpose::HealthCheck)
+        {
+            match servers.remove(&self.connections[index].address) {
+                true => self.ping(index),
+                false => self.close(index),
+            }
+        }
+        for address in servers {
+            let index = self.connections.add(Purpose::HealthCheck, address);
+            self.ping(index);
+        }
+    }
+
+    fn ping(&mut self, index: usize) {
+        if self.connections[index].queue.is_empty() {
+            self.send_ping(index);
+        }
+    }
+
+    fn send_ping(&mut self, index: usize) {
+        let ping = PendingRequest::internal(RequestKind::Ping);
+        self.push(index, ping, |buffer| write_command(&[b"PING"], buffer));
+    }
+
+    /// Closes a connection whose server has not answered in time. For a health check, also closes the connections that
+    /// are blocked on that server.
+    fn unresponsive(&mut self, index: usize, cause: String) {
+        let connection = &self.connections[index];
+        if connection.purpose == Purpose::HealthCheck {
+            let blocks = |other: &Connection| self.callers(other).any(|pending| pending.may_block);
+            for other in self
+                .connections
+                .indexes(|other| other.address == connection.address && other.is_blocked() && blocks(other))
+            {
+                self.close_with_cause(other, cause.clone());
+            }
+        }
+        self.close_with_cause(index, cause);
+    }
+
+    /// Returns the requests on a connection that a caller still waits for.
+    fn callers<'a>(&'a self, connection: &'a Connection) -> impl Iterator<Item = PendingRequest> {
+        let requests = connection
+            .queue
+            .iter()
+            .map(|pending| caller_request(self.cluster.as_ref(), connection, pending));
+        requests.filter(|pending| pending.request != INTERNAL || pending.is_shared_wait())
+    }
+
+    fn tick_lookup(&mut self) {
+        let is_due = |connection: &Connection| self.timers().lookup_at(connection).is_some_and(|at| at <= self.now);
+        if self.connections.iter().any(is_due) {
+            self.last_checks.lookup = self.now;
+            self.feed_discovery(|sentinels, cx| sentinels.discovery.check(millis(cx.now)));
+            self.refresh_map();
+        }
+    }
+
+    fn tick_survey(&mut self) {
+        if self.sentinels.is_none()
+            || self
+                .survey
+                .next_tick_ms(&self.connections, &self.config)
+                .is_none_or(|at| at > self.now)
+        {
+            return;
+        }
+        for index in self.connections.indexes(|other| other.purpose == Purpose::Survey) {
+            self.close(index);
+        }
+        if let Some(sentinels) = &self.sentinels {
+            self.survey.start(&mut context!(self), sentinels);
+        }
+    }
+
+    /// Limits the wait for a connection whose server a failover has replaced.
+    pub(super) fn limit_wait(&mut self, index: usize) {
+        self.connections[index].socket.kept_until = self.timers().grace_until(&self.connections[index], self.now);
+    }
+
+    pub(super) fn record_timeout(&mut self, index: Option<usize>, pending: &PendingRequest, error: Error) -> Error {
+        let diagnosis = Diagnosis {
+            config: &self.config,
+            now: self.now,
+            connections: &self.connections,
+            survey: &self.survey,
+        };
+        diagnosis.record_timeout(&mut self.outbox, index, pending, error)
+    }
+}

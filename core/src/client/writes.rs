@@ -1,0 +1,230 @@
+//! Records which sockets have answered writes, because a server's `WAIT` covers only those of its own connection.
+
+use alloc::format;
+use alloc::string::String;
+
+use super::connection::{Connection, Purpose, State};
+use super::context::Context;
+use super::error::Error;
+use super::pool::Connections;
+use super::queue::{PendingRequest, RequestKind};
+use crate::cluster::Address;
+
+/// A dump of no functions. Restoring it changes nothing but is replicated, so a `WAIT` after it covers all that the
+/// server has written.
+const NO_FUNCTIONS: &[u8] = b"\x0a\x00\x5d\x9b\x5c\x40\x0f\x7f\xa2\xda";
+
+/// For how long after the last write a loss fails every `WAIT`, in milliseconds. The client cannot tell its callers
+/// apart, and each of them may have made a lost write.
+const CALLERS_MS: u64 = 2_000;
+
+/// Writes are numbered from 1, in the order of their replies.
+#[derive(Clone, Debug, Default)]
+pub(super) struct SocketWrites {
+    /// The latest write on this socket, and the latest on a closed one to the same process.
+    own: u64,
+    inherited: u64,
+    /// The latest write on any socket before this one's barrier.
+    covered: u64,
+    /// The error with which the server has refused a barrier.
+    refusal: Option<String>,
+    /// The request of its latest write.
+    pub(super) last_request: u64,
+}
+
+impl SocketWrites {
+    fn latest(&self) -> u64 {
+        self.own.max(self.inherited)
+    }
+
+    pub(super) fn barrier_replied(&mut self, latest: u64, error: Option<&[u8]>) {
+        self.refusal = error.map(|error| String::from_utf8_lossy(error).into_owned());
+        self.covered = if error.is_none() { latest } else { self.covered };
+    }
+
+    /// Returns the reason why a `WAIT` on this socket does not cover the write `required` of another.
+    pub(super) fn gap(&self, required: u64) -> Option<String> {
+        let refusal = self.refusal.as_deref().unwrap_or_default();
+        (self.covered < required)
+            .then(|| format!("they used several connections, which needs FUNCTION RESTORE: {refusal}"))
+    }
+}
+
+/// Writes that no `WAIT` can confirm any more.
+#[derive(Clone, Debug)]
+struct Loss {
+    error: Error,
+    until: u64,
+    /// The latest write when a caller learned of it. `WAIT` works again after a later one.
+    reported_at: Option<u64>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Writes {
+    latest: u64,
+    latest_at: u64,
+    /// The latest write that a `WAIT` has confirmed, with all before it.
+    confirmed: u64,
+    loss: Option<Loss>,
+}
+
+/// Returns the connections that have answered writes.
+pub(super) fn writers(connections: &Connections) -> impl Iterator<Item = &Connection> {
+    connections.iter().filter(|other| other.socket.writes.latest() > 0)
+}
+
+pub(super) fn is_same_server(one: &Connection, other: &Connection) -> bool {
+    let is_usable = |connection: &Connection| connection.state == State::Ready;
+    is_usable(one)
+        && is_usable(other)
+        && one.address == other.address
+        && !one.socket.server_id.differs(&other.socket.server_id)
+}
+
+/// Returns another connection to the same process.
+pub(super) fn sibling(connections: &Connections, index: usize) -> Option<usize> {
+    let connection = &connections[index];
+    connections.find(|other| {
+        (other.is_shared() || other.is_pooled())
+            && other.socket.link != connection.socket.link
+            && is_same_server(connection, other)
+    })
+}
+
+impl Writes {
+    pub(super) fn latest(&self) -> u64 {
+        self.latest
+    }
+
+    #[inline]
+    pub(super) fn record(&mut self, socket: &mut SocketWrites, request: u64, now: u64) {
+        (self.latest, self.latest_at) = (self.latest + 1, now);
+        (socket.own, socket.last_request) = (self.latest, request);
+    }
+
+    pub(super) fn confirm(&mut self, latest: u64) {
+        self.confirmed = self.confirmed.max(latest);
+    }
+
+    /// Queues a barrier if other sockets have written to a connection's server, or if `is_forced`. Returns the latest of
+    /// their writes, or 0 if that is confirmed and this socket has written since.
+    pub(super) fn cover(&self, cx: &mut Context<'_>, index: usize, is_forced: bool) -> u64 {
+        let Connection { socket, address, .. } = &cx.connections[index];
+        let others = writers(cx.connections)
+            .filter(|other| cx.connections.leads_to(other, address) && other.socket.link != socket.link);
+        let foreign = others
+            .map(|other| other.socket.writes.latest())
+            .fold(socket.writes.inherited, u64::max);
+        let required = if foreign > self.confirmed.min(socket.writes.own) {
+            foreign
+        } else {
+            0
+        };
+        // A refusal would fill the server's ACL log.
+        let is_forbidden = socket
+            .writes
+            .refusal
+            .as_ref()
+            .is_some_and(|error| error.starts_with("NOPERM"));
+        if (is_forced || foreign > socket.writes.covered) && !is_forbidden {
+            let mut known = cx.connections.iter().filter(|other| {
+                other.is_established() && !other.purpose.is_sentinel() && cx.connections.leads_to(other, address)
+            });
+            let argv: [&[u8]; 3] = match known
+                .next()
+                .is_some_and(|other| other.socket.handshake.has_global_offset)
+            {
+                true => [b"WAIT", b"0", b"0"],
+                false => [b"FUNCTION", b"RESTORE", NO_FUNCTIONS],
+            };
+            cx.push(
+                index,
+                PendingRequest::internal(RequestKind::Barrier(self.latest)),
+                &argv,
+            );
+        }
+        required
+    }
+
+    /// Call this before a socket is discarded. Returns whether the next one may lead to a server without the writes.
+    pub(super) fn is_lost_with(connections: &mut Connections, index: usize) -> bool {
+        let Connection { socket, purpose, .. } = &connections[index];
+        let (latest, has_failed) = (socket.writes.latest(), socket.is_closed || socket.has_failed);
+        if latest == 0 || matches!(purpose, Purpose::Shared | Purpose::Node { is_dedicated: false }) {
+            return matches!(purpose, Purpose::Shared | Purpose::Node { is_dedicated: false });
+        }
+        let Some(other) = sibling(connections, index).filter(|_| !has_failed) else {
+            return true;
+        };
+        let writes = &mut connections[other].socket.writes;
+        writes.inherited = writes.inherited.max(latest);
+        false
+    }
+
+    /// Gives up the writes to a server. Returns whether any of them was unconfirmed.
+    pub(super) fn lose(&mut self, connections: &mut Connections, server: &Address, error: &Error) -> bool {
+        let mut latest = 0;
+        for index in connections.indexes(|other| connections.leads_to(other, server)) {
+            let writes = &mut connections[index].socket.writes;
+            latest = latest.max(writes.latest());
+            (writes.own, writes.inherited) = (0, 0);
+        }
+        self.lose_up_to(latest, error.clone())
+    }
+
+    pub(super) fn lose_up_to(&mut self, latest: u64, error: Error) -> bool {
+        if latest > self.confirmed {
+            let until = self.latest_at.saturating_add(CALLERS_MS);
+            self.loss = Some(Loss {
+                error,
+                until,
+                reported_at: None,
+            });
+        } else if latest > 0 {
+            self.loss.get_or_insert(Loss {
+                error,
+                until: 0,
+                reported_at: Some(latest),
+            });
+        }
+        latest > self.confirmed
+    }
+
+    /// Fails if the caller of a `WAIT` at this time may have made a lost write.
+    pub(super) fn check(&mut self, called_at: u64) -> Result<(), Error> {
+        self.loss
+            .take_if(|loss| called_at >= loss.until && loss.reported_at.is_some_and(|at| at < self.latest));
+        self.loss.as_mut().map_or(Ok(()), |loss| {
+            loss.reported_at.get_or_insert(self.latest);
+            Err(loss.error.clone())
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::client::context::fixture::Fixture;
+
+    #[test]
+    fn a_loss_fails_waits_until_it_is_reported_and_old_and_a_write_has_followed() {
+        let (mut writes, mut socket) = (Writes::default(), SocketWrites::default());
+        writes.record(&mut socket, 1, 0);
+        writes.lose_up_to(1, Error::NoServers);
+        writes.record(&mut socket, 2, 0);
+        assert!(writes.check(CALLERS_MS).is_err() && writes.check(CALLERS_MS).is_err());
+        writes.record(&mut socket, 3, 0);
+        assert!(writes.check(CALLERS_MS - 1).is_err() && writes.check(CALLERS_MS).is_ok());
+    }
+
+    #[test]
+    fn the_writes_of_an_idle_socket_need_a_barrier_after_its_close() {
+        let (mut fixture, mut writes) = (Fixture::new("redis://a"), Writes::default());
+        let idle = fixture.open(Purpose::Dedicated);
+        writes.record(&mut fixture.connections[idle].socket.writes, 1, 0);
+        assert!(!Writes::is_lost_with(&mut fixture.connections, idle));
+        fixture.connections.release(idle);
+        assert_eq!(writes.cover(&mut fixture.cx(), 0, false), 1);
+        assert!(fixture.send(0).starts_with("FUNCTION RESTORE"));
+    }
+}
