@@ -35,6 +35,7 @@ pub(crate) enum Tool {
     /// The baseline for the benchmarks of the C client.
     Hiredis,
     Redis,
+    Twemproxy,
     /// The conda-forge client, which installs recent versions of Redis and Valkey.
     Micromamba,
     /// etcd with its command line client.
@@ -118,6 +119,7 @@ impl Tool {
             Self::OpenSsl => Source::Apt("libssl-dev"),
             Self::Hiredis => Source::Apt("libhiredis-dev"),
             Self::Redis => Source::Apt("redis-server"),
+            Self::Twemproxy => Source::Apt("nutcracker"),
             Self::Micromamba => Source::Manual("install micromamba"),
             Self::Etcd => Source::Apt("etcd-server etcd-client"),
             Self::Debian => Source::Manual("these tests run only on Debian 12 or later"),
@@ -149,6 +151,7 @@ impl Tool {
             Self::OpenSsl => runs("pkg-config", &["--exists", "openssl"]),
             Self::Hiredis => runs("pkg-config", &["--exists", "hiredis"]),
             Self::Redis => runs("redis-server", &["--version"]),
+            Self::Twemproxy => runs("nutcracker", &["--version"]) || Path::new("/usr/sbin/nutcracker").is_file(),
             Self::Micromamba => runs("micromamba", &["--version"]),
             Self::Etcd => runs("etcd", &["--version"]) && runs("etcdctl", &["version"]),
             Self::Debian => runs("grep", &["-qx", "ID=debian", "/etc/os-release"]),

@@ -46,6 +46,7 @@ flags="-std=c99 -Wall -Wextra -pedantic -Werror -g $(pkg-config --cflags quorate
     # The drivers as programs.
     arguments="redis://127.0.0.1:$QUORATE_REDIS_PORT ECHO hello"
     run live-c-poll ../../../examples/client/poll ${CC:-cc} $flags $sanitize
+    run live-c-poll-idle idle ${CC:-cc} $flags
     if pkg-config --exists openssl; then
         under=$here/tls.sh libraries="$libraries $(pkg-config --libs openssl)" run live-c-tls ../../../examples/client/poll ${CC:-cc} $flags -DWITH_TLS $sanitize
     else
@@ -54,6 +55,7 @@ flags="-std=c99 -Wall -Wextra -pedantic -Werror -g $(pkg-config --cflags quorate
     if pkg-config --exists libuv; then
         libraries="$libraries $(pkg-config --libs libuv)"
         run live-c-uv ../../../examples/client/uv ${CC:-cc} $flags -D_GNU_SOURCE $sanitize
+        run live-c-uv-idle idle ${CC:-cc} $flags -D_GNU_SOURCE -DWITH_LIBUV
     else
         echo "SKIP live-c-uv needs libuv"
     fi

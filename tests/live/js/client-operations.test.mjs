@@ -2,9 +2,10 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import diagnostics from "node:diagnostics_channel";
-import { getEventListeners } from "node:events";
+import { getEventListeners, once } from "node:events";
 import net from "node:net";
 import { join } from "node:path";
+import process from "node:process";
 import { after, before, describe, test } from "node:test";
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { Client } from "quorate/client";
@@ -29,7 +30,30 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
   const setUser = (name, password) => server.call("ACL", "SETUSER", name, "reset", "on", `>${password}`, "~*", "&*", "+@all");
   const callsOf = async (command) => Number(new RegExp(`cmdstat_${command}:calls=(\\d+)`).exec(await server.call("INFO", "commandstats"))?.[1] ?? 0);
 
+  test("a write after a long computation avoids a connection that was closed meanwhile", async (t) => {
+    const redis = open(t, server.url);
+    execFileSync("redis-cli", ["-s", socketPath, "CLIENT", "KILL", "ID", String(await redis.call("CLIENT", "ID"))]);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 400);
+    assert.equal(await redis.incr("after the computation"), 1);
+  });
+
   describe("events", () => {
+    test("a burst is kept, and a loss is bounded and reported", async (t) => {
+      const redis = open(t, server.url);
+      const [events, messages, warning] = [eventsOf(redis, { level: "warning" }), await redis.subscribe("burst"), once(process, "warning")];
+      const publish = async (count, size) => {
+        await server.call("EVAL", `for i = 1, ${count} do redis.call('PUBLISH', 'burst', string.rep('x', ${size})) end`, 0);
+        // The confirmation follows the messages.
+        await messages.subscribe("other");
+      };
+      await publish(30_000, 1);
+      assert.equal(messages.missed, 0);
+      for (let round = 0; round < 13; round += 1) await publish(10, 2 ** 20);
+      assert.equal(messages.missed, 30_002);
+      assert.match((await warning)[0].message, /too far behind/);
+      await until("all are reported", () => events.reduce((sum, { count }) => sum + count, 0) === 30_002);
+    });
+
     test("a listener gets those of its level until it is removed", async (t) => {
       const redis = open(t, server.url);
       const [all, warnings] = [[], eventsOf(redis, { level: "warning" })];

@@ -59,7 +59,7 @@ describe("OpenTelemetry", { skip, timeout: 120_000 }, () => {
     const redis = open(t, `${server.url}/3`, { telemetry: sdk.telemetry });
     const parent = await sdk.telemetry.tracer.startActiveSpan("request", (span) => redis.call("blpop", "empty", 0.05).then(() => span));
     const [span] = sdk.spans();
-    const attributes = { ...common, [names.ATTR_DB_OPERATION_NAME]: "BLPOP" };
+    const attributes = { ...common, [names.ATTR_DB_OPERATION_NAME]: "BLPOP", [names.ATTR_NETWORK_PEER_ADDRESS]: "127.0.0.1", [names.ATTR_NETWORK_PEER_PORT]: server.port };
     assert.deepEqual([span.name, span.kind, span.status.code, span.attributes], ["BLPOP", SpanKind.CLIENT, SpanStatusCode.UNSET, attributes]);
     assert.equal(span.parentSpanContext.spanId, parent.spanContext().spanId);
     const { descriptor, dataPoints } = (await sdk.metrics())[names.METRIC_DB_CLIENT_OPERATION_DURATION];

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import contextlib
+
 import pytest
 from drivers import KINDS, connector, every_connector, failing_on_hang, private_server
 
@@ -22,3 +24,15 @@ def connect_fixture(request):
 def connectors_fixture():
     with failing_on_hang(), every_connector() as connectors:
         yield connectors
+
+
+@pytest.fixture(name="start")
+def start_fixture():
+    with contextlib.ExitStack() as stack:
+
+        def start(kind, *arguments, **options):
+            process = kind(*arguments, **options)
+            stack.callback(process.kill)
+            return process
+
+        yield start

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import re
 import signal
 
 import pytest
 from clusters import cluster
-from driver_fixtures import connect_fixture, connectors_fixture  # noqa: F401
+from driver_fixtures import connect_fixture, connectors_fixture, start_fixture  # noqa: F401
 from drivers import in_thread, info
 from quorate.client import ClientError
 from quorate.cluster import key_slot
@@ -18,18 +17,6 @@ from sentinels import NAME, Sentinel, Server, eventually, free_port
 
 def name(process):
     return f"127.0.0.1:{process.port}"
-
-
-@pytest.fixture
-def start():
-    with contextlib.ExitStack() as stack:
-
-        def start(kind, *arguments, **options):
-            process = kind(*arguments, **options)
-            stack.callback(process.kill)
-            return process
-
-        yield start
 
 
 @pytest.fixture(scope="module")

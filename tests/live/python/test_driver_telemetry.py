@@ -9,7 +9,7 @@ import subprocess
 import sys
 
 import pytest
-from driver_fixtures import connect_fixture, server_fixture  # noqa: F401
+from driver_fixtures import connect_fixture, server_fixture, start_fixture  # noqa: F401
 from drivers import unwrapped
 from opentelemetry.sdk.metrics import MeterProvider
 from opentelemetry.sdk.metrics.export import InMemoryMetricReader
@@ -18,13 +18,14 @@ from opentelemetry.sdk.trace.export import SimpleSpanProcessor
 from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
 from opentelemetry.semconv.attributes import db_attributes as db
 from opentelemetry.semconv.attributes.error_attributes import ERROR_TYPE
+from opentelemetry.semconv.attributes.network_attributes import NETWORK_PEER_ADDRESS, NETWORK_PEER_PORT
 from opentelemetry.semconv.attributes.server_attributes import SERVER_ADDRESS, SERVER_PORT
 from opentelemetry.semconv.metrics.db_metrics import DB_CLIENT_OPERATION_DURATION
 from opentelemetry.trace import SpanKind, StatusCode
 from quorate import aio, blocking, telemetry
 from quorate.client import ClientError, Stats
 from quorate.resp import ReplyError
-from sentinels import free_port
+from sentinels import NAME, Sentinel, free_port
 
 
 class Sdk:
@@ -70,9 +71,10 @@ def test_spans(connect, server, sdk):
         ("EVALSHA", {db.DB_STORED_PROCEDURE_NAME: script.sha}),
         ("WATCH", {}),
         ("DBSIZE", {}),
-        ("PING", {SERVER_ADDRESS: "localhost"}),
+        ("PING", {SERVER_ADDRESS: "localhost", NETWORK_PEER_ADDRESS: "localhost"}),
     ]
     common = {db.DB_SYSTEM_NAME: "redis", db.DB_NAMESPACE: "3", SERVER_ADDRESS: "127.0.0.1", SERVER_PORT: server.port}
+    common |= {NETWORK_PEER_ADDRESS: "127.0.0.1", NETWORK_PEER_PORT: server.port}
     assert [(span.name, dict(span.attributes)) for span in sdk.spans()] == [
         (name, common | {db.DB_OPERATION_NAME: name} | more) for name, more in expected
     ]
@@ -168,3 +170,19 @@ def test_a_batch_with_an_error_reply_is_an_error(connect, server, sdk):
     assert [(span.status.status_code, span.attributes[ERROR_TYPE]) for span in sdk.spans()] == [
         (StatusCode.ERROR, "WRONGTYPE")
     ] * 2
+
+
+def test_spans_name_the_master_and_not_its_sentinel(connect, server, start, sdk, tmp_path):
+    sentinel = start(Sentinel, tmp_path, free_port(), server.port)
+    redis = sdk.instrument(connect(f"redis-sentinel://127.0.0.1:{sentinel.port}?master={NAME}"))
+    redis.set("k", "v")
+    redis.call("WAIT", 0, 0)
+    assert [span.attributes[key] for span in sdk.spans() for key in (SERVER_PORT, NETWORK_PEER_PORT)] == [server.port] * 4
+
+
+@pytest.mark.filterwarnings("ignore:unclosed:ResourceWarning")
+def test_clients_that_are_dropped_between_collections_are_counted(server, sdk):
+    sdk.instrument(blocking.connect(server.url)).call("PING")
+    asyncio.run(sdk.instrument(aio.connect(server.url)).call("PING"))
+    gc.collect()
+    assert [point.value for point in sdk.metrics()["quorate.client.replies"].data.data_points] == [2]

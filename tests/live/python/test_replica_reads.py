@@ -56,6 +56,26 @@ def test_cluster_reads_follow_the_replicas_link(tmp_path):
             await_reads(client, replica)
 
 
+def test_reads_return_to_restarted_replicas(tmp_path):
+    with cluster(tmp_path, 2_000) as group, contextlib.ExitStack() as stack:
+        stack.callback((master := Server(tmp_path, free_port())).kill)
+        stack.callback((replica := Server(tmp_path, free_port(), master.port)).kill)
+        eventually("the replica is online", lambda: master.call("ROLE")[2])
+        stack.callback((sentinel := Sentinel(tmp_path, free_port(), master.port, down_after=60_000)).kill)
+        eventually("the sentinel knows it", lambda: any(one["runid"] for one in sentinel.replicas().values()))
+        urls = [f"redis-sentinel://127.0.0.1:{sentinel.port}?master={NAME}&", f"redis-cluster://{group.owner(0).address}?"]
+        replicas = [replica, group.replica(3_300)]
+        for one in replicas:
+            one.kill()
+        eventually("the map lacks it", lambda: len(group.owner(0).tell("CLUSTER", "SLOTS")[0]) == 3)
+        clients = [stack.enter_context(blocking.connect(f"{url}reads=replica")) for url in urls]
+        for client, one in zip(clients, replicas, strict=True):
+            assert (client.incr("b"), client.get("b")) == (1, "1")
+            one.start()
+        for client, one in zip(clients, replicas, strict=True):
+            await_reads(client, one)
+
+
 def test_a_replica_that_announces_a_version_gets_a_snapshot_with_a_field_ttl(tmp_path):
     def now():
         return time.time_ns() // 1_000_000

@@ -484,7 +484,7 @@ fn python() -> Vec<Step> {
         step("python live", Count::Pytest)
             .after(&[NODE_PACKAGE, C_LIBRARY])
             .live()
-            .uses(&[Tool::Etcd])
+            .uses(&[Tool::Etcd, Tool::Twemproxy])
             .run(Purpose::Trial.with_dist_env(pytest(&format!("-n {workers} --dist loadgroup tests/live/python")))),
         step("stubtest", Count::One).run(cmd(format!("{python} -m mypy.stubtest quorate"))),
         step("mypy --strict", Count::One).run(cmd(format!(

@@ -317,3 +317,43 @@ fn a_frozen_primary_is_left_long_before_its_silence_counts_as_a_failure() {
         Ok(())
     });
 }
+
+#[test]
+fn a_write_after_a_blocked_runtime_avoids_a_closed_connection() {
+    if port("a_write_after_a_blocked_runtime_avoids_a_closed_connection").is_none() {
+        return;
+    }
+    let server = Process::server(&[]);
+    run(async {
+        let redis = connect(&url(&server, ""))?;
+        redis.call(&["PING"]).await?;
+        server.ask("CLIENT KILL TYPE normal");
+        std::thread::sleep(std::time::Duration::from_millis(200));
+        assert_eq!(redis.call(&["INCR", "n"]).await?, Value::Integer(1));
+        Ok(())
+    });
+}
+
+#[test]
+fn the_default_limit_counts_unread_bytes_and_reports_a_loss() {
+    if port("the_default_limit_counts_unread_bytes_and_reports_a_loss").is_none() {
+        return;
+    }
+    let (server, named) = (Process::server(&[]), quorate::client::Channels::Named);
+    run(async {
+        let (redis, large) = (connect(&url(&server, ""))?, "x".repeat(8 << 20));
+        let mut messages = redis
+            .subscribe(named, "news", quorate_tokio::Messages::DEFAULT_LIMIT)
+            .await?;
+        let mut events = redis.events(100);
+        for round in 0..20 {
+            redis.call(&["PUBLISH", "news", &large]).await?;
+            // The confirmation follows the message.
+            messages.subscribe(named, "other").await?;
+            assert!(round >= 3 || messages.try_next().is_some());
+        }
+        let loss = std::iter::from_fn(|| events.try_recv().ok()).find(|event| event.kind == EventKind::MessagesDropped);
+        assert_eq!((messages.missed(), loss.and_then(|event| event.count)), (1, Some(1)));
+        Ok(())
+    });
+}

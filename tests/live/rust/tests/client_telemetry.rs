@@ -82,12 +82,14 @@ fn calls_get_spans_and_metrics_without_values_or_passwords() {
     let common = [
         KeyValue::new("db.system.name", "redis"),
         KeyValue::new("db.namespace", "2"),
+        KeyValue::new("db.operation.name", "SET"),
         KeyValue::new("server.address", "127.0.0.1"),
         KeyValue::new("server.port", i64::from(server.port)),
-        KeyValue::new("db.operation.name", "SET"),
+        KeyValue::new("network.peer.address", "127.0.0.1"),
+        KeyValue::new("network.peer.port", i64::from(server.port)),
     ];
     assert_eq!(spans[0].attributes, common);
-    assert_eq!(spans[6].attributes[2], KeyValue::new("server.address", "localhost"));
+    assert_eq!(spans[6].attributes[3], KeyValue::new("server.address", "localhost"));
     for (span, line) in spans.iter().zip(lines) {
         assert_eq!(span.span_kind, SpanKind::Client);
         assert_eq!(span.status == Status::Unset, !line.contains("error.type"), "{line}");
