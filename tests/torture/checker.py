@@ -1,4 +1,4 @@
-"""Holds a history against the ten guarantees of docs/client.md. Every rule is a pure function of the history.
+"""Holds a history against the guarantees of docs/client.md. Every rule is a pure function of the history.
 
 Two things that are no fault of a client must not look like one:
 
@@ -9,6 +9,7 @@ Two things that are no fault of a client must not look like one:
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator
 from itertools import combinations
@@ -17,7 +18,9 @@ from typing import Any, NamedTuple
 
 from history import (
     CACHE_STALE_MS,
+    HASH_TAGS,
     KEEPALIVE_SECONDS,
+    KEY_EVENTS,
     PASSWORD_PREFIX,
     STATIC_ELEMENTS,
     TAG_PREFIX,
@@ -27,6 +30,7 @@ from history import (
     History,
     Operation,
     is_error,
+    is_rejection,
 )
 
 TIMEOUT, CONNECT_TIMEOUT, SILENCE = (URL_OPTIONS[name] / 1000 for name in ("timeout_ms", "connect_timeout_ms", "silence_ms"))
@@ -37,10 +41,14 @@ ROUNDING = 0.01
 """Clients and servers count whole milliseconds."""
 MAX_IDLE_CONNECTIONS = 2
 MAX_CONNECTIONS = 24
-"""For each server. A worker has six callers at most."""
+"""For each server. A worker has seven callers at most."""
 MIN_SUCCESSES = 10
+PROMPT_WAIT = 2.0
+"""Among several callers, `WAIT` must come so soon after the write."""
+MAX_GAP = 4.0
+"""How many running seconds a subscriber's gap may last, while the servers are healthy."""
 
-WRITES = {"BLPOP", "HSET", "MSET", "PUBLISH", "RPUSH", "SET", "SPUBLISH"}
+WRITES = {"BLPOP", "HSET", "MSET", "PUBLISH", "RPUSH", "SADD", "SET", "SPUBLISH", "XADD"}
 SCANS = {"HSCAN", "SCAN", "SSCAN"}
 SUBSCRIBES = {"PSUBSCRIBE", "SSUBSCRIBE", "SUBSCRIBE"}
 GIVE_UP_CODES = {"no_sentinel_answers", "node_unreachable", "timed_out", "unreachable", "wrong_role"}
@@ -111,7 +119,8 @@ def answers(operation: Operation) -> list[tuple[Argv, Any]]:
 
 def waits(operation: Operation) -> float:
     """Returns the seconds that its commands ask to block."""
-    return sum(float(argv[-1]) or inf for argv in operation.commands if argv[0] == "BLPOP")
+    milliseconds = sum(int(argv[2]) for argv in operation.commands if argv[0] in ("WAIT", "XREAD"))
+    return milliseconds / 1000 + sum(float(argv[-1]) or inf for argv in operation.commands if argv[0] == "BLPOP")
 
 
 def is_write_call(operation: Operation) -> bool:
@@ -159,9 +168,16 @@ def _is_genuine(index: Index, operation: Operation, argv: Argv, reply: Any) -> b
     if argv[0] == "MGET":
         pairs = zip(argv[1:], reply, strict=True) if isinstance(reply, list) and len(reply) == len(argv) - 1 else None
         return pairs is not None and all(value is None or _was_set(index, key, value) for key, value in pairs)
+    # Each driver writes a map in its own way.
+    if argv[0] == "XREAD":
+        return any(_words(one.reply) == _words(reply) for one in index.of(operation, argv))
     if argv[0] in SCANS:
         return isinstance(reply, list) and len(reply) == 2 and isinstance(reply[1], list) and _is_static(reply[1])
     return any(one.reply == reply and one.replied <= operation.end for one in index.of(operation, argv))
+
+
+def _words(reply: Any) -> list[str]:
+    return re.findall(r"\w+", str(reply))
 
 
 def _was_set(index: Index, key: str, value: Any) -> bool:
@@ -189,7 +205,15 @@ def writes_run_at_most_once(history: History, index: Index) -> Findings:
 def _denies_running(operation: Operation, tag: str) -> bool:
     if operation.failure:
         return not operation.failure.may_be_done
-    return operation.has_reply and not any(tag in argv and not is_error(reply) for argv, reply in answers(operation))
+    return operation.has_reply and not any(tag in argv and not is_rejection(reply) for argv, reply in answers(operation))
+
+
+def reads_from_a_streams_end_start_once(history: History, index: Index) -> Findings:
+    """A second start would skip the entries that were added in between."""
+    for operation in (one for one in history.operations if one.commands[0][0] == "XREAD"):
+        for exchange in index.of(operation, operation.commands[0])[:-1]:
+            if exchange.outcome != "rejected" or "UNBLOCKED" in str(exchange.reply):
+                yield operation.worker, f"was repeated after {exchange}: {operation}"
 
 
 # Guarantee 3.
@@ -252,7 +276,7 @@ def calls_do_not_end_early(history: History, index: Index) -> Findings:
 
     A command for a chosen node always ends with the first failed attempt.
     """
-    demoted = {one.connection for one in history.exchanges if is_error(one.reply) and "READONLY" in one.reply["error"]}
+    demoted = {one.connection for one in history.exchanges if is_rejection(one.reply) and "READONLY" in one.reply["error"]}
     connected_at: dict[str, float] = {}
     for operation in history.operations:
         if operation.has_reply and operation.kind in ("call", "subscribe"):
@@ -364,7 +388,9 @@ def subscriptions_report_gaps(history: History, index: Index) -> Findings:
         if deliveries[item] > len(places[item]):
             yield message.worker, f"delivered more often than it was received: {message}"
             continue
-        if stream in expected and not expected[stream] & places[item]:
+        # In a cluster, keyspace events come over several connections at once.
+        is_merged = message.subscription == KEY_EVENTS and history.topology == "cluster"
+        if stream in expected and not is_merged and not expected[stream] & places[item]:
             gaps[stream] += 1
             if message.gaps < gaps[stream]:
                 yield message.worker, f"gap {gaps[stream]} was not reported: {message}"
@@ -376,6 +402,36 @@ def subscriptions_resume(history: History, index: Index) -> Findings:
     wanted = {(one.worker, one.commands[0][1]) for one in history.operations if one.kind == "subscribe"}
     for worker, subscription in sorted(wanted - resumed):
         yield worker, f"{subscription} got no message after the last fault"
+
+
+def bursts_are_delivered_whole(history: History, index: Index) -> Findings:
+    delivered = Counter(one.worker for one in history.messages if str(one.payload).startswith("burst"))
+    for connection in (one for one in history.connections if one.closed == inf):
+        sent = sum(payload.startswith("burst") for _, payload in connection.messages)
+        if delivered[connection.worker] < sent:
+            yield connection.worker, f"got {delivered[connection.worker]} of a burst of {sent} messages"
+
+
+def unheard_hash_tags(history: History, worker: str) -> set[str]:
+    """Returns the hash tags of which a worker has heard no keyspace event since the last fault."""
+    heard = (one for one in history.messages if one.subscription == KEY_EVENTS and one.worker == worker)
+    return set(HASH_TAGS) - {one.payload[-3:] for one in heard if one.payload and one.time > history.healed}
+
+
+def keyspace_events_come_from_every_primary(history: History, index: Index) -> Findings:
+    events = [one for one in history.exchanges if one.argv[0] == "SADD" and one.outcome == "ran"]
+    faults = [fault for fault in history.faults if fault.worker is None]
+    for worker in {one.worker for one in history.operations if one.commands == [["SUBSCRIBE", KEY_EVENTS]]}:
+        if unheard := unheard_hash_tags(history, worker):
+            yield worker, f"heard no event for {sorted(unheard)} after the last fault"
+        heard = [one for one in history.messages if one.subscription == KEY_EVENTS and one.worker == worker and one.payload]
+        payloads = {one.payload for one in heard}
+        for event in (one for one in events if one.argv[1] not in payloads):
+            before = [one for one in heard if history.running_seconds(worker, one.time, event.sent) > MAX_GAP][-1:]
+            after = [one for one in heard if history.running_seconds(worker, event.replied, one.time) > MAX_GAP][:1]
+            is_silent = before and after and before[0].gaps == after[0].gaps
+            if is_silent and not any(fault.start < event.replied and before[0].time < fault.end for fault in faults):
+                yield worker, f"missed the event of {event} without a gap"
 
 
 # Guarantee 7.
@@ -456,7 +512,7 @@ def surplus_connections(history: History) -> Findings:
     for (worker, name), count in Counter((one.worker, name) for one in remaining for name in one.subscriptions).items():
         if name.startswith(TAG_PREFIX):
             yield worker, f"the subscription {name} outlives its end"
-        elif count > 1:
+        elif count > 1 + len(HASH_TAGS) * (name == KEY_EVENTS and history.topology == "cluster"):
             yield worker, f"{count} connections for {name} stay open"
 
 
@@ -472,11 +528,45 @@ def connections_are_bounded(history: History, index: Index) -> Findings:
             yield connection.worker, f"more than {MAX_CONNECTIONS} connections to {connection.server} at {time}"
 
 
+# Guarantee 11.
+
+
+def confirmed_count(operation: Operation) -> int:
+    """Returns the number of replicas that an operation's `WAIT` has reported."""
+    return sum(reply for argv, reply in answers(operation) if argv[0] == "WAIT" and isinstance(reply, int))
+
+
+def confirmed_writes_are_on_replicas(history: History, index: Index) -> Findings:
+    operations = {operation.id: operation for operation in history.operations}
+    for operation in filter(confirmed_count, history.operations):
+        writer = operations.get(operation.follows, operation)
+        runs = [one for argv in writer.commands for tag in tags(argv) for one in index.by_tag[tag] if one.outcome == "ran"]
+        for write in runs if writer is operation or operation.end - writer.start < PROMPT_WAIT else ():
+            faults = [fault for fault in history.faults if fault.server == index.server(write)]
+            if any(one.kind == "replicas stopped" and one.start < write.sent and operation.end < one.end for one in faults):
+                yield operation.worker, f"confirmed {write}, which no replica can have: {operation}"
+            restart = min([inf, *(one.end for one in faults if one.kind == "kill" and write.replied < one.start)])
+            proofs = (one for one in index.of(operation, operation.commands[-1]) if one.replied <= min(operation.end, restart))
+            if not any(_covers(index, one, write) and one.reply >= confirmed_count(operation) for one in proofs):
+                yield operation.worker, f"no server has counted so many replicas with {write}: {operation}"
+
+
+def _covers(index: Index, wait: Exchange, write: Exchange) -> bool:
+    """A server's `WAIT` covers its connection's writes, and through a later one of them all the earlier ones."""
+    if wait.outcome != "ran" or wait.sent < write.sent or index.server(wait) != index.server(write):
+        return False
+    barriers = (one for key in [("FUNCTION", "RESTORE"), ("WAIT", "0")] for one in index.by_key[key] if one.outcome == "ran")
+    return wait.connection == write.connection or any(
+        one.connection == wait.connection and write.replied <= one.sent <= wait.sent for one in barriers
+    )
+
+
 RULES: list[tuple[int, Callable[[History, Index], Findings]]] = [
     (0, round_did_enough),
     (1, replies_are_the_servers),
     (1, chosen_nodes_get_their_commands),
     (2, writes_run_at_most_once),
+    (2, reads_from_a_streams_end_start_once),
     (3, pipelines_keep_their_order),
     (4, calls_end_by_their_deadlines),
     (4, calls_without_deadlines_end_in_outages),
@@ -487,9 +577,12 @@ RULES: list[tuple[int, Callable[[History, Index], Findings]]] = [
     (5, cached_replies_are_fresh),
     (6, subscriptions_report_gaps),
     (6, subscriptions_resume),
+    (6, bursts_are_delivered_whole),
+    (6, keyspace_events_come_from_every_primary),
     (7, scans_are_complete),
     (8, connections_log_in_as_given),
     (8, errors_hide_passwords),
     (9, errors_name_their_causes),
     (10, connections_are_bounded),
+    (11, confirmed_writes_are_on_replicas),
 ]

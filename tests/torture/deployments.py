@@ -118,6 +118,10 @@ class Single:
     def primary(self, hash_tag: str) -> Node:
         return self.nodes[0]
 
+    def replicas(self, primary: Node) -> list[Node]:
+        others = [node for node in self.servers() if node is not primary]
+        return [node for node in others if node.replication().get("master_port") == str(primary.port)]
+
     def at(self, number: int | str) -> Node:
         return next(node for node in self.nodes if node.port == int(number))
 
@@ -130,6 +134,7 @@ class Single:
             f"aclfile {self.folder / 'users.acl'}",
             "enable-debug-command local",
             "repl-diskless-sync-delay 0",
+            "notify-keyspace-events Es",
             # A hash table, whose cursors are valid in one process only.
             "hash-max-listpack-entries 16",
         ]
@@ -209,8 +214,7 @@ class Cluster(Single):
     scheme = "redis-cluster"
 
     def fail_over(self, primary: Node) -> None:
-        others = [node for node in self.nodes if node is not primary]
-        [replica] = [node for node in others if node.replication().get("master_port") == str(primary.port)]
+        [replica] = self.replicas(primary)
         replica.tell("CLUSTER", "FAILOVER", "TAKEOVER")
 
     def primary(self, hash_tag: str) -> Node:

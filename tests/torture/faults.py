@@ -56,7 +56,11 @@ class ServerFaults:
     async def run(self, seconds: float) -> None:
         """Injects faults for about `seconds`. Every kind comes once, in random order, before any comes again."""
         kinds = [self.kill, self.stop, self.rotate_password, self.expire_password]
-        kinds += [self.demote] if self.deployment.name == "single" else [self.fail_over, self.kill_other]
+        kinds += (
+            [self.demote]
+            if self.deployment.name == "single"
+            else [self.fail_over, self.kill_other, self.restart_replica, self.stop_replicas]
+        )
         if isinstance(self.deployment, Cluster):
             kinds += [self.move_slot] * 2
         deadline = monotonic() + seconds
@@ -76,6 +80,23 @@ class ServerFaults:
     async def kill_other(self) -> None:
         """Kills any node: mostly a replica or a sentinel."""
         await self._kill(self.random.choice(self.deployment.nodes), fails_over=False)
+
+    async def restart_replica(self) -> None:
+        for replica in (await to_thread(self.deployment.replicas, await self._primary()))[:1]:
+            await self._kill(replica, fails_over=False)
+
+    async def stop_replicas(self) -> None:
+        """No replica gets the primary's writes meanwhile."""
+        primary = await self._primary()
+        is_cluster = isinstance(self.deployment, Cluster)
+        others = [node for node in self.deployment.servers() if node is not primary]
+        replicas = await to_thread(self.deployment.replicas, primary) if is_cluster else others
+        for replica in replicas:
+            replica.send_signal(signal.SIGSTOP)
+        with self._record("replicas stopped", server=primary.port):
+            await sleep(self.random.uniform(0.5, 2.5))
+        for replica in replicas:
+            replica.send_signal(signal.SIGCONT)
 
     async def stop(self) -> None:
         node = await self._primary()

@@ -29,8 +29,22 @@ HASH_TAGS = ("{a}", "{b}", "{c}")
 """The workload's keys have these. A new cluster has one on each shard."""
 STATIC_ELEMENTS = frozenset(f"static:{number}{HASH_TAGS[number % 3] if number < 30 else ''}" for number in range(120))
 """The keys, fields and members that every scan must find. Some are in the slots that move."""
+SCRIPT_ERROR = "by the script"
+"""Ends the error of a script that has written."""
+KEY_EVENTS = "__keyevent@0__:sadd"
+BURST_SIZE = 15_000
+"""A burst's payloads are `burst1` and so on. Subscribers pause at the first."""
 
 Argv = list[str]
+
+
+def without_script(argv: Argv) -> Argv:
+    """The scripts run one command, so the rules for that command apply."""
+    return [argv[4], argv[3], *argv[5:]] if argv[0] in ("EVAL", "EVALSHA") else argv
+
+
+def is_rejection(reply: Any) -> bool:
+    return is_error(reply) and not reply["error"].endswith(SCRIPT_ERROR)
 
 
 def is_error(reply: Any) -> bool:
@@ -58,6 +72,8 @@ class Operation:
     """The interrupt of the runtime that hit it."""
     is_abandoned: bool = False
     """Whether the interrupt left the caller without an outcome."""
+    follows: int | None = None
+    """For a `WAIT`, the operation with its caller's last write."""
 
     @property
     def has_reply(self) -> bool:

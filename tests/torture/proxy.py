@@ -1,12 +1,14 @@
 """A proxy between one worker and each server. It records the traffic, and injects the network's faults.
 
 Servers talk to each other directly. Where they name each other to the worker, the proxy puts in its own ports.
+It also terminates TLS.
 """
 
 from __future__ import annotations
 
 import asyncio
 import re
+import ssl
 from collections.abc import Callable
 from math import inf
 from time import monotonic
@@ -17,9 +19,12 @@ from wire import Conversation, Frames, message_of
 
 
 class Proxy:
-    def __init__(self, history: History, worker: str, ports: dict[int, int], sentinels: list[int]) -> None:
+    def __init__(
+        self, history: History, worker: str, ports: dict[int, int], sentinels: list[int], tls: ssl.SSLContext | None
+    ) -> None:
         """`ports` maps the servers' ports to the proxy's. All have five digits, so a swap keeps a reply's length."""
         self.history, self.worker, self.ports, self.sentinels = history, worker, ports, sentinels
+        self.tls = tls
         self.links: list[Link] = []
         self._listeners: dict[int, asyncio.Server] = {}
         self._server_port = re.compile(rb"\b(%b)\b" % b"|".join(b"%d" % port for port in ports))
@@ -28,7 +33,7 @@ class Proxy:
         if server not in self._listeners:
             loop = asyncio.get_running_loop()
             self._listeners[server] = await loop.create_server(
-                lambda: Link(self, server).client, "127.0.0.1", self.ports[server]
+                lambda: Link(self, server).client, "127.0.0.1", self.ports[server], ssl=self.tls
             )
 
     def refuse(self, server: int) -> None:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import pickle
+import ssl
+import subprocess
 from collections.abc import Callable
 from math import inf
 from pathlib import Path
@@ -29,6 +31,7 @@ async def run_round(topology: str, drivers: dict[str, list[str]], seed: int, sec
     """Returns the history of a round with faults for about `seconds`. `drivers` has the command that starts each worker."""
     history, deployment = History(topology), DEPLOYMENTS[topology](folder)
     names = [f"{driver}-{role}" for driver in drivers for role in ("busy", "lone")]
+    tls = _tls_context(folder)
     async with contextlib.AsyncExitStack() as cleanup:
         cleanup.callback(deployment.close)
         # After a cancellation, a thread may still be starting a server.
@@ -38,15 +41,29 @@ async def run_round(topology: str, drivers: dict[str, list[str]], seed: int, sec
         for name in names:
             driver = name.partition("-")[0]
             ports = {node.port: port(f"{name} {node.port}") for node in deployment.nodes}
-            proxy = Proxy(history, name, ports, [node.port for node in deployment.nodes if node.is_sentinel])
+            has_tls = driver != "uv" and name.endswith(("-busy", "-lone")[seed // 2 % 2])
+            proxy = Proxy(
+                history, name, ports, [node.port for node in deployment.nodes if node.is_sentinel], tls if has_tls else None
+            )
             workers.append(Worker(history, driver, proxy))
             cleanup.callback(proxy.close)
             cleanup.push_async_callback(workers[-1].close)
             for server in ports:
                 await proxy.listen(server)
             has_provider = driver in PACKAGED_DRIVERS and name.endswith(("-busy", "-lone")[seed % 2])
-            await workers[-1].start([*drivers[driver], _url(deployment, proxy, seed), *["--provider"] * has_provider])
+            await workers[-1].start(
+                [*drivers[driver], _url(deployment, proxy, seed), *["--provider"] * has_provider], folder / "certificate.pem"
+            )
         return await _torture(history, deployment, workers, seed, seconds)
+
+
+def _tls_context(folder: Path) -> ssl.SSLContext:
+    request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout key.pem -out certificate.pem"
+    names = "-subj /CN=proxy -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE"
+    subprocess.run(f"{request} {names}".split(), check=True, capture_output=True, cwd=folder)
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    context.load_cert_chain(folder / "certificate.pem", folder / "key.pem")
+    return context
 
 
 def _url(deployment: Single, proxy: Proxy, seed: int) -> str:
@@ -61,11 +78,14 @@ def _url(deployment: Single, proxy: Proxy, seed: int) -> str:
         proxy.history.strict_workers.append(proxy.worker)
     hosts = ",".join(f"127.0.0.1:{proxy.ports[node.port]}" for node in deployment.seeds())
     query = "&".join(f"{name}={value}" for name, value in options.items())
-    return f"{deployment.scheme}://{proxy.worker}:{PASSWORD_PREFIX}0@{hosts}?{query}{deployment.options}"
+    scheme = deployment.scheme.replace("redis", "rediss") if proxy.tls else deployment.scheme
+    return f"{scheme}://{proxy.worker}:{PASSWORD_PREFIX}0@{hosts}?{query}{deployment.options}"
 
 
 async def _torture(history: History, deployment: Single, workers: list[Worker], seed: int, seconds: float) -> History:
-    workloads = [Workload(history, busy, lone, seed) for busy, lone in zip(workers[::2], workers[1::2], strict=True)]
+    # Bursts are slow to record, so a short run has them only once.
+    has_burst = seconds > 30 or deployment.name == "single"
+    workloads = [Workload(history, busy, lone, seed, has_burst) for busy, lone in zip(workers[::2], workers[1::2], strict=True)]
     async with asyncio.TaskGroup() as group:
         pings = [group.create_task(worker.keep_pinging()) for worker in workers]
         subscriptions = [group.create_task(workload.subscribe()) for workload in workloads]

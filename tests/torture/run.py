@@ -19,7 +19,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.append(str(HERE.parent / "live" / "python"))
 
-from checker import Violation, check  # noqa: E402
+from checker import Violation, check, confirmed_count  # noqa: E402
 from deployments import DEPLOYMENTS  # noqa: E402
 from history import History  # noqa: E402
 from rounds import run_round  # noqa: E402
@@ -55,6 +55,8 @@ def worker_command(driver: str, arguments: argparse.Namespace, folder: Path) -> 
     libraries = [f"-L{prefix}/lib", f"-Wl,-rpath,{prefix}/lib", "-lquorate"]
     if driver == "uv":
         libraries += shlex.split(subprocess.check_output(["pkg-config", "--cflags", "--libs", "libuv"], text=True))
+    else:
+        libraries += ["-DWITH_TLS", "-lssl", "-lcrypto"]
     source = HERE / "workers" / f"{driver}.c"
     subprocess.run([os.environ.get("CC", "cc"), *flags, f"-I{prefix}/include", source, "-o", program, *libraries], check=True)
     return [str(program)]
@@ -68,6 +70,7 @@ def count(history: History, violations: list[Violation], driver: str) -> Counter
             "operations": len(operations),
             "failed": sum(one.failure is not None for one in operations),
             "messages": sum(one.worker in workers for one in history.messages),
+            "confirmed": sum(confirmed_count(one) > 0 for one in operations),
             "scans": sum(one.worker in workers for one in history.scans),
             "server faults": sum(one.worker is None for one in history.faults),
             "network faults": sum(one.worker in workers for one in history.faults),

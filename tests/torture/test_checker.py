@@ -7,7 +7,20 @@ from typing import Any
 
 import checker
 import pytest
-from history import STATIC_ELEMENTS, TICK_SECONDS, Connection, Exchange, Failure, Fault, History, Message, Operation, Scan
+from history import (
+    HASH_TAGS,
+    KEY_EVENTS,
+    STATIC_ELEMENTS,
+    TICK_SECONDS,
+    Connection,
+    Exchange,
+    Failure,
+    Fault,
+    History,
+    Message,
+    Operation,
+    Scan,
+)
 
 WORKER = "aio-busy"
 WRITE, READ = ["HSET", "key", "value", "#1"], ["HMGET", "key", "value", "#2"]
@@ -394,3 +407,49 @@ def test_a_command_goes_only_to_its_chosen_node():
     assert not story.breaks(checker.chosen_nodes_get_their_commands)
     story.wire(publish, 0, connection=1)
     assert story.breaks(checker.chosen_nodes_get_their_commands)
+
+
+def test_a_confirmation_needs_a_wait_that_covers_the_write_and_a_running_replica():
+    story, wait, rule = Story(), ["WAIT", "1", "200"], checker.confirmed_writes_are_on_replicas
+    story.call(wait, reply=1, follows=story.call(WRITE, reply=1).id)
+    story.wire(WRITE, 1)
+    proof = story.wire(wait, 1, at=1.5)
+    assert not story.breaks(rule)
+    proof.connection, story.connections[1].server = 1, 0
+    assert story.breaks(rule)
+    story.wire(["FUNCTION", "RESTORE"], "OK", at=1.2, connection=1)
+    assert not story.breaks(rule)
+    for fault in Fault("replicas stopped", 0, 3, server=0), Fault("kill", 1.15, 1.16, server=0):
+        story.faults = [fault]
+        assert story.breaks(rule)
+    story.faults, story.connections[1].server = [], 1
+    assert story.breaks(rule)
+
+
+@pytest.mark.parametrize(("reply", "has_started"), [({"error": "MOVED"}, False), ({"error": "UNBLOCKED"}, True), (None, True)])
+def test_a_read_from_a_streams_end_is_repeated_only_if_it_never_blocked(reply, has_started):
+    story, read = Story(), ["XREAD", "BLOCK", "9", "STREAMS", "#1", "$"]
+    story.call(read)
+    story.wire(read, reply)
+    story.wire(read, None, at=1.5)
+    assert story.breaks(checker.reads_from_a_streams_end_start_once) == has_started
+
+
+def test_a_burst_on_an_open_connection_must_arrive():
+    story = Story()
+    story.connections[0].messages.append(("news", "burst1"))
+    assert story.breaks(checker.bursts_are_delivered_whole)
+    story.messages.append(Message(WORKER, "news", 1, "burst1"))
+    assert not story.breaks(checker.bursts_are_delivered_whole)
+
+
+def test_a_missing_keyspace_event_needs_a_gap_and_every_shard_is_heard_in_the_end():
+    story, rule = Story("cluster"), checker.keyspace_events_come_from_every_primary
+    story.call(["SUBSCRIBE", KEY_EVENTS], kind="subscribe")
+    story.healed, story.messages = 0, [Message(WORKER, KEY_EVENTS, 1 + 20 * at, tag) for at, tag in enumerate(HASH_TAGS)]
+    story.wire(["SADD", "#1{a}"], 1, at=10)
+    assert story.breaks(rule)
+    story.messages[1].gaps = 1
+    assert not story.breaks(rule)
+    story.messages.pop()
+    assert story.breaks(rule)

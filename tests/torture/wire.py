@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import deque
 from typing import Any
 
-from history import Connection, Exchange, is_error
+from history import Connection, Exchange, is_error, is_rejection, without_script
 
 MESSAGE_KINDS = ("message", "pmessage", "smessage")
 
@@ -64,11 +64,7 @@ class Conversation:
         self._queued: list[Exchange] | None = None
 
     def sent(self, argv: list[str], now: float) -> None:
-        if argv[0] in ("EVAL", "EVALSHA"):
-            # The workers' scripts run one command, so the rules for that command apply.
-            _, _, _, key, name, *rest = argv
-            argv = [name, key, *rest]
-        exchange, executes = Exchange(self._connection.id, argv, now), []
+        exchange, executes = Exchange(self._connection.id, without_script(argv), now), []
         if argv[0] == "MULTI":
             self._queued = []
         elif argv[0] == "EXEC":
@@ -105,7 +101,7 @@ class Conversation:
 
 
 def _complete(exchange: Exchange, reply: Any, now: float) -> None:
-    exchange.outcome, exchange.reply, exchange.replied = "rejected" if is_error(reply) else "ran", reply, now
+    exchange.outcome, exchange.reply, exchange.replied = "rejected" if is_rejection(reply) else "ran", reply, now
 
 
 def message_of(reply: Any) -> tuple[str, str] | None:

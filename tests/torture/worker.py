@@ -25,10 +25,11 @@ import contextlib
 import json
 import os
 import signal
+from pathlib import Path
 from time import monotonic
 from typing import Any
 
-from history import TICK_SECONDS, Argv, Failure, History, Message, Operation
+from history import TICK_SECONDS, Argv, Failure, History, Message, Operation, without_script
 from proxy import Proxy
 
 PING_LANE, LOGIN_LANE = 15, 14
@@ -45,9 +46,10 @@ class Worker(asyncio.SubprocessProtocol):
         self._exited = asyncio.Event()
         self._is_closing = False
 
-    async def start(self, command: list[str]) -> None:
+    async def start(self, command: list[str], certificate: Path) -> None:
+        env = {**os.environ, "SSL_CERT_FILE": str(certificate), "NODE_EXTRA_CA_CERTS": str(certificate)}
         # Its own process group holds the children that it forks.
-        self._transport, _ = await asyncio.get_running_loop().subprocess_exec(lambda: self, *command, process_group=0)
+        self._transport, _ = await asyncio.get_running_loop().subprocess_exec(lambda: self, *command, process_group=0, env=env)
 
     async def close(self) -> None:
         self._is_closing = True
@@ -59,7 +61,7 @@ class Worker(asyncio.SubprocessProtocol):
 
     async def execute(self, lane: int, kind: str, commands: list[Argv], interrupt_us: int = 0) -> Operation:
         """Runs an operation, and records it."""
-        operation = Operation(len(self.history.operations) + 1, self.name, kind, commands, monotonic())
+        operation = Operation(len(self.history.operations) + 1, self.name, kind, [*map(without_script, commands)], monotonic())
         self.history.operations.append(operation)
         event = await self._request(operation.id, f"{lane} {kind} {interrupt_us} {' ; '.join(map(' '.join, commands))}")
         vars(operation).update(event, end=monotonic())

@@ -12,9 +12,20 @@ from collections.abc import Awaitable, Callable, Coroutine
 from random import Random
 from typing import Any
 
-from checker import MIN_SUCCESSES
+from checker import MIN_SUCCESSES, unheard_hash_tags
 from deployments import FORBIDDEN_COMMAND
-from history import HASH_TAGS, PACKAGED_DRIVERS, TAG_PREFIX, Argv, History, Operation, Scan
+from history import (
+    BURST_SIZE,
+    HASH_TAGS,
+    KEY_EVENTS,
+    PACKAGED_DRIVERS,
+    SCRIPT_ERROR,
+    TAG_PREFIX,
+    Argv,
+    History,
+    Operation,
+    Scan,
+)
 from worker import Worker
 
 PAUSE_SECONDS = 0.025
@@ -76,6 +87,36 @@ class Lane:
 
     async def script(self) -> None:
         await self.run("script" if self.worker.driver in PACKAGED_DRIVERS else "call", ["RPUSH", self.key("log"), self.tag()])
+
+    async def failing_script(self) -> None:
+        error = f"{self.random.choice(['TRYAGAIN', 'LOADING', 'READONLY', 'CLUSTERDOWN'])} {SCRIPT_ERROR}".replace(" ", r"\32")
+        source = f"redis.call(ARGV[1],KEYS[1],ARGV[2])return{{err='{error}'}}"
+        await self.run("call", ["EVAL", source, "1", self.key("log"), "RPUSH", self.tag()])
+
+    async def confirm(self) -> None:
+        """Writes on the shared or on a dedicated connection, and waits for a replica."""
+        write, wait = ["RPUSH", self.key("log"), self.tag()], ["WAIT", "1", "200"]
+        kind = self.random.choice(["call", "session", "pipeline"])
+        if kind == "pipeline":
+            await self.run(kind, write, wait)
+        elif (written := await self.run(kind, *([write] if kind == "call" else [["MULTI"], write, ["EXEC"]]))).has_succeeded:
+            await asyncio.sleep(self.random.choice([0, 0, 0.3]))
+            (await self.run("call", wait)).follows = written.id
+
+    async def add_entry(self) -> None:
+        await self.run("call", ["XADD", self.key("stream", HASH_TAGS[0]), "MAXLEN", "9", "*", "value", self.tag()])
+
+    async def read_new_entries(self) -> None:
+        streams = [self.key("stream", HASH_TAGS[0]), self.tag() + HASH_TAGS[0]]
+        await self.run("call", ["XREAD", "BLOCK", "700", "STREAMS", *streams, "$", "$"])
+
+    async def cause_event(self) -> None:
+        source = "redis.call(ARGV[1],KEYS[1],1)redis.call('DEL',KEYS[1])return(1)"
+        await self.run("call", ["EVAL", source, "1", self.tag() + self.random.choice(HASH_TAGS), "SADD"])
+
+    async def burst(self) -> None:
+        source = f"for i = 1, {BURST_SIZE} do redis.call(ARGV[1], KEYS[1], 'burst' .. i) end".replace(" ", "\t")
+        await self.worker.execute(self.number, "call", [["EVAL", source, "1", self.key("sharded", HASH_TAGS[1]), "SPUBLISH"]])
 
     async def call_on_node(self) -> None:
         """Publishes to a channel without subscribers, whose name tells the worker and the checker the node."""
@@ -163,6 +204,8 @@ MIXED: dict[Action, float] = {
     Lane.transaction: 2,
     Lane.session: 1,
     Lane.script: 1.5,
+    Lane.failing_script: 0.5,
+    Lane.confirm: 1,
     Lane.call_on_node: 0.5,
     Lane.swap_large_value: 1,
 }
@@ -174,6 +217,8 @@ LONE: dict[Action, float] = {
     Lane.write_cached: 5,
     Lane.write_expiring: 2,
     Lane.publish: 5,
+    Lane.add_entry: 1.5,
+    Lane.cause_event: 1,
 }
 BUSY: list[dict[Action, float]] = [
     {**MIXED, Lane.call_in_child: 0.2, Lane.visit: 4},
@@ -181,12 +226,14 @@ BUSY: list[dict[Action, float]] = [
     {Lane.read_cached: 50, Lane.write_cached: 1},
     {Lane.read_expiring: 1},
     {Lane.pop: 1},
+    {Lane.read_new_entries: 1, Lane.confirm: 3},
 ]
 
 
 class Workload:
-    def __init__(self, history: History, busy: Worker, lone: Worker, seed: int) -> None:
+    def __init__(self, history: History, busy: Worker, lone: Worker, seed: int, has_burst: bool) -> None:
         self.history, self.busy, self.lone = history, busy, lone
+        self._has_burst = has_burst
         self._lanes = [(Lane(busy, number, seed), actions) for number, actions in enumerate(BUSY)] + [
             (Lane(lone, 0, seed), LONE)
         ]
@@ -194,7 +241,7 @@ class Workload:
 
     async def subscribe(self) -> None:
         probe = self._probes[0]
-        for command in probe.channels():
+        for command in [*probe.channels(), ("SUBSCRIBE", KEY_EVENTS)]:
             while not (await self.busy.execute(probe.number, "subscribe", [list(command)])).has_succeeded:
                 await asyncio.sleep(PAUSE_SECONDS)
 
@@ -208,11 +255,22 @@ class Workload:
         for probe, hash_tag in itertools.product(self._probes, HASH_TAGS):
             while not (await probe.run("call", ["RPUSH", probe.key("log", hash_tag), probe.tag()])).has_succeeded:
                 await asyncio.sleep(PAUSE_SECONDS)
-        await _repeat(self._probes[1].publish, self._has_resumed)
+        await _repeat(self._probes[1].cause_event, lambda: not unheard_hash_tags(self.history, self.busy.name))
+        await self._publish_until_heard()
+        if self._has_burst:
+            await self._probes[1].burst()
+            await self._publish_until_heard()
 
-    def _has_resumed(self) -> bool:
-        recent = (one for one in self.history.messages if one.worker == self.busy.name and one.time > self.history.healed)
-        return len({one.subscription for one in recent if one.payload}) == len(self._probes[0].channels())
+    async def _publish_until_heard(self) -> None:
+        """Returns when each subscription has delivered all earlier messages."""
+        probe, messages = self._probes[1], self.history.messages
+        for command in probe.channels().values():
+            payloads, seen = set(), len(messages)
+            while payloads.isdisjoint(one.payload for one in messages[seen:]):
+                seen = len(messages)
+                payloads.add(payload := probe.tag())
+                await probe.run("call", [*command, payload])
+                await asyncio.sleep(PAUSE_SECONDS)
 
 
 async def _run_lane(lane: Lane, actions: dict[Action, float], is_over: Callable[[], bool]) -> None:

@@ -58,6 +58,8 @@ async def listen(name: str, messages: aio.Messages[Any]) -> None:
         try:
             async for message in messages:
                 report(subscription=name, payload=message.payload, gaps=messages.interruptions + messages.missed)
+                if message.payload == "burst1":
+                    await asyncio.sleep(2)
             return
         except Exception as error:
             report(subscription=name, **outcome_of(error))

@@ -7,6 +7,7 @@ import os
 import signal
 import sys
 import threading
+import time
 import warnings
 from queue import SimpleQueue
 from typing import Any
@@ -99,6 +100,8 @@ def listen(name: str, messages: blocking.Messages[Any]) -> None:
         try:
             for message in messages:
                 report(subscription=name, payload=message.payload, gaps=messages.interruptions + messages.missed)
+                if message.payload == "burst1":
+                    time.sleep(2)
             return
         except Exception as error:
             report(subscription=name, **outcome_of(error))

@@ -41,7 +41,7 @@ function subscribe(command, name) {
 }
 
 function report(event) {
-  console.log(JSON.stringify(event, (_, value) => (value instanceof ReplyError ? { error: value.message } : value)));
+  console.log(JSON.stringify(event, (_, value) => (value instanceof ReplyError ? { error: value.message } : value instanceof Map ? [...value] : value)));
 }
 
 function outcomeOf(error) {
@@ -53,7 +53,10 @@ function outcomeOf(error) {
 async function listen(subscription, messages) {
   for (;;) {
     try {
-      for await (const { payload } of messages) report({ subscription, payload, gaps: messages.interruptions + messages.missed });
+      for await (const { payload } of messages) {
+        report({ subscription, payload, gaps: messages.interruptions + messages.missed });
+        if (payload === "burst1") await new Promise((resolve) => setTimeout(resolve, 2000));
+      }
       return;
     } catch (error) {
       report({ subscription, ...outcomeOf(error) });

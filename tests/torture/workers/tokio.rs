@@ -100,7 +100,7 @@ async fn execute(redis: &Redis, kind: &str, commands: &[Vec<&str>]) -> Result<St
                 "PSUBSCRIBE" => Channels::Matching,
                 _ => Channels::Sharded,
             };
-            let messages = redis.subscribe(channels, first[1], 10_000).await?;
+            let messages = redis.subscribe(channels, first[1], Messages::DEFAULT_LIMIT).await?;
             if kind == "subscribe" {
                 tokio::spawn(listen(first[1].into(), messages));
             }
@@ -125,6 +125,9 @@ async fn listen(name: String, mut messages: Messages) {
                 let payload = String::from_utf8_lossy(&message.payload);
                 let gaps = messages.interruptions() + messages.missed();
                 println!(r#"{{"subscription":{name:?},"payload":{payload:?},"gaps":{gaps}}}"#);
+                if payload == "burst1" {
+                    tokio::time::sleep(Duration::from_secs(2)).await;
+                }
             }
             Err(Error::Closed) => return,
             Err(error) => println!(r#"{{"subscription":{name:?},"failure":{}}}"#, failure(&error)),

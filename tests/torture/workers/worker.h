@@ -9,7 +9,7 @@
 #include <sys/time.h>
 #include <unistd.h>
 
-enum { LANES = 16, MAX_COMMANDS = 16, MAX_WORDS = 128, MAX_LINE = 1 << 18, MAX_REPLY = 1 << 18, MAX_SUBSCRIPTIONS = 3 };
+enum { LANES = 16, MAX_COMMANDS = 16, MAX_WORDS = 128, MAX_LINE = 1 << 18, MAX_REPLY = 1 << 18, KEY_EVENTS = 3, MAX_SUBSCRIPTIONS = 4 };
 
 /* The alarm repeats at this interval. */
 enum { ALARM_US = 250000 };
@@ -33,7 +33,7 @@ typedef struct subscription {
 } subscription;
 
 static operation lanes[LANES];
-/* Indexed by the `kind` of quorate_client_subscribe. */
+/* Indexed by the `kind` of quorate_client_subscribe, or by KEY_EVENTS. */
 static subscription subscriptions[MAX_SUBSCRIPTIONS];
 static volatile sig_atomic_t alarms;
 
@@ -137,7 +137,7 @@ static void submit(FILE *events, quorate_client *client, operation *it, uint64_t
         status = quorate_client_submit_in(client, it->session, next->args, next->count, now, &it->first);
     } else if (subscribes(it)) {
         if (is(it, "subscribe")) {
-            snprintf(subscriptions[subscription_kind(it)].name, sizeof subscriptions->name, "%s", word(it, 1));
+            snprintf(subscriptions[*word(it, 1) == '_' ? KEY_EVENTS : subscription_kind(it)].name, sizeof subscriptions->name, "%s", word(it, 1));
         }
         status = quorate_client_subscribe(client, it->words[1], subscription_kind(it), now, &it->first);
     } else {
@@ -222,7 +222,7 @@ static void interrupted(FILE *events, quorate_client *client) {
     for (size_t kind = 0; kind < MAX_SUBSCRIPTIONS; kind++) {
         subscription *it = &subscriptions[kind];
         quorate_bytes name = {(const uint8_t *)it->name, strlen(it->name)};
-        quorate_status status = quorate_client_subscription_status(client, name, (uint8_t)kind);
+        quorate_status status = quorate_client_subscription_status(client, name, (uint8_t)(kind % KEY_EVENTS));
         it->interruptions++;
         if (status != QUORATE_OK) {
             char message[512];
@@ -248,7 +248,7 @@ static void handle_output(quorate_client *client, const quorate_client_output *o
         print_failure(events, output->as.failed.status, message, output->as.failed.may_be_done);
     } else if (output->kind == QUORATE_CLIENT_MESSAGE) {
         const quorate_client_message *message = &output->as.message;
-        const subscription *to = &subscriptions[message->is_sharded ? 2 : message->pattern.data != NULL];
+        const subscription *to = &subscriptions[*message->channel.data == '_' ? KEY_EVENTS : message->is_sharded ? 2 : message->pattern.data != NULL];
         fprintf(events, "{\"subscription\":\"%s\",\"payload\":\"%.*s\",\"gaps\":%u}\n", to->name, (int)message->payload.len,
                 (const char *)message->payload.data, to->interruptions);
     } else if (output->kind == QUORATE_CLIENT_INTERRUPTED) {

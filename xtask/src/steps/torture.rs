@@ -46,7 +46,7 @@ pub(crate) fn soak(arguments: Vec<String>) -> Result<bool, String> {
 fn workers() -> Step {
     Step::build(Language::Rust, WORKERS)
         .needs(&C_TOOLS)
-        .needs(&[Tool::Libuv, Tool::Node, Tool::Redis])
+        .needs(&[Tool::Libuv, Tool::OpenSsl, Tool::Node, Tool::Redis])
         .after(&[PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
         .exclusive("target")
         // With the test, the dependencies have the features that they are already compiled with.
