@@ -1113,6 +1113,9 @@ fn a_cluster_session_goes_to_the_node_of_its_first_key_whatever_precedes_that() 
     for first in ["MULTI", "PING"] {
         let mut net = connected("redis-cluster://a:1");
         run_session(&mut net, &[first, "SET foo 1"]);
+        if first == "MULTI" {
+            assert_eq!(net.asked.pop().unwrap(), "b:1: DISCARD");
+        }
         assert_eq!(net.asked.last().unwrap(), "b:1: SET foo 1");
         assert_eq!(net.asked.contains(&"b:1: MULTI".into()), first == "MULTI");
     }

@@ -102,7 +102,8 @@ impl quorate_client_event {
                 EventKind::Maintenance => QUORATE_CLIENT_EVENT_MAINTENANCE,
                 EventKind::CredentialsFailed => QUORATE_CLIENT_EVENT_CREDENTIALS_FAILED,
                 EventKind::CacheDisabled => QUORATE_CLIENT_EVENT_CACHE_DISABLED,
-                _ => QUORATE_CLIENT_EVENT_UNLISTED,
+                // A C driver keeps its own messages, and cannot report a loss to the client.
+                EventKind::MessagesDropped | _ => QUORATE_CLIENT_EVENT_UNLISTED,
             },
             level: match event.level {
                 Level::Debug => QUORATE_CLIENT_LEVEL_DEBUG,

@@ -123,8 +123,8 @@ export class Telemetry {
       guarded(() => {
         span?.setAttributes({ ...peer, ...failure });
         if (failure) span?.setStatus({ code: ERROR });
-        span?.end();
       });
+      guarded(() => span?.end());
     }
   }
 }

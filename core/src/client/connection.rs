@@ -98,6 +98,8 @@ pub(super) struct Connection {
     pub(super) slot: Option<u16>,
     /// In a cluster, whether `address` is known to serve `slot`.
     pub(super) is_owner_known: bool,
+    /// If it is dedicated: whether its latest caller is a pipeline with `WAIT`.
+    pub(super) is_for_wait: bool,
     /// Whether it became unresponsive with writes in flight, and another connection has replaced it.
     pub(super) is_retired: bool,
     /// Whether the next handshake leaves out `HELLO`, because a server closed the socket on it.
@@ -136,6 +138,8 @@ pub(super) struct Socket {
     pub(super) queued: QueuedReplies,
     pub(super) server_id: ServerId,
     pub(super) writes: SocketWrites,
+    /// The decoder's offset after the latest answer to the client's own `PING`.
+    pub(super) pong_end: Option<u64>,
     /// Whether the driver has reported its close. The replies that are still buffered are read first.
     pub(super) is_closed: bool,
     /// Whether the client closes it because of a failure.
@@ -160,6 +164,7 @@ impl Socket {
             queued: QueuedReplies::default(),
             server_id: ServerId::default(),
             writes: SocketWrites::default(),
+            pong_end: None,
             is_closed: false,
             has_failed: false,
             has_old_login: false,
@@ -183,6 +188,7 @@ impl Connection {
             subscribed: Subscribed::new(),
             slot: None,
             is_owner_known: false,
+            is_for_wait: false,
             is_retired: false,
             skips_hello: false,
             has_retried_hello: false,
@@ -219,6 +225,11 @@ impl Connection {
     /// Returns whether it serves one caller at a time, and so counts toward `max_connections`.
     pub(super) fn is_pooled(&self) -> bool {
         self.is_dedicated() || self.session().is_some()
+    }
+
+    /// Returns whether its caller usually ends soon, so that another can wait for its socket.
+    pub(super) fn is_short_lived(&self) -> bool {
+        self.session().is_some() || (self.is_for_wait && self.purpose == Purpose::Dedicated)
     }
 
     pub(super) fn session(&self) -> Option<u64> {

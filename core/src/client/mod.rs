@@ -78,6 +78,7 @@
 //! ready socket. At [`Config::max_connections`], a connection is `Queued` until it can take over a socket or open one.
 
 mod addresses;
+mod backlog;
 mod cache;
 mod cluster;
 mod cluster_pipeline;
@@ -112,7 +113,6 @@ mod scan_progress;
 mod scripts;
 mod sentinel;
 mod session;
-mod session_backlog;
 mod stats;
 mod subscriptions;
 pub mod telemetry;

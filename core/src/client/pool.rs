@@ -13,8 +13,8 @@ use crate::cluster::Address;
 use crate::resp::Limits;
 use crate::sorted_map::SortedMap;
 
-/// Without `max_connections`: the number of sessions on a server from which further ones wait, and for how long. A
-/// program whose sessions wait for each other must still get its connections.
+/// Without `max_connections`: the number of short-lived callers on a server from which further ones wait, and for how
+/// long. A program whose sessions wait for each other must still get its connections.
 const SOFT_LIMIT: usize = 32;
 const SOFT_WAIT_MS: u64 = 1_000;
 
@@ -36,6 +36,8 @@ pub(super) struct Connections {
     scheduled: VecDeque<usize>,
     /// The connections in the state `Queued`, oldest first. Some may have left that state.
     queued: VecDeque<usize>,
+    /// When all of them were last allowed to connect.
+    grown_at: u64,
     shared: usize,
     reader: Option<usize>,
     /// A cluster's shared connections, by node and by whether the node is read from as a replica.
@@ -72,6 +74,7 @@ impl Connections {
             last_link: 0,
             scheduled: VecDeque::new(),
             queued: VecDeque::new(),
+            grown_at: 0,
             shared: 0,
             reader: None,
             nodes: SortedMap::new(),
@@ -142,7 +145,9 @@ impl Connections {
         };
         let open = self.find(|other| is_free(other) && other.state == State::Ready);
         let free = open.or_else(|| self.find(is_free));
-        self.existing_or_new(free, Purpose::Dedicated)
+        let index = self.existing_or_new(free, Purpose::Dedicated);
+        self.all[index].is_for_wait = false;
+        index
     }
 
     /// Returns a connection for the router's sends to a node.
@@ -329,7 +334,7 @@ impl Connections {
     /// Decides how a connection gets a socket. If it has to wait, it joins the queue.
     pub(super) fn admit(&mut self, index: usize, config: &Config, now: u64) -> Option<Admission> {
         let connection = &self.all[index];
-        if connection.session().is_none() && !(connection.is_pooled() && config.max_connections.is_some()) {
+        if !is_limited(connection, config) {
             return Some(Admission::Connect);
         }
         let admission = self
@@ -348,7 +353,7 @@ impl Connections {
         admission
     }
 
-    /// Lets a session whose server has turned it away wait for another's socket. Returns whether there is one.
+    /// Lets a caller whose server has turned it away wait for another's socket. Returns whether there is one.
     pub(super) fn wait_for_full_server(&mut self, index: usize, config: &Config, now: u64) -> bool {
         let connection = &self.all[index];
         let is_turned_away = matches!(connection.state, State::Handshaking { .. }) && connection.failures == 0;
@@ -365,6 +370,19 @@ impl Connections {
         can_wait
     }
 
+    /// Lets the whole queue connect, if a caller has spent too long in the backlog behind it.
+    pub(super) fn grow_if_slow(&mut self, waiting_since: u64, config: &Config, now: u64) {
+        if soft_deadline(config, waiting_since.max(self.grown_at)) > now {
+            return;
+        }
+        self.grown_at = now;
+        for connection in self.all.iter_mut().filter(|other| other.failures == 0) {
+            if let State::Queued { until: Some(until) } = &mut connection.state {
+                *until = now;
+            }
+        }
+    }
+
     fn enqueue(&mut self, index: usize, until: Option<u64>) {
         self.all[index].state = State::Queued { until };
         self.queued.push_back(index);
@@ -373,9 +391,10 @@ impl Connections {
     fn admission(&self, index: usize, config: &Config, now: u64) -> Option<Admission> {
         let connection = &self.all[index];
         let has_socket = |other: &&Connection| {
-            let is_counted = other.session().is_some() || (other.is_pooled() && config.max_connections.is_some());
             let is_discovering = other.state == State::Resolving && !self.is_cluster;
-            is_counted && (other.socket.link.is_some() || is_discovering) && self.leads_to(other, &connection.address)
+            is_limited(other, config)
+                && (other.socket.link.is_some() || is_discovering)
+                && self.leads_to(other, &connection.address)
         };
         let may_connect = || match connection.state {
             State::Queued { until: Some(until) } if until <= now && config.max_connections.is_none() => true,
@@ -413,6 +432,10 @@ impl Connections {
         }
         None
     }
+}
+
+fn is_limited(connection: &Connection, config: &Config) -> bool {
+    connection.is_short_lived() || (connection.is_pooled() && config.max_connections.is_some())
 }
 
 fn soft_deadline(config: &Config, now: u64) -> u64 {

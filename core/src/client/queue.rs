@@ -27,6 +27,10 @@ pub(super) enum RequestKind {
     ServerId,
     /// `CLUSTER NODES`, ahead of this request's first `SCAN` of a node.
     PassStart(u64),
+    /// `CLUSTER NODES`, which also lists the primaries without slots.
+    Members,
+    /// `UNWATCH` or `DISCARD` after the end of a session.
+    Reset,
     /// `AUTH` after a change of credentials.
     Login,
     /// A subscription that is restored on a new connection, or an unsubscribe from one that is no longer wanted.

@@ -16,7 +16,7 @@ use crate::sorted_map::SortedMap;
 
 /// The state that a session's commands have set on its connection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct SessionState {
+pub(super) struct SessionState {
     /// Whether the connection was lost, and with it the watched keys.
     is_broken: bool,
     is_watching: bool,
@@ -47,8 +47,14 @@ impl SessionState {
     }
 
     /// Returns whether the server holds no state of the session.
-    fn is_clean(self) -> bool {
+    pub(super) fn is_clean(self) -> bool {
         self == Self::default()
+    }
+
+    /// Returns the command that removes the server's state of the session, if that is known.
+    pub(super) fn reset_command(self) -> Option<&'static [u8]> {
+        let is_known = !(self.is_broken || self.has_error || self.is_monitoring || self.is_multi_deferred);
+        (is_known && !self.is_clean()).then_some(if self.is_in_multi { b"DISCARD" } else { b"UNWATCH" })
     }
 }
 
@@ -314,10 +320,10 @@ impl Sessions {
         }
     }
 
-    /// Removes a session. Returns its connection, whether the server holds no state of it, and its requests elsewhere.
-    pub(super) fn remove(&mut self, id: u64) -> Result<(usize, bool, Vec<u64>), Error> {
+    /// Removes a session. Returns its connection, its state, and its requests elsewhere.
+    pub(super) fn remove(&mut self, id: u64) -> Result<(usize, SessionState, Vec<u64>), Error> {
         let session = self.0.remove(&id).ok_or(Error::UnknownSession(id))?;
-        Ok((session.index, session.state.is_clean(), session.shared_waits))
+        Ok((session.index, session.state, session.shared_waits))
     }
 }
 

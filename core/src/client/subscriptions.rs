@@ -6,6 +6,7 @@
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::net::IpAddr;
 
 use super::cluster::Cluster;
 use super::connection::{Connection, Purpose};
@@ -15,8 +16,7 @@ use super::events::{Event, EventKind, Level};
 use super::outbox::Queued;
 use super::pubsub::{self, Channels, Incoming, Subscribed, Subscription, subscription_of};
 use super::queue::{PendingRequest, RequestKind, RequestQueue};
-use super::topology::role_of;
-use crate::cluster::{Address, CommandName, NodeRole, is_node_local, key_slot};
+use crate::cluster::{Address, ClusterNode, CommandName, Health, NodeRole, SlotMap, is_node_local, key_slot};
 use crate::resp::write_command;
 
 fn subscribe_command((channels, name): &Subscription) -> Vec<u8> {
@@ -65,6 +65,10 @@ pub(super) struct Subscriptions {
     /// Whether the main connection sends nothing, because its confirmation must follow those of the primaries.
     awaits_primaries: bool,
     refresh_at: u64,
+    /// The primaries that were in no slot map. They have keys while they import their first slot.
+    unlisted: Vec<ClusterNode>,
+    /// Whether an ACL forbids `CLUSTER NODES`. Further attempts would fill the server's ACL log.
+    are_members_hidden: bool,
 }
 
 fn node_connections(cx: &Context<'_>) -> Vec<usize> {
@@ -167,7 +171,13 @@ fn follow_channel(cx: &mut Context<'_>, index: usize, name: Vec<u8>) {
 }
 
 impl Subscriptions {
-    pub(super) fn subscribe(&mut self, cx: &mut Context<'_>, pending: PendingRequest, subscription: &Subscription) {
+    /// Returns the connection of the request.
+    pub(super) fn subscribe(
+        &mut self,
+        cx: &mut Context<'_>,
+        pending: PendingRequest,
+        subscription: &Subscription,
+    ) -> usize {
         let (channels, name) = subscription;
         let is_local = *channels != Channels::Sharded && is_node_local(name, *channels == Channels::Matching);
         if is_local && cx.cluster.is_some() && self.node_local.insert(subscription.clone()) {
@@ -178,10 +188,16 @@ impl Subscriptions {
             self.add_primaries(cx);
         }
         self.wanted.insert(subscription.clone());
-        self.submit(cx, pending, channels.commands()[0], subscription);
+        self.submit(cx, pending, channels.commands()[0], subscription)
     }
 
-    pub(super) fn unsubscribe(&mut self, cx: &mut Context<'_>, pending: PendingRequest, subscription: &Subscription) {
+    /// Returns the connection of the request.
+    pub(super) fn unsubscribe(
+        &mut self,
+        cx: &mut Context<'_>,
+        pending: PendingRequest,
+        subscription: &Subscription,
+    ) -> usize {
         let index = self.submit(cx, pending, subscription.0.commands()[1], subscription);
         cx.connections[index].subscribed.remove(subscription);
         self.wanted.remove(subscription);
@@ -194,6 +210,7 @@ impl Subscriptions {
                 cx.connections.schedule(index);
             }
         }
+        index
     }
 
     /// Queues a caller's command on the connection that has the subscription, or will have it. Returns that connection.
@@ -316,9 +333,24 @@ impl Subscriptions {
 
     // ---- keyspace events
 
+    fn primaries(&self, cx: &Context<'_>) -> Vec<Address> {
+        let listed = cx.cluster.as_deref().map(Cluster::primaries).unwrap_or_default();
+        let has_hostname = |node: &ClusterNode| {
+            node.address
+                .as_ref()
+                .is_some_and(|address| address.host.parse::<IpAddr>().is_err())
+        };
+        let uses_hostnames = cx.map().is_some_and(|map| map.nodes().iter().any(has_hostname));
+        let unlisted = self.unlisted.iter().filter_map(|node| {
+            let address = node.address.as_ref()?;
+            let hostname = node.hostname.as_ref().filter(|_| uses_hostnames);
+            Some(Address::new(hostname.unwrap_or(&address.host).as_str(), address.port))
+        });
+        listed.into_iter().chain(unlisted).collect()
+    }
+
     fn add_primaries(&self, cx: &mut Context<'_>) {
-        let cluster = cx.cluster.as_deref().filter(|_| !self.node_local.is_empty());
-        for node in cluster.map(Cluster::primaries).unwrap_or_default() {
+        for node in self.primaries(cx).into_iter().filter(|_| !self.node_local.is_empty()) {
             if cx
                 .connections
                 .iter()
@@ -335,12 +367,43 @@ impl Subscriptions {
         }
     }
 
-    /// Follows a new slot map. A replica would repeat the events of its primary.
-    pub(super) fn map_changed(&mut self, cx: &mut Context<'_>) {
+    /// Follows a new slot map, which has come over this connection.
+    pub(super) fn map_changed(&mut self, cx: &mut Context<'_>, index: usize) {
         self.refresh_at = cx.now.saturating_add(MAP_INTERVAL_MS);
+        if self.node_local.is_empty() {
+            self.unlisted.clear();
+        } else if !self.are_members_hidden {
+            cx.push(
+                index,
+                PendingRequest::internal(RequestKind::Members),
+                &[b"CLUSTER", b"NODES"],
+            );
+        }
+        self.follow_primaries(cx);
+    }
+
+    /// Handles a connection's last reply, which answers `CLUSTER NODES`.
+    pub(super) fn members_replied(&mut self, cx: &mut Context<'_>, index: usize) {
+        let Some(reply) = cx.connections[index].reply() else {
+            return;
+        };
+        let text = reply.as_bytes().unwrap_or_default();
+        self.are_members_hidden = text.starts_with(b"NOPERM");
+        if let Ok(view) = SlotMap::from_nodes(text, &cx.connections[index].address) {
+            let is_primary = |node: &&ClusterNode| node.role == NodeRole::Primary && node.health == Health::Online;
+            self.unlisted = view.nodes().iter().filter(is_primary).cloned().collect();
+            self.follow_primaries(cx);
+        }
+    }
+
+    /// A replica would repeat the events of its primary.
+    fn follow_primaries(&mut self, cx: &mut Context<'_>) {
+        let listed = cx.map().map(SlotMap::nodes).unwrap_or_default();
+        self.unlisted
+            .retain(|node| listed.iter().all(|other| other.id != node.id));
+        let primaries = self.primaries(cx);
         for index in node_connections(cx) {
-            let address = &cx.connections[index].address;
-            if cx.map().and_then(|map| role_of(map, address)) != Some(NodeRole::Primary) {
+            if !primaries.contains(&cx.connections[index].address) {
                 cx.connections[index].close_socket(cx.outbox);
                 cx.outbox.record_disconnect(&mut cx.connections[index]);
                 cx.connections.release(index);

@@ -3,6 +3,7 @@
 //! A call starts once the earlier writes have ended, and goes to each primary that has [answered one](super::writes).
 //! Equal calls share a send. The commands behind it stay unsent, and move to another connection if it takes long.
 
+use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -168,16 +169,19 @@ impl SharedWaits {
             .cluster
             .as_deref()
             .map_or_else(|| [cx.config.servers.first().clone()].into(), Cluster::primaries);
-        let is_replaced = |other: &&Connection| !primaries.iter().any(|node| cx.connections.leads_to(other, node));
-        for server in Vec::from_iter(
+        let mut written = BTreeSet::from_iter(
             writers(cx.connections)
-                .filter(is_replaced)
+                .filter(|_| cx.cluster.is_some())
                 .map(|other| other.address.clone()),
-        ) {
-            self.lose(cx.connections, &server, format!("{server} is no longer a primary"));
+        );
+        // A primary that imports its first slot is in no map.
+        let is_replaced =
+            |node: &&Address| !primaries.contains(node) && cx.map().is_some_and(|map| map.find_address(node).is_some());
+        for server in Vec::from_iter(written.iter().filter(is_replaced).cloned()) {
+            self.primary_replaced(cx.connections, &server);
+            written.remove(&server);
         }
-        let has_writes = |node: &&Address| writers(cx.connections).any(|other| other.address == **node);
-        let written = Vec::from_iter(primaries.iter().filter(has_writes).cloned());
+        let written = Vec::from_iter(written);
         let oldest = oldest_write(cx);
         for call in self.calls.iter_mut().filter(|call| call.latest.is_none()) {
             let servers = match (&call.links[..], &cx.cluster) {
@@ -363,9 +367,13 @@ impl SharedWaits {
             self.lose(
                 connections,
                 &server,
-                format!("the connection to {server} has ended since"),
+                format!("the connection to {server} has ended since; a WAIT in a pipeline needs only its own writes"),
             );
         }
+    }
+
+    pub(super) fn primary_replaced(&mut self, connections: &mut Connections, server: &Address) {
+        self.lose(connections, server, format!("{server} is no longer a primary"));
     }
 
     fn lose(&mut self, connections: &mut Connections, server: &Address, reason: String) {

@@ -91,6 +91,11 @@ pub(super) fn sibling(connections: &Connections, index: usize) -> Option<usize> 
     })
 }
 
+/// Returns whether a socket has writes that no `WAIT` could confirm after its close.
+pub(super) fn is_needed_for_wait(connections: &Connections, index: usize) -> bool {
+    connections[index].socket.writes.latest() > 0 && sibling(connections, index).is_none()
+}
+
 impl Writes {
     pub(super) fn latest(&self) -> u64 {
         self.latest

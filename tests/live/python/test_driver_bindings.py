@@ -69,7 +69,6 @@ def test_a_subscriber_hears_each_primary_once_and_finds_a_new_one(group):
         redis.pipeline([*(["SET", key, 1] for key in keys), ["PUBLISH", "news", "once"]])
         assert sorted(messages.get(timeout=5).payload for _ in range(9)) == ["once", *sorted(keys * 2)]
 
-    new = group.add_primary()
     for member in group.members:
         member.tell("CONFIG", "SET", "notify-keyspace-events", "E$")
     with blocking.connect(group.url) as redis:
@@ -77,9 +76,15 @@ def test_a_subscriber_hears_each_primary_once_and_finds_a_new_one(group):
             hear(1)
             assert messages.interruptions == 0
             redis.delete("{c}1")
-            run(new.address, MoveSlots([7_365], new.id))
+            source, new = group.owner(7_365), group.add_primary()
+            new.tell("CONFIG", "SET", "notify-keyspace-events", "E$")
+            new.tell("CLUSTER", "SETSLOT", 7_365, "IMPORTING", source.id)
+            source.tell("CLUSTER", "SETSLOT", 7_365, "MIGRATING", new.id)
             eventually("the new primary has a subscriber", lambda: new.tell("PUBSUB", "NUMPAT"))
             hear(2)
+            assert redis.call("WAIT", 0, 0) == 0
+            run(new.address, MoveSlots([7_365], new.id))
+            hear(3)
             assert (messages.interruptions, messages.get(timeout=0.1)) == (1, None)
         eventually("all have ended", lambda: not any(member.tell("PUBSUB", "NUMPAT") for member in group.members))
 
@@ -182,6 +187,10 @@ def test_a_scan_behind_twemproxy_ends_and_loses_no_connection(server, start, tmp
     start(Process, tmp_path, "proxy", port, [TWEMPROXY, "-c", "pool", "-a", "127.0.0.1", "-s", str(free_port())])
     if "client_name" not in options:
         scan_beside_writes(f"redis://127.0.0.1:{port}{options}")
+        with blocking.connect(f"redis://127.0.0.1:{port}?timeout_ms=5000") as redis:
+            with pytest.raises(ClientError, match="proxy that does not support"):
+                redis.call("SCAN", 0)
+            assert redis.incr("n") == 1_001
         return
     with pytest.raises(ClientError, match="client_name"):
         scan_beside_writes(f"redis://127.0.0.1:{port}{options}")

@@ -130,3 +130,22 @@ def test_a_cluster_asks_only_the_primaries_with_writes(tmp_path):
         assert (redis.incr("b"), redis.call("WAIT", 1, 5_000)) == (1, 1)
         assert (redis.incr("foo"), redis.call("WAIT", 1, 1)) == (1, 0)
         assert redis.pipeline([["INCR", "b"], ["WAIT", 1, 5_000], ["INCR", "foo"], ["WAIT", 1, 1]]) == [2, 1, 2, 0]
+
+
+def test_pipelines_with_a_wait_share_a_few_connections(server, replica):
+    async def run():
+        async with aio.connect(server.url) as redis:
+            return await asyncio.gather(*(redis.pipeline([["INCR", "n"], ["WAIT", 1, 0]]) for _ in range(500)))
+
+    before = int(info(server, "total_connections_received"))
+    assert sorted(asyncio.run(run())) == [[number + 1, 1] for number in range(500)]
+    assert int(info(server, "total_connections_received")) - before < 500
+
+
+@pytest.mark.parametrize("commands", [[["WATCH", "n"]], [["MULTI"], ["INCR", "n"]]])
+def test_a_session_that_ends_early_does_not_fail_a_later_wait(server, replica, commands):
+    with blocking.connect(f"{server.url}?max_connections=1") as redis:
+        in_session(redis, ["INCR", "n"])
+        in_session(redis, *commands)
+        assert (redis.incr("n"), redis.call("WAIT", 1, 0)) == (2, 1)
+        assert in_session(redis, ["MULTI"], ["INCR", "n"], ["EXEC"]) == [3]

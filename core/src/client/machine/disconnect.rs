@@ -75,7 +75,7 @@ impl Client {
     /// with `error`.
     pub(super) fn handle_disconnect(&mut self, index: usize, will_reconnect: bool, error: Option<&Error>) {
         let old = self.discard_socket(index);
-        if self.connections[index].session().is_some()
+        if self.connections[index].is_short_lived()
             && self.connections.wait_for_full_server(index, &self.config, self.now)
         {
             return;
@@ -110,6 +110,9 @@ impl Client {
             Purpose::Session(_) => self.sessions.interrupt(&mut context!(self), index),
             Purpose::Subscriptions | Purpose::NodeEvents => resubscribe(&mut context!(self), index, was_established),
             Purpose::Shared | Purpose::Reader if was_established => self.isolate_first_read(index),
+            Purpose::Dedicated if was_established && old.is_closed && old.pong_end == Some(old.decoder.offset()) => {
+                self.fail_unsupported(index);
+            }
             _ => {}
         }
         self.connections[index].limit_outage(&self.config, self.now);
@@ -129,19 +132,45 @@ impl Client {
         self.poll_router();
     }
 
-    /// Moves the first read off a connection that its server keeps closing. A reply that exceeds the server's output
-    /// buffer limit causes that, and would make the other callers lose their replies each time.
+    /// Moves the first read off a connection that its server keeps closing, so that the other callers do not lose their
+    /// replies each time. Its reply may exceed the server's output buffer limit, or a proxy may not support it.
     fn isolate_first_read(&mut self, index: usize) {
         let connection = &mut self.connections[index];
+        let is_proxy = connection.skips_hello && connection.has_retried_hello;
+        let is_suspect = connection.peer_closes > u32::from(!is_proxy);
         let first = connection.queue.first();
-        let Some(&first) = first.filter(|first| connection.peer_closes > 1 && first.may_have_run && first.can_resend())
-        else {
+        let Some(&first) = first.filter(|first| is_suspect && first.may_have_run && first.can_resend()) else {
             return;
         };
         for (pending, bytes) in connection.queue.extract(|pending, _| pending.request == first.request) {
             let own = self.connections.dedicated();
             self.identify_server_for(own, pending.request);
+            if is_proxy {
+                (
+                    self.connections[own].skips_hello,
+                    self.connections[own].has_retried_hello,
+                ) = (true, true);
+                let ping = PendingRequest {
+                    is_fence: true,
+                    ..PendingRequest::internal(RequestKind::Ping)
+                };
+                context!(self).push(own, ping, &[b"PING"]);
+            }
             self.push_bytes(own, pending, &bytes);
+        }
+    }
+
+    /// Fails an isolated read on which a proxy has closed the connection again, right after it has answered `PING`.
+    fn fail_unsupported(&mut self, index: usize) {
+        let connection = &self.connections[index];
+        if let Some(first) = connection
+            .queue
+            .first()
+            .filter(|first| first.may_have_run && !first.may_block)
+        {
+            let error = Error::unknown(first.name, connection.address.clone());
+            let cause = "the server answers PING, and may be a proxy that does not support the command";
+            self.fail_all(index, &self.config.with_cause(error, Some(cause.into())));
         }
     }
 

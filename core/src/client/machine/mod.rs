@@ -13,6 +13,7 @@ use alloc::string::String;
 use core::ops::Range;
 
 use self::outputs::OutputBuffers;
+use crate::client::backlog::Backlog;
 use crate::client::cache::Cache;
 use crate::client::cluster::Cluster;
 use crate::client::cluster_scan::ClusterScans;
@@ -31,7 +32,6 @@ use crate::client::requests::Requests;
 use crate::client::scan::Scans;
 use crate::client::sentinel::Sentinels;
 use crate::client::session::Sessions;
-use crate::client::session_backlog::SessionBacklog;
 use crate::client::stats::Stats;
 use crate::client::subscriptions::Subscriptions;
 use crate::client::timers::LastChecks;
@@ -52,7 +52,7 @@ pub struct Client {
     cluster: Option<Cluster>,
     subscriptions: Subscriptions,
     sessions: Sessions,
-    session_backlog: SessionBacklog,
+    backlog: Backlog,
     waits: SharedWaits,
     cache: Option<Cache>,
     scans: Scans,
@@ -92,7 +92,7 @@ impl Client {
             cluster: Cluster::new(&config),
             subscriptions: Subscriptions::default(),
             sessions: Sessions::default(),
-            session_backlog: SessionBacklog::default(),
+            backlog: Backlog::default(),
             waits: SharedWaits::default(),
             cache: (config.cache_bytes > 0).then(|| Cache::new(&config)),
             scans: Scans::default(),
@@ -260,7 +260,7 @@ impl Client {
             .iter()
             .filter(|other| !matches!(other.purpose, Purpose::Node { .. }));
         let queued: usize = others.map(|connection| connection.queue.waiting()).sum();
-        (queued + self.session_backlog.bytes() + self.cluster.as_ref().map_or(0, Cluster::waiting))
+        (queued + self.backlog.bytes() + self.cluster.as_ref().map_or(0, Cluster::waiting))
             .saturating_add(self.requests.references.bytes)
     }
 
@@ -269,7 +269,7 @@ impl Client {
         let established = self.connections.iter().filter(|other| other.is_established());
         let in_flight = self.connections.iter().flat_map(Connection::requests).count()
             + self.waits.len()
-            + self.session_backlog.count_requests()
+            + self.backlog.count_requests()
             + self.cluster.as_ref().map_or(0, |cluster| cluster.count_requests())
             + self.cluster_scans.count_delayed()
             + self.outbox.count_outcomes();

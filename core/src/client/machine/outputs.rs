@@ -136,7 +136,7 @@ impl Client {
         while let Some((index, admission)) = self.connections.next_admitted(&self.config, self.now) {
             self.admitted(index, admission);
         }
-        self.resume_sessions() || has_resumed || !self.outbox.is_empty() || self.connections.first_scheduled().is_some()
+        self.resume_backlog() || has_resumed || !self.outbox.is_empty() || self.connections.first_scheduled().is_some()
     }
 
     /// Returns whether a request's caller may get something other than the server's reply.

@@ -209,7 +209,9 @@ impl Client {
                 self.provider.login_refused(&mut context!(self), index, &error);
             }
             (RequestKind::Survey, _) => self.survey.replied(&mut context!(self), index),
-            (RequestKind::Ping, _) => {}
+            (RequestKind::Ping, _) => socket.pong_end = Some(socket.decoder.offset()),
+            (RequestKind::Reset, _) if reply.is_error() => self.connections.drain(index),
+            (RequestKind::Members, _) => self.subscriptions.members_replied(&mut context!(self), index),
             _ => return false,
         }
         self.connections[index].pop();

@@ -345,12 +345,15 @@ impl Client {
         for index in self.connections.indexes(|other| replaced.contains(&other.address)) {
             self.limit_wait(index);
         }
-        self.subscriptions.map_changed(&mut context!(self));
+        self.subscriptions.map_changed(&mut context!(self), index);
         for index in waiting {
             self.connections[index].state = State::Disconnected { retry_at: self.now };
             self.open(index);
         }
-        gone.iter().for_each(|node| self.connections.drain_node(node));
+        for node in &gone {
+            self.waits.primary_replaced(&mut self.connections, node);
+            self.connections.drain_node(node);
+        }
         // These connections held writes for an unresponsive node that is no longer a primary.
         for index in self
             .connections

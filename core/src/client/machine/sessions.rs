@@ -1,13 +1,15 @@
-//! The callers' inputs for sessions.
+//! The callers' inputs for sessions, and the backlog in which those may wait.
 
 use alloc::vec::Vec;
 
 use super::Client;
+use crate::client::backlog::Caller;
 use crate::client::connection::{Purpose, State};
 use crate::client::context::context;
 use crate::client::error::Error;
-use crate::client::queue::{PendingRequest, command_size};
+use crate::client::queue::{PendingRequest, RequestKind, command_size};
 use crate::client::session::Place;
+use crate::client::writes::is_needed_for_wait;
 use crate::cluster::{Binding, CommandTraits, Instead};
 
 impl Client {
@@ -16,7 +18,7 @@ impl Client {
     /// caller must start a new one. In a cluster, a session is bound to the node that serves its first key.
     pub fn session(&mut self) -> u64 {
         let session = self.requests.new_id();
-        if !self.session_backlog.takes(&self.connections, session) {
+        if !self.backlog.takes(&self.connections, session) {
             self.sessions.begin(&mut self.connections, session);
         }
         session
@@ -31,7 +33,7 @@ impl Client {
     /// for [`submit`](Self::submit).
     pub fn submit_in<A: AsRef<[u8]>>(&mut self, session: u64, argv: &[A], now: u64) -> Result<u64, Error> {
         self.now = now;
-        if !self.sessions.contains(session) && !self.session_backlog.contains(session) {
+        if !self.sessions.contains(session) && !self.backlog.has_session(session) {
             return Err(Error::UnknownSession(session));
         }
         let argv: Vec<&[u8]> = argv.iter().map(AsRef::as_ref).collect();
@@ -46,29 +48,42 @@ impl Client {
             is_idempotent: false,
             ..self.new_request(traits.waits.max_ms()).with_traits(&traits)
         };
-        if self.session_backlog.contains(session) {
-            self.session_backlog.push(session, pending, &argv);
-            self.connections.count_queued(command_size(&argv));
+        if self.backlog.has_session(session) {
+            self.defer(session, pending, &argv);
         } else {
             self.run_in(session, pending, argv)?;
         }
         Ok(pending.request)
     }
 
-    /// Begins the sessions of the backlog for which there is room, and returns whether there were any.
+    pub(super) fn defer(&mut self, caller: u64, mut pending: PendingRequest, argv: &[&[u8]]) {
+        pending.queued_at = self.now;
+        self.backlog.push(caller, pending, argv);
+        self.connections.count_queued(command_size(argv));
+    }
+
+    /// Lets the backlog's next caller go on. Returns whether there was one.
     #[inline]
-    pub(super) fn resume_sessions(&mut self) -> bool {
-        let mut has_resumed = false;
-        while let Some((session, commands)) = self.session_backlog.pop(&self.connections) {
-            has_resumed = true;
-            self.sessions.begin(&mut self.connections, session);
-            for (pending, argv) in commands {
-                if let Err(error) = self.run_in(session, pending, argv.iter().map(Vec::as_slice).collect()) {
-                    self.fail(&pending, error);
-                }
-            }
+    pub(super) fn resume_backlog(&mut self) -> bool {
+        let next = self.backlog.pop(&self.connections, self.now);
+        next.map(|(id, caller)| self.resume_caller(id, caller)).is_some()
+    }
+
+    fn resume_caller(&mut self, id: u64, Caller { is_pipeline, commands }: Caller) {
+        if !is_pipeline {
+            self.sessions.begin(&mut self.connections, id);
         }
-        has_resumed
+        let Some((first, _)) = commands.first() else { return };
+        self.connections.grow_if_slow(first.queued_at, &self.config, self.now);
+        let connection = is_pipeline.then(|| self.connection_for_wait());
+        for (pending, argv) in commands {
+            let argv = Vec::from_iter(argv.iter().map(Vec::as_slice));
+            let result = match is_pipeline {
+                true => self.dispatch(pending, &CommandTraits::of(&argv), &argv, connection),
+                false => self.run_in(id, pending, argv),
+            };
+            result.unwrap_or_else(|error| self.fail(&pending, error));
+        }
     }
 
     fn run_in(&mut self, session: u64, mut pending: PendingRequest, argv: Vec<&[u8]>) -> Result<(), Error> {
@@ -110,19 +125,25 @@ impl Client {
     /// [`Error::UnknownSession`] if the session is unknown or has already ended.
     pub fn end_session(&mut self, session: u64, now: u64) -> Result<(), Error> {
         self.now = now;
-        if self.session_backlog.remove(session).is_some() {
+        if self.backlog.has_session(session) {
+            self.backlog.remove(session);
             return Ok(());
         }
-        let (index, is_clean, waits) = self.sessions.remove(session)?;
+        let (index, state, waits) = self.sessions.remove(session)?;
         waits.into_iter().for_each(|request| _ = self.waits.cancel(request));
+        let reset = state
+            .reset_command()
+            .filter(|_| is_needed_for_wait(&self.connections, index));
         let is_moving = self.maintenance.is_on_old_endpoint(&self.connections[index]);
         let connection = &mut self.connections[index];
         let requests = connection.queue.iter().map(|pending| pending.request);
         requests.chain([session]).for_each(|request| self.scans.forget(request));
         let is_current = connection.socket.handshake.credentials_version == self.provider.version() && !is_moving;
-        if !(is_clean && is_current && connection.is_idle()) {
+        if !((state.is_clean() || reset.is_some()) && is_current && connection.is_idle()) {
             connection.queue.clear();
             self.close(index);
+        } else if let Some(command) = reset {
+            context!(self).push(index, PendingRequest::internal(RequestKind::Reset), &[command]);
         }
         let connection = &mut self.connections[index];
         connection.purpose = Purpose::Dedicated;

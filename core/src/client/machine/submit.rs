@@ -57,6 +57,7 @@ impl Client {
         let is_blocking = all_traits.iter().any(|traits| traits.waits.is_dedicated());
         let is_wait = |traits: &CommandTraits| traits.binding == Binding::Connection;
         let confirms_itself = all_traits.iter().any(is_wait) && all_traits.iter().any(|traits| traits.may_write);
+        let mut is_deferred = false;
         let connection = match &mut self.cluster {
             Some(cluster) => {
                 if is_ordered {
@@ -68,9 +69,8 @@ impl Client {
                 if all_traits.iter().take_while(|traits| !traits.may_write).any(is_wait) {
                     self.waits.writes.check(now)?;
                 }
-                let index = self.connections.dedicated();
-                self.waits.writes.cover(&mut context!(self), index, false);
-                Some(index)
+                is_deferred = self.backlog.takes(&self.connections, requests.start);
+                (!is_deferred).then(|| self.connection_for_wait())
             }
             None if is_blocking => Some(self.connections.dedicated()),
             None => is_ordered.then_some(self.connections.shared()),
@@ -84,6 +84,10 @@ impl Client {
                     is_partly_done: false,
                 };
             }
+            if is_deferred {
+                with_slices(argv, |argv| self.defer(requests.start, pending, argv));
+                continue;
+            }
             let connection = connection.filter(|_| confirms_itself || !is_wait(traits));
             result = with_slices(argv, |argv| self.dispatch(pending, traits, argv, connection));
             if result.is_err() {
@@ -93,6 +97,14 @@ impl Client {
         }
         self.poll_router();
         result.map(|()| requests)
+    }
+
+    /// Returns a connection for a pipeline that writes and waits for replicas.
+    pub(super) fn connection_for_wait(&mut self) -> usize {
+        let index = self.connections.dedicated();
+        self.connections[index].is_for_wait = true;
+        self.waits.writes.cover(&mut context!(self), index, false);
+        index
     }
 
     /// Withdraws the commands of a pipeline that the router has rejected. None of them has been sent yet.
@@ -437,7 +449,7 @@ impl Client {
         }
         self.forget(request);
         self.withdraw_sends(request);
-        if self.session_backlog.cancel(request) || self.cancel_routed(request) {
+        if self.backlog.cancel(request) || self.cancel_routed(request) {
             self.poll_router();
             return Ok(());
         }
@@ -459,8 +471,10 @@ impl Client {
     pub fn subscribe(&mut self, channels: Channels, name: &[u8], now: u64) -> u64 {
         self.now = now;
         let pending = self.new_request(Some(0));
-        self.subscriptions
+        let index = self
+            .subscriptions
             .subscribe(&mut context!(self), pending, &(channels, name.to_vec()));
+        self.open(index);
         pending.request
     }
 
@@ -469,8 +483,10 @@ impl Client {
     pub fn unsubscribe(&mut self, channels: Channels, name: &[u8], now: u64) -> u64 {
         self.now = now;
         let pending = self.new_request(Some(0));
-        self.subscriptions
+        let index = self
+            .subscriptions
             .unsubscribe(&mut context!(self), pending, &(channels, name.to_vec()));
+        self.open(index);
         pending.request
     }
 

@@ -56,7 +56,7 @@ impl Client {
         };
         let timers = self.connections.iter().map(|connection| self.timers().next(connection));
         let mut other_timer = earlier(
-            self.provider.renewal_at(&self.connections),
+            earlier(self.provider.renewal_at(&self.connections), self.backlog.next_tick_ms()),
             earlier(self.maintenance.next_tick_ms(), self.outbox.next_tick_ms()),
         );
         if !self.waits.is_idle() {
@@ -160,7 +160,8 @@ impl Client {
             Some(error) if !self.connections.was_connected && self.config.names_causes => return error,
             Some(error) => Some(error.to_string()),
             None if pending.may_have_run && connection.peer_closes > 1 => Some(format!(
-                "the server closed the connection {} times instead; the reply may exceed its client-output-buffer-limit",
+                "the server closed the connection {} times instead; the reply may exceed its \
+                 client-output-buffer-limit, or a proxy may not support the command",
                 connection.peer_closes
             )),
             None if is_sent => None,

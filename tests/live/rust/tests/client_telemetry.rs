@@ -18,8 +18,16 @@ use crate::client::run;
 
 /// Returns the attributes that differ between the calls of one client.
 fn own(attributes: &[KeyValue]) -> String {
-    let is_own = |pair: &&KeyValue| !["db.system.name", "db.namespace"].contains(&pair.key.as_str());
-    let own = attributes.iter().filter(is_own).skip(3);
+    let common = [
+        "db.system.name",
+        "db.namespace",
+        "db.operation.name",
+        "server.",
+        "network.peer.",
+    ];
+    let own = attributes
+        .iter()
+        .filter(|pair| !common.iter().any(|name| pair.key.as_str().starts_with(name)));
     own.map(|pair| format!(" {}={}", pair.key, pair.value)).collect()
 }
 
