@@ -8,7 +8,7 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand, ValueHint, value_parser};
 use quorate_simulator::{System, Time, parse_time};
 
-const EXIT_CODES: &str = "Exit codes: 0 success; 1 a test or a script failed; 2 invalid input, or a port or a command is \
+const EXIT_CODES: &str = "Exit codes: 0 success; 1 a test, script or trace failed; 2 invalid input, or a port or a command is \
 not available; 3 a storm proved nothing; 128 + N signal N ended a storm.";
 
 /// Simulated Redis and etcd servers, for testing programs against failovers
@@ -33,6 +33,9 @@ pub(crate) enum Command {
     Storm(Storm),
     /// Run a scenario script, and tell what happened
     Run(Run),
+    /// Check a trace of your own Raft for the paper's safety properties and rules
+    #[command(after_help = "Exit codes: 0 no violation; 1 a violation; 2 the trace cannot be read.")]
+    Check(Check),
     /// Serve Quorum Lab, with a run, a trace or logs opened
     Lab(Lab),
     /// Print a shell's completion script
@@ -116,6 +119,19 @@ pub(crate) struct Run {
     #[arg(long, conflicts_with = "json")]
     pub(crate) diagram: bool,
     /// Print the result as one line of JSON
+    #[arg(long)]
+    pub(crate) json: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Check {
+    /// The trace, or one file per node, or - for stdin
+    #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
+    pub(crate) files: Vec<PathBuf>,
+    /// Also exit with 1 for a broken rule that has done no harm yet
+    #[arg(long)]
+    pub(crate) strict: bool,
+    /// Print the report as one line of JSON
     #[arg(long)]
     pub(crate) json: bool,
 }

@@ -29,7 +29,7 @@ impl Error {
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Exit {
     Success,
-    /// A test or a script has failed.
+    /// A test, a script or a trace has failed.
     Failure,
     /// The arguments or the input are invalid, or the system refuses a resource.
     Unusable,

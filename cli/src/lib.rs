@@ -2,6 +2,7 @@
 #![deny(unsafe_code)]
 
 mod arguments;
+mod check;
 mod control;
 #[doc(hidden)]
 pub mod embedded;
@@ -57,6 +58,7 @@ fn execute(command: Command, installed_lab: Option<PathBuf>) -> Result<Exit, Err
         Command::Storm(arguments) => with_signals(|signals| storm::storm(arguments, signals)),
         Command::Lab(arguments) => with_signals(|signals| lab::lab(arguments, installed_lab, signals)),
         Command::Run(arguments) => script::run(&arguments),
+        Command::Check(arguments) => check::check(&arguments),
         Command::Completions { shell } => {
             let mut text = Vec::new();
             clap_complete::generate(shell, &mut Arguments::command(), "quorate", &mut text);

@@ -24,7 +24,7 @@ const STAGES: [&str; 6] = [
 
 pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
     let name = arguments.script.display();
-    let bytes = read(&arguments.script).map_err(Error::io(format!("cannot read {name}")))?;
+    let bytes = read(&arguments.script, MAX_SCRIPT).map_err(Error::io(format!("cannot read {name}")))?;
     let invalid = |reason: &dyn std::fmt::Display| Error::Invalid(format!("{name}: {reason}"));
     let text = decode(bytes).ok_or_else(|| invalid(&"expected text in UTF-8 or UTF-16"))?;
     let mut world = World::from_script(&text).map_err(|error| match error {
@@ -62,13 +62,14 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
 }
 
 /// Reads one byte more than the limit, so that the simulator refuses a longer script.
-fn read(path: &Path) -> io::Result<Vec<u8>> {
+/// Reads a file, or stdin for `-`, and stops one byte after `limit`.
+pub(crate) fn read(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     let source: Box<dyn Read> = match path.to_str() {
         Some("-") => Box::new(io::stdin()),
         _ => Box::new(File::open(path)?),
     };
     let mut bytes = Vec::new();
-    source.take(MAX_SCRIPT + 1).read_to_end(&mut bytes)?;
+    source.take(limit + 1).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 

@@ -30,7 +30,12 @@ int main(void) {
     CHECK(take_contains(text, "Node 1 and node 2 both became leader in term 2."));
     CHECK(take_contains(json, "\"property\":\"election_safety\",\"term\":2}"));
 
-    ok = true;
+    files[1].content = bytes_of("{\"raft\":\"commit\",\"node\":2,\"index\":2}\n{\"raft\":\"commit\",\"node\":2,\"index\":1}\n");
+    CHECK_STATUS(quorate_trace_check(files, 2, &ok, text, json), QUORATE_OK);
+    CHECK(ok);
+    CHECK(take_contains(text, "Warning: Node 2 lowered its commitIndex."));
+    CHECK(take_contains(json, "\"kind\":\"commit_went_back\""));
+
     files[1].content = bytes_of("\n{\"raft\":\"commit\",\"node\":1}\n");
     CHECK_STATUS(quorate_trace_check(files, 2, &ok, text, json), QUORATE_ERR_INVALID_TRACE);
     CHECK(!ok);

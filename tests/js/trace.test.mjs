@@ -53,3 +53,8 @@ test("errors are typed, and name a bad line", () => {
   assert.throws(() => check(Array(5_000).fill({ name: "a", text: new Uint8Array(2 ** 20) })), { code: "trace_too_large" });
   for (const input of [undefined, 1, ["text"], [{ name: 1, text: "" }], [{ name: "a" }]]) assert.throws(() => check(input), ArgumentError);
 });
+
+test("a broken rule without harm is a warning", () => {
+  const { ok, warnings, gaps } = check([2, 1].map((index) => JSON.stringify({ raft: "commit", node: 1, index })).join("\n"));
+  assert.deepEqual([ok, warnings[0].kind, warnings[0].events[1].line, gaps[0]], [true, "commit_went_back", 2, "no_leader"]);
+});

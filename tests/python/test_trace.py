@@ -51,6 +51,7 @@ def test_the_correct_sample_has_evidence_for_every_property() -> None:
     report = check((EXAMPLE / "samples" / "correct.jsonl").read_bytes())
     assert report
     assert (report.violations, report.nodes, report.order) == ((), ("1", "2", "3"), "lines")
+    assert (report.warnings, report.gaps) == ((), ())
     assert len(report.properties) == 5
     assert all(report.properties.values())
 
@@ -82,6 +83,7 @@ def test_no_part_of_a_correct_run_raises_an_alarm_in_any_order(scenarios: Module
         for variant in ({"all": lines}, dict(files), concatenated, excerpts, dict(reversed(rotated.items()))):
             report = check(joined(variant))
             assert report.ok, f"seed {seed}: {report}"
+            assert not report.warnings, f"seed {seed}: {report}"
             checks += report.properties["leader_completeness"]
     assert checks > 1_000
 
@@ -118,3 +120,33 @@ def test_the_module_checks_files_and_exits_with_the_verdict(tmp_path):
         assert run.returncode == code
         assert text in run.stdout + run.stderr
         assert "Warning" not in run.stderr
+
+
+def test_a_warning_leaves_the_report_ok_and_is_pickled():
+    report = check("\n".join(json.dumps({"raft": "commit", "node": 1, "index": index}) for index in (2, 1)))
+    (warning,) = report.warnings
+    assert (report.ok, warning.kind, warning.events[-1].line) == (True, "commit_went_back", 2)
+    assert "no_leader" in report.gaps
+    assert pickle.loads(pickle.dumps(report)) == report
+    old = object.__new__(type(report))
+    old.__setstate__([True, (), {}, 2, 0, ("1",), "lines", "text"])
+    assert (old.text, old.warnings, old.gaps) == ("text", (), ())
+
+
+@pytest.mark.parametrize(
+    ("arguments", "code", "text"),
+    [
+        (["correct.jsonl", "--strict"], 0, "Log Matching: passed"),
+        (["forgotten-vote.jsonl"], 1, "Likely cause: Node 3 voted for two"),
+        (["-"], 0, "Warning: Node 1 lowered"),
+        (["-", "--strict", "--json"], 1, '"commit_went_back"'),
+        (["absent.jsonl"], 2, "cannot read absent.jsonl"),
+        (["../scenarios.py"], 2, "no events"),
+    ],
+)
+def test_the_command_prints_the_verdict_and_exits_with_it(arguments, code, text):
+    lines = "\n".join(json.dumps({"raft": "commit", "node": 1, "index": index}) for index in (2, 1))
+    command = [Path(sys.executable).with_name("quorate"), "check", *arguments]
+    run = subprocess.run(command, cwd=EXAMPLE / "samples", input=lines, capture_output=True, text=True, check=False)
+    assert run.returncode == code
+    assert text in run.stdout + run.stderr

@@ -4,8 +4,8 @@
 
 use std::collections::BTreeMap;
 
-use quorate_simulator::{Invariant, Kind, RaftView, StateView, Storm, What, World};
-use quorate_trace::{Property, Report, Trace};
+use quorate_simulator::{Invariant, Kind, RaftView, Setup, StateView, Storm, What, World};
+use quorate_trace::{Cause, CauseKind, Property, Report, Trace};
 use serde_json::{Value, json};
 
 #[test]
@@ -13,8 +13,19 @@ fn correct_storms_raise_no_alarm() {
     let seeds = std::env::var("QUORATE_SEEDS").map_or(50, |seeds| seeds.parse().expect("a number of seeds"));
     let (mut events, mut checks) = (0, [0; 5]);
     for seed in 1..=seeds {
-        let report = check(&Storm::new(Kind::Raft, seed).run().expect("a valid config").script);
-        assert!(report.ok, "seed {seed}: {report}");
+        let storm = Storm::new(Kind::Raft, seed);
+        let report = check(&storm.run().expect("a valid config").script);
+        let is_excused = |warning: &Cause| match warning.kind {
+            CauseKind::TooFewVotes | CauseKind::MinorityCommit => {
+                matches!(&storm.config.setup, Setup::Raft(group) if group.spares > 0)
+            }
+            // `File` prints a restart with an empty log, and then the entries.
+            kind => kind == CauseKind::LostInRestart,
+        };
+        assert!(
+            report.ok && report.warnings.iter().all(is_excused),
+            "seed {seed}: {report}"
+        );
         events += report.events;
         for (sum, property) in checks.iter_mut().zip(&report.properties) {
             *sum += property.checks;

@@ -43,9 +43,9 @@ test("the checker loads with the first trace", async () => {
 
 for (const [title, expected, leaders] of [
   ["a correct run", /^No violation found/, 1],
-  ["a forgotten vote", /^Election Safety is violated[^]*both became leader in term 1[^]*Node 3 voted for both/, 2],
+  ["a forgotten vote", /^Election Safety is violated[^]*both became leader in term 1[^]*Node 3 voted for two candidates/, 2],
   ["a commit of an old term's entry", /^Leader Completeness is violated[^]*Node 5 is the leader of term 4 without entry 1[^]*§5\.4\.2/, 1],
-  ["a truncation by a stale AppendEntries", /^Leader Completeness is violated[^]*Node 2 removed entry 2/, 1],
+  ["a truncation by a stale AppendEntries", /^Leader Completeness is violated[^]*Node 2 removed entries/, 1],
 ]) {
   test(`the sample of ${title} opens at its verdict`, async () => {
     await showForm();
@@ -65,6 +65,12 @@ test("applies out of order are explained, messages are labelled, and nothing off
   await click("Open and Save");
   assert.deepEqual([await page.locator("header .sheet button").count(), await page.locator("header .sheet input[type=file]").count()], [0, 1]);
   await click("Open and Save");
+});
+
+test("a broken rule without harm opens at its line, and an incomplete trace says so", async () => {
+  const text = await open({ run: jsonLines([2, 1, 3].map((index) => ({ raft: "commit", node: 1, index }))) });
+  assert.match(text, /^A rule is broken[^]*Warning: Node 1 lowered its commitIndex[^]*too incomplete[^]*no node becomes leader/);
+  assert.equal(await position(), "2 / 3");
 });
 
 test("events in another letter case, or inside a JSON string, are refused with that cause", async () => {

@@ -6,15 +6,64 @@ use crate::check::Finding;
 use crate::completeness::Commit;
 use crate::event::{Change, Role, Symbol};
 use crate::replay::{Node, Replay};
-use crate::report::CauseKind;
+use crate::report::{CauseKind, ViolationKind};
+use crate::rules::Breach;
+use crate::steps::{following, vote_precedes_term};
 use crate::trace::Trace;
 
 /// A kind of mistake, and the numbers of the events that show it.
 pub(crate) type Suspect = (CauseKind, Vec<usize>);
 
+/// Returns a violation's likely cause. `commit` is the one that a leader lacks, if any.
+///
+/// A mistake about the violation's own entry or term comes first, if the stricter checks of the rules find that kind too.
+pub(crate) fn find(trace: &Trace, finding: &Finding, commit: Option<Commit>, breaches: &[Breach]) -> Option<Suspect> {
+    let first_breach = |accepts: &dyn Fn(CauseKind) -> bool| {
+        let breach = breaches
+            .iter()
+            .find(|breach| accepts(breach.kind) && can_lead_to(breach.kind, finding.kind))?;
+        Some((breach.kind, breach.events.clone()))
+    };
+    let suspects = match (finding.kind, commit) {
+        (ViolationKind::TwoLeaders, _) => [of_two_leaders(trace, finding), of_too_few_votes(trace, finding), None],
+        (ViolationKind::MissingEntry, Some(commit)) => [
+            of_stale_commit(trace, finding),
+            of_missing_entry(trace, finding, commit),
+            of_too_few_votes(trace, finding),
+        ],
+        _ => [of_stale_commit(trace, finding), None, None],
+    };
+    let is_confirmed = |(kind, _): &&Suspect| breaches.iter().any(|breach| breach.kind == *kind);
+    of_any(trace, finding)
+        // These two look like other mistakes afterwards.
+        .or_else(|| first_breach(&|kind| matches!(kind, CauseKind::UnmatchedAppend | CauseKind::NoStepDown)))
+        .or_else(|| suspects.iter().flatten().find(is_confirmed).cloned())
+        .or_else(|| first_breach(&|_| true))
+        .or_else(|| suspects.into_iter().flatten().next())
+}
+
+fn can_lead_to(cause: CauseKind, violation: ViolationKind) -> bool {
+    use CauseKind as Kind;
+
+    let elects_twice = matches!(cause, Kind::DoubleVote | Kind::NoStepDown | Kind::TooFewVotes);
+    match violation {
+        ViolationKind::TwoLeaders => elects_twice,
+        ViolationKind::LogsDiffer => elects_twice || cause == Kind::UnmatchedAppend,
+        // Removals and old terms' commits are often harmless, so they count only for the violation's own entry.
+        ViolationKind::MissingEntry | ViolationKind::EntriesDiffer => {
+            elects_twice
+                || matches!(
+                    cause,
+                    Kind::UnmatchedAppend | Kind::OutdatedVote | Kind::MinorityCommit | Kind::UncommittedApply
+                )
+        }
+        _ => false,
+    }
+}
+
 /// Finds a node whose term fell before the violation was complete. A test suite that prints all its runs into one file
 /// looks like this, and then any other hint would mislead.
-pub(crate) fn of_any(trace: &Trace, finding: &Finding) -> Option<Suspect> {
+fn of_any(trace: &Trace, finding: &Finding) -> Option<Suspect> {
     // By stream: its term, the event that printed it, and whether a restart has followed.
     let mut latest: Vec<Option<(i64, usize, bool)>> = vec![None; trace.streams];
     let last = *finding.events.iter().max()?;
@@ -36,13 +85,19 @@ pub(crate) fn of_any(trace: &Trace, finding: &Finding) -> Option<Suspect> {
 }
 
 /// Finds a node that voted for both leaders of a term.
-pub(crate) fn of_two_leaders(trace: &Trace, finding: &Finding) -> Option<Suspect> {
+fn of_two_leaders(trace: &Trace, finding: &Finding) -> Option<Suspect> {
     let is_leader = |node| finding.events.iter().any(|&event| trace.records[event].node == node);
-    let mut votes = HashMap::new();
+    let (mut votes, mut previous_votes) = (HashMap::new(), vec![None; trace.streams]);
     trace.records.iter().enumerate().find_map(|(event, record)| {
-        let Change::State { term, role, voted_for } = record.change else {
+        let Change::State { term, role, voted_for, .. } = record.change else {
             return None;
         };
+        // A program that prints each field's change shows a vote with the term before it, or after it.
+        let is_left_over = std::mem::replace(&mut previous_votes[record.stream], voted_for) == voted_for && voted_for.is_some()
+            && matches!(following(&trace.records, event).next(), Some(Change::State { term: next, .. }) if next == term);
+        if is_left_over || vote_precedes_term(&trace.records, event) && role != Role::Leader {
+            return None;
+        }
         let own_vote = (role == Role::Candidate).then_some(record.node);
         let vote = voted_for
             .or(own_vote)
@@ -53,7 +108,7 @@ pub(crate) fn of_two_leaders(trace: &Trace, finding: &Finding) -> Option<Suspect
 }
 
 /// Finds the reason why a leader lacks a committed entry.
-pub(crate) fn of_missing_entry(trace: &Trace, finding: &Finding, commit: Commit) -> Option<Suspect> {
+fn of_missing_entry(trace: &Trace, finding: &Finding, commit: Commit) -> Option<Suspect> {
     if commit.by_leader && commit.entry_term < commit.term {
         return Some((CauseKind::OldTermCommit, vec![commit.event]));
     }
@@ -100,6 +155,9 @@ fn removals(trace: &Trace, commit: Commit, last: usize) -> HashMap<usize, Remova
                     (Change::Truncate { .. }, Some((Change::Snapshot { index: end, .. }, _))) if index <= end + 1 => {
                         Some((CauseKind::SnapshotTruncation, event))
                     }
+                    (Change::Truncate { .. }, _) if matches!(following(&trace.records, event).next(), Some(Change::Append { term: new, .. }) if Some(new) != term) => {
+                        None
+                    }
                     _ => elected.is_none().then_some((CauseKind::Truncation, event)),
                 };
                 removals.insert(
@@ -130,7 +188,7 @@ fn removals(trace: &Trace, commit: Commit, last: usize) -> HashMap<usize, Remova
 }
 
 /// Finds a follower that committed the violation's index while its entry there was not its leader's.
-pub(crate) fn of_stale_commit(trace: &Trace, finding: &Finding) -> Option<Suspect> {
+fn of_stale_commit(trace: &Trace, finding: &Finding) -> Option<Suspect> {
     let index = finding.index?;
     // By term: the term of its leader's entry at `index`.
     let mut leaders_entries = HashMap::new();
@@ -155,7 +213,7 @@ pub(crate) fn of_stale_commit(trace: &Trace, finding: &Finding) -> Option<Suspec
 }
 
 /// Finds a leader among the violation's events that too many nodes are known not to have voted for.
-pub(crate) fn of_too_few_votes(trace: &Trace, finding: &Finding) -> Option<Suspect> {
+fn of_too_few_votes(trace: &Trace, finding: &Finding) -> Option<Suspect> {
     // A node that prints nothing still counts if messages name it.
     let mut is_member = vec![false; trace.strings.len()];
     let mut has_votes = false;

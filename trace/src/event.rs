@@ -63,6 +63,8 @@ pub(crate) struct Record {
     pub(crate) node: Symbol,
     /// Identifies the pair of file and node. Only the order within a stream is trusted.
     pub(crate) stream: usize,
+    /// The number of the stream's next event.
+    pub(crate) next: Option<usize>,
     pub(crate) time: Option<f64>,
     pub(crate) change: Change,
     pub(crate) text: Box<str>,
@@ -75,6 +77,8 @@ pub(crate) enum Change {
         term: i64,
         role: Role,
         voted_for: Option<Symbol>,
+        /// Whether the line has the key `votedFor`, so that `None` means no vote.
+        shows_vote: bool,
     },
     Append {
         index: i64,

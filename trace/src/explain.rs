@@ -4,7 +4,7 @@ use std::fmt::{self, Display, Formatter};
 
 use crate::check::Finding;
 use crate::event::Event;
-use crate::report::{CauseKind, Property, Report, ViolationKind};
+use crate::report::{CauseKind, Gap, Property, Report, ViolationKind};
 
 pub(crate) fn violation(finding: &Finding, events: &[Event]) -> String {
     let (a, b) = (node(events, 0), node(events, 1));
@@ -41,43 +41,70 @@ pub(crate) fn violation(finding: &Finding, events: &[Event]) -> String {
     }
 }
 
-pub(crate) fn cause(kind: CauseKind, finding: &Finding, events: &[Event]) -> String {
-    let node = node(events, 0);
-    let [term, index] = [finding.term, finding.index].map(Option::unwrap_or_default);
-    match kind {
-        CauseKind::DoubleVote => format!(
-            "Node {node} voted for both in term {term}. A node must save votedFor before it replies, and keep it \
-             until its term changes (§5.2)."
-        ),
-        CauseKind::OldTermCommit => format!(
-            "Node {node} advanced commitIndex to entry {index}, which is from an earlier term than its own. A leader \
-             may count replicas only for entries of its current term (§5.4.2)."
-        ),
-        CauseKind::Truncation => format!(
-            "Node {node} removed entry {index}, although no new entry conflicted with its log. A delayed \
-             AppendEntries must not shorten a log that it matches (§5.3)."
-        ),
-        CauseKind::SnapshotTruncation => format!(
-            "Node {node} removed entry {index} after a snapshot. If a log has the snapshot's last entry, the entries \
-             after it must stay (§7)."
-        ),
-        CauseKind::LostInRestart => format!(
-            "Node {node} lost entry {index} in a restart. A node must save entries before it acknowledges them \
-             (Figure 2)."
-        ),
-        CauseKind::TermWentBack => format!(
-            "The term of node {node} went back. If the trace holds several runs, check each one separately. \
-             Otherwise, a node must save currentTerm and never lower it (Figure 2)."
-        ),
-        CauseKind::TooFewVotes => format!(
-            "Node {node} became leader in term {term} without the votes of a majority of the trace's nodes. A \
-             candidate must count each voter once, and only replies of its current term (§5.2)."
-        ),
-        CauseKind::StaleCommit => format!(
-            "Node {node} committed its own entry {index}, which is not its leader's. A follower may commit only as far \
-             as an AppendEntries has shown its log to match (Figure 2)."
-        ),
-    }
+pub(crate) fn cause(kind: CauseKind, events: &[Event]) -> String {
+    let text = match kind {
+        CauseKind::DoubleVote => {
+            "voted for two candidates in one term. A node must save votedFor before it replies, and keep it until \
+             its term changes (§5.2)."
+        }
+        CauseKind::ForgottenVote => {
+            "forgot its vote within a term. A node must save votedFor before it replies, and clear it only when its \
+             term rises (Figure 2)."
+        }
+        CauseKind::OutdatedVote => {
+            "voted for a candidate whose log is behind its own. A voter must compare the last entries' terms, and \
+             then their indexes (§5.4.1)."
+        }
+        CauseKind::TooFewVotes => {
+            "became leader without the votes of a majority of the trace's nodes. A candidate needs more than half, \
+             and must count each voter once, and only replies of its current term (§5.2)."
+        }
+        CauseKind::NoStepDown => {
+            "took a higher term and went on leading. A node that sees a higher term must become a follower (§5.1)."
+        }
+        CauseKind::TermWentBack => {
+            "went back to an earlier term. If the trace holds several runs, check each one separately. Otherwise, a \
+             node must save currentTerm and never lower it (Figure 2)."
+        }
+        CauseKind::UnmatchedAppend => {
+            "appended an entry after one that is not its leader's. A follower must refuse an AppendEntries unless it \
+             has prevLogTerm at prevLogIndex, and must replace entries that conflict (§5.3)."
+        }
+        CauseKind::Truncation => {
+            "removed entries, although no new entry conflicted with its log. A delayed AppendEntries must not \
+             shorten a log that it matches (§5.3)."
+        }
+        CauseKind::SnapshotTruncation => {
+            "removed entries after a snapshot. If a log has the snapshot's last entry, the entries after it must \
+             stay (§7)."
+        }
+        CauseKind::LostInRestart => {
+            "lost entries in a restart. A node must save entries before it acknowledges them (Figure 2)."
+        }
+        CauseKind::OldTermCommit => {
+            "advanced commitIndex to an entry from an earlier term than its own. A leader may count replicas only \
+             for entries of its current term (§5.4.2)."
+        }
+        CauseKind::MinorityCommit => {
+            "committed an entry that no majority of the trace's nodes had stored. A leader needs more than half, and \
+             must set matchIndex only from what a reply of its current term confirms (Figure 2)."
+        }
+        CauseKind::StaleCommit => {
+            "committed an entry that is not its leader's. A follower may commit only as far as an AppendEntries has \
+             shown its log to match, so even a heartbeat needs the check of prevLogTerm (Figure 2)."
+        }
+        CauseKind::CommitWentBack => {
+            "lowered its commitIndex. It must only increase, even after a delayed AppendEntries (Figure 2)."
+        }
+        CauseKind::CommitBeyondLog => {
+            "advanced commitIndex beyond its log. A follower may commit only up to the last new entry of an \
+             AppendEntries that it accepts (Figure 2)."
+        }
+        CauseKind::UncommittedApply => {
+            "applied an entry beyond its commitIndex. A node may apply only committed entries (Figure 2)."
+        }
+    };
+    format!("Node {} {text}", node(events, 0))
 }
 
 fn node(events: &[Event], position: usize) -> &str {
@@ -96,6 +123,20 @@ impl Display for Property {
     }
 }
 
+impl Display for Gap {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::NoLeader => "no node becomes leader",
+            Self::NoVotes => "no votedFor names another node",
+            Self::NoEntries => "no follower prints append",
+            Self::NoCommits => "no node prints commit",
+            Self::MissingNodes => "nodes seem to be missing",
+            Self::SplitNode => "a node's lines are in several files",
+            Self::LateStart => "a node's first state is missing",
+        })
+    }
+}
+
 impl Display for Report {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         if let Some(first) = self.violations.first() {
@@ -105,6 +146,14 @@ impl Display for Report {
                 writeln!(f, "Likely cause: {}", cause.explanation)?;
                 write_events(f, &cause.events)?;
             }
+        }
+        let named = self
+            .violations
+            .first()
+            .and_then(|first| Some(first.cause.as_ref()?.kind));
+        for warning in self.warnings.iter().filter(|warning| Some(warning.kind) != named) {
+            writeln!(f, "Warning: {}", warning.explanation)?;
+            write_events(f, &warning.events)?;
         }
         let (events, nodes, skipped) = (self.events, self.nodes.len(), self.skipped_lines);
         write!(f, "Events: {events}. Nodes: {nodes}. Other lines skipped: {skipped}.")?;
@@ -116,6 +165,14 @@ impl Display for Report {
                 1 => write!(f, "passed 1 check")?,
                 checks => write!(f, "passed {checks} checks")?,
             }
+        }
+        if self.ok && !self.gaps.is_empty() {
+            let gaps: Vec<String> = self.gaps.iter().map(Gap::to_string).collect();
+            write!(
+                f,
+                "\nThe trace is too incomplete to check every rule: {}.",
+                gaps.join("; ")
+            )?;
         }
         Ok(())
     }

@@ -1,4 +1,5 @@
-//! Checks a trace of any Raft implementation for the five safety properties in Figure 3 of the Raft paper.
+//! Checks a trace of any Raft implementation for the five safety properties in Figure 3 of the Raft paper, and for the
+//! rules in Figure 2.
 //!
 //! A trace is JSON Lines: each node prints a line when its state or its log changes. `docs/traces.md` has the format.
 //! The verdict depends only on the order of each node's own lines, so a trace may have one file per node, needs no
@@ -29,6 +30,8 @@ mod order;
 mod parse;
 mod replay;
 mod report;
+mod rules;
+mod steps;
 mod trace;
 mod view;
 
@@ -36,7 +39,7 @@ pub use error::Error;
 pub use event::{Event, EventKind, Role};
 pub use order::Order;
 pub use parse::check_size;
-pub use report::{Cause, CauseKind, Property, PropertyChecks, Report, Violation, ViolationKind};
+pub use report::{Cause, CauseKind, Gap, Property, PropertyChecks, Report, Violation, ViolationKind};
 pub use trace::Trace;
 pub use view::{EntryView, MessageView, Milestone, NodeView, View};
 

@@ -105,6 +105,16 @@ impl Log {
         !self.may_be_shorter && !self.entries.is_empty() && self.end() > Some(index)
     }
 
+    /// Returns the term and index of the last entry, if the trace tells them. An empty log has the lowest.
+    pub(crate) fn last(&self) -> Option<(i64, i64)> {
+        match self.entries.last() {
+            _ if self.may_be_shorter => None,
+            Some(entry) if entry.term > 0 => Some((entry.term, self.end()? - 1)),
+            Some(_) => Some((0, 0)),
+            None => (self.first? == 0).then_some((0, 0)),
+        }
+    }
+
     /// Returns the index after the last entry.
     pub(crate) fn end(&self) -> Option<i64> {
         Some(self.first? + self.entries.len() as i64)

@@ -90,6 +90,7 @@ impl Parsed {
             line,
             node,
             stream,
+            next: None,
             time,
             change,
             text,
@@ -101,6 +102,7 @@ impl Parsed {
         let kind = fields.0.remove("raft").unwrap_or_default();
         Ok(match kind.as_str().unwrap_or_default() {
             "state" => {
+                let shows_vote = fields.0.contains_key("votedFor");
                 let vote = fields.optional("votedFor", Fields::name)?;
                 let vote = vote.filter(|name| !["", "-1"].contains(&name.as_str()));
                 Change::State {
@@ -111,6 +113,7 @@ impl Parsed {
                         role,
                     )?,
                     voted_for: vote.map(|name| self.intern(name)),
+                    shows_vote,
                 }
             }
             "append" => Change::Append {

@@ -23,7 +23,9 @@ impl Node {
     fn update(&mut self, change: Change, event: usize) {
         self.is_down = matches!(change, Change::Crash);
         match change {
-            Change::State { term, role, voted_for } => {
+            Change::State {
+                term, role, voted_for, ..
+            } => {
                 let elected = self.elected.filter(|_| self.term == Some(term));
                 self.elected = (role == Role::Leader).then(|| elected.unwrap_or(event));
                 (self.term, self.role, self.voted_for) = (Some(term), Some(role), voted_for);

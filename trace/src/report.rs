@@ -7,7 +7,7 @@ use crate::check::{Checker, Finding};
 use crate::event::Event;
 use crate::order::Order;
 use crate::trace::Trace;
-use crate::{completeness, explain};
+use crate::{completeness, explain, rules};
 
 /// A safety property from Figure 3 of the Raft paper.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -34,6 +34,10 @@ pub struct Report {
     pub ok: bool,
     /// The first violation of each violated property, earliest first.
     pub violations: Vec<Violation>,
+    /// The first breach of each broken rule in Figure 2, earliest first. It may not have done harm yet, so `ok` ignores it.
+    pub warnings: Vec<Cause>,
+    /// The reasons why some rules could not be checked.
+    pub gaps: Vec<Gap>,
     /// The five properties, in the paper's order.
     pub properties: Vec<PropertyChecks>,
     /// The number of events.
@@ -105,7 +109,7 @@ pub enum ViolationKind {
     ApplyDiffers,
 }
 
-/// The likely cause of a violation.
+/// A broken rule: a warning, or the likely cause of a violation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[non_exhaustive]
 pub struct Cause {
@@ -122,15 +126,15 @@ pub struct Cause {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum CauseKind {
-    /// A node voted for both leaders of the term.
+    /// A node voted for two candidates in one term.
     DoubleVote,
     /// A leader advanced its commit index to an entry of an earlier term.
     OldTermCommit,
-    /// A node removed the entry, although no new entry conflicted with its log.
+    /// A node removed an entry, although no new entry conflicted with its log.
     Truncation,
-    /// A node removed the entry with a snapshot that ends before it.
+    /// A node removed an entry with a snapshot that ends before it.
     SnapshotTruncation,
-    /// A node lost the entry in a restart.
+    /// A node lost an entry in a restart.
     LostInRestart,
     /// A node's term fell: it was not saved, or the trace holds several runs.
     TermWentBack,
@@ -138,15 +142,53 @@ pub enum CauseKind {
     TooFewVotes,
     /// A follower committed an entry that differs from its leader's.
     StaleCommit,
+    /// A node cleared its vote within a term, or lost it in a restart.
+    ForgottenVote,
+    /// A node voted for a candidate whose log is behind its own.
+    OutdatedVote,
+    /// A leader took a higher term, and went on leading.
+    NoStepDown,
+    /// A follower appended an entry, although the one before it is not the leader's.
+    UnmatchedAppend,
+    /// A leader committed an entry that at least half of the nodes had not stored.
+    MinorityCommit,
+    /// A node's commit index fell.
+    CommitWentBack,
+    /// A node's commit index passed the end of its log.
+    CommitBeyondLog,
+    /// A node applied an entry beyond its commit index.
+    UncommittedApply,
+}
+
+/// A reason why a trace is too incomplete for some rules to be checked.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Gap {
+    /// No node becomes leader.
+    NoLeader,
+    /// No node prints a vote for another.
+    NoVotes,
+    /// No follower prints `append`.
+    NoEntries,
+    /// No node prints `commit`.
+    NoCommits,
+    /// There are fewer than three nodes, or a candidate, voter or leader is missing.
+    MissingNodes,
+    /// A node's lines are in several files.
+    SplitNode,
+    /// A node's first `state` is after term 1, or it has none.
+    LateStart,
 }
 
 impl Trace {
-    /// Checks the five properties.
+    /// Checks the five properties and the rules.
     ///
     /// This takes a few passes over the events. Locating a violation of Leader Completeness takes up to 20 more.
     pub fn check(&self) -> Report {
         let checker = Checker::run(self);
         let (completeness, commit) = completeness::check(self);
+        let (breaches, gaps) = rules::check(self);
         let (mut properties, mut violations) = (Vec::new(), Vec::new());
         for (property, outcome) in [
             (Property::ElectionSafety, checker.election_safety),
@@ -160,22 +202,18 @@ impl Trace {
                 checks: outcome.checks,
             });
             let Some(finding) = outcome.first else { continue };
-            let too_few_votes = || cause::of_too_few_votes(self, &finding);
-            let suspect = cause::of_any(self, &finding)
-                .or_else(|| cause::of_stale_commit(self, &finding))
-                .or_else(|| match (property, commit) {
-                    (Property::ElectionSafety, _) => cause::of_two_leaders(self, &finding).or_else(too_few_votes),
-                    (Property::LeaderCompleteness, Some(commit)) => {
-                        cause::of_missing_entry(self, &finding, commit).or_else(too_few_votes)
-                    }
-                    _ => None,
-                });
+            let suspect = cause::find(self, &finding, commit, &breaches);
             violations.push(self.violation(property, &finding, suspect));
         }
         violations.sort_by_key(|violation| violation.at);
         Report {
             ok: violations.is_empty(),
             violations,
+            warnings: breaches
+                .into_iter()
+                .map(|breach| self.cause((breach.kind, breach.events)))
+                .collect(),
+            gaps,
             properties,
             events: self.records.len(),
             skipped_lines: self.skipped_lines,
@@ -185,17 +223,7 @@ impl Trace {
     }
 
     fn violation(&self, property: Property, finding: &Finding, suspect: Option<Suspect>) -> Violation {
-        let events = |numbers: &[usize]| numbers.iter().map(|&number| self.event(number)).collect::<Vec<_>>();
-        let cause = suspect.map(|(kind, numbers)| {
-            let events = events(&numbers);
-            let explanation = explain::cause(kind, finding, &events);
-            Cause {
-                kind,
-                events,
-                explanation,
-            }
-        });
-        let events = events(&finding.events);
+        let events: Vec<Event> = finding.events.iter().map(|&number| self.event(number)).collect();
         Violation {
             property,
             kind: finding.kind,
@@ -206,7 +234,16 @@ impl Trace {
             other_index: finding.other_index,
             explanation: explain::violation(finding, &events),
             events,
-            cause,
+            cause: suspect.map(|suspect| self.cause(suspect)),
+        }
+    }
+
+    fn cause(&self, (kind, numbers): Suspect) -> Cause {
+        let events: Vec<Event> = numbers.into_iter().map(|number| self.event(number)).collect();
+        Cause {
+            kind,
+            explanation: explain::cause(kind, &events),
+            events,
         }
     }
 }

@@ -6,6 +6,7 @@ use crate::error::Error;
 use crate::event::{Event, Record, Symbol};
 use crate::order::{self, Order};
 use crate::parse::Parsed;
+use crate::steps;
 use crate::view::{self, Flight};
 
 /// The events of one run of one Raft group, merged into a single order.
@@ -33,7 +34,9 @@ impl Trace {
         let strings = parsed.take_strings();
         // Sorting by length first puts node 2 before node 10.
         parsed.nodes.sort_by_key(|&node| (strings[node].len(), &strings[node]));
-        let (records, order) = order::merge(parsed.records);
+        let (mut records, order) = order::merge(parsed.records);
+        steps::link(&mut records, parsed.streams.len());
+        steps::correct_deposed_leaders(&mut records, parsed.streams.len());
         Ok(Self {
             flights: view::flights(&records),
             records,

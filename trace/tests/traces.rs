@@ -1,6 +1,8 @@
 //! Tests of the format and of each property, on the shortest traces that show them.
 
-use quorate_trace::{CauseKind, Error, MAX_EVENTS, MAX_LINE_BYTES, MAX_NODES, Order, Property, Report, Role, Trace};
+use quorate_trace::{
+    CauseKind, Error, Gap, MAX_EVENTS, MAX_LINE_BYTES, MAX_NODES, Order, Property, Report, Role, Trace,
+};
 
 /// Expands events such as `1 append 2 1 x`, separated by semicolons, to JSON Lines.
 fn lines(events: &str) -> String {
@@ -11,6 +13,9 @@ fn lines(events: &str) -> String {
                 ("state", format!(r#","role":"{role}","term":{term}"#))
             }
             ["votes", term, to] => ("state", format!(r#","role":"follower","term":{term},"votedFor":{to}"#)),
+            [role @ ("follower" | "candidate" | "leader"), term, to] => {
+                ("state", format!(r#","role":"{role}","term":{term},"votedFor":{to}"#))
+            }
             ["append", index, term, command] => (
                 "append",
                 format!(r#","index":{index},"term":{term},"command":"{command}""#),
@@ -527,4 +532,180 @@ fn a_follower_that_commits_a_stale_entry_is_a_cause() {
     );
     // In term 1, it may have followed a leader that committed this entry.
     assert_eq!(cause(&format!("{start}; 2 commit 1")), None);
+}
+
+/// Six lines, in which node 1 wins term 1 with the vote of node 2.
+const ELECTED: &str = "1 follower 0; 2 follower 0; 3 follower 0; 1 candidate 1 1; 2 votes 1 1; 1 leader 1 1";
+
+/// Returns the kinds of the warnings, each with the event that it cites last.
+fn warnings(events: &str) -> Vec<(CauseKind, &str)> {
+    let report = check(&format!("{ELECTED}; {events}"));
+    let cited = |line: usize| events.split("; ").nth(line - 7).unwrap();
+    Vec::from_iter(
+        report
+            .warnings
+            .iter()
+            .map(|warning| (warning.kind, cited(warning.events.last().unwrap().line))),
+    )
+}
+
+#[test]
+fn a_broken_rule_is_a_warning_that_cites_its_line() {
+    use CauseKind::*;
+
+    let second_term =
+        "3 candidate 2 3; 1 votes 2 3; 3 leader 2 3; 3 append 1 2 c; 3 append 2 2 d; 2 append 1 1 a; 2 follower 2";
+    for (kind, before, wrong, after) in [
+        (DoubleVote, "3 candidate 1 3", "2 votes 1 3", "2 crash"),
+        (ForgottenVote, "2 send 1 Reply; 2 restart", "2 votes 1 null", "2 crash"),
+        (ForgottenVote, "1 crash", "2 votes 1 null", "2 append 1 1 a"),
+        (
+            TermWentBack,
+            "2 append 1 1 a; 2 apply 1 a; 2 restart",
+            "2 follower 0",
+            "2 crash",
+        ),
+        (
+            OutdatedVote,
+            "2 append 1 1 a; 3 candidate 2 3",
+            "2 votes 2 3",
+            "2 crash",
+        ),
+        (
+            TooFewVotes,
+            "3 candidate 2 3",
+            "3 leader 2 3",
+            "1 follower 3; 2 follower 3",
+        ),
+        (NoStepDown, "3 candidate 2 3", "1 leader 2 null", "1 append 1 2 a"),
+        (UnmatchedAppend, second_term, "2 append 2 2 d", "2 commit 1"),
+        (StaleCommit, second_term, "2 commit 1", "2 crash"),
+        (Truncation, "2 append 1 1 a", "2 truncate 1", "2 crash"),
+        (
+            Truncation,
+            "2 append 1 1 a; 2 append 2 1 b; 2 follower 2",
+            "2 append 1 1 a",
+            "2 crash",
+        ),
+        (
+            SnapshotTruncation,
+            "2 append 1 1 a; 2 append 2 1 b; 2 snapshot 1 1",
+            "2 truncate 2",
+            "2 crash",
+        ),
+        (LostInRestart, "2 append 1 1 a; 2 apply 1 a", "2 restart 0", "2 crash"),
+        (
+            OldTermCommit,
+            "1 append 1 1 a; 1 candidate 2 1; 1 leader 2 1",
+            "1 commit 1",
+            "1 crash",
+        ),
+        (
+            MinorityCommit,
+            "1 append 1 1 a; 2 append 1 1 a; 1 append 2 1 b",
+            "1 commit 2",
+            "2 follower 2; 3 follower 2",
+        ),
+        (CommitWentBack, "2 append 1 1 a; 2 commit 1", "2 commit 0", "2 crash"),
+        (CommitBeyondLog, "2 append 1 1 a", "2 commit 2", "2 crash"),
+        (
+            UncommittedApply,
+            "2 commit 0; 2 append 1 1 a",
+            "2 apply 1 a",
+            "2 append 2 1 b",
+        ),
+    ] {
+        assert_eq!(warnings(&format!("{before}; {wrong}; {after}")), [(kind, wrong)]);
+    }
+}
+
+#[test]
+fn legal_steps_that_resemble_mistakes_are_no_warnings() {
+    for events in [
+        // A crash loses what the node has not acted on.
+        "2 restart; 2 votes 1 null; 2 votes 1 3",
+        "2 append 1 1 a; 2 restart 0; 2 follower 0",
+        // The voters' lines may go on after the trace.
+        "3 candidate 2 3; 3 leader 2 3; 3 append 1 2 a; 3 commit 1",
+        // Node 4 is missing, and may have voted.
+        "3 candidate 2 3; 3 send 4 RequestVote; 3 leader 2 3; 1 follower 3; 2 follower 3",
+        "2 append 1 1 a; 2 follower 2; 2 truncate 1",
+        "2 follower 1; 2 append 1 1 a",
+        "3 votes 1 0; 3 votes 1 1",
+        "1 append 1 1 a; 1 candidate 2 1; 1 leader 2 1; 1 append 2 2 b; 1 commit 1; 1 apply 1 a; 1 commit 2",
+        "2 commit 0; 2 append 1 1 a; 2 apply 1 a; 2 commit 1",
+    ] {
+        assert_eq!(warnings(events), [], "{events}");
+    }
+}
+
+#[test]
+fn term_role_and_vote_may_be_printed_one_by_one_in_any_order() {
+    for order in [[0, 1, 2], [0, 2, 1], [1, 0, 2], [1, 2, 0], [2, 0, 1], [2, 1, 0]] {
+        let change = |node, mut state: [&str; 3], target: [&'static str; 3]| {
+            order.map(|field| {
+                state[field] = target[field];
+                format!("{node} {}", state.join(" "))
+            })
+        };
+        let candidacy = change(2, ["follower", "1", "1"], ["candidate", "2", "2"]).join("; ");
+        let deposed = change(1, ["leader", "1", "1"], ["follower", "2", "null"]);
+        for (printed, end) in [(1, "1 crash"), (2, "3 crash"), (3, "1 votes 2 2")] {
+            let deposed = deposed[..printed].join("; ");
+            let report = check(&format!(
+                "{ELECTED}; {candidacy}; 3 votes 2 2; 2 leader 2 2; {deposed}; {end}"
+            ));
+            assert!(report.ok && report.warnings.is_empty(), "{order:?}: {report}");
+        }
+    }
+}
+
+#[test]
+fn the_first_broken_rule_is_the_cause_of_the_damage_that_follows() {
+    let kind = |events: &str| {
+        cause(&format!("{ELECTED}; 1 append 1 1 a; 2 append 1 1 a; {events}"))
+            .unwrap()
+            .0
+    };
+    assert_eq!(
+        kind("1 commit 1; 3 candidate 2 3; 2 votes 2 3; 3 leader 2 3"),
+        CauseKind::OutdatedVote
+    );
+    let second_term = "2 candidate 2 2; 3 votes 2 2; 2 leader 2 2";
+    assert_eq!(
+        kind(&format!("1 append 2 1 b; 1 commit 2; {second_term}")),
+        CauseKind::MinorityCommit
+    );
+    assert_eq!(
+        kind(&format!("{second_term}; 1 leader 2 1; 1 append 2 2 b")),
+        CauseKind::NoStepDown
+    );
+    let unchecked = "2 append 2 2 c; 2 append 3 2 d; 2 commit 2; 1 follower 2; 1 commit 2; 1 append 3 2 d";
+    assert_eq!(
+        kind(&format!("1 append 2 1 b; {second_term}; {unchecked}")),
+        CauseKind::UnmatchedAppend
+    );
+}
+
+#[test]
+fn an_incomplete_trace_says_what_it_lacks() {
+    let whole = format!("{ELECTED}; 1 append 1 1 a; 2 append 1 1 a; 1 commit 1");
+    assert_eq!(check(&whole).gaps, []);
+    for (gap, old, new) in [
+        (Gap::NoLeader, "1 leader 1 1", "3 crash"),
+        (Gap::NoVotes, "2 votes 1 1", "2 follower 1"),
+        (Gap::NoEntries, "2 append 1 1 a", "3 crash"),
+        (Gap::NoCommits, "1 commit 1", "3 crash"),
+        (Gap::MissingNodes, "3 follower 0", "3 votes 1 4"),
+        (Gap::LateStart, "3 follower 0", "3 follower 2"),
+    ] {
+        let report = check(&whole.replace(old, new));
+        assert_eq!(report.gaps, [gap]);
+        assert!(
+            report
+                .to_string()
+                .ends_with(&format!("too incomplete to check every rule: {gap}."))
+        );
+    }
+    assert_eq!(files(&[&whole, "3 follower 1"]).check().gaps, [Gap::SplitNode]);
 }

@@ -23,7 +23,7 @@ const { ask, call, made, leftText } = callsOf(raw, instance);
 const encoder = new TextEncoder();
 
 /**
- * Checks a trace for the five safety properties.
+ * Checks a trace for the five safety properties and the rules of Figure 2.
  *
  * @throws {TraceError} if the trace cannot be read. A violation is not an error: see {@link Report.ok}.
  */
@@ -49,7 +49,7 @@ export class Trace {
     });
   }
 
-  /** Checks the five safety properties. */
+  /** Checks the five safety properties and the rules of Figure 2. */
   check(): Report {
     const [report, text] = this.#query<[Omit<Report, "text">, string]>((trace) => trace.check());
     return { ...report, text };

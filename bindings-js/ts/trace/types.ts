@@ -12,6 +12,10 @@ export interface Report {
   readonly ok: boolean;
   /** The first violation of each violated property, earliest first. */
   readonly violations: readonly Violation[];
+  /** The first breach of each broken rule in Figure 2, earliest first. It may not have done harm yet, so `ok` ignores it. */
+  readonly warnings: readonly Cause[];
+  /** The reasons why some rules could not be checked. */
+  readonly gaps: readonly ("no_leader" | "no_votes" | "no_entries" | "no_commits" | "missing_nodes" | "split_node" | "late_start")[];
   /** The number of events that were checked against each property. With 0, the trace says nothing about it. */
   readonly properties: readonly { readonly property: Property; readonly checks: number }[];
   /** The number of events. */
@@ -50,10 +54,11 @@ export interface Violation {
   readonly cause: Cause | null;
 }
 
-/** The likely cause of a violation. */
+/** A broken rule: a warning, or the likely cause of a violation. */
 export interface Cause {
   /** The kind of mistake. */
-  readonly kind: "double_vote" | "old_term_commit" | "truncation" | "snapshot_truncation" | "lost_in_restart" | "term_went_back" | "too_few_votes" | "stale_commit";
+  readonly kind: "double_vote" | "old_term_commit" | "truncation" | "snapshot_truncation" | "lost_in_restart" | "term_went_back" | "too_few_votes" | "stale_commit"
+    | "forgotten_vote" | "outdated_vote" | "no_step_down" | "unmatched_append" | "minority_commit" | "commit_went_back" | "commit_beyond_log" | "uncommitted_apply";
   /** The events that show it, all of the same node. */
   readonly events: readonly [Event, ...Event[]];
   /** The mistake and the rule against it, in English. */

@@ -41,7 +41,7 @@ class TraceElement extends LitElement {
     if (this.hasUpdated) return;
     this.#timeline = new Timeline(this.trace, this.report);
     this.#violation = this.report.violations[0];
-    this.#at = this.#violation?.at ?? this.report.events - 1;
+    this.#at = this.#violation?.at ?? this.report.warnings[0]?.events.at(-1)?.number ?? this.report.events - 1;
   }
 
   override render(): TemplateResult {

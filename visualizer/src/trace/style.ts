@@ -5,6 +5,7 @@ export const style = html`<style>
   quorum-trace { display: contents; }
   .verdict { display: grid; grid-template-columns: minmax(0, 1fr); gap: 6px; align-content: start; border-top: 4px solid var(--good); overflow-wrap: anywhere; line-height: 1.35; }
   .verdict.violated { border-top-color: var(--bad); }
+  .verdict.warned { border-top: 4px dashed var(--bad); }
   .verdict .title { display: flex; align-items: center; justify-content: space-between; gap: 12px; }
   .verdict .title button { flex: none; }
   .verdict h2 { margin: 0; font-size: 1.3em; }

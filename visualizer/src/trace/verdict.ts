@@ -1,16 +1,21 @@
-/** Draws the checker's result: a violation with its evidence, and the five properties. */
+/** Draws the checker's result: a violation with its evidence, the broken rules, and the five properties. */
 import { type TemplateResult, html, nothing } from "lit";
-import type { Violation } from "quorate/trace/slim";
+import type { Cause, Violation } from "quorate/trace/slim";
 import { drawLines } from "./events.js";
 import type { Moment } from "./moment.js";
 import { say } from "./words.js";
 
 export function drawVerdict(moment: Moment, close: () => void): TemplateResult {
-  const { violation, language } = moment;
+  const { violation, language, report } = moment;
   const t = say(language);
-  return html`<section class="panel verdict ${violation ? "violated" : ""}" aria-label=${t.result}>
-    <div class="title"><h2>${violation ? t.violated(t.properties[violation.property].name) : t.noViolation}</h2><button @click=${close}>${t.close}</button></div>
-    ${violation ? explain(violation, moment) : html`<p>${t.onlyThisRun}</p>`}
+  const warnings = report.warnings.filter(({ kind }) => kind !== violation?.cause?.kind);
+  const [style, title] = violation ? ["violated", t.violated(t.properties[violation.property].name)] : warnings.length > 0 ? ["warned", t.brokenRule] : ["", t.noViolation];
+  return html`<section class="panel verdict ${style}" aria-label=${t.result}>
+    <div class="title"><h2>${title}</h2><button @click=${close}>${t.close}</button></div>
+    ${violation ? explain(violation, moment) : nothing}
+    ${warnings.map((warning) => drawCause(t.warning, warning, moment))}
+    ${style === "" ? html`<p>${t.onlyThisRun}</p>` : nothing}
+    ${report.ok && report.gaps.length > 0 ? html`<p>${t.incomplete(report.gaps.map((gap) => t.gaps[gap]))}</p>` : nothing}
   </section>`;
 }
 
@@ -36,5 +41,10 @@ function explain({ kind, events, cause, ...numbers }: Violation, moment: Moment)
   const facts = { a: events[0].node, b: events[1].node, ...numbers };
   return html`<p>${t.violations[kind](facts)}</p>
     ${drawLines(events, moment)}
-    ${cause ? html`<p><b>${t.likelyCause}</b> ${t.causes[cause.kind]({ ...facts, a: cause.events[0].node })}</p>${drawLines(cause.events, moment)}` : nothing}`;
+    ${cause ? drawCause(t.likelyCause, cause, moment) : nothing}`;
+}
+
+function drawCause(label: string, { kind, events }: Cause, moment: Moment): TemplateResult {
+  const t = say(moment.language);
+  return html`<p><b>${label}</b> ${t.node(events[0].node)} ${t.causes[kind]}</p>${drawLines(events, moment)}`;
 }

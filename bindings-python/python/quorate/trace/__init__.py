@@ -1,4 +1,4 @@
-"""Checks a trace of any Raft implementation for the five safety properties in Figure 3 of the Raft paper.
+"""Checks a trace of any Raft implementation for the safety properties and the rules of the Raft paper (Figures 3 and 2).
 
 A trace is JSON Lines: each node prints a line when its state or its log changes. ``docs/traces.md`` has the format.
 
@@ -47,7 +47,7 @@ class Event:
 
 @dataclass(frozen=True, slots=True)
 class Cause:
-    """The likely cause of a violation."""
+    """A broken rule: a warning, or the likely cause of a violation."""
 
     kind: Literal[
         "double_vote",
@@ -58,6 +58,14 @@ class Cause:
         "term_went_back",
         "too_few_votes",
         "stale_commit",
+        "forgotten_vote",
+        "outdated_vote",
+        "no_step_down",
+        "unmatched_append",
+        "minority_commit",
+        "commit_went_back",
+        "commit_beyond_log",
+        "uncommitted_apply",
     ]
     """The kind of mistake."""
     events: tuple[Event, ...]
@@ -101,9 +109,9 @@ class Violation:
     """The likely cause, if the trace shows a classic mistake."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Report:
-    """The result of `check`. In a test, write ``assert report.ok, report.text``."""
+    """The result of `check`. In a test, write ``assert report.ok and not report.warnings, report.text``."""
 
     ok: bool
     """Whether no violation was found."""
@@ -121,6 +129,14 @@ class Report:
     """The source of the events' order: one file's lines, their times, or an estimate from terms and messages."""
     text: str = field(repr=False)
     """The report in English, which `str` also returns."""
+    warnings: tuple[Cause, ...] = ()
+    """The first breach of each broken rule in Figure 2, earliest first. It may not have done harm yet, so `ok` ignores it."""
+    gaps: tuple[Literal["no_leader", "no_votes", "no_entries", "no_commits", "missing_nodes", "split_node", "late_start"], ...] = ()
+    """The reasons why some rules could not be checked."""
+
+    def __setstate__(self, state: list[object] | dict[str, object]) -> None:
+        # Earlier releases pickled a list, without the last two fields.
+        vars(self).update(zip(self.__match_args__, state, strict=False) if isinstance(state, list) else state)
 
     def __str__(self) -> str:
         return self.text
@@ -139,7 +155,8 @@ def check(trace: str | bytes | Mapping[str, str | bytes]) -> Report:
     report, text = check_trace([(name, _encode(content)) for name, content in files.items()])
     report["violations"] = tuple(map(_violation, report["violations"]))
     report["properties"] = {entry["property"]: entry["checks"] for entry in report["properties"]}
-    report["nodes"] = tuple(report["nodes"])
+    report["warnings"] = tuple(Cause(**_with_events(warning)) for warning in report["warnings"])
+    report["nodes"], report["gaps"] = tuple(report["nodes"]), tuple(report["gaps"])
     return Report(**report, text=text)
 
 

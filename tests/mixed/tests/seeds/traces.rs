@@ -1,6 +1,6 @@
 //! Correct runs of raft-rs raise no alarm in `quorate-trace`. `QUORATE_SEEDS` sets the number of runs of each group.
 
-use quorate_trace::{Report, Trace};
+use quorate_trace::{Cause, CauseKind, Report, Trace};
 
 use crate::world::{Group, run_traced};
 
@@ -21,6 +21,9 @@ fn a_mixed_group_raises_no_alarm() {
 
 fn check_runs(group: Group<'_>) {
     let seeds = std::env::var("QUORATE_SEEDS").map_or(5, |seeds| seeds.parse().expect("a number of seeds"));
+    // The checker counts a majority of the trace's nodes, so it needs fixed members.
+    let is_excused = |warning: &Cause| warning.kind == CauseKind::MinorityCommit;
+    let raises_no_alarm = |report: &Report| report.ok && report.warnings.iter().all(is_excused);
     let (mut events, mut checks) = (0, [0; 5]);
     for seed in 0..seeds {
         let files = run_traced(seed, group).unwrap_or_else(|what| panic!("seed {seed}: {what}"));
@@ -34,10 +37,10 @@ fn check_runs(group: Group<'_>) {
             ("no lastIndex", without("lastIndex")),
         ] {
             let report = check(&files);
-            assert!(report.ok, "seed {seed}, {form}: {report}");
+            assert!(raises_no_alarm(&report), "seed {seed}, {form}: {report}");
         }
         let report = check(&whole);
-        assert!(report.ok, "seed {seed}: {report}");
+        assert!(raises_no_alarm(&report), "seed {seed}: {report}");
         events += report.events;
         for (sum, property) in checks.iter_mut().zip(&report.properties) {
             *sum += property.checks;
