@@ -26,6 +26,8 @@ pub(crate) struct OldRules {
     pub(crate) slot_plans: bool,
     /// With a prompt driver, a Raft lease lasts until the leader steps down, and a read may be answered twice.
     pub(crate) raft_reads: bool,
+    /// A Raft node sends a round of heartbeats for each read, repeats whole probes, and has no progress guarantee.
+    pub(crate) raft_progress: bool,
     /// The etcd proxy adds a watch to a shared one without a member's check.
     pub(crate) unchecked_watches: bool,
     /// A watch that a guest cancels through etcd's JSON gateway goes on at the member.
@@ -41,6 +43,7 @@ impl OldRules {
             redis_clients: before_4,
             slot_plans: before_4,
             raft_reads: before_4,
+            raft_progress: before_4,
             unchecked_watches: before_4,
             local_watch_cancel: before_4,
             persist_always_writes: before_4,

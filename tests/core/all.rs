@@ -67,6 +67,7 @@ mod raft_lease;
 mod raft_memory;
 #[path = "raft_paper.rs"]
 mod raft_paper;
+mod raft_progress;
 #[path = "raft_rules.rs"]
 mod raft_rules;
 #[path = "raft_rules_members.rs"]

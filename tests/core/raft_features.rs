@@ -442,7 +442,7 @@ fn a_follower_may_ask_for_a_snapshot() {
 }
 
 #[test]
-fn a_voter_refuses_a_lower_priority_unless_the_log_is_longer() {
+fn a_voter_refuses_a_lower_priority_unless_the_log_is_newer() {
     let granted = |priority, candidate| {
         let mut node = with(|config| config.priority = 5, stored(3, hard(1, 0, 0), &[1, 1]));
         let asked = Message {
@@ -456,8 +456,7 @@ fn a_voter_refuses_a_lower_priority_unless_the_log_is_longer() {
     assert!(granted(5, (1, 2)));
     assert!(granted(4, (1, 3)));
     assert!(!granted(9, (1, 1)));
-    // Without a longer one its term alone does not help.
-    assert!(!granted(4, (2, 2)));
+    assert!(granted(4, (2, 2)));
     let mut node = with(|config| config.priority = 5, empty_log(3));
     node.campaign().unwrap();
     assert!(work(&mut node).sent.iter().all(|message| message.priority == 5));

@@ -46,7 +46,7 @@ fn a_message_of_an_earlier_term_is_rejected() {
     let before = node.status();
     node.step(append(2, 1, (0, 0), entries(1, &[1]), 1)).unwrap();
     let done = work(&mut node);
-    assert_eq!(done.sent, []);
+    assert_eq!(done.sent, [Message { to: 2, ..ack(1, 2, 0) }]);
     assert_eq!(done.written, []);
     assert_eq!(node.status(), before);
 }

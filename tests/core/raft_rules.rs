@@ -190,7 +190,7 @@ fn rule_06_a_leader_of_an_earlier_term_is_told() {
     let told = [(MessageKind::AppResp, 5, 0, false)];
     assert_eq!(answers(true, false, heartbeat()), told);
     assert_eq!(answers(false, true, append(2, 4, (0, 0), vec![], 0)), told);
-    assert_eq!(answers(false, false, heartbeat()), []);
+    assert_eq!(answers(false, false, heartbeat()), told);
     // And so is a pre-candidate, whatever the settings are here.
     let refused = [(MessageKind::PreVoteResp, 5, 0, true)];
     assert_eq!(

@@ -257,8 +257,8 @@ fn any_snapshot() -> impl Strategy<Value = Snapshot> {
     })
 }
 
-/// A message with all fields that the dialect has.
-fn any_message(dialect: Dialect) -> impl Strategy<Value = Message> {
+/// A message with all fields.
+fn any_message() -> impl Strategy<Value = Message> {
     let numbers = prop::array::uniform9(prop_oneof![0u64..300, any::<u64>()]);
     let parts = (
         prop::collection::vec(entry(), 0..4),
@@ -282,12 +282,13 @@ fn any_message(dialect: Dialect) -> impl Strategy<Value = Message> {
                 context,
                 ..Message::new(MessageKind::from_number(kind).unwrap())
             };
-            match dialect {
-                Dialect::Etcd => message.vote = ninth,
-                Dialect::RaftRs => {
-                    (message.request_snapshot, message.commit_term, message.priority) = (ninth, tenth, priority);
-                }
-            }
+            (
+                message.vote,
+                message.request_snapshot,
+                message.commit_term,
+                message.priority,
+            ) = (ninth, ninth / 2, tenth, priority);
+            message.responses = vec![message.clone(); (to % 3) as usize];
             message
         },
     )
@@ -308,7 +309,7 @@ fn any_change() -> impl Strategy<Value = ConfChangeV2> {
 
 proptest! {
     #[test]
-    fn messages_come_back_as_they_went(etcd in any_message(Dialect::Etcd), raft_rs in any_message(Dialect::RaftRs)) {
+    fn messages_come_back_as_they_went(etcd in any_message(), raft_rs in any_message()) {
         for (message, dialect) in [(etcd, Dialect::Etcd), (raft_rs, Dialect::RaftRs)] {
             let bytes = wire::encode_message(&message, dialect);
             prop_assert_eq!(wire::decode_message(&bytes, dialect), Ok(message));
@@ -356,7 +357,7 @@ proptest! {
     /// Almost right goes deeper than any bytes.
     #[test]
     fn no_damage_makes_it_panic(
-        message in any_message(Dialect::RaftRs),
+        message in any_message(),
         damage in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..4),
         cut in any::<prop::sample::Index>(),
     ) {
@@ -389,4 +390,17 @@ fn reads_anything(bytes: &[u8]) {
 fn a_state_of_members_that_a_snapshot_keeps_is_whole() {
     let whole = snapshot(3, 1, group_state(&[1, 2], &[3]));
     assert_eq!(wire::decode_snapshot(&wire::encode_snapshot(&whole)), Ok(whole));
+}
+
+#[test]
+fn nested_responses_are_refused() {
+    let wrap = |response| Message {
+        responses: vec![response],
+        ..Message::new(MessageKind::StorageAppend)
+    };
+    let bytes = wire::encode_message(&wrap(wrap(Message::new(MessageKind::AppResp))), Dialect::Etcd);
+    assert_eq!(
+        wire::decode_message(&bytes, Dialect::Etcd).unwrap_err().expected,
+        "a response without responses"
+    );
 }

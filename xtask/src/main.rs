@@ -83,6 +83,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 Run N simulations with random faults, starting at seed S, J in parallel. Print each
                                 failure as a script that reproduces it.
                                 --broken    disable a safety rule, to check that the simulator detects the result
+  soak raft-progress [--seeds N] [--from S]
+                                Check Raft's progress guarantee on N groups with random settings, calls and faults.
   record                        Re-record the replies of a real redis-server into tests/corpus/recordings.
 
 Missing tools are installed automatically where possible. Otherwise the command to install them is printed.";

@@ -11,9 +11,10 @@ use super::trace::Trace;
 /// and has never applied any.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) enum ConfChangeUse {
-    #[default]
     None,
     Proposed,
+    /// Also the state of a restored node, whose driver may have applied a change before it was saved.
+    #[default]
     Applied,
 }
 
@@ -48,6 +49,6 @@ impl Saved for ConfChangeUse {
     fn save(&self, _: &mut impl Sink) {}
 
     fn load(_: &mut Source<'_>) -> Result<Self, Error> {
-        Ok(Self::None)
+        Ok(Self::default())
     }
 }

@@ -44,8 +44,8 @@ pub struct Config {
     pub disable_proposal_forwarding: bool,
     /// Whether to skip the checks on proposed membership changes. The application must then validate them. Default off.
     pub disable_conf_change_validation: bool,
-    /// Whether a leader steps down as soon as it is removed or demoted to learner. Default off: it remains leader until
-    /// another is elected.
+    /// Whether a leader steps down as soon as it is removed or demoted to learner. Default off: a removed leader
+    /// steps down within `election_tick` ticks, and a demoted one leads until another is elected.
     pub step_down_on_removal: bool,
     /// The maximum size of the entries in one append message, in bytes. At least one entry is always sent, so 0 means
     /// one entry per message. Default 1 MiB.
@@ -61,11 +61,11 @@ pub struct Config {
     /// The maximum size of the entries that were emitted for applying and are not yet reported as applied, in bytes.
     /// Default 0, which means `max_size_per_msg`.
     pub max_committed_size: u64,
-    /// Whether entries appended between two polls are batched into one message per member. Default on. When off, the
-    /// messages match etcd's one for one.
+    /// Whether the entries that are appended between two polls share one message per member, and the reads one round of
+    /// heartbeats. Default on. When off, each has its own, as in etcd.
     pub coalesce_appends: bool,
-    /// The election priority. A voter rejects a candidate whose priority is lower than its own, unless the candidate's
-    /// log is longer. A raft-rs extension. Default 0.
+    /// The election priority. A voter rejects a candidate whose priority is lower than its own, if their logs are
+    /// equal. A raft-rs extension. Default 0.
     pub priority: i64,
     /// Whether vote messages carry the commit index, so that a new leader learns it sooner. A raft-rs extension.
     /// Default off.

@@ -204,20 +204,35 @@ impl Raft {
             ..Message::to(response, to)
         };
         // Rule 39: this node can never become leader, and the candidate may need its vote only because it has not
-        // learned of the removal. The term goes in `log_term`, which both dialects have.
+        // learned of the removal. The term goes in `log_term`, which both dialects have, and is never 0.
         if self.is_non_voter() {
-            (refusal.commit, refusal.log_term) = (committed, self.log.term(committed).unwrap_or(0));
+            let lowest = u64::from(!self.rules.is_legacy);
+            (refusal.commit, refusal.log_term) = (committed, self.log.term(committed).unwrap_or(0).max(lowest));
         }
         self.send(refusal);
     }
 
-    /// Rule 39: learns the commit index from a member that refused a vote and is no longer a voter.
+    /// Rule 39: handles a refusal that has a commit index. The node that is behind learns the other's.
     #[cold]
-    pub(super) fn learn_from_removed_member(&mut self, message: &Message) {
-        if matches!(message.kind, MessageKind::VoteResp | MessageKind::PreVoteResp) && self.role != Role::Leader {
-            self.learn_commit(EntryId {
-                index: message.commit,
-                term: message.log_term,
+    pub(super) fn compare_commit_indexes(&mut self, message: &Message) {
+        let is_vote = matches!(message.kind, MessageKind::VoteResp | MessageKind::PreVoteResp);
+        if !is_vote || self.role == Role::Leader {
+            return;
+        }
+        self.learn_commit(EntryId {
+            index: message.commit,
+            term: message.log_term,
+        });
+        let commit = self.log.committed;
+        // The sender may have the longest log, and not campaign only because it has missed its promotion.
+        if message.log_term != 0 && message.commit < commit && !self.rules.is_legacy {
+            let (term, log_term) = (self.term, self.log.term(commit).unwrap_or(0));
+            self.send(Message {
+                term,
+                reject: true,
+                commit,
+                log_term,
+                ..Message::to(MessageKind::PreVoteResp, message.from)
             });
         }
     }
@@ -247,7 +262,7 @@ impl Raft {
 
     /// Returns the reason to refuse the vote, if any (rule 3). A learner votes too, because it may have been promoted
     /// without knowing it (rule 9).
-    fn vote_refusal(&self, message: &Message) -> Option<VoteRefusal> {
+    pub(super) fn vote_refusal(&self, message: &Message) -> Option<VoteRefusal> {
         // Rule 40: a lease promise outlasts a restart and a change of term.
         let is_promised = self.promised_ticks() > 0 && message.context != CAMPAIGN_TRANSFER;
         let first = self.vote == NONE && self.lead == NONE && !is_promised;
@@ -263,7 +278,8 @@ impl Raft {
         if !self.log.is_up_to_date(candidate) && !self.rules.broken(BrokenRule::VoteWithoutLogCheck) {
             return Some(VoteRefusal::LogBehind);
         }
-        if candidate.index <= self.last().index && message.priority < self.config.priority {
+        // Rule 42: a node insists on its priority only if it could win in the candidate's place.
+        if message.priority < self.config.priority && candidate == self.last() && self.is_promotable() {
             return Some(VoteRefusal::LowerPriority);
         }
         None

@@ -251,7 +251,7 @@ pub struct Message {
     pub entries: Vec<Entry>,
     /// The sender's commit index.
     pub commit: u64,
-    /// The term of the entry at `commit`. Only in vote messages of raft-rs.
+    /// The term of the entry at `commit`. Only in vote messages. A raft-rs extension.
     pub commit_term: u64,
     /// The vote to persist. Only in [`MessageKind::StorageAppend`].
     pub vote: NodeId,
@@ -263,9 +263,9 @@ pub struct Message {
     pub reject_hint: u64,
     /// Opaque bytes: a read token that the response echoes, or the reason for a vote request.
     pub context: Vec<u8>,
-    /// The sender's election priority. Only raft-rs sends it.
+    /// The sender's election priority. A raft-rs extension.
     pub priority: i64,
-    /// The minimum index of the snapshot that the sender requests, or 0 if it requests none. Only raft-rs sends it.
+    /// The minimum index of the snapshot that the sender requests, or 0 if it requests none. A raft-rs extension.
     pub request_snapshot: u64,
     /// The messages to deliver once this one is processed. Only in messages to the append and apply threads.
     pub responses: Vec<Message>,

@@ -73,6 +73,7 @@ mod restart;
 mod rules;
 mod saved;
 mod snapshot;
+mod snapshot_request;
 mod state;
 mod step;
 mod trace;

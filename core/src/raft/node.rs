@@ -77,6 +77,7 @@ pub enum Output {
     },
     /// A request for compacted entries: a member needs entries that are no longer in memory, and no suitable snapshot
     /// is known. Pass them to [`Node::entries_fetched`], or take a snapshot and call [`Node::snapshot_taken`].
+    /// If there is no entry at `previous`, only a snapshot helps: the member is new, or has requested one.
     Fetch {
         /// The ID of the member that needs the entries.
         to: NodeId,
@@ -246,7 +247,7 @@ impl Node {
             self.outputs.extend(lost.map(|context| Output::ReadLost { context }));
         }
         while let Some(to) = self.raft.fetches.pop_front() {
-            if let Some((previous, end)) = self.raft.missing(to) {
+            if let Some((previous, end)) = self.raft.take_fetch(to) {
                 self.outputs.push_back(Output::Fetch { to, previous, end });
             }
         }
@@ -573,6 +574,12 @@ impl Node {
         self.raft.lease.is_unchecked = true;
     }
 
+    /// Turns off the rules for progress that the simulator's saved runs predate.
+    #[doc(hidden)]
+    pub fn use_legacy_progress(&mut self) {
+        self.raft.rules.is_legacy = true;
+    }
+
     /// Starts a leadership transfer to `to`. A follower forwards the request to the leader.
     ///
     /// # Errors
@@ -656,6 +663,8 @@ impl Node {
     }
 
     /// Requests a snapshot from the leader, for when this node's own state is unusable. A raft-rs extension.
+    ///
+    /// The node takes no further entries until the snapshot arrives, and repeats the request to each later leader.
     ///
     /// # Errors
     /// [`Error::ProposalDropped`] on the leader, while no leader is known, or while a snapshot is being installed.

@@ -35,7 +35,8 @@ pub struct Progress {
     pub(super) sent_commit: u64,
     /// The replication mode.
     pub state: ProgressState,
-    /// The index of the snapshot in flight, in the state [`ProgressState::Snapshot`].
+    /// The index of the snapshot in flight, in the state [`ProgressState::Snapshot`]. Otherwise that of a snapshot which
+    /// the member has requested and the leader lacks, or 0.
     pub pending_snapshot: u64,
     /// Whether the member has responded since the last quorum check.
     pub recent_active: bool,

@@ -110,16 +110,36 @@ impl Raft {
             self.answer_read(from, index, context);
             return;
         }
-        self.reads.round += 1;
-        let round = self.reads.round;
-        self.reads.answer(self.id(), round);
+        // Rule 30: a read may join a round only before the round's first heartbeat has left.
+        self.reads.round += u64::from(!self.has_unsent_read_round());
         self.reads.waiting.push_back(Waiting {
-            round,
+            round: self.reads.round,
             index,
             from,
             context,
         });
-        self.broadcast_heartbeat_with(round.to_le_bytes().to_vec());
+        if !self.config.coalesce_appends || self.rules.is_legacy {
+            self.send_read_round();
+        }
+    }
+
+    /// Returns whether reads wait for a round that is sent when outputs are next drained. The leader acknowledges a
+    /// round itself when it sends it.
+    #[inline]
+    pub(super) fn has_unsent_read_round(&self) -> bool {
+        self.reads
+            .waiting
+            .back()
+            .is_some_and(|read| read.round > self.reads.answered(self.id()))
+    }
+
+    pub(super) fn send_read_round(&mut self) {
+        self.reads.answer(self.id(), self.reads.round);
+        self.broadcast_heartbeat();
+        // A sole voter needs no response, even in a joint configuration.
+        if self.members.config.incoming.as_slice() == [self.id()] && !self.rules.is_legacy {
+            self.answer_confirmed_reads();
+        }
     }
 
     /// Resumes the postponed reads once an entry of the current term is committed.
@@ -148,14 +168,9 @@ impl Raft {
     /// Answers the reads whose round a quorum has acknowledged.
     pub(super) fn answer_confirmed_reads(&mut self) {
         let confirmed = self.members.config.committed(|id| self.reads.answered(id));
-        while let Some(read) = self
-            .reads
-            .waiting
-            .front()
-            .filter(|read| read.round <= confirmed)
-            .cloned()
+        while self.reads.waiting.front().is_some_and(|read| read.round <= confirmed)
+            && let Some(read) = self.reads.waiting.pop_front()
         {
-            self.reads.waiting.pop_front();
             self.answer_read(read.from, read.index, read.context);
         }
     }

@@ -76,10 +76,14 @@ impl Raft {
             || self.log.has_next_unstable()
             || self.log.has_next_committed(apply_unstable)
             || !self.read_states.is_empty()
+            || self.has_unsent_read_round()
     }
 
     /// Takes all pending work. Messages that must wait for a write stay in `after_append`.
     pub(super) fn take_ready(&mut self, previous_state: &mut PreviousState, apply_unstable: bool) -> Ready {
+        if self.has_unsent_read_round() {
+            self.send_read_round();
+        }
         self.flush_appends();
         let (soft, hard) = (self.soft_state(), self.hard_state());
         let entries = self.log.next_unstable();

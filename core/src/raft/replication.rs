@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::error::Error;
-use super::log::{EntryId, payload_sizes, within_size};
+use super::log::{EntryId, encoded_sizes, payload_sizes, within_size};
 use super::message::{ConfChangeV2, Entry, EntryKind, Message, MessageKind, NONE, NodeId};
 use super::progress::ProgressState;
 use super::quorum::Acked;
@@ -11,6 +11,9 @@ use super::rules::BrokenRule;
 use super::state::{Raft, Role};
 use super::trace::{ConfChangeRefusal, Dropped, Trace};
 use super::wire;
+
+/// The most bytes of entries that a repeated probe carries. So few cost less than the round trip that they may save.
+const REPEATED_PROBE_SIZE: u64 = 256;
 
 impl Raft {
     // ---- the leader
@@ -61,7 +64,6 @@ impl Raft {
     /// Sends a member its missing entries, as far as flow control allows. Returns whether a message was sent.
     pub(super) fn maybe_send_append(&mut self, to: NodeId, if_empty: bool) -> bool {
         let max_size = self.config.max_size_per_msg;
-        let committed = self.log.committed;
         let Some(progress) = self.members.get(to) else {
             return false;
         };
@@ -82,28 +84,50 @@ impl Raft {
         if entries.is_empty() && !if_empty {
             return false;
         }
-        let (count, bytes) = (entries.len(), payload_sizes(&entries));
-        self.send(Message {
-            index: previous,
-            log_term: previous_term,
+        self.send_entries(
+            to,
+            EntryId {
+                term: previous_term,
+                index: previous,
+            },
             entries,
-            commit: committed,
+        );
+        true
+    }
+
+    #[inline]
+    fn send_entries(&mut self, to: NodeId, previous: EntryId, entries: Vec<Entry>) {
+        let commit = self.log.committed;
+        if let Some(progress) = self.members.get_mut(to) {
+            progress.sent_entries(entries.len(), payload_sizes(&entries));
+            progress.sent_commit = commit;
+        }
+        self.send(Message {
+            index: previous.index,
+            log_term: previous.term,
+            entries,
+            commit,
             ..Message::to(MessageKind::App, to)
         });
-        if let Some(progress) = self.members.get_mut(to) {
-            progress.sent_entries(count, bytes);
-            progress.sent_commit = committed;
+    }
+
+    /// Rule 17: repeats the unanswered probe after `index`. The first may only be slow, so large entries are left out.
+    fn repeat_probe(&mut self, to: NodeId, index: u64) {
+        match self.log.term(index) {
+            Some(term) => {
+                let entries = self
+                    .log
+                    .entries_from(index + 1, REPEATED_PROBE_SIZE.min(self.config.max_size_per_msg));
+                let is_small = encoded_sizes(&entries) <= REPEATED_PROBE_SIZE;
+                self.send_entries(to, EntryId { term, index }, if is_small { entries } else { Vec::new() });
+            }
+            None => _ = self.maybe_send_snapshot(to),
         }
-        true
     }
 
     /// Sends heartbeats (§5.2). Each one's commit index is capped at the member's match index.
     pub(super) fn broadcast_heartbeat(&mut self) {
         let context = self.heartbeat_context();
-        self.broadcast_heartbeat_with(context);
-    }
-
-    pub(super) fn broadcast_heartbeat_with(&mut self, context: Vec<u8>) {
         self.for_each_peer(|raft, peer| {
             let commit = raft.members.matched(peer).min(raft.log.committed);
             raft.send(Message {
@@ -115,6 +139,16 @@ impl Raft {
                 progress.sent_commit = commit;
             }
         });
+    }
+
+    /// Commits what a quorum has, and tells the members and the waiting reads. Returns whether the index advanced.
+    fn advance_commit(&mut self) -> bool {
+        let has_advanced = self.maybe_commit();
+        if has_advanced {
+            self.release_postponed_reads();
+            self.broadcast_append();
+        }
+        has_advanced
     }
 
     /// Commits the highest index that a quorum has, if it is of this term (rule 1; §5.4.2). Returns whether the commit
@@ -161,9 +195,8 @@ impl Raft {
                 progress.commit_group = group;
             }
         }
-        if self.role == Role::Leader && self.config.group_commit && self.maybe_commit() {
-            self.release_postponed_reads();
-            self.broadcast_append();
+        if self.role == Role::Leader && self.config.group_commit {
+            self.advance_commit();
         }
     }
 
@@ -172,7 +205,7 @@ impl Raft {
         if entries.is_empty() {
             return Err(Error::ProposalDropped(Dropped::Empty));
         }
-        // Rule 27: a removed leader remains leader, but accepts no new proposals.
+        // Rule 27: a removed leader accepts no new proposals.
         if self.members.get(self.id()).is_none() {
             return Err(self.dropped(Dropped::Removed));
         }
@@ -296,7 +329,8 @@ impl Raft {
         // An unchanged match index still ends a probe, or a requested snapshot that covers no new entries.
         let agreed = progress.matched == message.index
             && match progress.state {
-                ProgressState::Probe => true,
+                // An answer under rule 6 has the index 0, and must not make the leader send its whole log.
+                ProgressState::Probe => message.index + 1 == progress.next || self.rules.is_legacy,
                 ProgressState::Snapshot => message.index >= progress.pending_snapshot,
                 ProgressState::Replicate => false,
             };
@@ -317,10 +351,7 @@ impl Raft {
             }
             ProgressState::Snapshot => {}
         }
-        if self.maybe_commit() {
-            self.release_postponed_reads();
-            self.broadcast_append();
-        } else if from != self.id() {
+        if !self.advance_commit() && from != self.id() {
             let committed = self.log.committed;
             if self
                 .members
@@ -362,6 +393,9 @@ impl Raft {
             index: message.index,
             hint,
         });
+        if message.request_snapshot != 0 {
+            return self.handle_snapshot_request(from, message.request_snapshot, hint);
+        }
         let probe = if hint.term > 0 {
             self.log.find_conflict_by_term(hint.index, hint.term).index
         } else {
@@ -370,13 +404,6 @@ impl Raft {
         let Some(progress) = self.members.get_mut(from) else {
             return;
         };
-        if message.request_snapshot != 0 {
-            // The follower has requested a snapshot (raft-rs).
-            if progress.state != ProgressState::Snapshot {
-                self.maybe_send_snapshot_from(from, message.request_snapshot);
-            }
-            return;
-        }
         if progress.maybe_decrease(message.index, probe) {
             self.tracer.emit(|| Trace::ProgressDecreased {
                 peer: from,
@@ -396,10 +423,16 @@ impl Raft {
             return;
         };
         progress.recent_active = true;
-        progress.flow_paused = false;
-        // Rule 17: resend the missing entries, or an empty append if the in-flight window is full.
-        if progress.matched < last || progress.state == ProgressState::Probe {
-            self.send_append(from);
+        let is_probing = progress.state == ProgressState::Probe;
+        if is_probing && progress.flow_paused && progress.next <= last && !self.rules.is_legacy {
+            let previous = progress.next - 1;
+            self.repeat_probe(from, previous);
+        } else {
+            progress.flow_paused = false;
+            // Rule 17: send the missing entries, or an empty append if the in-flight window is full.
+            if progress.matched < last || is_probing {
+                self.send_append(from);
+            }
         }
         self.handle_read_acknowledgement(message);
     }
@@ -440,27 +473,25 @@ impl Raft {
         let Some((previous, end)) = self.missing(to) else {
             return Ok(());
         };
-        let max_size = self.config.max_size_per_msg;
-        let (Some(first), Some(progress)) = (entries.first(), self.members.get_mut(to)) else {
+        let (Some(first), Some(progress)) = (entries.first(), self.members.get(to)) else {
             return Ok(());
         };
+        let is_repeated_probe = progress.state == ProgressState::Probe && progress.flow_paused;
         // The member's progress has changed since the fetch, or replication to it is paused.
-        if first.index != previous || progress.is_paused() {
+        if first.index != previous || (progress.is_paused() && !is_repeated_probe) {
             return Ok(());
         }
-        let (log_term, commit) = (first.term, self.log.committed);
+        let previous = EntryId {
+            term: first.term,
+            index: previous,
+        };
         // Entries within the window are sent from the log itself, which is authoritative.
         let outside = entries[1..].iter().take_while(|entry| entry.index < end);
-        let entries = within_size(outside, max_size);
-        progress.sent_entries(entries.len(), payload_sizes(&entries));
-        progress.sent_commit = commit;
-        self.send(Message {
-            index: previous,
-            log_term,
-            entries,
-            commit,
-            ..Message::to(MessageKind::App, to)
-        });
+        let entries = match is_repeated_probe || progress.is_window_full() {
+            true => Vec::new(),
+            false => within_size(outside, self.config.max_size_per_msg),
+        };
+        self.send_entries(to, previous, entries);
         Ok(())
     }
 
@@ -473,13 +504,13 @@ impl Raft {
             index,
             ..Message::to(MessageKind::AppResp, to)
         };
+        if self.waits_for_requested_snapshot() {
+            self.send_snapshot_request(to);
+            return Ok(());
+        }
         // Rule 13: a delayed append never changes committed entries.
         if message.index < self.log.committed {
             self.send(acknowledge(self.log.committed));
-            return Ok(());
-        }
-        if self.request_snapshot != 0 {
-            self.send_snapshot_request(to);
             return Ok(());
         }
         let mut previous = EntryId {
@@ -545,7 +576,7 @@ impl Raft {
         self.log
             .commit_to(message.commit)
             .map_err(|conflict| self.fence(conflict))?;
-        if self.request_snapshot != 0 {
+        if self.waits_for_requested_snapshot() {
             // The first request may have been lost, or have arrived before the leader had a snapshot (raft-rs).
             self.send_snapshot_request(message.from);
         }

@@ -1,7 +1,6 @@
 //! Safety rules that tests violate on purpose, to show why each is needed.
 //!
-//! Violating one requires the feature `broken-rules`. Without it, [`Rules`] is zero-sized and every check is resolved
-//! at compile time.
+//! Violating one requires the feature `broken-rules`. Without it, every check is resolved at compile time.
 
 use super::error::Error;
 use super::saved::{Saved, Sink, Source};
@@ -67,6 +66,8 @@ pub enum BrokenRule {
 pub(super) struct Rules {
     #[cfg(feature = "broken-rules")]
     broken: u32,
+    /// Whether the node behaves as in the simulator's rules 3, which lack the progress guarantee. It is not saved.
+    pub(super) is_legacy: bool,
 }
 
 impl Rules {
@@ -105,7 +106,10 @@ impl Saved for Rules {
         match u32::try_from(from.number()?) {
             Ok(0) => Ok(Self::default()),
             #[cfg(feature = "broken-rules")]
-            Ok(broken) => Ok(Self { broken }),
+            Ok(broken) => Ok(Self {
+                broken,
+                is_legacy: false,
+            }),
             _ => from.error("no broken rules"),
         }
     }

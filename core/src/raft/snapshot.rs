@@ -11,7 +11,7 @@ use super::rules::BrokenRule;
 use super::saved::saved;
 use super::state::{Raft, Role};
 use super::step::{MESSAGE_LIMIT, OUT_OF_RANGE};
-use super::trace::{Dropped, Trace};
+use super::trace::Trace;
 
 /// The number of election timeouts after which an unreported snapshot counts as lost. The wait doubles with each
 /// attempt.
@@ -203,7 +203,7 @@ impl Raft {
             index: snapshot.metadata.index,
         };
         // A requested snapshot replaces the log even if it covers no new entries. It drops no acknowledged entry.
-        let asked_for = self.request_snapshot != 0 && id.index >= self.request_snapshot;
+        let asked_for = self.request_snapshot != 0 && id.index >= self.log.last_index().max(1);
         if id.index <= self.log.committed && !asked_for {
             return Ok(false);
         }
@@ -231,7 +231,10 @@ impl Raft {
             self.log.commit_to(id.index).map_err(|conflict| self.fence(conflict))?;
             return Ok(false);
         }
-        let members = Members::restore(self.members.window(), state, id.index).map_err(Error::Membership)?;
+        let mut members = Members::restore(self.members.window(), state, id.index).map_err(Error::Membership)?;
+        for (member, progress) in members.iter_mut() {
+            progress.commit_group = self.members.get(member).map_or(0, |known| known.commit_group);
+        }
         self.request_snapshot = 0;
         self.note_overtaken_entries();
         self.log.restore(snapshot, &mut self.tracer);
@@ -243,26 +246,6 @@ impl Raft {
             snapshot: id,
         });
         Ok(true)
-    }
-
-    /// Requests a snapshot from the leader that covers this node's whole log (raft-rs).
-    pub(super) fn request_snapshot(&mut self) -> Result<(), Error> {
-        if self.role == Role::Leader || self.lead == NONE || self.log.has_incoming_snapshot() {
-            return Err(self.dropped(Dropped::NoLeader));
-        }
-        self.request_snapshot = self.log.last_index().max(1);
-        self.send_snapshot_request(self.lead);
-        Ok(())
-    }
-
-    pub(super) fn send_snapshot_request(&mut self, to: NodeId) {
-        self.send(Message {
-            index: self.log.committed,
-            reject: true,
-            reject_hint: self.log.last_index(),
-            request_snapshot: self.request_snapshot,
-            ..Message::to(MessageKind::AppResp, to)
-        });
     }
 
     // ---- membership

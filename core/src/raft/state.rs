@@ -74,7 +74,7 @@ pub(super) struct Raft {
     pub(super) heartbeat_elapsed: u64,
     pub(super) election_timeout: u64,
     pub(super) random: Random,
-    /// The minimum index of the snapshot that this follower has requested, or 0 if it has requested none.
+    /// Not 0 from a call of `request_snapshot` until a snapshot arrives.
     pub(super) request_snapshot: u64,
     /// Whether there may be new entries or a new commit index to send when outputs are next drained.
     pub(super) append_pending: bool,
@@ -224,7 +224,6 @@ impl Raft {
         self.append_pending = false;
         self.fetches.clear();
         self.snapshot_timers.clear();
-        self.request_snapshot = 0;
         self.drop_reads();
     }
 
@@ -415,10 +414,18 @@ impl Raft {
             if self.config.check_quorum {
                 self.check_quorum();
             }
+            // Rule 27: a removed leader takes no proposals, and its heartbeats would prevent an election.
+            if self.role == Role::Leader && self.members.get(self.id()).is_none() && !self.rules.is_legacy {
+                self.become_follower(self.term, NONE);
+            }
             // Rule 32: abort a leadership transfer that takes longer than an election timeout.
             if self.role == Role::Leader {
                 self.transferee = NONE;
             }
+        }
+        // Rule 25: the proposal may have been refused during a transfer, and an idle group applies nothing more.
+        if self.transferee == NONE && !self.rules.is_legacy {
+            self.maybe_leave_joint(self.log.applied);
         }
         if self.role == Role::Leader && self.heartbeat_elapsed >= self.config.heartbeat_tick {
             self.heartbeat_elapsed = 0;

@@ -33,7 +33,7 @@ impl Raft {
             return Err(Error::InvalidMessage(message.kind, "it has no term"));
         }
         if message.reject && message.term < MESSAGE_LIMIT {
-            self.learn_from_removed_member(&message);
+            self.compare_commit_indexes(&message);
         }
         self.step(message)
     }
@@ -81,20 +81,27 @@ impl Raft {
                     message_term,
                 });
                 let from_leader = matches!(kind, Kind::App | Kind::Heartbeat | Kind::Snap);
+                let timer = (self.election_elapsed, self.election_timeout);
+                let keeps_timer = kind == Kind::Vote && self.role != Role::Leader && !self.rules.is_legacy;
                 self.become_follower(message_term, if from_leader { from } else { NONE });
+                // Rule 41: only a granted vote restarts the timer, or a candidate that cannot win would delay all others.
+                if keeps_timer && self.vote_refusal(message).is_some() {
+                    (self.election_elapsed, self.election_timeout) = timer;
+                }
             }
             return Ok(true);
         }
         if message_term == term {
             return Ok(true);
         }
-        let notify_stale_leader = self.config.check_quorum || self.config.pre_vote;
+        let answers = !self.rules.is_legacy;
         match kind {
-            // Rule 6: a stale leader must learn the higher term, or neither node would ever give way.
-            Kind::Heartbeat | Kind::App if notify_stale_leader => self.send(Message::to(Kind::AppResp, from)),
+            // Rule 6: a node that cannot campaign sends nothing else from which the sender could learn the term.
+            Kind::Heartbeat | Kind::App if answers || self.config.check_quorum || self.config.pre_vote => {
+                self.send(Message::to(Kind::AppResp, from));
+            }
             Kind::PreVote => self.refuse_stale_request(message),
-            // Rule 39: this node sends nothing else from which the candidate could learn the term.
-            Kind::Vote if self.is_non_voter() => self.refuse_stale_request(message),
+            Kind::Vote if answers || self.is_non_voter() => self.refuse_stale_request(message),
             Kind::StorageAppendResp => {
                 // Rule 20: the written entries may have been replaced since.
                 if message.index != 0 {

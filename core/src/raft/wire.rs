@@ -18,6 +18,9 @@ use super::message::{
 /// They differ in the last fields of a message, and in the encoding of membership changes. In memory, and when stored
 /// without a dialect, a membership change always uses etcd's numbers. Messages are translated when they are encoded and
 /// decoded, so no other code depends on the dialect.
+///
+/// Both carry every field of a message. One that etcd or raft-rs lacks is written only if it is set, under a number
+/// that they skip.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Dialect {
@@ -28,6 +31,22 @@ pub enum Dialect {
     /// `UpdateNode`: it is sent as a change that raft-rs members ignore.
     RaftRs,
 }
+
+impl Dialect {
+    fn responses_field(self) -> u64 {
+        match self {
+            Self::Etcd => 14,
+            Self::RaftRs => RESPONSES,
+        }
+    }
+}
+
+// The numbers of a message's fields in a dialect that lacks them. They leave room for later fields of both projects.
+const COMMIT_TERM: u64 = 1001;
+const PRIORITY: u64 = 1002;
+const REQUEST_SNAPSHOT: u64 = 1003;
+const VOTE: u64 = 1004;
+const RESPONSES: u64 = 1005;
 
 /// An error in decoding the Raft wire format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
@@ -63,24 +82,30 @@ impl Writer {
         self.0.push(value as u8);
     }
 
-    fn number(&mut self, field: u8, value: u64) {
-        self.varint(u64::from(field) << 3);
+    fn number(&mut self, field: u64, value: u64) {
+        self.varint(field << 3);
         self.varint(value);
     }
 
-    fn bytes(&mut self, field: u8, bytes: &[u8]) {
-        self.varint(u64::from(field) << 3 | 2);
+    fn nonzero(&mut self, field: u64, value: u64) {
+        if value != 0 {
+            self.number(field, value);
+        }
+    }
+
+    fn bytes(&mut self, field: u64, bytes: &[u8]) {
+        self.varint(field << 3 | 2);
         self.varint(bytes.len() as u64);
         self.0.extend_from_slice(bytes);
     }
 
-    fn part(&mut self, field: u8, write: impl FnOnce(&mut Self)) {
+    fn part(&mut self, field: u64, write: impl FnOnce(&mut Self)) {
         let mut part = Self::new();
         write(&mut part);
         self.bytes(field, &part.0);
     }
 
-    fn numbers(&mut self, field: u8, values: &[u64]) {
+    fn numbers(&mut self, field: u64, values: &[u64]) {
         for &value in values {
             self.number(field, value);
         }
@@ -124,7 +149,7 @@ impl Writer {
     }
 }
 
-/// Encodes a message. [`Message::responses`] is local to a process and is not encoded.
+/// Encodes a message, with all its fields.
 pub fn encode_message(message: &Message, dialect: Dialect) -> Vec<u8> {
     let mut out = Writer::new();
     out.number(1, u64::from(message.kind.number()));
@@ -146,12 +171,21 @@ pub fn encode_message(message: &Message, dialect: Dialect) -> Vec<u8> {
         out.bytes(12, &message.context);
     }
     match dialect {
-        Dialect::Etcd => out.number(13, message.vote),
+        Dialect::Etcd => {
+            out.number(13, message.vote);
+            out.nonzero(COMMIT_TERM, message.commit_term);
+            out.nonzero(PRIORITY, message.priority as u64);
+            out.nonzero(REQUEST_SNAPSHOT, message.request_snapshot);
+        }
         Dialect::RaftRs => {
             out.number(13, message.request_snapshot);
             out.number(15, message.commit_term);
             out.number(16, message.priority as u64);
+            out.nonzero(VOTE, message.vote);
         }
+    }
+    for response in &message.responses {
+        out.bytes(dialect.responses_field(), &encode_message(response, dialect));
     }
     out.0
 }
@@ -320,8 +354,12 @@ fn packed(into: &mut Vec<u64>, bytes: &[u8]) -> Result<(), WireError> {
 /// Decodes a message.
 ///
 /// # Errors
-/// [`WireError`].
+/// [`WireError`], also if one of its `responses` has responses itself.
 pub fn decode_message(bytes: &[u8], dialect: Dialect) -> Result<Message, WireError> {
+    decode_nested_message(bytes, dialect, 0)
+}
+
+fn decode_nested_message(bytes: &[u8], dialect: Dialect, depth: u8) -> Result<Message, WireError> {
     use Field::{Bytes, Number};
 
     let mut message = Message::new(MessageKind::Hup);
@@ -340,15 +378,22 @@ pub fn decode_message(bytes: &[u8], dialect: Dialect) -> Result<Message, WireErr
         Bytes(9, snapshot) => {
             // Some members encode an empty snapshot when there is none.
             let snapshot = decode_snapshot(snapshot)?;
-            message.snapshot = (!snapshot.is_empty() || !snapshot.data.is_empty()).then(|| Box::new(snapshot));
+            message.snapshot = (snapshot != Snapshot::default()).then(|| Box::new(snapshot));
         },
         Number(10, reject) => message.reject = reject != 0,
         Number(11, hint) => message.reject_hint = hint,
         Bytes(12, context) => message.context = context.to_vec(),
         Number(13, vote) if etcd => message.vote = vote,
-        Number(13, index) => message.request_snapshot = index,
+        Number(13 | REQUEST_SNAPSHOT, index) => message.request_snapshot = index,
         Number(15, term) if !etcd => message.commit_term = term,
         Number(14 | 16, priority) if !etcd => message.priority = priority as i64,
+        Number(COMMIT_TERM, term) => message.commit_term = term,
+        Number(PRIORITY, priority) => message.priority = priority as i64,
+        Number(VOTE, vote) => message.vote = vote,
+        Bytes(field, response) if field == dialect.responses_field() => match depth {
+            0 => message.responses.push(decode_nested_message(response, dialect, 1)?),
+            _ => return Err(reader.error("a response without responses")),
+        },
     });
     Ok(message)
 }

@@ -174,6 +174,7 @@ pub(crate) struct RaftMachine<S = Registers> {
     applies: VecDeque<Entry>,
     pace: Pace,
     has_old_reads: bool,
+    has_old_progress: bool,
     /// The number of starts. It is mixed into the seed, so that each incarnation has different timeouts.
     starts: u64,
     soft_state: SoftState,
@@ -195,6 +196,7 @@ impl<S: Replicated> RaftMachine<S> {
             applies: VecDeque::new(),
             pace: Pace::Prompt,
             has_old_reads: false,
+            has_old_progress: false,
             starts: 0,
             soft_state: SoftState::default(),
             hard_state: HardState::default(),

@@ -33,6 +33,7 @@ pub(super) fn first_stored(id: u64, config: &RaftConfig) -> Stored {
 impl<S: Replicated> RaftMachine<S> {
     /// Gives a new machine the driver that the world's settings select.
     pub(crate) fn with_driver_of(mut self, world: &crate::config::Config) -> Self {
+        self.has_old_progress = world.old_rules().raft_progress;
         if world.setup.has_worst_driver() {
             self.pace = Pace::Worst(Worst::new(self.seed, self.id).into());
             self.wipe();
@@ -125,6 +126,9 @@ impl<S: Replicated> RaftMachine<S> {
         };
         if self.has_old_reads {
             node.use_legacy_reads();
+        }
+        if self.has_old_progress {
+            node.use_legacy_progress();
         }
         Ok(node)
     }

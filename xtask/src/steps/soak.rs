@@ -4,7 +4,7 @@ use pico_args::Arguments;
 
 use super::{fuzz, target, torture};
 use crate::args;
-use crate::cmd::cmd;
+use crate::cmd::{Cmd, cmd};
 
 /// Runs the soak test. Returns whether it passed.
 pub(crate) fn soak(args: Arguments) -> Result<bool, String> {
@@ -14,6 +14,10 @@ pub(crate) fn soak(args: Arguments) -> Result<bool, String> {
     }
     if let Some((_, arguments)) = words.split_first().filter(|(first, _)| *first == "parsers") {
         return fuzz::soak(Arguments::from_vec(arguments.iter().map(Into::into).collect()));
+    }
+    if let Some((_, arguments)) = words.split_first().filter(|(first, _)| *first == "raft-progress") {
+        let line = cmd("cargo run --quiet --release --package quorate-raft-progress --");
+        return run(&arguments.iter().fold(line, |line, word| line.arg(word)));
     }
     let mut line = cmd("cargo run --quiet --release --package quorate-soak");
     if words.iter().any(|word| word == "--broken") {
@@ -25,7 +29,10 @@ pub(crate) fn soak(args: Arguments) -> Result<bool, String> {
             .arg(target("lab"));
     }
     line = words.into_iter().fold(line.arg("--"), |line, word| line.arg(word));
-    line = line.arg("--out").arg(target("soak"));
+    run(&line.arg("--out").arg(target("soak")))
+}
+
+fn run(line: &Cmd) -> Result<bool, String> {
     println!("$ {line}");
     let status = line.command().status();
     Ok(status

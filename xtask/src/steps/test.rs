@@ -234,7 +234,7 @@ fn rules(purpose: Purpose) -> Vec<Step> {
 }
 
 /// The crates whose tests need only a compiler.
-const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-http2 -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio -p quorate-trace";
+const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-http2 -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-raft-progress -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio -p quorate-trace";
 
 /// Returns the steps that run the libraries' unit tests, and the core's own examples and tests. Unit tests need a
 /// second build of their library, so it is unoptimized.

@@ -1,0 +1,76 @@
+//! A follower's request for a snapshot, which raft-rs has and etcd does not (rule 43).
+//!
+//! The snapshot replaces the follower's log, so it must cover every entry that the follower has acknowledged. The
+//! follower therefore stops taking entries, but only at one that the leader can commit.
+
+use super::error::Error;
+use super::log::EntryId;
+use super::message::{Message, MessageKind, NONE, NodeId};
+use super::progress::ProgressState;
+use super::state::{Raft, Role};
+use super::trace::Dropped;
+
+impl Raft {
+    // ---- the follower
+
+    pub(super) fn request_snapshot(&mut self) -> Result<(), Error> {
+        if self.role == Role::Leader || self.lead == NONE || self.log.has_incoming_snapshot() {
+            return Err(self.dropped(Dropped::NoLeader));
+        }
+        self.request_snapshot = self.log.last_index().max(1);
+        if self.waits_for_requested_snapshot() {
+            self.send_snapshot_request(self.lead);
+        }
+        Ok(())
+    }
+
+    /// Returns whether the node takes no more entries. The leader can commit only an entry of its own term.
+    #[inline]
+    pub(super) fn waits_for_requested_snapshot(&self) -> bool {
+        self.request_snapshot != 0 && self.last().term == self.term
+    }
+
+    pub(super) fn send_snapshot_request(&mut self, to: NodeId) {
+        let last = self.last();
+        self.send(Message {
+            index: self.log.committed,
+            reject: true,
+            reject_hint: last.index,
+            log_term: last.term,
+            request_snapshot: last.index,
+            ..Message::to(MessageKind::AppResp, to)
+        });
+    }
+
+    // ---- the leader
+
+    /// Handles a request for a snapshot at `index` or later, from a follower whose log ends with `last`.
+    pub(super) fn handle_snapshot_request(&mut self, from: NodeId, index: u64, last: EntryId) {
+        // The acknowledgement of that entry may be lost, and the follower sends no other.
+        if self.log.matches(last) && self.members.matched(from) < last.index {
+            self.handle_append_response(&Message {
+                from,
+                index: last.index,
+                ..Message::new(MessageKind::AppResp)
+            });
+        }
+        // Any snapshot that the application could take before then would be too old.
+        if index <= self.log.applying
+            && let Some(progress) = self.members.get_mut(from)
+            && progress.state != ProgressState::Snapshot
+        {
+            progress.pending_snapshot = index;
+            self.maybe_send_snapshot_from(from, index);
+        }
+    }
+
+    /// Returns the range of a member's [`Fetch`](super::Output::Fetch), if it still needs one. For a requested snapshot
+    /// it starts at 0, where no log has an entry.
+    pub(super) fn take_fetch(&mut self, to: NodeId) -> Option<(u64, u64)> {
+        let progress = self.members.get_mut(to)?;
+        match progress.state != ProgressState::Snapshot && core::mem::take(&mut progress.pending_snapshot) != 0 {
+            true => Some((0, self.log.first_index())),
+            false => self.missing(to),
+        }
+    }
+}

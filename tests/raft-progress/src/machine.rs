@@ -1,0 +1,63 @@
+//! One type for `Node` and `ReadyNode`.
+
+use quorate::raft::{Error, Node, ReadyNode, Status, Stored};
+
+use crate::settings::{Interface, Settings};
+
+#[derive(Debug, PartialEq)]
+pub(crate) enum Machine {
+    Node(Box<Node>),
+    Ready(Box<ReadyNode>),
+}
+
+/// Evaluates an expression that is the same for both interfaces.
+macro_rules! either {
+    ($machine:expr, |$node:ident| $call:expr) => {
+        match $machine {
+            $crate::machine::Machine::Node($node) => $call,
+            $crate::machine::Machine::Ready($node) => $call,
+        }
+    };
+}
+pub(crate) use either;
+
+impl Machine {
+    pub(crate) fn new(settings: &Settings, stored: Stored) -> Result<Self, Error> {
+        let config = settings.config.clone();
+        Ok(match settings.interface {
+            Interface::Node => Self::Node(Node::without_group_id(config, stored)?.into()),
+            Interface::NodeWithGroupId => Self::Node(Node::with_group_id(config, stored, 7)?.into()),
+            Interface::Ready => Self::Ready(ReadyNode::new(config, stored, false)?.into()),
+            Interface::AsyncReady => Self::Ready(ReadyNode::new(config, stored, true)?.into()),
+        })
+    }
+
+    pub(crate) fn save_and_restore(&mut self) {
+        let restored = match self {
+            Self::Node(node) => Self::Node(Node::from_state(&node.state()).unwrap().into()),
+            Self::Ready(node) => Self::Ready(ReadyNode::from_state(&node.state()).unwrap().into()),
+        };
+        assert!(restored == *self, "a restored node differs from the saved one");
+        *self = restored;
+    }
+
+    pub(crate) fn status(&self) -> Status {
+        either!(self, |node| node.status())
+    }
+}
+
+/// Returns whether an input was accepted. Panics on an error that a correct group never causes.
+#[track_caller]
+pub(crate) fn accepted<T>(result: Result<T, Error>) -> bool {
+    match result {
+        Ok(_) => true,
+        Err(
+            Error::ProposalDropped(_)
+            | Error::ConfChangeDropped(_)
+            | Error::Membership(_)
+            | Error::ReadDropped
+            | Error::UnknownPeer(_),
+        ) => false,
+        Err(error) => panic!("unexpected error: {error}"),
+    }
+}
