@@ -76,6 +76,7 @@ impl Entry {
         }
     }
 
+    #[inline]
     pub(super) fn parts(&self) -> Parts<'_> {
         self.marked_parts().unwrap_or(Parts {
             kind: self.kind,

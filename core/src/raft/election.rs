@@ -73,7 +73,7 @@ impl Raft {
                 (MessageKind::Vote, self.term)
             }
         };
-        let last = self.last();
+        let (last, priority) = (self.last(), self.config.priority);
         let commit = match self.config.commit_by_vote {
             true => EntryId {
                 index: self.log.committed,
@@ -89,10 +89,7 @@ impl Raft {
         for &voter in self.members.config.voters().as_slice() {
             if voter == self.id() {
                 // Like any other vote, the node's own counts only once it is durable (rule 2).
-                self.send(Message {
-                    term,
-                    ..Message::to(response_to(kind), voter)
-                });
+                self.send(response_to(kind), voter).term = term;
                 continue;
             }
             let current = self.term;
@@ -106,16 +103,14 @@ impl Raft {
                 Campaign::Transfer => CAMPAIGN_TRANSFER.to_vec(),
                 _ => Default::default(),
             };
-            self.send(Message {
-                term,
-                index: last.index,
-                log_term: last.term,
-                commit: commit.index,
-                commit_term: commit.term,
-                priority: self.config.priority,
-                context,
-                ..Message::to(kind, voter)
-            });
+            let sent = self.send(kind, voter);
+            sent.term = term;
+            sent.index = last.index;
+            sent.log_term = last.term;
+            sent.commit = commit.index;
+            sent.commit_term = commit.term;
+            sent.priority = priority;
+            sent.context = context;
             if waits_for_disk {
                 self.after_append.extend(self.messages.pop());
             }
@@ -161,10 +156,7 @@ impl Raft {
                     candidate,
                 });
                 // Rule 4: a grant carries the request's term, or a pre-candidate would discard it as stale.
-                self.send(Message {
-                    term: message.term,
-                    ..Message::to(response, to)
-                });
+                self.send(response, to).term = message.term;
                 if kind == MessageKind::Vote {
                     // Rule 3: only a real vote changes local state.
                     self.election_elapsed = 0;
@@ -188,28 +180,18 @@ impl Raft {
     }
 
     pub(super) fn refuse_vote(&mut self, response: MessageKind, to: NodeId) {
-        let committed = self.log.committed;
-        let commit = match self.config.commit_by_vote {
-            true => EntryId {
-                index: committed,
-                term: self.log.term(committed).unwrap_or(0),
-            },
-            false => EntryId::default(),
-        };
-        let mut refusal = Message {
-            term: self.term,
-            reject: true,
-            commit: commit.index,
-            commit_term: commit.term,
-            ..Message::to(response, to)
-        };
-        // Rule 39: this node can never become leader, and the candidate may need its vote only because it has not
-        // learned of the removal. The term goes in `log_term`, which both dialects have, and is never 0.
-        if self.is_non_voter() {
-            let lowest = u64::from(!self.rules.is_legacy);
-            (refusal.commit, refusal.log_term) = (committed, self.log.term(committed).unwrap_or(0).max(lowest));
+        let (commit, by_vote, is_non_voter) = (self.log.committed, self.config.commit_by_vote, self.is_non_voter());
+        let (commit_term, lowest_term) = (self.log.term(commit).unwrap_or(0), u64::from(!self.rules.is_legacy));
+        let refusal = self.send(response, to);
+        refusal.reject = true;
+        if by_vote {
+            (refusal.commit, refusal.commit_term) = (commit, commit_term);
         }
-        self.send(refusal);
+        // Rule 39: this node cannot become leader, and the candidate may need its vote only because it has not learned
+        // of the removal. The term goes in `log_term`, which etcd and raft-rs both have, and is never 0.
+        if is_non_voter {
+            (refusal.commit, refusal.log_term) = (commit, commit_term.max(lowest_term));
+        }
     }
 
     /// Rule 39: handles a refusal that has a commit index. The node that is behind learns the other's.
@@ -226,14 +208,11 @@ impl Raft {
         let commit = self.log.committed;
         // The sender may have the longest log, and not campaign only because it has missed its promotion.
         if message.log_term != 0 && message.commit < commit && !self.rules.is_legacy {
-            let (term, log_term) = (self.term, self.log.term(commit).unwrap_or(0));
-            self.send(Message {
-                term,
-                reject: true,
-                commit,
-                log_term,
-                ..Message::to(MessageKind::PreVoteResp, message.from)
-            });
+            let log_term = self.log.term(commit).unwrap_or(0);
+            let sent = self.send(MessageKind::PreVoteResp, message.from);
+            sent.reject = true;
+            sent.commit = commit;
+            sent.log_term = log_term;
         }
     }
 

@@ -1,11 +1,14 @@
 //! The first write of a [`Node`](super::Node). It must leave a disk from which the node can restart, even if it is
 //! torn.
 
+use alloc::boxed::Box;
+use alloc::vec::Vec;
+
 use super::config::Stored;
 use super::error::Error;
 use super::log::Log;
-use super::message::{HardState, NONE, Snapshot};
-use super::ready::Ready;
+use super::message::{HardState, NONE};
+use super::ready::Write;
 use super::restart::NO_HARD_STATE;
 use super::saved::saved;
 
@@ -45,28 +48,31 @@ impl FirstWrite {
     /// Returns a write that must precede it, if any: a hard state is written before the first entries that follow a
     /// snapshot. A restart can then distinguish a forgotten hard state from a torn write.
     #[cold]
-    pub(super) fn prepare(
-        self,
-        ready: &mut Ready,
-        log: &Log,
-        stored: HardState,
-        current: HardState,
-    ) -> Option<(HardState, Option<Snapshot>)> {
+    pub(super) fn prepare(self, write: &mut Write, log: &Log, stored: HardState, current: HardState) -> Option<Write> {
         let lacks_snapshot = !self.has_stored_snapshot && is_new_group(log, stored);
-        let first_snapshot = log.sendable_snapshot().filter(|_| lacks_snapshot).cloned();
-        ready.must_sync |= first_snapshot.is_some();
-        ready.snapshot = ready.snapshot.take().or(first_snapshot);
+        let first_snapshot = log
+            .sendable_snapshot()
+            .filter(|_| lacks_snapshot)
+            .cloned()
+            .map(Box::new);
+        write.must_sync |= first_snapshot.is_some();
+        write.snapshot = write.snapshot.take().or(first_snapshot);
         if self.lacks_hard_state {
-            ready.hard_state = Some(current);
+            write.hard_state = Some(current);
         }
-        if ready.entries.is_empty() || !(self.lacks_hard_state || ready.snapshot.is_some()) {
+        if write.entries.is_empty() || !(self.lacks_hard_state || write.snapshot.is_some()) {
             return None;
         }
-        let snapshot = ready.snapshot.take();
+        let snapshot = write.snapshot.take();
         let commit = snapshot
             .as_ref()
             .map_or(stored.commit, |snapshot| snapshot.metadata.index);
-        Some((HardState { commit, ..current }, snapshot))
+        Some(Write {
+            hard_state: Some(HardState { commit, ..current }),
+            snapshot,
+            entries: Vec::new(),
+            must_sync: true,
+        })
     }
 }
 

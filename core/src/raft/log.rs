@@ -40,9 +40,18 @@ pub(super) fn encoded_sizes(entries: &[Entry]) -> u64 {
     entries.iter().map(encoded_size).sum()
 }
 
+/// The most bytes that the tags, numbers and lengths of an encoded entry take.
+const MAX_ENTRY_OVERHEAD: u64 = 2 + 4 * 11;
+
 /// Returns the longest prefix of `entries` that fits in `max_size` bytes, but at least one entry if there is any.
 pub(super) fn within_size<'a>(entries: impl Iterator<Item = &'a Entry> + Clone, max_size: u64) -> Vec<Entry> {
-    if max_size == u64::MAX {
+    // An upper bound is cheaper than the exact sizes, and usually decides.
+    let mut bound = 0u64;
+    let surely_fits = |entry: &Entry| {
+        bound = bound.saturating_add(entry.data.len() as u64 + MAX_ENTRY_OVERHEAD);
+        bound <= max_size
+    };
+    if max_size == u64::MAX || entries.clone().all(surely_fits) {
         return entries.cloned().collect();
     }
     let mut size = 0u64;
@@ -156,6 +165,7 @@ impl Log {
     }
 
     /// Returns the entries in `low..high`, limited to `max_size` bytes but to no fewer than one entry.
+    #[inline]
     pub(super) fn slice(&self, low: u64, high: u64, max_size: u64) -> Vec<Entry> {
         let high = high.min(self.last_index() + 1);
         if low < self.first_index() || low >= high {
@@ -163,7 +173,10 @@ impl Log {
         }
         let from = (low - self.first_index()) as usize;
         let to = (high - self.first_index()) as usize;
-        within_size(self.entries.range(from..to), max_size)
+        match to - from {
+            1 => alloc::vec![self.entries[from].clone()],
+            _ => within_size(self.entries.range(from..to), max_size),
+        }
     }
 
     /// Returns the entries from `low` to the end, limited as in [`slice`](Self::slice).
@@ -423,12 +436,18 @@ impl Log {
         }
     }
 
-    pub(super) fn next_committed(&self, unstable: bool) -> Vec<Entry> {
+    /// Returns the next entries to apply, and records that they were emitted.
+    #[inline]
+    pub(super) fn take_committed(&mut self, unstable: bool) -> Vec<Entry> {
         if !self.has_next_committed(unstable) {
             return Vec::new();
         }
         let max_size = self.max_applying_size.saturating_sub(self.applying_size);
-        self.slice(self.applying + 1, self.max_appliable(unstable) + 1, max_size)
+        let entries = self.slice(self.applying + 1, self.max_appliable(unstable) + 1, max_size);
+        if let Some(last) = entries.last() {
+            self.accept_applying(last.index, encoded_sizes(&entries), unstable);
+        }
+        entries
     }
 
     /// Rule 19: nothing is applied while a snapshot waits to be durable.
@@ -437,7 +456,7 @@ impl Log {
     }
 
     /// Records that the entries up to `index`, of `size` bytes, were emitted for applying.
-    pub(super) fn accept_applying(&mut self, index: u64, size: u64, unstable: bool) {
+    fn accept_applying(&mut self, index: u64, size: u64, unstable: bool) {
         self.applying = index;
         self.applying_size = self.applying_size.saturating_add(size);
         // If fewer entries were emitted than are available, the size limit was reached.

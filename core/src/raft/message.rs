@@ -299,6 +299,19 @@ impl Message {
     pub fn to(kind: MessageKind, to: NodeId) -> Self {
         Self { to, ..Self::new(kind) }
     }
+
+    /// Moves the message out field by field, which is faster than the calls of `memcpy` that move it whole.
+    #[inline(always)]
+    pub(super) fn take(&mut self) -> Self {
+        use core::mem::take;
+        Self {
+            entries: take(&mut self.entries),
+            snapshot: self.snapshot.take(),
+            context: take(&mut self.context),
+            responses: take(&mut self.responses),
+            ..*self
+        }
+    }
 }
 
 /// The state that must be durable before any message that depends on it is sent ("persistent state", §5.1 of the Raft

@@ -3,6 +3,7 @@
 use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::mem::{replace, take};
 
 use super::conf_change_use::ConfChangeUse;
 use super::config::{Config, Stored};
@@ -18,7 +19,7 @@ use super::message::{
 use super::pending_reads::PendingReads;
 use super::progress::Progress;
 use super::read::ReadState;
-use super::ready::{PreviousState, Ready};
+use super::ready::{PreviousState, Write};
 use super::rules::{BrokenRule, Rules};
 use super::saved::{Machine, Source, saved};
 use super::state::{Raft, Role, SoftState};
@@ -204,6 +205,7 @@ impl Node {
     /// Returns the next output, or `None` if there is none.
     ///
     /// Entries to apply have only their commands in `data`. [`context_at`](Self::context_at) returns their contexts.
+    #[inline(never)]
     pub fn poll(&mut self) -> Option<Output> {
         self.fill_outputs();
         // Edited in the queue, because an output is large and each move of it is a `memcpy`.
@@ -223,7 +225,19 @@ impl Node {
     #[inline]
     fn fill_outputs(&mut self) {
         // Messages that are released immediately may produce further outputs.
-        while self.outputs.is_empty() && self.collect() {}
+        while self.outputs.is_empty() {
+            self.fail_reads_of_old_leader();
+            let Raft {
+                tracer, reads, fetches, ..
+            } = &self.raft;
+            if !tracer.events.is_empty() || !reads.lost.is_empty() || !fetches.is_empty() {
+                self.emit_notices();
+            }
+            if !self.raft.has_ready(&self.previous_state, false) {
+                return;
+            }
+            self.emit_work();
+        }
     }
 
     /// Appends all pending outputs to `into`. Equivalent to calling [`poll`](Self::poll) until it returns `None`.
@@ -233,31 +247,17 @@ impl Node {
         }
     }
 
-    /// Converts the node's pending work into outputs. Returns whether a [`Ready`] was processed.
     #[inline(never)]
-    fn collect(&mut self) -> bool {
-        // Setting up a drain costs more than these checks, and most calls find nothing.
-        if !self.raft.tracer.events.is_empty() {
-            self.outputs
-                .extend(self.raft.tracer.events.drain(..).map(Output::Trace));
-        }
-        self.fail_reads_of_old_leader();
-        if !self.raft.reads.lost.is_empty() {
-            let lost = self.raft.reads.lost.drain(..);
-            self.outputs.extend(lost.map(|context| Output::ReadLost { context }));
-        }
+    fn emit_notices(&mut self) {
+        self.outputs
+            .extend(self.raft.tracer.events.drain(..).map(Output::Trace));
+        let lost = self.raft.reads.lost.drain(..);
+        self.outputs.extend(lost.map(|context| Output::ReadLost { context }));
         while let Some(to) = self.raft.fetches.pop_front() {
             if let Some((previous, end)) = self.raft.take_fetch(to) {
-                self.outputs.push_back(Output::Fetch { to, previous, end });
+                self.emit(|| Output::Fetch { to, previous, end });
             }
         }
-        let ready = self.raft.has_ready(&self.previous_state, false);
-        if ready {
-            let stored = self.previous_state.hard;
-            let ready = self.raft.take_ready(&mut self.previous_state, false);
-            self.emit_ready(ready, stored);
-        }
-        ready
     }
 
     #[inline]
@@ -276,16 +276,49 @@ impl Node {
         }
     }
 
-    /// Issues a ticket for a write, and holds the messages in `held` until that write is durable.
-    #[inline]
-    fn open_ticket(&mut self, held: Vec<Message>) -> Ticket {
-        self.tickets.push_back((self.next_ticket, held));
-        self.next_ticket += 1;
-        self.next_ticket - 1
+    /// Builds an output in the queue, which `push_back` would copy it to.
+    #[inline(always)]
+    fn emit(&mut self, output: impl FnOnce() -> Output) {
+        self.outputs.extend(core::iter::once_with(output));
     }
 
-    fn emit_reads(&mut self, reads: &mut Vec<ReadState>) {
-        for read in reads.drain(..) {
+    /// Converts the node's pending work into outputs.
+    #[inline(never)]
+    fn emit_work(&mut self) {
+        self.raft.flush();
+        let (soft @ SoftState { role, lead }, hard) = (self.raft.soft_state(), self.raft.hard_state());
+        let previous = replace(&mut self.previous_state, PreviousState { soft, hard });
+        if soft != previous.soft {
+            self.emit(|| Output::RoleChanged {
+                role,
+                lead,
+                term: hard.term,
+            });
+        }
+        if !self.raft.read_states.is_empty() {
+            self.emit_reads();
+        }
+        let messages = self.raft.messages.iter_mut();
+        self.outputs
+            .extend(messages.map(|message| Output::Send(message.take())));
+        self.raft.messages.clear();
+        let committed = self.raft.log.take_committed(false);
+        if hard != previous.hard || self.raft.log.has_next_unstable() || self.raft.log.next_snapshot().is_some() {
+            self.emit_write(previous.hard);
+        } else if let Some((_, waiting)) = self.tickets.back_mut() {
+            // These messages need no write of their own, but may depend on one that is still in flight.
+            waiting.append(&mut self.raft.after_append);
+        } else if !self.raft.after_append.is_empty() {
+            let held = take(&mut self.raft.after_append);
+            self.release(held);
+        }
+        if !committed.is_empty() {
+            self.emit(|| Output::Apply(committed));
+        }
+    }
+
+    fn emit_reads(&mut self) {
+        for read in self.raft.read_states.drain(..) {
             if read.index <= self.raft.log.applied || self.raft.rules.broken(BrokenRule::ReadBeforeApplied) {
                 let ReadState { index, context } = read;
                 self.outputs.push_back(Output::ReadReady { index, context });
@@ -293,77 +326,57 @@ impl Node {
                 self.reads.hold(read);
             }
         }
-        // Reuse the allocation.
-        self.raft.read_states = core::mem::take(reads);
     }
 
-    fn emit_ready(&mut self, mut ready: Ready, stored: HardState) {
-        let has_write = ready.hard_state.is_some() || ready.snapshot.is_some() || !ready.entries.is_empty();
-        let mut held = core::mem::take(&mut self.raft.after_append);
-        let mut earlier_write = None;
-        if has_write {
-            held.extend(self.raft.append_response(&ready));
-            if self.next_ticket == 1 {
-                let first_write = core::mem::take(&mut self.first_write);
-                earlier_write = first_write.prepare(&mut ready, &self.raft.log, stored, self.previous_state.hard);
-            }
+    /// Emits the write of all that has changed since the hard state `stored`.
+    fn emit_write(&mut self, stored: HardState) {
+        let mut write = self.raft.next_write(stored);
+        if self.next_ticket == 1
+            && let Some(earlier) =
+                take(&mut self.first_write).prepare(&mut write, &self.raft.log, stored, self.raft.hard_state())
+        {
+            self.emit_persist(earlier, Vec::new());
         }
-        self.raft.accept(&ready, false);
-        if let Some(soft) = ready.soft_state {
-            self.outputs.push_back(Output::RoleChanged {
-                role: soft.role,
-                lead: soft.lead,
-                term: self.raft.term,
-            });
-        }
-        if !ready.read_states.is_empty() {
-            self.emit_reads(&mut ready.read_states);
-        }
-        if !ready.messages.is_empty() {
-            self.outputs.extend(ready.messages.drain(..).map(Output::Send));
-        }
-        // Reuse the allocation.
-        self.raft.messages = ready.messages;
-        if let Some((hard_state, snapshot)) = earlier_write {
-            let ticket = self.open_ticket(Vec::new());
-            self.outputs.push_back(Output::Persist {
-                ticket,
-                hard_state: Some(hard_state),
-                snapshot,
-                entries: Vec::new(),
-                must_sync: true,
-            });
-        }
-        if has_write {
-            let ticket = self.open_ticket(held);
-            self.outputs.push_back(Output::Persist {
-                ticket,
-                hard_state: ready.hard_state,
-                snapshot: ready.snapshot,
-                entries: ready.entries,
-                must_sync: ready.must_sync,
-            });
-        } else if let Some((_, waiting)) = self.tickets.back_mut() {
-            // These messages need no write of their own, but may depend on one that is still in flight.
-            waiting.extend(held);
-        } else {
-            self.release(held);
-        }
-        if !ready.committed_entries.is_empty() {
-            self.outputs.push_back(Output::Apply(ready.committed_entries));
+        let held = self.raft.start_write();
+        self.emit_persist(write, held);
+    }
+
+    /// Issues a ticket for a write, and holds the messages in `held` until that write is durable.
+    #[inline(always)]
+    fn emit_persist(&mut self, write: Write, held: Vec<Message>) {
+        let Write {
+            hard_state,
+            snapshot,
+            entries,
+            must_sync,
+        } = write;
+        let ticket = self.next_ticket;
+        self.next_ticket += 1;
+        self.tickets.push_back((ticket, held));
+        let output = |snapshot| Output::Persist {
+            ticket,
+            hard_state,
+            snapshot,
+            entries,
+            must_sync,
+        };
+        match snapshot {
+            None => self.emit(|| output(None)),
+            Some(snapshot) => self.emit(|| output(Some(*snapshot))),
         }
     }
 
     /// Delivers messages whose write has become durable.
     fn release(&mut self, mut messages: Vec<Message>) {
-        for message in messages.drain(..) {
+        for message in &mut messages {
             if message.to == self.raft.id() {
                 // A fenced node reports the error on its next input.
                 let _ = self.raft.step(message);
             } else {
-                self.outputs.push_back(Output::Send(message));
+                self.emit(|| Output::Send(message.take()));
             }
         }
+        messages.clear();
         if self.raft.after_append.capacity() == 0 {
             self.raft.after_append = messages;
         }
@@ -393,10 +406,15 @@ impl Node {
     /// - [`Error::LocalMessage`], [`Error::InvalidMessage`], [`Error::Membership`]: no correct member sends such a
     ///   message. The sender or the transport is faulty, which is worth logging.
     #[inline]
-    pub fn step(&mut self, message: Message) -> Result<(), Error> {
+    pub fn step(&mut self, mut message: Message) -> Result<(), Error> {
+        self.receive(&mut message)
+    }
+
+    #[inline]
+    fn receive(&mut self, message: &mut Message) -> Result<(), Error> {
         if self.group_id != 0 {
             self.raft.check_fence()?;
-            group_id::check(&message, self.group_id)?;
+            group_id::check(message, self.group_id)?;
         }
         match message.kind {
             MessageKind::ReadIndex | MessageKind::ReadIndexResp => self.step_read(message),
@@ -406,7 +424,7 @@ impl Node {
 
     /// Rule 38: a read completes once, even if its messages are duplicated.
     #[inline(never)]
-    fn step_read(&mut self, message: Message) -> Result<(), Error> {
+    fn step_read(&mut self, message: &mut Message) -> Result<(), Error> {
         // This node's own request was forwarded back to it. That takes a leader change, so the read is already lost.
         if message.kind == MessageKind::ReadIndex && message.from == self.id() && !self.repeats_reads {
             return self.raft.check_fence();
@@ -427,8 +445,9 @@ impl Node {
     /// The first error that [`step`](Self::step) returned.
     pub fn step_many(&mut self, messages: impl IntoIterator<Item = Message>) -> Result<(), Error> {
         let mut result = Ok(());
-        for message in messages {
-            result = result.and(self.step(message));
+        let mut messages = messages.into_iter();
+        while let Some(message) = &mut messages.next() {
+            result = result.and(self.receive(message));
         }
         result
     }
@@ -557,7 +576,7 @@ impl Node {
         let mut message = Message::new(MessageKind::ReadIndex);
         let forwarded = (self.raft.role != Role::Leader).then(|| context.clone());
         message.entries = Vec::from([Entry::normal(context)]);
-        self.raft.step(message)?;
+        self.raft.step(&mut message)?;
         if let Some(context) = forwarded {
             self.fail_reads_of_old_leader();
             let ticks = 2 * self.raft.config.election_tick;
@@ -621,7 +640,7 @@ impl Node {
     /// # Errors
     /// [`Error::Corrupt`].
     pub fn report_snapshot(&mut self, peer: NodeId, ok: bool) -> Result<(), Error> {
-        self.raft.step(Message {
+        self.raft.step(&mut Message {
             from: peer,
             reject: !ok,
             ..Message::new(MessageKind::SnapStatus)

@@ -35,8 +35,13 @@ pub fn majority(count: usize) -> usize {
 pub fn majority_committed(voters: &[NodeId], acked: impl Fn(NodeId) -> u64) -> u64 {
     // Groups of the usual size need no allocation.
     const FEW: usize = 7;
-    if voters.is_empty() {
-        return u64::MAX;
+    match *voters {
+        [] => return u64::MAX,
+        [a, b, c] => {
+            let (a, b, c) = (acked(a), acked(b), acked(c));
+            return a.min(b).max(a.max(b).min(c));
+        }
+        _ => {}
     }
     let mut few = [0; FEW];
     let mut many = Vec::new();

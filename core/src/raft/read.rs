@@ -94,15 +94,15 @@ impl Raft {
     }
 
     /// Handles a read request on the leader.
-    pub(super) fn handle_read(&mut self, message: Message) {
+    pub(super) fn handle_read(&mut self, message: &Message) {
         // Rule 31: even a single voter waits for the term's first commit. An entry that was acknowledged before a
         // restart may be in the log without being known as committed.
         if !self.committed_in_term() {
             self.tracer.emit(|| Trace::ReadPostponed);
-            self.reads.postponed.push(message);
+            self.reads.postponed.push(message.clone());
             return;
         }
-        let (from, index, context) = (message.from, self.log.committed, context(&message));
+        let (from, index, context) = (message.from, self.log.committed, context(message));
         if self.members.config.is_singleton() && self.members.config.is_voter(self.id())
             || self.holds_lease()
             || self.rules.broken(BrokenRule::ReadWithoutAsking)
@@ -148,7 +148,7 @@ impl Raft {
             return;
         }
         for message in core::mem::take(&mut self.reads.postponed) {
-            self.handle_read(message);
+            self.handle_read(&message);
         }
     }
 
@@ -180,11 +180,9 @@ impl Raft {
             self.read_states.push(ReadState { index, context });
             return;
         }
-        self.send(Message {
-            index,
-            entries: Vec::from([Entry::normal(context)]),
-            ..Message::to(MessageKind::ReadIndexResp, from)
-        });
+        let sent = self.send(MessageKind::ReadIndexResp, from);
+        sent.index = index;
+        sent.entries = Vec::from([Entry::normal(context)]);
     }
 
     /// Handles the leader's response to a read that this node forwarded.
@@ -200,16 +198,13 @@ impl Raft {
     }
 
     /// Forwards a read from a follower to the leader.
-    pub(super) fn forward_read(&mut self, message: Message) -> Result<(), Error> {
+    pub(super) fn forward_read(&mut self, message: &Message) -> Result<(), Error> {
         if self.lead == NONE || self.role == Role::Candidate || self.role == Role::PreCandidate {
             let term = self.term;
             self.tracer.emit(|| Trace::ReadDropped { term });
             return Err(Error::ReadDropped);
         }
-        self.send(Message {
-            to: self.lead,
-            ..message
-        });
+        self.forward(message);
         Ok(())
     }
 

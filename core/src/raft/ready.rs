@@ -10,7 +10,7 @@ use super::conf_change_use::ConfChangeUse;
 use super::config::{Config, Stored};
 use super::context::without_contexts;
 use super::error::Error;
-use super::log::{encoded_sizes, payload_sizes};
+use super::log::{EntryId, payload_sizes};
 use super::message::{
     APPEND_THREAD, APPLY_THREAD, ConfChangeV2, ConfState, Data, Entry, EntryKind, HardState, Message, MessageKind,
     NodeId, Snapshot,
@@ -19,7 +19,7 @@ use super::node::Status;
 use super::read::ReadState;
 use super::rules::{BrokenRule, Rules};
 use super::saved::{Machine, Source, saved};
-use super::state::{Raft, SoftState};
+use super::state::{Raft, Role, SoftState};
 use super::trace::Trace;
 use super::wire;
 
@@ -63,8 +63,17 @@ pub(super) struct PreviousState {
     pub(super) hard: HardState,
 }
 
+/// One write to storage. The snapshot is boxed, because it is large to move and rarely there.
+pub(super) struct Write {
+    pub(super) hard_state: Option<HardState>,
+    pub(super) snapshot: Option<Box<Snapshot>>,
+    pub(super) entries: Vec<Entry>,
+    pub(super) must_sync: bool,
+}
+
 impl Raft {
     /// Returns whether there is pending work.
+    #[inline(always)]
     pub(super) fn has_ready(&self, previous_state: &PreviousState, apply_unstable: bool) -> bool {
         let hard = self.hard_state();
         self.append_pending
@@ -79,63 +88,45 @@ impl Raft {
             || self.has_unsent_read_round()
     }
 
-    /// Takes all pending work. Messages that must wait for a write stay in `after_append`.
-    pub(super) fn take_ready(&mut self, previous_state: &mut PreviousState, apply_unstable: bool) -> Ready {
+    /// Queues the messages that the inputs since the last call share.
+    #[inline]
+    pub(super) fn flush(&mut self) {
         if self.has_unsent_read_round() {
             self.send_read_round();
         }
         self.flush_appends();
-        let (soft, hard) = (self.soft_state(), self.hard_state());
-        let entries = self.log.next_unstable();
-        let snapshot = self.log.next_snapshot().cloned();
-        // Rule 23: a snapshot is acknowledged like entries.
-        let must_sync = (snapshot.is_some() && !self.rules.broken(BrokenRule::SnapshotWithoutSync))
-            || !entries.is_empty()
-            || hard.term != previous_state.hard.term
-            || hard.vote != previous_state.hard.vote;
-        let ready = Ready {
-            soft_state: (soft != previous_state.soft).then_some(soft),
-            hard_state: (hard != previous_state.hard).then_some(hard),
-            read_states: core::mem::take(&mut self.read_states),
-            entries,
-            snapshot,
-            committed_entries: self.log.next_committed(apply_unstable),
-            messages: core::mem::take(&mut self.messages),
-            must_sync,
-        };
-        *previous_state = PreviousState { soft, hard };
-        ready
     }
 
-    /// Marks the writes and the committed entries of `ready` as in progress.
-    pub(super) fn accept(&mut self, ready: &Ready, apply_unstable: bool) {
-        self.log.accept_unstable();
-        if let Some(last) = ready.committed_entries.last() {
-            let size = encoded_sizes(&ready.committed_entries);
-            self.log.accept_applying(last.index, size, apply_unstable);
+    /// Returns all that has changed since the write of the hard state `stored`.
+    #[inline(always)]
+    pub(super) fn next_write(&self, stored: HardState) -> Write {
+        let (hard, snapshot) = (self.hard_state(), self.log.next_snapshot());
+        Write {
+            hard_state: (hard != stored).then_some(hard),
+            snapshot: snapshot.map(|snapshot| Box::new(snapshot.clone())),
+            entries: self.log.next_unstable(),
+            // Rule 23: a snapshot is acknowledged like entries.
+            must_sync: (snapshot.is_some() && !self.rules.broken(BrokenRule::SnapshotWithoutSync))
+                || self.log.has_next_unstable()
+                || (hard.term, hard.vote) != (stored.term, stored.vote),
         }
     }
 
-    /// Returns the message that the node must receive once the write in `ready` is durable.
+    /// Marks the next write as in progress. Returns the messages to deliver once it is durable.
     ///
-    /// Rule 20: it carries the log's last entry as of the write, and the term, because entries may be replaced before
-    /// the write completes.
-    pub(super) fn append_response(&self, ready: &Ready) -> Option<Message> {
-        if !self.log.has_unstable() && ready.snapshot.is_none() {
-            return None;
+    /// Rule 20: the report to the node itself carries the log's last entry as of the write, and the term, because
+    /// entries may be replaced before the write completes.
+    #[inline(always)]
+    pub(super) fn start_write(&mut self) -> Vec<Message> {
+        let last = self.log.has_unstable().then(|| self.last());
+        let snapshot = self.log.next_snapshot().map(|snapshot| Box::new(snapshot.clone()));
+        if last.is_some() || snapshot.is_some() {
+            let EntryId { term, index } = last.unwrap_or_default();
+            let report = self.send(MessageKind::StorageAppendResp, self.id());
+            (report.from, report.index, report.log_term, report.snapshot) = (APPEND_THREAD, index, term, snapshot);
         }
-        let mut response = Message {
-            from: APPEND_THREAD,
-            term: self.term,
-            ..Message::to(MessageKind::StorageAppendResp, self.id())
-        };
-        if self.log.has_unstable() {
-            let last = self.last();
-            response.index = last.index;
-            response.log_term = last.term;
-        }
-        response.snapshot = ready.snapshot.clone().map(Box::new);
-        Some(response)
+        self.log.accept_unstable();
+        core::mem::take(&mut self.after_append)
     }
 
     fn apply_response(&self, entries: Vec<Entry>) -> Message {
@@ -147,10 +138,14 @@ impl Raft {
     }
 
     pub(super) fn propose(&mut self, entries: Vec<Entry>) -> Result<(), Error> {
+        if self.role == Role::Leader {
+            self.check_fence()?;
+            return self.propose_as_leader(entries);
+        }
         let mut message = Message::new(MessageKind::Prop);
         message.from = self.id();
         message.entries = entries;
-        self.step(message)
+        self.step(&mut message)
     }
 
     pub(super) fn propose_change(&mut self, change: &ConfChangeV2) -> Result<(), Error> {
@@ -164,7 +159,7 @@ impl Raft {
     }
 
     pub(super) fn local(&mut self, kind: MessageKind, from: NodeId) -> Result<(), Error> {
-        self.step(Message {
+        self.step(&mut Message {
             from,
             ..Message::new(kind)
         })
@@ -240,36 +235,45 @@ impl ReadyNode {
     /// Takes all pending work like [`ready`](Self::ready), but keeps the contexts of the entries to apply. See
     /// [`Node::poll_with_contexts`](super::Node::poll_with_contexts).
     pub fn ready_with_contexts(&mut self) -> Ready {
-        let unstable = !self.async_storage;
         // A `Ready` does not report lost reads.
         self.raft.reads.lost.clear();
-        let mut ready = self.raft.take_ready(&mut self.previous_state, unstable);
-        let response = self.raft.append_response(&ready);
-        let after_append = core::mem::take(&mut self.raft.after_append);
+        self.raft.flush();
+        let (soft, hard) = (self.raft.soft_state(), self.raft.hard_state());
+        let previous = core::mem::replace(&mut self.previous_state, PreviousState { soft, hard });
+        let write = self.raft.next_write(previous.hard);
+        let mut ready = Ready {
+            soft_state: (soft != previous.soft).then_some(soft),
+            hard_state: write.hard_state,
+            read_states: core::mem::take(&mut self.raft.read_states),
+            entries: write.entries,
+            snapshot: write.snapshot.map(|snapshot| *snapshot),
+            committed_entries: self.raft.log.take_committed(!self.async_storage),
+            messages: core::mem::take(&mut self.raft.messages),
+            must_sync: write.must_sync,
+        };
         if self.async_storage {
-            self.storage_messages(&mut ready, after_append, response);
+            self.storage_messages(&mut ready);
         } else {
-            let (own, others): (Vec<_>, Vec<_>) = after_append
+            let (own, others): (Vec<_>, Vec<_>) = self
+                .raft
+                .start_write()
                 .into_iter()
                 .partition(|message| message.to == self.raft.id());
             ready.messages.extend(others);
             self.on_advance.extend(own);
-            self.on_advance.extend(response);
             if !ready.committed_entries.is_empty() {
                 self.on_advance
                     .push(self.raft.apply_response(ready.committed_entries.clone()));
             }
         }
-        self.raft.accept(&ready, unstable);
         ready
     }
 
-    fn storage_messages(&self, ready: &mut Ready, after_append: Vec<Message>, response: Option<Message>) {
+    fn storage_messages(&mut self, ready: &mut Ready) {
         let writes = !ready.entries.is_empty() || ready.hard_state.is_some() || ready.snapshot.is_some();
-        if writes || !after_append.is_empty() {
+        if writes || !self.raft.after_append.is_empty() {
             let hard = ready.hard_state.unwrap_or_default();
-            let mut responses = after_append;
-            responses.extend(response);
+            let responses = self.raft.start_write();
             ready.messages.push(Message {
                 from: self.raft.id(),
                 term: hard.term,
@@ -302,23 +306,23 @@ impl ReadyNode {
             .try_for_each(|report| self.step_report(report))
     }
 
-    fn step_report(&mut self, report: Message) -> Result<(), Error> {
+    fn step_report(&mut self, mut report: Message) -> Result<(), Error> {
         if let (MessageKind::StorageApplyResp, Some(last)) = (report.kind, report.entries.last()) {
             self.conf_changes.trace_skipped(&mut self.raft, last.index);
         }
-        self.raft.step(report)
+        self.raft.step(&mut report)
     }
 
     /// Processes a message from another member, or a response from the append or apply thread.
     ///
     /// # Errors
     /// Those of [`Node::step`](super::Node::step).
-    pub fn step(&mut self, message: Message) -> Result<(), Error> {
+    pub fn step(&mut self, mut message: Message) -> Result<(), Error> {
         let from_thread = message.from == APPEND_THREAD || message.from == APPLY_THREAD;
         if self.async_storage && from_thread {
             return self.step_report(message);
         }
-        self.raft.step_from_network(message)
+        self.raft.step_from_network(&mut message)
     }
 
     /// Advances the node's logical clock by one tick.
@@ -404,7 +408,7 @@ impl ReadyNode {
     /// # Errors
     /// [`Error::Corrupt`].
     pub fn report_snapshot(&mut self, peer: NodeId, ok: bool) -> Result<(), Error> {
-        self.raft.step(Message {
+        self.raft.step(&mut Message {
             from: peer,
             reject: !ok,
             ..Message::new(MessageKind::SnapStatus)
@@ -419,7 +423,7 @@ impl ReadyNode {
     pub fn read_index(&mut self, context: impl Into<Data>) -> Result<(), Error> {
         let mut message = Message::new(MessageKind::ReadIndex);
         message.entries = Vec::from([Entry::normal(context)]);
-        self.raft.step(message)
+        self.raft.step(&mut message)
     }
 
     /// Call this when the application has taken a snapshot. The node sends it to members that are too far behind.

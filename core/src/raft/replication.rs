@@ -102,13 +102,11 @@ impl Raft {
             progress.sent_entries(entries.len(), payload_sizes(&entries));
             progress.sent_commit = commit;
         }
-        self.send(Message {
-            index: previous.index,
-            log_term: previous.term,
-            entries,
-            commit,
-            ..Message::to(MessageKind::App, to)
-        });
+        let sent = self.send(MessageKind::App, to);
+        sent.index = previous.index;
+        sent.log_term = previous.term;
+        sent.entries = entries;
+        sent.commit = commit;
     }
 
     /// Rule 17: repeats the unanswered probe after `index`. The first may only be slow, so large entries are left out.
@@ -130,11 +128,9 @@ impl Raft {
         let context = self.heartbeat_context();
         self.for_each_peer(|raft, peer| {
             let commit = raft.members.matched(peer).min(raft.log.committed);
-            raft.send(Message {
-                commit,
-                context: context.clone(),
-                ..Message::to(MessageKind::Heartbeat, peer)
-            });
+            let sent = raft.send(MessageKind::Heartbeat, peer);
+            sent.commit = commit;
+            sent.context = context.clone();
             if let Some(progress) = raft.members.get_mut(peer) {
                 progress.sent_commit = commit;
             }
@@ -351,7 +347,8 @@ impl Raft {
             }
             ProgressState::Snapshot => {}
         }
-        if !self.advance_commit() && from != self.id() {
+        let has_committed = message.index > self.log.committed && self.advance_commit();
+        if !has_committed && from != self.id() {
             let committed = self.log.committed;
             if self
                 .members
@@ -498,19 +495,15 @@ impl Raft {
     // ---- the follower
 
     /// Handles an append from the leader.
-    pub(super) fn handle_append(&mut self, message: Message) -> Result<(), Error> {
+    pub(super) fn handle_append(&mut self, message: &mut Message) -> Result<(), Error> {
         let to = message.from;
-        let acknowledge = |index| Message {
-            index,
-            ..Message::to(MessageKind::AppResp, to)
-        };
         if self.waits_for_requested_snapshot() {
             self.send_snapshot_request(to);
             return Ok(());
         }
         // Rule 13: a delayed append never changes committed entries.
         if message.index < self.log.committed {
-            self.send(acknowledge(self.log.committed));
+            self.send(MessageKind::AppResp, to).index = self.log.committed;
             return Ok(());
         }
         let mut previous = EntryId {
@@ -528,15 +521,17 @@ impl Raft {
         if !consecutive {
             return Err(Error::InvalidMessage(message.kind, "its entries are not consecutive"));
         }
-        let last = match self
-            .log
-            .maybe_append(previous, message.entries, message.commit, &mut self.tracer)
-        {
+        let last = match self.log.maybe_append(
+            previous,
+            core::mem::take(&mut message.entries),
+            message.commit,
+            &mut self.tracer,
+        ) {
             Ok(last) => last,
             Err(conflict) => return Err(self.fence(conflict)),
         };
         if let Some(last) = last {
-            self.send(acknowledge(last));
+            self.send(MessageKind::AppResp, to).index = last;
             return Ok(());
         }
         let ours = EntryId {
@@ -558,18 +553,16 @@ impl Raft {
         let hint = self
             .log
             .find_conflict_by_term(previous.index.min(self.log.last_index()), previous.term);
-        self.send(Message {
-            index: previous.index,
-            reject: true,
-            reject_hint: hint.index,
-            log_term: hint.term,
-            ..Message::to(MessageKind::AppResp, to)
-        });
+        let sent = self.send(MessageKind::AppResp, to);
+        sent.index = previous.index;
+        sent.reject = true;
+        sent.reject_hint = hint.index;
+        sent.log_term = hint.term;
         Ok(())
     }
 
     /// Handles a heartbeat. Its commit index must not exceed the last index that this node has acknowledged (rule 14).
-    pub(super) fn handle_heartbeat(&mut self, message: Message) -> Result<(), Error> {
+    pub(super) fn handle_heartbeat(&mut self, message: &mut Message) -> Result<(), Error> {
         if self.rules.broken(BrokenRule::CommitGoesBack) {
             self.log.committed = message.commit.min(self.log.last_index());
         }
@@ -580,10 +573,7 @@ impl Raft {
             // The first request may have been lost, or have arrived before the leader had a snapshot (raft-rs).
             self.send_snapshot_request(message.from);
         }
-        self.send(Message {
-            context: message.context,
-            ..Message::to(MessageKind::HeartbeatResp, message.from)
-        });
+        self.send(MessageKind::HeartbeatResp, message.from).context = core::mem::take(&mut message.context);
         Ok(())
     }
 }

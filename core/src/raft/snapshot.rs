@@ -77,10 +77,7 @@ impl Raft {
         if let Some(timer) = self.snapshot_timers.iter_mut().find(|timer| timer.peer == to) {
             timer.elapsed = 0;
         }
-        self.send(Message {
-            snapshot,
-            ..Message::to(MessageKind::Snap, to)
-        });
+        self.send(MessageKind::Snap, to).snapshot = snapshot;
         true
     }
 
@@ -170,8 +167,8 @@ impl Raft {
     }
 
     /// Handles a snapshot from the leader.
-    pub(super) fn handle_snapshot(&mut self, message: Message) -> Result<(), Error> {
-        let Some(snapshot) = message.snapshot else {
+    pub(super) fn handle_snapshot(&mut self, message: &mut Message) -> Result<(), Error> {
+        let Some(snapshot) = message.snapshot.take() else {
             return Err(Error::InvalidMessage(message.kind, "it has no snapshot"));
         };
         let id = EntryId {
@@ -189,10 +186,7 @@ impl Raft {
             restored,
         });
         let index = if restored { self.log.last_index() } else { committed };
-        self.send(Message {
-            index,
-            ..Message::to(MessageKind::AppResp, message.from)
-        });
+        self.send(MessageKind::AppResp, message.from).index = index;
         Ok(())
     }
 

@@ -31,15 +31,13 @@ impl Raft {
     }
 
     pub(super) fn send_snapshot_request(&mut self, to: NodeId) {
-        let last = self.last();
-        self.send(Message {
-            index: self.log.committed,
-            reject: true,
-            reject_hint: last.index,
-            log_term: last.term,
-            request_snapshot: last.index,
-            ..Message::to(MessageKind::AppResp, to)
-        });
+        let (last, index) = (self.last(), self.log.committed);
+        let sent = self.send(MessageKind::AppResp, to);
+        sent.index = index;
+        sent.reject = true;
+        sent.reject_hint = last.index;
+        sent.log_term = last.term;
+        sent.request_snapshot = last.index;
     }
 
     // ---- the leader

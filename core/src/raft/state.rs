@@ -173,27 +173,42 @@ impl Raft {
         }
     }
 
-    /// Queues a message. Votes and acknowledgements wait until the state they depend on is durable.
+    /// Queues a message of the current term, and returns it for its other fields to be set in place.
     ///
-    /// Rule 2: this includes rejections, and the node's votes and acknowledgements to itself.
+    /// Rule 2: votes and acknowledgements wait until the state they depend on is durable. This includes rejections,
+    /// and the node's votes and acknowledgements to itself.
     #[inline]
-    pub(super) fn send(&mut self, mut message: Message) {
-        // A forwarded message keeps its original sender.
-        if message.from == NONE {
-            message.from = self.id();
-        }
-        match message.kind {
-            // The caller has set the term, which may differ from the node's.
-            MessageKind::Vote | MessageKind::VoteResp | MessageKind::PreVote | MessageKind::PreVoteResp => {}
-            // These are forwarded without a term, and the leader treats them as local.
-            MessageKind::Prop | MessageKind::ReadIndex => {}
-            _ => message.term = self.term,
-        }
-        let queue = match message.kind {
-            MessageKind::AppResp | MessageKind::VoteResp | MessageKind::PreVoteResp => &mut self.after_append,
+    pub(super) fn send(&mut self, kind: MessageKind, to: NodeId) -> &mut Message {
+        let (from, term) = (self.id(), self.term);
+        let queue = match kind {
+            MessageKind::AppResp
+            | MessageKind::VoteResp
+            | MessageKind::PreVoteResp
+            | MessageKind::StorageAppendResp => &mut self.after_append,
             _ => &mut self.messages,
         };
-        queue.push(message);
+        let position = queue.len();
+        // Unlike `push`, this builds the message in the queue.
+        queue.extend(core::iter::once_with(|| Message {
+            from,
+            term,
+            ..Message::to(kind, to)
+        }));
+        &mut queue[position]
+    }
+
+    /// Sends a request on to the leader, under its original sender. Proposals and reads have no term.
+    pub(super) fn forward(&mut self, message: &Message) {
+        self.messages.push(Message {
+            to: self.lead,
+            from: if message.from == NONE { self.id() } else { message.from },
+            term: if message.kind == MessageKind::TransferLeader {
+                self.term
+            } else {
+                message.term
+            },
+            ..message.clone()
+        });
     }
 
     /// Rule 12: resets all state that belongs to a term or a role.
@@ -303,10 +318,7 @@ impl Raft {
             last.index = index;
             return true;
         }
-        self.send(Message {
-            index,
-            ..Message::to(MessageKind::AppResp, self.id())
-        });
+        self.send(MessageKind::AppResp, self.id()).index = index;
         true
     }
 

@@ -19,7 +19,8 @@ pub(super) const OUT_OF_RANGE: &str = "a term or index is 2^62 or more";
 
 impl Raft {
     /// Processes a message from another member. Rejects local-only kinds.
-    pub(super) fn step_from_network(&mut self, message: Message) -> Result<(), Error> {
+    #[inline]
+    pub(super) fn step_from_network(&mut self, message: &mut Message) -> Result<(), Error> {
         self.check_fence()?;
         if message.kind.is_local() {
             return Err(Error::LocalMessage(message.kind));
@@ -33,25 +34,26 @@ impl Raft {
             return Err(Error::InvalidMessage(message.kind, "it has no term"));
         }
         if message.reject && message.term < MESSAGE_LIMIT {
-            self.compare_commit_indexes(&message);
+            self.compare_commit_indexes(message);
         }
         self.step(message)
     }
 
-    pub(super) fn step(&mut self, message: Message) -> Result<(), Error> {
+    /// Takes the message's entries, snapshot and context if it needs them. A message is too large to move cheaply.
+    pub(super) fn step(&mut self, message: &mut Message) -> Result<(), Error> {
         self.check_fence()?;
         let numbers = [message.term, message.index, message.commit, message.reject_hint];
         if numbers.iter().any(|&number| number >= MESSAGE_LIMIT) {
             return Err(Error::InvalidMessage(message.kind, OUT_OF_RANGE));
         }
-        if message.term != 0 && !self.accept_term(&message)? {
+        if message.term != 0 && message.term != self.term && !self.accept_term(message)? {
             return Ok(());
         }
         match message.kind {
             MessageKind::Hup => self.hup(),
-            MessageKind::StorageAppendResp => self.handle_storage_append(&message),
-            MessageKind::StorageApplyResp => self.handle_storage_apply(&message),
-            MessageKind::Vote | MessageKind::PreVote => self.handle_vote(&message),
+            MessageKind::StorageAppendResp => self.handle_storage_append(message),
+            MessageKind::StorageApplyResp => self.handle_storage_apply(message),
+            MessageKind::Vote | MessageKind::PreVote => self.handle_vote(message),
             _ => match self.role {
                 Role::Leader => self.step_leader(message),
                 Role::Follower => self.step_follower(message),
@@ -60,7 +62,7 @@ impl Raft {
         }
     }
 
-    /// Applies the term rules (§5.1 of the paper). Returns whether the message should be processed further.
+    /// Handles a message of another term (§5.1 of the paper). Returns whether it should be processed further.
     fn accept_term(&mut self, message: &Message) -> Result<bool, Error> {
         use MessageKind as Kind;
 
@@ -91,14 +93,11 @@ impl Raft {
             }
             return Ok(true);
         }
-        if message_term == term {
-            return Ok(true);
-        }
         let answers = !self.rules.is_legacy;
         match kind {
             // Rule 6: a node that cannot campaign sends nothing else from which the sender could learn the term.
             Kind::Heartbeat | Kind::App if answers || self.config.check_quorum || self.config.pre_vote => {
-                self.send(Message::to(Kind::AppResp, from));
+                self.send(Kind::AppResp, from);
             }
             Kind::PreVote => self.refuse_stale_request(message),
             Kind::Vote if answers || self.is_non_voter() => self.refuse_stale_request(message),
@@ -145,11 +144,11 @@ impl Raft {
     }
 
     #[inline(always)]
-    fn step_leader(&mut self, message: Message) -> Result<(), Error> {
+    fn step_leader(&mut self, message: &mut Message) -> Result<(), Error> {
         match message.kind {
             MessageKind::Beat => self.broadcast_heartbeat(),
             MessageKind::CheckQuorum => self.check_quorum(),
-            MessageKind::Prop => return self.propose_as_leader(message.entries),
+            MessageKind::Prop => return self.propose_as_leader(core::mem::take(&mut message.entries)),
             MessageKind::ReadIndex => self.handle_read(message),
             MessageKind::ForgetLeader => {}
             _ if self.members.get(message.from).is_none() => {
@@ -161,18 +160,18 @@ impl Raft {
                     "its index is beyond the leader's last index",
                 ));
             }
-            MessageKind::AppResp => self.handle_append_response(&message),
-            MessageKind::HeartbeatResp => self.handle_heartbeat_response(&message),
-            MessageKind::SnapStatus => self.handle_snapshot_status(&message),
-            MessageKind::Unreachable => self.handle_unreachable(&message),
-            MessageKind::TransferLeader => self.handle_transfer(&message),
+            MessageKind::AppResp => self.handle_append_response(message),
+            MessageKind::HeartbeatResp => self.handle_heartbeat_response(message),
+            MessageKind::SnapStatus => self.handle_snapshot_status(message),
+            MessageKind::Unreachable => self.handle_unreachable(message),
+            MessageKind::TransferLeader => self.handle_transfer(message),
             _ => {}
         }
         Ok(())
     }
 
     #[inline(always)]
-    fn step_follower(&mut self, mut message: Message) -> Result<(), Error> {
+    fn step_follower(&mut self, message: &mut Message) -> Result<(), Error> {
         match message.kind {
             MessageKind::Prop => self.forward_proposal(message),
             MessageKind::App | MessageKind::Heartbeat | MessageKind::Snap => {
@@ -185,18 +184,18 @@ impl Raft {
                 self.forget_leader();
                 Ok(())
             }
-            MessageKind::TimeoutNow => self.handle_timeout_now(&message),
+            MessageKind::TimeoutNow => self.handle_timeout_now(message),
             MessageKind::ReadIndex => {
                 message.term = 0;
                 self.forward_read(message)
             }
-            MessageKind::ReadIndexResp => self.handle_read_response(&message),
+            MessageKind::ReadIndexResp => self.handle_read_response(message),
             _ => Ok(()),
         }
     }
 
     #[inline(always)]
-    fn step_candidate(&mut self, message: Message) -> Result<(), Error> {
+    fn step_candidate(&mut self, message: &mut Message) -> Result<(), Error> {
         // Rule 8: pre-votes and votes are counted separately.
         let awaited = match self.role {
             Role::PreCandidate => MessageKind::PreVoteResp,
@@ -210,14 +209,14 @@ impl Raft {
                 self.become_follower(message.term, message.from);
                 self.step_from_leader(message)
             }
-            MessageKind::TimeoutNow => self.handle_timeout_now(&message),
-            kind if kind == awaited => self.handle_vote_response(&message),
+            MessageKind::TimeoutNow => self.handle_timeout_now(message),
+            kind if kind == awaited => self.handle_vote_response(message),
             _ => Ok(()),
         }
     }
 
     #[inline(always)]
-    fn step_from_leader(&mut self, message: Message) -> Result<(), Error> {
+    fn step_from_leader(&mut self, message: &mut Message) -> Result<(), Error> {
         self.promise_lease();
         match message.kind {
             MessageKind::App => self.handle_append(message),
@@ -226,17 +225,14 @@ impl Raft {
         }
     }
 
-    fn forward_proposal(&mut self, message: Message) -> Result<(), Error> {
+    fn forward_proposal(&mut self, message: &Message) -> Result<(), Error> {
         if self.lead == NONE {
             return Err(self.dropped(Dropped::NoLeader));
         }
         if self.config.disable_proposal_forwarding {
             return Err(self.dropped(Dropped::NotForwarded { lead: self.lead }));
         }
-        self.send(Message {
-            to: self.lead,
-            ..message
-        });
+        self.forward(message);
         Ok(())
     }
 

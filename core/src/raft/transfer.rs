@@ -45,20 +45,17 @@ impl Raft {
         // Rule 40: the election that this starts overrides the members' promises, and the message may arrive at any
         // later time.
         self.lease.revoke();
-        self.send(Message::to(MessageKind::TimeoutNow, to));
+        self.send(MessageKind::TimeoutNow, to);
     }
 
     /// Forwards a transfer request from a follower to the leader. `from` remains the transfer target.
-    pub(super) fn forward_transfer(&mut self, message: Message) -> Result<(), Error> {
+    pub(super) fn forward_transfer(&mut self, message: &Message) -> Result<(), Error> {
         let term = self.term;
         if self.lead == NONE {
             self.tracer.emit(|| Trace::TransferDropped { term });
             return Ok(());
         }
-        self.send(Message {
-            to: self.lead,
-            ..message
-        });
+        self.forward(message);
         Ok(())
     }
 }
