@@ -1,6 +1,6 @@
 """Benchmarks the Python package against hiredis and redis-py.
 
-    python bench.py client|cluster|drop-ins|etcd|growth|resharding|resp|slots|testing [--data DIR]
+    python bench.py client|cluster|drop-ins|etcd|growth|raft-kv|resharding|resp|slots|testing [--data DIR]
 
 Requires `quorate` and `requirements.txt`. The workloads come from `quorate-benches gen`, which is run unless --data
 names a directory that already has them. Results are JSON lines in the same format as the Rust benchmarks'.
@@ -27,6 +27,7 @@ from growth import growth
 from quorate.cluster import key_slot, key_slots
 from quorate.compat import hiredis as compat
 from quorate.resp import NEED_MORE, Decoder, encode_command, encode_pipeline
+from raft_kv import raft_kv
 from redis.crc import key_slot as redis_key_slot
 from resharding import resharding
 from testing import testing
@@ -242,7 +243,8 @@ def workloads_of_keys(data: Path) -> Iterator[tuple[str, list[bytes]]]:
 def main() -> None:
     parser = argparse.ArgumentParser(description="Benchmarks the Python package against its peers.")
     parser.add_argument(
-        "suite", choices=["client", "cluster", "drop-ins", "etcd", "growth", "resharding", "resp", "slots", "testing"]
+        "suite",
+        choices=["client", "cluster", "drop-ins", "etcd", "growth", "raft-kv", "resharding", "resp", "slots", "testing"],
     )
     parser.add_argument("--data", type=Path, help="a directory that `quorate-benches gen` has filled")
     parser.add_argument("--json", action="store_true", help="has no effect: the output is always JSON")
@@ -251,6 +253,7 @@ def main() -> None:
         "client": lambda _: client(partial(line, clock=time.process_time_ns)),
         "etcd": lambda _: etcd(partial(line, clock=time.process_time_ns)),
         "growth": lambda _: growth(),
+        "raft-kv": lambda _: raft_kv(),
         "resharding": lambda _: resharding(),
         "testing": lambda _: testing(partial(line, clock=time.process_time_ns)),
         "cluster": partial(cluster, line=line),

@@ -29,7 +29,7 @@ const config = { id, seed: randomInt(2 ** 47), preVote: true, checkQuorum: true,
 const node = new raft.Node(config, stored, { groupId: Number(group) });
 const peers = new Map();
 const waiting = new Map(); // Writes by index and term, reads by context.
-let [value, applied] = [0, 0];
+let [value, applied, isScheduled] = [0, 0, false];
 if (disk.snapshot) load(disk.snapshot);
 
 if (recovering) {
@@ -47,7 +47,14 @@ function tick() {
   work();
 }
 
+/** Polls once for all inputs of a turn of the event loop, so that they share messages and a sync. */
+function schedule() {
+  if (!isScheduled) setImmediate(work);
+  isScheduled = true;
+}
+
 function work() {
+  isScheduled = false;
   let fetch = false;
   for (let output; (output = node.poll()); ) {
     if (output.kind === "send") send(output.message);
@@ -63,14 +70,14 @@ function work() {
   if (fetch || (disk.snapshot && applied >= disk.snapshot.index + SNAPSHOT_EVERY)) takeSnapshot();
 }
 
-function persist({ ticket, hardState, snapshot, entries }) {
+function persist({ ticket, hardState, snapshot, entries, mustSync }) {
   if (snapshot) {
     Object.assign(disk, { snapshot, entries: [] });
     load(snapshot);
   }
   if (entries.length > 0) disk.entries = [...disk.entries.filter((old) => old.index < entries[0].index), ...entries];
   disk.hardState = hardState ?? disk.hardState;
-  save();
+  if (mustSync) save(); // Otherwise only the commit index is new, and it goes with the next write.
   node.persisted(ticket);
 }
 
@@ -151,7 +158,7 @@ function step(data) {
     if (is(raft.WireError, raft.InvalidMessage, raft.LocalMessage)) console.error(error.message);
     else if (!is(raft.ProposalDropped, raft.ReadDropped, raft.UnknownPeer)) throw error;
   }
-  work();
+  schedule();
 }
 
 async function answer(line) {
@@ -168,7 +175,7 @@ async function answer(line) {
   }
   const reply = new Promise((resolve) => waiting.set(key, resolve));
   const timer = setTimeout(waiting.get(key), TIMEOUT, "unknown");
-  work();
+  schedule();
   return reply.finally(() => {
     clearTimeout(timer);
     waiting.delete(key);

@@ -1,4 +1,4 @@
-"""One member of a replicated counter. docs/build-on-raft.md explains it.
+"""One member of a replicated counter, which can share a group with counter.mjs. For a service, copy ../raft-kv.
 
 Usage: counter.py FILE GROUP ID first|join|recover PORT...   (member N listens on the Nth port)
 """
@@ -55,6 +55,7 @@ class Member:
         config = raft.Config(id=id, seed=seed, pre_vote=True, check_quorum=True, disable_proposal_forwarding=True)
         self.node = raft.Node(config, stored, group_id=group)
         self.value = self.applied = 0
+        self.has_input = asyncio.Event()
         self.peers: dict[int, asyncio.Queue[bytes]] = {}
         self.waiting: dict[object, asyncio.Future[str]] = {}  # Writes by index and term, reads by context.
         if disk.snapshot:
@@ -66,10 +67,16 @@ class Member:
             for peer in range(1, len(self.ports) + 1):
                 self.peers[peer] = asyncio.Queue(1000)
                 tasks.create_task(self.send(peer))
-            while True:
-                self.node.tick()
+            tasks.create_task(self.keep_time())
+            while await self.has_input.wait():  # All inputs of a turn of the event loop share messages and a sync.
+                self.has_input.clear()
                 self.work()
-                await asyncio.sleep(TICK)
+
+    async def keep_time(self) -> None:
+        while True:
+            self.node.tick()
+            self.has_input.set()
+            await asyncio.sleep(TICK)
 
     def recover(self) -> None:
         """Commits the whole log as the only voter, and stores that membership in a snapshot."""
@@ -86,14 +93,15 @@ class Member:
                 case raft.Send(message) if message.to in self.peers:
                     with suppress(asyncio.QueueFull):
                         self.peers[message.to].put_nowait(f"raft {message.encode().hex()}\n".encode())
-                case raft.Persist(ticket, hard_state, snapshot, entries):
+                case raft.Persist(ticket, hard_state, snapshot, entries, must_sync):
                     if snapshot:
                         disk.snapshot, disk.entries = snapshot, []
                         self.load(snapshot)
                     if entries:
                         disk.entries = [old for old in disk.entries if old.index < entries[0].index] + list(entries)
                     disk.hard_state = hard_state or disk.hard_state
-                    disk.save()
+                    if must_sync:  # Otherwise only the commit index is new, and it goes with the next write.
+                        disk.save()
                     self.node.persisted(ticket)
                 case raft.Apply(entries):
                     for entry in entries:
@@ -152,15 +160,10 @@ class Member:
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with closing(writer), suppress(ConnectionError):
             while (line := await reader.readline()).endswith(b"\n"):
-                try:
-                    if line.startswith(b"raft "):
-                        self.step(line[5:])
-                    else:
-                        writer.write(f"{await self.answer(line.decode(errors='replace').split())}\n".encode())
-                except (raft.RaftError, OSError) as error:
-                    if isinstance(error, ConnectionError):
-                        raise
-                    sys.exit(str(error))  # Never go on after a failed write or a corrupt log.
+                if line.startswith(b"raft "):
+                    self.step(line[5:])
+                else:
+                    writer.write(f"{await self.answer(line.decode(errors='replace').split())}\n".encode())
 
     def step(self, digits: bytes) -> None:
         try:
@@ -169,7 +172,7 @@ class Member:
             pass
         except (ValueError, raft.WireError, raft.InvalidMessage, raft.LocalMessage) as error:
             print(error, file=sys.stderr)
-        self.work()
+        self.has_input.set()
 
     async def answer(self, words: list[str]) -> str:
         key: object
@@ -186,7 +189,7 @@ class Member:
         except (raft.ProposalDropped, raft.ReadDropped):
             return f"retry {self.node.lead}"
         self.waiting[key] = future = asyncio.get_running_loop().create_future()
-        self.work()
+        self.has_input.set()
         await asyncio.wait([future], timeout=TIMEOUT)
         del self.waiting[key]
         return future.result() if future.done() else "unknown"

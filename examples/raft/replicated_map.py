@@ -58,7 +58,7 @@ class Member:
         self.node = raft.Node(
             raft.Config(id=id, seed=id, pre_vote=True, check_quorum=True, disable_proposal_forwarding=True),
             self.disk.stored,
-            group_id=None,  # Its logs have none. Give a new service an ID, as examples/raft-counter does.
+            group_id=None,  # Its logs have none. Give a new service an ID, as examples/raft-kv does.
         )
         self.ports = dict(enumerate(ports, 1))
         self.outboxes = {peer: asyncio.Queue[bytes](1000) for peer in self.ports if peer != id}

@@ -3,19 +3,17 @@
 import contextlib
 import itertools
 import json
-import math
-import random
 import shutil
+import signal
 import socket
 import subprocess
 import sys
-import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 from quorate import raft
+from raft_history import check_history_under_sigkill, linearizable
 from sentinels import free_port
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -31,26 +29,6 @@ runpy.run_path(sys.argv[0], run_name="__main__")
 """
 CRASH_JS = """data:text/javascript,import fs from "node:fs"; const rename = fs.renameSync; let writes = 0;
 fs.renameSync = (...paths) => (rename(...paths), ++writes === COUNT && process.kill(process.pid, "SIGKILL"));"""
-
-
-def linearizable(history):
-    """Checks (command, start, end, value) records. An increment with an unknown outcome has the value None."""
-    known = [op for op in history if op[3] is not None]
-    unknown = sorted(op[1] for op in history if op[3] is None)
-    counted = {op[3] for op in known if op[0] == "incr"}
-    if len(counted) != sum(op[0] == "incr" for op in known) or 0 in counted:
-        return False
-    gaps = [value for value in range(1, max((op[3] for op in known), default=0) + 1) if value not in counted]
-    if len(gaps) > len(unknown):
-        return False
-    # The values fix the order. The earliest unknown increments are the best fit for the gaps.
-    known += [("incr", start, math.inf, value) for start, value in zip(unknown, gaps, strict=False)]
-    now = -math.inf
-    for _, start, end, _ in sorted(known, key=lambda op: (op[3], op[0] == "get", op[1])):
-        now = max(now, start)
-        if now > end:
-            return False
-    return True
 
 
 class Group:
@@ -125,37 +103,28 @@ def test_checker():
 
 
 def test_history_under_sigkill_is_linearizable(group):
-    history, stop = [], threading.Event()
+    check_history_under_sigkill(group, group.languages)
 
-    def client(seed):
-        rng = random.Random(seed)
-        while not stop.wait(0.005):
-            line, start = rng.choice(["get", "incr"]), time.monotonic()
-            reply = group.ask(rng.randint(1, 3), line)
-            if reply.startswith("ok "):
-                history.append((line, start, time.monotonic(), int(reply[3:])))
-            elif reply == "unknown" and line == "incr":
-                history.append((line, start, math.inf, None))
 
-    rng = random.Random(group.languages)
-    with ThreadPoolExecutor(4) as pool:
-        clients = [pool.submit(client, seed) for seed in range(4)]
-        try:
-            for victims in [*([id] for id in rng.sample([1, 2, 3], 3)), rng.sample([1, 2, 3], 2), [1, 2, 3], []]:
-                count = len(history)
-                deadline = time.monotonic() + 30
-                while sum(op[0] == "incr" and op[3] is not None for op in history[count:]) < 10:
-                    assert time.monotonic() < deadline, "no progress"
-                    time.sleep(0.02)
-                time.sleep(rng.uniform(0, 0.3))
-                group.kill(*victims)
-                group.start(*victims)
-        finally:
-            stop.set()
-    for one in clients:
-        one.result()
-    history.append(("get", time.monotonic(), math.inf, group.until_ok("get")))
-    assert linearizable(history)
+def test_writes_that_arrive_together_share_a_sync(group):
+    group.until_ok("incr")
+    group.kill(1, 2, 3)
+    survivor = max((1, 2, 3), key=lambda id: (group.folder / f"{id}.json").exists() and group.log_range(id)[1])
+    subprocess.run(group.command(survivor, "recover"), timeout=30, check=True)
+    program, *arguments = group.command(survivor, "join")
+    flag, crash = ("--import", CRASH_JS) if program == "node" else ("-c", CRASH_PY)
+    group.processes[survivor] = member = subprocess.Popen([program, flag, crash.replace("COUNT", "12"), *arguments])
+    group.until_ok("get")
+    with contextlib.ExitStack() as stack:
+        sockets = [
+            stack.enter_context(socket.create_connection(("127.0.0.1", group.ports[survivor - 1]), 30)) for _ in range(30)
+        ]
+        group.until_ok("get")
+        member.send_signal(signal.SIGSTOP)
+        for connection in sockets:
+            connection.sendall(b"incr\n")
+        member.send_signal(signal.SIGCONT)
+        assert [connection.recv(2) for connection in sockets] == [b"ok"] * 30
 
 
 def test_snapshot_join_recovery_and_foreign_disk(group):

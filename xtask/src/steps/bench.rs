@@ -36,6 +36,7 @@ const SUITES: &[(&str, &[Language])] = &[
     (FAILOVER, &[]),
     ("growth", &[Language::Python, Language::JavaScript]),
     ("raft", &[Language::Rust]),
+    ("raft-kv", &[Language::Python]),
     ("resharding", &[Language::Python]),
     ("resp", &[Language::Rust, Language::Python, Language::JavaScript]),
     ("revision", &[Language::Rust]),
@@ -56,7 +57,7 @@ const SERVER: &str = "server";
 const WITH_SERVERS: &str = "python3 benches/servers.py --pin";
 const PYTHON_PEERS: &str = "benches/python/requirements.txt";
 /// The suites that need neither the Rust benchmarks nor the workloads that those generate.
-const WITHOUT_RUST: [&str; 4] = ["etcd", "growth", "resharding", SERVER];
+const WITHOUT_RUST: [&str; 5] = ["etcd", "growth", "raft-kv", "resharding", SERVER];
 /// The timeout for all suites of one language.
 const LIMIT: Duration = Duration::from_secs(2 * 60 * 60);
 /// The columns of the table. Times are nanoseconds for one `unit` of work.

@@ -1,0 +1,623 @@
+"""Replicates a state machine with Raft, SQLite and TCP. Copy this file unchanged; docs/build-on-raft.md explains it."""
+
+import argparse
+import asyncio
+import json
+import logging
+import secrets
+import socket
+import sqlite3
+import sys
+from collections import OrderedDict
+from collections.abc import Callable, Sequence
+from contextlib import closing, suppress
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any, Protocol
+
+from quorate import raft
+
+TICK = 0.1  # In seconds. An election timeout is ten ticks.
+RETRY_TICKS, TIMEOUT_TICKS = 20, 100
+MAX_LINE, MAX_BUFFER = 1 << 20, 64 << 20  # In bytes.
+MAX_PENDING, MAX_CLIENTS = 10_000, 100_000
+MIN_LOG_SIZE = 4 << 20  # A snapshot is due when the log is larger than this, and than the last snapshot.
+
+log = logging.getLogger("replica")
+to_json = json.JSONEncoder(separators=(",", ":"), allow_nan=False).encode
+
+Outcome = tuple[bool, Any]
+"""Whether the state machine accepted a request, and its result or the reason why not."""
+
+
+class Machine(Protocol):
+    """A deterministic state machine. Commands, queries and results are JSON values."""
+
+    def __init__(self, snapshot: bytes | None) -> None: ...
+
+    def apply(self, command: Any, /) -> object:
+        """Changes the state. To refuse a command, raise an exception before any change."""
+
+    def query(self, query: Any, /) -> object: ...
+
+    def snapshot(self) -> bytes: ...
+
+
+class RefusedError(Exception):
+    """A request that had no effect. After a `TimeoutError`, by contrast, a request may still take effect."""
+
+
+class Disk:
+    """A member's identity, hard state, snapshot and log."""
+
+    def __init__(self, path: Path) -> None:
+        self.db = sqlite3.connect(path, timeout=1, check_same_thread=False)
+        self.db.executescript("""
+            PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON;
+            CREATE TABLE IF NOT EXISTS meta (name TEXT PRIMARY KEY, value);
+            CREATE TABLE IF NOT EXISTS log (position INTEGER PRIMARY KEY, entry BLOB);
+        """)
+
+    def get(self, name: str) -> Any:
+        return self.db.execute("SELECT max(value) FROM meta WHERE name = ?", [name]).fetchone()[0]
+
+    def put(self, **values: object) -> None:
+        self.db.executemany(
+            "INSERT INTO meta VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET value = excluded.value", values.items()
+        )
+
+    def stored(self) -> raft.Stored:
+        snapshot, rows = self.get("snapshot"), self.db.execute("SELECT entry FROM log ORDER BY position")
+        return raft.Stored(
+            hard_state=raft.HardState.decode(self.get("hard_state") or b""),
+            snapshot=snapshot and raft.Snapshot.decode(snapshot),
+            entries=[raft.Entry.decode(entry) for (entry,) in rows],
+        )
+
+    def write(self, writes: Sequence[raft.Persist | raft.Snapshot], hard_state: raft.HardState | None) -> None:
+        """Stores the node's writes and this member's own snapshots, with one sync."""
+        with self.db:
+            for write in writes:
+                if isinstance(write, raft.Snapshot):
+                    self.put(snapshot=write.encode())
+                    self.db.execute("DELETE FROM log WHERE position <= ?", [write.index])
+                    continue
+                if write.snapshot:
+                    self.put(snapshot=write.snapshot.encode())
+                    self.db.execute("DELETE FROM log")
+                if write.entries:
+                    self.db.execute("DELETE FROM log WHERE position >= ?", [write.entries[0].index])
+                    self.db.executemany(
+                        "INSERT INTO log VALUES (?, ?)", [(entry.index, entry.encode()) for entry in write.entries]
+                    )
+            if hard_state:
+                self.put(hard_state=hard_state.encode())
+
+
+class State:
+    """All that is replicated: the machine, the members' addresses, and each client's last write."""
+
+    def __init__(self, machine: type[Machine], snapshot: raft.Snapshot | None) -> None:
+        head, _, data = (snapshot.data if snapshot else b"[[], []]").partition(b"\n")
+        addresses, clients = json.loads(head)
+        self.machine = machine(data if snapshot else None)
+        self.addresses: dict[int, str] = dict(addresses)
+        self.clients: OrderedDict[str, tuple[int, Outcome]] = OrderedDict(clients)
+        self.applied = self.snapshot_index = snapshot.index if snapshot else 0
+        self.snapshot_size, self.log_size = len(head) + len(data), 0
+
+    def apply(self, client: str, sequence: int, command: object) -> Outcome | None:
+        """Applies a write, unless it is a retry. Returns `None` if the client has made a later one."""
+        last = self.clients.get(client)
+        if last and sequence <= last[0]:
+            return last[1] if sequence == last[0] else None
+        outcome = attempt(self.machine.apply, command)
+        self.clients[client] = sequence, outcome
+        self.clients.move_to_end(client)
+        if len(self.clients) > MAX_CLIENTS:
+            self.clients.popitem(last=False)
+        return outcome
+
+    def snapshot(self, term: int, members: raft.ConfState) -> raft.Snapshot:
+        data = to_json([[*self.addresses.items()], [*self.clients.items()]]).encode() + b"\n" + self.machine.snapshot()
+        self.snapshot_index, self.snapshot_size, self.log_size = self.applied, len(data), 0
+        return raft.Snapshot(self.applied, term, members, data)
+
+
+def attempt(method: Callable[[Any], object], argument: object) -> Outcome:
+    """Calls the machine. A bad command is in every member's log, so it must not stop them."""
+    try:
+        result = method(argument)
+        return True, result if result is None or type(result) in (int, str) else json.loads(to_json(result))
+    except (MemoryError, OSError):  # The other members may have succeeded.
+        raise
+    except Exception as error:
+        return False, f"{type(error).__name__}: {error}"
+
+
+class Peer:
+    """A connection that carries messages to one member."""
+
+    def __init__(self, address: str, greeting: bytes) -> None:
+        self.writer: asyncio.StreamWriter | None = None
+        self.backlog = bytearray(greeting)
+        self.task = asyncio.create_task(self.run(address))
+
+    async def run(self, address: str) -> None:
+        with suppress(OSError):
+            reader, self.writer = await connect(address)
+            with closing(self.writer):
+                self.writer.write(bytes(self.backlog))
+                self.backlog.clear()
+                await reader.read(1)
+
+    def send(self, data: bytes) -> bool:
+        """Returns false if the message is dropped."""
+        writer = self.writer
+        if len(self.backlog) > MAX_BUFFER or (
+            writer and (writer.is_closing() or writer.transport.get_write_buffer_size() > MAX_BUFFER)
+        ):
+            return False
+        (writer.write if writer else self.backlog.extend)(len(data).to_bytes(4) + data)
+        return True
+
+
+@dataclass(slots=True)
+class Request:
+    """A write as JSON, or a query."""
+
+    content: Any
+    is_write: bool
+    start_tick: int
+    future: asyncio.Future[Outcome | None]
+
+
+class Replica:
+    """One member. While `run` runs, other tasks of its event loop may call `write` and `read`."""
+
+    def __init__(self, machine: type[Machine], path: Path) -> None:
+        self.machine, self.disk = machine, open_member(path)
+        self.address, self.group, stored = self.disk.get("address"), self.disk.get("group"), self.disk.stored()
+        config = raft.Config(
+            id=self.disk.get("id"),
+            seed=secrets.randbits(64),
+            pre_vote=True,
+            check_quorum=True,
+            step_down_on_removal=True,
+            max_uncommitted_size=MAX_BUFFER,
+            max_inflight_bytes=MAX_BUFFER // 4,
+        )
+        self.node = raft.Node(config, stored, group_id=self.group)
+        self.state = State(machine, stored.snapshot)
+        self.peers: dict[int, Peer] = {}
+        self.heard: dict[int, tuple[str, int]] = {}  # Each sender's address, and the tick of its last message.
+        self.pending: dict[object, list[Request]] = {}  # Writes by client and sequence number, reads by context.
+        self.unsent: list[Request] = []
+        self.idle_clients: list[tuple[str, int]] = []
+        self.writes: list[raft.Persist | raft.Snapshot] = []
+        self.has_input, self.has_writes = asyncio.Event(), asyncio.Event()
+        self.ticks = self.waiting = 0
+
+    async def run(self) -> None:
+        """Serves until it is cancelled. A failed write or a corrupt log ends it with an exception."""
+        server = await asyncio.start_server(self.serve, *split(self.address), limit=MAX_LINE, backlog=1024)
+        with closing(server):
+            async with asyncio.TaskGroup() as tasks:
+                for loop in (self.keep_time, self.work, self.store):
+                    tasks.create_task(loop())
+
+    async def write(self, command: object, client: str | None = None, sequence: int = 0) -> Any:
+        """Applies a command once, and returns its result. To retry, repeat the call with the same `client` and `sequence`."""
+        own = None
+        if client is None:
+            own = client, sequence = self.idle_clients.pop() if self.idle_clients else (secrets.token_urlsafe(12), 1)
+        text = to_json([client, sequence, command])
+        if len(text) > 500 and text.count("[") + text.count("{") > 250:
+            json.loads("[" * 250 + text + "]" * 250)  # Raises `RecursionError` here, and not on all members.
+        result = await self.submit(text, (client, sequence))
+        if own:
+            self.idle_clients.append((client, sequence + 1))
+        return result
+
+    async def read(self, query: object) -> Any:
+        """Answers a query from a state that has every write that was complete before the call."""
+        return await self.submit(query, None)
+
+    async def submit(self, content: object, key: tuple[str, int] | None) -> Any:
+        if self.waiting >= MAX_PENDING:
+            raise RefusedError(f"more than {MAX_PENDING} requests are waiting")
+        request = Request(content, key is not None, self.ticks, asyncio.Future())
+        self.pending.setdefault(key, []).append(request)
+        if key:
+            self.unsent.append(request)
+        self.has_input.set()
+        self.waiting += 1
+        try:
+            outcome = await request.future
+        finally:
+            self.waiting -= 1
+        if outcome is None:
+            raise TimeoutError("no majority answered in time, or this client has made a later write")
+        if not outcome[0]:
+            raise RefusedError(outcome[1])
+        return outcome[1]
+
+    # The node's inputs and outputs
+
+    async def keep_time(self) -> None:
+        while True:
+            committed = self.node.hard_state.commit
+            await asyncio.sleep(TICK)
+            self.ticks += 1
+            self.node.tick()
+            self.retry(everything=False)
+            self.promote_learners(committed)
+            for id, peer in list(self.peers.items()):
+                if peer.task.done():
+                    del self.peers[id]
+                    self.node.report_unreachable(id)
+                    self.node.report_snapshot(id, ok=False)
+            self.has_input.set()
+
+    def retry(self, *, everything: bool) -> None:
+        """Proposes overdue writes again, and ends the requests that have timed out."""
+        for key, requests in list(self.pending.items()):
+            for request in requests:
+                age = self.ticks - request.start_tick
+                if age >= TIMEOUT_TICKS:
+                    finish(request, None)
+                elif request.is_write and (everything or age % RETRY_TICKS == 0):
+                    self.unsent.append(request)
+            requests[:] = [request for request in requests if not request.future.done()]
+            if not requests:
+                del self.pending[key]
+
+    async def work(self) -> None:
+        """Polls once for all inputs of a turn of the event loop, so that they share entries, messages and a sync."""
+        while await self.has_input.wait():
+            self.has_input.clear()
+            self.propose()
+            while (output := self.node.poll()) is not None:
+                self.handle(output)
+            if self.state.log_size > max(MIN_LOG_SIZE, self.state.snapshot_size):
+                self.take_snapshot()
+
+    def propose(self) -> None:
+        batch, size = [], 0
+        for request in self.unsent:
+            batch.append(request.content)
+            size += len(request.content)
+            if size > MAX_LINE or request is self.unsent[-1]:
+                with suppress(raft.ProposalDropped):
+                    self.node.propose(f"[{','.join(batch)}]".encode())
+                batch, size = [], 0
+        self.unsent.clear()
+        if None in self.pending:  # The reads that have no context yet.
+            with suppress(raft.ReadDropped):
+                self.node.read_index(context := secrets.token_bytes(16))
+                self.pending[context] = self.pending.pop(None)
+
+    def handle(self, output: raft.Output) -> None:
+        match output:
+            case raft.Send(message):
+                self.send(message)
+            case raft.Persist():
+                self.writes.append(output)
+                self.has_writes.set()
+            case raft.Apply(entries):
+                for entry in entries:
+                    self.apply(entry)
+                self.node.applied(self.state.applied)
+            case raft.ReadReady(_, context):
+                for request in self.pending.pop(context, []):
+                    finish(request, attempt(self.state.machine.query, request.content))
+            case raft.ReadLost(context):
+                self.pending.setdefault(None, []).extend(self.pending.pop(context, []))
+            case raft.Fetch():
+                self.take_snapshot()
+            case raft.RoleChanged(role, lead, term):
+                log.info("%s in term %d; leader: %s", role, term, self.address_of(lead))
+                self.retry(everything=True)
+                self.has_input.set()
+
+    def apply(self, entry: raft.Entry) -> None:
+        state, data = self.state, entry.data
+        if (change := entry.conf_change()) is not None:
+            members = self.node.apply_conf_change(change)
+            state.addresses.setdefault(change.changes[0].node_id, change.context.decode())
+            state.addresses = {id: state.addresses[id] for id in (*members.voters, *members.learners)}
+        elif data:
+            for client, sequence, command in json.loads(data):
+                outcome = state.apply(client, sequence, command)
+                for request in self.pending.pop((client, sequence), ()):
+                    finish(request, outcome)
+        state.applied = entry.index
+        state.log_size += len(data)
+
+    def take_snapshot(self) -> None:
+        previous, term = self.state.snapshot_index, self.node.term_at(self.state.applied)
+        if term is not None and previous < self.state.applied:  # Without a term, the leader's snapshot is being stored.
+            snapshot = self.state.snapshot(term, self.node.conf_state)
+            self.node.snapshot_taken(snapshot)
+            self.node.compact(previous)  # A member that is only a little behind still gets entries.
+            self.writes.append(snapshot)
+            self.has_writes.set()
+
+    async def store(self) -> None:
+        """Writes in another thread, so that a slow disk delays no heartbeat."""
+        hard_state = None
+        while await self.has_writes.wait():
+            self.has_writes.clear()
+            writes, self.writes = self.writes, []
+            persists = [write for write in writes if isinstance(write, raft.Persist)]
+            for write in persists:
+                hard_state = write.hard_state or hard_state
+            # A write without `must_sync` has only a commit index, which goes with the next one.
+            if len(persists) < len(writes) or any(write.must_sync for write in persists):
+                await asyncio.to_thread(self.disk.write, writes, hard_state)
+                hard_state = None
+            for write in persists:
+                if write.snapshot:
+                    self.state = State(self.machine, write.snapshot)
+                self.node.persisted(write.ticket)
+            self.has_input.set()
+
+    # The network
+
+    def address_of(self, id: int) -> str | None:
+        """A new member, or one that is behind, may know its leader only from that leader's connection."""
+        return self.heard[id][0] if id in self.heard else self.state.addresses.get(id)
+
+    def send(self, message: raft.Message) -> None:
+        to = message.to
+        if to not in self.peers and (address := self.address_of(to)):
+            self.peers[to] = Peer(address, to_line({"raft": [to, self.node.id, self.address]}))
+        is_sent = to in self.peers and self.peers[to].send(message.encode())
+        if not is_sent and message.kind == raft.MessageKind.SNAP:
+            self.node.report_snapshot(to, ok=False)
+
+    async def receive(self, reader: asyncio.StreamReader, sender: int, address: str) -> None:
+        while True:
+            data = await reader.readexactly(int.from_bytes(await reader.readexactly(4)))
+            self.heard[sender] = address, self.ticks
+            with suppress(raft.ProposalDropped, raft.ReadDropped, raft.UnknownPeer):
+                self.node.step(raft.Message.decode(data))
+            self.has_input.set()
+
+    async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        with closing(writer), suppress(OSError, EOFError):
+            detect_dead_peer(writer)
+            try:
+                while True:
+                    match request := json.loads(await reader.readuntil()):
+                        case {"raft": [self.node.id, int(sender), str(address)]}:
+                            await self.receive(reader, sender, address)
+                    writer.write(to_line(await self.answer(request)))
+                    await writer.drain()
+            except (raft.RaftError, raft.WireError) as error:  # If the log is corrupt, the next tick raises too.
+                log.error("refused a member's message: %s", error)
+            except (ValueError, RecursionError, asyncio.LimitOverrunError):
+                writer.write(to_line({"refused": f"expected a line of JSON, of at most {MAX_LINE} bytes"}))
+
+    async def answer(self, request: Any) -> dict[str, Any]:
+        try:
+            match request:
+                case {"write": command, "client": str(client), "sequence": int(sequence), **rest} if not rest:
+                    return {"result": await self.write(command, client, sequence)}
+                case {"write": command, **rest} if not rest:
+                    return {"result": await self.write(command)}
+                case {"read": query, **rest} if not rest:
+                    return {"result": await self.read(query)}
+                case {"status": _}:
+                    return {"result": self.status()}
+                case {"add": str(), "id": int()} | {"remove": str()}:
+                    async with asyncio.timeout(TIMEOUT_TICKS * TICK):
+                        return await self.change_members(request)
+            raise RefusedError('expected "write", alone or with "client" and "sequence"; or "read", "status" or "remove"')
+        except (RefusedError, raft.MembershipError) as error:
+            return {"refused": str(error)}
+        except TimeoutError as error:
+            return {"unknown": str(error) or "no majority answered in time"}
+
+    # Membership
+
+    def status(self) -> dict[str, object]:
+        members = self.node.conf_state
+        voters, learners = ([self.address_of(id) for id in ids] for ids in (members.voters, members.learners))
+        return {
+            "leader": self.address_of(self.node.lead),
+            "voters": voters,
+            "learners": learners,
+            "applied": self.state.applied,
+        }
+
+    async def change_members(self, request: dict[str, Any]) -> dict[str, Any]:
+        """Makes a change on the leader, which alone knows who is up."""
+        while True:
+            if self.node.lead == self.node.id:
+                with suppress(RefusedError):
+                    await self.read(None)  # The members are up to date after it.
+                with suppress(raft.ProposalDropped):
+                    if self.node.lead == self.node.id and (
+                        self.add(request["add"], request["id"]) if "add" in request else self.remove(request)
+                    ):
+                        return {"result": {"group": self.group}}
+                self.has_input.set()
+            elif leader := self.address_of(self.node.lead):
+                with suppress(OSError, EOFError):
+                    return await ask(leader, request)
+            await asyncio.sleep(TICK)
+
+    def add(self, address: str, id: int) -> bool:
+        """Proposes a learner. Returns whether it is a member already."""
+        split(address)
+        if self.state.addresses.get(id) == address:
+            return True
+        if address in self.state.addresses.values() or id in self.state.addresses or not 0 < id < 1 << 63:
+            raise RefusedError(f"a member has the address {address} already; if it has lost its file, remove it first")
+        self.node.propose_conf_change(replace(raft.ConfChange().add_learner_node(id), context=address.encode()))
+        return False
+
+    def remove(self, request: dict[str, Any]) -> bool:
+        """Proposes a removal, and notes the member's id in the request. Returns whether that member is gone."""
+        ids = {address: id for id, address in self.state.addresses.items()}
+        if (id := request.setdefault("id", ids.get(request["remove"]))) is None:
+            raise RefusedError(f"no member has the address {request['remove']}")
+        if id not in ids.values():
+            return True
+        voters = [voter for voter in self.node.conf_state.voters if voter != id]
+        running = [voter for voter in voters if self.is_running(voter)]
+        if 2 * len(running) <= len(voters):
+            raise RefusedError(f"only {len(running)} of the remaining {len(voters)} voters are running")
+        if id != self.node.id:
+            self.node.propose_conf_change(raft.ConfChange().remove_node(id))
+        elif not self.node.status().transferee:
+            self.node.transfer_leader(secrets.choice(running))
+        return False
+
+    def promote_learners(self, committed: int) -> None:
+        for id, progress in self.node.status().progress.items():
+            if progress.is_learner and progress.matched >= committed and self.is_running(id):
+                with suppress(raft.ProposalDropped):
+                    self.node.propose_conf_change(raft.ConfChange().add_node(id))
+
+    def is_running(self, id: int) -> bool:
+        return id == self.node.id or (id in self.heard and self.ticks - self.heard[id][1] < 5)
+
+
+def finish(request: Request, outcome: Outcome | None) -> None:
+    if not request.future.done():
+        request.future.set_result(outcome)
+
+
+def to_line(value: object) -> bytes:
+    return to_json(value).encode() + b"\n"
+
+
+def split(address: str) -> tuple[str, int]:
+    host, _, port = address.rpartition(":")
+    if host in ("", "0.0.0.0", "[::]") or not (port.isdecimal() and 0 < int(port) < 65536):
+        raise RefusedError(f"expected HOST:PORT, as the other members reach it; found {address!r}")
+    return host.strip("[]"), int(port)
+
+
+async def connect(address: str) -> tuple[asyncio.StreamReader, asyncio.StreamWriter]:
+    async with asyncio.timeout(RETRY_TICKS * TICK):
+        reader, writer = await asyncio.open_connection(*split(address), limit=MAX_BUFFER)
+    detect_dead_peer(writer)
+    return reader, writer
+
+
+def detect_dead_peer(writer: asyncio.StreamWriter) -> None:
+    """Without this, TCP retransmits for many minutes, and ever more rarely."""
+    connection = writer.get_extra_info("socket")
+    connection.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
+    if sys.platform == "linux":
+        connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 10_000)
+
+
+async def ask(address: str, request: object) -> dict[str, Any]:
+    """Sends one request to a member, and returns its reply."""
+    reader, writer = await connect(address)
+    with closing(writer):
+        writer.write(to_line(request))
+        return dict(json.loads(await asyncio.wait_for(reader.readuntil(), 2 * TIMEOUT_TICKS * TICK)))
+
+
+# The commands. Only these make a member's id, and they store it with its log, so the id cannot outlive the log.
+
+
+def open_member(path: Path) -> Disk:
+    if not path.exists() or (disk := Disk(path)).get("group") is None:
+        raise RefusedError(f"{path} holds no member. If it is lost, remove that member from the group, and join again")
+    return disk
+
+
+def new_member(path: Path, address: str) -> Disk:
+    socket.create_server(split(address), family=socket.AF_INET6 if "[" in address else socket.AF_INET).close()
+    disk = Disk(path)
+    if disk.get("group") is not None:
+        raise RefusedError(f"{path} holds a member already")
+    with disk.db:  # A `join` that was interrupted goes on under the same id.
+        disk.put(id=disk.get("id") or new_id(), address=address)
+    return disk
+
+
+def new_id() -> int:
+    return 1 + secrets.randbits(52)
+
+
+def start_group(disk: Disk, state: State) -> None:
+    """Makes this the only member of a new group, which starts from `state`."""
+    id, group = new_id(), 1 + secrets.randbelow(9_000_000)
+    first = raft.Node(raft.Config(id=id, seed=1), raft.Stored.group([id]), group_id=group)
+    state.addresses, state.applied = {id: disk.get("address")}, 1
+    with disk.db:
+        disk.db.execute("DELETE FROM log")
+        disk.put(
+            id=id,
+            group=group,
+            hard_state=first.hard_state.encode(),
+            snapshot=state.snapshot(first.term, first.conf_state).encode(),
+        )
+
+
+def join(disk: Disk, member: str) -> None:
+    reply = asyncio.run(ask(member, {"add": disk.get("address"), "id": disk.get("id")}))
+    if "result" not in reply:
+        raise RefusedError(*reply.values())
+    with disk.db:
+        disk.put(group=reply["result"]["group"])
+
+
+def recover(disk: Disk, machine: type[Machine]) -> None:
+    stored = disk.stored()
+    if not stored.snapshot:
+        raise RefusedError("this member has not received the state yet")
+    state = State(machine, stored.snapshot)
+    for entry in stored.entries:
+        if entry.data and entry.conf_change() is None:
+            for write in json.loads(entry.data):
+                state.apply(*write)
+    start_group(disk, state)
+
+
+COMMANDS = {
+    "create": ("file address", "write the file of a new group's first member"),
+    "join": ("file address member", "add a member through a running one, and write its file"),
+    "serve": ("file", "run a member"),
+    "ask": ("member request", "send a line of JSON to a member, and print its reply"),
+    "recover": ("file", "after a majority is lost for good, start a new group from this member's log"),
+}
+
+
+def main(machine: type[Machine]) -> None:
+    parser = argparse.ArgumentParser()
+    commands = parser.add_subparsers(dest="command", required=True)
+    for name, (arguments, text) in COMMANDS.items():
+        command = commands.add_parser(name, help=text, description=text)
+        for argument in arguments.split():
+            command.add_argument(argument, metavar=argument.upper(), type=Path if argument == "file" else str)
+    logging.basicConfig(level=logging.INFO, format="%(asctime)s %(message)s")
+    try:
+        run_command(machine, parser.parse_args())
+    except (RefusedError, OSError, EOFError, json.JSONDecodeError, sqlite3.Error, raft.RaftError) as error:
+        sys.exit(f"{parser.prog}: {str(error) or type(error).__name__}")
+    except KeyboardInterrupt:
+        sys.exit(130)
+
+
+def run_command(machine: type[Machine], options: argparse.Namespace) -> None:
+    match options.command:
+        case "create":
+            start_group(new_member(options.file, options.address), State(machine, None))
+        case "join":
+            join(new_member(options.file, options.address), options.member)
+        case "serve":
+            asyncio.run(Replica(machine, options.file).run())
+        case "ask":
+            reply = asyncio.run(ask(options.member, json.loads(options.request)))
+            print(json.dumps(reply))
+            sys.exit("result" not in reply)
+        case "recover":
+            recover(open_member(options.file), machine)

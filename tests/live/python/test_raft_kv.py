@@ -1,0 +1,172 @@
+"""Runs examples/raft-kv as processes, and kills them under load."""
+
+import asyncio
+import contextlib
+import importlib
+import itertools
+import json
+import socket
+import subprocess
+import sys
+import time
+import uuid
+from pathlib import Path
+
+import pytest
+from raft_history import check_history_under_sigkill
+from sentinels import free_port
+
+EXAMPLE = Path(__file__).resolve().parents[3] / "examples/raft-kv"
+# Members take a snapshot every few writes, and hold elections sooner.
+PROGRAM = [sys.executable, "-c", "import kv, replica as r; r.MIN_LOG_SIZE, r.TICK = 500, 0.05; r.main(kv.Store)"]
+
+
+class Group:
+    def __init__(self, folder):
+        self.folder, self.processes = folder, {}
+        self.addresses = {id: f"127.0.0.1:{free_port()}" for id in (1, 2, 3)}
+
+    def run(self, command, id, *more):
+        """Returns the command's error message, which is empty if it succeeded."""
+        done = subprocess.run(
+            [*PROGRAM, command, self.folder / f"{id}.db", *more],
+            cwd=EXAMPLE,
+            capture_output=True,
+            text=True,
+            timeout=60,
+            check=False,
+        )
+        assert (done.returncode == 0) == (not done.stderr)
+        return done.stderr
+
+    def start(self, *ids):
+        for id in ids:
+            self.processes[id] = subprocess.Popen([*PROGRAM, "serve", self.folder / f"{id}.db"], cwd=EXAMPLE)
+
+    def join(self, id, through):
+        self.until({"read": ""}, through)
+        assert self.run("join", id, self.addresses[id], self.addresses[through]) == ""
+        self.start(id)
+        self.until({"status": None}, id, is_done=lambda reply: self.addresses[id] in reply["result"]["voters"])
+
+    def kill(self, *ids):
+        processes = [self.processes.pop(id) for id in ids]
+        for process in processes:
+            process.kill()
+        assert [process.wait() for process in processes] == [-9] * len(ids), "a member exited by itself"
+
+    def wipe(self, id):
+        for file in self.folder.glob(f"{id}.db*"):
+            file.unlink()
+
+    def until(self, request, *ids, is_done=lambda _: True):
+        """Repeats a request until its outcome is known."""
+        line = request if isinstance(request, bytes) else json.dumps(request).encode()
+        deadline, turns = time.monotonic() + 60, itertools.cycle(ids)
+        while True:
+            address = self.addresses[next(turns)].split(":")
+            with (
+                contextlib.suppress(OSError),
+                socket.create_connection(address, 30) as connection,
+                connection.makefile() as file,
+            ):
+                connection.sendall(line + b"\n")
+                if (text := file.readline()).endswith("\n") and "unknown" not in (reply := json.loads(text)) and is_done(reply):
+                    return reply
+            assert time.monotonic() < deadline, request
+            time.sleep(0.02)
+
+    def ask(self, id, line):
+        """Uses a value's length as a counter. Every write is sent twice, so no outcome stays unknown."""
+        if line == "get":
+            return f"ok {len(self.until({'read': 'n'}, id, 1, 2, 3)['result'] or '')}"
+        request = {"write": ["append", "n", "x"], "client": str(uuid.uuid4()), "sequence": 1}
+        reply = self.until(request, id, 1, 2, 3)
+        assert self.until(request, 1, 2, 3) == reply
+        return f"ok {reply['result']}"
+
+    def until_ok(self, line):
+        return int(self.ask(1, line)[3:])
+
+
+@pytest.fixture
+def group(tmp_path):
+    group = Group(tmp_path)
+    try:
+        assert group.run("create", 1, group.addresses[1]) == ""
+        group.start(1)
+        group.join(2, through=1)
+        group.join(3, through=2)
+        yield group
+    finally:
+        group.kill(*group.processes)
+
+
+def test_history_under_sigkill_is_linearizable(group):
+    check_history_under_sigkill(group, 1)
+
+
+def test_a_wiped_member_returns_only_as_a_new_one_and_the_leader_can_leave(group):
+    group.until_ok("incr")
+    assert "locked" in group.run("serve", 3)
+    group.kill(3)
+    assert "holds a member already" in group.run("create", 3, group.addresses[3])
+    group.wipe(3)
+    assert "holds no member" in group.run("serve", 3)
+    assert "remove it first" in group.run("join", 3, group.addresses[3], group.addresses[1])
+    assert "holds no member" in group.run("serve", 3)
+    time.sleep(1)
+    assert "voters are running" in group.until({"remove": group.addresses[2]}, 2)["refused"]
+    group.until({"remove": group.addresses[3]}, 2, is_done=lambda reply: "result" in reply)
+    group.join(3, through=2)
+
+    address = group.until({"status": None}, 3, is_done=lambda reply: reply["result"]["leader"])["result"]["leader"]
+    leader, *others = sorted(group.addresses, key=lambda id: group.addresses[id] != address)
+    group.until({"remove": address}, leader, is_done=lambda reply: "result" in reply)
+    group.kill(leader)
+    for id in others:
+        assert group.until({"read": "n"}, id) == {"result": "x"}
+        assert address not in group.until({"status": None}, id)["result"]["voters"]
+
+
+def test_bad_requests_stop_no_member_and_recovery_keeps_values_and_retries(group):
+    deep = [b'{"write": %b}' % (b"[" * depth + b"]" * depth) for depth in range(960, 1000, 2)]
+    for bad in (
+        b"\xff",
+        b'{"write": NaN}',
+        {"write": ["set"]},
+        {"read": []},
+        {"write": 1, "client": "a"},
+        {"remove": "x"},
+        *deep,
+    ):
+        assert "refused" in group.until(bad, 2)
+    request = {"write": ["append", "k", "x"], "client": "a", "sequence": 1}
+    assert group.until(request, 2) == {"result": 1}
+    group.kill(2, 3)
+    assert group.run("recover", 2) == ""
+    group.start(2)  # Member 1 of the old group still runs, and must have no effect.
+    assert group.until(request, 2) == {"result": 1}
+    group.wipe(3)
+    group.join(3, through=2)
+    assert group.until({**request, "sequence": 2}, 3) == {"result": 2}
+
+
+def test_writes_that_arrive_together_share_one_transaction(tmp_path, monkeypatch):
+    monkeypatch.syspath_prepend(EXAMPLE)
+    kv = importlib.import_module("kv")
+    group = Group(tmp_path)
+    assert group.run("create", 1, group.addresses[1]) == ""
+    member, statements = kv.replica.Replica(kv.Store, tmp_path / "1.db"), []
+
+    async def write():
+        running = asyncio.create_task(member.run())
+        await member.read("")
+        member.disk.db.set_trace_callback(statements.append)
+        lengths = await asyncio.gather(*(member.write(["append", "k", "x"]) for _ in range(30)))
+        await asyncio.wait([running], timeout=0.3)
+        return lengths
+
+    with contextlib.closing(member.disk.db):
+        assert asyncio.run(write()) == list(range(1, 31))
+    assert statements.count("COMMIT") == 1
