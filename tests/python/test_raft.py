@@ -582,8 +582,7 @@ def test_errors_are_values_too() -> None:
 
 def test_wire() -> None:
     etcd, other = Message.decode(FULL.encode()), Message.decode(FULL.encode("raft_rs"), raft.Dialect.RAFT_RS)
-    assert (etcd.vote, etcd.priority, etcd.request_snapshot) == (8, 0, 0)
-    assert (other.vote, other.priority, other.request_snapshot, other.commit_term) == (0, -10, 2**64 - 1, 7)
+    assert etcd == other == FULL
     for message in (etcd, other):
         assert message.snapshot == SNAPSHOT
         assert message.entries == FULL.entries

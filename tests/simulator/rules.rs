@@ -99,7 +99,7 @@ fn storms_under_the_newest_rules_change_only_on_purpose() {
     let hashes = Kind::ALL.map(|kind| (1..=24).fold(0, |all, seed| all ^ Storm::new(kind, seed).run().unwrap().hash));
     assert_eq!(
         format!("{RULES_VERSION} {hashes:016x?}"),
-        "4 [6ae118f32c665f4a, 6c3b05a21d3c3ac4, 2b0cad9ee016bbe9, 51ece1332f451da3]"
+        "4 [8c7131e8d1a4d3a5, 6c3b05a21d3c3ac4, 2b0cad9ee016bbe9, c76496c6d03082a8]"
     );
 }
 

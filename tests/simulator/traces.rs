@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use quorate_simulator::{Invariant, Kind, RaftView, Setup, StateView, Storm, What, World};
+use quorate_simulator::{Invariant, Kind, RaftView, StateView, Storm, What, World};
 use quorate_trace::{Cause, CauseKind, Property, Report, Trace};
 use serde_json::{Value, json};
 
@@ -16,9 +16,7 @@ fn correct_storms_raise_no_alarm() {
         let storm = Storm::new(Kind::Raft, seed);
         let report = check(&storm.run().expect("a valid config").script);
         let is_excused = |warning: &Cause| match warning.kind {
-            CauseKind::TooFewVotes | CauseKind::MinorityCommit => {
-                matches!(&storm.config.setup, Setup::Raft(group) if group.spares > 0)
-            }
+            CauseKind::TooFewVotes | CauseKind::MinorityCommit => !storm.config.all().contains(&("spares", "0".into())),
             // `File` prints a restart with an empty log, and then the entries.
             kind => kind == CauseKind::LostInRestart,
         };

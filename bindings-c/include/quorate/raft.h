@@ -266,7 +266,8 @@ typedef enum quorate_raft_output_kind {
     /**
      * A request for compacted entries: a member needs entries that are no longer in memory, and no suitable snapshot
      * is known. Pass them to `quorate_raft_node_entries_fetched`, or take a snapshot and call
-     * `quorate_raft_node_snapshot_taken`. See `as.fetch`.
+     * `quorate_raft_node_snapshot_taken`. If there is no entry at `previous`, only a snapshot helps: the member is
+     * new, or has requested one. See `as.fetch`.
      */
     QUORATE_RAFT_OUTPUT_FETCH = 7,
     /**
@@ -321,7 +322,7 @@ typedef enum quorate_raft_progress_state {
  */
 typedef enum quorate_raft_read_only {
     /**
-     * The leader confirms its leadership with a quorum for each read (ReadIndex).
+     * The leader confirms its leadership with a quorum before it answers reads (ReadIndex).
      */
     QUORATE_RAFT_READ_SAFE = 0,
     /**
@@ -499,6 +500,9 @@ typedef enum quorate_raft_conf_change_transition {
  * They differ in the last fields of a message, and in the encoding of membership changes. In memory, and when stored
  * without a dialect, a membership change always uses etcd's numbers. Messages are translated when they are encoded
  * and decoded, so no other code depends on the dialect.
+ *
+ * Both carry every field of a message. One that etcd or raft-rs lacks is written only if it is set, under a number
+ * that they skip.
  */
 typedef enum quorate_raft_dialect {
     /**
@@ -649,8 +653,8 @@ typedef struct quorate_raft_config {
      */
     uint64_t max_committed_size;
     /**
-     * The election priority. A voter rejects a candidate whose priority is lower than its own, unless the
-     * candidate's log is longer. A raft-rs extension. Default 0.
+     * The election priority. A voter rejects a candidate whose priority is lower than its own, if their logs are
+     * equal. A raft-rs extension. Default 0.
      */
     int64_t priority;
     /**
@@ -678,13 +682,13 @@ typedef struct quorate_raft_config {
      */
     uint8_t disable_conf_change_validation;
     /**
-     * Whether a leader steps down as soon as it is removed or demoted to learner. Default off: it remains leader
-     * until another is elected.
+     * Whether a leader steps down as soon as it is removed or demoted to learner. Default off: a removed leader
+     * steps down within `election_tick` ticks, and a demoted one leads until another is elected.
      */
     uint8_t step_down_on_removal;
     /**
-     * Whether entries appended between two polls are batched into one message per member. Default on. When off, the
-     * messages match etcd's one for one.
+     * Whether the entries that are appended between two polls share one message per member, and the reads one round
+     * of heartbeats. Default on. When off, each has its own, as in etcd.
      */
     uint8_t coalesce_appends;
     /**
@@ -955,7 +959,7 @@ typedef struct quorate_raft_message {
      */
     uint64_t commit;
     /**
-     * The term of the entry at `commit`. Only in vote messages of raft-rs.
+     * The term of the entry at `commit`. Only in vote messages. A raft-rs extension.
      */
     uint64_t commit_term;
     /**
@@ -975,16 +979,16 @@ typedef struct quorate_raft_message {
      */
     struct quorate_bytes context;
     /**
-     * The sender's election priority. Only raft-rs sends it.
+     * The sender's election priority. A raft-rs extension.
      */
     int64_t priority;
     /**
-     * The minimum index of the snapshot that the sender requests, or 0 if it requests none. Only raft-rs sends it.
+     * The minimum index of the snapshot that the sender requests, or 0 if it requests none. A raft-rs extension.
      */
     uint64_t request_snapshot;
     /**
      * The messages to deliver once this one is processed. Only in messages to the append and apply threads. Step
-     * those addressed to this node, and send the others. Ignored in arguments.
+     * those addressed to this node, and send the others. A node ignores them in arguments.
      */
     const struct quorate_raft_message *responses;
     /**
@@ -1065,7 +1069,8 @@ typedef struct quorate_raft_role_change {
 /**
  * A request for compacted entries: a member needs entries that are no longer in memory, and no suitable snapshot is
  * known. Pass them to `quorate_raft_node_entries_fetched`, or take a snapshot and call
- * `quorate_raft_node_snapshot_taken`.
+ * `quorate_raft_node_snapshot_taken`. If there is no entry at `previous`, only a snapshot helps: the member is new,
+ * or has requested one.
  */
 typedef struct quorate_raft_fetch {
     /**
@@ -1891,6 +1896,8 @@ enum quorate_status quorate_raft_node_entries_fetched(struct quorate_raft_node *
 /**
  * Requests a snapshot from the leader, for when this node's own state is unusable. A raft-rs extension.
  *
+ * The node takes no further entries until the snapshot arrives, and repeats the request to each later leader.
+ *
  * Returns QUORATE_ERR_PROPOSAL_DROPPED on the leader, while no leader is known, or while a snapshot is being
  * installed.
  */
@@ -2271,8 +2278,8 @@ size_t quorate_raft_decoder_error(const struct quorate_raft_decoder *decoder,
                                   size_t cap);
 
 /**
- * Encodes `message` in the given quorate_raft_dialect, and appends it to `buffer`. `responses` and the fields that
- * only the other dialect has are omitted.
+ * Encodes `message` in the given quorate_raft_dialect, and appends it to `buffer`. Both dialects carry every field.
+ * `responses` is read only in a message to the append or apply thread.
  *
  * Returns QUORATE_ERR_INVALID_ARGUMENT for an unknown dialect, message kind or entry kind.
  */

@@ -38,6 +38,7 @@ extern "C" {
  * whether it found no violation. The files are only borrowed for the call.
  *
  * Appends the report to `text` in English, and to `json` as a JSON object, both without a NUL. Either may be NULL.
+ * It also has warnings about broken rules of Figure 2, which do not change `ok`.
  *
  * Returns QUORATE_ERR_INVALID_TRACE, QUORATE_ERR_EMPTY_TRACE or QUORATE_ERR_TRACE_TOO_LARGE if the trace cannot be
  * read. Then `ok` is false, and `text` gets the reason, with the file and number of an invalid line.

@@ -1598,7 +1598,7 @@ class Message:
     @property
     def commit_term(self, /) -> int:
         """
-        The term of the entry at `commit`. Only in vote messages of raft-rs.
+        The term of the entry at `commit`. Only in vote messages. A raft-rs extension.
         """
     @property
     def context(self, /) -> bytes:
@@ -1614,7 +1614,7 @@ class Message:
         """
         Returns the message as ``raftpb`` bytes in the given `Dialect`.
 
-        Fields that only the other dialect has are left out, and so are `responses`, which never leave the process.
+        Both dialects carry every field. etcd and raft-rs skip those that they lack.
         """
     @property
     def entries(self, /) -> list[Entry]:
@@ -1644,7 +1644,7 @@ class Message:
     @property
     def priority(self, /) -> int:
         """
-        The sender's election priority. Only raft-rs sends it.
+        The sender's election priority. A raft-rs extension.
         """
     @property
     def reject(self, /) -> bool:
@@ -1659,7 +1659,7 @@ class Message:
     @property
     def request_snapshot(self, /) -> int:
         """
-        The minimum index of the snapshot that the sender requests, or 0 if it requests none. Only raft-rs sends it.
+        The minimum index of the snapshot that the sender requests, or 0 if it requests none. A raft-rs extension.
         """
     @property
     def responses(self, /) -> list[Message]:

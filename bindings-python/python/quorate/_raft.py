@@ -37,7 +37,7 @@ class ReadOnly(enum.StrEnum):  # {@core raft::ReadOnly}
     """The method that makes reads linearizable (§6.4 of the Raft dissertation)."""
 
     SAFE = "safe"  # {@core}
-    """The leader confirms its leadership with a quorum for each read (ReadIndex)."""
+    """The leader confirms its leadership with a quorum before it answers reads (ReadIndex)."""
     LEASE_BASED = "lease_based"  # {@core}
     """The leader relies on its lease, and asks a quorum only while it has none. Requires `Config.check_quorum`.
     Reads are linearizable only if all members use this mode, with the same `election_tick`, and tick at nearly
@@ -51,6 +51,9 @@ class Dialect(enum.StrEnum):  # {@core raft::wire::Dialect}
     They differ in the last fields of a message, and in the encoding of membership changes. In memory, and when
     stored without a dialect, a membership change always uses etcd's numbers. Messages are translated when they
     are encoded and decoded, so no other code depends on the dialect.
+
+    Both carry every field of a message. One that etcd or raft-rs lacks is written only if it is set, under a
+    number that they skip.
     """
 
     ETCD = "etcd"
@@ -360,8 +363,8 @@ class Config:  # {@members raft::Config}
     off.
     """
     step_down_on_removal: bool = False  # {@core}
-    """Whether a leader steps down as soon as it is removed or demoted to learner. Default off: it remains leader
-    until another is elected.
+    """Whether a leader steps down as soon as it is removed or demoted to learner. Default off: a removed leader
+    steps down within `election_tick` ticks, and a demoted one leads until another is elected.
     """
     max_size_per_msg: int = 1 << 20  # {@core}
     """The maximum size of the entries in one append message, in bytes. At least one entry is always sent, so 0 means
@@ -382,12 +385,12 @@ class Config:  # {@members raft::Config}
     Default 0, which means `max_size_per_msg`.
     """
     coalesce_appends: bool = True  # {@core}
-    """Whether entries appended between two polls are batched into one message per member. Default on. When off, the
-    messages match etcd's one for one.
+    """Whether the entries that are appended between two polls share one message per member, and the reads one round
+    of heartbeats. Default on. When off, each has its own, as in etcd.
     """
     priority: int = 0  # {@core}
-    """The election priority. A voter rejects a candidate whose priority is lower than its own, unless the
-    candidate's log is longer. A raft-rs extension. Default 0.
+    """The election priority. A voter rejects a candidate whose priority is lower than its own, if their logs are
+    equal. A raft-rs extension. Default 0.
     """
     commit_by_vote: bool = False  # {@core}
     """Whether vote messages carry the commit index, so that a new leader learns it sooner. A raft-rs extension.
@@ -616,7 +619,8 @@ class RoleChanged:  # {@core raft::Output::RoleChanged}
 @dataclass(frozen=True, slots=True)
 class Fetch:  # {@core raft::Output::Fetch}
     """A request for compacted entries: a member needs entries that are no longer in memory, and no suitable snapshot
-    is known. Pass them to `Node.entries_fetched`, or take a snapshot and call `Node.snapshot_taken`.
+    is known. Pass them to `Node.entries_fetched`, or take a snapshot and call `Node.snapshot_taken`. If there is
+    no entry at `previous`, only a snapshot helps: the member is new, or has requested one.
     """
 
     to: int  # {@core}

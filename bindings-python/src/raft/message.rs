@@ -284,7 +284,7 @@ impl Message {
         self.0.commit
     }
 
-    /// The term of the entry at `commit`. Only in vote messages of raft-rs.
+    /// The term of the entry at `commit`. Only in vote messages. A raft-rs extension.
     #[getter]
     fn commit_term(&self) -> u64 {
         self.0.commit_term
@@ -320,13 +320,13 @@ impl Message {
         PyBytes::new(py, &self.0.context)
     }
 
-    /// The sender's election priority. Only raft-rs sends it.
+    /// The sender's election priority. A raft-rs extension.
     #[getter]
     fn priority(&self) -> i64 {
         self.0.priority
     }
 
-    /// The minimum index of the snapshot that the sender requests, or 0 if it requests none. Only raft-rs sends it.
+    /// The minimum index of the snapshot that the sender requests, or 0 if it requests none. A raft-rs extension.
     #[getter]
     fn request_snapshot(&self) -> u64 {
         self.0.request_snapshot
@@ -340,7 +340,7 @@ impl Message {
 
     /// Returns the message as ``raftpb`` bytes in the given `Dialect`.
     ///
-    /// Fields that only the other dialect has are left out, and so are `responses`, which never leave the process.
+    /// Both dialects carry every field. etcd and raft-rs skip those that they lack.
     #[pyo3(signature = (dialect=Dialect(wire::Dialect::Etcd)))]
     fn encode<'py>(&self, py: Python<'py>, dialect: Dialect) -> Bound<'py, PyBytes> {
         PyBytes::new(py, &wire::encode_message(&self.0, dialect.0))

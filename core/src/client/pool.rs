@@ -474,6 +474,20 @@ mod tests {
     }
 
     #[test]
+    fn the_pool_grows_past_its_soft_limit_once_the_backlog_is_a_second_old() {
+        let mut fixture = Fixture::new("redis://a");
+        (1..=SOFT_LIMIT as u64).for_each(|id| _ = fixture.open(Purpose::Session(id)));
+        let (mut cx, (pending, argv)) = (fixture.cx(), request(99, "PING"));
+        let index = cx.connections.existing_or_new(None, Purpose::Session(99));
+        cx.push(index, pending, &argv);
+        assert_eq!(cx.connections.admit(index, cx.config, 900), None);
+        for (now, admitted) in [(999, None), (1_000, Some((index, Admission::Connect)))] {
+            cx.connections.grow_if_slow(0, cx.config, now);
+            assert_eq!(cx.connections.next_admitted(cx.config, now), admitted);
+        }
+    }
+
+    #[test]
     fn the_commands_behind_a_fence_move_to_an_idle_connection() {
         let mut fixture = Fixture::new("redis://a");
         let idle = fixture.open(Purpose::Dedicated);

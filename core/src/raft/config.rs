@@ -9,7 +9,7 @@ use super::saved::saved;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ReadOnly {
-    /// The leader confirms its leadership with a quorum for each read (ReadIndex).
+    /// The leader confirms its leadership with a quorum before it answers reads (ReadIndex).
     #[default]
     Safe,
     /// The leader relies on its lease, and asks a quorum only while it has none. Requires [`Config::check_quorum`].
@@ -45,7 +45,7 @@ pub struct Config {
     /// Whether to skip the checks on proposed membership changes. The application must then validate them. Default off.
     pub disable_conf_change_validation: bool,
     /// Whether a leader steps down as soon as it is removed or demoted to learner. Default off: a removed leader
-    /// steps down within `election_tick` ticks, and a demoted one leads until another is elected.
+    /// steps down after `election_tick` ticks, and a demoted one leads until another is elected.
     pub step_down_on_removal: bool,
     /// The maximum size of the entries in one append message, in bytes. At least one entry is always sent, so 0 means
     /// one entry per message. Default 1 MiB.

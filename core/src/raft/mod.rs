@@ -8,9 +8,10 @@
 //! # Contract
 //!
 //! A [`Node`] is a plain value. Time is passed in as ticks and randomness as a seed. For storage, the node requests a
-//! write and the driver reports its completion. After each input, call [`Node::poll`] until it returns `None`, and
-//! carry out the outputs in order. Messages that depend on a write are held back until [`Node::persisted`], so they
-//! cannot be sent too early. The same config, stored state and inputs give the same outputs on every platform.
+//! write and the driver reports its completion. Pass in all inputs that are at hand, so that they share messages and
+//! writes. Then call [`Node::poll`] until it returns `None`, and carry out the outputs in order. Messages that depend
+//! on a write are held back until [`Node::persisted`], so they cannot be sent too early. The same config, stored state
+//! and inputs give the same outputs on every platform.
 //!
 //! ```
 //! use quorate::raft::{Config, Node, Output, Stored};

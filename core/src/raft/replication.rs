@@ -119,7 +119,17 @@ impl Raft {
                 let is_small = encoded_sizes(&entries) <= REPEATED_PROBE_SIZE;
                 self.send_entries(to, EntryId { term, index }, if is_small { entries } else { Vec::new() });
             }
-            None => _ = self.maybe_send_snapshot(to),
+            None => {
+                self.set_flow_paused(to, false);
+                let is_sent = self.maybe_send_snapshot(to);
+                self.set_flow_paused(to, !is_sent);
+            }
+        }
+    }
+
+    fn set_flow_paused(&mut self, to: NodeId, is_paused: bool) {
+        if let Some(progress) = self.members.get_mut(to) {
+            progress.flow_paused = is_paused;
         }
     }
 

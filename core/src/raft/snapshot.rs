@@ -272,6 +272,10 @@ impl Raft {
             return;
         }
         if demoted {
+            // A removed leader has a whole election timeout to tell the others, before it steps down.
+            if !self.is_learner && !self.rules.is_legacy {
+                self.election_elapsed = 0;
+            }
             if self.config.step_down_on_removal {
                 self.become_follower(self.term, NONE);
             } else if self.maybe_commit() {

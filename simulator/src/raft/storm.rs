@@ -230,9 +230,7 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
     let group = RaftConfig {
         nodes,
         spares,
-        // With neither pre-vote nor check-quorum, a node that is unaware of its removal drives up the learners' terms.
-        // The leader never learns of those terms, so the learners stay behind forever. This is expected (rule 6 of
-        // `docs/raft-rules.md`).
+        // With neither pre-vote nor check-quorum, a node that is unaware of its removal deposes one leader after another.
         prevote: prevote || (spares > 0 && !check_quorum),
         check_quorum,
         step_down_on_removal: draw.one_in(3),

@@ -131,7 +131,9 @@ class Report:
     """The report in English, which `str` also returns."""
     warnings: tuple[Cause, ...] = ()
     """The first breach of each broken rule in Figure 2, earliest first. It may not have done harm yet, so `ok` ignores it."""
-    gaps: tuple[Literal["no_leader", "no_votes", "no_entries", "no_commits", "missing_nodes", "split_node", "late_start"], ...] = ()
+    gaps: tuple[
+        Literal["no_leader", "no_votes", "no_entries", "no_commits", "missing_nodes", "split_node", "late_start"], ...
+    ] = ()
     """The reasons why some rules could not be checked."""
 
     def __setstate__(self, state: list[object] | dict[str, object]) -> None:
