@@ -7,6 +7,7 @@ PySyncObj has a journal file and runs with several timer settings, of which the 
 import asyncio
 import contextlib
 import json
+import logging
 import multiprocessing
 import socket
 import statistics
@@ -65,6 +66,7 @@ def their_member(path: Path, address: str, addresses: list[str], result: Connect
         autoTickPeriod=period,
         connectionRetryTime=0.1,
     )
+    logging.disable()  # Under this load, it logs many truncations.
     values, count = ReplDict(), 0
     member = SyncObj(address, addresses, config, consumers=[values])
     while member.getStatus()["leader"] != member.selfNode or not all(map(member.isNodeConnected, member.otherNodes)):

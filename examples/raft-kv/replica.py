@@ -8,10 +8,12 @@ import secrets
 import socket
 import sqlite3
 import sys
+import time
 from collections import OrderedDict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import closing, suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from typing import Any, Protocol
 
@@ -20,12 +22,15 @@ from quorate import raft
 TICK = 0.1  # In seconds. An election timeout is ten ticks.
 RETRY_TICKS, TIMEOUT_TICKS = 20, 100
 MAX_LINE, MAX_BUFFER = 1 << 20, 64 << 20  # In bytes.
-MAX_PENDING, MAX_CLIENTS = 10_000, 100_000
+MAX_CLIENTS = 100_000
+FAST_WRITE = 0.001  # In seconds. Handing a faster write to a thread would take as long as the write.
 MIN_LOG_SIZE = 4 << 20  # A snapshot is due when the log is larger than this, and than the last snapshot.
 
 log = logging.getLogger("replica")
-to_json = json.JSONEncoder(separators=(",", ":"), allow_nan=False).encode
+to_json = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circular=False).encode
 
+Write = raft.Persist | raft.Snapshot
+"""A write that the node asks for, or a snapshot of this member's own state."""
 Outcome = tuple[bool, Any]
 """Whether the state machine accepted a request, and its result or the reason why not."""
 
@@ -51,6 +56,8 @@ class Disk:
     """A member's identity, hard state, snapshot and log."""
 
     def __init__(self, path: Path) -> None:
+        self.hard_state: raft.HardState | None = None
+        self.duration = 0.0  # Of the last sync, in seconds.
         self.db = sqlite3.connect(path, timeout=1, check_same_thread=False)
         self.db.executescript("""
             PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON;
@@ -74,8 +81,20 @@ class Disk:
             entries=[raft.Entry.decode(entry) for (entry,) in rows],
         )
 
-    def write(self, writes: Sequence[raft.Persist | raft.Snapshot], hard_state: raft.HardState | None) -> None:
-        """Stores the node's writes and this member's own snapshots, with one sync."""
+    def is_fast(self, writes: Sequence[Write]) -> bool:
+        return all(
+            isinstance(write, raft.Persist) and not write.snapshot and (self.duration < FAST_WRITE or not write.must_sync)
+            for write in writes
+        )
+
+    def write(self, writes: Sequence[Write]) -> None:
+        """Stores the writes with one sync. One without `must_sync` has only a commit index, which goes with the next."""
+        for write in writes:
+            if isinstance(write, raft.Persist):
+                self.hard_state = write.hard_state or self.hard_state
+        if all(isinstance(write, raft.Persist) and not write.must_sync for write in writes):
+            return
+        start = time.monotonic()
         with self.db:
             for write in writes:
                 if isinstance(write, raft.Snapshot):
@@ -90,8 +109,9 @@ class Disk:
                     self.db.executemany(
                         "INSERT INTO log VALUES (?, ?)", [(entry.index, entry.encode()) for entry in write.entries]
                     )
-            if hard_state:
-                self.put(hard_state=hard_state.encode())
+            if self.hard_state:
+                self.put(hard_state=self.hard_state.encode())
+        self.duration = time.monotonic() - start
 
 
 class State:
@@ -102,21 +122,33 @@ class State:
         addresses, clients = json.loads(head)
         self.machine = machine(data if snapshot else None)
         self.addresses: dict[int, str] = dict(addresses)
-        self.clients: OrderedDict[str, tuple[int, Outcome]] = OrderedDict(clients)
+        self.clients: OrderedDict[str, tuple[int, Any]] = OrderedDict(clients)
         self.applied = self.snapshot_index = snapshot.index if snapshot else 0
         self.snapshot_size, self.log_size = len(head) + len(data), 0
 
-    def apply(self, client: str, sequence: int, command: object) -> Outcome | None:
-        """Applies a write, unless it is a retry. Returns `None` if the client has made a later one."""
+    def apply(self, data: bytes) -> tuple[tuple[str, int], list[Outcome | None] | None]:
+        """Applies a batch of writes. Returns its key and their outcomes."""
+        client, sequence, writes = json.loads(data)
+        return (client, sequence), self.once(client, sequence, self.apply_writes, writes)
+
+    def apply_writes(self, writes: list[Any]) -> list[Outcome | None]:
+        apply = partial(attempt, self.machine.apply)
+        return [
+            apply(command) if client is None else self.once(client, sequence, apply, command)
+            for client, sequence, command in writes
+        ]
+
+    def once(self, client: str, sequence: int, apply: Callable[[Any], Any], argument: object) -> Any:
+        """Returns the first result for a retry, and `None` if the client has made a later write."""
         last = self.clients.get(client)
         if last and sequence <= last[0]:
             return last[1] if sequence == last[0] else None
-        outcome = attempt(self.machine.apply, command)
-        self.clients[client] = sequence, outcome
+        result = apply(argument)
+        self.clients[client] = sequence, result
         self.clients.move_to_end(client)
         if len(self.clients) > MAX_CLIENTS:
             self.clients.popitem(last=False)
-        return outcome
+        return result
 
     def snapshot(self, term: int, members: raft.ConfState) -> raft.Snapshot:
         data = to_json([[*self.addresses.items()], [*self.clients.items()]]).encode() + b"\n" + self.machine.snapshot()
@@ -162,14 +194,25 @@ class Peer:
         return True
 
 
-@dataclass(slots=True)
-class Request:
-    """A write as JSON, or a query."""
+@dataclass
+class Batch:
+    """Writes that share an entry, or queries that share a read."""
 
-    content: Any
-    is_write: bool
-    start_tick: int
-    future: asyncio.Future[Outcome | None]
+    requests: list[Any] = field(default_factory=list)
+    futures: list[asyncio.Future[Any]] = field(default_factory=list)
+    entry: bytes | None = None
+    age: int = 0  # In ticks.
+
+    def finish(self, outcomes: Iterable[Outcome | None] | None) -> None:
+        for future, outcome in zip(self.futures, outcomes or [None] * len(self.futures), strict=True):
+            if future.cancelled():
+                continue
+            if outcome is None:
+                future.set_exception(TimeoutError("no majority answered in time, or this client has made a later write"))
+            elif outcome[0]:
+                future.set_result(outcome[1])
+            else:
+                future.set_exception(RefusedError(outcome[1]))
 
 
 class Replica:
@@ -191,56 +234,34 @@ class Replica:
         self.state = State(machine, stored.snapshot)
         self.peers: dict[int, Peer] = {}
         self.heard: dict[int, tuple[str, int]] = {}  # Each sender's address, and the tick of its last message.
-        self.pending: dict[object, list[Request]] = {}  # Writes by client and sequence number, reads by context.
-        self.unsent: list[Request] = []
-        self.idle_clients: list[tuple[str, int]] = []
-        self.writes: list[raft.Persist | raft.Snapshot] = []
-        self.has_input, self.has_writes = asyncio.Event(), asyncio.Event()
-        self.ticks = self.waiting = 0
+        self.new_writes, self.new_reads = Batch(), Batch()
+        self.pending: dict[Any, Batch] = {}  # Writes by client and sequence number, reads by context.
+        self.idle_clients: list[tuple[str, int]] = []  # This member retries its batches as a client does.
+        self.writes: list[Write] = []
+        self.has_input, self.tasks = asyncio.Event(), asyncio.TaskGroup()
+        self.ticks, self.is_writing = 0, False
 
     async def run(self) -> None:
         """Serves until it is cancelled. A failed write or a corrupt log ends it with an exception."""
         server = await asyncio.start_server(self.serve, *split(self.address), limit=MAX_LINE, backlog=1024)
         with closing(server):
-            async with asyncio.TaskGroup() as tasks:
-                for loop in (self.keep_time, self.work, self.store):
-                    tasks.create_task(loop())
+            async with self.tasks:
+                self.tasks.create_task(self.keep_time())
+                await self.work()
 
     async def write(self, command: object, client: str | None = None, sequence: int = 0) -> Any:
         """Applies a command once, and returns its result. To retry, repeat the call with the same `client` and `sequence`."""
-        own = None
-        if client is None:
-            own = client, sequence = self.idle_clients.pop() if self.idle_clients else (secrets.token_urlsafe(12), 1)
-        text = to_json([client, sequence, command])
-        if len(text) > 500 and text.count("[") + text.count("{") > 250:
-            json.loads("[" * 250 + text + "]" * 250)  # Raises `RecursionError` here, and not on all members.
-        result = await self.submit(text, (client, sequence))
-        if own:
-            self.idle_clients.append((client, sequence + 1))
-        return result
+        return await self.submit(self.new_writes, (None if client is None else str(client), int(sequence), command))
 
     async def read(self, query: object) -> Any:
         """Answers a query from a state that has every write that was complete before the call."""
-        return await self.submit(query, None)
+        return await self.submit(self.new_reads, query)
 
-    async def submit(self, content: object, key: tuple[str, int] | None) -> Any:
-        if self.waiting >= MAX_PENDING:
-            raise RefusedError(f"more than {MAX_PENDING} requests are waiting")
-        request = Request(content, key is not None, self.ticks, asyncio.Future())
-        self.pending.setdefault(key, []).append(request)
-        if key:
-            self.unsent.append(request)
+    def submit(self, batch: Batch, request: object) -> asyncio.Future[Any]:
+        batch.requests.append(request)
+        batch.futures.append(asyncio.Future())
         self.has_input.set()
-        self.waiting += 1
-        try:
-            outcome = await request.future
-        finally:
-            self.waiting -= 1
-        if outcome is None:
-            raise TimeoutError("no majority answered in time, or this client has made a later write")
-        if not outcome[0]:
-            raise RefusedError(outcome[1])
-        return outcome[1]
+        return batch.futures[-1]
 
     # The node's inputs and outputs
 
@@ -250,7 +271,12 @@ class Replica:
             await asyncio.sleep(TICK)
             self.ticks += 1
             self.node.tick()
-            self.retry(everything=False)
+            for key, batch in list(self.pending.items()):
+                batch.age += 1
+                if batch.age >= TIMEOUT_TICKS:
+                    self.pending.pop(key).finish(None)
+                elif batch.age % RETRY_TICKS == 0:
+                    self.propose(key)
             self.promote_learners(committed)
             for id, peer in list(self.peers.items()):
                 if peer.task.done():
@@ -259,43 +285,48 @@ class Replica:
                     self.node.report_snapshot(id, ok=False)
             self.has_input.set()
 
-    def retry(self, *, everything: bool) -> None:
-        """Proposes overdue writes again, and ends the requests that have timed out."""
-        for key, requests in list(self.pending.items()):
-            for request in requests:
-                age = self.ticks - request.start_tick
-                if age >= TIMEOUT_TICKS:
-                    finish(request, None)
-                elif request.is_write and (everything or age % RETRY_TICKS == 0):
-                    self.unsent.append(request)
-            requests[:] = [request for request in requests if not request.future.done()]
-            if not requests:
-                del self.pending[key]
-
     async def work(self) -> None:
         """Polls once for all inputs of a turn of the event loop, so that they share entries, messages and a sync."""
         while await self.has_input.wait():
             self.has_input.clear()
-            self.propose()
-            while (output := self.node.poll()) is not None:
-                self.handle(output)
+            if self.new_writes.requests:
+                self.start_writes(self.new_writes)
+                self.new_writes = Batch()
+            if self.new_reads.requests:
+                self.pending[None], self.new_reads = self.new_reads, Batch()
+                self.propose(None)
             if self.state.log_size > max(MIN_LOG_SIZE, self.state.snapshot_size):
                 self.take_snapshot()
+            while (output := self.node.poll()) is not None or (self.writes and not self.is_writing):
+                if output is None:
+                    self.store()
+                else:
+                    self.handle(output)
 
-    def propose(self) -> None:
-        batch, size = [], 0
-        for request in self.unsent:
-            batch.append(request.content)
-            size += len(request.content)
-            if size > MAX_LINE or request is self.unsent[-1]:
-                with suppress(raft.ProposalDropped):
-                    self.node.propose(f"[{','.join(batch)}]".encode())
-                batch, size = [], 0
-        self.unsent.clear()
-        if None in self.pending:  # The reads that have no context yet.
-            with suppress(raft.ReadDropped):
-                self.node.read_index(context := secrets.token_bytes(16))
-                self.pending[context] = self.pending.pop(None)
+    def start_writes(self, batch: Batch) -> None:
+        """Proposes a batch, in halves if it is too large or has a command that is not JSON."""
+        half, text = len(batch.requests) // 2, None
+        try:
+            text = to_entry(batch.requests)
+        except (TypeError, ValueError, RecursionError) as error:
+            if not half:
+                return batch.finish([(False, f"the command is not valid JSON: {error}")])
+        if text is None or (half and len(text) > MAX_LINE):
+            self.start_writes(Batch(batch.requests[:half], batch.futures[:half]))
+            return self.start_writes(Batch(batch.requests[half:], batch.futures[half:]))
+        client, last = self.idle_clients.pop() if self.idle_clients else (secrets.token_urlsafe(12), 0)
+        batch.entry, self.pending[client, last + 1] = f'["{client}",{last + 1},{text}]'.encode(), batch
+        return self.propose((client, last + 1))
+
+    def propose(self, key: object) -> None:
+        """Passes a pending batch to the node. If it is dropped, a later tick or a new leader repeats this."""
+        with suppress(raft.ProposalDropped, raft.ReadDropped):
+            if entry := self.pending[key].entry:
+                self.node.propose(entry)
+            else:
+                context = secrets.token_bytes(16)
+                self.pending[context] = self.pending.pop(key)
+                self.node.read_index(context)
 
     def handle(self, output: raft.Output) -> None:
         match output:
@@ -303,22 +334,18 @@ class Replica:
                 self.send(message)
             case raft.Persist():
                 self.writes.append(output)
-                self.has_writes.set()
             case raft.Apply(entries):
                 for entry in entries:
                     self.apply(entry)
                 self.node.applied(self.state.applied)
-            case raft.ReadReady(_, context):
-                for request in self.pending.pop(context, []):
-                    finish(request, attempt(self.state.machine.query, request.content))
-            case raft.ReadLost(context):
-                self.pending.setdefault(None, []).extend(self.pending.pop(context, []))
+            case raft.ReadReady(_, context) if batch := self.pending.pop(context, None):
+                batch.finish(attempt(self.state.machine.query, query) for query in batch.requests)
             case raft.Fetch():
                 self.take_snapshot()
             case raft.RoleChanged(role, lead, term):
                 log.info("%s in term %d; leader: %s", role, term, self.address_of(lead))
-                self.retry(everything=True)
-                self.has_input.set()
+                for key in list(self.pending):
+                    self.propose(key)
 
     def apply(self, entry: raft.Entry) -> None:
         state, data = self.state, entry.data
@@ -327,10 +354,10 @@ class Replica:
             state.addresses.setdefault(change.changes[0].node_id, change.context.decode())
             state.addresses = {id: state.addresses[id] for id in (*members.voters, *members.learners)}
         elif data:
-            for client, sequence, command in json.loads(data):
-                outcome = state.apply(client, sequence, command)
-                for request in self.pending.pop((client, sequence), ()):
-                    finish(request, outcome)
+            key, outcomes = state.apply(data)
+            if batch := self.pending.pop(key, None):
+                batch.finish(outcomes)
+                self.idle_clients.append(key)
         state.applied = entry.index
         state.log_size += len(data)
 
@@ -341,26 +368,29 @@ class Replica:
             self.node.snapshot_taken(snapshot)
             self.node.compact(previous)  # A member that is only a little behind still gets entries.
             self.writes.append(snapshot)
-            self.has_writes.set()
 
-    async def store(self) -> None:
-        """Writes in another thread, so that a slow disk delays no heartbeat."""
-        hard_state = None
-        while await self.has_writes.wait():
-            self.has_writes.clear()
-            writes, self.writes = self.writes, []
-            persists = [write for write in writes if isinstance(write, raft.Persist)]
-            for write in persists:
-                hard_state = write.hard_state or hard_state
-            # A write without `must_sync` has only a commit index, which goes with the next one.
-            if len(persists) < len(writes) or any(write.must_sync for write in persists):
-                await asyncio.to_thread(self.disk.write, writes, hard_state)
-                hard_state = None
-            for write in persists:
+    def store(self) -> None:
+        """Starts the waiting writes. Slow ones go to another thread, so that they delay no heartbeat."""
+        writes, self.writes = self.writes, []
+        if self.disk.is_fast(writes):
+            self.disk.write(writes)
+            self.stored(writes)
+        else:
+            self.is_writing = True
+            self.tasks.create_task(self.store_in_thread(writes))
+
+    async def store_in_thread(self, writes: list[Write]) -> None:
+        await asyncio.to_thread(self.disk.write, writes)
+        self.is_writing = False
+        self.stored(writes)
+        self.has_input.set()
+
+    def stored(self, writes: list[Write]) -> None:
+        for write in writes:
+            if isinstance(write, raft.Persist):
                 if write.snapshot:
                     self.state = State(self.machine, write.snapshot)
                 self.node.persisted(write.ticket)
-            self.has_input.set()
 
     # The network
 
@@ -485,9 +515,11 @@ class Replica:
         return id == self.node.id or (id in self.heard and self.ticks - self.heard[id][1] < 5)
 
 
-def finish(request: Request, outcome: Outcome | None) -> None:
-    if not request.future.done():
-        request.future.set_result(outcome)
+def to_entry(writes: object) -> str:
+    text = to_json(writes)
+    if text.count("[") + text.count("{") > 250:
+        json.loads("[" * 250 + text + "]" * 250)  # Raises `RecursionError` here, and not later on all members.
+    return text
 
 
 def to_line(value: object) -> bytes:
@@ -577,8 +609,7 @@ def recover(disk: Disk, machine: type[Machine]) -> None:
     state = State(machine, stored.snapshot)
     for entry in stored.entries:
         if entry.data and entry.conf_change() is None:
-            for write in json.loads(entry.data):
-                state.apply(*write)
+            state.apply(entry.data)
     start_group(disk, state)
 
 
