@@ -683,7 +683,7 @@ typedef struct quorate_raft_config {
     uint8_t disable_conf_change_validation;
     /**
      * Whether a leader steps down as soon as it is removed or demoted to learner. Default off: a removed leader
-     * steps down within `election_tick` ticks, and a demoted one leads until another is elected.
+     * steps down after `election_tick` ticks, and a demoted one leads until another is elected.
      */
     uint8_t step_down_on_removal;
     /**

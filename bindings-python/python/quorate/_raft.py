@@ -364,7 +364,7 @@ class Config:  # {@members raft::Config}
     """
     step_down_on_removal: bool = False  # {@core}
     """Whether a leader steps down as soon as it is removed or demoted to learner. Default off: a removed leader
-    steps down within `election_tick` ticks, and a demoted one leads until another is elected.
+    steps down after `election_tick` ticks, and a demoted one leads until another is elected.
     """
     max_size_per_msg: int = 1 << 20  # {@core}
     """The maximum size of the entries in one append message, in bytes. At least one entry is always sent, so 0 means
