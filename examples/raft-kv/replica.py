@@ -4,6 +4,7 @@ import argparse
 import asyncio
 import json
 import logging
+import os
 import secrets
 import socket
 import sqlite3
@@ -11,6 +12,7 @@ import sys
 import time
 from collections import OrderedDict
 from collections.abc import Callable, Iterable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -20,9 +22,10 @@ from typing import Any, Protocol
 from quorate import raft
 
 TICK = 0.1  # In seconds. An election timeout is ten ticks.
-RETRY_TICKS, TIMEOUT_TICKS = 20, 100
+SILENT_TICKS, RETRY_TICKS, TIMEOUT_TICKS = 5, 20, 100
 MAX_LINE, MAX_BUFFER = 1 << 20, 64 << 20  # In bytes.
 MAX_CLIENTS = 100_000
+MAX_CONNECTIONS = 500 if sys.platform == "win32" else os.sysconf("SC_OPEN_MAX") // 2  # Members need the other files.
 FAST_WRITE = 0.001  # In seconds. Handing a faster write to a thread would take as long as the write.
 MIN_LOG_SIZE = 4 << 20  # A snapshot is due when the log is larger than this, and than the last snapshot.
 
@@ -31,8 +34,8 @@ to_json = json.JSONEncoder(separators=(",", ":"), allow_nan=False, check_circula
 
 Write = raft.Persist | raft.Snapshot
 """A write that the node asks for, or a snapshot of this member's own state."""
-Outcome = tuple[bool, Any]
-"""Whether the state machine accepted a request, and its result or the reason why not."""
+Outcome = tuple[str, Any]
+"""`"result"` with a value, or `"refused"` or `"unknown"` with a reason."""
 
 
 class Machine(Protocol):
@@ -49,7 +52,11 @@ class Machine(Protocol):
 
 
 class RefusedError(Exception):
-    """A request that had no effect. After a `TimeoutError`, by contrast, a request may still take effect."""
+    """A request that had no effect."""
+
+
+class UnknownError(Exception):
+    """A request that may have taken effect, or may still do so."""
 
 
 class Disk:
@@ -126,12 +133,12 @@ class State:
         self.applied = self.snapshot_index = snapshot.index if snapshot else 0
         self.snapshot_size, self.log_size = len(head) + len(data), 0
 
-    def apply(self, data: bytes) -> tuple[tuple[str, int], list[Outcome | None] | None]:
+    def apply(self, data: bytes) -> tuple[tuple[str, int], list[Outcome]]:
         """Applies a batch of writes. Returns its key and their outcomes."""
         client, sequence, writes = json.loads(data)
         return (client, sequence), self.once(client, sequence, self.apply_writes, writes)
 
-    def apply_writes(self, writes: list[Any]) -> list[Outcome | None]:
+    def apply_writes(self, writes: list[Any]) -> list[Outcome]:
         apply = partial(attempt, self.machine.apply)
         return [
             apply(command) if client is None else self.once(client, sequence, apply, command)
@@ -139,10 +146,10 @@ class State:
         ]
 
     def once(self, client: str, sequence: int, apply: Callable[[Any], Any], argument: object) -> Any:
-        """Returns the first result for a retry, and `None` if the client has made a later write."""
+        """Calls `apply`, unless this is a retry."""
         last = self.clients.get(client)
         if last and sequence <= last[0]:
-            return last[1] if sequence == last[0] else None
+            return last[1] if sequence == last[0] else ("unknown", "this client has made a later write")
         result = apply(argument)
         self.clients[client] = sequence, result
         self.clients.move_to_end(client)
@@ -160,11 +167,16 @@ def attempt(method: Callable[[Any], object], argument: object) -> Outcome:
     """Calls the machine. A bad command is in every member's log, so it must not stop them."""
     try:
         result = method(argument)
-        return True, result if result is None or type(result) in (int, str) else json.loads(to_json(result))
-    except (MemoryError, OSError):  # The other members may have succeeded.
+    except MemoryError:  # The other members may have succeeded.
         raise
     except Exception as error:
-        return False, f"{type(error).__name__}: {error}"
+        return "refused", f"{type(error).__name__}: {error}"
+    if result is None or type(result) is str or (type(result) is int and result.bit_length() < 64):
+        return "result", result
+    try:
+        return "result", json.loads(to_safe_json(result))  # A copy, because retries get it later.
+    except (TypeError, ValueError, RecursionError) as error:
+        return "unknown", f"the request was carried out, but its result is not JSON: {error}"
 
 
 class Peer:
@@ -194,7 +206,7 @@ class Peer:
         return True
 
 
-@dataclass
+@dataclass(eq=False)
 class Batch:
     """Writes that share an entry, or queries that share a read."""
 
@@ -203,23 +215,24 @@ class Batch:
     entry: bytes | None = None
     age: int = 0  # In ticks.
 
-    def finish(self, outcomes: Iterable[Outcome | None] | None) -> None:
-        for future, outcome in zip(self.futures, outcomes or [None] * len(self.futures), strict=True):
-            if future.cancelled():
+    def finish(self, outcomes: Iterable[Outcome]) -> None:
+        for future, (kind, value) in zip(self.futures, outcomes, strict=True):
+            if future.done():
                 continue
-            if outcome is None:
-                future.set_exception(TimeoutError("no majority answered in time, or this client has made a later write"))
-            elif outcome[0]:
-                future.set_result(outcome[1])
+            if kind == "result":
+                future.set_result(value)
             else:
-                future.set_exception(RefusedError(outcome[1]))
+                future.set_exception(RefusedError(value) if kind == "refused" else UnknownError(value))
+
+    def abandon(self, reason: str) -> None:
+        self.finish([("unknown", reason)] * len(self.futures))
 
 
 class Replica:
     """One member. While `run` runs, other tasks of its event loop may call `write` and `read`."""
 
-    def __init__(self, machine: type[Machine], path: Path) -> None:
-        self.machine, self.disk = machine, open_member(path)
+    def __init__(self, machine: type[Machine], path: str | Path) -> None:
+        self.machine, self.disk = machine, open_member(Path(path))
         self.address, self.group, stored = self.disk.get("address"), self.disk.get("group"), self.disk.stored()
         config = raft.Config(
             id=self.disk.get("id"),
@@ -239,25 +252,42 @@ class Replica:
         self.idle_clients: list[tuple[str, int]] = []  # This member retries its batches as a client does.
         self.writes: list[Write] = []
         self.has_input, self.tasks = asyncio.Event(), asyncio.TaskGroup()
-        self.ticks, self.is_writing = 0, False
+        self.clients: OrderedDict[asyncio.StreamWriter, None] = OrderedDict()  # The longest silent comes first.
+        self.connections: set[asyncio.StreamWriter] = set()
+        self.thread = ThreadPoolExecutor(1)
+        self.ticks, self.is_writing, self.has_stopped = 0, False, False
 
     async def run(self) -> None:
         """Serves until it is cancelled. A failed write or a corrupt log ends it with an exception."""
-        server = await asyncio.start_server(self.serve, *split(self.address), limit=MAX_LINE, backlog=1024)
-        with closing(server):
-            async with self.tasks:
-                self.tasks.create_task(self.keep_time())
-                await self.work()
+        try:
+            with closing(await asyncio.start_server(self.serve, *split(self.address), limit=MAX_LINE)):
+                async with self.tasks:
+                    self.tasks.create_task(self.keep_time())
+                    await self.work()
+        finally:
+            self.has_stopped = True
+            for batch in (self.new_writes, self.new_reads, *self.pending.values()):
+                batch.abandon("this member has stopped")
+            for writer in self.connections:
+                writer.close()
+            for peer in self.peers.values():
+                peer.task.cancel()
+            self.thread.shutdown()
+            self.disk.db.close()
 
-    async def write(self, command: object, client: str | None = None, sequence: int = 0) -> Any:
+    async def write(self, command: object, client: str | None = None, sequence: int | None = None) -> Any:
         """Applies a command once, and returns its result. To retry, repeat the call with the same `client` and `sequence`."""
-        return await self.submit(self.new_writes, (None if client is None else str(client), int(sequence), command))
+        if (client, sequence) != (None, None) and not (isinstance(client, str) and isinstance(sequence, int)):
+            raise TypeError("expected both a client's name and a sequence number, or neither")
+        return await self.submit(self.new_writes, (client, sequence, command))
 
     async def read(self, query: object) -> Any:
         """Answers a query from a state that has every write that was complete before the call."""
         return await self.submit(self.new_reads, query)
 
     def submit(self, batch: Batch, request: object) -> asyncio.Future[Any]:
+        if self.has_stopped:
+            raise RefusedError("this member has stopped")
         batch.requests.append(request)
         batch.futures.append(asyncio.Future())
         self.has_input.set()
@@ -274,7 +304,7 @@ class Replica:
             for key, batch in list(self.pending.items()):
                 batch.age += 1
                 if batch.age >= TIMEOUT_TICKS:
-                    self.pending.pop(key).finish(None)
+                    self.pending.pop(key).abandon("no majority answered in time")
                 elif batch.age % RETRY_TICKS == 0:
                     self.propose(key)
             self.promote_learners(committed)
@@ -307,10 +337,10 @@ class Replica:
         """Proposes a batch, in halves if it is too large or has a command that is not JSON."""
         half, text = len(batch.requests) // 2, None
         try:
-            text = to_entry(batch.requests)
+            text = to_safe_json(batch.requests)
         except (TypeError, ValueError, RecursionError) as error:
             if not half:
-                return batch.finish([(False, f"the command is not valid JSON: {error}")])
+                return batch.finish([("refused", f"the command is not valid JSON: {error}")])
         if text is None or (half and len(text) > MAX_LINE):
             self.start_writes(Batch(batch.requests[:half], batch.futures[:half]))
             return self.start_writes(Batch(batch.requests[half:], batch.futures[half:]))
@@ -380,7 +410,7 @@ class Replica:
             self.tasks.create_task(self.store_in_thread(writes))
 
     async def store_in_thread(self, writes: list[Write]) -> None:
-        await asyncio.to_thread(self.disk.write, writes)
+        await asyncio.wrap_future(self.thread.submit(self.disk.write, writes))
         self.is_writing = False
         self.stored(writes)
         self.has_input.set()
@@ -417,10 +447,15 @@ class Replica:
     async def serve(self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         with closing(writer), suppress(OSError, EOFError):
             detect_dead_peer(writer)
+            self.connections.add(writer)
             try:
-                while True:
+                while not self.has_stopped:
+                    self.clients[writer] = self.clients.pop(writer, None)
+                    if len(self.clients) > MAX_CONNECTIONS:
+                        self.clients.popitem(last=False)[0].transport.abort()
                     match request := json.loads(await reader.readuntil()):
                         case {"raft": [self.node.id, int(sender), str(address)]}:
+                            self.clients.pop(writer, None)
                             await self.receive(reader, sender, address)
                     writer.write(to_line(await self.answer(request)))
                     await writer.drain()
@@ -428,6 +463,9 @@ class Replica:
                 log.error("refused a member's message: %s", error)
             except (ValueError, RecursionError, asyncio.LimitOverrunError):
                 writer.write(to_line({"refused": f"expected a line of JSON, of at most {MAX_LINE} bytes"}))
+            finally:
+                self.connections.remove(writer)
+                self.clients.pop(writer, None)
 
     async def answer(self, request: Any) -> dict[str, Any]:
         try:
@@ -438,15 +476,15 @@ class Replica:
                     return {"result": await self.write(command)}
                 case {"read": query, **rest} if not rest:
                     return {"result": await self.read(query)}
-                case {"status": _}:
+                case {"status": _, **rest} if not rest:
                     return {"result": self.status()}
-                case {"add": str(), "id": int()} | {"remove": str()}:
+                case {"add": str(), "id": int()} | {"remove": str()} if len(request.keys() - {"id"}) == 1:
                     async with asyncio.timeout(TIMEOUT_TICKS * TICK):
                         return await self.change_members(request)
             raise RefusedError('expected "write", alone or with "client" and "sequence"; or "read", "status" or "remove"')
         except (RefusedError, raft.MembershipError) as error:
             return {"refused": str(error)}
-        except TimeoutError as error:
+        except (UnknownError, TimeoutError) as error:
             return {"unknown": str(error) or "no majority answered in time"}
 
     # Membership
@@ -463,20 +501,29 @@ class Replica:
 
     async def change_members(self, request: dict[str, Any]) -> dict[str, Any]:
         """Makes a change on the leader, which alone knows who is up."""
+        if "remove" in request:
+            await asyncio.sleep((SILENT_TICKS + 1) * TICK)  # A voter may have died just now.
         while True:
             if self.node.lead == self.node.id:
-                with suppress(RefusedError):
-                    await self.read(None)  # The members are up to date after it.
+                await self.commit_barrier()
                 with suppress(raft.ProposalDropped):
                     if self.node.lead == self.node.id and (
                         self.add(request["add"], request["id"]) if "add" in request else self.remove(request)
                     ):
+                        await self.commit_barrier()
                         return {"result": {"group": self.group}}
                 self.has_input.set()
             elif leader := self.address_of(self.node.lead):
                 with suppress(OSError, EOFError):
                     return await ask(leader, request)
             await asyncio.sleep(TICK)
+
+    async def commit_barrier(self) -> None:
+        """Commits an empty batch. This member is then up to date, and a majority has stored the earlier commit index."""
+        self.start_writes(batch := Batch())
+        self.has_input.set()
+        while batch in self.pending.values():
+            await asyncio.sleep(TICK / 10)
 
     def add(self, address: str, id: int) -> bool:
         """Proposes a learner. Returns whether it is a member already."""
@@ -512,11 +559,11 @@ class Replica:
                     self.node.propose_conf_change(raft.ConfChange().add_node(id))
 
     def is_running(self, id: int) -> bool:
-        return id == self.node.id or (id in self.heard and self.ticks - self.heard[id][1] < 5)
+        return id == self.node.id or (id in self.heard and self.ticks - self.heard[id][1] < SILENT_TICKS)
 
 
-def to_entry(writes: object) -> str:
-    text = to_json(writes)
+def to_safe_json(value: object) -> str:
+    text = to_json(value)
     if text.count("[") + text.count("{") > 250:
         json.loads("[" * 250 + text + "]" * 250)  # Raises `RecursionError` here, and not later on all members.
     return text
@@ -559,9 +606,20 @@ async def ask(address: str, request: object) -> dict[str, Any]:
 # The commands. Only these make a member's id, and they store it with its log, so the id cannot outlive the log.
 
 
+def ask_patiently(address: str, request: object) -> dict[str, Any]:
+    """Waits for a member that is only just starting."""
+    for _ in range(TIMEOUT_TICKS):
+        with suppress(ConnectionRefusedError):
+            return asyncio.run(ask(address, request))
+        time.sleep(TICK)
+    raise RefusedError(f"no member listens on {address}")
+
+
 def open_member(path: Path) -> Disk:
     if not path.exists() or (disk := Disk(path)).get("group") is None:
-        raise RefusedError(f"{path} holds no member. If it is lost, remove that member from the group, and join again")
+        raise RefusedError(
+            f"{path} holds no member: run `create` or `join`. If a member's file is lost, remove that member first"
+        )
     return disk
 
 
@@ -595,7 +653,7 @@ def start_group(disk: Disk, state: State) -> None:
 
 
 def join(disk: Disk, member: str) -> None:
-    reply = asyncio.run(ask(member, {"add": disk.get("address"), "id": disk.get("id")}))
+    reply = ask_patiently(member, {"add": disk.get("address"), "id": disk.get("id")})
     if "result" not in reply:
         raise RefusedError(*reply.values())
     with disk.db:
@@ -647,7 +705,7 @@ def run_command(machine: type[Machine], options: argparse.Namespace) -> None:
         case "serve":
             asyncio.run(Replica(machine, options.file).run())
         case "ask":
-            reply = asyncio.run(ask(options.member, json.loads(options.request)))
+            reply = ask_patiently(options.member, json.loads(options.request))
             print(json.dumps(reply))
             sys.exit("result" not in reply)
         case "recover":

@@ -1,6 +1,6 @@
 //! Situations in which a group could stop or waste traffic. `tests/raft-progress` searches for more.
 
-use quorate::raft::{ConfChangeTransition, ConfChangeV2, Config, Message, MessageKind, Node, Role, Stored};
+use quorate::raft::{ConfChangeTransition, ConfChangeV2, Config, Message, MessageKind, Node, Output, Role, Stored};
 
 use crate::group::*;
 
@@ -217,4 +217,21 @@ fn commit_groups_survive_a_snapshot() {
     );
     lead(&mut node);
     assert_eq!(progress(&node, 2).commit_group, 7);
+}
+
+#[test]
+fn rule_23_the_commit_of_a_membership_change_must_be_synced() {
+    let mut node = leader_of(2, 1);
+    node.propose([1]).unwrap();
+    node.propose_conf_change(&change(&[(REMOVE, 2)])).unwrap();
+    work(&mut node);
+    for (index, expected) in [(2, false), (3, true)] {
+        node.step(ack(2, 1, index)).unwrap();
+        let outputs = Vec::from_iter(std::iter::from_fn(|| node.poll()));
+        assert!(
+            outputs
+                .iter()
+                .any(|output| matches!(output, Output::Persist { must_sync, .. } if *must_sync == expected))
+        );
+    }
 }

@@ -22,7 +22,11 @@ pub(crate) fn find(trace: &Trace, finding: &Finding, commit: Option<Commit>, bre
         let breach = breaches
             .iter()
             .find(|breach| accepts(breach.kind) && can_lead_to(breach.kind, finding.kind))?;
-        Some((breach.kind, breach.events.clone()))
+        let nearest = breaches
+            .iter()
+            .filter(|other| other.kind == breach.kind)
+            .max_by_key(|other| nearness(other, finding))?;
+        Some((nearest.kind, nearest.events.clone()))
     };
     let suspects = match (finding.kind, commit) {
         (ViolationKind::TwoLeaders, _) => [of_two_leaders(trace, finding), of_too_few_votes(trace, finding), None],
@@ -42,6 +46,16 @@ pub(crate) fn find(trace: &Trace, finding: &Finding, commit: Option<Commit>, bre
         .or_else(|| suspects.into_iter().flatten().next())
 }
 
+/// Ranks a breach: it is part of the violation, or in its term, or else the latest before it.
+fn nearness(breach: &Breach, finding: &Finding) -> (bool, bool, Option<usize>) {
+    let event = breach.events.last().copied();
+    (
+        event.is_some_and(|event| finding.events.contains(&event)),
+        Some(breach.term) == finding.term,
+        event.filter(|event| *event <= finding.at()),
+    )
+}
+
 fn can_lead_to(cause: CauseKind, violation: ViolationKind) -> bool {
     use CauseKind as Kind;
 
@@ -54,7 +68,11 @@ fn can_lead_to(cause: CauseKind, violation: ViolationKind) -> bool {
             elects_twice
                 || matches!(
                     cause,
-                    Kind::UnmatchedAppend | Kind::OutdatedVote | Kind::MinorityCommit | Kind::UncommittedApply
+                    Kind::UnmatchedAppend
+                        | Kind::StaleAppend
+                        | Kind::OutdatedVote
+                        | Kind::MinorityCommit
+                        | Kind::UncommittedApply
                 )
         }
         _ => false,

@@ -16,7 +16,7 @@ pub enum Error {
     },
     /// No line is an event.
     #[error(
-        "the trace has no events: no line is a JSON object with the key \"raft\", in lower case and not inside a JSON string"
+        "the trace has no events: no line of UTF-8 or UTF-16 is a JSON object with the key \"raft\", in lower case and not inside a JSON string"
     )]
     Empty,
     /// The trace exceeds a limit.

@@ -70,6 +70,10 @@ pub(crate) fn cause(kind: CauseKind, events: &[Event]) -> String {
             "appended an entry after one that is not its leader's. A follower must refuse an AppendEntries unless it \
              has prevLogTerm at prevLogIndex, and must replace entries that conflict (§5.3)."
         }
+        CauseKind::StaleAppend => {
+            "replaced an entry of its current term by an older one. A follower must refuse an AppendEntries whose \
+             term is below its own (§5.1)."
+        }
         CauseKind::Truncation => {
             "removed entries, although no new entry conflicted with its log. A delayed AppendEntries must not \
              shorten a log that it matches (§5.3)."
@@ -86,15 +90,17 @@ pub(crate) fn cause(kind: CauseKind, events: &[Event]) -> String {
              for entries of its current term (§5.4.2)."
         }
         CauseKind::MinorityCommit => {
-            "committed an entry that no majority of the trace's nodes had stored. A leader needs more than half, and \
-             must set matchIndex only from what a reply of its current term confirms (Figure 2)."
+            "committed an entry that no majority of the trace's nodes had stored. A leader needs more than half, \
+             from replies of its current term, and a follower must confirm only entries that it has stored (Figure \
+             2)."
         }
         CauseKind::StaleCommit => {
             "committed an entry that is not its leader's. A follower may commit only as far as an AppendEntries has \
              shown its log to match, so even a heartbeat needs the check of prevLogTerm (Figure 2)."
         }
         CauseKind::CommitWentBack => {
-            "lowered its commitIndex. It must only increase, even after a delayed AppendEntries (Figure 2)."
+            "lowered its commitIndex. It must only increase, even if min(leaderCommit, index of last new entry) is \
+             lower (Figure 2)."
         }
         CauseKind::CommitBeyondLog => {
             "advanced commitIndex beyond its log. A follower may commit only up to the last new entry of an \

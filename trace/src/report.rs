@@ -150,6 +150,8 @@ pub enum CauseKind {
     NoStepDown,
     /// A follower appended an entry, although the one before it is not the leader's.
     UnmatchedAppend,
+    /// A follower replaced an entry of its current term by one of an earlier term.
+    StaleAppend,
     /// A leader committed an entry that at least half of the nodes had not stored.
     MinorityCommit,
     /// A node's commit index fell.
@@ -206,13 +208,16 @@ impl Trace {
             violations.push(self.violation(property, &finding, suspect));
         }
         violations.sort_by_key(|violation| violation.at);
+        let mut warnings: Vec<Cause> = Vec::new();
+        for breach in breaches {
+            if warnings.iter().all(|warning| warning.kind != breach.kind) {
+                warnings.push(self.cause((breach.kind, breach.events)));
+            }
+        }
         Report {
             ok: violations.is_empty(),
             violations,
-            warnings: breaches
-                .into_iter()
-                .map(|breach| self.cause((breach.kind, breach.events)))
-                .collect(),
+            warnings,
             gaps,
             properties,
             events: self.records.len(),

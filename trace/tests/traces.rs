@@ -579,6 +579,13 @@ fn a_broken_rule_is_a_warning_that_cites_its_line() {
         ),
         (NoStepDown, "3 candidate 2 3", "1 leader 2 null", "1 append 1 2 a"),
         (UnmatchedAppend, second_term, "2 append 2 2 d", "2 commit 1"),
+        (StaleAppend, "2 follower 2; 2 append 1 2 b", "2 append 1 1 a", "2 crash"),
+        (
+            StaleAppend,
+            "2 follower 2; 2 append 1 2 b",
+            "2 truncate 1",
+            "2 append 1 1 a",
+        ),
         (StaleCommit, second_term, "2 commit 1", "2 crash"),
         (Truncation, "2 append 1 1 a", "2 truncate 1", "2 crash"),
         (
@@ -628,7 +635,7 @@ fn legal_steps_that_resemble_mistakes_are_no_warnings() {
         // The voters' lines may go on after the trace.
         "3 candidate 2 3; 3 leader 2 3; 3 append 1 2 a; 3 commit 1",
         // Node 4 is missing, and may have voted.
-        "3 candidate 2 3; 3 send 4 RequestVote; 3 leader 2 3; 1 follower 3; 2 follower 3",
+        "3 candidate 2 3; 3 send 1 RV; 3 send 4 RV; 3 leader 2 3; 1 follower 3; 2 follower 3",
         "2 append 1 1 a; 2 follower 2; 2 truncate 1",
         "2 follower 1; 2 append 1 1 a",
         "3 votes 1 0; 3 votes 1 1",
@@ -708,4 +715,11 @@ fn an_incomplete_trace_says_what_it_lacks() {
         );
     }
     assert_eq!(files(&[&whole, "3 follower 1"]).check().gaps, [Gap::SplitNode]);
+}
+
+#[test]
+fn a_cause_cites_the_breach_that_did_the_harm() {
+    let harmless = "1 leader 2 1; 1 append 1 2 a; 2 candidate 3 2; 1 votes 3 2; 2 leader 3 2";
+    let events = format!("{ELECTED}; {harmless}; 3 leader 4 3; 2 leader 4 2; 2 append 1 4 b");
+    assert_eq!(cause(&events), Some((CauseKind::NoStepDown, vec![11, 13])));
 }

@@ -1029,7 +1029,8 @@ typedef struct quorate_raft_persist {
      */
     struct quorate_raft_entries entries;
     /**
-     * Whether the write must be synced to disk. False if only the commit index changed, which is safe to lose.
+     * Whether the write must be synced to disk. False if only the commit index changed, and it covers no new
+     * membership change.
      */
     bool must_sync;
 } quorate_raft_persist;

@@ -58,7 +58,7 @@ export interface Violation {
 export interface Cause {
   /** The kind of mistake. */
   readonly kind: "double_vote" | "old_term_commit" | "truncation" | "snapshot_truncation" | "lost_in_restart" | "term_went_back" | "too_few_votes" | "stale_commit"
-    | "forgotten_vote" | "outdated_vote" | "no_step_down" | "unmatched_append" | "minority_commit" | "commit_went_back" | "commit_beyond_log" | "uncommitted_apply";
+    | "forgotten_vote" | "outdated_vote" | "no_step_down" | "unmatched_append" | "stale_append" | "minority_commit" | "commit_went_back" | "commit_beyond_log" | "uncommitted_apply";
   /** The events that show it, all of the same node. */
   readonly events: readonly [Event, ...Event[]];
   /** The mistake and the rule against it, in English. */

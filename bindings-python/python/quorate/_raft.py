@@ -571,7 +571,9 @@ class Persist:  # {@core raft::Output::Persist}
     entries: Sequence[Entry]  # {@core}
     """The entries to write, with consecutive indexes."""
     must_sync: bool  # {@core}
-    """Whether the write must be synced to disk. False if only the commit index changed, which is safe to lose."""
+    """Whether the write must be synced to disk. False if only the commit index changed, and it covers no new
+    membership change.
+    """
 
 
 @dataclass(frozen=True, slots=True)

@@ -48,7 +48,8 @@ pub enum Output {
         snapshot: Option<Snapshot>,
         /// The entries to write, with consecutive indexes.
         entries: Vec<Entry>,
-        /// Whether the write must be synced to disk. False if only the commit index changed, which is safe to lose.
+        /// Whether the write must be synced to disk. False if only the commit index changed, and it covers no new
+        /// membership change.
         must_sync: bool,
     },
     /// Committed entries to apply to the state machine; then call [`Node::applied`]. Before that call, pass each
@@ -331,6 +332,10 @@ impl Node {
     /// Emits the write of all that has changed since the hard state `stored`.
     fn emit_write(&mut self, stored: HardState) {
         let mut write = self.raft.next_write(stored);
+        // Rule 23: a restart that forgot this commit would need the votes of members that have since been stopped.
+        let Raft { log, rules, .. } = &self.raft;
+        write.must_sync =
+            write.must_sync || (!rules.is_legacy && log.conf_changes(stored.commit, log.committed).next().is_some());
         if self.next_ticket == 1
             && let Some(earlier) =
                 take(&mut self.first_write).prepare(&mut write, &self.raft.log, stored, self.raft.hard_state())

@@ -44,7 +44,6 @@ class Group:
             self.processes[id] = subprocess.Popen([*PROGRAM, "serve", self.folder / f"{id}.db"], cwd=EXAMPLE)
 
     def join(self, id, through):
-        self.until({"read": ""}, through)
         assert self.run("join", id, self.addresses[id], self.addresses[through]) == ""
         self.start(id)
         self.until({"status": None}, id, is_done=lambda reply: self.addresses[id] in reply["result"]["voters"])
@@ -110,13 +109,12 @@ def test_a_wiped_member_returns_only_as_a_new_one_and_the_leader_can_leave(group
     group.until_ok("incr")
     assert "locked" in group.run("serve", 3)
     group.kill(3)
+    assert "voters are running" in group.until({"remove": group.addresses[2]}, 2)["refused"]
     assert "holds a member already" in group.run("create", 3, group.addresses[3])
     group.wipe(3)
     assert "holds no member" in group.run("serve", 3)
     assert "remove it first" in group.run("join", 3, group.addresses[3], group.addresses[1])
     assert "holds no member" in group.run("serve", 3)
-    time.sleep(1)
-    assert "voters are running" in group.until({"remove": group.addresses[2]}, 2)["refused"]
     group.until({"remove": group.addresses[3]}, 2, is_done=lambda reply: "result" in reply)
     group.join(3, through=2)
 
@@ -167,6 +165,51 @@ def test_writes_that_arrive_together_share_one_transaction(tmp_path, monkeypatch
         await asyncio.wait([running], timeout=0.3)
         return lengths
 
-    with contextlib.closing(member.disk.db):
-        assert asyncio.run(write()) == list(range(1, 31))
+    assert asyncio.run(write()) == list(range(1, 31))
     assert statements.count("COMMIT") == 1
+
+
+def test_a_removal_survives_a_restart_without_the_removed_members(group):
+    for id in (3, 2):
+        group.until({"remove": group.addresses[id]}, 1, is_done=lambda reply: "result" in reply)
+        group.kill(id)
+    group.kill(1)
+    group.start(1)
+    assert group.until_ok("incr") == 1
+
+
+def test_an_embedded_member_survives_its_machines_mistakes_and_stops_cleanly(tmp_path, monkeypatch):
+    monkeypatch.syspath_prepend(EXAMPLE)
+    kv = importlib.import_module("kv")
+    replica, group = kv.replica, Group(tmp_path)
+    monkeypatch.setattr(replica, "MAX_CONNECTIONS", 2)
+    assert group.run("create", 1, group.addresses[1]) == ""
+
+    class Faulty(kv.Store):
+        def apply(self, command):
+            if command == "refuse":
+                raise PermissionError
+            return {"huge": 10**5000, "set": set()}[command]
+
+    async def use():
+        member = replica.Replica(Faulty, str(tmp_path / "1.db"))
+        running = asyncio.create_task(member.run())
+        for command, error in [("refuse", replica.RefusedError), ("huge", replica.UnknownError), ("set", replica.UnknownError)]:
+            with pytest.raises(error):
+                await member.write(command)
+        with pytest.raises(TypeError):
+            await member.write("refuse", client="a")
+        member.take_snapshot()
+        connections = [await replica.connect(group.addresses[1]) for _ in range(3)]
+        assert await connections[0][0].read() == b""
+        running.cancel()
+        for error in (replica.UnknownError, replica.RefusedError):
+            with pytest.raises(error):
+                await member.read("k")
+        for reader, writer in connections:
+            assert await reader.read() == b""
+            writer.close()
+        return member
+
+    assert asyncio.run(asyncio.wait_for(use(), 60))
+    replica.Replica(Faulty, tmp_path / "1.db").disk.db.close()

@@ -31,8 +31,8 @@ const ACTIONS: &[Action] = &[
     campaign,
     |group, id, _| either!(&mut group.member(id).machine, |node| node.forget_leader()).unwrap(),
     |group, id, ticks| {
-        either!(&mut group.member(id).machine, |node| node
-            .set_election_timeout(10 + ticks))
+        let machine = &mut group.member(id).machine;
+        either!(machine, |node| node.set_election_timeout(10 + ticks));
     },
     |group, id, other| either!(&mut group.member(id).machine, |node| node.transfer_leader(other)).unwrap(),
     |group, id, other| either!(&mut group.member(id).machine, |node| node.report_unreachable(other)).unwrap(),

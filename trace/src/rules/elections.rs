@@ -39,7 +39,7 @@ impl Checker {
                     .or_else(|| (role == Role::Leader).then(|| self.check_leader(step, term))?);
             }
             Change::Send(message) if self.current.vote.is_some_and(|(vote, _)| vote == message.to) => {
-                self.saved = self.current
+                self.saved = self.current;
             }
             Change::Apply { index, .. } => {
                 // Writes are in order, and an entry is written before it is applied.

@@ -35,9 +35,13 @@ impl Checker {
             .log
             .get(index)
             .filter(|_| before.elected.is_none() && before.log.reaches(index))?;
-        let comes_back = matches!(following(&step.trace.records, event).next(),
-            Some(Change::Append { index: next, term, .. }) if (next, term) == (index, removed.term));
+        let new_term = match following(&step.trace.records, event).next() {
+            Some(Change::Append { index: next, term, .. }) if next == index => Some(term),
+            _ => None,
+        };
+        let comes_back = new_term == Some(removed.term);
         let kind = match self.previous {
+            _ if new_term.is_some_and(|term| term < removed.term) => CauseKind::StaleAppend,
             Some(Change::Snapshot { .. }) => CauseKind::SnapshotTruncation,
             _ => CauseKind::Truncation,
         };
@@ -103,6 +107,12 @@ fn check_append(step: &Step<'_>, index: i64, term: i64) -> Option<Suspect> {
     let log = Some(&step.before.log).filter(|_| step.before.elected.is_none())?;
     if log.contains(index, term) == Some(true) && log.reaches(index + 1) {
         return Some((CauseKind::Truncation, vec![log.get(index + 1)?.event, step.event]));
+    }
+    if let Some(old) = log
+        .get(index)
+        .filter(|old| Some(old.term) == step.before.term && term < old.term && log.reaches(index))
+    {
+        return Some((CauseKind::StaleAppend, vec![old.event, step.event]));
     }
     let (ours, leaders) = (log.get(index - 1)?, *step.survey.previous_terms.get(&(index, term))?);
     (ours.term != leaders && ours.term > 0).then(|| (CauseKind::UnmatchedAppend, vec![ours.event, step.event]))

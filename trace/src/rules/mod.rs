@@ -12,7 +12,7 @@ use crate::report::{CauseKind, Gap};
 use crate::trace::Trace;
 use survey::Survey;
 
-/// The first place at which a rule is broken.
+/// A place at which a rule is broken.
 pub(crate) struct Breach {
     pub(crate) kind: CauseKind,
     pub(crate) events: Vec<usize>,
@@ -20,7 +20,7 @@ pub(crate) struct Breach {
     pub(crate) term: i64,
 }
 
-/// Returns the broken rules, earliest first, and what the trace lacks for a complete check.
+/// Returns all breaches, earliest first, and what the trace lacks for a complete check.
 pub(crate) fn check(trace: &Trace) -> (Vec<Breach>, Vec<Gap>) {
     let survey = Survey::new(trace);
     let mut checkers = vec![(elections::Checker::default(), logs::Checker::default()); trace.streams];
@@ -36,12 +36,12 @@ pub(crate) fn check(trace: &Trace) -> (Vec<Breach>, Vec<Gap>) {
         let (elections, logs) = &mut checkers[record.stream];
         let found = [elections.check(&step), logs.check(&step)];
         let term = step.before.term.max(replay.step(record, event).term).unwrap_or(0);
-        for (kind, events) in found.into_iter().flatten() {
-            if !breaches.iter().any(|known| known.kind == kind && known.term <= term) {
-                breaches.retain(|known| known.kind != kind);
-                breaches.push(Breach { kind, events, term });
-            }
-        }
+        breaches.extend(
+            found
+                .into_iter()
+                .flatten()
+                .map(|(kind, events)| Breach { kind, events, term }),
+        );
     }
     breaches.sort_by_key(|breach| breach.term);
     drop_consequences(&mut breaches, &survey);
@@ -66,14 +66,18 @@ fn drop_consequences(breaches: &mut Vec<Breach>, survey: &Survey) {
     if has(breaches, TermWentBack) {
         breaches.retain(|breach| matches!(breach.kind, TermWentBack | LostInRestart));
     }
+    let unelected = breaches
+        .iter()
+        .find(|breach| breach.kind == NoStepDown)
+        .map(|breach| breach.term);
+    let first_doubtful_term = survey.first_shared_term.into_iter().chain(unelected).min();
     let is_independent = |kind| {
         matches!(
             kind,
             DoubleVote | ForgottenVote | NoStepDown | TermWentBack | TooFewVotes
         )
     };
-    breaches
-        .retain(|breach| is_independent(breach.kind) || survey.first_shared_term.is_none_or(|term| breach.term < term));
+    breaches.retain(|breach| is_independent(breach.kind) || first_doubtful_term.is_none_or(|term| breach.term < term));
     if has(breaches, UnmatchedAppend) {
         breaches.retain(|breach| !matches!(breach.kind, CauseKind::StaleCommit | CauseKind::Truncation));
     }

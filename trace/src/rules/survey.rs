@@ -102,14 +102,21 @@ impl Survey {
             Change::State { voted_for, .. } => self.vote(voted_for).filter(|vote| *vote != record.node),
             _ => None,
         };
+        // The types of message that go to nodes. Others may go to clients.
+        let peer_messages: HashSet<Symbol> = trace
+            .records
+            .iter()
+            .filter_map(|record| match record.change {
+                Change::Send(message) if nodes.contains(&message.to) => Some(message.name),
+                _ => None,
+            })
+            .collect();
         let first_leader = self.leaders.keys().min();
         let shows_absent_node = |record: &Record| match record.change {
             Change::Append { term, .. } => {
                 first_leader.is_some_and(|first| term > *first) && !self.leaders.contains_key(&term)
             }
-            Change::Send(message) => {
-                !nodes.contains(&message.to) && trace.strings[message.name].to_lowercase().contains("vote")
-            }
+            Change::Send(message) => !nodes.contains(&message.to) && peer_messages.contains(&message.name),
             _ => vote(record).is_some_and(|vote| !nodes.contains(&vote)),
         };
         let is_stored_by_follower = |record: &Record| matches!(record.change, Change::Append { term, .. } if self.leaders.get(&term) != Some(&record.node));

@@ -62,6 +62,7 @@ class Cause:
         "outdated_vote",
         "no_step_down",
         "unmatched_append",
+        "stale_append",
         "minority_commit",
         "commit_went_back",
         "commit_beyond_log",
