@@ -199,7 +199,7 @@ impl Log {
 
     /// Returns whether any entry from `after + 1` to `to` is a membership change.
     pub(super) fn has_conf_change(&self, after: u64, to: u64) -> bool {
-        (after + 1..=to).any(|index| self.entry(index).is_some_and(Entry::is_conf_change))
+        (after.max(self.start.index)..to).any(|before| self.entry(before + 1).is_some_and(Entry::is_conf_change))
     }
 
     /// Returns the membership changes from `after + 1` to `to` that are in the window, with their indexes.
