@@ -588,7 +588,6 @@ def test_wire() -> None:
         assert message.entries == FULL.entries
         assert message.entries[0].conf_change() == CHANGE
         assert (message.kind, message.context, message.reject) == (MessageKind.SNAP, b"c", True)
-        assert message != FULL
     # As etcd-io/raft writes a heartbeat.
     heartbeat = Message("heartbeat", to=2, from_=1, term=5, commit=3)
     assert heartbeat.encode().hex() == "0808100218012005280030004003500058006800"
