@@ -61,7 +61,6 @@ pub(crate) fn run(arguments: &Run) -> Result<Exit, Error> {
     Ok(if report.is_ok() { Exit::Success } else { Exit::Failure })
 }
 
-/// Reads one byte more than the limit, so that the simulator refuses a longer script.
 /// Reads a file, or stdin for `-`, and stops one byte after `limit`.
 pub(crate) fn read(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     let source: Box<dyn Read> = match path.to_str() {
