@@ -679,3 +679,19 @@ fn a_timeout_names_the_provider_that_it_waited_for() {
         );
     }
 }
+
+#[test]
+fn the_end_of_a_maintenance_restores_socket_timeout() {
+    for scheme in ["redis", "redis-cluster"] {
+        let mut net = connected(&format!("{scheme}://a:1?maintenance_notices=1&socket_timeout=1"));
+        net.submit("GET bar");
+        for (notice, wait) in [
+            (">3\r\n+MIGRATING\r\n:1\r\n:2\r\n", 3_000),
+            (">2\r\n+MIGRATED\r\n:2\r\n", 999),
+        ] {
+            net.client.received(1, notice.as_bytes(), net.now).unwrap();
+            assert_eq!(net.wait(wait, &mut |_, _| None), [], "{scheme}");
+        }
+        assert_eq!(results(net.wait(1, &mut |_, _| None)), ["timed_out"], "{scheme}");
+    }
+}

@@ -9,6 +9,7 @@
 use super::connection::{Connection, Purpose};
 use super::context::Context;
 use super::events::{Event, EventKind, Level};
+use super::queue::PendingRequest;
 use crate::cluster::Address;
 use crate::resp::View;
 
@@ -146,11 +147,24 @@ impl Maintenance {
                 let until = due_at.saturating_add(TOLERATED_SILENCE_MS);
                 connection.socket.may_be_silent_until = until;
                 if cx.config.relaxes_timeout {
-                    self.extend_deadlines(cx, until);
+                    self.min_deadline = self.min_deadline.max(until);
+                    change_deadlines(cx, &|it| it.deadline.max(self.min_deadline));
                 }
             }
             _ => {
-                (connection.socket.may_be_silent_until, self.min_deadline) = (0, 0);
+                connection.socket.may_be_silent_until = 0;
+                let extended = core::mem::take(&mut self.min_deadline);
+                let usual = cx.now.saturating_add(cx.config.timeout_ms);
+                if usual < extended {
+                    // A blocking command may still be within its own timeout.
+                    change_deadlines(cx, &|it| {
+                        if it.deadline == extended && !it.may_block {
+                            usual
+                        } else {
+                            it.deadline
+                        }
+                    });
+                }
                 cx.refresh_map();
             }
         }
@@ -159,16 +173,6 @@ impl Maintenance {
             ..Event::new(EventKind::Maintenance, Level::Info, Some(&address), Some(notice.name))
         });
         self.tick(cx);
-    }
-
-    fn extend_deadlines(&mut self, cx: &mut Context<'_>, until: u64) {
-        self.min_deadline = self.min_deadline.max(until);
-        for connection in cx.connections.iter_mut() {
-            connection.queue.extend_deadlines(self.min_deadline);
-        }
-        if let Some(cluster) = &mut cx.cluster {
-            cluster.routed.extend_deadlines(self.min_deadline);
-        }
     }
 
     /// Replaces the connections to an endpoint that is moving, when that is due. Sessions keep theirs until they end.
@@ -195,11 +199,19 @@ impl Maintenance {
     }
 }
 
+fn change_deadlines(cx: &mut Context<'_>, deadline: &dyn Fn(&PendingRequest) -> u64) {
+    for connection in cx.connections.iter_mut() {
+        connection.queue.change_deadlines(deadline);
+    }
+    if let Some(cluster) = &mut cx.cluster {
+        cluster.routed.change_deadlines(deadline);
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::client::context::fixture::{Fixture, request};
-    use crate::client::queue::PendingRequest;
 
     #[test]
     fn a_notice_extends_deadlines_until_its_end_is_announced() {
@@ -225,7 +237,7 @@ mod tests {
             assert_eq!(maintenance.min_deadline(), deadline);
         }
         assert_eq!(
-            [21_999, 22_000].map(|now| fixture.connections[0].queue.expire(now).len()),
+            [999, 1_000].map(|now| fixture.connections[0].queue.expire(now).len()),
             [0, 1]
         );
     }

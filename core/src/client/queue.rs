@@ -302,10 +302,16 @@ impl RequestQueue {
         taken
     }
 
-    /// Moves the callers' deadlines that come before `until` to that time.
-    pub(super) fn extend_deadlines(&mut self, until: u64) {
+    /// Replaces the deadline of each caller's request.
+    pub(super) fn change_deadlines(&mut self, deadline: &dyn Fn(&PendingRequest) -> u64) {
         let requests = self.pending.iter_mut().filter(|pending| pending.request != INTERNAL);
-        requests.for_each(|pending| pending.deadline = pending.deadline.max(until));
+        requests.for_each(|pending| pending.deadline = deadline(pending));
+        self.find_next_deadline();
+    }
+
+    fn find_next_deadline(&mut self) {
+        let deadlines = self.pending.iter().map(|pending| pending.deadline);
+        self.next_deadline = deadlines.min().filter(|deadline| *deadline < u64::MAX);
     }
 
     /// Cancels a request. If it is still unsent, it never will be sent. Returns whether it was found.
@@ -445,8 +451,7 @@ impl RequestQueue {
         }
         let unsent = self.retain(sent, |pending| pending.deadline > now);
         expired.extend(unsent.into_iter().map(|pending| (pending, false)));
-        let deadlines = self.pending.iter().map(|pending| pending.deadline);
-        self.next_deadline = deadlines.min().filter(|deadline| *deadline < u64::MAX);
+        self.find_next_deadline();
         expired
     }
 

@@ -216,12 +216,12 @@ impl Routed {
             .chain(self.unregistered.iter().flatten().map(|command| &command.pending))
     }
 
-    /// Moves the deadlines that come before `until` to that time.
-    pub(super) fn extend_deadlines(&mut self, until: u64) {
+    /// Replaces each request's deadline.
+    pub(super) fn change_deadlines(&mut self, deadline: &dyn Fn(&PendingRequest) -> u64) {
         self.router_mut();
-        for (request, pending) in self.requests.iter_mut().filter(|(_, pending)| pending.deadline < until) {
-            pending.deadline = until;
-            _ = self.router.deadline(*request, until);
+        for (request, pending) in self.requests.iter_mut().filter(|(_, it)| it.deadline != deadline(it)) {
+            pending.deadline = deadline(pending);
+            _ = self.router.deadline(*request, pending.deadline);
         }
     }
 
