@@ -40,7 +40,7 @@ pub enum UrlError {
     #[error("a URL with several addresses must begin with redis-sentinel:// or redis-cluster://")]
     Several,
     /// The value of a numeric option is not a number.
-    #[error("the option {0} must be a number")]
+    #[error("the option {0} must be a number in decimal digits, and not negative")]
     Value(String),
     /// The URL is invalid in a part that may belong to a password.
     #[error(
@@ -59,7 +59,7 @@ pub enum UrlError {
         problem: &'static str,
     },
     /// An option was given twice, with different values.
-    #[error("the option {0} is given twice, with different values")]
+    #[error("the option {0} is given twice, with different values (possibly under another client's name for it)")]
     Repeated(String),
     /// The URL is longer than 64 KiB.
     #[error("the URL is longer than the limit of 64 KiB")]
