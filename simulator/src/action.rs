@@ -35,7 +35,7 @@ use crate::time::{Time, parse_time, print_time};
 /// | `guest 1 write PING%0d%0a` | an external program uses its connection: see [`GuestAction`](crate::GuestAction) |
 /// | `stop-clients` | stops the clients from starting new operations on their own |
 /// | `set loss 5%` | changes a setting of the network, the disks or the clients |
-/// | `disconnect`, `half-open`, `half-open 3` | ends all connections of external programs, with or without telling them; only those to one machine |
+/// | `disconnect`, `half-open` | ends all connections of external programs, with or without telling them |
 /// | `readdress 3` | gives the machine a new port for external programs |
 /// | `crash master`, `isolate 3`, `failover`, `incident split-brain` | a shorthand; the world records the actions that it stands for |
 ///
@@ -103,7 +103,7 @@ pub enum Action {
     Deed(Deed),
     Guest(u64, crate::GuestAction),
     Disconnect,
-    HalfOpen(Option<u64>),
+    HalfOpen,
     Readdress(u64),
     Shorthand(String),
 }
@@ -202,8 +202,7 @@ impl Action {
                     .collect::<Result<_, _>>()?,
             ),
             ("disconnect", []) if kind != Kind::Raft => Self::Disconnect,
-            ("half-open", []) if kind != Kind::Raft => Self::HalfOpen(None),
-            ("half-open", [n]) if kind != Kind::Raft => Self::HalfOpen(Some(node(n)?)),
+            ("half-open", []) if kind != Kind::Raft => Self::HalfOpen,
             ("readdress", [n]) if kind != Kind::Raft => Self::Readdress(node(n)?),
             ("heal", []) => Self::Heal,
             ("slow", [target, by]) => Self::Slow {
@@ -380,8 +379,7 @@ impl fmt::Display for Action {
                 )
             }
             Self::Disconnect => f.write_str("disconnect"),
-            Self::HalfOpen(None) => f.write_str("half-open"),
-            Self::HalfOpen(Some(node)) => write!(f, "half-open {node}"),
+            Self::HalfOpen => f.write_str("half-open"),
             Self::Readdress(node) => write!(f, "readdress {node}"),
             Self::Shorthand(text) => f.write_str(text),
             Self::Heal => f.write_str("heal"),

@@ -318,6 +318,25 @@ fn silence_does_not_end_a_write_before_its_deadline_nor_hold_up_others() {
 }
 
 #[test]
+fn one_half_open_connection_gets_the_idle_ones_checked() {
+    let range = |node| {
+        let (first, last) = (node * 2_048, node * 2_048 + 2_047);
+        format!("*4\r\n:{first}\r\n:{last}\r\n*2\r\n+n{node}\r\n:1\r\n*2\r\n+n{node}\r\n:2\r\n")
+    };
+    let map = format!("*8\r\n{}", String::from_iter((0..8).map(range)));
+    let mut nodes = |_: &str, command: &str| Some(if command == "CLUSTER SLOTS" { &map } else { OK }.into());
+    let write_everywhere = |net: &mut Net| (0..64).for_each(|key| _ = net.submit(&format!("SET k{key} 1")));
+    let mut net = net("redis-cluster://n0:1");
+    write_everywhere(&mut net);
+    net.settle(&mut nodes);
+    net.half_open.extend(net.links.keys());
+    net.submit("SET bar 1");
+    assert_eq!(results(net.wait(60_000, &mut nodes)), ["unknown_outcome"]);
+    write_everywhere(&mut net);
+    assert_eq!(results(net.wait(1_000, &mut nodes)), ["OK"; 64]);
+}
+
+#[test]
 fn a_cluster_that_is_down_is_waited_for_until_the_deadline() {
     let mut net = connected("redis-cluster://a:1?timeout_ms=300000");
     net.submit("SET b 1");

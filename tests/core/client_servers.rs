@@ -12,6 +12,8 @@ pub(crate) type Answer<'a> = &'a mut dyn FnMut(&str, &str) -> Option<String>;
 pub(crate) struct Net {
     pub(crate) client: Client,
     pub(crate) links: BTreeMap<u64, String>,
+    /// The links on which nothing arrives.
+    pub(crate) half_open: Vec<u64>,
     /// What each server was asked for, greetings aside.
     pub(crate) asked: Vec<String>,
     /// The keys that are said to have changed.
@@ -40,6 +42,7 @@ impl Net {
         Self {
             client: Client::new(Config::from_url(url).expect("a URL")),
             links: BTreeMap::new(),
+            half_open: Vec::new(),
             asked: Vec::new(),
             changed: Vec::new(),
             now: 0,
@@ -124,7 +127,7 @@ impl Net {
                     }
                 }
             }
-            if let Some((link, bytes)) = written {
+            if let Some((link, bytes)) = written.filter(|(link, _)| !self.half_open.contains(link)) {
                 self.serve(link, &bytes, answer);
             }
         }

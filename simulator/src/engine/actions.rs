@@ -150,7 +150,7 @@ impl Engine {
             Action::Guest(..) => {}
             // The world expands a shorthand, and only the guests notice the others.
             Action::Shorthand(_) | Action::Readdress(_) => {}
-            Action::Disconnect | Action::HalfOpen(_) => {
+            Action::Disconnect | Action::HalfOpen => {
                 #[cfg(feature = "all-kinds")]
                 self.guests
                     .end_all(action, &*self.scene, context!(self), &mut recorder.effects);
@@ -212,10 +212,9 @@ impl Engine {
             | Action::Rule {
                 rule: Rule::Delay(by), ..
             } if *by > MAX_DELAY => Err(Error::InvalidAction("a delay must be at most 1000000000s".into())),
-            Action::SlowDisk { node, .. }
-            | Action::Drift { node, .. }
-            | Action::Readdress(node)
-            | Action::HalfOpen(Some(node)) => host(*node).map(drop),
+            Action::SlowDisk { node, .. } | Action::Drift { node, .. } | Action::Readdress(node) => {
+                host(*node).map(drop)
+            }
             Action::Slow { address: target, .. } => address(target),
             Action::Cut { from, to } | Action::Mend { from, to } => address(from).and_then(|()| address(to)),
             Action::Partition(parts) => parts.iter().flatten().try_for_each(address),
@@ -242,9 +241,7 @@ impl Engine {
                 true => Ok(()),
                 false => Err(Error::UnknownSetting(name.clone())),
             },
-            Action::Heal | Action::StopClients | Action::Disconnect | Action::HalfOpen(_) | Action::Shorthand(_) => {
-                Ok(())
-            }
+            Action::Heal | Action::StopClients | Action::Disconnect | Action::HalfOpen | Action::Shorthand(_) => Ok(()),
             #[cfg(feature = "all-kinds")]
             Action::Guest(link, action) => self.guests.check(*link, action, &self.config),
             #[cfg(not(feature = "all-kinds"))]

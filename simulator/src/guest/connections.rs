@@ -288,11 +288,9 @@ impl Guests {
 
     /// Applies `disconnect` or `half-open`.
     pub(crate) fn end_all(&mut self, action: &Action, scene: &dyn Scene, context: Context<'_>, effects: &mut Effects) {
-        for (number, node) in Vec::from_iter(self.connections.iter().map(|(number, (node, _))| (*number, *node))) {
-            match *action {
-                Action::HalfOpen(Some(only)) if only != node => continue,
-                Action::HalfOpen(_) => _ = self.shared.sockets.half_open.insert(number),
-                _ => {}
+        for number in Vec::from_iter(self.connections.keys().copied()) {
+            if *action == Action::HalfOpen {
+                self.shared.sockets.half_open.insert(number);
             }
             self.with_connection(number, scene, context, effects, |_, guest| {
                 guest.close(false);

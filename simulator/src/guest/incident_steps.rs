@@ -32,7 +32,7 @@ const INCIDENTS: [Definition; 17] = [
         steps.restart(&steps.machines.clone(), 15 * SECOND);
     }),
     ("split-brain", REPLICATED, Steps::split_brain),
-    ("half-open", ALL, Steps::half_open),
+    ("half-open", ALL, |steps| steps.act("half-open".into())),
     ("new-address", &[Sentinel, Cluster, Etcd], Steps::new_address),
     ("slot-move", &[Cluster], Steps::slot_move),
     ("sentinel-dies", &[Sentinel], Steps::sentinel_dies),
@@ -232,14 +232,6 @@ impl Steps {
             Step::Wait(if self.system == Etcd { 8 * SECOND } else { SECOND }),
         ]);
         self.act("heal".into());
-    }
-
-    /// A cluster's client would otherwise wait out its timeout once for each shard, and seem to hang.
-    fn half_open(&mut self) {
-        self.act(match self.system {
-            Cluster => format!("half-open {}", self.victim),
-            _ => "half-open".into(),
-        });
     }
 
     fn new_address(&mut self) {

@@ -183,6 +183,10 @@ impl Client {
         };
         // A draining connection's server has already been replaced.
         if connection.state == State::Ready && connection.queue.iter().any(outlasts) {
+            // A network that has dropped one connection has often dropped all. Each would cost a write its deadline.
+            for other in self.connections.indexes(Connection::is_shared) {
+                self.ping(other);
+            }
             return self.retire(index);
         }
         self.connections[index].silence_timeouts += 1;
