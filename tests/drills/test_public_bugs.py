@@ -201,6 +201,12 @@ def command(program):
     file, *arguments = program.split()
     if file.endswith(".rs"):
         return [os.environ["QUORATE_DRILL_TOKIO"], *arguments]
+    if file.endswith(".c"):
+        prefix, built = Path(os.environ["QUORATE_C_PREFIX"]), CACHE / "-".join(program.split())
+        CACHE.mkdir(parents=True, exist_ok=True)
+        flags = [f"-I{prefix}/include", f"-L{prefix}/lib", f"-Wl,-rpath,{prefix}/lib", "-lquorate"]
+        subprocess.run([os.environ.get("CC", "cc"), HERE / "programs" / file, "-o", built, *flags], check=True)
+        return [built, *arguments]
     return [sys.executable if file.endswith(".py") else "node", str(HERE / "programs" / file), *arguments]
 
 
@@ -252,12 +258,16 @@ def test_bad_version_fails_an_incident_that_the_fixed_version_passes(pair):
     assert max(bad.seconds, fixed.seconds) <= TIME_LIMIT_S
 
 
-@pytest.mark.parametrize("kind", ["redis", "sentinel", "cluster", "managed", "etcd"])
-@pytest.mark.parametrize("extension", ["py", "mjs", "rs"])
-def test_own_client_passes_every_incident(extension, kind):
-    program = f"own_etcd.{extension}" if kind == "etcd" else f"own_redis.{extension} {kind}"
-    if extension == "rs":
-        program = f"own.rs {kind}"
+@pytest.mark.parametrize(
+    ("kind", "program"),
+    [
+        (kind, program.format(kind))
+        for kind in ["redis", "sentinel", "cluster", "managed"]
+        for program in ["own_redis.py {} blocking", "own_redis.py {} aio", "own_redis.mjs {}", "own_redis.c {}", "own.rs {}"]
+    ]
+    + [("etcd", program) for program in ["own_etcd.py", "own_etcd.mjs", "own.rs etcd"]],
+)
+def test_own_client_passes_every_incident(kind, program):
     # By default, a write waits 60 seconds for a silent server.
     result = drill(kind, program, {"QUORATE_DRILL_WORK_S": "30", "QUORATE_DRILL_RECOVERY_S": "60"})
     not_passed = result.incidents("failed", "inconclusive")

@@ -1,7 +1,7 @@
 //! `tests/clients` and `tests/drills`: other people's programs, unchanged, on the `quorate` command.
 //! They belong to `cargo xtask interop`.
 
-use super::packages::{Purpose, absolute, npm_tools};
+use super::packages::{C_LIBRARY, Purpose, absolute, npm_tools};
 use super::test::{ETCD_3_5, NODE_PACKAGE, PYTHON_WHEEL, pytest};
 use crate::cmd::cmd;
 use crate::env::Tool;
@@ -38,12 +38,16 @@ pub(crate) fn steps() -> Vec<Step> {
             .live()
             .run(pytest("tests/clients/test_bounded_memory.py")),
         step("drills")
-            .after(&[NODE_PACKAGE, "rust live tests"])
+            .after(&[NODE_PACKAGE, C_LIBRARY, "rust live tests"])
             .needs(&[Tool::Node])
-            .run(pytest("tests/drills -n 3 -rP").env(
-                "QUORATE_DRILL_TOKIO",
-                absolute(&format!("{}/drill-tokio", Purpose::Trial.built())),
-            )),
+            .run(
+                pytest("tests/drills -n 3 -rP")
+                    .env("QUORATE_C_PREFIX", absolute(&Purpose::Trial.c_prefix()))
+                    .env(
+                        "QUORATE_DRILL_TOKIO",
+                        absolute(&format!("{}/drill-tokio", Purpose::Trial.built())),
+                    ),
+            ),
         step("kubernetes")
             .after(&["kube-apiserver"])
             .run(pytest("tests/clients/test_kubernetes.py").env("QUORATE_KUBE_APISERVER", server)),
