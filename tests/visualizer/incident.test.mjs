@@ -197,6 +197,8 @@ test("labels, the headers of tail, and process ids tell servers apart", async ()
   assert.match(await report(page, { log: `==> /var/log/east.log <==\n${down(1, 0)}==> /var/log/west.log <==\n${down(1, 1)}` }), /logs of east, west\./);
   assert.match(await report(page, { log: down(7, 0) + down(8, 1) + down(7, 2) }), /logs of log \(1\), log \(2\)\./);
   assert.match(await report(page, { log: down(7, 0) + down(8, 1) }), /logs of log \(1\), log \(2\)\./);
+  assert.match(await report(page, { log: down(7, 0) + down(8, 1) }), /may be one server that restarted/);
+  assert.doesNotMatch(await report(page, { log: down(7, 0) + down(8, 1) + down(7, 2) }), /may be one server/);
   const restart = redis("X", [[1, "Redis version=7.0.15, bits=64, commit=00000000, modified=0, pid=8, just started"]]).replace("1:", "8:");
   assert.match(await report(page, { log: down(7, 0) + restart + down(8, 2) }), /logs of log\./);
 });

@@ -241,6 +241,15 @@ test("Next has the focus, and reload and Back keep the lesson, the step and the 
   }
 });
 
+test("a reload keeps an experiment in the workbench", async () => {
+  const page = await browser.open({ still: true });
+  await inLab(page, (lab) => lab.act("crash 2"));
+  await page.waitForURL(/#run=/, { timeout: 10_000 });
+  await page.reload();
+  await page.waitForFunction(() => document.querySelector("quorum-lab").run);
+  assert.equal(await inLab(page, (lab) => lab.run.ask("up 2")), "no");
+});
+
 test("as many machines may fail as the headline says, and no more", async () => {
   const page = await browser.open({ still: true });
   const faults = ["", "crash 2", "crash 2\ncrash 3", "pause 2", "cut 2 1", "crash 2\npause 3"];

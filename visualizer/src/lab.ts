@@ -12,7 +12,7 @@ import { Header } from "./header.js";
 
 import { actionOf, isForControl } from "./keys.js";
 import type { Scene } from "./kinds/kind.js";
-import { FRAME_FIELD, type Linked, fromLink, frameOf, toLink } from "./link.js";
+import { FRAME_FIELD, LARGEST, type Linked, fromLink, frameOf, toLink } from "./link.js";
 import { type Look, lookOf, sizeOf } from "./look.js";
 import { isCalm } from "./motion.js";
 import type { RespView } from "./resp.js";
@@ -281,6 +281,12 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
       redraw: () => lab.requestUpdate(),
       refresh: () => lab.#refresh(),
       show: (tour) => lab.#show(lab.view, tour),
+      async keep(session) {
+        const script = lab.#address.isOwn && session.run.toScript();
+        if (!script || script.length > LARGEST) return;
+        const link = await toLink({ script, at: session.run.now });
+        if (session === lab.#session && !session.isTold) lab.#address.replace(link);
+      },
     };
   }
 

@@ -58,6 +58,8 @@ export interface Page {
   redraw(): void;
   /** Draws the panels of text anew, too. */
   refresh(): void;
+  /** Puts the run in the address, so that a reload keeps it. */
+  keep(session: Session): Promise<void>;
 }
 
 export class Session {
@@ -201,6 +203,7 @@ export class Session {
     // What comes of it at once does so, also while nothing else goes on.
     this.run.seek(this.run.now);
     this.#page.refresh();
+    void this.#page.keep(this);
   }
 
   /** Opens the workbench at this moment. The rules that staged the lesson's messages end, because the stage does not show them. */

@@ -56,6 +56,7 @@ const MESSAGES = {
   wrapped: ["$1 has wrapped lines, which were joined.", "$1 中有被折行的日志，已重新拼接。"],
   sameFile: ["Files with the same content were read once.", "内容相同的文件只读取了一次。"],
   repeats: ["Repeated lines that were left out: $1.", "已略去的重复日志：$1 行。"],
+  newProcess: ["The process id changes at $1:$2. Each process is read as a server, but they may be one server that restarted.", "$1:$2 处进程号改变。每个进程按一台服务器处理，但也可能是同一台服务器重启了。"],
   backwards: ["The time goes backwards at $1:$2. The lines from there on are read as another server's log.", "$1:$2 处时间倒退。此后的内容按另一台服务器的日志处理。"],
   noTime: ["Some lines have no time. They keep their order within a log; their order across logs is unknown.", "有些日志行没有时间。它们在各自日志中的顺序不变；不同日志之间的顺序未知。"],
   noDate: ["Some lines have no date. Each is taken to be within 12 hours of the line before it, so their order may be wrong.", "有些日志行没有日期。假定每一行与前一行相隔不超过 12 小时，因此顺序可能有误。"],

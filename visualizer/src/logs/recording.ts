@@ -163,7 +163,7 @@ function splitServers(items: Item[], reference: number | undefined, caveats: Tex
     caveats.push(text("reversed", items[0]!.file));
   }
 
-  if (hasSeveralProcesses(items)) return byProcess(items);
+  if (hasSeveralProcesses(items)) return byProcess(items, caveats);
 
   // Where the time goes backwards, the next server's log begins.
   let section = 0;
@@ -198,13 +198,17 @@ function hasSeveralProcesses(items: readonly Item[]): boolean {
 }
 
 /** Groups lines by process. A child's lines, and lines without a process id, go with the line before them. */
-function byProcess(items: readonly Item[]): Map<string, Item[]> {
+function byProcess(items: readonly Item[], caveats: Text[]): Map<string, Item[]> {
   let last = items.find(({ pid, role }) => pid && role !== "C")!;
-  return groupBy(items, (item) => {
+  const processes = groupBy(items, (item) => {
     if (!item.stamp) item.at = last.at;
     if (item.pid && item.role !== "C") last = item;
     return `pid ${last.pid} ${last.role === "X"}`;
   });
+  const follows = (before: Item | undefined, first: Item) => before && before.at <= first.at && (before.role === "X") === (first.role === "X");
+  const [first] = [...processes.values()].find((own, index, all) => follows(all[index - 1]?.at(-1), own[0]!)) ?? [];
+  if (first) caveats.push(text("newProcess", first.file, first.number));
+  return processes;
 }
 
 /** Returns the id of the etcd member that wrote a line, if the line has it. */
