@@ -11,7 +11,8 @@ use quorate_simulator::{System, Time, parse_time};
 const EXIT_CODES: &str = "Exit codes: 0 success; 1 a test, script or trace failed; 2 invalid input, or a port or a command is \
 not available; 3 a drill or storm proved nothing; 128 + N signal N ended one.";
 const VARIABLES: &str = "The command finds its servers in the environment variables QUORATE_URL, QUORATE_ADDRESSES, \
-QUORATE_SENTINELS, QUORATE_MASTER_NAME and QUORATE_PASSWORD. Any exit code but 0 is a failure.";
+QUORATE_SENTINELS, QUORATE_MASTER_NAME, QUORATE_PASSWORD and QUORATE_SENTINEL_PASSWORD. \
+Any exit code but 0 is a failure.";
 
 /// Simulated Redis and etcd servers, for testing programs against failovers
 #[derive(Debug, Parser)]

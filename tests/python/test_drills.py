@@ -177,3 +177,7 @@ def test_serve_in_a_terminal_takes_actions_and_prints_failovers():
             process.kill()
             os.close(ours)
             os.close(theirs)
+
+
+def test_a_scenario_that_exits_with_an_error_is_reported():
+    assert storm("redis", lambda _: sys.exit(3)).cause == "SystemExit: 3"

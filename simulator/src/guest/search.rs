@@ -136,10 +136,8 @@ impl FaultSearch {
             _ if self.found.is_some() => return None,
             None if self.last_id < self.runs => {
                 let seed = self.only_seed.unwrap_or(self.last_id + 1);
-                let incident = self
-                    .probe
-                    .aimed_incident(seed)
-                    .filter(|_| self.has_incidents && seed.is_multiple_of(2));
+                let is_incident = self.has_incidents && seed.is_multiple_of(2);
+                let incident = is_incident.then(|| self.probe.aimed_incident(seed)).flatten();
                 (
                     seed,
                     incident.map_or_else(|| self.probe.aimed_faults(seed), |fault| Vec::from([fault])),

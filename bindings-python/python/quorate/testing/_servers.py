@@ -173,12 +173,12 @@ class Servers:
 
 
 def is_failure(error: BaseException) -> bool:
-    """Returns whether an exception fails a test. That of ``pytest.fail`` is no `Exception`."""
+    """Returns whether an exception fails a test. Those of ``pytest.fail`` and ``sys.exit(1)`` are no `Exception`."""
     pytest = sys.modules.get("pytest")
     is_failed = (
         pytest is not None and isinstance(error, pytest.fail.Exception) and not isinstance(error, pytest.xfail.Exception)
     )
-    return is_failed or isinstance(error, Exception)
+    return is_failed or isinstance(error, Exception) or (isinstance(error, SystemExit) and bool(error.code))
 
 
 def microseconds(duration: Duration) -> int:
