@@ -12,6 +12,7 @@ import shlex
 import socket
 import subprocess
 import sys
+import urllib.request
 
 import pytest
 
@@ -62,7 +63,7 @@ def response(stream):
 
 def etcd_rounds(connect):
     """Writes and reads each key in every round, on its own connection. Compacts after every 10,000 requests."""
-    streams = {base64.b64encode(key): connect(number % 3) for number, key in enumerate(KEYS)}
+    streams = {base64.b64encode(key): connect(number % 2) for number, key in enumerate(KEYS)}
     while True:
         for _ in range(10_000 // ROUND):
             for method, rest in [
@@ -81,12 +82,25 @@ def etcd_rounds(connect):
         response(stream)
 
 
-@pytest.mark.parametrize("system", ["redis", "sentinel", "cluster", "etcd"])
-def test_memory_is_bounded(system):
+def control(served, route, **body):
+    request = urllib.request.Request(f"{served['control']}/{route}", json.dumps(body).encode())
+    urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request).close()
+
+
+@pytest.mark.parametrize(
+    ("system", "fault"),
+    [(system, "heal") for system in ["redis", "sentinel", "cluster", "etcd"]]
+    + [(system, fault) for system in ["sentinel", "etcd"] for fault in ["pause 3", "isolate 3"]],
+)
+def test_memory_is_bounded(system, fault):
     with contextlib.ExitStack() as stack:
         command = [*COMMAND, "serve", system, "--json", "--exit-with-stdin"]
         serve = stack.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE))
-        addresses = json.loads(serve.stdout.readline())["addresses"]
+        served = json.loads(serve.stdout.readline())
+        addresses = served["addresses"]
+        # A master streams to a silent replica until `repl-timeout`, as a real one does.
+        control(served, "act", action=fault)
+        control(served, "advance", time="70s")
 
         def connect(index):
             connection = stack.enter_context(socket.create_connection(addresses[index].split(":"), timeout=60))
@@ -100,5 +114,5 @@ def test_memory_is_bounded(system):
             return int(subprocess.check_output(["ps", "-o", "rss=", "-p", str(serve.pid)])) / 1024
 
         early, late = mebibytes_after(EARLY), mebibytes_after(TOTAL - EARLY)
-    print(f"{system}: {early:.1f} MiB after {EARLY:,} requests, {late:.1f} MiB after {TOTAL:,}")
+    print(f"{system}, {fault}: {early:.1f} MiB after {EARLY:,} requests, {late:.1f} MiB after {TOTAL:,}")
     assert late <= 1.2 * early

@@ -48,6 +48,23 @@ impl Engine {
         }
     }
 
+    /// Drops the Raft messages that wait for a paused machine beyond the first `kept` inputs, as etcd does when a peer's
+    /// send buffer is full.
+    #[cfg(feature = "all-kinds")]
+    pub(crate) fn limit_backlogs(&mut self, kept: usize) {
+        let may_be_lost = |it: &Flight| it.payload.connection().is_none() && !it.payload.is_reported();
+        for host in self.hosts.iter_mut().filter(|host| host.backlog.len() > kept) {
+            for task in host.backlog.split_off(kept) {
+                match task {
+                    Task::Deliver { flight } if self.network.get(flight).is_some_and(may_be_lost) => {
+                        self.network.take(flight);
+                    }
+                    task => host.backlog.push_back(task),
+                }
+            }
+        }
+    }
+
     pub(super) fn schedule_arrival(&mut self, id: u64) {
         if let Some(flight) = self.network.get(id).filter(|flight| !flight.held) {
             self.queue.push(flight.arrives, Task::Deliver { flight: id });

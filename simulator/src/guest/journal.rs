@@ -180,6 +180,11 @@ impl Journal {
         true
     }
 
+    /// Records that a command has ended without a reply, as under `CLIENT REPLY OFF`.
+    pub(super) fn reply_omitted(&mut self, write: Write) {
+        self.open.remove(&write);
+    }
+
     pub(super) fn check_delay(&mut self, write: Write, answered_at: Time) {
         if let Some((request, _)) = self
             .writes

@@ -20,6 +20,9 @@ const FORGET_EVERY: Load = Load {
     bytes: 4 << 20,
 };
 
+/// The inputs that such a world keeps for a paused machine, apart from those of connections.
+const MAX_BACKLOG: usize = 4_096;
+
 /// An amount of input from guests.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Load {
@@ -57,6 +60,7 @@ impl World {
             self.load = Load::default();
             self.discard_recording();
             self.forget_requests();
+            self.engine.limit_backlogs(MAX_BACKLOG);
         }
     }
 

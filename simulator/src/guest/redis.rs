@@ -189,10 +189,10 @@ impl RedisConnection {
                 .journal
                 .unsupported(&format!("{} past a limit", pending.name));
         }
-        if matches!(value, Value::Push(items) if items[..] == NO_REPLY) {
-            return;
-        }
         let write = guest_write(guest.number, self.sent - self.pending.len() as u64);
+        if matches!(value, Value::Push(items) if items[..] == NO_REPLY) {
+            return guest.shared.journal.reply_omitted(write);
+        }
         if pending.may_write && code.is_empty() {
             let (servers, node, now) = (guest.scene.servers(), guest.node, guest.context.now);
             let missed = |argv: &Vec<Bytes>| missed_writes(servers, node, self.database, argv, now);
