@@ -716,7 +716,7 @@ pub unsafe extern "C" fn quorate_sim_world_to_script(
 /// Writes the message of the last call that the world rejected to `buf`: at most `cap` bytes, NUL-terminated.
 ///
 /// Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
-/// no error.
+/// no error. A list of the valid names is left out, and not counted, if the message fits only without it.
 #[unsafe(no_mangle)]
 pub unsafe extern "C" fn quorate_sim_world_error(
     world: *const quorate_sim_world,
@@ -728,8 +728,17 @@ pub unsafe extern "C" fn quorate_sim_world_error(
         let world = unsafe { quorate_sim_world::get(world) };
         match world.ok().and_then(|world| world.last_error.as_ref()) {
             // SAFETY: the header requires that `buf` is NULL or has `cap` writable bytes.
-            Some(error) => unsafe { text(error, buf, cap) },
+            Some(error) => unsafe { text(&fitted(&error.to_string(), cap), buf, cap) },
             None => 0,
         }
     })
+}
+
+/// Returns a message without its list of valid names, if only that keeps it from fitting in `cap` bytes.
+fn fitted(message: &str, cap: usize) -> &str {
+    let list = ["actions", "questions", "settings"].map(|names| message.find(&format!("; the {names} are ")));
+    match list.into_iter().flatten().min() {
+        Some(start) if start < cap && cap <= message.len() => &message[..start],
+        _ => message,
+    }
 }

@@ -193,7 +193,7 @@ static void time_travel(void) {
 }
 
 static void check_refused(quorate_sim_world *world, const char *action, quorate_status status, const char *words) {
-    char text[1024] = "";
+    char text[128] = "";
     uint64_t hash = quorate_sim_world_state_hash(world);
     size_t len;
     CHECK_STATUS(quorate_sim_world_act(world, action), status);
@@ -229,6 +229,7 @@ static void errors(void) {
     check_refused(world, "crash 9", QUORATE_ERR_UNKNOWN_NODE, "9");
     check_refused(world, "restart 1", QUORATE_ERR_NODE_UP, "node 1 is up");
     check_refused(world, "fly 1", QUORATE_ERR_INVALID_SCRIPT, "fly");
+    CHECK(quorate_sim_world_error(world, NULL, 0) > 128); /* with the valid actions */
     CHECK_STATUS(quorate_sim_world_ask(world, "who", &answer), QUORATE_ERR_INVALID_QUESTION);
     CHECK_TEXT(answer, "before");
     CHECK(quorate_sim_world_until(world, "who == 1", 1, &holds) < 0);

@@ -427,7 +427,7 @@ enum quorate_status quorate_sim_world_to_script(struct quorate_sim_world *world,
  * Writes the message of the last call that the world rejected to `buf`: at most `cap` bytes, NUL-terminated.
  *
  * Returns the length of the whole message without the NUL, as snprintf does. Returns 0 and writes nothing if there was
- * no error.
+ * no error. A list of the valid names is left out, and not counted, if the message fits only without it.
  */
 size_t quorate_sim_world_error(const struct quorate_sim_world *world,
                                char *buf,
