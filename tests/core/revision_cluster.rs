@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use quorate::revision::client::{
     Isolation, Mutex, Output as Event, Session, SessionConfig, Stm, TrackerConfig, WatchTracker,
 };
-use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output};
+use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output, Protocol};
 use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
 use quorate::revision::{self, Namespace, PutRequest, RangeRequest, Request, Store};
 
@@ -588,4 +588,162 @@ fn invalid_settings_and_recipes_are_refused() {
     let id = rig.http.client_mut().call_raw("/v3/kv/put HTTP/1.1\r\n", Vec::new(), 0);
     rig.settle();
     assert!(rig.sent.is_empty() && matches!(rig.results[&id], Err(Error::InvalidArgument(_))));
+}
+
+/// Returns a rig whose only endpoint leads to any member.
+fn balanced(react: impl FnMut(&HttpRequest) -> Reaction + 'static) -> Rig {
+    let client = ClusterClient::with_pools(Config::new(["balancer"]), Protocol::Json);
+    Rig {
+        http: HttpClient::new(client.unwrap()),
+        ..Rig::new(react)
+    }
+}
+
+#[test]
+fn one_endpoint_gets_new_connections_until_one_leads_to_a_healthy_member() {
+    for fault in [NO_LEADER, Reaction::Ignore] {
+        let mut rig = balanced(|_| Reaction::Serve);
+        let watch = rig.start(tracker());
+        rig.react = Box::new(move |request| if request.generation < 5 { fault } else { Reaction::Serve });
+        assert!(rig.call(get(false)).0.is_ok());
+        rig.run(3_000);
+        assert!(rig.http.client().is_live(watch, rig.now));
+        assert!(
+            rig.open
+                .values()
+                .all(|request| !request.is_watch || request.generation >= 5)
+        );
+    }
+}
+
+#[test]
+fn an_election_causes_few_new_connections() {
+    let mut rig = balanced(|_| NO_LEADER);
+    assert!(rig.call(get(false)).0.is_err());
+    assert!(rig.sent.iter().all(|request| request.generation <= 33));
+}
+
+#[test]
+fn callers_that_give_up_early_still_leave_a_dead_connection() {
+    let mut rig = balanced(|_| Reaction::Serve);
+    rig.call(put()).0.unwrap();
+    rig.react = Box::new(|request| {
+        if request.generation == 0 {
+            Reaction::Ignore
+        } else {
+            Reaction::Serve
+        }
+    });
+    assert!((0..10).any(|_| {
+        let id = rig.submit(get(false));
+        rig.run(100);
+        rig.http.client_mut().cancel(id, rig.now);
+        rig.settle();
+        rig.results[&id].is_ok()
+    }));
+}
+
+#[test]
+fn a_slow_read_gets_its_whole_timeout() {
+    let mut rig = Rig::new(|request| {
+        if request.is_urgent {
+            Reaction::Serve
+        } else {
+            Reaction::Delay(9_000)
+        }
+    });
+    assert!(rig.call(get(false)).0.is_ok());
+    assert!(rig.open.is_empty());
+}
+
+#[test]
+fn a_response_that_is_arriving_is_not_requested_again() {
+    let mut rig = Rig::new(|request| {
+        if request.is_urgent {
+            Reaction::Serve
+        } else {
+            Reaction::Delay(9_000)
+        }
+    });
+    let id = rig.submit(get(false));
+    rig.settle();
+    let stream = *rig.open.keys().next().unwrap();
+    // The response holds up the checks of its member.
+    rig.react = Box::new(|request| {
+        if request.member == 0 {
+            Reaction::Ignore
+        } else {
+            Reaction::Serve
+        }
+    });
+    for _ in 0..9 {
+        rig.http.received(stream, 200, b" ", rig.now);
+        rig.run(1_000);
+    }
+    assert!(rig.results[&id].is_ok());
+    assert_eq!(rig.sent.iter().filter(|request| !request.is_urgent).count(), 1);
+}
+
+#[test]
+fn a_watch_without_a_free_connection_fails() {
+    let mut rig = Rig::new(once("/v3/watch", Reaction::Fail(HttpFailure::Exhausted)));
+    let id = rig.start(tracker());
+    assert!(
+        rig.events(id)
+            .unwrap_err()
+            .to_string()
+            .contains("each watch takes a connection")
+    );
+    rig.http = HttpClient::for_browser(ClusterClient::new(Config::new(["http://a"])).unwrap());
+    let watches = [(); 6].map(|()| rig.start(tracker()));
+    assert_eq!(
+        watches.map(|id| rig.events(id).is_ok()),
+        [true, true, true, true, true, false]
+    );
+}
+
+#[test]
+fn a_watch_is_not_live_without_a_quorum() {
+    for fault in [NO_LEADER, Reaction::Ignore] {
+        let mut rig = Rig::new(|_| Reaction::Serve);
+        let id = rig.start(tracker());
+        for (reaction, is_live) in [(Reaction::Serve, true), (fault, false), (Reaction::Serve, true)] {
+            rig.react = Box::new(move |_| reaction);
+            rig.run(5_000);
+            assert_eq!(rig.http.client().is_live(id, rig.now), is_live);
+        }
+        assert!(!rig.http.client().is_live(id, rig.now + 5_001));
+    }
+}
+
+#[test]
+fn a_limited_wait_takes_a_free_lock_and_leaves_the_queue_of_a_held_one() {
+    let mut rig = Rig::new(|_| Reaction::Delay(100));
+    let attempt = |rig: &mut Rig, wait_ms, run_ms| {
+        let id = rig.start(lock());
+        rig.http.client_mut().limit_wait(id, wait_ms).unwrap();
+        rig.run(run_ms);
+        rig.events(id).map(|events| events.len()).map_err(|error| error.code())
+    };
+    assert_eq!(attempt(&mut rig, 0, 20_000), Ok(1));
+    assert_eq!(attempt(&mut rig, 0, 1_000), Err("locked"));
+    assert_eq!(attempt(&mut rig, 3_000, 2_999), Ok(0));
+    assert_eq!(attempt(&mut rig, 3_000, 3_500), Err("locked"));
+    assert_eq!(rig.count("/v3/lease/revoke"), 3);
+    rig.react = Box::new(|_| NO_LEADER);
+    assert_eq!(attempt(&mut rig, 0, 10_000), Err("unreachable"));
+}
+
+#[test]
+fn a_put_with_a_ttl_repeats_its_grant_but_not_its_write() {
+    for (path, code) in [("/v3/lease/grant", None), (PUT, Some("unknown_outcome"))] {
+        let mut rig = Rig::new(once(path, Reaction::LoseResponse));
+        let Request::Put(put) = put() else { unreachable!() };
+        let id = rig.http.client_mut().put_with_ttl(put, 5, &Namespace::default(), 0);
+        rig.run(1_000);
+        assert_eq!(
+            (rig.results[&id].as_ref().err().map(Error::code), rig.count(PUT)),
+            (code, 1)
+        );
+    }
 }

@@ -7,9 +7,9 @@ mod network;
 
 use std::collections::BTreeMap;
 
-use network::{Fate, Network, link_of};
+use network::{Deployment, Fate, Network, link_of};
 use quorate::revision::client::{Mutex, Output as Event, Session, SessionConfig, TrackerConfig, WatchTracker};
-use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output};
+use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output, Protocol};
 use quorate::revision::gateway::HttpClient;
 use quorate::revision::{Namespace, PutRequest, RangeRequest, Request, Response};
 use quorate_simulator::{MILLISECOND, World};
@@ -41,6 +41,7 @@ struct Pending {
     acknowledged_before: i64,
     /// Whether its own connection or process was hit.
     is_hit: bool,
+    is_slow: bool,
 }
 
 /// A process that writes and reads one key, watches it, and takes turns with a lock.
@@ -61,10 +62,16 @@ struct Process {
 }
 
 impl Process {
-    fn new(number: usize, seed: u64, now: u64) -> Self {
-        let mut config = Config::new(["1", "2", "3"]);
+    fn new(number: usize, seed: u64, deployment: Deployment, now: u64) -> Self {
+        let is_direct = deployment == Deployment::Members;
+        let mut config = Config::new(if is_direct { vec!["1", "2", "3"] } else { vec!["all"] });
         (config.user, config.seed) = (Some("app".into()), seed);
-        let mut client = ClusterClient::new(config).expect("valid settings");
+        let client = match (deployment, number) {
+            (Deployment::Members, 0) => ClusterClient::new(config),
+            (Deployment::Members | Deployment::Name, 1) => ClusterClient::with_pools(config, Protocol::Json),
+            _ => ClusterClient::with_pools(config, Protocol::Auto),
+        };
+        let mut client = client.expect("valid settings");
         let tracker = WatchTracker::new(TrackerConfig {
             key: b"register".into(),
             progress_ms: Some(3_000),
@@ -77,12 +84,12 @@ impl Process {
                 .expect("a tracker"),
             lock: start_lock(&mut client, now),
             // Without `hasleader`, only the health checks notice a member that is cut off.
-            http: if number == 0 {
+            http: if is_direct && number == 0 {
                 HttpClient::for_browser(client)
             } else {
                 HttpClient::new(client)
             },
-            network: Network::default(),
+            network: Network::new(deployment),
             pending: None,
             puts: 0,
             watched: Vec::new(),
@@ -113,6 +120,7 @@ impl Process {
             value,
             acknowledged_before: history.acknowledged,
             is_hit: false,
+            is_slow: self.puts.is_multiple_of(30),
         };
         self.pending = Some((
             self.http.client_mut().call(request, &Namespace::default(), now),
@@ -130,13 +138,17 @@ impl Process {
         while let Some(output) = self.http.poll() {
             match output {
                 Output::Send(request) => {
+                    let is_slow =
+                        |(_, pending): &(u64, Pending)| pending.is_slow && request.body.ends_with(b"register");
                     let fate = match random.below(60) {
                         0 => Fate::Reset,
                         1 if !request.is_watch && !request.is_urgent => Fate::Dropped,
+                        _ if request.is_grpc && self.pending.as_ref().is_some_and(is_slow) => Fate::Slow,
                         _ => Fate::Delivered,
                     };
                     if let Some((_, pending)) = &mut self.pending {
-                        pending.is_hit |= fate == Fate::Dropped || fate == Fate::Reset && request.path == "/v3/kv/put";
+                        pending.is_hit |= fate == Fate::Dropped
+                            || fate == Fate::Reset && request.path.to_lowercase().ends_with("/put");
                     }
                     self.network.send(world, &request, fate);
                 }
@@ -217,6 +229,8 @@ impl History {
                 self.acknowledged = self.acknowledged.max(*revision);
             }
             Err(Error::UnknownOutcome(_)) if pending.value.is_some() && is_exposed => {}
+            // An election takes the time that a slow read needs.
+            Err(_) if pending.is_slow && pending.value.is_none() && is_exposed => {}
             Err(error) => assert!(
                 pending.is_hit,
                 "2: calls succeed, but one from {} got: {error}",
@@ -297,7 +311,7 @@ impl Storm {
     fn break_member(&mut self) {
         let member = match self.random.below(4) {
             3 => self.random.below(3) as u32 + 1,
-            process => self.processes[process as usize].http.client().member() + 1,
+            process => self.processes[process as usize].network.member + 1,
         };
         let others = (member % 3 + 1, (member + 1) % 3 + 1);
         let (fault, repair) = match self.random.below(3) {
@@ -336,12 +350,12 @@ impl Storm {
 }
 
 /// Runs one storm, and returns its history.
-fn storm(seed: u64) -> History {
+fn storm(seed: u64, deployment: Deployment) -> History {
     let mut world = World::from_script(&format!("revision\nseed {seed}\nnodes 3\nrefusals on")).expect("a script");
     world.run_for(3_000 * MILLISECOND);
     let mut storm = Storm {
         processes: (0..3)
-            .map(|number| Process::new(number, seed * 3 + number as u64, 3_000))
+            .map(|number| Process::new(number, seed * 3 + number as u64, deployment, 3_000))
             .collect(),
         world,
         history: History::default(),
@@ -383,11 +397,25 @@ fn storm(seed: u64) -> History {
 
 #[test]
 fn storms_keep_the_guarantees() {
+    storms(Deployment::Members);
+}
+
+#[test]
+fn storms_keep_the_guarantees_behind_a_balancer() {
+    storms(Deployment::Balancer);
+}
+
+#[test]
+fn storms_keep_the_guarantees_for_a_name_whose_addresses_change() {
+    storms(Deployment::Name);
+}
+
+fn storms(deployment: Deployment) {
     let seeds = std::env::var("QUORATE_SEEDS").map_or(8, |seeds| seeds.parse().expect("a number"));
     let (mut written, mut unknown) = (0, 0);
     for seed in 1..=seeds {
         println!("seed {seed}");
-        let puts = storm(seed).puts;
+        let puts = storm(seed, deployment).puts;
         written += puts.values().filter(|result| result.is_ok()).count();
         unknown += puts
             .values()

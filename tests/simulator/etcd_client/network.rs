@@ -1,8 +1,9 @@
-//! Carries a client's HTTP exchanges to simulated members, and adds what those lack: expiring auth tokens, and
-//! connections that break or fall silent.
+//! Carries a client's HTTP exchanges to simulated members, and adds what those lack: expiring auth tokens,
+//! connections that break, fall silent or are slow, and one address for all members.
 
 use std::collections::BTreeMap;
 
+use quorate::revision::gateway::grpc::{Frame, FrameDecoder};
 use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
 use quorate_simulator::{GuestOutput, MILLISECOND, World};
 
@@ -17,6 +18,19 @@ pub(super) enum Fate {
     Delivered,
     Reset,
     Dropped,
+    /// It arrives byte by byte, and ends after seven seconds.
+    Slow,
+}
+
+/// How a client's endpoints lead to the members.
+#[derive(Clone, Copy, Default, PartialEq)]
+pub(super) enum Deployment {
+    #[default]
+    Members,
+    /// One address that passes each new connection to the next member, without health checks.
+    Balancer,
+    /// One name with an address for each member, whose order changes.
+    Name,
 }
 
 struct Exchange {
@@ -27,20 +41,34 @@ struct Exchange {
     response: Vec<u8>,
     /// The status, and the length of the body unless it is chunked.
     head: Option<(u16, Option<usize>)>,
+    frames: Option<FrameDecoder>,
 }
 
 /// The exchanges of one client.
 #[derive(Default)]
 pub(super) struct Network {
     by_link: BTreeMap<u64, Exchange>,
-    /// The responses that need no member: the stream, the status and the body.
+    /// The responses that need no member: the stream, the status of HTTP or gRPC, and the body.
     immediate: Vec<(u64, u16, String)>,
     /// What arrived since the client last ran.
     pub(super) inbox: Vec<GuestOutput>,
     pub(super) logins: u64,
+    deployment: Deployment,
+    /// The member behind each generation of each pool, and the one that got the latest call.
+    pools: BTreeMap<(u32, u32), u32>,
+    pub(super) member: u32,
+    /// The slow responses: their streams, their remaining bytes, and when they end.
+    slow: Vec<(u64, Vec<u8>, u64)>,
 }
 
 impl Network {
+    pub(super) fn new(deployment: Deployment) -> Self {
+        Self {
+            deployment,
+            ..Self::default()
+        }
+    }
+
     pub(super) fn is_idle(&self) -> bool {
         self.by_link.is_empty()
     }
@@ -51,33 +79,45 @@ impl Network {
 
     pub(super) fn send(&mut self, world: &mut World, request: &HttpRequest, fate: Fate) {
         let now = world.now() / MILLISECOND;
-        let token = request.headers.iter().find(|(name, _)| *name == "Authorization");
+        let token = request
+            .headers
+            .iter()
+            .find(|(name, _)| ["Authorization", "token"].contains(name));
         let is_expired = token.is_some_and(|(_, until)| until.parse::<u64>().expect("a token") <= now);
         if request.path == "/v3/auth/authenticate" {
             self.logins += 1;
             let body = format!(r#"{{"header":{{}},"token":"{}"}}"#, now + TOKEN_MS);
             return self.immediate.push((request.stream, 200, body));
+        } else if request.path.ends_with("/Authenticate") {
+            self.logins += 1;
+            return self
+                .immediate
+                .push((request.stream, 0, format!("\0\0\0\0\x0a\x12\x08{:08}", now + TOKEN_MS)));
+        } else if is_expired && request.is_grpc {
+            return self.immediate.push((request.stream, 16, String::new()));
         } else if is_expired && request.is_watch {
             return self.immediate.push((request.stream, 200, format!("{EXPIRED_WATCH}\n")));
         } else if is_expired {
             return self.immediate.push((request.stream, 401, EXPIRED.into()));
         }
-        let mut head = format!(
-            "POST {} HTTP/1.1\r\nContent-Length: {}\r\n",
-            request.path,
-            request.body.len()
-        );
-        for (name, value) in &request.headers {
-            head += &format!("{name}: {value}\r\n");
-        }
         let exchange = Exchange {
             stream: request.stream,
-            unsent: Some([head.as_bytes(), b"\r\n", &request.body].concat()),
+            unsent: Some(encode(request)),
             fate,
             response: Vec::new(),
             head: None,
+            frames: request.is_grpc.then(FrameDecoder::default),
         };
-        let link = world.connect(&(request.member + 1).to_string()).expect("a member");
+        let next = match self.deployment {
+            Deployment::Members => request.member,
+            Deployment::Balancer => self.pools.len() as u32,
+            Deployment::Name => request.generation + now as u32 / 20_000,
+        };
+        let member = *self.pools.entry((request.pool, request.generation)).or_insert(next % 3);
+        if !request.is_urgent {
+            self.member = member;
+        }
+        let link = world.connect(&(member + 1).to_string()).expect("a member");
         self.by_link.insert(link, exchange);
     }
 
@@ -96,9 +136,20 @@ impl Network {
     pub(super) fn deliver(&mut self, world: &mut World, http: &mut HttpClient) {
         let now = world.now() / MILLISECOND;
         for (stream, status, body) in self.immediate.drain(..) {
-            http.received(stream, status, body.as_bytes(), now);
+            http.received(stream, status.max(200), body.as_bytes(), now);
+            http.trailers(stream, &status.to_string(), "etcdserver: invalid auth token", now);
             http.ended(stream, status, now);
         }
+        self.slow.retain_mut(|(stream, bytes, end)| {
+            let count = bytes.len().saturating_sub(end.saturating_sub(now) as usize / 400);
+            if count > 0 {
+                http.received(*stream, 200, bytes.drain(..count).as_slice(), now);
+            }
+            if bytes.is_empty() {
+                http.trailers(*stream, "0", "", now);
+            }
+            !bytes.is_empty()
+        });
         for output in std::mem::take(&mut self.inbox) {
             let link = link_of(&output);
             let Some(exchange) = self.by_link.get_mut(&link) else {
@@ -110,6 +161,14 @@ impl Network {
                     world.write(link, &request).expect("a connection");
                 }
                 (GuestOutput::Data(..), Fate::Dropped) => {}
+                (GuestOutput::Data(_, bytes), Fate::Delivered | Fate::Slow) if exchange.frames.is_some() => {
+                    if exchange.read_frames(&bytes, http, now) {
+                        let held = std::mem::take(&mut exchange.response);
+                        self.slow
+                            .extend((!held.is_empty()).then_some((exchange.stream, held, now + 7_000)));
+                        self.close(world, link);
+                    }
+                }
                 (GuestOutput::Data(_, bytes), Fate::Delivered) => {
                     exchange.response.extend(bytes);
                     if exchange.read(http, now) {
@@ -130,12 +189,52 @@ impl Network {
     }
 }
 
+fn encode(request: &HttpRequest) -> Vec<u8> {
+    if request.is_grpc {
+        let fields = request.headers.iter().map(|(name, value)| format!("\n{name}: {value}"));
+        let (head, mut bytes) = (request.path.clone() + &String::from_iter(fields), Vec::new());
+        for frame in [Frame::Head(&head), Frame::Data(&request.body), Frame::End] {
+            frame.encode(&mut bytes);
+        }
+        return bytes;
+    }
+    let mut head = format!(
+        "POST {} HTTP/1.1\r\nContent-Length: {}\r\n",
+        request.path,
+        request.body.len()
+    );
+    for (name, value) in &request.headers {
+        head += &format!("{name}: {value}\r\n");
+    }
+    [head.as_bytes(), b"\r\n", &request.body].concat()
+}
+
 pub(super) fn link_of(output: &GuestOutput) -> u64 {
     let (GuestOutput::Connected(link) | GuestOutput::Data(link, _) | GuestOutput::Closed(link)) = output;
     *link
 }
 
 impl Exchange {
+    /// Passes on a gRPC response, unless it is slow. Returns whether it is complete.
+    fn read_frames(&mut self, bytes: &[u8], http: &mut HttpClient, now: u64) -> bool {
+        let frames = self.frames.as_mut().expect("a gRPC call");
+        frames.feed(bytes);
+        while let Some(frame) = frames.poll() {
+            match frame {
+                Frame::Data(data) if self.fate == Fate::Slow => self.response.extend(data),
+                Frame::Data(data) => http.received(self.stream, 200, data, now),
+                Frame::Status { code, message } => {
+                    if self.response.is_empty() {
+                        http.trailers(self.stream, &code.to_string(), message, now);
+                    }
+                    return true;
+                }
+                other => panic!("unexpected {other:?}"),
+            }
+        }
+        false
+    }
+
     /// Passes on the body so far. Returns whether the response is complete. Members write whole heads and chunks.
     fn read(&mut self, http: &mut HttpClient, now: u64) -> bool {
         let text = String::from_utf8(std::mem::take(&mut self.response)).expect("text");

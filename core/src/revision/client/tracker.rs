@@ -140,6 +140,23 @@ impl WatchTracker {
         tracker
     }
 
+    /// Starts over with the changes from `revision` on, in place of the existing keys. It fails with `compacted` or
+    /// `future_revision` if the server lacks the revision before that one, because changes could then be missed.
+    pub fn start_at(&mut self, revision: i64) {
+        self.relist(RelistReason::Start);
+        self.outputs.clear();
+        self.next = 0;
+        // The keys of that time are needed to report deletions after a later compaction.
+        let call = self.caller.call(Request::Range(RangeRequest {
+            key: self.config.key.clone(),
+            range_end: self.config.range_end.clone(),
+            revision: revision.max(2) - 1,
+            keys_only: true,
+            ..RangeRequest::default()
+        }));
+        self.outputs.push_back(Output::Call(call));
+    }
+
     fn relist(&mut self, reason: RelistReason) {
         self.phase = Phase::Listing;
         self.reset_stream();
@@ -190,9 +207,9 @@ impl WatchTracker {
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
-        let compared_from = match self.caller.asked(id) {
-            Some(Request::Range(request)) => request.min_mod_revision,
-            _ => 0,
+        let (compared_from, read_at) = match self.caller.asked(id) {
+            Some(Request::Range(request)) => (request.min_mod_revision, request.revision),
+            _ => (0, 0),
         };
         match self.caller.handle_result(id, answer, now) {
             Some(Ok(Response::Range(changes))) if compared_from != 0 => {
@@ -200,6 +217,14 @@ impl WatchTracker {
             }
             Some(Err(Error::Compacted | Error::FutureRevision)) if compared_from != 0 => {
                 self.relist(RelistReason::Compacted);
+            }
+            Some(Ok(Response::Range(listed))) if read_at != 0 => {
+                self.known.clear();
+                self.known
+                    .extend(listed.kvs.into_iter().map(|kv| (kv.key, kv.mod_revision)));
+                (self.next, self.quiet_from.0) = (read_at.saturating_add(1), 0);
+                (self.cluster, self.last_activity) = (listed.header.cluster_id, now);
+                self.open();
             }
             Some(Ok(Response::Range(listed))) if self.phase == Phase::Listing => {
                 (self.last_activity, self.as_of) = (now, now);

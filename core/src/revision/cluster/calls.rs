@@ -1,21 +1,28 @@
 //! The life of a call: it waits for a member and a token, is sent, and is retried while that is safe. A watch is a call
 //! that stays in flight.
 
+mod stalls;
+
+use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::Error;
 use super::machine::{ClusterClient, Stream};
-use super::members::NO_RESPONSE;
 use super::message::{Attempt, Incoming, Message, OperationId, Outcome};
-use crate::revision::{self, ErrorClass, Namespace, Request, Response, StreamId, WatchResponse, retry};
+use crate::revision::{self, ErrorClass, Namespace, PutRequest, Request, Response, StreamId, WatchResponse, retry};
 
 /// The time in milliseconds after which a silent member is probed while it owes a response.
 const STALL_MS: u64 = 500;
 /// A write goes only to a member that showed a quorum at most this many milliseconds ago. On a member that is frozen or
 /// cut off, its outcome would be unknown.
 const TRUST_MS: u64 = 1_000;
+/// The requests in flight while gRPC is being tried. Each takes a connection that will soon be useless.
+const MAX_IN_FLIGHT_DURING_TRIAL: u32 = 2;
+/// The gRPC watches that are opened at a time. More would hold up the checks on their connection.
+const MAX_OPENING_WATCHES: u32 = 128;
+const TOO_MANY_WATCHES: &str = "; without gRPC each watch takes a connection, so watch a prefix or use gRPC";
 const MISMATCH: &str = "the response does not match the request";
 
 #[derive(Clone, Debug, Default)]
@@ -24,6 +31,8 @@ pub(super) struct Calls {
     /// the connections of that time, and a watch cannot tell that from silence.
     stuck_at: Option<u64>,
     all: BTreeMap<OperationId, Call>,
+    /// The number of watches that were sent, but are not created yet.
+    opening: u32,
     /// The calls that can be sent as soon as there is a member, a token and room.
     waiting: BTreeSet<(Priority, OperationId)>,
     timers: BTreeSet<(u64, OperationId)>,
@@ -33,6 +42,8 @@ pub(super) struct Calls {
 #[derive(Clone, Debug)]
 pub(super) enum Owner {
     User(Namespace),
+    /// The grant of a lease for a user's put, which follows it.
+    Grant(Namespace, Box<PutRequest>),
     Login,
     /// The call with the ID `call` of a recipe. The recipe copes with a repeated write, and resends it itself.
     Recipe {
@@ -69,6 +80,8 @@ struct Call {
     deadline: u64,
     timer: u64,
     flight: Option<Flight>,
+    /// A read's first attempt after it was sent again. It may only be slow, and then ends sooner than a new one.
+    earlier: Option<Flight>,
     failures: u32,
     last_error: String,
     has_renewed_token: bool,
@@ -81,13 +94,36 @@ struct Call {
 struct Flight {
     stream: StreamId,
     member: usize,
+    generation: u32,
+    is_grpc: bool,
     sent_at: u64,
+    /// The time of the latest part of an incomplete response.
+    arrived_at: Option<u64>,
     token_generation: u64,
     /// Whether the member has created the watch.
     is_watching: bool,
 }
 
+impl Flight {
+    fn active_at(self) -> u64 {
+        self.arrived_at.unwrap_or(self.sent_at)
+    }
+
+    fn target(self) -> (usize, u32) {
+        (self.member, self.generation)
+    }
+}
+
 impl Calls {
+    /// Returns the member and the generation on which a watch is established.
+    pub(super) fn watching_on(&self, id: OperationId) -> Option<(usize, u32)> {
+        self.all
+            .get(&id)?
+            .flight
+            .filter(|flight| flight.is_watching)
+            .map(Flight::target)
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.all.is_empty()
     }
@@ -133,6 +169,8 @@ impl Call {
     fn is_idempotent(&self) -> bool {
         match &self.message {
             Message::Request(Request::LeaseRevoke(_)) if matches!(self.owner, Owner::Cleanup(_)) => true,
+            // A lease without keys expires by itself.
+            _ if matches!(self.owner, Owner::Grant(..)) => true,
             Message::Request(request) => retry::is_idempotent(request),
             Message::Raw { path, .. } => retry::is_idempotent_path(path),
             Message::Login { .. } | Message::Watch(_) => true,
@@ -168,7 +206,7 @@ impl Call {
 impl ClusterClient {
     pub(super) fn add_call(&mut self, owner: Owner, message: Message) -> OperationId {
         let deadline = match owner {
-            Owner::User(_) | Owner::Transaction { .. } | Owner::Cleanup(_) => {
+            Owner::User(_) | Owner::Grant(..) | Owner::Transaction { .. } | Owner::Cleanup(_) => {
                 self.now.saturating_add(self.config.timeout_ms)
             }
             Owner::Login | Owner::Recipe { .. } | Owner::Watch(_) | Owner::KeyCheck(_) => u64::MAX,
@@ -179,6 +217,7 @@ impl ClusterClient {
             deadline,
             timer: u64::MAX,
             flight: None,
+            earlier: None,
             failures: 0,
             last_error: String::new(),
             has_renewed_token: false,
@@ -196,6 +235,9 @@ impl ClusterClient {
         let call = self.calls.all.remove(&id)?;
         self.calls.waiting.remove(&(call.priority(), id));
         self.calls.timers.remove(&(call.timer, id));
+        call.earlier
+            .into_iter()
+            .for_each(|earlier| self.abort_stream(earlier.stream));
         Some(call.owner)
     }
 
@@ -217,7 +259,7 @@ impl ClusterClient {
             .calls
             .all
             .get(&id)
-            .filter(|call| matches!(call.owner, Owner::User(_)))
+            .filter(|call| matches!(call.owner, Owner::User(_) | Owner::Grant(..)))
         else {
             return;
         };
@@ -225,6 +267,7 @@ impl ClusterClient {
             Some(flight) => Error::UnknownOutcome(self.describe(flight.member, "cancelled before its response")),
             None => Error::Closed,
         };
+        self.note_unanswered(id);
         self.fail_call(id, error);
     }
 
@@ -238,7 +281,7 @@ impl ClusterClient {
 
     fn fail_call(&mut self, id: OperationId, error: Error) {
         match self.remove_call(id) {
-            Some(Owner::User(_)) => self.done(id, Err(error)),
+            Some(Owner::User(_) | Owner::Grant(..)) => self.done(id, Err(error)),
             Some(Owner::Login) => self.finish_login(Err(error)),
             Some(Owner::Recipe { id, call }) => self.answer_recipe(id, call, Err(error)),
             Some(Owner::Transaction { id, call }) => self.answer_transaction(id, call, error),
@@ -263,7 +306,7 @@ impl ClusterClient {
         {
             self.send_call(id, self.members.current);
         }
-        while let Some(&(priority, id)) = self.calls.waiting.first().filter(|_| !self.members.is_searching()) {
+        while let Some((priority, id)) = self.next_waiting_call().filter(|_| !self.members.is_searching()) {
             let is_write = self.calls.all.get(&id).is_some_and(|call| !call.is_idempotent());
             let is_trusted = |at: u64| !is_write || self.now - at <= TRUST_MS;
             let member = self.members.current;
@@ -283,6 +326,17 @@ impl ClusterClient {
         }
     }
 
+    /// Returns the first waiting call, past the watches if those must wait.
+    fn next_waiting_call(&self) -> Option<(Priority, OperationId)> {
+        let first = *self.calls.waiting.first()?;
+        let route = self.members.route(self.members.current);
+        let holds_watches = route.needs_trial() || (route.is_grpc && self.calls.opening >= MAX_OPENING_WATCHES);
+        match first.0 == Priority::Watch && holds_watches && self.members.confirmed_at().is_some() {
+            true => self.calls.waiting.range((Priority::Limited, 0)..).next().copied(),
+            false => Some(first),
+        }
+    }
+
     /// Sends the waiting calls that need no quorum to a member that is reachable but has no leader.
     pub(super) fn send_local_calls(&mut self, member: usize) {
         let waiting = self.calls.waiting.iter().map(|(_, id)| *id);
@@ -295,50 +349,75 @@ impl ClusterClient {
     }
 
     fn has_room(&mut self, member: usize) -> bool {
-        *self.members.in_flight(member) < self.config.max_in_flight
+        let in_flight = *self.members.in_flight(member);
+        in_flight < self.config.max_in_flight
+            && (in_flight < MAX_IN_FLIGHT_DURING_TRIAL || !self.members.route(member).needs_trial())
     }
 
     fn send_call(&mut self, id: OperationId, member: usize) {
         let stream = self.next_id();
+        let Some(call) = self.calls.all.get(&id) else { return };
+        let is_urgent = call.priority() == Priority::KeepAlive;
+        let attempt = Attempt {
+            token: self.login.token(),
+            requires_leader: !call.is_local(),
+            ..self
+                .members
+                .route(member)
+                .attempt(stream, call.message.clone(), is_urgent)
+        };
+        let flight = Flight {
+            stream,
+            member,
+            generation: attempt.generation,
+            is_grpc: attempt.is_grpc,
+            sent_at: self.now,
+            arrived_at: None,
+            token_generation: self.login.generation,
+            is_watching: false,
+        };
+        self.set_flight(id, flight);
+        self.open_stream(Stream::Call(id), attempt);
+    }
+
+    fn set_flight(&mut self, id: OperationId, flight: Flight) {
         let Some(call) = self.calls.all.get_mut(&id) else {
             return;
         };
         let priority = call.priority();
+        call.flight = Some(flight);
         self.calls.waiting.remove(&(priority, id));
-        *self.members.in_flight(member) += u32::from(priority == Priority::Limited);
-        call.flight = Some(Flight {
-            stream,
-            member,
-            sent_at: self.now,
-            token_generation: self.login.generation,
-            is_watching: false,
-        });
-        let attempt = Attempt {
-            stream,
-            member: member as u32,
-            token: self.login.token(),
-            requires_leader: !call.is_local(),
-            is_urgent: priority == Priority::KeepAlive,
-            message: call.message.clone(),
-        };
+        *self.members.in_flight(flight.member) += u32::from(priority == Priority::Limited);
+        self.calls.opening += u32::from(priority == Priority::Watch);
         self.calls.set_timer(id, self.now.saturating_add(STALL_MS));
-        self.open_stream(Stream::Call(id), attempt);
+    }
+
+    fn take_flight(&mut self, id: OperationId) -> Option<Flight> {
+        let call = self.calls.all.get_mut(&id)?;
+        let flight = call.flight.take()?;
+        *self.members.in_flight(flight.member) -= u32::from(call.priority() == Priority::Limited);
+        self.calls.opening -= u32::from(call.priority() == Priority::Watch && !flight.is_watching);
+        Some(flight)
     }
 
     /// Ends a call's attempt, and aborts its stream if that is still open.
     fn end_flight(&mut self, id: OperationId) {
-        let Some(call) = self.calls.all.get_mut(&id) else {
-            return;
-        };
-        if let Some(flight) = call.flight.take() {
-            *self.members.in_flight(flight.member) -= u32::from(call.priority() == Priority::Limited);
+        if let Some(flight) = self.take_flight(id) {
             self.abort_stream(flight.stream);
         }
     }
 
     // ---- results
 
-    pub(super) fn handle_call_result(&mut self, id: OperationId, incoming: Incoming) {
+    pub(super) fn handle_call_result(&mut self, id: OperationId, stream: StreamId, incoming: Incoming) {
+        if let Some(earlier) = self.take_earlier(id, stream) {
+            if !matches!(incoming, Incoming::Response(_) | Incoming::Raw(_)) {
+                self.streams.remove(&stream);
+                return;
+            }
+            self.end_flight(id);
+            self.set_flight(id, earlier);
+        }
         let Some((call, flight)) = self.in_flight(id) else {
             return;
         };
@@ -356,12 +435,31 @@ impl ClusterClient {
             }
             Incoming::NotSent(cause) | Incoming::Rejected(cause) => self.attempt_failed(id, &cause, false),
             Incoming::Lost(cause) => self.attempt_failed(id, &cause, true),
+            Incoming::Exhausted(cause) => self.handle_exhaustion(id, cause),
             Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) => {
-                if needs_quorum {
+                if needs_quorum && flight.target() == self.members.target() {
                     self.member_confirmed(flight.member);
                 }
                 self.complete_call(id, incoming);
             }
+        }
+    }
+
+    /// Fails a watch that cannot get its own connection. Other calls wait for a free one.
+    fn handle_exhaustion(&mut self, id: OperationId, cause: String) {
+        let Some((call, flight)) = self.in_flight(id) else {
+            return;
+        };
+        let is_watch = match call.owner {
+            Owner::Recipe { id, .. } => self.recipe(id).is_ok_and(|recipe| recipe.any_session().is_none()),
+            ref owner => matches!(owner, Owner::Watch(_)),
+        };
+        match is_watch && !flight.is_grpc {
+            true => self.fail_call(
+                id,
+                Error::Rejected(self.describe(flight.member, &(cause + TOO_MANY_WATCHES))),
+            ),
+            false => self.end_attempt(id, &cause, false),
         }
     }
 
@@ -378,6 +476,15 @@ impl ClusterClient {
             (Owner::User(namespace), Incoming::Response(response)) => {
                 self.remove_call(id);
                 self.done(id, Ok(Outcome::Response(namespace.response(response))));
+            }
+            (Owner::Grant(namespace, mut put), Incoming::Response(Response::LeaseGrant(lease))) => {
+                self.end_flight(id);
+                put.lease = lease.id;
+                if let Some(call) = self.calls.all.get_mut(&id) {
+                    call.message = Message::Request(namespace.request(Request::Put(*put)));
+                    call.owner = Owner::User(namespace);
+                }
+                self.calls.enqueue(id);
             }
             (Owner::User(_), Incoming::Raw(body)) => {
                 self.remove_call(id);
@@ -432,8 +539,13 @@ impl ClusterClient {
         if let Some(call) = self.calls.all.get_mut(&id) {
             call.flight = Some(Flight {
                 is_watching: true,
+                arrived_at: None,
                 ..flight
             });
+        }
+        self.calls.opening -= u32::from(!flight.is_watching);
+        if flight.is_grpc && flight.target() == self.members.target() {
+            self.members.extend_head_start(self.now);
         }
         self.deliver_watch_response(recipe, response);
     }
@@ -483,7 +595,14 @@ impl ClusterClient {
         let Some((call, flight)) = self.in_flight(id) else {
             return;
         };
-        self.member_failed(flight.member, call.failures > 0);
+        let is_repeated = call.failures > 0;
+        if flight.target() == self.members.target() {
+            // Over HTTP/1 the check has another connection, which may lead to another member.
+            if !flight.is_grpc {
+                self.members.renew(flight.member, self.now);
+            }
+            self.member_failed(flight.member, is_repeated);
+        }
         self.end_attempt(id, cause, may_have_run);
     }
 
@@ -515,99 +634,5 @@ impl ClusterClient {
             _ => self.backoff_until(failures),
         };
         self.calls.set_timer(id, retry_at);
-    }
-
-    /// Moves the calls in flight to the new current member. A user's write stays, because its response may still come.
-    pub(super) fn move_calls(&mut self) {
-        for id in self.calls.ids() {
-            if let Some((call, flight)) = self.in_flight(id)
-                && flight.member != self.members.current
-                && call.may_be_abandoned()
-            {
-                self.end_attempt(id, NO_RESPONSE, true);
-            }
-        }
-    }
-
-    // ---- timers
-
-    pub(super) fn tick_calls(&mut self) {
-        let due = self.calls.timers.range(..=(self.now, OperationId::MAX));
-        for id in due.map(|(_, id)| *id).collect::<Vec<_>>() {
-            match self.calls.all.get(&id) {
-                Some(call) if call.deadline <= self.now => {
-                    let (error, sent_at) = (self.timeout_error(call), call.flight.map(|flight| flight.sent_at));
-                    let is_overtaken = |at: &u64| self.members.confirmed_at() > Some(at.saturating_add(STALL_MS));
-                    self.calls.stuck_at = self.calls.stuck_at.max(sent_at.filter(is_overtaken));
-                    self.fail_call(id, error);
-                }
-                Some(call) if call.timer > self.now => {}
-                Some(Call { flight: None, .. }) => self.calls.enqueue(id),
-                Some(_) => {
-                    self.resend_if_stuck(id);
-                    self.check_flight(id);
-                }
-                None => {}
-            }
-        }
-    }
-
-    /// Probes the member of a call that is still in flight, if that member has been silent. Reopens a doubtful watch.
-    fn check_flight(&mut self, id: OperationId) {
-        let Some((_, flight)) = self.in_flight(id) else {
-            return;
-        };
-        if flight.is_watching && Some(flight.sent_at) <= self.calls.stuck_at {
-            return self.end_attempt(id, NO_RESPONSE, true);
-        }
-        let silence_ms = if flight.is_watching {
-            self.config.health_interval_ms
-        } else {
-            STALL_MS
-        };
-        let check_at = self.members.confirmed_at().unwrap_or(0).saturating_add(silence_ms);
-        if flight.member == self.members.current && check_at <= self.now {
-            self.check_member();
-        }
-        self.calls
-            .set_timer(id, check_at.max(self.now.saturating_add(STALL_MS / 2)));
-    }
-
-    /// Sends a call again if it is unanswered although the current member has since answered others.
-    fn resend_if_stuck(&mut self, id: OperationId) {
-        let Some((call, flight)) = self.in_flight(id).filter(|(_, flight)| !flight.is_watching) else {
-            return;
-        };
-        let confirmed_at = self.members.confirmed_at().unwrap_or(0);
-        let overtaken_ms = confirmed_at.saturating_sub(flight.sent_at);
-        let patience_ms = (self.config.timeout_ms / 2).saturating_mul(1 << call.failures.min(4));
-        let may_be_copied = call.priority() == Priority::KeepAlive && !call.is_copied;
-        match call.owner {
-            // A follower forwards a keep-alive to the leader, and keeps waiting for one that has frozen. The original
-            // stays in flight, because on a slow link it is still the first to be answered.
-            Owner::Recipe { id: recipe, call } if may_be_copied && overtaken_ms >= STALL_MS => {
-                self.calls.all.entry(id).and_modify(|call| call.is_copied = true);
-                self.copy_recipe_call(recipe, call);
-            }
-            _ if overtaken_ms >= patience_ms.max(1) && call.may_be_abandoned() => {
-                // After a restore from backup, etcd waits for the log index in an older token, possibly forever.
-                self.login.discard(flight.token_generation);
-                self.calls.stuck_at = self.calls.stuck_at.max(Some(flight.sent_at));
-                self.end_attempt(id, NO_RESPONSE, true);
-            }
-            _ => {}
-        }
-    }
-
-    fn timeout_error(&self, call: &Call) -> Error {
-        let members = self.describe_members();
-        match call.flight {
-            Some(flight) if !call.is_idempotent() => Error::UnknownOutcome(self.describe(flight.member, NO_RESPONSE)),
-            Some(flight) => Error::Unreachable(self.describe(flight.member, NO_RESPONSE)),
-            None if self.members.is_searching() && !members.is_empty() => Error::Unreachable(members),
-            None if !call.last_error.is_empty() => Error::Unreachable(call.last_error.clone()),
-            None if self.needs_login() => Error::Unreachable("the login did not complete".into()),
-            None => Error::Unreachable("too many earlier requests were waiting".into()),
-        }
     }
 }

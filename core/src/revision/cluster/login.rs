@@ -16,6 +16,13 @@ pub(super) struct Login {
 }
 
 impl Login {
+    pub(super) fn sibling(&self) -> Self {
+        Self {
+            call: None,
+            ..self.clone()
+        }
+    }
+
     pub(super) fn token(&self) -> Secret {
         self.token.clone().unwrap_or_default()
     }

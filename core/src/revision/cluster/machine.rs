@@ -10,9 +10,11 @@ use super::login::Login;
 use super::members::Members;
 use super::message::{Attempt, Incoming, Message, OperationId, Outcome, Output};
 use super::recipes::Recipes;
+use super::route::Protocol;
+use super::trial::Trial;
 use crate::random::Random;
 use crate::revision::range::start_key;
-use crate::revision::{Namespace, Request, StreamId};
+use crate::revision::{LeaseGrantRequest, Namespace, PutRequest, Request, StreamId};
 
 /// The first and the longest backoff, in milliseconds.
 const MIN_BACKOFF_MS: u64 = 50;
@@ -24,6 +26,7 @@ pub struct ClusterClient {
     pub(super) config: Config,
     pub(super) now: u64,
     pub(super) members: Members,
+    pub(super) trial: Option<Trial>,
     pub(super) login: Login,
     pub(super) calls: Calls,
     pub(super) recipes: Recipes,
@@ -40,6 +43,7 @@ pub(super) enum Stream {
     Call(OperationId),
     /// A health check of the member with this index.
     Probe(usize),
+    Trial,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,10 +60,28 @@ impl ClusterClient {
     /// # Errors
     /// [`Error::InvalidArgument`] for an invalid setting.
     pub fn new(config: Config) -> Result<Self, Error> {
+        Self::create(config, None)
+    }
+
+    /// Creates a client that also chooses each attempt's protocol and connections. It can then leave a failed member
+    /// behind a balancer, or behind a name with several addresses. Its driver must obey [`Attempt::pool`],
+    /// [`Attempt::generation`] and [`Attempt::is_grpc`].
+    ///
+    /// # Errors
+    /// [`Error::InvalidArgument`] for an invalid setting.
+    pub fn with_pools(config: Config, protocol: Protocol) -> Result<Self, Error> {
+        if protocol != Protocol::Json && !cfg!(feature = "grpc") {
+            return Err(Error::InvalidArgument("gRPC needs the feature `grpc`"));
+        }
+        Self::create(config, Some(protocol))
+    }
+
+    fn create(config: Config, protocol: Option<Protocol>) -> Result<Self, Error> {
         config.check()?;
         Ok(Self {
             now: 0,
-            members: Members::new(config.endpoints.len()),
+            members: Members::new(config.endpoints.len(), protocol),
+            trial: None,
             login: Login::default(),
             calls: Calls::default(),
             recipes: Recipes::default(),
@@ -70,6 +92,26 @@ impl ClusterClient {
             random: Random::new(config.seed),
             config,
         })
+    }
+
+    /// Returns an open client without operations that has this one's settings, auth token and member, for example for
+    /// another event loop. `seed` replaces [`Config::seed`].
+    #[must_use]
+    pub fn sibling(&self, seed: u64) -> Self {
+        Self {
+            config: self.config.clone(),
+            now: self.now,
+            members: self.members.sibling(),
+            trial: None,
+            login: self.login.sibling(),
+            calls: Calls::default(),
+            recipes: Recipes::default(),
+            streams: BTreeMap::new(),
+            outputs: VecDeque::new(),
+            phase: Phase::Open,
+            last_id: 0,
+            random: Random::new(seed),
+        }
     }
 
     /// Starts a request, whose keys are relative to `namespace`. [`Output::Done`] follows within the timeout.
@@ -83,6 +125,22 @@ impl ClusterClient {
         }
         let message = Message::Request(namespace.request(request));
         self.start_call(Owner::User(namespace.clone()), message, now)
+    }
+
+    /// Starts a put whose key is deleted after `ttl_s` seconds. It first grants a lease for the key, and both steps share
+    /// one timeout. `now` is in milliseconds.
+    pub fn put_with_ttl(&mut self, put: PutRequest, ttl_s: i64, namespace: &Namespace, now: u64) -> OperationId {
+        if ttl_s < 1 || put.lease != 0 {
+            return self.refuse(Error::InvalidArgument(
+                "a put's TTL must be at least 1 second, and excludes a lease",
+            ));
+        }
+        let grant = Request::LeaseGrant(LeaseGrantRequest { ttl: ttl_s, id: 0 });
+        self.start_call(
+            Owner::Grant(namespace.clone(), put.into()),
+            Message::Request(grant),
+            now,
+        )
     }
 
     /// Starts a request to any gateway path, with a JSON body. [`Output::Done`] follows within the timeout.
@@ -131,14 +189,27 @@ impl ClusterClient {
     pub fn received(&mut self, stream: StreamId, incoming: Incoming, now: u64) {
         self.set_time(now);
         match self.streams.get(&stream).copied() {
-            Some(Stream::Call(id)) => self.handle_call_result(id, incoming),
+            Some(Stream::Call(id)) => self.handle_call_result(id, stream, incoming),
             Some(Stream::Probe(member)) => {
                 self.streams.remove(&stream);
                 self.handle_probe_result(member, incoming);
             }
+            Some(Stream::Trial) => {
+                self.streams.remove(&stream);
+                self.end_trial(Some(&incoming));
+            }
             None => return,
         }
         self.dispatch();
+    }
+
+    /// Call this when a part of a response arrives. A request is not sent again while that goes on. `now` is in
+    /// milliseconds.
+    pub fn arriving(&mut self, stream: StreamId, now: u64) {
+        self.set_time(now);
+        if let Some(&Stream::Call(id)) = self.streams.get(&stream) {
+            self.handle_arrival(id, stream);
+        }
     }
 
     /// Advances the clock to `now`, in milliseconds, and handles the timers that are due.
@@ -147,6 +218,9 @@ impl ClusterClient {
         self.tick_recipes();
         self.tick_calls();
         self.tick_probes();
+        if self.trial.is_some_and(|trial| trial.deadline <= self.now) {
+            self.end_trial(None);
+        }
         self.dispatch();
     }
 
@@ -156,14 +230,19 @@ impl ClusterClient {
             self.calls.next_tick_ms(),
             self.recipes.next_tick_ms(),
             self.members.next_tick_ms(),
+            self.trial.map(|trial| trial.deadline),
         ];
         timers.into_iter().flatten().min()
     }
 
     /// Returns the time of the latest input, in milliseconds.
-    #[cfg(feature = "grpc")]
-    pub(crate) fn now(&self) -> u64 {
+    pub fn now(&self) -> u64 {
         self.now
+    }
+
+    /// Returns the settings.
+    pub fn config(&self) -> &Config {
+        &self.config
     }
 
     /// Returns the next output, or `None` if there is none.
@@ -173,7 +252,7 @@ impl ClusterClient {
 
     /// Returns the index of the member that currently gets new requests.
     pub fn member(&self) -> u32 {
-        self.members.current as u32
+        self.members.route(self.members.current).endpoint
     }
 
     pub(super) fn set_time(&mut self, now: u64) {
@@ -213,8 +292,10 @@ impl ClusterClient {
             self.stop_probing();
         } else {
             self.send_probes();
+            self.start_trial();
         }
         if self.phase == Phase::Closing && self.calls.is_empty() && self.recipes.is_empty() {
+            self.end_trial(None);
             self.phase = Phase::Closed;
             self.outputs.push_back(Output::Closed);
         }

@@ -3,6 +3,8 @@
 //!
 //! A probe is a linearizable read, as in `etcdctl endpoint health`, so a member that is frozen or cut off from its peers
 //! cannot pass it. It has no auth token: etcd checks permissions only after it has reached a quorum.
+//!
+//! A member here is whatever a [`Route`] leads to. Several routes may share an endpoint.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -10,13 +12,19 @@ use alloc::vec::Vec;
 
 use super::error::Error;
 use super::machine::{ClusterClient, Stream};
-use super::message::{Attempt, Incoming, Message, Secret};
+use super::message::{Incoming, Message};
+use super::route::{Protocol, Route};
 use crate::revision::{self, ErrorClass, RangeRequest, Request, StreamId};
 
 /// The head start in milliseconds that each probe of a search gets before the next member is probed too.
 const HEAD_START_MS: u64 = 250;
 /// The timeout of a probe in milliseconds. It doubles each time that it passes, so that slow links work too.
-const PROBE_TIMEOUT_MS: u64 = 2_000;
+pub(super) const PROBE_TIMEOUT_MS: u64 = 2_000;
+/// With fewer endpoints, a search also tries further connections to the same ones.
+const MIN_ROUTES: usize = 3;
+const UNIMPLEMENTED: u32 = 12;
+const GATEWAY_HINT: &str =
+    " (if this port speaks only gRPC, as with --listen-client-http-urls, use gRPC or the HTTP port)";
 pub(super) const NO_RESPONSE: &str = "no response";
 
 #[derive(Clone, Debug)]
@@ -26,10 +34,14 @@ pub(super) struct Members {
     /// The time at which the current member last showed that it has a quorum; `None` if it has failed since.
     confirmed_at: Option<u64>,
     search: Option<Search>,
+    /// The member and the generation that the calls were last moved to.
+    in_use: (usize, u32),
 }
 
 #[derive(Clone, Debug, Default)]
 struct Member {
+    route: Route,
+    is_probe_grpc: bool,
     /// The stream and the deadline of the probe in flight.
     probe: Option<(StreamId, u64)>,
     /// The number of failed probes in this search, and the time of the next one.
@@ -60,13 +72,72 @@ impl Member {
 }
 
 impl Members {
-    pub(super) fn new(count: usize) -> Self {
+    pub(super) fn new(endpoints: usize, protocol: Option<Protocol>) -> Self {
+        let count = protocol.map_or(endpoints, |_| endpoints.max(MIN_ROUTES));
+        Self::of((0..count).map(|index| Route::new(index, endpoints, protocol)), 0)
+    }
+
+    pub(super) fn sibling(&self) -> Self {
+        Self::of(self.all.iter().map(|member| member.route.clone()), self.current)
+    }
+
+    fn of(routes: impl Iterator<Item = Route>, current: usize) -> Self {
         Self {
-            all: alloc::vec![Member::default(); count],
-            current: 0,
+            all: routes
+                .map(|route| Member {
+                    route,
+                    ..Member::default()
+                })
+                .collect(),
+            current,
             confirmed_at: None,
             search: None,
+            in_use: (0, 0),
         }
+    }
+
+    /// Replaces a member's connections by new ones, which start with the endpoint's next address.
+    pub(super) fn renew(&mut self, member: usize, now: u64) {
+        let routes = self.all.iter().map(|member| &member.route);
+        let siblings = routes.filter(|route| route.endpoint == self.route(member).endpoint);
+        let next = siblings
+            .map(|route| route.generation.wrapping_add(1))
+            .max()
+            .unwrap_or(0);
+        // A probe in flight would vouch for the wrong connection. Its failure renews the route.
+        let Member { route, probe, .. } = &mut self.all[member];
+        if probe.is_none() && route.renew(next, now) && member == self.current {
+            self.confirmed_at = None;
+        }
+    }
+
+    /// Makes the next request wait for a check.
+    pub(super) fn distrust(&mut self) {
+        self.confirmed_at = None;
+    }
+
+    /// Restarts the current member's head start, because its probe waits behind the responses that it is sending.
+    pub(super) fn extend_head_start(&mut self, now: u64) {
+        if let Some(search) = self
+            .search
+            .as_mut()
+            .filter(|it| (it.first, it.width) == (self.current, 1))
+        {
+            search.widen_at = now.saturating_add(HEAD_START_MS);
+        }
+    }
+
+    pub(super) fn route(&self, member: usize) -> &Route {
+        &self.all[member].route
+    }
+
+    pub(super) fn route_mut(&mut self, member: usize) -> &mut Route {
+        &mut self.all[member].route
+    }
+
+    /// Returns the member and the generation that get new requests.
+    pub(super) fn target(&self) -> (usize, u32) {
+        (self.current, self.route(self.current).generation)
     }
 
     pub(super) fn is_searching(&self) -> bool {
@@ -158,28 +229,21 @@ impl ClusterClient {
         let stream = self.next_id();
         let member = &mut self.members.all[index];
         member.probe = Some((stream, self.now.saturating_add(member.probe_timeout_ms())));
-        let request = RangeRequest {
-            key: b"health".into(),
-            count_only: true,
-            ..RangeRequest::default()
-        };
-        let attempt = Attempt {
-            stream,
-            member: index as u32,
-            token: Secret::default(),
-            requires_leader: true,
-            is_urgent: true,
-            message: Message::Request(Request::Range(request)),
-        };
+        member.is_probe_grpc = member.route.is_grpc;
+        let attempt = member.route.attempt(stream, probe(), true);
         self.open_stream(Stream::Probe(index), attempt);
     }
 
     /// Ends the search and aborts all probes, because no request needs a member.
     pub(super) fn stop_probing(&mut self) {
-        self.members.search = None;
+        let was_searching = self.members.search.take().is_some();
         for index in 0..self.members.all.len() {
             if let Some((stream, _)) = self.members.all[index].probe.take() {
                 self.abort_stream(stream);
+                // Callers with short timeouts would otherwise stay on a dead connection.
+                if was_searching {
+                    self.members.renew(index, self.now);
+                }
             }
         }
     }
@@ -189,6 +253,9 @@ impl ClusterClient {
             let member = &mut self.members.all[index];
             if let Some((stream, _)) = member.probe.take_if(|(_, deadline)| *deadline <= self.now) {
                 member.timeouts = member.timeouts.saturating_add(1);
+                if member.route.is_guessing() {
+                    member.route.switch_protocol();
+                }
                 self.abort_stream(stream);
                 self.probe_failed(index, NO_RESPONSE.into(), false);
             }
@@ -204,7 +271,14 @@ impl ClusterClient {
         if self.now - sent_at < PROBE_TIMEOUT_MS {
             member.timeouts = 0;
         }
+        if is_from_etcd(&incoming) {
+            member.route.answered(member.is_probe_grpc);
+        }
         match incoming {
+            Incoming::Status {
+                code: UNIMPLEMENTED,
+                message,
+            } => self.protocol_failed(index, message, true),
             Incoming::Status { code, message } => match revision::Error::from_grpc(code, &message) {
                 revision::Error::PermissionDenied => self.probe_succeeded(index),
                 error if error.class() == ErrorClass::NeedsToken => self.probe_succeeded(index),
@@ -217,8 +291,11 @@ impl ClusterClient {
                     self.probe_failed(index, message, is_rejected);
                 }
             },
-            Incoming::NotSent(cause) | Incoming::Lost(cause) => self.probe_failed(index, cause, false),
-            Incoming::Rejected(cause) | Incoming::Invalid(cause) => self.probe_failed(index, cause, true),
+            Incoming::Rejected(cause) if !member.route.is_guessing() => self.probe_failed(index, cause, true),
+            Incoming::NotSent(cause) if !member.route.is_guessing() => self.probe_failed(index, cause, false),
+            Incoming::Exhausted(cause) => self.probe_failed(index, cause, false),
+            Incoming::NotSent(cause) | Incoming::Lost(cause) => self.protocol_failed(index, cause, false),
+            Incoming::Rejected(cause) | Incoming::Invalid(cause) => self.protocol_failed(index, cause, true),
             Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) | Incoming::Watch(_) => {
                 self.probe_succeeded(index);
             }
@@ -227,13 +304,40 @@ impl ClusterClient {
 
     fn probe_succeeded(&mut self, index: usize) {
         self.members.all[index].last_error.clear();
-        let is_switch = self.members.is_searching() && index != self.members.current;
-        if is_switch {
+        if self.members.is_searching() {
             self.members.current = index;
         }
         self.member_confirmed(index);
-        if is_switch {
+        if index == self.members.current && self.members.in_use != self.members.target() {
+            self.members.in_use = self.members.target();
             self.move_calls();
+        }
+    }
+
+    /// Handles a failed probe that the other protocol might pass.
+    fn protocol_failed(&mut self, index: usize, mut cause: String, mut is_rejected: bool) {
+        let has_worked = self.members.all.iter().any(|member| member.route.has_grpc);
+        let is_searching = self.members.is_searching();
+        let member = &mut self.members.all[index];
+        if member.route.may_lack_gateway() {
+            cause += GATEWAY_HINT;
+        } else if member.route.is_guessing() && !member.last_error.is_empty() {
+            // The gateway's error says more than that of HTTP/2 on a port that may not speak it.
+            (cause, is_rejected) = (member.last_error.clone(), member.is_rejected);
+        }
+        if is_searching && member.is_probe_grpc == member.route.is_grpc && member.route.switch_protocol() {
+            if member.failures == 0 {
+                (member.failures, member.last_error) = (1, cause);
+                return self.distrust_if_current(index);
+            }
+            is_rejected &= !has_worked;
+        }
+        self.probe_failed(index, cause, is_rejected);
+    }
+
+    fn distrust_if_current(&mut self, index: usize) {
+        if index == self.members.current {
+            self.members.distrust();
         }
     }
 
@@ -242,22 +346,24 @@ impl ClusterClient {
         let member = &mut self.members.all[index];
         (member.last_error, member.is_rejected) = (cause, is_rejected);
         (member.failures, member.retry_at) = (member.failures.saturating_add(1), retry_at);
+        if self.members.is_searching() || index != self.members.current {
+            self.members.renew(index, self.now);
+        }
         if !self.members.is_searching() {
             return;
         }
-        if index == self.members.current {
-            self.members.confirmed_at = None;
-        }
+        self.distrust_if_current(index);
         self.members.widen_search(self.now);
-        let rejected = self.members.all.iter().filter(|member| member.is_rejected).count();
-        if is_rejected && rejected > self.members.all.len() / 2 {
+        let endpoints = self.config.endpoints.len();
+        let rejected = self.members.all[..endpoints].iter().filter(|member| member.is_rejected);
+        if is_rejected && rejected.count() > endpoints / 2 {
             self.fail_waiting_calls(&Error::Rejected(self.describe_members()));
         }
     }
 
     /// Lists the members whose last probe failed or is unanswered, each with the cause.
     pub(super) fn describe_members(&self) -> String {
-        let members = self.members.all.iter().enumerate();
+        let members = self.members.all[..self.config.endpoints.len()].iter().enumerate();
         let causes = members.filter_map(|(index, member)| match (&*member.last_error, member.probe) {
             ("", None) => None,
             ("", Some(_)) => Some(self.describe(index, NO_RESPONSE)),
@@ -267,7 +373,26 @@ impl ClusterClient {
     }
 
     pub(super) fn describe(&self, member: usize, cause: &str) -> String {
-        let endpoint = self.config.endpoints.get(member);
+        let endpoint = self.config.endpoints.get(self.members.route(member).endpoint as usize);
         endpoint.map_or_else(|| cause.to_string(), |endpoint| format!("{endpoint}: {cause}"))
+    }
+}
+
+pub(super) fn probe() -> Message {
+    Message::Request(Request::Range(RangeRequest {
+        key: b"health".into(),
+        count_only: true,
+        ..RangeRequest::default()
+    }))
+}
+
+/// Returns whether a probe's result is etcd's own, and not that of a proxy or the network.
+pub(super) fn is_from_etcd(incoming: &Incoming) -> bool {
+    match incoming {
+        Incoming::Status { code, message } => {
+            let error = revision::Error::from_grpc(*code, message);
+            error.class() == ErrorClass::NeedsToken || message.starts_with("etcdserver:")
+        }
+        other => matches!(other, Incoming::Response(_)),
     }
 }

@@ -57,12 +57,19 @@ pub struct Attempt {
     pub stream: StreamId,
     /// The member's index in [`Config::endpoints`](super::Config::endpoints).
     pub member: u32,
+    /// The pool of connections to send it on. Requests of different pools never share a connection.
+    pub pool: u32,
+    /// The pool's generation. When it changes, open new connections, and close the old ones once they are unused. Try a
+    /// name's addresses from this index on, modulo their number.
+    pub generation: u32,
+    /// Whether to send it as gRPC, over HTTP/2.
+    pub is_grpc: bool,
     /// The auth token to send; empty for none.
     pub token: Secret,
     /// Whether to send the metadata [`HAS_LEADER`](revision::client::HAS_LEADER).
     pub requires_leader: bool,
     /// Whether this is a health check or a keep-alive. These must never wait behind other requests, so give them
-    /// connections of their own.
+    /// connections of their own, or follow `pool`.
     pub is_urgent: bool,
     /// The message to send.
     pub message: Message,
@@ -119,6 +126,8 @@ pub enum Incoming {
     Rejected(String),
     /// The stream broke or ended, and the member may have received the request. The text is the cause.
     Lost(String),
+    /// Nothing was sent, because this process may open no further connection. The text is the cause.
+    Exhausted(String),
 }
 
 impl From<Result<Response, revision::Error>> for Incoming {

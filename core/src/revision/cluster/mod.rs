@@ -40,8 +40,11 @@ mod machine;
 mod members;
 mod message;
 mod recipes;
+mod route;
+mod trial;
 
 pub use config::Config;
 pub use error::Error;
 pub use machine::ClusterClient;
 pub use message::{Attempt, Incoming, Message, OperationId, Outcome, Output, Secret};
+pub use route::Protocol;

@@ -1,5 +1,8 @@
 //! Runs client recipes on the cluster client: it sends their calls and watches, and keeps their events for the user.
 
+mod health;
+mod wait_limit;
+
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 
@@ -34,6 +37,7 @@ struct Running {
     watch: Option<OperationId>,
     key_check: Option<OperationId>,
     timer: Option<u64>,
+    wait_limit: Option<wait_limit::WaitLimit>,
     /// The unread events, and their total size in bytes.
     events: VecDeque<Event>,
     backlog: usize,
@@ -69,7 +73,15 @@ impl Recipes {
             self.timers.remove(&(at, id));
         }
         let is_running = running.error.is_none() && !running.is_paused;
-        running.timer = running.recipe.next_tick_ms().filter(|_| is_running);
+        let timers = [
+            running.recipe.next_tick_ms(),
+            running.wait_limit.map(|limit| limit.due_at()),
+        ];
+        running.timer = timers
+            .into_iter()
+            .flatten()
+            .min()
+            .filter(|at| is_running && *at < u64::MAX);
         self.timers.extend(running.timer.map(|at| (at, id)));
     }
 }
@@ -104,6 +116,7 @@ impl ClusterClient {
             watch: None,
             key_check: None,
             timer: None,
+            wait_limit: None,
             events: VecDeque::new(),
             backlog: 0,
             is_paused: false,
@@ -347,6 +360,7 @@ impl ClusterClient {
             self.handle_event(id, event);
         }
         self.remove_recipe_calls(id, |recipe, call| recipe.asked(call).is_none());
+        self.check_wait_limit(id);
         self.recipes.update_timer(id);
         Some(result)
     }

@@ -17,6 +17,8 @@ use crate::revision::cluster::{Attempt, ClusterClient, Incoming, Message, Output
 
 /// The number of characters of a foreign response that an error quotes.
 const MAX_QUOTED: usize = 200;
+/// A browser opens six HTTP/1 connections to a server. The last is needed for all other requests.
+const MAX_BROWSER_WATCHES: usize = 5;
 
 /// A [`ClusterClient`] whose streams are HTTP requests to etcd's JSON gateway.
 ///
@@ -28,9 +30,11 @@ pub struct HttpClient {
     client: ClusterClient,
     is_browser: bool,
     exchanges: BTreeMap<StreamId, Exchange>,
-    /// The gRPC calls in flight; `None` if the client speaks JSON.
+    /// The gRPC calls in flight, and whether all requests are such.
     #[cfg(feature = "grpc")]
-    calls: Option<BTreeMap<StreamId, Call>>,
+    calls: BTreeMap<StreamId, Call>,
+    #[cfg(feature = "grpc")]
+    is_grpc: bool,
     /// The streams to abort because a watch ended before its HTTP response did.
     aborted: VecDeque<StreamId>,
 }
@@ -43,10 +47,17 @@ pub struct HttpRequest {
     pub stream: StreamId,
     /// The member's index in the list of endpoints.
     pub member: u32,
+    /// The pool of connections to send it on. Requests of different pools never share a connection.
+    pub pool: u32,
+    /// The pool's generation. When it changes, open new connections, and close the old ones once they are unused. Try a
+    /// name's addresses from this index on, modulo their number.
+    pub generation: u32,
+    /// Whether to send it as gRPC, over HTTP/2.
+    pub is_grpc: bool,
     /// Whether this is a health check or a keep-alive. These must never wait behind other requests, so give them
-    /// connections of their own.
+    /// connections of their own, or follow `pool`.
     pub is_urgent: bool,
-    /// Whether the response is an endless stream. Any other may be passed to the client in one piece.
+    /// Whether the response is an endless stream. Pass any response on as it arrives, so that a slow one is not repeated.
     pub is_watch: bool,
     /// The path, to append to the member's URL.
     pub path: String,
@@ -68,6 +79,8 @@ pub enum HttpFailure {
     Rejected,
     /// Any other failure, or one whose stage is unknown. The member may have received the request.
     Lost,
+    /// Nothing was sent, because this process may open no further file.
+    Exhausted,
 }
 
 #[derive(Clone, Debug)]
@@ -86,7 +99,9 @@ impl HttpClient {
             is_browser: false,
             exchanges: BTreeMap::new(),
             #[cfg(feature = "grpc")]
-            calls: None,
+            calls: BTreeMap::new(),
+            #[cfg(feature = "grpc")]
+            is_grpc: false,
             aborted: VecDeque::new(),
         }
     }
@@ -113,8 +128,9 @@ impl HttpClient {
     /// Handles a piece of a response's body, split at any point. `status` is the response's HTTP status, and `now` is in
     /// milliseconds.
     pub fn received(&mut self, stream: StreamId, status: u16, bytes: &[u8], now: u64) {
-        #[cfg(feature = "grpc")]
         if status == 200 {
+            self.client.arriving(stream, now);
+            #[cfg(feature = "grpc")]
             self.received_messages(stream, bytes, now);
         }
         let Some(exchange) = self.exchanges.get_mut(&stream) else {
@@ -143,12 +159,15 @@ impl HttpClient {
                 return self.aborted.push_back(stream);
             }
         }
+        if !exchange.body.is_empty() {
+            self.client.arriving(stream, now);
+        }
     }
 
     /// Call this when a response is complete. `status` is its HTTP status, and `now` is in milliseconds.
     pub fn ended(&mut self, stream: StreamId, status: u16, now: u64) {
         #[cfg(feature = "grpc")]
-        if self.remove_call(stream).is_some() {
+        if self.calls.remove(&stream).is_some() {
             let cause = format!("unexpected response with HTTP status {status} and no gRPC status");
             return self.client.received(stream, foreign(status, cause), now);
         }
@@ -171,6 +190,7 @@ impl HttpClient {
             HttpFailure::NotSent => Incoming::NotSent(cause.into()),
             HttpFailure::Rejected => Incoming::Rejected(cause.into()),
             HttpFailure::Lost => Incoming::Lost(cause.into()),
+            HttpFailure::Exhausted => Incoming::Exhausted(cause.into()),
         };
         self.client.received(stream, incoming, now);
     }
@@ -182,7 +202,15 @@ impl HttpClient {
         }
         Some(match self.client.poll()? {
             #[cfg(feature = "grpc")]
-            Output::Send(attempt) if self.is_grpc() => self.start_call(attempt),
+            Output::Send(attempt) if self.is_grpc || attempt.is_grpc => self.start_call(attempt),
+            Output::Send(attempt) if self.exceeds_browser(&attempt) => {
+                let (stream, cause) = (
+                    attempt.stream,
+                    "a browser has room for only five watches of an http:// server",
+                );
+                self.failed(stream, HttpFailure::Exhausted, cause, self.client.now());
+                Output::Abort { stream }
+            }
             Output::Send(attempt) => Output::Send(self.encode(attempt)),
             Output::Abort { stream } => {
                 self.forget(stream);
@@ -194,10 +222,19 @@ impl HttpClient {
         })
     }
 
+    /// With `https`, a browser may speak HTTP/2, which has no such limit.
+    fn exceeds_browser(&self, attempt: &Attempt) -> bool {
+        let is_watch = |message: &Message| matches!(message, Message::Watch(_));
+        self.is_browser
+            && is_watch(&attempt.message)
+            && self.client.config().endpoints[attempt.member as usize].starts_with("http://")
+            && self.exchanges.values().filter(|it| is_watch(&it.message)).count() >= MAX_BROWSER_WATCHES
+    }
+
     fn forget(&mut self, stream: StreamId) {
         self.exchanges.remove(&stream);
         #[cfg(feature = "grpc")]
-        self.remove_call(stream);
+        self.calls.remove(&stream);
     }
 
     fn encode(&mut self, attempt: Attempt) -> HttpRequest {
@@ -220,6 +257,9 @@ impl HttpClient {
         let request = HttpRequest {
             stream: attempt.stream,
             member: attempt.member,
+            pool: attempt.pool,
+            generation: attempt.generation,
+            is_grpc: false,
             is_urgent: attempt.is_urgent,
             is_watch: matches!(attempt.message, Message::Watch(_)),
             path: path.into(),
@@ -242,20 +282,20 @@ impl HttpClient {
     /// [`ended`](Self::ended) if a response has a gRPC status. Raw calls keep the gateway's paths and JSON.
     pub fn for_grpc(client: ClusterClient) -> Self {
         Self {
-            calls: Some(BTreeMap::new()),
+            is_grpc: true,
             ..Self::new(client)
         }
     }
 
-    /// Returns whether the client speaks gRPC.
+    /// Returns whether the client was created by [`for_grpc`](Self::for_grpc).
     pub fn is_grpc(&self) -> bool {
-        self.calls.is_some()
+        self.is_grpc
     }
 
     /// Call this when a gRPC response is complete, with its `grpc-status` and `grpc-message`. They are in its trailers,
     /// or in its headers if it has no body. `now` is in milliseconds.
     pub fn trailers(&mut self, stream: StreamId, status: &str, message: &str, now: u64) {
-        if let Some(call) = self.remove_call(stream) {
+        if let Some(call) = self.calls.remove(&stream) {
             let result = call.finish(status, message);
             let result = result.unwrap_or_else(|| Incoming::Lost("the member ended the response early".into()));
             self.client.received(stream, result, now);
@@ -263,7 +303,7 @@ impl HttpClient {
     }
 
     fn received_messages(&mut self, stream: StreamId, bytes: &[u8], now: u64) {
-        let Some(call) = self.calls.as_mut().and_then(|calls| calls.get_mut(&stream)) else {
+        let Some(call) = self.calls.get_mut(&stream) else {
             return;
         };
         call.feed(bytes);
@@ -271,9 +311,12 @@ impl HttpClient {
             let is_last = !matches!(incoming, Incoming::Watch(_));
             self.client.received(stream, incoming, now);
             if is_last {
-                self.remove_call(stream);
+                self.calls.remove(&stream);
                 return self.aborted.push_back(stream);
             }
+        }
+        if call.has_partial_message() {
+            self.client.arriving(stream, now);
         }
     }
 
@@ -289,23 +332,22 @@ impl HttpClient {
                 return Output::Abort { stream };
             }
         };
-        self.calls.get_or_insert_default().insert(stream, call);
+        self.calls.insert(stream, call);
         let mut headers = Vec::from([("content-type", "application/grpc".into()), ("te", "trailers".into())]);
         headers.extend((!attempt.token.0.is_empty()).then_some(("token", attempt.token.0)));
         headers.extend(attempt.requires_leader.then(|| ("hasleader", "true".into())));
         Output::Send(HttpRequest {
             stream,
             member: attempt.member,
+            pool: attempt.pool,
+            generation: attempt.generation,
+            is_grpc: true,
             is_urgent: attempt.is_urgent,
             is_watch,
             path: path.into(),
             headers,
             body,
         })
-    }
-
-    fn remove_call(&mut self, stream: StreamId) -> Option<Call> {
-        self.calls.as_mut()?.remove(&stream)
     }
 }
 

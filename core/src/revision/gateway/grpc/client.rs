@@ -61,6 +61,10 @@ impl Call {
         self.messages.feed(bytes);
     }
 
+    pub(crate) fn has_partial_message(&self) -> bool {
+        !self.messages.is_empty()
+    }
+
     /// Decodes the complete messages. Returns the next watch response, or a failure that ends the call.
     pub(crate) fn next(&mut self) -> Option<Incoming> {
         loop {

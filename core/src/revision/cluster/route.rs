@@ -1,0 +1,116 @@
+//! A route is one way to a member: an endpoint, a protocol, and the driver's connections for them.
+//!
+//! An endpoint may be a balancer or a name with several addresses, so that a new connection reaches another member.
+//! Over gRPC, a route's checks, calls and watches share one connection, and so a check vouches for all of them.
+
+use super::message::{Attempt, Message, Secret};
+use crate::revision::StreamId;
+
+/// The shortest life of a route's connections in milliseconds. An election would otherwise cause a flood of handshakes.
+const MIN_LIFE_MS: u64 = 1_000;
+/// The number of times that gRPC is tried on a route whose gateway works.
+const MAX_TRIALS: u8 = 3;
+
+/// How a client talks to its members.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
+#[non_exhaustive]
+pub enum Protocol {
+    /// gRPC where an endpoint answers it, and otherwise the JSON gateway.
+    #[default]
+    Auto,
+    /// Only the JSON gateway, over HTTP/1.1. Each watch takes a connection.
+    Json,
+    /// Only gRPC, over HTTP/2.
+    Grpc,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Route {
+    index: u32,
+    pub(super) endpoint: u32,
+    /// `None` if the driver chooses the protocol and the connections itself.
+    protocol: Option<Protocol>,
+    pub(super) generation: u32,
+    renewable_at: u64,
+    pub(super) is_grpc: bool,
+    /// Whether etcd has answered in each protocol.
+    has_gateway: bool,
+    pub(super) has_grpc: bool,
+    failed_trials: u8,
+}
+
+impl Route {
+    pub(super) fn new(index: usize, endpoints: usize, protocol: Option<Protocol>) -> Self {
+        Self {
+            index: index as u32,
+            endpoint: (index % endpoints) as u32,
+            protocol,
+            generation: (index / endpoints) as u32,
+            is_grpc: protocol == Some(Protocol::Grpc),
+            ..Self::default()
+        }
+    }
+
+    /// Gives up the connections, unless they are new. Returns whether it did.
+    pub(super) fn renew(&mut self, generation: u32, now: u64) -> bool {
+        let is_due = self.protocol.is_some() && now >= self.renewable_at;
+        if is_due {
+            (self.generation, self.renewable_at) = (generation, now.saturating_add(MIN_LIFE_MS));
+        }
+        is_due
+    }
+
+    /// Records that etcd has answered a check in this protocol.
+    pub(super) fn answered(&mut self, is_grpc: bool) {
+        self.has_gateway |= !is_grpc;
+        self.has_grpc |= is_grpc;
+        self.is_grpc |= is_grpc;
+    }
+
+    /// Changes to the other protocol, if that might work. Returns whether it did.
+    pub(super) fn switch_protocol(&mut self) -> bool {
+        let lacks_gateway = self.has_grpc && !self.has_gateway;
+        let may_switch = self.protocol == Some(Protocol::Auto) && !lacks_gateway;
+        if may_switch {
+            (self.is_grpc, self.failed_trials) = (!self.is_grpc, 0);
+        }
+        may_switch
+    }
+
+    pub(super) fn trial_failed(&mut self, is_final: bool) {
+        self.failed_trials = if is_final { MAX_TRIALS } else { self.failed_trials + 1 };
+    }
+
+    /// Returns whether it uses the gateway, and has yet to find out whether gRPC works too.
+    pub(super) fn needs_trial(&self) -> bool {
+        self.protocol == Some(Protocol::Auto) && !self.is_grpc && self.failed_trials < MAX_TRIALS
+    }
+
+    /// Returns whether it uses gRPC only because the gateway has failed.
+    pub(super) fn is_guessing(&self) -> bool {
+        self.protocol == Some(Protocol::Auto) && self.is_grpc && !self.has_grpc
+    }
+
+    /// Returns whether it is limited to a gateway that has never answered.
+    pub(super) fn may_lack_gateway(&self) -> bool {
+        self.protocol == Some(Protocol::Json) && !self.has_gateway
+    }
+
+    /// Returns an attempt without a token. A raw call prefers the gateway, which knows every path and field of its server.
+    pub(super) fn attempt(&self, stream: StreamId, message: Message, is_urgent: bool) -> Attempt {
+        let is_grpc = self.is_grpc && !(self.has_gateway && matches!(message, Message::Raw { .. }));
+        Attempt {
+            stream,
+            member: self.endpoint,
+            pool: 3 * self.index + if is_grpc { 2 } else { u32::from(is_urgent) },
+            generation: self.generation,
+            is_grpc,
+            token: Secret::default(),
+            requires_leader: true,
+            is_urgent,
+            message,
+        }
+    }
+}

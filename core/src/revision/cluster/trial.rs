@@ -1,0 +1,54 @@
+//! Finds out whether a member whose gateway works also answers gRPC. A proxy in between may carry only HTTP/1.
+
+use super::machine::{ClusterClient, Stream};
+use super::members::{PROBE_TIMEOUT_MS, is_from_etcd, probe};
+use super::message::Incoming;
+use crate::revision::StreamId;
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Trial {
+    stream: StreamId,
+    member: usize,
+    pub(super) deadline: u64,
+}
+
+impl ClusterClient {
+    pub(super) fn start_trial(&mut self) {
+        let member = self.members.current;
+        if self.trial.is_some() || !self.members.route(member).needs_trial() || self.members.confirmed_at().is_none() {
+            return;
+        }
+        let mut route = self.members.route(member).clone();
+        route.is_grpc = true;
+        let (stream, deadline) = (self.next_id(), self.now.saturating_add(PROBE_TIMEOUT_MS));
+        self.trial = Some(Trial {
+            stream,
+            member,
+            deadline,
+        });
+        self.open_stream(Stream::Trial, route.attempt(stream, probe(), true));
+    }
+
+    /// Ends the trial in flight, with its result if it has one.
+    pub(super) fn end_trial(&mut self, incoming: Option<&Incoming>) {
+        let Some(Trial {
+            stream,
+            member,
+            deadline,
+        }) = self.trial.take()
+        else {
+            return;
+        };
+        self.abort_stream(stream);
+        let route = self.members.route_mut(member);
+        match incoming {
+            None if self.now < deadline => {}
+            Some(incoming) if is_from_etcd(incoming) => route.answered(true),
+            Some(incoming) => route.trial_failed(matches!(incoming, Incoming::Invalid(_) | Incoming::Rejected(_))),
+            None => {
+                route.trial_failed(false);
+                self.members.renew(member, self.now);
+            }
+        }
+    }
+}
