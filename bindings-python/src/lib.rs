@@ -82,6 +82,7 @@ mod _quorate {
         gateway::Gateway,
         ids::Snowflake,
         layers::{Auth, Namespace, to_json},
+        pools::EtcdPools,
         store::{Store, prefix_end},
     };
     #[pymodule_export]

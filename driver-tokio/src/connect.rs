@@ -16,7 +16,11 @@ const MAX_KEEPALIVE_SECONDS: u64 = 32_767;
 /// Connects to a host. Keepalive probes start after `keepalive_ms` of idleness, or never if that is 0.
 pub(crate) async fn connect(host: &str, port: u16, timeout_ms: u64, keepalive_ms: u64) -> io::Result<TcpStream> {
     let addresses: Vec<SocketAddr> = lookup_host((host, port)).await?.collect();
-    let stream = connect_to_any(&addresses, timeout_ms).await?;
+    connect_to(&addresses, timeout_ms, keepalive_ms).await
+}
+
+pub(crate) async fn connect_to(addresses: &[SocketAddr], timeout_ms: u64, keepalive_ms: u64) -> io::Result<TcpStream> {
+    let stream = connect_to_any(addresses, timeout_ms).await?;
     stream.set_nodelay(true)?;
     if keepalive_ms > 0 {
         let idle = keepalive_ms.div_ceil(1_000).min(MAX_KEEPALIVE_SECONDS);

@@ -23,7 +23,7 @@ impl From<Arc<ClientConfig>> for Settings {
 
 impl Settings {
     /// Returns these settings with HTTP/2 as their only application protocol.
-    #[cfg(feature = "grpc")]
+    #[cfg(feature = "etcd")]
     pub(crate) async fn for_http2(&self) -> io::Result<Self> {
         let mut config = Arc::unwrap_or_clone(self.load().await?);
         config.alpn_protocols = vec![b"h2".into()];

@@ -17,6 +17,8 @@
 
 mod backend;
 mod call;
+#[cfg(feature = "client")]
+pub mod client;
 mod pipe;
 mod session;
 

@@ -16,11 +16,17 @@ pub(crate) struct Pipe(Arc<Mutex<Buffers>>);
 struct Buffers {
     input: VecDeque<u8>,
     output: Vec<u8>,
+    is_ended: bool,
 }
 
 impl Pipe {
     pub(crate) fn push_input(&self, bytes: &[u8]) {
         lock(&self.0).input.extend(bytes);
+    }
+
+    #[cfg(feature = "client")]
+    pub(crate) fn end_input(&self) {
+        lock(&self.0).is_ended = true;
     }
 
     pub(crate) fn take_output(&self) -> Vec<u8> {
@@ -30,8 +36,8 @@ impl Pipe {
 
 impl AsyncRead for Pipe {
     fn poll_read(self: Pin<&mut Self>, _: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        let input = &mut lock(&self.0).input;
-        if input.is_empty() {
+        let Buffers { input, is_ended, .. } = &mut *lock(&self.0);
+        if input.is_empty() && !*is_ended {
             return Poll::Pending;
         }
         let count = input.read(buffer.initialize_unfilled_to(input.len().min(buffer.remaining())))?;

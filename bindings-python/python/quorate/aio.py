@@ -45,6 +45,7 @@ from ._drivers.settings import Settings
 from ._etcd.client import Etcd, lock
 from ._etcd.holders import IdWorker, Leader, Lease, Lock
 from ._etcd.transaction import Transaction
+from ._etcd.watch import Watch
 from ._script import AsyncScript as Script
 
 __all__ = [
@@ -59,6 +60,7 @@ __all__ = [
     "Script",
     "Session",
     "Transaction",
+    "Watch",
     "connect",
     "lock",
 ]

@@ -35,9 +35,25 @@ from ._drivers.messages import Channel, Item, MessageQueue, channel_list, ended_
 from ._drivers.observable import Observable
 from ._drivers.provider import Provider, is_async
 from ._drivers.settings import Settings
+from ._etcd.blocking import Etcd
+from ._etcd.blocking_handles import IdWorker, Leader, Lease, Lock, Transaction, Watch
 from ._script import BlockingScript as Script
 
-__all__ = ["Batch", "Messages", "Redis", "Script", "Session", "connect"]
+__all__ = [
+    "Batch",
+    "Etcd",
+    "IdWorker",
+    "Leader",
+    "Lease",
+    "Lock",
+    "Messages",
+    "Redis",
+    "Script",
+    "Session",
+    "Transaction",
+    "Watch",
+    "connect",
+]
 
 
 def connect(

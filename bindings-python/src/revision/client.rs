@@ -690,6 +690,13 @@ impl WatchTracker {
         new(Self, client::WatchTracker::new(config))
     }
 
+    /// Starts over with the changes from `revision` on, in place of the existing keys.
+    ///
+    /// It fails with ``compacted`` or ``future_revision`` if the server lacks the revision before that one.
+    fn start_at(slf: &Bound<'_, Self>, revision: i64) -> PyResult<()> {
+        with(slf, |tracker| tracker.start_at(revision))
+    }
+
     /// The revision up to which all changes have been reported, or -1 before the first listing.
     #[getter]
     fn revision(slf: &Bound<'_, Self>) -> PyResult<i64> {

@@ -6,9 +6,9 @@ use pyo3::prelude::*;
 use pyo3::sync::PyOnceLock;
 use pyo3::types::IntoPyDict;
 use pyo3::{IntoPyObjectExt, type_hint_identifier};
-use quorate::revision::Namespace;
 use quorate::revision::cluster::{self, Config, Error, Outcome, Output};
 use quorate::revision::gateway::{HttpClient, HttpRequest};
+use quorate::revision::{Namespace, PutRequest};
 
 use super::client::{AnyClient, Client, ClientOutput, object, output_of};
 use super::message::{to_python, word};
@@ -44,7 +44,7 @@ typed_result!(Reason, PyAny, type_hint_identifier!("quorate._errors", "RevisionE
 ///
 /// Raises `RevisionError` (code ``invalid_argument``) for an invalid setting.
 #[pyclass(frozen, module = "quorate.revision.cluster")]
-pub(crate) struct ClusterClient(Lock<HttpClient>);
+pub(crate) struct ClusterClient(pub(super) Lock<HttpClient>);
 
 #[pymethods]
 impl ClusterClient {
@@ -76,6 +76,29 @@ impl ClusterClient {
         Ok(self.0.lock(py)?.client_mut().call(request.0, &prefix(namespace), now))
     }
 
+    /// Starts a put whose key is deleted after `ttl_s` seconds, and returns its ID. It first grants a lease for the key.
+    #[pyo3(signature = (key, value, ttl_s, namespace=None, *, now))]
+    fn put_with_ttl(
+        &self,
+        py: Python<'_>,
+        key: Data<'_>,
+        value: Data<'_>,
+        ttl_s: i64,
+        namespace: Option<Data<'_>>,
+        now: u64,
+    ) -> PyResult<u64> {
+        let put = PutRequest {
+            key: key.as_slice().into(),
+            value: value.as_slice().into(),
+            ..PutRequest::default()
+        };
+        Ok(self
+            .0
+            .lock(py)?
+            .client_mut()
+            .put_with_ttl(put, ttl_s, &prefix(namespace), now))
+    }
+
     /// Starts a request to any gateway path, with a JSON body, and returns its ID. `Done` follows within the timeout.
     ///
     /// It is treated as a write, unless the path is known to be idempotent.
@@ -97,6 +120,11 @@ impl ClusterClient {
         let recipe = recipe.0.lock(py)?.clone();
         let started = self.0.lock(py)?.client_mut().start(recipe, &prefix(namespace), now);
         started.map_err(exception)
+    }
+
+    /// Makes a lock that was just started fail with the code ``locked`` if another still holds it after `wait_ms`.
+    fn limit_wait(&self, py: Python<'_>, id: u64, wait_ms: u64) -> PyResult<()> {
+        self.0.lock(py)?.client_mut().limit_wait(id, wait_ms).map_err(exception)
     }
 
     /// Returns a copy of a running recipe, for example to get a lock's key. Raises its `error` if it no longer runs.
@@ -145,6 +173,12 @@ impl ClusterClient {
         Ok(self.0.lock(py)?.client().is_held(id, now))
     }
 
+    /// Returns whether a recipe's watch is established on a member that has a quorum, at `now`.
+    #[pyo3(signature = (id, *, now))]
+    fn is_live(&self, py: Python<'_>, id: u64, now: u64) -> PyResult<bool> {
+        Ok(self.0.lock(py)?.client().is_live(id, now))
+    }
+
     /// Cancels a call or stops a recipe. `Done` follows, unless the operation was already done.
     ///
     /// A write that was not sent yet never will be. A recipe's lease is revoked first.
@@ -176,7 +210,8 @@ impl ClusterClient {
     /// Call this when an `HttpRequest` fails. `cause` appears in error messages.
     ///
     /// `failure` is ``"not_sent"`` if no connection was established, ``"rejected"`` if one side rejected the other's
-    /// certificate or protocol in the TLS handshake, and ``"lost"`` in any other case.
+    /// certificate or protocol in the TLS handshake, ``"exhausted"`` if the process may open no further file, and
+    /// ``"lost"`` in any other case.
     #[pyo3(signature = (stream, failure, cause, *, now))]
     fn failed(&self, py: Python<'_>, stream: u64, failure: &str, cause: &str, now: u64) -> PyResult<()> {
         let failure = word(failure)?;
@@ -212,7 +247,7 @@ fn prefix(namespace: Option<Data<'_>>) -> Namespace {
     namespace.map_or_else(Namespace::default, |prefix| Namespace::new(prefix.as_slice()))
 }
 
-fn exception(error: Error) -> PyErr {
+pub(super) fn exception(error: Error) -> PyErr {
     let arguments = (error.to_string(), error.code(), error.grpc_code());
     match matches!(
         error,
@@ -221,6 +256,20 @@ fn exception(error: Error) -> PyErr {
         true => EtcdConnectionError::new_err(arguments),
         false => RevisionError::new_err(arguments),
     }
+}
+
+/// Returns a response and an error, of which at least one is `None`.
+pub(super) fn outcome(
+    py: Python<'_>,
+    result: Result<Outcome, Error>,
+) -> PyResult<(Bound<'_, PyAny>, Bound<'_, PyAny>)> {
+    let none = || py.None().into_bound(py);
+    Ok(match result {
+        Ok(Outcome::Response(response)) => (to_python(py, &response)?, none()),
+        Ok(Outcome::Raw(body)) => (body.into_bound_py_any(py)?, none()),
+        Ok(_) => (none(), none()),
+        Err(error) => (none(), exception(error).into_bound_py_any(py)?),
+    })
 }
 
 fn convert(py: Python<'_>, output: Output<HttpRequest>) -> PyResult<Bound<'_, PyAny>> {
@@ -251,13 +300,7 @@ fn convert(py: Python<'_>, output: Output<HttpRequest>) -> PyResult<Bound<'_, Py
         }
         Output::Abort { stream } => abort.make_of(py, &[stream.into_bound_py_any(py)?]),
         Output::Done { id, result } => {
-            let none = || py.None().into_bound(py);
-            let (response, error) = match result {
-                Ok(Outcome::Response(response)) => (to_python(py, &response)?, none()),
-                Ok(Outcome::Raw(body)) => (body.into_bound_py_any(py)?, none()),
-                Ok(_) => (none(), none()),
-                Err(error) => (none(), exception(error).into_bound_py_any(py)?),
-            };
+            let (response, error) = outcome(py, result)?;
             done.make_of(py, &[id.into_bound_py_any(py)?, response, error])
         }
         Output::Ready { id } => ready.make_of(py, &[id.into_bound_py_any(py)?]),

@@ -6,4 +6,5 @@ pub(crate) mod gateway;
 pub(crate) mod ids;
 pub(crate) mod layers;
 pub(crate) mod message;
+pub(crate) mod pools;
 pub(crate) mod store;

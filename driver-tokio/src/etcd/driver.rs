@@ -4,16 +4,17 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::{Duration, Instant, SystemTime};
 
-use http_body_util::BodyExt;
 use quorate::revision::Namespace;
 use quorate::revision::client::{Client, Output as Event};
-use quorate::revision::cluster::{ClusterClient, Error, OperationId, Outcome, Output};
-use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
+use quorate::revision::cluster::{ClusterClient, Error, OperationId, Outcome};
+use quorate::revision::gateway::HttpClient;
+use quorate_http2::client::{Output, Pools};
 use tokio::runtime::Handle;
-use tokio::sync::{oneshot, watch};
+use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::AbortHandle;
 
-use super::http::{Failure, PoolId, Pools, classify};
+use super::socket::{self, Socket};
+use crate::link::Tls;
 
 /// A smaller gain of the wall clock is drift.
 const MIN_SUSPENSION: Duration = Duration::from_secs(1);
@@ -27,15 +28,29 @@ pub(super) struct Driver {
 struct State {
     http: HttpClient,
     clock: Clock,
-    /// `None` once the client is closed.
-    pools: Option<Pools>,
-    /// Each exchange's task, and its pool until the response has begun.
-    exchanges: HashMap<u64, (AbortHandle, Option<PoolId>)>,
+    pools: Pools,
+    /// `None` once the runtime has shut down.
+    tls: Option<Tls>,
+    links: HashMap<u64, Link>,
+    /// Keeps the driver alive while leases are revoked, although all handles may be gone.
+    busy: Option<Arc<Driver>>,
     pending: HashMap<OperationId, oneshot::Sender<Result<Outcome, Error>>>,
     /// Dropping a sender wakes the tasks that wait for that recipe, or for the client to close.
     waiters: HashMap<OperationId, watch::Sender<()>>,
     closing: Option<watch::Sender<()>>,
     timer: Option<(u64, AbortHandle)>,
+}
+
+/// A connection's task, which ends when this is dropped.
+struct Link {
+    unsent: mpsc::UnboundedSender<Vec<u8>>,
+    task: AbortHandle,
+}
+
+impl Drop for Link {
+    fn drop(&mut self) {
+        self.task.abort();
+    }
 }
 
 /// Closes the client when its runtime shuts down and drops its tasks. Otherwise calls from other runtimes would hang.
@@ -45,7 +60,7 @@ impl Drop for ShutdownGuard {
     fn drop(&mut self) {
         let Some(driver) = self.0.upgrade() else { return };
         driver.with_state(|state, now| {
-            state.pools = None;
+            state.tls = None;
             state.http.client_mut().close(now);
         });
         // No lease can be revoked any more, so nothing waits for that.
@@ -80,7 +95,7 @@ impl Clock {
 }
 
 impl Driver {
-    pub(super) fn new(http: HttpClient, pools: Pools) -> Arc<Self> {
+    pub(super) fn new(http: HttpClient, pools: Pools, tls: Tls) -> Arc<Self> {
         let (closing, mut closed) = watch::channel(());
         let state = State {
             http,
@@ -88,8 +103,10 @@ impl Driver {
                 elapsed: Duration::ZERO,
                 last: (Instant::now(), SystemTime::now()),
             },
-            pools: Some(pools),
-            exchanges: HashMap::new(),
+            pools,
+            tls: Some(tls),
+            links: HashMap::new(),
+            busy: None,
             pending: HashMap::new(),
             waiters: HashMap::new(),
             closing: Some(closing),
@@ -144,80 +161,46 @@ impl Driver {
     }
 
     fn with_state<R>(self: &Arc<Self>, input: impl FnOnce(&mut State, u64) -> R) -> R {
-        let mut state = self.state.lock().unwrap_or_else(PoisonError::into_inner);
+        let state = &mut *self.state.lock().unwrap_or_else(PoisonError::into_inner);
         let now = state.clock.now_ms();
-        let result = input(&mut state, now);
-        while let Some(output) = state.http.poll() {
-            self.carry_out(&mut state, output);
+        let result = input(state, now);
+        while let Some(output) = state.pools.poll(&mut state.http) {
+            self.carry_out(state, output);
         }
-        self.set_timer(&mut state, now);
+        let is_busy = state.tls.is_some() && state.http.client().next_tick_ms().is_some();
+        state.busy = is_busy.then(|| Arc::clone(self));
+        self.set_timer(state, now);
         result
     }
 
-    fn carry_out(self: &Arc<Self>, state: &mut State, output: Output<HttpRequest>) {
+    fn carry_out(self: &Arc<Self>, state: &mut State, output: Output) {
         match output {
-            Output::Send(request) => {
-                let Some(pools) = &state.pools else { return };
-                let stream = request.stream;
-                let pool = pools.pool_for(&request);
-                let exchange = Arc::clone(self).exchange(stream, pools.send(request));
-                let task = self.runtime.spawn(exchange).abort_handle();
-                state.exchanges.insert(stream, (task, Some(pool)));
+            Output::Connect {
+                link,
+                member,
+                first_address,
+                is_http2,
+            } => {
+                let Some(tls) = state.tls.clone() else { return };
+                let opening = socket::open(state.pools.endpoint(member).clone(), first_address, is_http2, tls);
+                let (unsent, queue) = mpsc::unbounded_channel();
+                let task = self
+                    .runtime
+                    .spawn(run_link(link, opening, queue, Arc::downgrade(self)))
+                    .abort_handle();
+                state.links.insert(link, Link { unsent, task });
             }
-            Output::Abort { stream } => {
-                let Some((task, unanswered)) = state.exchanges.remove(&stream) else {
-                    return;
-                };
-                task.abort();
-                if let (Some(pool), Some(pools)) = (unanswered, &mut state.pools) {
-                    pools.distrust(pool);
-                }
-            }
-            Output::Done { id, result } => _ = state.pending.remove(&id).map(|sender| sender.send(result)),
-            Output::Ready { id } => _ = state.waiters.remove(&id),
-            Output::Closed => (state.pools, state.closing) = (None, None),
-            _ => {}
+            Output::Send(link, bytes) => _ = state.links.get(&link).map(|link| link.unsent.send(bytes)),
+            Output::Close(link) => _ = state.links.remove(&link),
+            Output::Done(id, result) => _ = state.pending.remove(&id).map(|sender| sender.send(result)),
+            Output::Ready(id) => _ = state.waiters.remove(&id),
+            Output::Closed => (state.links, state.closing) = Default::default(),
         }
-    }
-
-    async fn exchange(
-        self: Arc<Self>,
-        stream: u64,
-        response: impl Future<Output = Result<hyper::Response<hyper::body::Incoming>, Failure>>,
-    ) {
-        let read = async {
-            let mut response = response.await?;
-            let status = response.status().as_u16();
-            self.with_state(|state, _| state.exchanges.get_mut(&stream).and_then(|(_, pool)| pool.take()));
-            // A gRPC response without a body has its status in its headers.
-            let mut last_fields = std::mem::take(response.headers_mut());
-            while let Some(frame) = response.body_mut().frame().await {
-                match frame.map_err(|error| classify(&error, HttpFailure::Lost))?.into_data() {
-                    Ok(data) => self.with_state(|state, now| state.http.received(stream, status, &data, now)),
-                    Err(frame) => last_fields = frame.into_trailers().unwrap_or_default(),
-                }
-            }
-            Ok::<_, Failure>((status, last_fields))
-        };
-        let result = read.await;
-        self.with_state(|state, now| {
-            state.exchanges.remove(&stream);
-            match result {
-                #[cfg(feature = "grpc")]
-                Ok((_, fields)) if state.http.is_grpc() && fields.contains_key("grpc-status") => {
-                    let text = |name| fields.get(name).map(|value| String::from_utf8_lossy(value.as_bytes()));
-                    let [status, message] = ["grpc-status", "grpc-message"].map(|name| text(name).unwrap_or_default());
-                    state.http.trailers(stream, &status, &message, now);
-                }
-                Ok((status, _)) => state.http.ended(stream, status, now),
-                Err((stage, cause)) => state.http.failed(stream, stage, &cause, now),
-            }
-        });
     }
 
     /// An early tick is harmless, and cheaper than a new timer for each request.
     fn set_timer(self: &Arc<Self>, state: &mut State, now: u64) {
-        let Some(at) = state.http.client().next_tick_ms() else {
+        let Some(at) = state.pools.next_tick_ms(&state.http) else {
             return;
         };
         if state.timer.as_ref().is_some_and(|(earlier, _)| *earlier <= at) {
@@ -238,6 +221,30 @@ impl Driver {
     }
 }
 
+async fn run_link(
+    link: u64,
+    opening: impl Future<Output = std::io::Result<Box<dyn Socket>>>,
+    unsent: mpsc::UnboundedReceiver<Vec<u8>>,
+    driver: Weak<Driver>,
+) {
+    let report = |input: &dyn Fn(&mut State, u64)| _ = driver.upgrade().map(|driver| driver.with_state(input));
+    let (error, was_connected) = match opening.await {
+        Ok(socket) => {
+            report(&|state, now| state.pools.connected(link, &mut state.http, now));
+            let received = |bytes: &[u8]| report(&|state, now| state.pools.received(link, bytes, &mut state.http, now));
+            (socket::serve(socket, unsent, received).await, true)
+        }
+        Err(error) => (error, false),
+    };
+    let failure = socket::classify(&error, was_connected);
+    report(&|state, now| {
+        state.links.remove(&link);
+        state
+            .pools
+            .closed(link, failure, &error.to_string(), &mut state.http, now);
+    });
+}
+
 /// A call or a running recipe. Dropping it cancels it.
 pub(super) struct Operation {
     driver: Arc<Driver>,
@@ -250,6 +257,15 @@ impl Operation {
             id: driver.input(|client, now| client.start(recipe, namespace, now))?,
             driver: Arc::clone(driver),
         })
+    }
+
+    pub(super) fn limit_wait(&self, wait: Duration) -> Result<(), Error> {
+        let wait_ms = wait.as_millis().try_into().unwrap_or(u64::MAX);
+        self.driver.input(|client, _| client.limit_wait(self.id, wait_ms))
+    }
+
+    pub(super) fn is_live(&self) -> bool {
+        self.driver.input(|client, now| client.is_live(self.id, now))
     }
 
     pub(super) fn is_held(&self) -> bool {

@@ -141,6 +141,12 @@ pub struct Changed {
 }
 
 impl Watch {
+    /// Returns whether it is established on a member that has a quorum. This is false within five seconds of a fault,
+    /// by default.
+    pub fn is_live(&self) -> bool {
+        self.0.is_live()
+    }
+
     /// Returns the current state of the keys the first time, and then each revision's changes. Dropping the future
     /// loses nothing.
     ///
@@ -171,6 +177,12 @@ impl Watch {
 pub struct Observer(pub(super) Operation);
 
 impl Observer {
+    /// Returns whether it is established on a member that has a quorum. This is false within five seconds of a fault,
+    /// by default.
+    pub fn is_live(&self) -> bool {
+        self.0.is_live()
+    }
+
     /// Returns the leader's key and value, or `None` without a leader: at once the first time, and then after each
     /// change. Dropping the future loses nothing.
     ///

@@ -17,18 +17,20 @@
 
 mod driver;
 mod holders;
-mod http;
+mod pages;
+mod socket;
 mod transaction;
 
 use std::hash::{BuildHasher, RandomState};
 use std::sync::Arc;
+use std::time::Duration;
 
 use quorate::revision::client::{
     self, Client, Election, Mutex, Output, Session, SessionConfig, Stm, WatchTracker, Worker,
 };
 pub use quorate::revision::client::{Isolation, SnowflakeConfig, TrackerConfig};
 use quorate::revision::cluster::{ClusterClient, Outcome};
-pub use quorate::revision::cluster::{Config, Error};
+pub use quorate::revision::cluster::{Config, Error, Protocol};
 use quorate::revision::gateway::HttpClient;
 use quorate::revision::{
     Compare, DeleteRangeRequest, KeyValue, Namespace, PutRequest, RangeRequest, Request, Response, TxnRequest,
@@ -39,7 +41,8 @@ use crate::link::Tls;
 use crate::rustls::ClientConfig;
 use driver::{Driver, Operation};
 pub use holders::{Changed, IdWorker, Leader, Lease, Lock, Observer, Watch};
-use http::{Pools, Protocol};
+pub use pages::Pages;
+use quorate_http2::client::Pools;
 pub use transaction::Transaction;
 
 /// Creates a client with the default settings, given its members' URLs. It connects when it is first used.
@@ -87,23 +90,27 @@ impl Etcd {
     /// # Panics
     /// Outside of a tokio runtime, as [`tokio::spawn`] does.
     pub fn new(config: Config) -> Result<Self, Error> {
-        Self::with_settings(config, None, Protocol::Json)
+        Self::with_protocol(config, None, Protocol::Auto)
     }
 
     /// Creates a client like [`new`](Self::new), whose `https` endpoints use the given rustls settings, for example to
     /// present a client certificate.
     pub fn with_tls(config: Config, tls: Arc<ClientConfig>) -> Result<Self, Error> {
-        Self::with_settings(config, Some(tls), Protocol::Json)
+        Self::with_protocol(config, Some(tls), Protocol::Auto)
     }
 
-    /// Creates a client like [`new`](Self::new) that speaks gRPC. `tls` replaces the default rustls settings. Without a
+    /// Creates a client like [`new`](Self::new) that speaks only gRPC. `tls` replaces the default rustls settings. Without a
     /// user in `config`, etcd takes the Common Name of a client certificate as the user.
-    #[cfg(feature = "grpc")]
     pub fn with_grpc(config: Config, tls: Option<Arc<ClientConfig>>) -> Result<Self, Error> {
-        Self::with_settings(config, tls, Protocol::Grpc)
+        Self::with_protocol(config, tls, Protocol::Grpc)
     }
 
-    fn with_settings(mut config: Config, tls: Option<Arc<ClientConfig>>, protocol: Protocol) -> Result<Self, Error> {
+    /// Creates a client like [`new`](Self::new) with a choice of protocol. `tls` replaces the default rustls settings.
+    pub fn with_protocol(
+        mut config: Config,
+        tls: Option<Arc<ClientConfig>>,
+        protocol: Protocol,
+    ) -> Result<Self, Error> {
         let is_https = |url: &String| url.get(..6).is_some_and(|scheme| scheme.eq_ignore_ascii_case("https:"));
         if tls.is_some() && !config.endpoints.iter().any(is_https) {
             return Err(Error::InvalidArgument(
@@ -111,15 +118,10 @@ impl Etcd {
             ));
         }
         config.seed ^= RandomState::new().hash_one(std::process::id());
-        let pools = Pools::new(&config.endpoints, tls.map(Tls::from).unwrap_or_default(), protocol)?;
-        let client = ClusterClient::new(config)?;
-        let client = match protocol {
-            Protocol::Json => HttpClient::new(client),
-            #[cfg(feature = "grpc")]
-            Protocol::Grpc => HttpClient::for_grpc(client),
-        };
+        let client = HttpClient::new(ClusterClient::with_pools(config, protocol)?);
+        let pools = Pools::new(&client)?;
         Ok(Self {
-            driver: Driver::new(client, pools),
+            driver: Driver::new(client, pools, tls.map(Tls::from).unwrap_or_default()),
             prefix: Vec::new(),
         })
     }
@@ -152,6 +154,20 @@ impl Etcd {
         self.range(prefix.as_ref().into(), prefix_end(prefix.as_ref())).await
     }
 
+    /// Reads the keys that start with `prefix` in pages of up to `size` keys, all as of the first page's revision.
+    pub fn pages(&self, prefix: impl AsRef<[u8]>, size: u32) -> Pages {
+        let first = RangeRequest {
+            key: prefix.as_ref().into(),
+            range_end: prefix_end(prefix.as_ref()),
+            limit: size.into(),
+            ..RangeRequest::default()
+        };
+        Pages {
+            etcd: self.clone(),
+            next: Some(first),
+        }
+    }
+
     /// Writes a key, and returns the revision.
     pub async fn put(&self, key: impl AsRef<[u8]>, value: impl AsRef<[u8]>) -> Result<i64, Error> {
         self.put_with_lease(key, value, 0).await
@@ -171,6 +187,23 @@ impl Etcd {
             ..PutRequest::default()
         };
         Ok(request!(self, Put(put)).header.revision)
+    }
+
+    /// Writes a key that is deleted after `ttl_s` seconds, and returns the revision. Each such key gets its own lease.
+    pub async fn put_with_ttl(&self, key: impl AsRef<[u8]>, value: impl AsRef<[u8]>, ttl_s: i64) -> Result<i64, Error> {
+        let put = PutRequest {
+            key: key.as_ref().into(),
+            value: value.as_ref().into(),
+            ..PutRequest::default()
+        };
+        let namespace = Namespace::new(&self.prefix);
+        let outcome = self
+            .driver
+            .result(|client, now| Ok(client.put_with_ttl(put, ttl_s, &namespace, now)));
+        let Outcome::Response(Response::Put(response)) = outcome.await? else {
+            return Err(mismatch());
+        };
+        Ok(response.header.revision)
     }
 
     /// Deletes a key, and returns the number of keys deleted.
@@ -250,9 +283,20 @@ impl Etcd {
     /// The lock uses all keys below `name/`. The wait has no deadline, but fails if an outage outlasts its lease.
     /// Dropping the future leaves the queue.
     pub async fn lock(&self, name: impl AsRef<[u8]>, ttl_s: i64) -> Result<Lock, Error> {
+        self.try_lock(name, ttl_s, Duration::MAX).await
+    }
+
+    /// Acquires a lock like [`lock`](Self::lock), but waits at most `timeout` for its holder. A free lock is acquired
+    /// even with [`Duration::ZERO`].
+    ///
+    /// # Errors
+    /// The code `locked` if another still holds it, or `unreachable`.
+    pub async fn try_lock(&self, name: impl AsRef<[u8]>, ttl_s: i64, timeout: Duration) -> Result<Lock, Error> {
         let mut mutex = Mutex::with_session(name.as_ref(), session(ttl_s));
         mutex.lock();
-        let (operation, condition) = self.acquire(mutex).await?;
+        let operation = self.start(mutex)?;
+        operation.limit_wait(timeout)?;
+        let (operation, condition) = Self::acquire(operation).await?;
         Ok(Lock {
             operation,
             token: condition.create_revision,
@@ -264,7 +308,7 @@ impl Etcd {
     pub async fn lead(&self, name: impl AsRef<[u8]>, value: impl AsRef<[u8]>, ttl_s: i64) -> Result<Leader, Error> {
         let mut election = Election::with_session(name.as_ref(), session(ttl_s));
         election.campaign(value.as_ref());
-        let (operation, condition) = self.acquire(election).await?;
+        let (operation, condition) = Self::acquire(self.start(election)?).await?;
         Ok(Leader {
             operation,
             token: condition.create_revision,
@@ -315,6 +359,17 @@ impl Etcd {
         self.start(WatchTracker::new(config)).map(Watch)
     }
 
+    /// Watches any range from `revision` on, without its current state. The watch fails with `compacted` if the
+    /// revision before that one is gone.
+    pub fn watch_from(&self, config: TrackerConfig, revision: i64) -> Result<Watch, Error> {
+        if revision < 1 {
+            return Err(Error::InvalidArgument("a watch's first revision must be at least 1"));
+        }
+        let mut tracker = WatchTracker::new(config);
+        tracker.start_at(revision);
+        self.start(tracker).map(Watch)
+    }
+
     /// Follows the leader of an election, without being a candidate.
     pub fn observe(&self, name: impl AsRef<[u8]>) -> Result<Observer, Error> {
         self.start(client::Observer::new(name.as_ref())).map(Observer)
@@ -347,9 +402,14 @@ impl Etcd {
     }
 
     /// Runs a lock or a candidate until it is first in its queue, and returns its guard.
-    async fn acquire(&self, recipe: impl Into<Client>) -> Result<(Operation, Compare), Error> {
-        let operation = self.start(recipe)?;
-        operation.next(is_acquired).await?;
+    async fn acquire(operation: Operation) -> Result<(Operation, Compare), Error> {
+        if let Err(error) = operation.next(is_acquired).await {
+            // A program that ends now would leave its key in the queue.
+            if error == Error::Recipe(client::Failure::Locked) {
+                operation.stop().await;
+            }
+            return Err(error);
+        }
         let guard = operation.update(|recipe, _| {
             if let Client::Mutex(mutex) = recipe {
                 return Some(mutex.guard());

@@ -36,7 +36,7 @@ def program(name: str) -> str:
 class Etcd:
     """An `etcd` without keys."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, *flags: str) -> None:
         command = program("etcd")
         with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as other:
             self.port, peers = one.getsockname()[1], f"http://127.0.0.1:{other.getsockname()[1]}"
@@ -55,7 +55,7 @@ class Etcd:
         self.log = folder / "log"
         with self.log.open("wb") as log:
             arguments = [f"--{name}={value}" for name, value in options.items()]
-            self.process = subprocess.Popen([command, *arguments], stdout=log, stderr=subprocess.STDOUT)
+            self.process = subprocess.Popen([command, *arguments, *flags], stdout=log, stderr=subprocess.STDOUT)
         eventually("etcd answers", self.answers)
 
     def answers(self) -> bool:
@@ -67,6 +67,12 @@ class Etcd:
     def close(self) -> None:
         self.process.kill()
         self.process.wait()
+
+    def metric(self, start: str) -> float:
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port)) as connection:
+            connection.request("GET", "/metrics")
+            lines = connection.getresponse().read().decode().splitlines()
+        return next(float(line.split()[-1]) for line in lines if line.startswith(start))
 
     def ask(self, path: str, **fields: str | int) -> dict[str, Any]:
         """Asks for something. Texts are keys and values, which the gateway takes in base64. It must not be refused."""

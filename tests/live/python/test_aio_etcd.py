@@ -5,10 +5,10 @@ from __future__ import annotations
 import asyncio
 import gc
 import signal
+import socket
 import ssl
 import subprocess
 import sys
-import threading
 import time
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import closing
@@ -202,17 +202,21 @@ def test_a_blocked_holder_knows_that_its_lock_is_gone(etcd: Server) -> None:
         run(etcd, story)
 
 
-def test_closed_watches_and_clients_leave_no_threads_or_keys(etcd: Server) -> None:
-    def threads() -> int:
+def test_closed_watches_and_clients_leave_no_sockets_or_keys(etcd: Server) -> None:
+    def sockets() -> int:
         gc.collect()
-        return sum(thread.name == "quorate-etcd" for thread in threading.enumerate())
+        return sum(
+            type(one) is socket.socket and one.family == socket.AF_INET and one.fileno() >= 0 for one in gc.get_objects()
+        )
+
+    before = sockets()
 
     async def story(client: aio.Etcd) -> None:
         for _ in range(50):
             changes = client.watch("quiet")
             await anext(changes)
             await changes.aclose()
-        await asyncio.to_thread(eventually, "the watches' threads end", lambda: threads() <= 2)
+        await asyncio.to_thread(eventually, "the watches end", lambda: etcd.metric("etcd_debugging_mvcc_watcher_total") == 0)
         async with aio.Etcd(f"http://127.0.0.1:{etcd.port}") as other:
             holding = other.lock("closed")
             lock = await holding.__aenter__()
@@ -225,7 +229,7 @@ def test_closed_watches_and_clients_leave_no_threads_or_keys(etcd: Server) -> No
                 await ended
 
     run(etcd, story)
-    eventually("a dropped client's threads end", lambda: threads() == 0)
+    eventually("a dropped client's sockets close", lambda: sockets() <= before)
 
 
 def test_a_client_serves_one_event_loop_after_another(etcd: Server) -> None:

@@ -9,16 +9,15 @@ import os
 import socket
 from collections.abc import Callable, Sequence
 from contextlib import suppress
-from functools import partial
 from typing import Any
 
 from .._client import Event
-from . import provider, sockets
+from . import provider
 from .base import Driver, now_ms
 from .connection import start_thread
 from .endpoint import Endpoint
 from .events import Listener
-from .loop_connections import LoopConnection, open_connection
+from .loop_connections import LoopConnection, first_to_connect, open_connection
 from .outputs import Parts
 from .reading import Source
 from .settings import Settings
@@ -265,43 +264,7 @@ class EventLoopDriver(Driver):
             endpoint = endpoint.mapped(self.settings.address_map)
             known = endpoint.known_address()
             addresses = [known] if known else await self.loop.getaddrinfo(*endpoint.address, type=socket.SOCK_STREAM)
-            connected = await self._first_to_connect(*self.plan_attempts(addresses), endpoint.options.keepalive_ms)
+            connected = await first_to_connect(*self.plan_attempts(addresses), endpoint.options.keepalive_ms, self.tasks)
             await open_connection(self, link, connected, endpoint)
         except Exception as error:
             self.on_closed(link, error)
-
-    async def _first_to_connect(self, addresses: list[sockets.AddressInfo], delay_ms: int, keepalive_ms: int) -> socket.socket:
-        """Makes staggered attempts at the addresses (RFC 8305). uvloop lacks asyncio's ``happy_eyeballs_delay``."""
-        attempts: dict[asyncio.Task[None], socket.socket] = {}
-        error: BaseException = OSError("the host has no address")
-        try:
-            while addresses or attempts:
-                delay = None
-                if addresses:
-                    delay = delay_ms / 1000
-                    address = addresses.pop(0)
-                    try:
-                        attempt = sockets.new_socket(address, keepalive_ms)
-                    except OSError as refused:
-                        error = refused
-                        continue
-                    attempts[self._track(self.loop.create_task(self.loop.sock_connect(attempt, address[4])))] = attempt
-                done, _ = await asyncio.wait(attempts, timeout=delay, return_when=asyncio.FIRST_COMPLETED)
-                for task in done:
-                    failure = task.exception()
-                    if failure is None:
-                        return attempts.pop(task)
-                    error = failure
-                    attempts.pop(task).close()
-            raise error
-        finally:
-            for task, attempt in attempts.items():
-                task.cancel()
-                task.add_done_callback(partial(_close_attempt, attempt))
-
-
-def _close_attempt(attempt: socket.socket, task: asyncio.Task[None]) -> None:
-    # Only now has the loop stopped watching the socket.
-    attempt.close()
-    if not task.cancelled():
-        task.exception()

@@ -9,20 +9,75 @@ from __future__ import annotations
 import asyncio
 import socket
 from abc import ABC, abstractmethod
-from typing import TYPE_CHECKING, cast
+from functools import partial
+from typing import Any, Protocol, cast
 
+from . import sockets
 from .connection import Connection
 from .endpoint import Endpoint
 from .outputs import Parts
 from .poller import WRITE
-from .reading import READS_PER_POLL
+from .reading import READS_PER_POLL, Source
 from .tls import Tls
 
-if TYPE_CHECKING:
-    from .event_loop import EventLoopDriver
+
+class Owner(Protocol):
+    """The driver that gets a connection's events."""
+
+    loop: asyncio.AbstractEventLoop
+    read_buffer: memoryview
+
+    def on_opened(self, connection: LoopConnection) -> None: ...
+    def on_connected(self, link: int) -> None: ...
+    def on_readable(self, link: int, source: Source) -> int: ...
+    def on_received(self, link: int, data: bytes) -> None: ...
+    def on_closed(self, link: int, cause: BaseException | None) -> None: ...
+    def on_interrupt(self, error: BaseException) -> None: ...
 
 
-async def open_connection(driver: EventLoopDriver, link: int, connected: socket.socket, endpoint: Endpoint) -> None:
+async def first_to_connect(
+    addresses: list[sockets.AddressInfo], delay_ms: int, keepalive_ms: int, tasks: set[asyncio.Task[Any]]
+) -> socket.socket:
+    """Makes staggered attempts at the addresses (RFC 8305). uvloop lacks asyncio's ``happy_eyeballs_delay``."""
+    attempts: dict[asyncio.Task[None], socket.socket] = {}
+    error: BaseException = OSError("the host has no address")
+    try:
+        while addresses or attempts:
+            delay = None
+            if addresses:
+                delay = delay_ms / 1000
+                address = addresses.pop(0)
+                try:
+                    attempt = sockets.new_socket(address, keepalive_ms)
+                except OSError as refused:
+                    error = refused
+                    continue
+                task = asyncio.create_task(asyncio.get_running_loop().sock_connect(attempt, address[4]))
+                attempts[task] = attempt
+                tasks.add(task)
+                task.add_done_callback(tasks.discard)
+            done, _ = await asyncio.wait(attempts, timeout=delay, return_when=asyncio.FIRST_COMPLETED)
+            for task in done:
+                failure = task.exception()
+                if failure is None:
+                    return attempts.pop(task)
+                error = failure
+                attempts.pop(task).close()
+        raise error
+    finally:
+        for task, attempt in attempts.items():
+            task.cancel()
+            task.add_done_callback(partial(_close_attempt, attempt))
+
+
+def _close_attempt(attempt: socket.socket, task: asyncio.Task[None]) -> None:
+    # Only now has the loop stopped watching the socket.
+    attempt.close()
+    if not task.cancelled():
+        task.exception()
+
+
+async def open_connection(driver: Owner, link: int, connected: socket.socket, endpoint: Endpoint) -> None:
     """Wraps a connected socket in a `LoopConnection`, and passes it to the driver."""
     try:
         tls = None if endpoint.context is None else Tls(endpoint.context, endpoint.options.tls_name)
@@ -30,17 +85,17 @@ async def open_connection(driver: EventLoopDriver, link: int, connected: socket.
         connected.close()
         raise
     if isinstance(driver.loop, asyncio.SelectorEventLoop):
-        _SelectorConnection(driver, link, connected, tls).start()
+        SelectorConnection(driver, link, connected, tls).start()
     elif endpoint.options.is_unix:
-        await driver.loop.create_unix_connection(lambda: _TransportConnection(driver, link, connected, tls), sock=connected)
+        await driver.loop.create_unix_connection(lambda: TransportConnection(driver, link, connected, tls), sock=connected)
     else:
-        await driver.loop.create_connection(lambda: _TransportConnection(driver, link, connected, tls), sock=connected)
+        await driver.loop.create_connection(lambda: TransportConnection(driver, link, connected, tls), sock=connected)
 
 
 class LoopConnection(ABC):
     """A connection, with or without TLS, that reports its events to the driver."""
 
-    def __init__(self, driver: EventLoopDriver, link: int, connected: socket.socket, tls: Tls | None) -> None:
+    def __init__(self, driver: Owner, link: int, connected: socket.socket, tls: Tls | None) -> None:
         self.link = link
         self.socket = connected
         self._driver = driver
@@ -83,8 +138,8 @@ class LoopConnection(ABC):
     def _send(self, parts: Parts) -> None: ...
 
 
-class _SelectorConnection(LoopConnection):
-    def __init__(self, driver: EventLoopDriver, link: int, connected: socket.socket, tls: Tls | None) -> None:
+class SelectorConnection(LoopConnection):
+    def __init__(self, driver: Owner, link: int, connected: socket.socket, tls: Tls | None) -> None:
         super().__init__(driver, link, connected, tls)
         self._connection = Connection(self, link, connected)
         driver.loop.add_reader(connected, self._on_ready, False)
@@ -136,7 +191,7 @@ class _SelectorConnection(LoopConnection):
         return count
 
 
-class _TransportConnection(LoopConnection, asyncio.Protocol):
+class TransportConnection(LoopConnection, asyncio.Protocol):
     def abort(self) -> None:
         self._transport.abort()
 

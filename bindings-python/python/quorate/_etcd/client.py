@@ -6,22 +6,24 @@ import asyncio
 import copy
 import json
 import math
-import os
 import ssl
 import warnings
-import weakref
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, asynccontextmanager, suppress
+from dataclasses import replace
 from types import TracebackType
 from typing import Any, Literal, Self, TypeVar
 
 from .. import _revision as revision
-from .._quorate import Client, ClusterClient, Election, Mutex, Observer, Session, Stm, WatchTracker, Worker, prefix_end
+from .._quorate import Client, Election, Mutex, Observer, Session, Stm, WatchTracker, Worker, prefix_end
 from .._revision import Changed, Compare, Data, KeyValue, Request, RequestOp, SnowflakeConfig, TxnResponse
-from .driver import Driver, Running, now_ms
+from .driver import Running
+from .drivers import Drivers as _Drivers  # Pickles use this name.
 from .holders import IdWorker, Leader, Lease, Lock, unix_ms
 from .http import Endpoint
+from .links import now_ms
 from .transaction import Transaction, run_transaction
+from .watch import Watch
 
 _Recipe = TypeVar("_Recipe", bound=Client)
 _Result = TypeVar("_Result")
@@ -36,7 +38,8 @@ class Etcd:
     run. Errors are `RevisionError`s, with etcd's own codes; a request without a result raises the subclass
     `quorate.revision.cluster.EtcdConnectionError`. Keys and values are bytes, or text in UTF-8.
 
-    Each event loop that uses the client gets its own connections.
+    Each event loop that uses the client gets its own connections, and holds its own locks. In code without async, use
+    `quorate.blocking.Etcd`.
     """
 
     def __init__(
@@ -46,11 +49,13 @@ class Etcd:
         password: str = "",
         tls: ssl.SSLContext | None = None,
         timeout: float = 10.0,
+        protocol: Literal["auto", "json", "grpc"] = "auto",
     ) -> None:
         """Pass `user` and `password` if etcd has authentication enabled.
 
         `tls` replaces the default context for ``https``, for example to present a client certificate. `timeout` is the
-        time in seconds that a request may take, including its retries.
+        time in seconds that a request may take, including its retries. By default the `protocol` is gRPC where an endpoint
+        answers it, and otherwise the JSON gateway.
         """
         members = [Endpoint.parse(url) for url in endpoints or ("http://localhost:2379",)]
         if tls and not isinstance(tls, ssl.SSLContext):
@@ -59,7 +64,9 @@ class Etcd:
             warnings.warn("`tls` has no effect, because no endpoint begins with https://", stacklevel=2)
         if not 0 < timeout < math.inf:
             raise ValueError(f"timeout must be a positive number of seconds, found {timeout!r}")
-        self._drivers = _Drivers(members, tls, {"user": user, "password": password, "timeout_ms": math.ceil(timeout * 1000)})
+        self._drivers = _Drivers(
+            members, tls, {"user": user, "password": password, "timeout_ms": math.ceil(timeout * 1000)}, protocol
+        )
         self._namespace = b""
 
     def namespace(self, prefix: str | bytes) -> Etcd:
@@ -98,9 +105,26 @@ class Etcd:
         found: Sequence[KeyValue] = (await self.request(revision.RangeRequest(prefix, prefix_end(prefix)))).kvs
         return found
 
-    async def put(self, key: Data, value: Data, *, lease: int = 0) -> int:
-        """Writes a key, and returns the revision. With the ID of a `lease`, the key is deleted when that ends."""
-        return int((await self.request(revision.PutRequest(key, value, lease=lease))).header.revision)
+    async def pages(self, prefix: Data, *, size: int = 1000) -> AsyncIterator[Sequence[KeyValue]]:
+        """Yields the keys that start with `prefix` in pages of up to `size` keys, all as of the first page's revision."""
+        if size < 1:
+            raise ValueError(f"size must be at least 1, found {size!r}")
+        request = revision.RangeRequest(prefix, prefix_end(prefix), limit=size)
+        while (page := await self.request(request)).kvs:
+            request = replace(request, key=page.kvs[-1].key + b"\0", revision=request.revision or page.header.revision)
+            yield page.kvs
+            if not page.more:
+                return
+
+    async def put(self, key: Data, value: Data, *, lease: int = 0, ttl: int | None = None) -> int:
+        """Writes a key, and returns the revision. It is deleted after `ttl` seconds, or when the `lease` with that ID ends."""
+        if ttl is None:
+            return int((await self.request(revision.PutRequest(key, value, lease=lease))).header.revision)
+        if lease:
+            raise ValueError("pass either ttl or lease")
+        driver = self._drivers.current()
+        response = await driver.result(driver.machine.put_with_ttl(key, value, ttl, self._namespace, now=now_ms()))
+        return int(response.header.revision)
 
     async def delete(self, key: Data, *, prefix: bool = False) -> int:
         """Deletes a key, or with `prefix` all keys that start with it. Returns the number of keys deleted."""
@@ -168,9 +192,20 @@ class Etcd:
         deadline, but raises `RevisionError` (code ``session_expired``) if an outage outlasts its lease. If the lock was
         lost during the block, that error is raised at its end.
         """
+        async with self.try_lock(name, ttl=ttl, timeout=math.inf) as lock:
+            yield lock
+
+    @asynccontextmanager
+    async def try_lock(self, name: Data, *, ttl: int = 60, timeout: float = 0) -> AsyncIterator[Lock]:
+        """Acquires a `Lock` like `lock`, but waits at most `timeout` seconds for its holder, and by default not at all.
+
+        Raises `RevisionError` (code ``locked``) if another still holds it then.
+        """
+        if not timeout >= 0:
+            raise ValueError(f"timeout must be 0 or more seconds, found {timeout!r}")
         mutex = Mutex(name, Session(ttl))
         mutex.lock()
-        async with self._holding(mutex) as running:
+        async with self._holding(mutex, None if timeout == math.inf else min(math.ceil(timeout * 1000), 2**53)) as running:
             held = await running.wait(revision.Held)
             yield Lock(running.update(lambda mutex: mutex), held.token, running)
 
@@ -200,35 +235,35 @@ class Etcd:
 
     # ---- watches
 
-    async def watch(self, key: Data, *, prefix: bool = False, prev_kv: bool = False) -> AsyncIterator[Changed]:
+    def watch(
+        self, key: Data, *, prefix: bool = False, prev_kv: bool = False, start_revision: int | None = None
+    ) -> Watch[Changed]:
         """Watches a key, or with `prefix` all keys that start with it. Yields the current state, then each revision's
         changes.
 
         The stream has no gaps or repeats, even if members fail. If the missed history was compacted, the next item has
         the net changes, and `relisted` set. With `prev_kv`, events include the previous value.
+
+        With `start_revision`, it yields the changes from that revision on, in place of the current state. To resume, pass
+        the last item's revision plus one. Reading then raises `RevisionError` (code ``compacted``) if that item's is gone.
         """
-        running = self._start(WatchTracker(key, prefix_end(key) if prefix else b"", prev_kv=prev_kv))
-        try:
-            while True:
-                yield await running.wait(Changed)
-        finally:
-            running.cancel()
+        tracker = WatchTracker(key, prefix_end(key) if prefix else b"", prev_kv=prev_kv)
+        if start_revision is not None:
+            if start_revision < 1:
+                raise ValueError(f"start_revision must be at least 1, found {start_revision!r}")
+            tracker.start_at(start_revision)
+        return Watch(lambda: self._start(tracker))
 
-    async def observe(self, name: Data) -> AsyncIterator[KeyValue | None]:
+    def observe(self, name: Data) -> Watch[KeyValue | None]:
         """Follows an election. Yields the leader's key and value, or `None` without a leader, and again after each change."""
-        running = self._start(Observer(name))
-        try:
-            while True:
-                yield (await running.wait(revision.Leader)).kv
-        finally:
-            running.cancel()
+        return Watch(lambda: self._start(Observer(name)))
 
-    def _start(self, recipe: _Recipe) -> Running[_Recipe]:
-        return Running(self._drivers.current(), recipe, self._namespace)
+    def _start(self, recipe: _Recipe, wait_ms: int | None = None) -> Running[_Recipe]:
+        return Running(self._drivers.current(), recipe, self._namespace, wait_ms)
 
     @asynccontextmanager
-    async def _holding(self, recipe: _Recipe) -> AsyncIterator[Running[_Recipe]]:
-        running, patience = self._start(recipe), None
+    async def _holding(self, recipe: _Recipe, wait_ms: int | None = None) -> AsyncIterator[Running[_Recipe]]:
+        running, patience = self._start(recipe, wait_ms), None
         try:
             yield running
             running.check()
@@ -244,38 +279,3 @@ class Etcd:
 def lock(etcd: Etcd | str, name: str | bytes, *, ttl: int = 60) -> AbstractAsyncContextManager[Lock]:
     """Calls `Etcd.lock` on a client or a URL: ``async with aio.lock("http://localhost:2379", "jobs") as lock:``."""
     return (Etcd(etcd) if isinstance(etcd, str) else etcd).lock(name, ttl=ttl)
-
-
-class _Drivers:
-    """A client's settings, and its driver for each event loop of this process."""
-
-    def __init__(self, endpoints: Sequence[Endpoint], tls: ssl.SSLContext | None, settings: dict[str, Any]) -> None:
-        self._endpoints, self._tls, self._settings = endpoints, tls, settings
-        self._drivers: dict[tuple[int, asyncio.AbstractEventLoop], Driver] = {}
-        self._new_machine()  # Refuses invalid settings now.
-        # A client that is dropped without `close` must not keep its threads until they time out.
-        weakref.finalize(self, _close_pools, self._drivers, lambda _: True).atexit = False
-
-    def __reduce__(self) -> tuple[Any, ...]:
-        """Copies and pickles have the settings, but no connections."""
-        return _Drivers, (self._endpoints, self._tls, self._settings)
-
-    def current(self) -> Driver:
-        key = os.getpid(), asyncio.get_running_loop()
-        if key not in self._drivers:
-            _close_pools(self._drivers, lambda loop: loop.is_closed())
-            self._drivers[key] = Driver(self._new_machine(), self._endpoints, self._tls)
-        return self._drivers[key]
-
-    def _new_machine(self) -> ClusterClient:
-        urls = [endpoint.url for endpoint in self._endpoints]
-        return ClusterClient(urls, seed=int.from_bytes(os.urandom(8)), **self._settings)
-
-
-def _close_pools(
-    drivers: dict[tuple[int, asyncio.AbstractEventLoop], Driver], is_unused: Callable[[asyncio.AbstractEventLoop], bool]
-) -> None:
-    # The threads of another process do not exist here, and one of them may have held a pool's lock at the fork.
-    for pid, loop in list(drivers):
-        if pid == os.getpid() and is_unused(loop) and (driver := drivers.pop((pid, loop), None)):
-            driver.pool.close()

@@ -5,35 +5,31 @@ from __future__ import annotations
 import asyncio
 import os
 import ssl
-import time
+from collections import deque
 from collections.abc import Callable, Sequence
 from typing import Any, Generic, TypeVar
 
 from .._errors import RevisionError
-from .._quorate import Client, ClusterClient
-from .http import Endpoint, Exchange, Failure, Pool
-from .outputs import Abort, Closed, Done, HttpRequest, Ready
+from .._quorate import Client, EtcdPools
+from .http import Endpoint
+from .links import Links, now_ms
 
 _Recipe = TypeVar("_Recipe", bound=Client)
 _Result = TypeVar("_Result")
-
-# Leases run out while this machine is suspended, but `time.monotonic` stops then, except on Windows.
-_CLOCK: int | None = getattr(time, "CLOCK_BOOTTIME", getattr(time, "CLOCK_MONOTONIC", None))
-
-
-def now_ms() -> int:
-    return (time.monotonic_ns() if _CLOCK is None else time.clock_gettime_ns(_CLOCK)) // 1_000_000
 
 
 class Driver:
     """Carries out the machine's outputs, and wakes the tasks that wait for them."""
 
-    def __init__(self, machine: ClusterClient, endpoints: Sequence[Endpoint], tls: ssl.SSLContext | None) -> None:
-        self.machine, self.loop = machine, asyncio.get_running_loop()
-        self._pid = os.getpid()
-        self.pool = Pool(endpoints, tls, self._report)
-        self._exchanges: dict[int, Exchange] = {}
-        self._pending: dict[int, asyncio.Future[Done]] = {}
+    def __init__(
+        self, pools: EtcdPools, endpoints: Sequence[Endpoint], tls: ssl.SSLContext | None, latest: dict[int, EtcdPools]
+    ) -> None:
+        self.machine, self.loop = pools.machine, asyncio.get_running_loop()
+        self._pools, self._latest, self._pid = pools, latest, os.getpid()
+        self._links = Links(pools, endpoints, tls, self.flush)
+        self._outputs: deque[tuple[str, int, Any]] = deque()
+        self._is_flush_scheduled = False
+        self._pending: dict[int, asyncio.Future[tuple[Any, RevisionError | None]]] = {}
         self._waiters: dict[int, set[asyncio.Future[None]]] = {}
         self._closed = asyncio.Event()
         self._timer: tuple[int, asyncio.TimerHandle] | None = None
@@ -46,15 +42,18 @@ class Driver:
     async def result(self, id: int) -> Any:
         """Returns the result of an operation that was just started or cancelled."""
         future = self._pending[id] = self.loop.create_future()
-        self.flush()
+        if len(self._pending) == 1:
+            self.flush()
+        else:
+            self.flush_soon()
         try:
-            done = await future
+            response, error = await future
         except asyncio.CancelledError:
             self.cancel(id)
             raise
-        if done.error:
-            raise done.error
-        return done.response
+        if error:
+            raise error
+        return response
 
     async def ready(self, id: int) -> None:
         """Waits until a recipe has events, or has failed."""
@@ -71,43 +70,72 @@ class Driver:
         self.flush()
 
     async def close(self) -> None:
+        self._start_closing()
+        await self._closed.wait()
+
+    def release(self) -> None:
+        """Closes the connections of a client that is no longer used. Any thread may call this."""
+        if self.is_inherited:
+            return
+        try:
+            self.loop.call_soon_threadsafe(self._start_closing)
+        except RuntimeError:  # The event loop is closed.
+            self._links.close_sockets()
+
+    def _start_closing(self) -> None:
         self.machine.close(now=now_ms())
         self.flush()
-        await self._closed.wait()
 
     def tick(self) -> None:
         self.machine.tick(now_ms())
         self.flush()
 
+    def flush_soon(self) -> None:
+        """Flushes at the end of this turn of the loop, so that the requests of all tasks leave in one write."""
+        if not self._is_flush_scheduled:
+            self.loop.call_soon(self.flush)
+            self._is_flush_scheduled = True
+
     def flush(self) -> None:
         """Carries out all outputs, and sets the timer. Call this after every input."""
-        if self.is_inherited:
+        self._is_flush_scheduled = False
+        if os.getpid() != self._pid or self.loop.is_closed():
             return
-        for output in self.machine.drain():
-            match output:
-                case HttpRequest():
-                    self._exchanges[output.stream] = self.pool.send(output)
-                case Done():
-                    self._wake(self._pending.pop(output.id, None), output)
-                case Ready():
-                    for waiter in self._waiters.pop(output.id, ()):
-                        self._wake(waiter, None)
-                case Abort():
-                    if exchange := self._exchanges.pop(output.stream, None):
-                        self.pool.abort(exchange)
-                case Closed():
-                    self.pool.close()
-                    self._closed.set()
-        self._set_timer(self.machine.next_tick_ms)
+        outputs, next_tick = self._pools.drain()
+        self._outputs += outputs
+        try:
+            while self._outputs:
+                self._carry_out(*self._outputs.popleft())
+        except BaseException as error:
+            self._links.on_interrupt(error)
+            raise
+        # An early tick is harmless, and cheaper than a new timer for each request.
+        if next_tick is not None and (self._timer is None or next_tick < self._timer[0]):
+            self._set_timer(next_tick)
+
+    def _carry_out(self, kind: str, id: int, data: Any) -> None:
+        match kind:
+            case "send":
+                self._links.send(id, data)
+            case "done":
+                self._latest[self._pid] = self._pools
+                self._wake(self._pending.pop(id, None), data)
+            case "ready":
+                for waiter in self._waiters.pop(id, ()):
+                    self._wake(waiter, None)
+            case "connect":
+                self._links.connect(id, *data)
+            case "close":
+                self._links.close(id)
+            case "closed":
+                self._links.close_all()
+                self._closed.set()
 
     def _wake(self, future: asyncio.Future[_Result] | None, result: _Result) -> None:
-        if future and not future.done() and not self.loop.is_closed():
+        if future and not future.done():
             future.set_result(result)
 
-    def _set_timer(self, at: int | None) -> None:
-        # An early tick is harmless, and cheaper than a new timer for each request.
-        if at is None or (self._timer and self._timer[0] <= at) or self.loop.is_closed():
-            return
+    def _set_timer(self, at: int) -> None:
         if self._timer:
             self._timer[1].cancel()
         self._timer = at, self.loop.call_later((at - now_ms()) / 1000, self._on_timer)
@@ -116,34 +144,20 @@ class Driver:
         self._timer = None
         self.tick()
 
-    def _report(self, exchange: Exchange, status: int, piece: bytes, end: bool | Failure) -> None:
-        try:
-            self.loop.call_soon_threadsafe(self._on_report, exchange, status, piece, end)
-        except RuntimeError:  # The event loop is closed.
-            self.pool.abort(exchange)
-
-    def _on_report(self, exchange: Exchange, status: int, piece: bytes, end: bool | Failure) -> None:
-        stream, now = exchange.request.stream, now_ms()
-        if end:
-            self._exchanges.pop(stream, None)
-        else:
-            exchange.handled.put(None)
-        if isinstance(end, Failure):
-            self.machine.failed(stream, end.stage, end.cause, now=now)
-        else:
-            self.machine.received(stream, status, piece, now=now)
-            if end:
-                self.machine.ended(stream, status, now=now)
-        self.flush()
-
 
 class Running(Generic[_Recipe]):
     """A recipe that runs on a driver's machine."""
 
-    def __init__(self, driver: Driver, recipe: _Recipe, namespace: bytes) -> None:
+    def __init__(self, driver: Driver, recipe: _Recipe, namespace: bytes, wait_ms: int | None = None) -> None:
         self._driver, self._machine, self.namespace = driver, driver.machine, namespace
         self._id = self._machine.start(recipe, namespace, now=now_ms())
+        if wait_ms is not None:
+            self._machine.limit_wait(self._id, wait_ms)
         driver.flush()
+
+    @property
+    def is_live(self) -> bool:
+        return not self._driver.is_inherited and self._machine.is_live(self._id, now=now_ms())
 
     @property
     def is_held(self) -> bool:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
 from typing import Any, TypeVar
 
 from .._errors import RevisionError
@@ -40,6 +41,20 @@ class Transaction:
         """Deletes a key, or with `prefix` all keys that start with it, when the transaction commits."""
         self._update(lambda stm: stm.delete_range(key, prefix_end(key) if prefix else b""))
 
+    @contextmanager
+    def _ignoring_conflict(self) -> Iterator[None]:
+        try:
+            yield
+        except Exception:
+            if not self._has_conflict:
+                raise
+
+    async def _commit(self) -> bool:
+        """Returns false after a conflict."""
+        self._update(Stm.commit)
+        self._has_conflict = isinstance(await self._running.wait((Committed, Conflict)), Conflict)
+        return not self._has_conflict
+
     def _update(self, change: Callable[[Stm], _Result]) -> _Result:
         if self._has_conflict:
             raise RevisionError("this attempt of the transaction has ended in a conflict", "compacted")
@@ -56,13 +71,7 @@ async def run_transaction(running: Running[Stm], apply: Callable[[Transaction], 
     """Runs `apply` and commits, until there is no conflict."""
     while True:
         transaction = Transaction(running)
-        try:
+        with transaction._ignoring_conflict():
             result = await apply(transaction)
-            transaction._update(Stm.commit)
-        except Exception:
-            if not transaction._has_conflict:
-                raise
-        else:
-            if isinstance(await running.wait((Committed, Conflict)), Committed):
+            if await transaction._commit():
                 return result
-            transaction._has_conflict = True

@@ -231,3 +231,34 @@ async fn grpc_replaces_a_connection_that_the_network_has_dropped_silently() -> R
     assert_eq!(etcd.get("a").await?, Some(b"1".into()));
     Ok(())
 }
+
+#[tokio::test]
+async fn tried_locks_ttls_pages_and_watches_from_a_revision() -> Result<(), Error> {
+    let Some(server) = Server::start("tokio options") else {
+        return Ok(());
+    };
+    let etcd = client(&server);
+    let _lock = etcd.try_lock("jobs", 60, Duration::ZERO).await?;
+    assert_eq!(
+        etcd.try_lock("jobs", 60, Duration::ZERO).await.unwrap_err().code(),
+        "locked"
+    );
+    let revision = etcd.put_with_ttl("k", "1", 3).await?;
+    let mut pages = etcd.pages("", 1);
+    assert!(pages.next().await?.unwrap()[0].key.starts_with(b"jobs/"));
+    let config = etcd::TrackerConfig {
+        key: b"k".into(),
+        ..Default::default()
+    };
+    let mut watch = etcd.watch_from(config, revision + 1)?;
+    assert_eq!(
+        (watch.is_live(), watch.next().await?.revision, watch.is_live()),
+        (false, revision + 1, true)
+    );
+    assert_eq!(
+        (etcd.get("k").await?, &*pages.next().await?.unwrap()[0].key),
+        (None, &b"k"[..])
+    );
+    assert_eq!(pages.next().await?, None);
+    Ok(())
+}
