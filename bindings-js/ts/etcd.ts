@@ -16,14 +16,19 @@
  * @packageDocumentation
  */
 import "./revision/inline.js";
+import type * as Dns from "node:dns";
+import type * as Http2 from "node:http2";
+import type * as Https from "node:https";
+import type * as Tls from "node:tls";
 import { withoutExponent } from "./argument.js";
 import { checkText, checkWord } from "./check.js";
-import { checkOptions } from "./client/options.js";
+import { checkOptions, timeLimit } from "./client/options.js";
 import { ArgumentError } from "./error.js";
 import { Driver, Running } from "./etcd/driver.js";
-import { grpcTransport } from "./etcd/grpc.js";
+import { grpcPool } from "./etcd/grpc.js";
 import { IdWorker, Leader, Lease, Lock } from "./etcd/holders.js";
-import { type TlsOptions, transportFor } from "./etcd/http.js";
+import { type TlsOptions, type Transport, checkCredentials, fetchTransport, jsonPool, nodeModules } from "./etcd/http.js";
+import { pooledTransport } from "./etcd/pools.js";
 import { textOf } from "./etcd/text.js";
 import { Transaction } from "./etcd/transaction.js";
 import { checkData } from "./instance.js";
@@ -37,8 +42,8 @@ export { ArgumentError, type Changed, type KeyValue, QuorateError, RevisionError
 
 /** Settings of an {@link Etcd}. */
 export interface EtcdOptions {
-  /** How to talk to the members. `grpc` works only in Node; with it, etcd takes a client certificate's Common Name as the user. Default `json`. */
-  readonly protocol?: "json" | "grpc" | undefined;
+  /** How to talk to the members. The default, `auto`, is gRPC where an endpoint answers it, and otherwise the JSON gateway. Only Node has gRPC. */
+  readonly protocol?: "auto" | "json" | "grpc" | undefined;
   /** The user to log in as, if etcd has authentication enabled. */
   readonly user?: string | undefined;
   /** The user's password. */
@@ -47,7 +52,7 @@ export interface EtcdOptions {
   readonly timeoutMs?: number | undefined;
   /** The authorities and the client certificate for `https`. Only in Node. */
   readonly tls?: TlsOptions | undefined;
-  /** The function that sends requests. Default: `node:http` in Node, and the global `fetch` elsewhere. It must not retry. */
+  /** The function that sends requests. Default: `node:http` and `node:http2` in Node, and the global `fetch` elsewhere. It must not retry. */
   readonly fetch?: typeof fetch | undefined;
 }
 
@@ -63,6 +68,12 @@ export interface HoldOptions {
   readonly ttlS?: number;
   /** Ends the wait. It has no effect afterwards. */
   readonly signal?: AbortSignal;
+}
+
+/** The items of {@link Etcd.watch} or {@link Etcd.observe}. It starts with its first read. */
+export interface Watch<Item> extends AsyncGenerator<Item, void> {
+  /** Whether it is established on a member that has a quorum. This is false within five seconds of a fault. */
+  readonly isLive: boolean;
 }
 
 /** A browser opens at most six connections to a member. This leaves room for health checks, keep-alives and a few watches. */
@@ -88,10 +99,10 @@ export class Etcd {
       return;
     }
     checkOptions(options, ["protocol", "user", "password", "timeoutMs", "tls", "fetch"], "Etcd");
-    const { protocol = "json", user, password, timeoutMs, tls } = options;
-    checkWord(protocol, ["json", "grpc"], "protocol");
-    const isGrpc = protocol === "grpc";
-    if (isGrpc && options.fetch !== undefined) throw new ArgumentError('fetch does not work with the protocol "grpc"');
+    const { protocol = "auto", user, password, timeoutMs, tls } = options;
+    checkWord(protocol, ["auto", "json", "grpc"], "protocol");
+    const load = options.fetch === undefined ? nodeModules() : undefined;
+    if (!load && protocol === "grpc") throw new ArgumentError('the protocol "grpc" works only in Node, and not together with fetch');
     const texts = typeof endpoints === "string" ? [endpoints] : [...endpoints];
     const urls = texts.map(parseEndpoint);
     if (tls !== undefined) checkOptions(tls, ["ca", "cert", "key", "passphrase", "servername"], "tls");
@@ -99,8 +110,9 @@ export class Etcd {
     const isBrowser = pageUrl() !== undefined;
     const maxInFlight = isBrowser ? MAX_IN_FLIGHT_IN_BROWSERS : undefined;
     const seed = Math.floor(Math.random() * 2 ** 53);
-    const machine = new ClusterClient({ endpoints: texts, user, password, timeoutMs, maxInFlight, seed, isBrowser, isGrpc });
-    this.#driver = new Driver(machine, isGrpc ? grpcTransport(urls, tls) : transportFor(urls, tls, options.fetch));
+    if (!load && tls !== undefined) throw new ArgumentError("tls works only in Node, and not together with fetch; pass a fetch that has these settings");
+    const machine = new ClusterClient({ endpoints: texts, user, password, timeoutMs, maxInFlight, seed, isBrowser, protocol: load && protocol });
+    this.#driver = new Driver(machine, load ? nodeTransport(urls, tls, load) : fetchTransport(urls, options.fetch));
     this.#namespace = new Uint8Array();
   }
 
@@ -137,11 +149,30 @@ export class Etcd {
     return (await this.request({ range: { key: prefix, range_end: prefixEnd(prefix) } }, options)).range!.kvs;
   }
 
-  /** Writes a key, and returns the revision. With the ID of a `lease`, the key is deleted when that ends. */
-  async put(key: Data, value: Data, options: CallOptions & { readonly lease?: Int } = {}): Promise<number> {
-    checkOptions(options, ["lease", "signal"], "put");
+  /** Yields the keys that start with `prefix` in pages of up to `size` keys (default 1,000), all as of the first page's revision. */
+  async *pages(prefix: Data, options: CallOptions & { readonly size?: number } = {}): AsyncGenerator<readonly KeyValue[], void> {
+    checkOptions(options, ["size", "signal"], "pages");
+    const range = { key: prefix, range_end: prefixEnd(prefix), limit: options.size ?? 1_000, revision: 0 };
+    checkPositive(range.limit, "size");
+    for (;;) {
+      const { kvs, more, header } = (await this.#request({ range }, options.signal)).range!;
+      const last = kvs.at(-1);
+      if (!last) return;
+      [range.key, range.revision] = [Uint8Array.from([...last.key, 0]), range.revision || header.revision];
+      yield kvs;
+      if (!more) return;
+    }
+  }
+
+  /** Writes a key, and returns the revision. It is deleted after `ttlS` seconds, or when the `lease` with that ID ends. */
+  async put(key: Data, value: Data, options: CallOptions & { readonly lease?: Int; readonly ttlS?: number } = {}): Promise<number> {
+    checkOptions(options, ["lease", "ttlS", "signal"], "put");
+    const { ttlS, signal } = options;
     const put = { key: dataOf(key), value: dataOf(value), lease: options.lease ?? 0 };
-    return (await this.#request({ put }, options.signal)).put!.header.revision;
+    if (ttlS === undefined) return (await this.#request({ put }, signal)).put!.header.revision;
+    if (put.lease) throw new ArgumentError("pass either ttlS or lease");
+    const response = await this.#driver.result((now) => this.#driver.machine.putWithTtl(put.key, put.value, ttlS, now, this.#namespace), signal);
+    return (response as Response).put!.header.revision;
   }
 
   /** Deletes a key, or with `prefix` all keys that start with it. Returns the number of keys deleted. */
@@ -195,9 +226,24 @@ export class Etcd {
    * `session_expired` if an outage outlasts its lease.
    */
   async lock(name: Data, options: HoldOptions = {}): Promise<Lock> {
+    return this.#lock(name, options, Infinity);
+  }
+
+  /**
+   * Acquires a lock like {@link lock}, but waits at most `timeoutMs` for its holder, and by default not at all. It is rejected with the code `locked`
+   * if another still holds it then.
+   */
+  async tryLock(name: Data, options: HoldOptions & { readonly timeoutMs?: number } = {}): Promise<Lock> {
+    checkOptions(options, ["ttlS", "timeoutMs", "signal"], "tryLock");
+    const { timeoutMs = 0, ...others } = options;
+    return this.#lock(name, others, timeLimit(timeoutMs, "timeoutMs"));
+  }
+
+  #lock(name: Data, options: HoldOptions, waitMs: number): Promise<Lock> {
     const mutex = new Mutex(name, sessionFor(options, "lock"));
     mutex.lock();
     return this.#acquire(mutex, async (running) => {
+      if (waitMs !== Infinity) running.limitWait(Math.ceil(waitMs));
       const { token } = await running.next(["held"], options.signal);
       return new Lock(running, token, running.update((held) => held.guard()));
     });
@@ -229,16 +275,24 @@ export class Etcd {
    *
    * The stream has no gaps or repeats, even if members fail. If the missed history was compacted, the next item has the net changes, and
    * `relisted` set. It ends with its `for await`, by `return()`, or by throwing the reason of `signal`.
+   *
+   * With `startRevision`, it yields the changes from that revision on, in place of the current state. To resume, pass the last item's revision plus one.
+   * It then throws with the code `compacted` if that item's is gone.
    */
-  watch(key: Data, options: { readonly prefix?: boolean; readonly prevKv?: boolean; readonly signal?: AbortSignal } = {}): AsyncGenerator<Changed, void> {
-    checkOptions(options, ["prefix", "prevKv", "signal"], "watch");
-    const { prefix, prevKv = false, signal } = options;
-    const create = (): WatchTracker => new WatchTracker({ key, rangeEnd: prefix ? prefixEnd(key) : "", prevKv });
+  watch(key: Data, options: { readonly prefix?: boolean; readonly prevKv?: boolean; readonly startRevision?: number; readonly signal?: AbortSignal } = {}): Watch<Changed> {
+    checkOptions(options, ["prefix", "prevKv", "startRevision", "signal"], "watch");
+    const { prefix, prevKv = false, startRevision, signal } = options;
+    if (startRevision !== undefined) checkPositive(startRevision, "startRevision");
+    const create = (): WatchTracker => {
+      const tracker = new WatchTracker({ key, rangeEnd: prefix ? prefixEnd(key) : "", prevKv });
+      if (startRevision !== undefined) tracker.startAt(startRevision);
+      return tracker;
+    };
     return this.#follow(create, (running) => running.next(["changed"], signal), signal);
   }
 
   /** Follows an election. Yields the leader's key and value, or `null` without a leader, and again after each change. It ends like {@link watch}. */
-  observe(name: Data, options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<KeyValue | null, void> {
+  observe(name: Data, options: { readonly signal?: AbortSignal } = {}): Watch<KeyValue | null> {
     checkOptions(options, ["signal"], "observe");
     const { signal } = options;
     return this.#follow(() => new Observer(name), async (running) => (await running.next(["leader"], signal)).kv, signal);
@@ -264,7 +318,7 @@ export class Etcd {
   }
 
   /** Yields a recipe's items. A generator queues `return()` behind a pending `next()`, so this one first stops the recipe. */
-  #follow<Recipe extends Client, Item>(create: () => Recipe, next: (running: Running<Recipe>) => Promise<Item>, signal?: AbortSignal): AsyncGenerator<Item, void> {
+  #follow<Recipe extends Client, Item>(create: () => Recipe, next: (running: Running<Recipe>) => Promise<Item>, signal?: AbortSignal): Watch<Item> {
     let running: Running<Recipe> | undefined;
     let isReturning = false;
     const stop = (): void => void running?.stop();
@@ -287,7 +341,7 @@ export class Etcd {
       stop();
       return finish(value);
     };
-    return generator;
+    return Object.defineProperty(generator, "isLive", { get: () => running?.isLive ?? false }) as Watch<Item>;
   }
 }
 
@@ -302,6 +356,19 @@ class View {
     this.driver = driver;
     this.namespace = namespace;
   }
+}
+
+function nodeTransport(urls: readonly URL[], tls: TlsOptions | undefined, load: (name: string) => unknown): Transport {
+  if (tls !== undefined) checkCredentials(tls, load("node:tls") as typeof Tls);
+  return pooledTransport(load("node:dns") as typeof Dns, ({ member, message }, options) => {
+    const url = urls[member]!;
+    if (message) return grpcPool(load("node:http2") as typeof Http2, url, { ...options, ...tls });
+    return jsonPool(load(`node:${url.protocol.slice(0, -1)}`) as typeof Https, url, { ...options, ...tls });
+  });
+}
+
+function checkPositive(value: number, name: string): void {
+  if (!Number.isSafeInteger(value) || value < 1) throw new ArgumentError(`${name} must be a whole number of at least 1`);
 }
 
 /** Waits for a promise, but no longer than `milliseconds`. */

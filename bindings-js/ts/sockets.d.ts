@@ -55,11 +55,15 @@ declare module "node:tls" {
 declare module "node:diagnostics_channel" {
   export function channel(name: string): { readonly hasSubscribers: boolean; publish(message: unknown): void };
 }
+declare module "node:dns" {
+  export function lookup(host: string, options: { all: true }, finish: (error: Error | null, addresses?: object[]) => void): void;
+}
 declare module "node:https" {
   import type { Socket } from "node:net";
   export class Agent {
     constructor(options: object);
-    destroy(): void;
+    maxFreeSockets: number;
+    readonly freeSockets: Record<string, Socket[]>;
   }
   interface Response {
     readonly statusCode?: number;
@@ -85,6 +89,7 @@ declare module "node:http2" {
   import type { Duplex } from "node:stream";
   export type Headers = Readonly<Record<string, string | number | undefined>>;
   interface Stream {
+    readonly rstCode: number;
     readonly closed: boolean;
     readonly destroyed: boolean;
     on(event: "data", listener: (data: Uint8Array) => void): this;
@@ -105,6 +110,7 @@ declare module "node:http2" {
     readonly closed: boolean;
     readonly destroyed: boolean;
     readonly connecting: boolean;
+    on(event: "remoteSettings", listener: (settings: { maxConcurrentStreams: number }) => void): this;
     on(event: "stream", listener: (stream: ServerHttp2Stream, headers: Headers) => void): this;
     on(event: "close" | "goaway", listener: () => void): this;
     on(event: "connect", listener: (session: this, socket: Socket) => void): this;
@@ -118,7 +124,7 @@ declare module "node:http2" {
   }
   export function connect(authority: string, options: object): Http2Session;
   export function performServerHandshake(socket: Duplex, options: object): Http2Session;
-  export const constants: { readonly NGHTTP2_CANCEL: number };
+  export const constants: { readonly NGHTTP2_CANCEL: number; readonly NGHTTP2_REFUSED_STREAM: number };
 }
 declare module "node:fs" {
   export function rmdirSync(path: string): void;

@@ -282,6 +282,10 @@ impl RawClient {
         if_kind!(self, Mutex(mutex) => mutex.lock());
     }
 
+    pub fn start_at(&mut self, revision: f64) {
+        if_kind!(self, WatchTracker(tracker) => tracker.start_at(revision as i64));
+    }
+
     pub fn try_lock(&mut self) {
         if_kind!(self, Mutex(mutex) => mutex.try_lock());
     }

@@ -1,9 +1,9 @@
 //! The client of an etcd cluster, over the JSON gateway or gRPC.
 #![allow(missing_docs, reason = "each wraps the core's method of the same name")]
 
-use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output};
+use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output, Protocol};
 use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
-use quorate::revision::{Namespace, Request, Response};
+use quorate::revision::{Namespace, PutRequest, Request, Response};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -30,12 +30,23 @@ struct Settings {
     seed: u64,
     is_browser: bool,
     is_grpc: bool,
+    protocol: Option<String>,
 }
 
 /// An output as the wrapper decodes it.
 #[derive(Serialize)]
 enum JsOutput {
-    Send(u64, u32, bool, bool, String, Vec<(&'static str, String)>, Body),
+    Send(
+        u64,
+        u32,
+        u32,
+        u32,
+        bool,
+        bool,
+        String,
+        Vec<(&'static str, String)>,
+        Body,
+    ),
     Abort(u64),
     Responded(u64, Response),
     RespondedRaw(u64, String),
@@ -62,7 +73,14 @@ pub fn cluster_of(len: usize) -> Option<RawCluster> {
     (config.user, config.password, config.seed) = (settings.user, settings.password, settings.seed);
     (config.timeout_ms, config.health_interval_ms) = (settings.timeout_ms, settings.health_interval_ms);
     config.max_in_flight = settings.max_in_flight;
-    let client = or_report(ClusterClient::new(config))?;
+    let client = or_report(match settings.protocol.as_deref() {
+        None => ClusterClient::new(config),
+        Some(_) if settings.is_grpc => Err(Error::InvalidArgument("protocol and isGrpc exclude each other")),
+        Some("auto") => ClusterClient::with_pools(config, Protocol::Auto),
+        Some("json") => ClusterClient::with_pools(config, Protocol::Json),
+        Some("grpc") => ClusterClient::with_pools(config, Protocol::Grpc),
+        Some(_) => Err(Error::InvalidArgument("the protocol must be auto, json or grpc")),
+    })?;
     let http = match (settings.is_grpc, settings.is_browser) {
         (true, _) => HttpClient::for_grpc(client),
         (false, true) => HttpClient::for_browser(client),
@@ -82,6 +100,21 @@ impl RawCluster {
                 .client_mut()
                 .call(request, &Namespace::new(&prefix), now as u64) as f64,
         )
+    }
+
+    /// The inbox holds the namespace's prefix, the key and the value.
+    pub fn put_with_ttl(&mut self, len: usize, ttl_s: f64, now: f64) -> f64 {
+        Arguments::read(len, |arguments| {
+            let [prefix, key, value] = [(); 3].map(|()| arguments.next().unwrap_or_default());
+            let put = PutRequest {
+                key: key.into(),
+                value: value.into(),
+                ..PutRequest::default()
+            };
+            self.http
+                .client_mut()
+                .put_with_ttl(put, ttl_s as i64, &Namespace::new(prefix), now as u64) as f64
+        })
     }
 
     /// The inbox holds the path and the body.
@@ -129,6 +162,14 @@ impl RawCluster {
         self.http.client().is_held(id as u64, now as u64)
     }
 
+    pub fn is_live(&self, id: f64, now: f64) -> bool {
+        self.http.client().is_live(id as u64, now as u64)
+    }
+
+    pub fn limit_wait(&mut self, id: f64, wait_ms: f64) -> bool {
+        or_report(self.http.client_mut().limit_wait(id as u64, wait_ms as u64)).is_some()
+    }
+
     pub fn cancel(&mut self, id: f64, now: f64) {
         self.http.client_mut().cancel(id as u64, now as u64);
     }
@@ -157,6 +198,7 @@ impl RawCluster {
         let failure = match failure {
             0 => HttpFailure::NotSent,
             1 => HttpFailure::Rejected,
+            2 => HttpFailure::Exhausted,
             _ => HttpFailure::Lost,
         };
         self.http.failed(stream as u64, failure, cause, now as u64);
@@ -192,6 +234,8 @@ fn convert(output: Output<HttpRequest>) -> Option<JsOutput> {
             JsOutput::Send(
                 stream,
                 member,
+                request.pool,
+                request.generation,
                 request.is_urgent,
                 request.is_watch,
                 request.path,

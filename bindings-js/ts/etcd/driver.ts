@@ -1,6 +1,6 @@
 /** Drives a `ClusterClient`. */
 import type { Client, ClientOutput, ClusterClient, ClusterOutput, Data, HttpFailure, RevisionError } from "../revision/index.js";
-import type { Listener, Transport } from "./http.js";
+import type { Listener, NodeTimer, Transport } from "./http.js";
 
 type Done = Extract<ClusterOutput, { kind: "done" }>;
 type EventOf<Kind> = Extract<ClientOutput, { kind: Kind }>;
@@ -19,7 +19,7 @@ export class Driver implements Listener {
   readonly #waiters = new Map<number, Set<() => void>>();
   readonly #closed: Promise<void>;
   #onClosed: () => void = () => {};
-  #timer: { readonly at: number; readonly handle: ReturnType<typeof setTimeout> } | undefined;
+  #timer: { readonly at: number; readonly handle: NodeTimer } | undefined;
   #wallClockLead = Date.now() - performance.now();
   #suspendedMs = 0;
 
@@ -129,9 +129,10 @@ export class Driver implements Listener {
     this.#setTimer(this.machine.nextTickMs);
   }
 
-  /** An early tick is harmless. An idle client has no timer, so that the process can exit. */
+  /** An early tick is harmless, and cheaper than a new timer for each request. An idle client's timer lets the process exit. */
   #setTimer(at: number | undefined): void {
-    if (at !== undefined && this.#timer !== undefined && this.#timer.at <= at) return;
+    if (at === undefined && this.#timer?.handle.unref) return void this.#timer.handle.unref();
+    if (at !== undefined && this.#timer !== undefined && this.#timer.at <= at) return void this.#timer.handle.ref?.();
     clearTimeout(this.#timer?.handle);
     const tick = (): void => {
       this.#timer = undefined;
@@ -162,6 +163,14 @@ export class Running<Recipe extends Client> {
 
   get isHeld(): boolean {
     return this.#driver.machine.isHeld(this.#id, this.#driver.now());
+  }
+
+  get isLive(): boolean {
+    return this.#driver.machine.isLive(this.#id, this.#driver.now());
+  }
+
+  limitWait(waitMs: number): void {
+    this.#driver.machine.limitWait(this.#id, waitMs);
   }
 
   get isStopped(): boolean {

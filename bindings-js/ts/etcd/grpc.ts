@@ -1,49 +1,49 @@
 /** Runs gRPC calls on `node:http2`. */
 import type * as Http2 from "node:http2";
-import type * as Tls from "node:tls";
-import { ArgumentError } from "../error.js";
 import type { HttpRequest } from "../revision/index.js";
-import { IDLE_MS, type Listener, TCP_KEEPALIVE_MS, type TlsOptions, type Transport, checkCredentials, classify, nodeModules, prefixOf } from "./http.js";
+import { IDLE_MS, type Listener, type NodeTimer, TCP_KEEPALIVE_MS, classify, prefixOf } from "./http.js";
+import type { Pool } from "./pools.js";
 
+/** The streams that a server should allow at least (RFC 9113, section 6.5.2). */
+const USUAL_STREAMS = 100;
 /** The receive window. The default of 64 KiB would take a round trip for each part of a large response. */
 const WINDOW = 4 << 20;
 
-/** @internal */
-export function grpcTransport(urls: readonly URL[], tls: TlsOptions | undefined): Transport {
-  const load = nodeModules();
-  if (!load) throw new ArgumentError('the protocol "grpc" works only in Node');
-  if (tls !== undefined) checkCredentials(tls, load("node:tls") as typeof Tls);
-  const http2 = load("node:http2") as typeof Http2;
-  // Each member has a connection for urgent calls, and one for the others.
-  const current = new Map<number, Connection>();
+/** @internal Returns a pool that has one connection, and more if the server limits the streams of each. */
+export function grpcPool(http2: typeof Http2, url: URL, options: object): Pool {
+  let connections: Connection[] = [];
   return {
     send(request, listener) {
-      const slot = 2 * request.member + Number(request.isUrgent);
-      const url = urls[request.member] ?? new URL("");
-      let connection = current.get(slot);
-      if (!connection?.isUsable) current.set(slot, (connection = new Connection(http2, url, tls)));
+      let connection = connections.find(({ hasRoom }) => hasRoom);
+      if (!connection) {
+        connection = new Connection(http2, url, options, connections[0]?.capacity ?? USUAL_STREAMS);
+        connections = [...connections.filter(({ isUsable }) => isUsable), connection];
+      }
       return connection.send(request, listener);
     },
-    close() {
-      for (const connection of current.values()) connection.retire();
+    retire() {
+      for (const connection of connections) connection.retire();
     },
   };
 }
 
+/** It does not keep Node running. The driver's timer does that while there are calls. */
 class Connection {
+  capacity: number;
   readonly #http2: typeof Http2;
   readonly #session: Http2.Http2Session;
   readonly #prefix: string;
   #calls = 0;
   #isRetired = false;
   #error: Error | undefined;
-  #idleTimer: ReturnType<typeof setTimeout> | undefined;
+  readonly #idleTimer: NodeTimer;
 
-  constructor(http2: typeof Http2, url: URL, tls: TlsOptions | undefined) {
+  constructor(http2: typeof Http2, url: URL, options: object, capacity: number) {
+    this.capacity = capacity;
     this.#http2 = http2;
     this.#prefix = prefixOf(url);
     // The limit on memory is in MB. The core limits each response.
-    const session = http2.connect(url.origin, { ...tls, maxSessionMemory: 2 ** 31, settings: { enablePush: false, initialWindowSize: WINDOW } });
+    const session = http2.connect(url.origin, { ...options, maxSessionMemory: 2 ** 31, settings: { enablePush: false, initialWindowSize: WINDOW } });
     this.#session = session;
     session.on("error", (error) => (this.#error = error));
     session.on("connect", (_, socket) => {
@@ -52,6 +52,16 @@ class Connection {
       session.setLocalWindowSize(WINDOW);
     });
     session.on("goaway", () => (this.#isRetired = true));
+    session.on("remoteSettings", (settings) => (this.capacity = settings.maxConcurrentStreams));
+    session.unref();
+    this.#idleTimer = setTimeout(() => {
+      if (this.#calls === 0) this.retire();
+    }, IDLE_MS) as NodeTimer;
+    this.#idleTimer.unref?.();
+  }
+
+  get hasRoom(): boolean {
+    return this.#calls < this.capacity && this.isUsable;
   }
 
   get isUsable(): boolean {
@@ -77,12 +87,11 @@ class Connection {
       const cause = error ?? this.#error;
       if (status !== undefined) listener.trailers(stream, String(status), String(text));
       else if (head && !cause) listener.ended(stream, Number(head[":status"]));
+      else if (call.rstCode === this.#http2.constants.NGHTTP2_REFUSED_STREAM) listener.failed(stream, "not_sent", "the stream was refused");
       else listener.failed(stream, ...classify(cause ?? new Error("the connection was closed")));
     });
     call.end(message);
     return () => {
-      // The network may have dropped the connection without telling either end.
-      if (!head) this.#isRetired = true;
       call.close(this.#http2.constants.NGHTTP2_CANCEL);
       // Node would still send a call that waits for the connection.
       if (this.#session.connecting) call.destroy();
@@ -95,20 +104,14 @@ class Connection {
     this.#count(0);
   }
 
-  /** Updates the number of calls. Without any, the connection does not keep Node running. */
   #count(change: number): void {
     this.#calls += change;
-    clearTimeout(this.#idleTimer);
-    if (this.#calls > 0) {
-      this.#session.ref();
-    } else if (this.#isRetired) {
+    if (this.#calls > 0) return;
+    if (this.#isRetired) {
+      clearTimeout(this.#idleTimer);
       this.#session.destroy();
     } else {
-      this.#session.unref();
-      this.#idleTimer = setTimeout(() => {
-        this.retire();
-      }, IDLE_MS);
-      (this.#idleTimer as unknown as { unref?: () => void }).unref?.();
+      this.#idleTimer.refresh?.();
     }
   }
 }

@@ -3,6 +3,7 @@ import type * as Https from "node:https";
 import type * as Tls from "node:tls";
 import { ArgumentError } from "../error.js";
 import type { HttpFailure, HttpRequest } from "../revision/index.js";
+import type { Pool } from "./pools.js";
 
 /** The TLS settings of an etcd client in Node. Certificates and keys are in PEM format. */
 export interface TlsOptions {
@@ -40,6 +41,9 @@ export const TCP_KEEPALIVE_MS = 15_000;
 /** Node's codes for a failed handshake. In TLS 1.3, the server's verdict on a client certificate arrives on a read. */
 const HANDSHAKE_REJECTED = /CERT|UNABLE_TO_VERIFY|UNKNOWN_CA|INVALID_PURPOSE|HANDSHAKE_FAILURE|PROTOCOL_VERSION|WRONG_VERSION_NUMBER/u;
 
+/** @internal A timer, with the methods that it has in Node. */
+export type NodeTimer = ReturnType<typeof setTimeout> & { ref?(): void; unref?(): void; refresh?(): void };
+
 interface Runtime {
   readonly process?: { getBuiltinModule?(name: string): unknown };
   readonly navigator?: { readonly userAgent?: string };
@@ -53,26 +57,14 @@ export function nodeModules(): ((name: string) => unknown) | undefined {
 }
 
 /** @internal */
-export function transportFor(urls: readonly URL[], tls: TlsOptions | undefined, customFetch: typeof fetch | undefined): Transport {
-  const load = nodeModules();
-  if (load && customFetch === undefined) return nodeTransport(urls, tls, (name) => load(name) as typeof Https);
-  if (tls !== undefined) throw new ArgumentError("tls works only in Node, and not together with fetch; pass a fetch that has these settings");
-  return fetchTransport(urls, customFetch);
-}
-
-function nodeTransport(urls: readonly URL[], tls: TlsOptions | undefined, load: (name: string) => typeof Https): Transport {
-  const options = { keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE_MS, timeout: IDLE_MS, ...tls };
-  if (tls !== undefined) checkCredentials(tls, load("node:tls") as unknown as typeof Tls);
-  const members = urls.map((url) => {
-    const module = load(`node:${url.protocol.slice(0, -1)}`);
-    const target = { hostname: url.hostname.replace(/^\[|\]$/gu, ""), port: url.port, method: "POST" };
-    return { module, target, prefix: prefixOf(url), usual: new module.Agent(options), urgent: new module.Agent(options) };
-  });
+export function jsonPool(module: typeof Https, url: URL, options: object): Pool {
+  const agent = new module.Agent({ keepAlive: true, keepAliveMsecs: TCP_KEEPALIVE_MS, timeout: IDLE_MS, ...options });
+  const target = { hostname: url.hostname.replace(/^\[|\]$/gu, ""), port: url.port, method: "POST", agent };
+  const prefix = prefixOf(url);
   return {
-    send({ stream, member, isUrgent, isWatch, path, headers, body }, listener) {
-      const { module, target, prefix, usual, urgent } = members[member]!;
+    send({ stream, isWatch, path, headers, body }, listener) {
       const fail = (error: unknown): void => listener.failed(stream, ...classify(error));
-      const request = module.request({ ...target, path: prefix + path, headers, agent: isUrgent ? urgent : usual }, (response) => {
+      const request = module.request({ ...target, path: prefix + path, headers }, (response) => {
         const status = response.statusCode ?? 0;
         if (isWatch) response.socket.setKeepAlive(true, TCP_KEEPALIVE_MS);
         response.on("data", (piece: Uint8Array) => listener.received(stream, status, piece));
@@ -82,8 +74,9 @@ function nodeTransport(urls: readonly URL[], tls: TlsOptions | undefined, load: 
       request.on("error", fail).end(body);
       return () => request.destroy();
     },
-    close() {
-      for (const { usual, urgent } of members) for (const agent of [usual, urgent]) agent.destroy();
+    retire() {
+      agent.maxFreeSockets = 0;
+      for (const socket of Object.values(agent.freeSockets).flat()) socket.destroy();
     },
   };
 }
@@ -97,7 +90,8 @@ export function checkCredentials(tls: TlsOptions, module: typeof Tls): void {
   }
 }
 
-function fetchTransport(urls: readonly URL[], customFetch: typeof fetch | undefined): Transport {
+/** @internal */
+export function fetchTransport(urls: readonly URL[], customFetch: typeof fetch | undefined): Transport {
   async function perform({ stream, member, path, headers, body }: HttpRequest, listener: Listener, signal: AbortSignal): Promise<void> {
     const url = urls[member]!;
     const response = await (customFetch ?? fetch)(url.origin + prefixOf(url) + path, { method: "POST", headers, body, signal, redirect: "manual" });
@@ -136,5 +130,6 @@ export function classify(thrown: unknown): [HttpFailure, string] {
   const cause = attempts.map(({ message }) => message?.trim() ?? String(thrown)).join(", ");
   const reason = error.code === "EPROTO" ? cause.toUpperCase().replaceAll(" ", "_") : String(error.code);
   if (HANDSHAKE_REJECTED.test(reason)) return ["rejected", cause];
+  if (attempts.every(({ code }) => code === "EMFILE" || code === "ENFILE")) return ["exhausted", cause];
   return [attempts.every(({ syscall }) => syscall === "connect" || syscall === "getaddrinfo") ? "not_sent" : "lost", cause];
 }

@@ -394,6 +394,12 @@ export class WatchTracker extends Client {
     super("WatchTracker", config instanceof Handle ? config : of(types.trackerConfig, config, raw.tracker_of));
   }
 
+  startAt(revision: number): void {
+    checkCount(revision, "revision");
+    const client = this.handle.live;
+    ask(() => client.start_at(revision));
+  }
+
   get revision(): number {
     return this.handle.live.revision();
   }

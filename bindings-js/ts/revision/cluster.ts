@@ -31,6 +31,11 @@ export interface ClusterConfig {
   readonly isBrowser?: boolean | undefined;
   /** Whether to speak gRPC. Send the requests over HTTP/2 then, and report their status to {@link ClusterClient.trailers}. Default false. */
   readonly isGrpc?: boolean | undefined;
+  /**
+   * Lets the client choose each request's protocol and connections, so that it can leave a failed member behind a balancer. Obey a request's `pool`
+   * and `generation` then, and send one that has a `message` over HTTP/2. Default none.
+   */
+  readonly protocol?: "auto" | "json" | "grpc" | undefined;
 }
 
 /**
@@ -43,6 +48,10 @@ export interface HttpRequest {
   readonly stream: number;
   /** The member's index in the list of endpoints. */
   readonly member: number;
+  /** {@core revision::cluster::Attempt::pool} */
+  readonly pool?: number;
+  /** {@core revision::cluster::Attempt::generation} */
+  readonly generation?: number;
   /** Whether this is a health check or a keep-alive. These must never wait behind other requests. */
   readonly isUrgent: boolean;
   /** Whether the response is an endless stream, whose pieces must be passed on as they arrive. */
@@ -72,10 +81,10 @@ export type ClusterOutput =
   | { readonly kind: "ready"; readonly id: number }
   | { readonly kind: "closed" };
 
-const FAILURES = ["not_sent", "rejected", "lost"] as const;
+const FAILURES = ["not_sent", "rejected", "exhausted", "lost"] as const;
 /**
  * The stage at which an HTTP exchange failed: `not_sent` if no connection was established, `rejected` if one side rejected the other's
- * certificate or protocol in the TLS handshake, and `lost` in any other case.
+ * certificate or protocol in the TLS handshake, `exhausted` if the process may open no further file, and `lost` in any other case.
  */
 export type HttpFailure = (typeof FAILURES)[number];
 
@@ -90,6 +99,7 @@ const settings = struct<ClusterConfig>(
     seed: count(),
     isBrowser: flag,
     isGrpc: flag,
+    protocol: optional(text),
   },
   ["endpoints"],
 );
@@ -120,6 +130,13 @@ export class ClusterClient {
     const client = this.#live({ now });
     const length = put(callArguments, { namespace, request }, "call");
     return made(ask(() => client.call(length, now)));
+  }
+
+  /** Starts a put whose key is deleted after `ttlS` seconds, and returns its ID. It first grants a lease for the key. */
+  putWithTtl(key: types.Data, value: types.Data, ttlS: number, now: number, namespace: types.Data = ""): number {
+    for (const [name, data] of Object.entries({ key, value, namespace })) checkData(data, name);
+    const inbox = packedArguments([namespace, key, value], "put");
+    return this.#run({ ttlS, now }, (client) => client.put_with_ttl(toInbox(inbox), ttlS, now));
   }
 
   /** Starts a request to any gateway path, with a JSON body, and returns its ID. It is treated as a write, unless the path is known to be idempotent. */
@@ -187,6 +204,17 @@ export class ClusterClient {
   /** {@core revision::cluster::ClusterClient::is_held} */
   isHeld(id: number, now: number): boolean {
     return this.#run({ id, now }, (client) => client.is_held(id, now));
+  }
+
+  /** {@core revision::cluster::ClusterClient::is_live} */
+  isLive(id: number, now: number): boolean {
+    return this.#run({ id, now }, (client) => client.is_live(id, now));
+  }
+
+  /** Makes a lock that was just started fail with the code `locked` if another still holds it after `waitMs`. */
+  limitWait(id: number, waitMs: number): void {
+    const client = this.#live({ id, waitMs });
+    call(() => client.limit_wait(id, waitMs));
   }
 
   /** Cancels a call or stops a recipe. `done` follows, unless it was already done. An unsent write never will be sent. A recipe's lease is revoked first. */
@@ -270,7 +298,7 @@ function rawRecipe(recipe: Client): raw.RawClient {
 function takeOutput(from: Reader): ClusterOutput {
   switch (from.count()) {
     case 0: {
-      const head = { stream: from.count(), member: from.count(), isUrgent: flag.take(from), isWatch: flag.take(from), path: from.text() };
+      const head = { stream: from.count(), member: from.count(), pool: from.count(), generation: from.count(), isUrgent: flag.take(from), isWatch: flag.take(from), path: from.text() };
       const headers: Record<string, string> = {};
       for (let remaining = from.count(); remaining > 0; remaining -= 1) headers[from.text()] = from.text();
       if (headers["content-type"] === "application/grpc") return { kind: "send", ...head, headers, body: "", message: from.bytes() };

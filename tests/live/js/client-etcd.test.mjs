@@ -43,7 +43,7 @@ describe("a client of etcd", { skip: isMissing(), timeout: 60_000 }, () => {
     assert.throws(() => new Etcd("https://localhost", { tls: { cert: "client.crt", key: "client.key" } }), /PEM/u);
   });
 
-  for (const [transport, options] of Object.entries({ "node:http": {}, fetch: { fetch }, grpc: { protocol: "grpc" } })) {
+  for (const [transport, options] of Object.entries({ "node:http": { protocol: "json" }, fetch: { fetch }, grpc: { protocol: "grpc" } })) {
     test(`namespaces, leases, transactions, observers and workers, on ${transport}`, async () => {
       const team = new Etcd(["http://127.0.0.1:1", server.url], options).namespace(`${transport}/`);
       const lease = await team.lease({ ttlS: 10 });

@@ -31,7 +31,7 @@ function grpcClient(t, urls, options = {}) {
 describe("the client over gRPC", { skip: isMissing(), timeout: 120_000 }, () => {
   test("gets what the JSON gateway gives", async (t) => {
     const server = await started(t);
-    const [grpc, json] = [grpcClient(t, server.url), new Etcd(server.url)];
+    const [grpc, json] = [grpcClient(t, server.url), new Etcd(server.url, { protocol: "json" })];
     await Promise.all(Array.from({ length: 12 }, (_, index) => grpc.put(`k${index}`, new Uint8Array(1 << 20).fill(index))));
     assert.deepEqual(await grpc.getPrefix("k"), await json.getPrefix("k"));
     await grpc.call("/v3/auth/role/add", { name: "r" });

@@ -35,14 +35,14 @@ export class Etcd {
   #process;
 
   /** Starts one without keys. */
-  static async start() {
+  static async start(flags = {}) {
     const etcd = new Etcd();
     const [port, peerPort] = await freePorts(2);
     etcd.url = `http://127.0.0.1:${port}`;
     const peers = `http://127.0.0.1:${peerPort}`;
     const options = {
       name: "one", "data-dir": join(etcd.#folder, "data"), "listen-client-urls": etcd.url, "advertise-client-urls": etcd.url,
-      "listen-peer-urls": peers, "initial-advertise-peer-urls": peers, "initial-cluster": `one=${peers}`, logger: "zap", "log-level": "error",
+      "listen-peer-urls": peers, "initial-advertise-peer-urls": peers, "initial-cluster": `one=${peers}`, logger: "zap", "log-level": "error", ...flags,
     };
     const log = join(etcd.#folder, "log");
     const file = openSync(log, "w");

@@ -1,0 +1,75 @@
+// The etcd client on ports that speak one protocol, behind a name and with many watches; and its options.
+import assert from "node:assert/strict";
+import dns from "node:dns";
+import { once } from "node:events";
+import { connect, createServer } from "node:net";
+import { pipeline } from "node:stream";
+import { after, before, describe, test } from "node:test";
+import { Etcd } from "quorate/etcd";
+import { Etcd as Server, isMissing } from "./etcd.mjs";
+
+describe("the etcd client with default settings", { skip: isMissing(), timeout: 180_000 }, () => {
+  let server;
+  const port = () => Number(new URL(server.url).port);
+  before(async () => (server = await Server.start({ "max-concurrent-streams": 200 })));
+  after(() => server.stop());
+
+  function client(t, url = server.url) {
+    const etcd = new Etcd(url).namespace(t.name);
+    t.after(() => etcd.close());
+    return etcd;
+  }
+
+  for (const [refused, count] of [["PRI", 3], ["POST", 3], ["nothing", 1_000]]) {
+    test(`has ${count} watches on few connections to a port that refuses ${refused}`, async (t) => {
+      let opened = 0;
+      const relay = createServer((near) => near.on("error", () => undefined).once("data", (first) => {
+        opened += 1;
+        near.pause().unshift(first);
+        if (String(first).startsWith(refused)) near.destroy();
+        else pipeline(near, connect(port(), "127.0.0.1"), near, () => undefined);
+      })).listen(0, "127.0.0.1");
+      await once(relay, "listening");
+      t.after(() => relay.close());
+      const etcd = client(t, `http://127.0.0.1:${relay.address().port}`);
+      const watches = Array.from({ length: count }, () => etcd.watch("k"));
+      await Promise.all(watches.map((watch) => watch.next()));
+      const revision = await etcd.put("k", "");
+      for (const watch of watches) assert.equal((await watch.next()).value.revision, revision);
+      assert.ok(opened < 100, `${opened} connections`);
+    });
+  }
+
+  test("leaves a silent address of its name", { skip: process.platform !== "linux" }, async (t) => {
+    const silent = createServer((socket) => socket.on("error", () => undefined).resume()).listen(port(), "127.0.0.2");
+    await once(silent, "listening");
+    t.after(() => silent.close());
+    t.mock.method(dns, "lookup", (host, options, finish) => setImmediate(finish, null, ["127.0.0.2", "127.0.0.1"].map((address) => ({ address, family: 4 }))));
+    assert.equal(await client(t, `http://etcd.test:${port()}`).get("k"), null);
+  });
+
+  test("tries a lock", async (t) => {
+    const etcd = client(t);
+    const lock = await etcd.tryLock("jobs");
+    for (const timeoutMs of [0, 100]) await assert.rejects(etcd.tryLock("jobs", { timeoutMs }), { code: "locked" });
+    const [next] = await Promise.all([etcd.tryLock("jobs", { timeoutMs: 60_000 }), lock.release()]);
+    assert.ok(next.token > lock.token);
+  });
+
+  test("sees a key with a TTL expire, from a revision", async (t) => {
+    const etcd = client(t);
+    const watch = etcd.watch("k", { startRevision: (await etcd.put("k", "1", { ttlS: 1 })) + 1 });
+    assert.deepEqual([watch.isLive, (await watch.next()).value.events[0].type, watch.isLive], [false, "DELETE", true]);
+    for (const options of [{ ttlS: 0 }, { ttlS: 1, lease: 1 }]) await assert.rejects(etcd.put("k", "", options), { code: "invalid_argument" });
+  });
+
+  test("reads pages of one revision", async (t) => {
+    const [etcd, pages] = [client(t), []];
+    for (const key of "abcde") await etcd.put(key, "");
+    for await (const page of etcd.pages("", { size: 2 })) {
+      pages.push(String(Buffer.concat(page.map(({ key }) => key))));
+      await etcd.delete("", { prefix: true });
+    }
+    assert.deepEqual(pages, ["ab", "cd", "e"]);
+  });
+});
