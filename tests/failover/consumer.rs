@@ -26,7 +26,7 @@ async fn main() -> Result<(), Failure> {
     (config.user, config.password) = (Some(user.clone()), Some(password.clone()));
     let tls = Arc::new(tls(folder)?);
     let etcd = match &**protocol {
-        "grpc" => Etcd::with_grpc(config, Some(tls))?,
+        "json" => Etcd::with_protocol(config, Some(tls), quorate_tokio::etcd::Protocol::Json)?,
         _ => Etcd::with_tls(config, tls)?,
     };
     let etcd = etcd.namespace("app/");

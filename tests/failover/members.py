@@ -29,7 +29,10 @@ def certificate(folder, name, common_name=None):
 
 
 class Relay:
-    """Forwards the peers' connections to one member. It cuts those whose first bytes `is_cut` accepts."""
+    """Forwards connections to one port. It cuts those whose first bytes `is_cut` accepts."""
+
+    delay = 0
+    """The seconds that each piece of a response takes, of at most 64 KiB."""
 
     def __init__(self, port):
         self.listener = socket.create_server(("127.0.0.1", 0))
@@ -51,7 +54,7 @@ class Relay:
                 if not self.is_cut(first):
                     far.sendall(first)
                     start_thread(copy, near, far)
-                    copy(far, near)
+                    copy(far, near, lambda: self.delay)
                 self.links.remove(link)
 
     def cut(self, is_cut):
@@ -61,10 +64,11 @@ class Relay:
                 shut_down(near)
 
 
-def copy(source, sink):
+def copy(source, sink, delay=int):
     with contextlib.suppress(OSError):
         sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         while data := source.recv(1 << 16):
+            time.sleep(delay())
             sink.sendall(data)
     shut_down(source)
     shut_down(sink)
@@ -90,6 +94,7 @@ class Members:
         certificate(self.login_folder, "client", USER)
         ports = [reserve_port(stack) for _ in range(6)]
         self.urls, self.peer_ports = [f"https://127.0.0.1:{port}" for port in ports[:3]], ports[3:]
+        self.health_ports = [reserve_port(stack) for _ in range(3)]
         self.relays = [Relay(port) for port in self.peer_ports]
         stack.callback(self.stop)
         for member in range(3):
@@ -109,7 +114,7 @@ class Members:
             self.control(*line.split())
         self.login = ["--user", "root:root"]
 
-    def start(self, member):
+    def start(self, member, state="new"):
         folder = self.folder
         options = {
             "name": f"m{member}",
@@ -119,6 +124,9 @@ class Members:
             "listen-peer-urls": f"http://127.0.0.1:{self.peer_ports[member]}",
             "initial-advertise-peer-urls": self.relays[member].url,
             "initial-cluster": ",".join(f"m{number}={relay.url}" for number, relay in enumerate(self.relays)),
+            "initial-cluster-state": state,
+            "listen-metrics-urls": f"http://127.0.0.1:{self.health_ports[member]}",
+            "strict-reconfig-check": "false",
             "pre-vote": "true",
             "client-cert-auth": "true",
             "trusted-ca-file": folder / "ca.crt",
@@ -164,6 +172,22 @@ class Members:
         self.processes[member].wait()
         yield
         self.start(member)
+
+    @contextlib.contextmanager
+    def replaced(self, member):
+        """Removes a running member from the cluster, and adds one without data in its place."""
+        others = [url for url in self.urls if url != self.urls[member]]
+        self.control("member", "remove", f"{self.ids[member]:x}", urls=others)
+        yield
+        self.processes[member].kill()
+        self.processes[member].wait()
+        shutil.rmtree(self.folder / f"m{member}")
+        added = self.control("member", "add", f"m{member}", f"--peer-urls={self.relays[member].url}", "-w", "json", urls=others)
+        self.ids[member] = json.loads(added)["member"]["ID"]
+        # It asks one peer for the members, so both must have applied the change.
+        for url in others:
+            self.control("get", "x", urls=[url])
+        self.start(member, "existing")
 
     @contextlib.contextmanager
     def frozen(self, member):

@@ -1,5 +1,6 @@
-"""Five consumers share jobs through a lock with fencing, while real etcd members and the lock's holder fail.
+"""Six consumers share jobs through a lock with fencing, while real etcd members and the lock's holder fail.
 
+Four reach the members through one address of HAProxy, unless they are limited to JSON.
 Each consumer also writes, reads and watches one key. `etcd_checker.py` judges what they report.
 """
 
@@ -16,11 +17,12 @@ import time
 from collections import Counter
 from pathlib import Path
 
+from balancer import Balancer
 from etcd_checker import Write, outages, violations
 from members import PASSWORD, USER, Members, start_thread
 
 HERE = Path(__file__).parent
-DRIVERS = ("asyncio", "node", "tokio", "node-grpc", "tokio-grpc")
+DRIVERS = ("asyncio", "node-json", "tokio-json", "node", "tokio", "blocking")
 TTL_SECONDS = 10
 PATIENCE_SECONDS = 120
 """The time without progress after which the consumers count as stuck."""
@@ -31,12 +33,13 @@ PAUSED_HOLDER, FROZEN_LEADER = "paused holder", "frozen leader"
 class Consumer:
     """A process that prints its events. Its arguments are its name, the certificates' folder, its login, TTL and URLs."""
 
-    def __init__(self, command, name, members, stack):
+    def __init__(self, command, name, members, balancer, stack):
         self.name, self.report = name, []
-        # Over gRPC, the last two consumers log in by their certificate, and the others with tokens.
-        by_certificate = "grpc" in command and name in ("c3", "c4")
+        # Over gRPC, two consumers log in by their certificate, and the others with tokens.
+        by_certificate = "json" not in command and name in ("c3", "c4")
         login = [members.login_folder, "", ""] if by_certificate else [members.folder, USER, PASSWORD]
-        arguments = [name, *login, str(TTL_SECONDS), *members.urls]
+        urls = members.urls if "json" in command or name in ("c1", "c2") else [balancer.url]
+        arguments = [name, *login, str(TTL_SECONDS), *urls]
         self.process = subprocess.Popen([*command, *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         stack.callback(self.process.wait)
         stack.callback(self.process.kill)
@@ -110,12 +113,13 @@ def read_history(members):
     return writes
 
 
-def inject_faults(members, consumers, jobs, minimum_jobs, choices):
+def inject_faults(members, balancer, consumers, jobs, minimum_jobs, choices):
     """Repeats rounds of all faults until enough jobs were queued. Returns the number of faults of each kind."""
     faults = Counter()
     while len(jobs) < minimum_jobs or not faults:
         # Clients move on to the next member, so this order hits the one that they use.
-        for member, fault in enumerate([*choices.sample([members.killed, members.frozen, members.cut_off], 3), None]):
+        failures = enumerate(choices.sample([members.killed, members.frozen, members.cut_off], 3))
+        for member, fault in [*failures, (0, members.replaced), (0, balancer.slow_link), (0, None)]:
             add_jobs(members, jobs, 600 - remaining_jobs(members))
             wait_for_progress("the next fault", consumers, jobs)
             if fault:
@@ -138,8 +142,9 @@ def run(commands, folder, options):
     with contextlib.ExitStack() as stack:
         members, jobs = Members(folder, stack), []
         members.control("put", "app/register", "initial")
-        consumers = [Consumer(commands[number % len(commands)], f"c{number}", members, stack) for number in range(5)]
-        faults = inject_faults(members, consumers, jobs, options.jobs, random.Random(options.seed))
+        balancer = Balancer(members, stack)
+        consumers = [Consumer(commands[number % len(commands)], f"c{number}", members, balancer, stack) for number in range(6)]
+        faults = inject_faults(members, balancer, consumers, jobs, options.jobs, random.Random(options.seed))
         wait_until("all jobs were done", consumers, lambda: remaining_jobs(members) == 0)
         # The first line stops a consumer's writes. The end of its input closes its client.
         for consumer in consumers:
@@ -175,10 +180,11 @@ def main():
     options = parser.parse_args()
     commands = {
         "asyncio": [sys.executable, "-u", HERE / "consumer.py"],
-        "node": ["node", HERE / "consumer.mjs", "json"],
-        "tokio": [options.tokio_consumer, "json"],
-        "node-grpc": ["node", HERE / "consumer.mjs", "grpc"],
-        "tokio-grpc": [options.tokio_consumer, "grpc"],
+        "node-json": ["node", HERE / "consumer.mjs", "json"],
+        "tokio-json": [options.tokio_consumer, "json"],
+        "node": ["node", HERE / "consumer.mjs", "auto"],
+        "tokio": [options.tokio_consumer, "auto"],
+        "blocking": [sys.executable, "-u", HERE / "blocking_consumer.py"],
     }
     name = options.driver or "all-drivers"
     chosen = [commands[options.driver]] if options.driver else list(commands.values())

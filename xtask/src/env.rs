@@ -36,6 +36,8 @@ pub(crate) enum Tool {
     Hiredis,
     Redis,
     Twemproxy,
+    Haproxy,
+    Protoc,
     /// The conda-forge client, which installs recent versions of Redis and Valkey.
     Micromamba,
     /// etcd with its command line client.
@@ -120,6 +122,8 @@ impl Tool {
             Self::Hiredis => Source::Apt("libhiredis-dev"),
             Self::Redis => Source::Apt("redis-server"),
             Self::Twemproxy => Source::Apt("nutcracker"),
+            Self::Haproxy => Source::Apt("haproxy"),
+            Self::Protoc => Source::Apt("protobuf-compiler libprotobuf-dev"),
             Self::Micromamba => Source::Manual("install micromamba"),
             Self::Etcd => Source::Apt("etcd-server etcd-client"),
             Self::Debian => Source::Manual("these tests run only on Debian 12 or later"),
@@ -152,6 +156,8 @@ impl Tool {
             Self::Hiredis => runs("pkg-config", &["--exists", "hiredis"]),
             Self::Redis => runs("redis-server", &["--version"]),
             Self::Twemproxy => runs("nutcracker", &["--version"]) || Path::new("/usr/sbin/nutcracker").is_file(),
+            Self::Haproxy => runs("haproxy", &["-v"]) || Path::new("/usr/sbin/haproxy").is_file(),
+            Self::Protoc => runs("protoc", &["--version"]),
             Self::Micromamba => runs("micromamba", &["--version"]),
             Self::Etcd => runs("etcd", &["--version"]) && runs("etcdctl", &["version"]),
             Self::Debian => runs("grep", &["-qx", "ID=debian", "/etc/os-release"]),

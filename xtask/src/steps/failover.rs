@@ -23,7 +23,7 @@ pub(crate) fn steps() -> Vec<Step> {
     let long_run = |name, driver| run(name, &format!("--driver {driver} --jobs 5000 --availability")).interop();
     vec![
         Step::build(Language::Rust, CONSUMERS)
-            .needs(&[Tool::Etcd, Tool::Node, Tool::OpenSsl])
+            .needs(&[Tool::Etcd, Tool::Haproxy, Tool::Node, Tool::OpenSsl])
             .after(&[PYTHON_WHEEL, NODE_PACKAGE])
             .exclusive("target")
             .run(Purpose::Trial.cargo("build --test live --bin failover-tokio -p quorate-live")),
@@ -32,9 +32,10 @@ pub(crate) fn steps() -> Vec<Step> {
             .run(pytest("tests/failover")),
         run("etcd failover", "--seed 1"),
         long_run("etcd failover, asyncio", "asyncio"),
+        long_run("etcd failover, blocking", "blocking"),
         long_run("etcd failover, node", "node"),
         long_run("etcd failover, tokio", "tokio"),
-        long_run("etcd failover, node over gRPC", "node-grpc"),
-        long_run("etcd failover, tokio over gRPC", "tokio-grpc"),
+        long_run("etcd failover, node over JSON", "node-json"),
+        long_run("etcd failover, tokio over JSON", "tokio-json"),
     ]
 }
