@@ -45,7 +45,7 @@ fn http_1_0_gets_neither_chunks_nor_100_continue() {
 #[test]
 fn requests_are_framed_as_in_etcd() {
     let range = "POST /v3/kv/range HTTP/1.1";
-    assert!(respond("HEAD /health HTTP/1.1", "", "").ends_with("Content-Length: 17\r\n\r\n"));
+    assert!(respond("HEAD /health HTTP/1.1", "", "").ends_with("Content-Length: 29\r\n\r\n"));
     assert!(respond(range, "Connection: TE, Close\r\n", KEY).ends_with("<closed>"));
     assert!(respond("POST http://store:2379/v3/kv/range HTTP/1.1", "", KEY).starts_with("HTTP/1.1 200 "));
     assert!(respond(range, &"X-Field: 1\r\n".repeat(700), KEY).starts_with("HTTP/1.1 200 "));

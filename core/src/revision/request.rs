@@ -48,6 +48,15 @@ macro_rules! requests {
                 }
             }
 
+            /// Like [`from_json`](Self::from_json), but ignores unknown enum names.
+            #[cfg(feature = "gateway")]
+            pub(super) fn from_lenient_json(path: &str, body: &[u8]) -> Option<Result<Self, InvalidMessage>> {
+                match path {
+                    $($path $(| $also)* => Some(gateway::Json::read_leniently(body).map(Self::$name)),)+
+                    _ => None,
+                }
+            }
+
             /// Returns the JSON body to send to [`path`](Self::path).
             #[cfg(feature = "gateway")]
             pub fn to_json(&self) -> alloc::string::String {

@@ -5,11 +5,15 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::accounts::alarms::Alarms;
 use super::document::Json;
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use super::text::Served;
 use crate::revision::{Error, HashKvRequest, Store};
+
+/// etcd's default `--quota-backend-bytes`. It is reported, and not enforced.
+const QUOTA: i64 = 2 << 30;
 
 /// The cluster's members and leader, which a store does not know.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -33,14 +37,25 @@ impl About {
     /// Serves an [`Ask::Other`](crate::revision::Ask::Other) request as the member that owns `store`. Membership
     /// changes are rejected.
     pub fn serve(&self, store: &Store, path: &str, body: &[u8]) -> Served {
-        let mut served = Served::of(self.answer(store, path, body), store.config().profile);
-        if path == "/health" && !self.has_leader() {
+        self.serve_with(store, path, body, None)
+    }
+
+    pub(super) fn serve_with(&self, store: &Store, path: &str, body: &[u8], alarms: Option<&mut Alarms>) -> Served {
+        let is_unhealthy = path == "/health" && self.health_problem(alarms.as_deref()).is_some();
+        let mut served = Served::of(self.answer(store, path, body, alarms), store.config().profile);
+        if is_unhealthy {
             served.status = 503;
         }
         served
     }
 
-    pub(super) fn answer(&self, store: &Store, path: &str, body: &[u8]) -> Result<String, ErrorStatus> {
+    pub(super) fn answer(
+        &self,
+        store: &Store,
+        path: &str,
+        body: &[u8],
+        alarms: Option<&mut Alarms>,
+    ) -> Result<String, ErrorStatus> {
         let (profile, header) = (store.config().profile, store.header());
         let answer = Fields::answer(header);
         let member = |field| match Json::parse_object(body)?.get::<u64>(field)? {
@@ -54,11 +69,21 @@ impl About {
                 format!("{path}: this cluster's membership and version cannot be changed"),
             )
         };
+        let cluster_version = format!("3.{}.0", profile.minor());
+        let storage_version = if profile.minor() < 6 { "" } else { &cluster_version };
         let answer = match path.strip_prefix("/v3/").unwrap_or(path) {
             "/version" => Fields::default()
                 .with_text("etcdserver", profile.version())
-                .with("etcdcluster", &format!("3.{}.0", profile.minor())),
-            "/health" => Fields::default().with("health", &format!("{}", self.has_leader())),
+                .with("etcdcluster", &cluster_version)
+                .with_text("storage", storage_version),
+            "/health" => {
+                let problem = self.health_problem(alarms.as_deref());
+                let health = Fields::default().with("health", &format!("{}", problem.is_none()));
+                match profile.minor() {
+                    4 => health,
+                    _ => health.with_present("reason", problem.unwrap_or_default()),
+                }
+            }
             "/readyz" if !self.has_leader() => return Err(Error::NoLeader.into()),
             "/livez" | "/readyz" => return Ok("ok\n".into()),
             "/metrics" => return Ok(self.metrics(store)),
@@ -76,7 +101,15 @@ impl About {
             "maintenance/downgrade" if profile.minor() >= 5 => return Err(unsupported()),
             "maintenance/status" => {
                 let size = store.history.snapshot_size();
+                let answer = match profile.minor() {
+                    ..6 => answer,
+                    _ => answer
+                        .with("dbSizeQuota", &QUOTA)
+                        .with_object("downgradeInfo", Fields::default()),
+                };
                 answer
+                    .with_text("storageVersion", storage_version)
+                    .with("errors", &alarms.as_deref().map(Alarms::errors).unwrap_or_default())
                     .with_text("version", profile.version())
                     .with("dbSize", &size)
                     .with("dbSizeInUse", &size)
@@ -85,13 +118,13 @@ impl About {
                     .with("raftIndex", &header.revision)
                     .with("raftAppliedIndex", &header.revision)
             }
-            "maintenance/alarm" => {
-                match Json::parse_object(body)?.variant("action", &["GET", "ACTIVATE", "DEACTIVATE"])? {
-                    1 => return Err(ErrorStatus::new(12, "an in-memory store does not support alarms")),
-                    _ if profile.minor() < 5 => Fields::default(),
-                    _ => answer,
-                }
+            "maintenance/alarm" if alarms.is_none() && Alarms::action(body, profile)? == "ACTIVATE" => {
+                return Err(ErrorStatus::new(
+                    12,
+                    "alarms need a gateway, or a world with the latest rules",
+                ));
             }
+            "maintenance/alarm" => alarms.unwrap_or(&mut Alarms::default()).serve(body, store)?,
             // There is no database file to defragment.
             "maintenance/defragment" => Fields::default(),
             "maintenance/hash" => answer.with("hash", &store.hash_kv(&HashKvRequest::default())?.hash),
@@ -99,6 +132,13 @@ impl About {
             _ => return Err(ErrorStatus::not_found()),
         };
         Ok(answer.text())
+    }
+
+    fn health_problem(&self, alarms: Option<&Alarms>) -> Option<&'static str> {
+        match alarms.is_some_and(|alarms| !alarms.errors().is_empty()) {
+            true => Some("ALARM NOSPACE"),
+            false => (!self.has_leader()).then_some("RAFT NO LEADER"),
+        }
     }
 
     fn has_leader(&self) -> bool {

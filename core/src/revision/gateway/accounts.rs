@@ -2,20 +2,26 @@
 //!
 //! This is for testing clients, and provides no security: passwords are stored in plain text, and tokens are guessable.
 
+pub(super) mod alarms;
+
 use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::document::Json;
+use self::alarms::Alarms;
+use super::about::About;
+use super::document::{Json, UnknownNames};
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use crate::revision::auth::ROOT;
-use crate::revision::{Ask, Auth, AuthError, Error, PermissionType, Reply, Served, Store, WatchResponse};
+use crate::revision::{
+    Ask, Auth, AuthError, Error, PermissionType, Profile, Reply, Request, Served, Store, TxnRequest, WatchResponse,
+};
 
 const KINDS: [PermissionType; 3] = [PermissionType::Read, PermissionType::Write, PermissionType::ReadWrite];
 const KIND_NAMES: [&str; 3] = ["READ", "WRITE", "READWRITE"];
 
-/// etcd's users, roles and tokens, for a backend of a [`Front`](super::Front). Authentication starts disabled.
+/// etcd's users, roles, tokens and alarms, for a backend of a [`Front`](super::Front). Authentication starts disabled.
 ///
 /// It provides no security: passwords are stored in plain text, and tokens are guessable.
 #[derive(Clone, Default)]
@@ -25,11 +31,13 @@ pub struct Accounts {
     /// Each user's password, and the value of `changes` when it was set, from which the token is derived.
     passwords: BTreeMap<String, (String, u64)>,
     changes: u64,
+    alarms: Alarms,
+    is_legacy: bool,
 }
 
 impl Accounts {
-    /// Answers a client's message if it is for `/v3/auth`, or if the token does not permit it. Returns `None` if the
-    /// backend should handle it. `store` is that of the member that has received it.
+    /// Answers a client's message if it is for `/v3/auth`, or if the token or an alarm does not permit it. Returns
+    /// `None` if the backend should handle it. `store` is that of the member that has received it.
     pub fn intercept(&mut self, token: &str, ask: &Ask, store: &Store) -> Option<Reply> {
         let Ask::Other { path, body } = ask else {
             return match (ask, self.check(token, ask, store).err()?) {
@@ -38,19 +46,64 @@ impl Accounts {
                 _ => None,
             };
         };
+        let (profile, minor) = (store.config.profile, store.config.profile.minor());
         let answer = match path.strip_prefix("/v3/")?.split_once('/')? {
-            ("auth", "status") if store.config.profile.minor() < 5 => Err(ErrorStatus::not_found()),
+            ("auth", "status") if minor < 5 => Err(ErrorStatus::not_found()),
             ("auth", path) => Json::parse_object(body)
                 .map_err(ErrorStatus::from)
-                .and_then(|fields| self.serve(path, token, fields, Fields::answer(store.header()))),
+                .and_then(|fields| self.serve(path, token, fields, Fields::answer(store.header()), profile)),
             ("maintenance", "snapshot" | "hash" | "defragment") => Err(self.check_root(token).err()?.into()),
+            ("cluster", "member/add" | "member/remove" | "member/update" | "member/promote") => {
+                Err(self.check_root(token).err()?.into())
+            }
+            // The others follow `authMaintenanceServer` and `MemberList` in etcd 3.6.14.
+            _ if minor < 6 => return None,
+            ("maintenance", "alarm") if Alarms::action(body, profile).ok()? == "GET" => {
+                Err(self.user(token).err()?.into())
+            }
+            ("maintenance", "status") | ("cluster", "member/list") => Err(self.user(token).err()?.into()),
+            ("maintenance", "alarm" | "transfer-leadership" | "downgrade") => Err(self.check_root(token).err()?.into()),
             _ => return None,
         };
-        let Served { status, body } = Served::of(answer.map(|fields| fields.text()), store.config.profile);
+        let Served { status, body } = Served::of(answer.map(|fields| fields.text()), profile);
         Some(Reply::Other { status, body })
     }
 
+    /// Like [`About::serve`], but also raises, lists and disarms alarms, and shows them in the status and the health.
+    pub fn serve_about(&mut self, about: &About, store: &Store, path: &str, body: &[u8]) -> Served {
+        let has_alarms = !self.is_legacy || !self.alarms.0.is_empty();
+        about.serve_with(store, path, body, has_alarms.then_some(&mut self.alarms))
+    }
+
+    /// Raises the alarm `NOSPACE` in a member's name. Puts and new leases are refused until it is disarmed.
+    pub fn raise_no_space(&mut self, member_id: u64) {
+        self.alarms.0.insert(member_id);
+    }
+
+    /// Disarms all alarms.
+    pub fn disarm(&mut self) {
+        self.alarms.0.clear();
+    }
+
+    /// For saved runs: refuses a client's alarm, unknown enum names, and an empty transaction without a token.
+    #[doc(hidden)]
+    pub fn use_legacy_refusals(&mut self) {
+        self.is_legacy = true;
+    }
+
     fn check(&self, token: &str, ask: &Ask, store: &Store) -> Result<(), Error> {
+        // etcd asks for a user only when it checks a key.
+        let has_no_keys = matches!(ask, Ask::Call(Request::Txn(txn)) if *txn == TxnRequest::default());
+        if has_no_keys && token.is_empty() && !self.is_legacy {
+            return Ok(());
+        }
+        if let Ask::Call(request) = ask {
+            // As in etcd, an invalid token is found before the alarm, and a missing permission after it.
+            if !token.is_empty() && !self.alarms.0.is_empty() {
+                self.user(token)?;
+            }
+            self.alarms.check(request, store)?;
+        }
         let Some(user) = self.user(token)? else {
             return Ok(());
         };
@@ -82,12 +135,20 @@ impl Accounts {
     }
 
     /// Serves a path relative to `/v3/auth/`, adding the response fields to `answer`.
-    fn serve(&mut self, path: &str, token: &str, fields: Json<'_>, answer: Fields) -> Result<Fields, ErrorStatus> {
+    fn serve(
+        &mut self,
+        path: &str,
+        token: &str,
+        fields: Json<'_>,
+        answer: Fields,
+        profile: Profile,
+    ) -> Result<Fields, ErrorStatus> {
         let (name, role): (String, String) = (fields.get("name")?, fields.get("role")?);
         match path {
             "authenticate" => {
                 return Ok(answer.with("token", &self.authenticate(&name, &fields.get::<String>("password")?)?));
             }
+            "status" if profile.minor() >= 7 && (token.is_empty() || self.user(token).is_ok()) => {}
             "user/get" if self.user(token)? == Some(&name) => {}
             "role/get" if self.user(token)?.is_some_and(|user| self.has_role(user, &role)) => {}
             _ => self.check_root(token)?,
@@ -113,7 +174,7 @@ impl Accounts {
             }
             "enable" => self.enable().map(|()| answer)?,
             _ => {
-                self.change(path, &name, &role, fields)?;
+                self.change(path, &name, &role, fields, profile)?;
                 self.changes += 1;
                 answer
             }
@@ -138,7 +199,14 @@ impl Accounts {
             .ok_or_else(|| ErrorStatus::new(9, "etcdserver: root user does not have root role"))
     }
 
-    fn change(&mut self, path: &str, name: &str, role: &str, fields: Json<'_>) -> Result<(), ErrorStatus> {
+    fn change(
+        &mut self,
+        path: &str,
+        name: &str,
+        role: &str,
+        fields: Json<'_>,
+        profile: Profile,
+    ) -> Result<(), ErrorStatus> {
         let range = |of: Json<'_>| Ok::<[Vec<u8>; 2], ErrorStatus>([of.get("key")?, of.get("range_end")?]);
         let password = (fields.get("password")?, self.changes);
         match (path, name, role) {
@@ -169,8 +237,13 @@ impl Accounts {
                     .object()
                     .ok_or_else(|| ErrorStatus::new(3, "etcdserver: permission not given"))?;
                 let [key, end] = range(given)?;
-                self.auth
-                    .grant_permission(name, KINDS[given.variant("permType", &KIND_NAMES)?], &key, &end)?;
+                let unknown = if self.is_legacy {
+                    UnknownNames::Refuse
+                } else {
+                    UnknownNames::of(profile)
+                };
+                let kind = KINDS[given.variant_with("permType", &KIND_NAMES, unknown)?];
+                self.auth.grant_permission(name, kind, &key, &end)?;
             }
             ("role/revoke", ..) => {
                 let [key, end] = range(fields)?;

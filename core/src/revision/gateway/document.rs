@@ -14,6 +14,7 @@ use serde::de::{self, DeserializeOwned, DeserializeSeed, IgnoredAny, IntoDeseria
 
 use super::text::InvalidMessage;
 use crate::revision::json::{self, Field};
+use crate::revision::{CompareResult, Profile, SortOrder, SortTarget, WatchFilter};
 
 /// The maximum nesting of the objects and lists of a message. Unknown fields do not count.
 const MAX_DEPTH: u32 = 128;
@@ -23,6 +24,24 @@ const MAX_PATH: usize = 100;
 /// thousands of empty objects need more.
 const ITEM_BYTES_PER_BYTE: usize = 4;
 const ITEM_BYTES_ALLOWANCE: usize = 1 << 20;
+
+/// The treatment of unknown enum names. etcd ignores them since 3.6 (`DiscardUnknown` in `protojson`).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum UnknownNames {
+    Refuse,
+    #[default]
+    Ignore,
+}
+
+impl UnknownNames {
+    pub(super) fn of(profile: Profile) -> Self {
+        if profile.minor() < 6 {
+            Self::Refuse
+        } else {
+            Self::Ignore
+        }
+    }
+}
 
 /// The text of one valid JSON value, without surrounding whitespace.
 #[derive(Clone, Copy, Debug)]
@@ -50,8 +69,20 @@ impl<'a> Json<'a> {
 
     /// Decodes this value as a message.
     pub(in crate::revision) fn read<T: DeserializeOwned>(self) -> Result<T, InvalidMessage> {
+        self.read_with(UnknownNames::Refuse)
+    }
+
+    /// Decodes a body as a message, and ignores unknown enum names.
+    pub(in crate::revision) fn read_leniently<T: DeserializeOwned>(body: &'a [u8]) -> Result<T, InvalidMessage> {
+        Self::parse(body)?.read_with(UnknownNames::Ignore)
+    }
+
+    pub(super) fn read_with<T: DeserializeOwned>(self, unknown: UnknownNames) -> Result<T, InvalidMessage> {
         let budget = Cell::new(self.item_budget());
-        Ok(T::deserialize(Reader::new(self, &budget))?)
+        Ok(T::deserialize(Reader {
+            unknown,
+            ..Reader::new(self, &budget)
+        })?)
     }
 
     pub(super) fn object(self) -> Option<Self> {
@@ -108,6 +139,19 @@ impl<'a> Json<'a> {
         let is_match = |index: &usize| value.0 == "null" || is_named(index) || value.unsigned() == Some(*index as u64);
         let found = (0..variants.len()).find(is_match);
         found.ok_or_else(|| InvalidMessage::of(&format_args!("{name} must be one of {variants:?}, found {value}")))
+    }
+
+    /// Like [`variant`](Self::variant). A name that is ignored means the first variant.
+    pub(super) fn variant_with(
+        self,
+        name: &str,
+        variants: &[&str],
+        unknown: UnknownNames,
+    ) -> Result<usize, InvalidMessage> {
+        match self.variant(name, variants) {
+            Err(_) if unknown == UnknownNames::Ignore && self.field(name).text().is_some() => Ok(0),
+            found => found,
+        }
     }
 
     fn item_budget(self) -> usize {
@@ -204,6 +248,9 @@ struct Reader<'a> {
     depth: u32,
     /// The number of bytes that further list items may take.
     budget: &'a Cell<usize>,
+    unknown: UnknownNames,
+    /// The name of the field that has this value.
+    field: &'static str,
 }
 
 enum Scalar<'a> {
@@ -217,7 +264,30 @@ enum Scalar<'a> {
 
 impl<'a> Reader<'a> {
     fn new(json: Json<'a>, budget: &'a Cell<usize>) -> Self {
-        Self { json, depth: 0, budget }
+        Self {
+            json,
+            depth: 0,
+            budget,
+            unknown: UnknownNames::Refuse,
+            field: "",
+        }
+    }
+
+    /// Returns whether `value` is to be ignored, as an unknown name in one of the requests' enum fields.
+    fn ignores(self, field: &str, value: Json<'_>) -> bool {
+        self.unknown == UnknownNames::Ignore
+            && value.0.starts_with('"')
+            && match field {
+                "sort_order" | "sortOrder" => value.read::<SortOrder>().is_err(),
+                "sort_target" | "sortTarget" => value.read::<SortTarget>().is_err(),
+                "result" => value.read::<CompareResult>().is_err(),
+                "target" => !matches!(
+                    value.text().as_deref(),
+                    Some("VERSION" | "CREATE" | "MOD" | "VALUE" | "LEASE")
+                ),
+                "filters" => value.read::<WatchFilter>().is_err(),
+                _ => false,
+            }
     }
 
     /// Returns a reader for the level below an object or a list, which must start with `bracket`.
@@ -259,6 +329,9 @@ impl<'a> Reader<'a> {
         let reader = self.enter('{', "an object")?;
         let mut values = alloc::vec![None; names.len()];
         self.json.pick_into(names, &mut values);
+        for (name, value) in names.iter().zip(&mut values) {
+            value.take_if(|value| self.ignores(name, *value));
+        }
         Ok(KnownFields { reader, names, values })
     }
 }
@@ -319,7 +392,10 @@ struct Items<'a> {
 impl<'a> Items<'a> {
     /// Returns the next item and its index, after charging `size` bytes to the budget.
     fn next(&mut self, size: usize) -> Result<Option<(usize, Reader<'a>)>, Error> {
-        let Some((index, json)) = self.parts.next() else {
+        let Some((index, json)) = self
+            .parts
+            .find(|(_, item)| !self.reader.ignores(self.reader.field, *item))
+        else {
             return Ok(None);
         };
         let left = self.reader.budget.get().checked_sub(size);
@@ -362,7 +438,12 @@ impl<'de> de::MapAccess<'de> for KnownFields<'_> {
 
     fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, Error> {
         let json = self.values.pop().flatten().unwrap_or(Json::NULL);
-        seed.deserialize(Reader { json, ..self.reader })
-            .map_err(|error| error.at(self.names[self.values.len()]))
+        let field = self.names[self.values.len()];
+        seed.deserialize(Reader {
+            json,
+            field,
+            ..self.reader
+        })
+        .map_err(|error| error.at(field))
     }
 }

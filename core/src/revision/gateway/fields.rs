@@ -28,7 +28,12 @@ impl Fields {
         self.with(name, &String::from(text))
     }
 
-    #[cfg(feature = "grpc")]
+    /// Adds a text even if it is empty.
+    pub(super) fn with_present(mut self, name: &str, text: &str) -> Self {
+        self.0.insert(name.into(), text.into());
+        self
+    }
+
     pub(super) fn with_object(mut self, name: &str, object: Self) -> Self {
         self.0.insert(name.into(), Value::Object(object.0));
         self

@@ -6,6 +6,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::document::UnknownNames;
 #[cfg(feature = "grpc")]
 use super::grpc::server::Call;
 use super::http::{Body, Head, Method, Piece, Reader};
@@ -15,6 +16,9 @@ use super::status::ErrorStatus;
 use super::text::{KEEP_ALIVE, Served, WATCH, read_request, read_watch, with_short_nested_headers};
 use crate::revision::client::Output;
 use crate::revision::{Ask, Error, Profile, Reply, Request, Response, WatchResponse};
+
+/// The unsent bytes at which a JSON watch is paused.
+const MAX_UNSENT: u64 = 1 << 20;
 
 /// An action that a [`Front`] asks its driver to perform. Handle outputs in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,6 +44,7 @@ pub enum FrontOutput {
 #[derive(Clone, Debug, Default)]
 pub struct Front {
     profile: Profile,
+    unknown_names: UnknownNames,
     reader: Reader,
     /// The gRPC call, if the connection carries one instead of HTTP.
     #[cfg(feature = "grpc")]
@@ -62,6 +67,7 @@ struct Exchange {
     /// The calls that await a reply, by stream.
     calls: BTreeMap<u32, Pending>,
     watch: Option<u32>,
+    is_paused: bool,
     service: Option<Box<Service>>,
 }
 
@@ -99,7 +105,30 @@ impl Front {
     pub fn new(profile: Profile) -> Self {
         Self {
             profile,
+            unknown_names: UnknownNames::of(profile),
             ..Self::default()
+        }
+    }
+
+    /// Refuses requests with unknown enum names, whatever the profile. A proxy could not pass them on.
+    pub fn refuse_unknown_names(&mut self) {
+        self.unknown_names = UnknownNames::Refuse;
+    }
+
+    /// Takes the number of bytes that wait because the client does not read. A JSON watch is paused at 1 MiB, and
+    /// catches up once 0 is reported.
+    pub fn report_unsent(&mut self, bytes: u64) {
+        if self.reacts_to_unsent(bytes) {
+            self.exchange.is_paused = bytes > 0;
+            self.control_flow(if bytes > 0 { Ask::Pause } else { Ask::Resume });
+        }
+    }
+
+    /// Returns whether [`report_unsent`](Self::report_unsent) would pause or resume a watch.
+    pub fn reacts_to_unsent(&self, bytes: u64) -> bool {
+        match self.exchange.is_paused {
+            true => bytes == 0,
+            false => bytes >= MAX_UNSENT && self.exchange.watch.is_some() && !self.is_grpc(),
         }
     }
 
@@ -147,6 +176,7 @@ impl Front {
                 (Some(client), _) => client.watch_lost(now),
                 (None, Reply::News(response)) => self.send_message(Outgoing::Watch(&response)),
                 (None, Reply::Answer(Err(error))) => self.finish(Err(error.into())),
+                (None, Reply::Other { status, body }) if status != 200 => self.respond(&Served { status, body }),
                 (None, _) => self.finish(Err(lost.into())),
             }
         } else if let Some(pending) = self.exchange.calls.remove(&stream) {
@@ -280,8 +310,8 @@ impl Front {
             method if method != Method::Post && path.starts_with("/v3/") => {
                 return Err(ErrorStatus::new(12, "Method Not Allowed"));
             }
-            _ if path == WATCH => Input::Watch(read_watch(&body)?),
-            _ => read_request(&path, &body)?.map_or(Input::Other { path, body }, Input::Call),
+            _ if path == WATCH => Input::Watch(read_watch(&body, self.unknown_names)?),
+            _ => read_request(&path, &body, self.unknown_names)?.map_or(Input::Other { path, body }, Input::Call),
         };
         self.handle_input(input)
     }
@@ -305,7 +335,6 @@ impl Front {
     }
 
     /// Pauses or resumes the client's watch stream. A service's own watch goes on.
-    #[cfg(feature = "grpc")]
     fn control_flow(&mut self, ask: Ask) {
         if let (Some(stream), None) = (self.exchange.watch, &self.exchange.service) {
             self.ask(stream, ask);
@@ -441,6 +470,13 @@ impl Front {
                 self.line(&format!("{{\"error\":{body}}}"));
             }
             self.send(self.exchange.head.response_end());
+        } else if *status != 200 && self.is_keep_alive() && self.profile.minor() >= 6 {
+            // The gateway wraps a stream's error, even if it is the first message.
+            self.send(
+                self.exchange
+                    .head
+                    .response(*status, Some(&format!("{{\"error\":{body}}}"))),
+            );
         } else {
             self.send(self.exchange.head.response(*status, Some(body)));
         }
@@ -449,6 +485,10 @@ impl Front {
             true => self.close(),
             false => self.end(),
         }
+    }
+
+    fn is_keep_alive(&self) -> bool {
+        self.exchange.head.method == Method::Post && self.exchange.head.path == KEEP_ALIVE
     }
 
     fn close(&mut self) {

@@ -231,7 +231,7 @@ fn body_framing<'a>(
 }
 
 /// Splits a URL, with or without a scheme, into its host with the port, and its path.
-fn split_url(url: &str) -> (&str, &str) {
+pub(super) fn split_url(url: &str) -> (&str, &str) {
     let rest = url.split_once("://").map_or(url, |(_, rest)| rest);
     let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
     (authority.rsplit('@').next().unwrap_or(authority), path)

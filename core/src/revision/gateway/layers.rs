@@ -3,6 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 
+use super::document::UnknownNames;
 use super::text::{InvalidMessage, WATCH, canonical, read_watch};
 use crate::revision::{Ask, Auth, AuthError, Namespace, Profile, Request, Store, WatchResponse};
 
@@ -10,7 +11,7 @@ use crate::revision::{Ask, Auth, AuthError, Namespace, Profile, Request, Store, 
 fn ask(path: &str, body: &[u8]) -> Result<Ask, InvalidMessage> {
     let path = canonical(path);
     if path == WATCH {
-        return read_watch(body);
+        return read_watch(body, UnknownNames::Refuse);
     }
     let unknown = || InvalidMessage {
         reason: format!("{path} is not a key-value, lease or watch path"),

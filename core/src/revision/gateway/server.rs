@@ -127,7 +127,11 @@ impl Gateway {
             self.sockets.next_link(),
             self.store().map_or(Profile::Latest, |store| store.config().profile),
         );
-        self.fronts.insert(link, Front::new(profile));
+        let mut front = Front::new(profile);
+        if self.store().is_none() {
+            front.refuse_unknown_names();
+        }
+        self.fronts.insert(link, front);
         link
     }
 
@@ -145,6 +149,13 @@ impl Gateway {
             upstream.received(link, bytes, now, &mut self.sockets);
         }
         self.drive_front(link, now, |front| front.received(bytes));
+        self.drain_backend(now);
+    }
+
+    /// Takes the number of bytes that wait because a client does not read. Its JSON watch is paused at 1 MiB, and
+    /// catches up once 0 is reported. `now` is in milliseconds.
+    pub fn report_unsent(&mut self, link: LinkId, bytes: u64, now: u64) {
+        self.drive_front(link, now, |front| front.report_unsent(bytes));
         self.drain_backend(now);
     }
 
@@ -167,13 +178,16 @@ impl Gateway {
             self.drive_front(link, now, |front| front.tick(now));
         }
         self.drain_backend(now);
+        if let Backend::Proxy(upstream) = &mut self.backend {
+            upstream.check_slow_members(&mut self.sockets);
+        }
     }
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
         let backend = match &self.backend {
             Backend::Store(standalone) => standalone.store.next_tick_ms(),
-            Backend::Proxy(upstream) => upstream.proxy.next_tick_ms(),
+            Backend::Proxy(upstream) => upstream.next_tick_ms(),
         };
         backend.into_iter().chain(self.timers.first().map(|(at, _)| *at)).min()
     }

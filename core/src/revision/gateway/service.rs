@@ -10,7 +10,7 @@ use super::status::ErrorStatus;
 use super::text::streamed;
 use crate::revision::client::{Call, CallFailure, Client, Election, LeaderKey, Mutex, Observer, Output};
 use crate::revision::{DeleteRangeRequest, LeaseGrantRequest, RangeRequest, Request, Response, ResponseHeader};
-use crate::revision::{SortOrder, SortTarget, prefix_end};
+use crate::revision::{Error, ErrorClass, SortOrder, SortTarget, prefix_end};
 
 /// An output of a service.
 #[derive(Clone, Debug)]
@@ -114,16 +114,16 @@ impl Service {
         }
     }
 
-    pub(super) fn answer(&mut self, id: u64, answer: Result<Response, crate::revision::Error>, now: u64) {
+    pub(super) fn answer(&mut self, id: u64, answer: Result<Response, Error>, now: u64) {
         self.header = answer.as_ref().map_or(self.header, Response::header);
         let done = Fields::answer(self.header);
+        // In etcd these errors pass through an embedded client, which loses their gRPC codes.
+        let without_code = |error: Error| ErrorStatus::new(2, error.to_string());
         let done = match (&mut self.client, answer) {
             // The recipe would wait for a new auth token, which only the client can get.
-            (_, Err(error)) if error.class() == crate::revision::ErrorClass::NeedsToken => Err(error.into()),
-            // In etcd this error passes through an embedded client, which loses its gRPC code.
-            (Some(_), Err(error @ crate::revision::Error::LeaseNotFound)) => {
-                Err(ErrorStatus::new(2, error.to_string()))
-            }
+            (_, Err(error)) if error.class() == ErrorClass::NeedsToken => Err(without_code(error)),
+            (Some(_), Err(error @ (Error::LeaseNotFound | Error::NoSpace))) => Err(without_code(error)),
+            (None, Err(error)) if error.class() != ErrorClass::Transient => Err(without_code(error)),
             (Some(client), answer) => return client.answer(id, answer.map_err(CallFailure::Refused), now),
             (None, Ok(Response::LeaseGrant(lease))) => return self.queue(lease.id),
             (None, Ok(Response::Range(found))) => match found.kvs.first() {

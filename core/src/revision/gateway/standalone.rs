@@ -33,7 +33,7 @@ impl Standalone {
         match ask {
             Ask::Call(request) => Some(Reply::Answer(self.store.apply(request, now))),
             Ask::Other { path, body } => {
-                let Served { status, body } = self.about.serve(&self.store, path, body);
+                let Served { status, body } = self.accounts.serve_about(&self.about, &self.store, path, body);
                 Some(Reply::Other { status, body })
             }
             _ => {

@@ -14,7 +14,7 @@ use serde::de::{DeserializeOwned, IgnoredAny};
 use serde::{Deserialize, Serialize};
 
 use super::about::About;
-use super::document::Json;
+use super::document::{Json, UnknownNames};
 use super::fields::Fields;
 use super::limits;
 use super::status::ErrorStatus;
@@ -80,17 +80,20 @@ pub(super) fn streamed(message: &str) -> String {
 }
 
 /// Parses a key-value or lease request and checks its size. Returns `None` for other paths.
-pub(super) fn read_request(path: &str, body: &[u8]) -> Result<Option<Request>, ErrorStatus> {
+pub(super) fn read_request(path: &str, body: &[u8], unknown: UnknownNames) -> Result<Option<Request>, ErrorStatus> {
     if body.len() > limits::MAX_TEXT {
         return Err(Error::RequestTooLarge.into());
     }
-    let request = Request::from_json(path, body).transpose()?;
+    let request = match unknown {
+        UnknownNames::Refuse => Request::from_json(path, body).transpose()?,
+        UnknownNames::Ignore => Request::from_lenient_json(path, body).transpose()?,
+    };
     request.as_ref().map(limits::check).transpose()?;
     Ok(request)
 }
 
 /// Parses a client's message on a watch stream.
-pub(super) fn read_watch(body: &[u8]) -> Result<Ask, InvalidMessage> {
+pub(super) fn read_watch(body: &[u8], unknown: UnknownNames) -> Result<Ask, InvalidMessage> {
     #[derive(Default, Deserialize)]
     #[serde(default)]
     struct Cancel {
@@ -107,7 +110,7 @@ pub(super) fn read_watch(body: &[u8]) -> Result<Ask, InvalidMessage> {
         #[serde(alias = "progressRequest")]
         progress_request: Option<IgnoredAny>,
     }
-    let request: WatchRequest = read(body)?;
+    let request: WatchRequest = Json::parse(body)?.read_with(unknown)?;
     match (request.create_request, request.cancel_request, request.progress_request) {
         (Some(create), None, None) => Ok(Ask::Watch(create)),
         (None, Some(Cancel { watch_id }), None) => Ok(Ask::Cancel(watch_id)),
@@ -140,8 +143,8 @@ impl Store {
     }
 
     fn answer_text(&mut self, path: &str, body: &[u8], now: u64) -> Result<String, ErrorStatus> {
-        let Some(request) = read_request(path, body)? else {
-            return About::standalone(self, "http://localhost:2379").answer(self, path, body);
+        let Some(request) = read_request(path, body, UnknownNames::of(self.config.profile))? else {
+            return About::standalone(self, "http://localhost:2379").answer(self, path, body, None);
         };
         let response = with_short_nested_headers(self.apply(&request, now)?);
         if matches!(response, Response::LeaseGrant(_)) {
@@ -156,7 +159,7 @@ impl Store {
     /// # Errors
     /// [`InvalidMessage`].
     pub fn serve_watch(&mut self, stream: StreamId, body: &[u8]) -> Result<(), InvalidMessage> {
-        read_watch(body).map(|ask| self.handle_watch_message(stream, &ask))
+        read_watch(body, UnknownNames::of(self.config.profile)).map(|ask| self.handle_watch_message(stream, &ask))
     }
 
     pub(super) fn handle_watch_message(&mut self, stream: StreamId, ask: &Ask) {

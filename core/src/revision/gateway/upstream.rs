@@ -1,5 +1,7 @@
 //! A [`Proxy`] whose upstream streams are HTTP connections to the members' gateways.
 
+mod slow;
+
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,12 +12,20 @@ use super::fragments::Fragments;
 use super::http::{self, Body, Head, Malformed, Piece, Reader};
 use super::limits::{LONG_RESPONSE, MAX_RESPONSE};
 use super::server::{LinkId, Output, Sockets};
-use super::text::{KEEP_ALIVE, WATCH, write};
+use super::status::ErrorStatus;
+use super::text::{KEEP_ALIVE, Served, WATCH, write};
 use crate::revision::proxy::{self, Proxy};
-use crate::revision::{Ask, Reply, Request, StreamId, WatchCreateRequest, WatchResponse};
+use crate::revision::{Ask, Error, Profile, Reply, Request, StreamId, WatchCreateRequest, WatchResponse};
 
 /// The maximum number of idle connections kept for reuse.
 const MAX_IDLE: usize = 64;
+const MEMBER_LIST: &str = "/v3/cluster/member/list";
+
+const GRPC_ONLY: &str = "does not answer in HTTP/1, which the proxy needs. If etcd has --listen-client-http-urls, \
+    this port speaks only gRPC: give the proxy those URLs. If the port has TLS, use https://";
+const GATEWAY_OFF: &str = "has no JSON gateway, which the proxy needs: start etcd with --enable-grpc-gateway=true";
+/// The body with which Go's server answers a path that has no handler.
+const NO_HANDLER: &[u8] = b"404 page not found";
 
 #[derive(Clone, Debug)]
 pub(super) struct Upstream {
@@ -26,6 +36,9 @@ pub(super) struct Upstream {
     links: BTreeMap<LinkId, Link>,
     by_stream: BTreeMap<StreamId, LinkId>,
     idle: BTreeSet<(u32, LinkId)>,
+    /// For each member that has been reached: why its gateway cannot be used, or `None` if it has answered.
+    problems: BTreeMap<u32, Option<&'static str>>,
+    next_check: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -39,6 +52,9 @@ struct Link {
     head: Head,
     body: Body,
     fragments: Fragments,
+    sent_at: u64,
+    /// Whether the connection checks the member of a slow request.
+    is_check: bool,
 }
 
 impl Upstream {
@@ -50,6 +66,8 @@ impl Upstream {
             links: BTreeMap::new(),
             by_stream: BTreeMap::new(),
             idle: BTreeSet::new(),
+            problems: BTreeMap::new(),
+            next_check: None,
         }
     }
 
@@ -57,7 +75,7 @@ impl Upstream {
     pub(super) fn poll(&mut self, sockets: &mut Sockets) -> Option<(StreamId, Reply)> {
         loop {
             match self.proxy.poll()? {
-                proxy::Output::Reply { stream, reply } => return Some((stream, reply)),
+                proxy::Output::Reply { stream, reply } => return Some((stream, self.explain(&reply).unwrap_or(reply))),
                 proxy::Output::Ask {
                     stream,
                     ask: Ask::Close,
@@ -78,9 +96,29 @@ impl Upstream {
         }
     }
 
+    /// Returns a failure with its cause and remedy, if no member's gateway answers.
+    fn explain(&self, reply: &Reply) -> Option<Reply> {
+        match reply {
+            Reply::Lost | Reply::Answer(Err(Error::TimeoutDueToConnectionLost)) => {}
+            Reply::Other { status: 404, body } if body.as_bytes().starts_with(NO_HANDLER) => {}
+            _ => return None,
+        }
+        let describe = |(member, problem): (&u32, &Option<&str>)| {
+            let (host, _) = http::split_url(self.url_of(*member));
+            problem.map(|problem| alloc::format!("the member {host} {problem}"))
+        };
+        let message = self.problems.iter().map(describe).collect::<Option<Vec<_>>>()?.pop()?;
+        let Served { status, body } = ErrorStatus::new(14, message).served(Profile::Latest);
+        Some(Reply::Other { status, body })
+    }
+
+    fn url_of(&self, member: u32) -> &str {
+        self.member_urls.get(member as usize).map_or("localhost", |url| url)
+    }
+
     fn send(&mut self, member: u32, stream: StreamId, token: &str, ask: Ask, sockets: &mut Sockets) {
         let known = self.by_stream.get(&stream).copied();
-        let url = self.member_urls.get(member as usize).map_or("localhost", |url| url);
+        let url = self.url_of(member);
         let on_stream = |path, line: &str| match known {
             Some(_) => http::chunk(line),
             None => [http::request(url, path, token, None), http::chunk(line)].concat(),
@@ -114,16 +152,22 @@ impl Upstream {
             unsent: Some(Vec::new()),
             ..Link::default()
         });
+        if known.is_none() {
+            (link.sent_at, _) = self.proxy.now_and_timeout();
+            link.head = Head::default();
+        }
         link.carries.get_or_insert((stream, ask));
         match &mut link.unsent {
             Some(unsent) => unsent.extend(bytes),
             None => sockets.send(id, bytes),
         }
+        self.schedule_check();
     }
 
     pub(super) fn connected(&mut self, id: LinkId, sockets: &mut Sockets) {
         if let Some(bytes) = self.links.get_mut(&id).and_then(|link| link.unsent.take()) {
             sockets.send(id, bytes);
+            self.schedule_check();
         }
     }
 
@@ -146,11 +190,27 @@ impl Upstream {
             self.proxy.receiving(*stream, now);
         }
         link.reader.feed(bytes);
+        // A gRPC server begins with a SETTINGS frame.
+        if link.head.status == 0 && matches!(bytes, [0, 0, _, 4, ..]) {
+            self.problems.insert(link.member, Some(GRPC_ONLY));
+        }
         while let Some(piece) = link.reader.next()? {
+            if let (true, &Piece::Head(Head { status, .. })) = (link.is_check, &piece) {
+                self.checked(id, status, now);
+                return Ok(false);
+            }
             let (stream, ask) = link
                 .carries
                 .as_ref()
                 .ok_or(Malformed::Other("a response without a request"))?;
+            let is_api = !matches!(ask, Ask::Other { path, .. } if !path.starts_with("/v3/"));
+            match piece {
+                Piece::Head(_) => _ = self.problems.insert(link.member, None),
+                Piece::End if is_api && link.body.bytes.starts_with(NO_HANDLER) => {
+                    self.problems.insert(link.member, Some(GATEWAY_OFF));
+                }
+                _ => {}
+            }
             match (
                 piece,
                 matches!(ask, Ask::Watch(_) | Ask::Call(Request::LeaseKeepAlive(_))),
@@ -172,7 +232,7 @@ impl Upstream {
                 (Piece::End, false) => {
                     let mut body = core::mem::take(&mut link.body).bytes;
                     if let (Ask::Other { path, .. }, Some(url)) = (ask, &self.url)
-                        && path == "/v3/cluster/member/list"
+                        && path == MEMBER_LIST
                     {
                         body = with_client_url(&body, url).unwrap_or(body);
                     }
@@ -191,9 +251,13 @@ impl Upstream {
         if let Some(Link {
             carries: Some((stream, _)),
             unsent,
+            member,
             ..
         }) = self.remove(id)
         {
+            if unsent.is_none() {
+                self.problems.entry(member).or_insert(Some(GRPC_ONLY));
+            }
             self.proxy
                 .reply(stream, unsent.map_or(Reply::Lost, |_| Reply::Unreachable), now);
         }

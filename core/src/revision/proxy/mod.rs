@@ -224,6 +224,12 @@ impl Proxy {
         crate::hash::of_text(self)
     }
 
+    /// Returns the latest time, and the timeout.
+    #[cfg(feature = "gateway")]
+    pub(super) fn now_and_timeout(&self) -> (u64, u64) {
+        (self.now, self.config.timeout_ms)
+    }
+
     fn next_id(&mut self) -> u64 {
         self.last_id += 1;
         self.last_id
@@ -279,7 +285,7 @@ impl Proxy {
     }
 
     /// Fails over from the member of `stream`. If several of its streams fail, only the first causes a failover.
-    fn fail_over(&mut self, stream: StreamId) {
+    pub(super) fn fail_over(&mut self, stream: StreamId) {
         if self
             .upstreams
             .get(&stream)

@@ -180,6 +180,11 @@ messages! {
         10 is_learner: [bool] bool = "isLearner";
         11 storage_version: [string] String = "storageVersion";
         12 db_size_quota: [int64] i64 = "dbSizeQuota";
+        13 downgrade_info: [message, optional] Option<DowngradeInfo> = "downgradeInfo";
+    }
+    DowngradeInfo {
+        1 enabled: [bool] bool;
+        2 target_version: [string] String = "targetVersion";
     }
     HashResponse {
         1 header: [message, optional] Option<ResponseHeader>;
