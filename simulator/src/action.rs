@@ -37,6 +37,7 @@ use crate::time::{Time, parse_time, print_time};
 /// | `set loss 5%` | changes a setting of the network, the disks or the clients |
 /// | `disconnect`, `half-open` | ends all connections of external programs, with or without telling them |
 /// | `readdress 3` | gives the machine a new port for external programs |
+/// | `nospace 1`, `disarm` | raises etcd's alarm for a full database, for external programs; disarms all alarms |
 /// | `crash master`, `isolate 3`, `failover`, `incident split-brain` | a shorthand; the world records the actions that it stands for |
 ///
 /// [`Deed`] has the actions that are specific to one kind of world.
@@ -105,6 +106,8 @@ pub enum Action {
     Disconnect,
     HalfOpen,
     Readdress(u64),
+    NoSpace(u64),
+    Disarm,
     Shorthand(String),
 }
 
@@ -204,6 +207,8 @@ impl Action {
             ("disconnect", []) if kind != Kind::Raft => Self::Disconnect,
             ("half-open", []) if kind != Kind::Raft => Self::HalfOpen,
             ("readdress", [n]) if kind != Kind::Raft => Self::Readdress(node(n)?),
+            ("nospace", [n]) if kind == Kind::Revision => Self::NoSpace(node(n)?),
+            ("disarm", []) if kind == Kind::Revision => Self::Disarm,
             ("heal", []) => Self::Heal,
             ("slow", [target, by]) => Self::Slow {
                 address: address(target)?,
@@ -255,7 +260,7 @@ fn examples(kind: Kind) -> impl Iterator<Item = &'static str> {
     const REDIS: &str = "command 1 ping,loading 1 5s,busy 1 5s,oom 1 5s,clock 1 +5s";
     const CLUSTER: &str = "move-slot 3300 2,reshard 1000 2,fix,repair,restart-administrator";
     const ETCD: &str = "txn c1 a=1,compact c1 20,revoke c1 c2,lock c1,unlock c1,campaign c1 a,resign c1,sleep c1,\
-        wake c1,kill c1,start c1";
+        wake c1,kill c1,start c1,nospace 1,disarm";
     let lists: &[&str] = match kind {
         Kind::Raft => &[COMMON, RAFT],
         Kind::Sentinel => &[COMMON, GUESTS, REDIS],
@@ -381,6 +386,8 @@ impl fmt::Display for Action {
             Self::Disconnect => f.write_str("disconnect"),
             Self::HalfOpen => f.write_str("half-open"),
             Self::Readdress(node) => write!(f, "readdress {node}"),
+            Self::NoSpace(node) => write!(f, "nospace {node}"),
+            Self::Disarm => f.write_str("disarm"),
             Self::Shorthand(text) => f.write_str(text),
             Self::Heal => f.write_str("heal"),
             Self::Slow { address, by } => write!(f, "slow {address} {}", print_time(*by)),

@@ -9,6 +9,8 @@ use alloc::boxed::Box;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use quorate::revision::Profile;
+
 use crate::cluster;
 use crate::cluster::config::ClusterConfig;
 use crate::config::Config;
@@ -217,6 +219,8 @@ pub enum Setup {
     WorstDriver(Box<Setup>),
     /// Any other setup, under a version of the rules before [`RULES_VERSION`]: the setting `rules`.
     OldRules(u32, Box<Setup>),
+    /// An etcd setup whose members imitate one version: the setting `profile`.
+    Profile(Profile, Box<Setup>),
 }
 
 /// Like `of_any_kind`, but for [`Setup`], which has more variants than there are kinds.
@@ -233,7 +237,7 @@ macro_rules! of_any_setup {
             #[cfg(feature = "all-kinds")]
             Self::RevisionExtras($inner) => $body,
             #[cfg(feature = "all-kinds")]
-            Self::WholeClients($inner) => $body,
+            Self::WholeClients($inner) | Self::Profile(_, $inner) => $body,
             Self::WorstDriver($inner) | Self::OldRules(_, $inner) => $body,
             #[cfg(not(feature = "all-kinds"))]
             _ => $otherwise,
@@ -247,6 +251,16 @@ const CLIENT: &str = "client";
 
 /// The setting that chooses between a prompt driver and the worst one that its contract allows.
 const DRIVER: &str = "driver";
+
+/// The setting that chooses etcd's version, and its values.
+const PROFILE: &str = "profile";
+const PROFILES: [(&str, Profile); 5] = [
+    ("latest", Profile::Latest),
+    ("v3_4", Profile::V3_4),
+    ("v3_5", Profile::V3_5),
+    ("v3_6", Profile::V3_6),
+    ("v3_7", Profile::V3_7),
+];
 
 impl Setup {
     fn has_servers(&self) -> bool {
@@ -267,13 +281,41 @@ impl Setup {
         Ok(())
     }
 
+    fn set_profile(&mut self, value: &str) -> Result<(), Error> {
+        let invalid = || Error::InvalidValue {
+            name: PROFILE.into(),
+            value: alloc::format!("{value}; expected one of {}", PROFILES.map(|(name, _)| name).join(", ")),
+        };
+        let (_, profile) = PROFILES
+            .into_iter()
+            .find(|(name, _)| *name == value)
+            .ok_or_else(invalid)?;
+        if let Self::Profile(_, setup) = self {
+            *self = *setup.clone();
+        }
+        if profile != Profile::Latest {
+            *self = Self::Profile(profile, self.clone().into());
+        }
+        Ok(())
+    }
+
+    pub(crate) fn profile(&self) -> Profile {
+        match self.inner() {
+            Self::Profile(profile, _) => *profile,
+            _ => Profile::Latest,
+        }
+    }
+
     pub(crate) fn kind(&self) -> Kind {
         match self {
             Self::Raft(_) => Kind::Raft,
             Self::Sentinel(_) => Kind::Sentinel,
             Self::Cluster(_) => Kind::Cluster,
             Self::Revision(_) | Self::RevisionExtras(_) => Kind::Revision,
-            Self::WholeClients(setup) | Self::WorstDriver(setup) | Self::OldRules(_, setup) => setup.kind(),
+            Self::WholeClients(setup)
+            | Self::WorstDriver(setup)
+            | Self::OldRules(_, setup)
+            | Self::Profile(_, setup) => setup.kind(),
         }
     }
 
@@ -340,6 +382,9 @@ impl Setup {
         if let Self::WorstDriver(setup) | Self::OldRules(_, setup) = self {
             return setup.set(name, value);
         }
+        if name == PROFILE && self.kind() == Kind::Revision {
+            return self.set_profile(value);
+        }
         if name == CLIENT && self.has_servers() {
             return self.set_client(value);
         }
@@ -354,11 +399,16 @@ impl Setup {
     pub(crate) fn all(&self) -> Vec<(&'static str, String)> {
         let (setup, client) = match self.inner() {
             Self::WholeClients(setup) => (&**setup, "whole"),
+            Self::Profile(_, setup) => (&**setup, "parts"),
             setup => (setup, "parts"),
         };
         let mut all = setup.all_but_client();
         if self.has_servers() {
             all.push((CLIENT, client.into()));
+        }
+        if self.kind() == Kind::Revision {
+            let found = PROFILES.iter().find(|(_, profile)| *profile == self.profile());
+            all.extend(found.map(|(name, _)| (PROFILE, name.to_string())));
         }
         all.push((DRIVER, if self.has_worst_driver() { "worst" } else { "prompt" }.into()));
         all.push((rules::SETTING, self.rules().to_string()));
@@ -383,7 +433,10 @@ impl Setup {
             Self::Cluster(config) => config.machines(),
             Self::Revision(config) => config.raft.machines(),
             Self::RevisionExtras(extras) => extras.raft.machines(),
-            Self::WholeClients(setup) | Self::WorstDriver(setup) | Self::OldRules(_, setup) => setup.machines(),
+            Self::WholeClients(setup)
+            | Self::WorstDriver(setup)
+            | Self::OldRules(_, setup)
+            | Self::Profile(_, setup) => setup.machines(),
         }
     }
 
@@ -392,7 +445,7 @@ impl Setup {
         match self {
             Self::Revision(config) => config.consumers + config.watchers,
             Self::RevisionExtras(extras) => extras.extra_clients(),
-            Self::WorstDriver(setup) | Self::OldRules(_, setup) => setup.extra_clients(),
+            Self::WorstDriver(setup) | Self::OldRules(_, setup) | Self::Profile(_, setup) => setup.extra_clients(),
             _ => 0,
         }
     }
@@ -408,7 +461,11 @@ impl Setup {
 
 /// Creates the machines and clients of a world. `config` must be valid, so that this build has its kind.
 pub(crate) fn scene(config: &Config) -> Box<dyn Scene> {
-    match config.setup.inner() {
+    let setup = match config.setup.inner() {
+        Setup::Profile(_, setup) => setup,
+        setup => setup,
+    };
+    match setup {
         Setup::Raft(group) => Box::new(raft::Group::new(config, group)),
         #[cfg(feature = "all-kinds")]
         Setup::Sentinel(settings) => Box::new(sentinel::SentinelScene::new(config, settings, false)),

@@ -32,6 +32,8 @@ pub(crate) struct OldRules {
     pub(crate) unchecked_watches: bool,
     /// A watch that a guest cancels through etcd's JSON gateway goes on at the member.
     pub(crate) local_watch_cancel: bool,
+    /// etcd refuses a guest's alarm, unknown enum names, and an empty transaction without a token.
+    pub(crate) etcd_refusals: bool,
     /// `GETEX PERSIST` counts as a write even if the key had no expiry.
     pub(crate) persist_always_writes: bool,
     /// The action `command` has only the commands of the world's own clients, and ignores most of `CLIENT`.
@@ -52,6 +54,7 @@ impl OldRules {
             raft_progress: before_4,
             unchecked_watches: before_4,
             local_watch_cancel: before_4,
+            etcd_refusals: before_4,
             persist_always_writes: before_4,
             few_operator_commands: before_4,
             few_server_settings: before_4,

@@ -149,7 +149,7 @@ impl Engine {
             // Handled above, without an event: its messages show it.
             Action::Guest(..) => {}
             // The world expands a shorthand, and only the guests notice the others.
-            Action::Shorthand(_) | Action::Readdress(_) => {}
+            Action::Shorthand(_) | Action::Readdress(_) | Action::NoSpace(_) | Action::Disarm => {}
             Action::Disconnect | Action::HalfOpen => {
                 #[cfg(feature = "all-kinds")]
                 self.guests
@@ -241,6 +241,11 @@ impl Engine {
                 true => Ok(()),
                 false => Err(Error::UnknownSetting(name.clone())),
             },
+            Action::NoSpace(_) | Action::Disarm if self.config.kind() != crate::Kind::Revision => {
+                Err(Error::InvalidAction("only etcd has alarms".into()))
+            }
+            Action::NoSpace(node) => host(*node).map(drop),
+            Action::Disarm => Ok(()),
             Action::Heal | Action::StopClients | Action::Disconnect | Action::HalfOpen | Action::Shorthand(_) => Ok(()),
             #[cfg(feature = "all-kinds")]
             Action::Guest(link, action) => self.guests.check(*link, action, &self.config),

@@ -22,6 +22,8 @@ pub enum GuestAction {
     /// Changes a setting for all guests. The connection's number is 0. As text: `guest 0 set password secret`.
     #[cfg(feature = "all-kinds")]
     Set(GuestSetting),
+    /// Leaves this many bytes unread, which pauses or resumes a JSON watch. As text: `guest 1 unread 0`.
+    Unread(u64),
 }
 
 impl GuestAction {
@@ -35,6 +37,9 @@ impl GuestAction {
             ["set", name, value] => GuestSetting::parse(name, value).map(Self::Set),
             #[cfg(feature = "all-kinds")]
             ["set", name] => Err(format!("{name} must not be empty")),
+            ["unread", bytes] => {
+                (bytes.parse().map(Self::Unread)).map_err(|_| format!("expected a number, found {bytes:?}"))
+            }
             ["close"] => Ok(Self::Close),
             _ => Err(format!("expected connect, write or close, found {words:?}")),
         }
@@ -46,6 +51,7 @@ impl fmt::Display for GuestAction {
         match self {
             Self::Connect(node) => write!(f, "connect {node}"),
             Self::Write(bytes) => write!(f, "write {}", Escaped(bytes)),
+            Self::Unread(bytes) => write!(f, "unread {bytes}"),
             Self::Close => f.write_str("close"),
             #[cfg(feature = "all-kinds")]
             Self::Set(setting) => write!(f, "set {setting}"),

@@ -38,6 +38,7 @@ pub(super) struct Ports {
     pub(super) numbers: Vec<u16>,
     /// Their host, if it is not 127.0.0.1.
     pub(super) host: Option<String>,
+    pub(super) has_tls: bool,
 }
 
 impl Ports {

@@ -86,7 +86,7 @@ pub(super) struct Shared {
     /// The connection that each etcd stream belongs to.
     pub(super) streams: BTreeMap<u64, u64>,
     pub(super) last_stream: u64,
-    /// etcd's users and roles, which all members share.
+    /// etcd's users, roles and alarms, which all members share.
     pub(super) accounts: Accounts,
     /// The outputs of each paused etcd member. Its gateway is part of its process, so that is paused too.
     held: BTreeMap<u64, Vec<GuestOutput>>,
@@ -222,7 +222,11 @@ impl Guests {
             }
             GuestAction::Set(setting) if number == 0 => setting.check(config.kind()),
             GuestAction::Connect(_) if number == self.last + 1 => Ok(()),
-            GuestAction::Write(_) | GuestAction::Close if (1..=self.last).contains(&number) => Ok(()),
+            GuestAction::Write(_) | GuestAction::Unread(_) | GuestAction::Close
+                if (1..=self.last).contains(&number) =>
+            {
+                Ok(())
+            }
             _ => Err(Error::InvalidAction(format!(
                 "invalid connection {number}; guests have opened {}",
                 self.last
@@ -243,6 +247,8 @@ impl Guests {
     pub(crate) fn acted(&mut self, action: &Action, kind: Kind) {
         match *action {
             Action::Pause(node) if kind == Kind::Revision => _ = self.shared.held.entry(node).or_default(),
+            Action::NoSpace(node) => self.shared.accounts.raise_no_space(node),
+            Action::Disarm => self.shared.accounts.disarm(),
             Action::Readdress(node) => self.shared.sockets.readdressed.push(node),
             Action::Resume(node) | Action::Crash(node) => {
                 let held = self.shared.held.remove(&node).into_iter().flatten();
@@ -359,6 +365,10 @@ impl Guests {
                 _ => {}
             }
         }
+    }
+
+    pub(super) fn reacts_to_unsent(&self, number: u64, bytes: u64) -> bool {
+        matches!(self.connections.get(&number), Some((_, Connection::Etcd(etcd))) if etcd.front.reacts_to_unsent(bytes))
     }
 
     /// Returns whether some guest is waiting for a reply that does not depend on another guest.

@@ -24,7 +24,7 @@ const NOT_IMPLEMENTED: u16 = 501;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct EtcdConnection {
-    front: Front,
+    pub(super) front: Front,
     /// The pending requests by simulated stream ID: the gateway's stream ID, the request, and its deadline.
     calls: BTreeMap<u64, (u32, Request, Time)>,
     /// The calls that wait until the member has a leader. If their client leaves first, they are never executed.
@@ -47,11 +47,17 @@ impl EtcdConnection {
     pub(super) fn act(&mut self, action: &GuestAction, guest: &mut GuestContext<'_>) -> bool {
         match action {
             GuestAction::Connect(node) if guest.scene.is_up(*node) => {
+                self.front = Front::new(guest.context.config.setup.profile());
+                if guest.context.config.old_rules().etcd_refusals {
+                    self.front.refuse_unknown_names();
+                    guest.shared.accounts.use_legacy_refusals();
+                }
                 guest.emit(GuestOutput::Connected(guest.number));
             }
             GuestAction::Connect(_) => return self.node_changed(guest),
             GuestAction::Write(bytes) => self.front.received(bytes),
             GuestAction::Close => self.front.closed(),
+            GuestAction::Unread(bytes) => self.front.report_unsent(*bytes),
             GuestAction::Set(_) => {}
         }
         self.drain(guest)
@@ -226,12 +232,13 @@ fn open(guest: &mut GuestContext<'_>) -> u64 {
     guest.shared.last_stream
 }
 
-fn about(path: &str, body: &[u8], guest: &GuestContext<'_>) -> Reply {
+fn about(path: &str, body: &[u8], guest: &mut GuestContext<'_>) -> Reply {
     let Some((store, leader)) = guest.scene.store(guest.node) else {
         return Reply::Lost;
     };
+    let scheme = if guest.shared.ports.has_tls { "https" } else { "http" };
     let url = |node| match guest.shared.ports.of(node) {
-        Some(port) => format!("http://{}:{port}", guest.shared.ports.host()),
+        Some(port) => format!("{scheme}://{}:{port}", guest.shared.ports.host()),
         None => format!("http://{}:2379", crate::redis::host(node)),
     };
     let mut about = About::default();
@@ -241,6 +248,6 @@ fn about(path: &str, body: &[u8], guest: &GuestContext<'_>) -> Reply {
             .map(|node| (node, url(node)))
             .collect(),
     );
-    let Served { status, body } = about.serve(store, path, body);
+    let Served { status, body } = guest.shared.accounts.serve_about(&about, store, path, body);
     Reply::Other { status, body }
 }

@@ -68,7 +68,7 @@ impl RedisConnection {
             GuestAction::Connect(_) => send_to_node(Body::Connect, guest),
             GuestAction::Close => send_to_node(Body::Close, guest),
             GuestAction::Write(bytes) => self.requests.feed(bytes),
-            GuestAction::Set(_) => {}
+            GuestAction::Set(_) | GuestAction::Unread(_) => {}
         }
         while self.protocol_error.is_none() {
             let argv: Vec<Bytes> = match self.requests.poll() {

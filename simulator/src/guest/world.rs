@@ -85,6 +85,20 @@ impl World {
         self.engine.guests.shared.ports.host = Some(host.into());
     }
 
+    /// Makes etcd's member list name those ports with `https`.
+    pub fn announce_tls(&mut self) {
+        self.engine.guests.shared.ports.has_tls = true;
+    }
+
+    /// Takes the number of bytes that wait because a guest does not read. Its JSON watch is paused at 1 MiB, and
+    /// catches up once 0 is reported.
+    pub fn report_unsent(&mut self, link: u64, bytes: u64) {
+        if self.engine.guests.reacts_to_unsent(link, bytes) {
+            // It fails only for a connection that was never opened.
+            _ = self.apply(Action::Guest(link, GuestAction::Unread(bytes)));
+        }
+    }
+
     /// Runs for `least` microseconds, and then for up to `most` more while guests are waiting. Returns whether they
     /// still are.
     ///

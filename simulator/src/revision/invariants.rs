@@ -64,7 +64,7 @@ impl Checker {
     pub(super) fn new(config: &Config, settings: &RevisionExtras) -> Self {
         Self {
             raft: RaftChecker::new(settings.raft.machines()),
-            reference: ReferenceStore::new(),
+            reference: ReferenceStore::new(config.setup.profile()),
             guarantees: ClientGuarantees::new(config, settings),
             overtaking: settings.overtaking > 0,
             has_guests: false,

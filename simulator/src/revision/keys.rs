@@ -7,7 +7,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
-use quorate::revision::{Config, KeyValue, RangeRequest, Request, Store};
+use quorate::revision::{Config, KeyValue, Profile, RangeRequest, Request, Store};
 use quorate::saved;
 
 use super::payload::{Body, Payload, describe};
@@ -48,8 +48,9 @@ pub(crate) struct Keys {
 }
 
 impl Keys {
-    pub(super) fn new(node: u64, is_thorough: bool) -> Self {
+    pub(super) fn new(node: u64, is_thorough: bool, profile: Profile) -> Self {
         let config = Config {
+            profile,
             cluster_id: 1,
             member_id: node,
             ..Config::default()

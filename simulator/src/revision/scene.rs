@@ -51,7 +51,7 @@ impl RevisionScene {
                 .clone()
                 .map(|id| {
                     RaftMachine::with(
-                        Keys::new(id, settings.whole_comparisons),
+                        Keys::new(id, settings.whole_comparisons, config.setup.profile()),
                         id,
                         config.seed,
                         &settings.raft,

@@ -8,7 +8,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use quorate::revision::{
-    CompactionRequest, Config, Event, EventType, KeyValue, Output, RangeRequest, Request, Store, WatchCreateRequest,
+    CompactionRequest, Config, Event, EventType, KeyValue, Output, Profile, RangeRequest, Request, Store,
+    WatchCreateRequest,
 };
 
 use super::payload::changes;
@@ -45,8 +46,11 @@ pub(super) struct ReferenceStore {
 pub(super) type Finding = (Invariant, Message);
 
 impl ReferenceStore {
-    pub(super) fn new() -> Self {
-        let mut store = Store::new(Config::default());
+    pub(super) fn new(profile: Profile) -> Self {
+        let mut store = Store::new(Config {
+            profile,
+            ..Config::default()
+        });
         store.watch(
             0,
             &WatchCreateRequest {
@@ -294,7 +298,7 @@ mod tests {
 
     /// Returns a store with three revisions: 2 and 4 change one key, and 3 changes two.
     fn reference() -> (ReferenceStore, Vec<Vec<Event>>) {
-        let mut reference = ReferenceStore::new();
+        let mut reference = ReferenceStore::new(Profile::Latest);
         let put = |key: &str| PutRequest {
             key: key.into(),
             value: b"1".to_vec(),
