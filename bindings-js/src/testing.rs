@@ -27,6 +27,12 @@ pub fn is_half_open(world: &RawWorld, link: f64) -> bool {
     world.world.is_half_open(link as u64)
 }
 
+/// Takes the number of bytes that wait because a guest does not read.
+#[wasm_bindgen]
+pub fn report_unsent(world: &mut RawWorld, link: f64, bytes: f64) {
+    world.world.report_unsent(link as u64, bytes as u64);
+}
+
 /// Returns whether a closed connection ends with a reset.
 #[wasm_bindgen]
 pub fn take_reset(world: &mut RawWorld, link: f64) -> bool {

@@ -38,6 +38,11 @@ impl Connections {
         })
     }
 
+    /// Takes the number of bytes that wait because a client does not read.
+    fn report_unsent(&self, py: Python<'_>, link: u32, size: u64, now: u64) -> PyResult<()> {
+        self.with_gateway(py, now, |_, backend| backend.gateway.report_unsent(link, size, now))
+    }
+
     /// Call this when a connection closes or cannot be established.
     fn closed(&self, py: Python<'_>, link: u64, now: u64) -> PyResult<()> {
         self.with_gateway(py, now, |connections, gateway| connections.closed(link, gateway))

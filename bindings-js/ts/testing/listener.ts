@@ -111,6 +111,13 @@ export class Listener {
     const socket = this.#socketOf(link);
     if (socket && ask(() => raw.exceeds_output_limit(this.#world.raw, link, socket.writableLength + data.length))) socket.destroy();
     else this.#receivers.get(link)?.write(data);
+    if (socket && this.#speaksGrpc) this.#reportUnsent(link, socket);
+  }
+
+  #reportUnsent(link: number, socket: Socket): void {
+    ask(() => {
+      raw.report_unsent(this.#world.raw, link, socket.writableLength);
+    });
   }
 
   #end(link: number): void {
@@ -160,6 +167,12 @@ export class Listener {
       }
       if (grpc) grpc.received(data);
       else link.write(data);
+    });
+    socket.on("drain", () => {
+      if (!this.#isOpen || !this.#speaksGrpc) return;
+      this.withWorld(() => {
+        this.#reportUnsent(link.number, socket);
+      });
     });
     socket.on("close", () => {
       this.#sockets.delete(socket);

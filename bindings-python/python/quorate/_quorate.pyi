@@ -688,6 +688,10 @@ class Connections:
         """
         Processes bytes read from a connection.
         """
+    def report_unsent(self, /, link: SupportsIndex, size: SupportsIndex, now: SupportsIndex) -> None:
+        """
+        Takes the number of bytes that wait because a client does not read.
+        """
 
 @final
 class Decoder:

@@ -82,6 +82,7 @@ class _Driver:
         self._connections = Connections(gateway)
         self._tasks: dict[int, asyncio.Task[None]] = {}
         self._writers: dict[int, asyncio.StreamWriter] = {}
+        self._draining: dict[int, asyncio.Task[None]] = {}
         self._clients: set[int] = set()
         self._lingering: set[int] = set()
         self._timer: asyncio.TimerHandle | None = None
@@ -93,7 +94,7 @@ class _Driver:
         self._run(link, self._read(link, reader, writer))
 
     async def close(self) -> None:
-        tasks = list(self._tasks.values())
+        tasks = [*self._tasks.values(), *self._draining.values()]
         for task in tasks:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)
@@ -134,6 +135,8 @@ class _Driver:
     async def _read(self, link: int, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self._writers[link] = writer
         with contextlib.suppress(OSError):
+            # asyncio sets this only if the listener was created with an explicit protocol.
+            writer.get_extra_info("socket").setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             await self._receive(link, reader)
 
     async def _receive(self, link: int, reader: asyncio.StreamReader) -> None:
@@ -141,6 +144,22 @@ class _Driver:
             if link not in self._lingering:
                 self._connections.received(link, data, _now())
                 self._process_outputs()
+
+    def _report_unsent(self, link: int, writer: asyncio.StreamWriter) -> None:
+        if link in self._clients and (size := writer.transport.get_write_buffer_size()):
+            self._connections.report_unsent(link, size, _now())
+            if link not in self._draining:
+                self._draining[link] = asyncio.create_task(self._drain(link, writer))
+
+    async def _drain(self, link: int, writer: asyncio.StreamWriter) -> None:
+        try:
+            await writer.drain()
+        except OSError:
+            return
+        finally:
+            del self._draining[link]
+        self._connections.report_unsent(link, 0, _now())
+        self._process_outputs()
 
     def _close_link(self, link: int) -> None:
         if link in self._clients and (writer := self._writers.get(link)):
@@ -162,6 +181,7 @@ class _Driver:
                         writer.transport.abort()
                     else:
                         writer.write(data)
+                        self._report_unsent(link, writer)
                 case "close", link, _, _ if link in self._tasks:
                     self._close_link(link)
         if self._timer:
