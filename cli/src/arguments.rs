@@ -69,7 +69,7 @@ pub(crate) struct World {
     /// The name under which the sentinels know the master [default: m1]
     #[arg(long, value_name = "NAME")]
     pub(crate) master_name: Option<String>,
-    /// A setting of the world, such as latency=5ms or nodes=5. May be repeated
+    /// A setting of the world, such as latency=5ms, nodes=5 or etcd's profile=v3_5. May be repeated
     #[arg(long = "set", value_name = "NAME=VALUE", value_parser = setting)]
     pub(crate) settings: Vec<(String, String)>,
 }
@@ -87,6 +87,15 @@ pub(crate) struct Serve {
     /// The host that clients use, if it differs. Redirects, sentinels and member lists name it
     #[arg(long, value_name = "HOST", value_parser = host_name)]
     pub(crate) announce_host: Option<String>,
+    /// Serve only TLS, with this PEM certificate chain. The control port stays plain HTTP
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, requires = "tls_key")]
+    pub(crate) tls_cert: Option<PathBuf>,
+    /// The certificate's private key
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, requires = "tls_cert")]
+    pub(crate) tls_key: Option<PathBuf>,
+    /// Require a client certificate that one of these authorities has signed
+    #[arg(long, value_name = "FILE", value_hint = ValueHint::FilePath, requires = "tls_cert")]
+    pub(crate) tls_client_ca: Option<PathBuf>,
     /// The HTTP control port [default: a free one]
     #[arg(long, value_name = "PORT", default_value_t = 0, hide_default_value = true)]
     pub(crate) control_port: u16,

@@ -28,7 +28,7 @@ impl ServedWorld {
     pub fn start(mut world: World, wanted: &[u16], may_lead: bool) -> Result<Self, Error> {
         let opened = Port::open_all(&mut world, Ipv4Addr::LOCALHOST.into(), wanted)?;
         let ports = opened.iter().map(|port| port.address.port()).collect();
-        let listener = Listener::start(world, opened, Start::WithOwnDate, may_lead);
+        let listener = Listener::start(world, opened, None, Start::WithOwnDate, may_lead);
         Ok(Self {
             ports,
             state: Mutex::new(State::Serving(listener.map_err(Error::io("cannot start the servers"))?)),

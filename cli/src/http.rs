@@ -68,6 +68,7 @@ pub(crate) fn serve<F: Future<Output = Response> + Send + 'static>(
                 tokio::time::sleep(Duration::from_millis(100)).await;
                 continue;
             };
+            _ = stream.set_nodelay(true);
             let service = service_fn(guarded.clone());
             tokio::spawn(
                 http1::Builder::new()

@@ -25,6 +25,7 @@ mod serve;
 mod servers;
 mod signals;
 mod storm;
+mod tls;
 
 use std::ffi::OsString;
 use std::io::{self, Write};

@@ -3,18 +3,19 @@
 use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::io::{self, ErrorKind, Read, Write};
 use std::net::Shutdown;
-use std::sync::mpsc;
+use std::sync::{Arc, mpsc};
 use std::time::{Duration, Instant, SystemTime};
 
-use mio::net::TcpStream;
 use mio::{Events, Interest, Poll, Token, Waker};
 use quorate_http2::{Connections, Output};
 use quorate_simulator::{Time, World};
+use rustls::ServerConfig;
 use socket2::SockRef;
 use tokio::sync::oneshot;
 
 use crate::error::Error;
 use crate::port::Port;
+use crate::tls::Stream;
 
 /// The tokens below this one are the ports' indices. A connection's token is this one plus its link.
 const WAKER: usize = 1 << 16;
@@ -48,7 +49,13 @@ pub(crate) struct Listener {
 
 impl Listener {
     /// Serves each machine on its entry of `ports`. `may_lead` is as in [`World::keep_time`].
-    pub(crate) fn start(world: World, mut ports: Vec<Port>, start: Start, may_lead: bool) -> io::Result<Self> {
+    pub(crate) fn start(
+        world: World,
+        mut ports: Vec<Port>,
+        tls: Option<Arc<ServerConfig>>,
+        start: Start,
+        may_lead: bool,
+    ) -> io::Result<Self> {
         let poll = Poll::new()?;
         let waker = Waker::new(poll.registry(), Token(WAKER))?;
         for (index, listener) in ports.iter_mut().flat_map(|port| &mut port.listener).enumerate() {
@@ -60,6 +67,8 @@ impl Listener {
             poll,
             ports,
             old_ports: Vec::new(),
+            tls,
+            held_handshakes: BTreeSet::new(),
             sockets: HashMap::new(),
             readable: BTreeSet::new(),
             stalled_ports: BTreeSet::new(),
@@ -115,6 +124,9 @@ struct Thread {
     ports: Vec<Port>,
     /// The earlier ports of machines, which stay reserved so that a stale client reaches no other world.
     old_ports: Vec<Port>,
+    tls: Option<Arc<ServerConfig>>,
+    /// The connections whose TLS handshake waits because their machine is silent.
+    held_handshakes: BTreeSet<u64>,
     sockets: HashMap<u64, Socket>,
     /// The connections that may have input.
     readable: BTreeSet<u64>,
@@ -126,7 +138,8 @@ struct Thread {
 }
 
 struct Socket {
-    stream: TcpStream,
+    stream: Stream,
+    machine: u64,
     unsent: VecDeque<VecDeque<u8>>,
     unsent_bytes: usize,
     is_closing: bool,
@@ -137,8 +150,8 @@ impl Drop for Socket {
     /// Ends the connection even if a forked process has inherited it.
     fn drop(&mut self) {
         _ = match self.is_reset {
-            true => SockRef::from(&self.stream).set_linger(Some(Duration::ZERO)),
-            false => self.stream.shutdown(Shutdown::Both),
+            true => SockRef::from(&self.stream.tcp).set_linger(Some(Duration::ZERO)),
+            false => self.stream.tcp.shutdown(Shutdown::Both),
         };
     }
 }
@@ -156,6 +169,7 @@ impl Thread {
             for event in &events {
                 self.handle_event(event);
             }
+            self.readable.append(&mut self.held_handshakes);
             for link in std::mem::take(&mut self.readable) {
                 self.read(link, &mut buffer);
             }
@@ -245,12 +259,14 @@ impl Thread {
             };
             let (token, interests) = (Token(WAKER + link as usize), Interest::READABLE | Interest::WRITABLE);
             _ = stream.set_nodelay(true);
-            if self.poll.registry().register(&mut stream, token, interests).is_err() {
+            let registered = self.poll.registry().register(&mut stream, token, interests);
+            let Ok(stream) = registered.and_then(|()| Stream::new(stream, self.tls.clone())) else {
                 self.connections.closed(link, &mut self.world);
                 continue;
-            }
+            };
             let socket = Socket {
                 stream,
+                machine: index as u64 + 1,
                 unsent: VecDeque::new(),
                 unsent_bytes: 0,
                 is_closing: false,
@@ -265,6 +281,10 @@ impl Thread {
         let Some(socket) = self.sockets.get_mut(&link) else {
             return;
         };
+        if socket.stream.is_handshaking() && self.world.silent_machines().contains(&socket.machine) {
+            self.held_handshakes.insert(link);
+            return;
+        }
         let mut filled = 0;
         let is_closed = loop {
             match socket.stream.read(&mut buffer[filled..]) {
@@ -361,11 +381,12 @@ impl Thread {
                 Ok(count) if count == bytes.len() => drop(socket.unsent.pop_front()),
                 Ok(count) => drop(bytes.drain(..count)),
                 Err(error) if error.kind() == ErrorKind::Interrupted => {}
-                Err(_) => return,
+                Err(_) => break,
             }
         }
-        if std::mem::take(&mut socket.is_closing) {
-            _ = socket.stream.shutdown(Shutdown::Write);
+        if socket.unsent.is_empty() && socket.stream.flush().is_ok() && socket.is_closing {
+            socket.is_closing = socket.stream.finish().is_err();
         }
+        self.world.report_unsent(link, socket.unsent_bytes as u64);
     }
 }

@@ -10,7 +10,10 @@ use crate::servers::{Addresses, Deployment, Host};
 use crate::signals::Signals;
 
 pub(crate) async fn serve(arguments: Serve, mut signals: Signals) -> Result<Exit, Error> {
-    let host = Host::new(arguments.host, arguments.announce_host)?;
+    let mut host = Host::new(arguments.host, arguments.announce_host)?;
+    if let (Some(cert), Some(key)) = (&arguments.tls_cert, &arguments.tls_key) {
+        host.tls = Some(crate::tls::config(cert, key, arguments.tls_client_ca.as_deref())?);
+    }
     let deployment = Deployment::new(arguments.world, arguments.seed);
     let worlds = Worlds::listen(deployment.clone(), host, arguments.control_port).await?;
     let (_, servers) = worlds.create(deployment, Start::Now).await?;

@@ -1,9 +1,11 @@
 //! Simulated servers on real ports.
 
 use std::net::{IpAddr, Ipv4Addr};
+use std::sync::Arc;
 
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use quorate_simulator::{Config, StateView, System, World};
+use rustls::ServerConfig;
 use serde::Serialize;
 
 use crate::arguments;
@@ -91,6 +93,7 @@ fn set(config: &mut Config, name: &str, value: &str) -> Result<(), Error> {
 pub(crate) struct Host {
     pub(crate) bound: IpAddr,
     pub(crate) name: String,
+    pub(crate) tls: Option<Arc<ServerConfig>>,
 }
 
 impl Host {
@@ -105,13 +108,14 @@ impl Host {
                 ));
             }
         };
-        Ok(Self { bound, name })
+        Ok(Self { bound, name, tls: None })
     }
 
     pub(crate) fn loopback() -> Self {
         Self {
             bound: Ipv4Addr::LOCALHOST.into(),
             name: Ipv4Addr::LOCALHOST.to_string(),
+            tls: None,
         }
     }
 }
@@ -160,7 +164,7 @@ impl Servers {
                 _ => addresses.push(format!("{}:{port}", host.name)),
             }
         }
-        let addresses = Addresses {
+        let mut addresses = Addresses {
             system: deployment.system.name(),
             seed: world.config().seed,
             url: deployment
@@ -173,7 +177,12 @@ impl Servers {
             sentinels,
             control,
         };
-        let listener = Listener::start(world, ports, start, true).map_err(Error::io("cannot start the servers"))?;
+        if host.tls.is_some() {
+            world.announce_tls();
+            addresses.url = addresses.url.replacen("://", "s://", 1);
+        }
+        let listener = Listener::start(world, ports, host.tls.clone(), start, true)
+            .map_err(Error::io("cannot start the servers"))?;
         Ok(Self {
             addresses,
             listener,
