@@ -1,4 +1,5 @@
 """Runs etcd for the benchmarks, and prints its URL. For each input line ``KEY COUNT``, it puts that key so many times.
+If it ends with a slash, it puts so many numbered keys below it instead, 100 in each transaction.
 
 The writes come from this process, so that they do not count toward a watcher's CPU time.
 """
@@ -14,10 +15,9 @@ import time
 from http.client import HTTPConnection
 
 
-def put(connection: HTTPConnection, key: str) -> None:
-    fields = {"key": key, "value": "v" * 20}
-    body = json.dumps({name: base64.b64encode(text.encode()).decode() for name, text in fields.items()})
-    connection.request("POST", "/v3/kv/put", body.encode())
+def put(connection: HTTPConnection, *keys: str) -> None:
+    puts = [{"key": base64.b64encode(key.encode()).decode(), "value": base64.b64encode(b"v" * 20).decode()} for key in keys]
+    connection.request("POST", "/v3/kv/txn", json.dumps({"success": [{"request_put": one} for one in puts]}).encode())
     connection.getresponse().read()
 
 
@@ -45,8 +45,9 @@ def main() -> None:
             connection = connect(port)
             print(url, flush=True)
             for key, count in map(str.split, sys.stdin):
-                for _ in range(int(count)):
-                    put(connection, key)
+                width = 100 if key.endswith("/") else 1
+                for first in range(0, int(count), width):
+                    put(connection, *([f"{key}{first + number}" for number in range(width)] if width > 1 else [key]))
         finally:
             server.kill()
 

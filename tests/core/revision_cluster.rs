@@ -747,3 +747,19 @@ fn a_put_with_a_ttl_repeats_its_grant_but_not_its_write() {
         );
     }
 }
+
+#[test]
+#[cfg(feature = "grpc")]
+fn a_refusal_by_the_gateway_is_final_only_after_grpc_has_failed_too() {
+    let mut rig = Rig::new(|_| Reaction::Fail(HttpFailure::NotSent));
+    rig.http = HttpClient::new(ClusterClient::with_pools(Config::new(["a"]), Protocol::Auto).unwrap());
+    let id = rig.submit(get(false));
+    rig.run(100);
+    rig.react = Box::new(|request| match request.is_grpc {
+        true => Reaction::Fail(HttpFailure::Lost),
+        false => Reaction::Respond(400, "CommonName"),
+    });
+    rig.run(1_000);
+    assert!(matches!(&rig.results[&id], Err(Error::Rejected(cause)) if cause.contains("CommonName")));
+    assert!(rig.sent.iter().any(|request| request.is_grpc && request.pool == 2));
+}

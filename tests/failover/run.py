@@ -56,7 +56,7 @@ def wait_until(what, consumers, condition):
     deadline = time.monotonic() + PATIENCE_SECONDS
     while not condition():
         assert all(consumer.process.poll() is None for consumer in consumers), f"a consumer ended before {what}"
-        assert time.monotonic() < deadline, f"timed out before {what}"
+        assert time.monotonic() < deadline, f"timed out before {what}: {[consumer.report[-3:] for consumer in consumers]}"
         time.sleep(0.1)
 
 

@@ -147,6 +147,12 @@ fn benches(suites: &[&str]) -> Vec<Step> {
     if needs_browser {
         built.push(VISUALIZER);
     }
+    let etcd_bench = format!("--quiet --release --manifest-path benches/etcd/Cargo.toml --target-dir {data}/etcd");
+    if suites.contains(&"etcd") {
+        built.push("tokio etcd benches");
+        let build = Step::build(Language::Rust, "tokio etcd benches").needs(&[Tool::Protoc, Tool::Etcd, Tool::Python]);
+        steps.push(build.run(cmd(format!("cargo build {etcd_bench}"))));
+    }
     let needs_server = suites.contains(&CLIENT) || suites.contains(&DROP_INS);
     if needs_server {
         built.push("c benches");
@@ -183,6 +189,12 @@ fn benches(suites: &[&str]) -> Vec<Step> {
                 .within(LIMIT)
                 .run(cmd(format!("{python} benches/failover/run.py {rust_benches}"))),
         );
+    }
+    if suites.contains(&"etcd") {
+        let step = Step::build(Language::Rust, "tokio etcd bench")
+            .after(&built)
+            .exclusive("the machine");
+        steps.push(step.run(cmd(format!("cargo run {etcd_bench}"))));
     }
     if suites.contains(&SERVER) {
         steps.push(

@@ -6,11 +6,12 @@
 //!
 //! A member here is whatever a [`Route`] leads to. Several routes may share an endpoint.
 
+mod results;
+
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::error::Error;
 use super::machine::{ClusterClient, Stream};
 use super::message::{Incoming, Message};
 use super::route::{Protocol, Route};
@@ -22,9 +23,6 @@ const HEAD_START_MS: u64 = 250;
 pub(super) const PROBE_TIMEOUT_MS: u64 = 2_000;
 /// With fewer endpoints, a search also tries further connections to the same ones.
 const MIN_ROUTES: usize = 3;
-const UNIMPLEMENTED: u32 = 12;
-const GATEWAY_HINT: &str =
-    " (if this port speaks only gRPC, as with --listen-client-http-urls, use gRPC or the HTTP port)";
 pub(super) const NO_RESPONSE: &str = "no response";
 
 #[derive(Clone, Debug)]
@@ -53,6 +51,8 @@ struct Member {
     last_error: String,
     /// Whether the last probe of this search failed in a way that a retry cannot fix.
     is_rejected: bool,
+    /// Whether any probe of this search has failed so.
+    was_refused: bool,
     /// The number of requests in flight that count toward the limit.
     in_flight: u32,
 }
@@ -108,6 +108,14 @@ impl Members {
         let Member { route, probe, .. } = &mut self.all[member];
         if probe.is_none() && route.renew(next, now) && member == self.current {
             self.confirmed_at = None;
+        }
+    }
+
+    /// Records that etcd has answered a check in this protocol, for all routes of the member's endpoint.
+    pub(super) fn answered(&mut self, member: usize, is_grpc: bool) {
+        let endpoint = self.route(member).endpoint;
+        for sibling in self.all.iter_mut().filter(|it| it.route.endpoint == endpoint) {
+            sibling.route.answered(is_grpc);
         }
     }
 
@@ -187,7 +195,8 @@ impl ClusterClient {
     fn start_search(&mut self, first: usize) {
         if self.members.search.is_none() {
             for member in &mut self.members.all {
-                (member.failures, member.retry_at, member.is_rejected) = (0, 0, false);
+                (member.failures, member.retry_at) = (0, 0);
+                (member.is_rejected, member.was_refused) = (false, false);
             }
             self.members.search = Some(Search {
                 first,
@@ -245,119 +254,6 @@ impl ClusterClient {
                     self.members.renew(index, self.now);
                 }
             }
-        }
-    }
-
-    pub(super) fn tick_probes(&mut self) {
-        for index in 0..self.members.all.len() {
-            let member = &mut self.members.all[index];
-            if let Some((stream, _)) = member.probe.take_if(|(_, deadline)| *deadline <= self.now) {
-                member.timeouts = member.timeouts.saturating_add(1);
-                if member.route.is_guessing() {
-                    member.route.switch_protocol();
-                }
-                self.abort_stream(stream);
-                self.probe_failed(index, NO_RESPONSE.into(), false);
-            }
-        }
-    }
-
-    pub(super) fn handle_probe_result(&mut self, index: usize, incoming: Incoming) {
-        let member = &mut self.members.all[index];
-        let sent_at = member
-            .probe
-            .take()
-            .map_or(0, |(_, deadline)| deadline - member.probe_timeout_ms());
-        if self.now - sent_at < PROBE_TIMEOUT_MS {
-            member.timeouts = 0;
-        }
-        if is_from_etcd(&incoming) {
-            member.route.answered(member.is_probe_grpc);
-        }
-        match incoming {
-            Incoming::Status {
-                code: UNIMPLEMENTED,
-                message,
-            } => self.protocol_failed(index, message, true),
-            Incoming::Status { code, message } => match revision::Error::from_grpc(code, &message) {
-                revision::Error::PermissionDenied => self.probe_succeeded(index),
-                error if error.class() == ErrorClass::NeedsToken => self.probe_succeeded(index),
-                revision::Error::NoLeader => {
-                    self.probe_failed(index, message, false);
-                    self.send_local_calls(index);
-                }
-                error => {
-                    let is_rejected = error.class() == ErrorClass::Final && !revision::retry::may_have_run(error);
-                    self.probe_failed(index, message, is_rejected);
-                }
-            },
-            Incoming::Rejected(cause) if !member.route.is_guessing() => self.probe_failed(index, cause, true),
-            Incoming::NotSent(cause) if !member.route.is_guessing() => self.probe_failed(index, cause, false),
-            Incoming::Exhausted(cause) => self.probe_failed(index, cause, false),
-            Incoming::NotSent(cause) | Incoming::Lost(cause) => self.protocol_failed(index, cause, false),
-            Incoming::Rejected(cause) | Incoming::Invalid(cause) => self.protocol_failed(index, cause, true),
-            Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) | Incoming::Watch(_) => {
-                self.probe_succeeded(index);
-            }
-        }
-    }
-
-    fn probe_succeeded(&mut self, index: usize) {
-        self.members.all[index].last_error.clear();
-        if self.members.is_searching() {
-            self.members.current = index;
-        }
-        self.member_confirmed(index);
-        if index == self.members.current && self.members.in_use != self.members.target() {
-            self.members.in_use = self.members.target();
-            self.move_calls();
-        }
-    }
-
-    /// Handles a failed probe that the other protocol might pass.
-    fn protocol_failed(&mut self, index: usize, mut cause: String, mut is_rejected: bool) {
-        let has_worked = self.members.all.iter().any(|member| member.route.has_grpc);
-        let is_searching = self.members.is_searching();
-        let member = &mut self.members.all[index];
-        if member.route.may_lack_gateway() {
-            cause += GATEWAY_HINT;
-        } else if member.route.is_guessing() && !member.last_error.is_empty() {
-            // The gateway's error says more than that of HTTP/2 on a port that may not speak it.
-            (cause, is_rejected) = (member.last_error.clone(), member.is_rejected);
-        }
-        if is_searching && member.is_probe_grpc == member.route.is_grpc && member.route.switch_protocol() {
-            if member.failures == 0 {
-                (member.failures, member.last_error) = (1, cause);
-                return self.distrust_if_current(index);
-            }
-            is_rejected &= !has_worked;
-        }
-        self.probe_failed(index, cause, is_rejected);
-    }
-
-    fn distrust_if_current(&mut self, index: usize) {
-        if index == self.members.current {
-            self.members.distrust();
-        }
-    }
-
-    fn probe_failed(&mut self, index: usize, cause: String, is_rejected: bool) {
-        let retry_at = self.short_backoff_until(self.members.all[index].failures);
-        let member = &mut self.members.all[index];
-        (member.last_error, member.is_rejected) = (cause, is_rejected);
-        (member.failures, member.retry_at) = (member.failures.saturating_add(1), retry_at);
-        if self.members.is_searching() || index != self.members.current {
-            self.members.renew(index, self.now);
-        }
-        if !self.members.is_searching() {
-            return;
-        }
-        self.distrust_if_current(index);
-        self.members.widen_search(self.now);
-        let endpoints = self.config.endpoints.len();
-        let rejected = self.members.all[..endpoints].iter().filter(|member| member.is_rejected);
-        if is_rejected && rejected.count() > endpoints / 2 {
-            self.fail_waiting_calls(&Error::Rejected(self.describe_members()));
         }
     }
 

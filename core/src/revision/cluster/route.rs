@@ -36,7 +36,7 @@ pub(super) struct Route {
     renewable_at: u64,
     pub(super) is_grpc: bool,
     /// Whether etcd has answered in each protocol.
-    has_gateway: bool,
+    pub(super) has_gateway: bool,
     pub(super) has_grpc: bool,
     failed_trials: u8,
 }

@@ -43,7 +43,7 @@ impl ClusterClient {
         let route = self.members.route_mut(member);
         match incoming {
             None if self.now < deadline => {}
-            Some(incoming) if is_from_etcd(incoming) => route.answered(true),
+            Some(incoming) if is_from_etcd(incoming) => self.members.answered(member, true),
             Some(incoming) => route.trial_failed(matches!(incoming, Incoming::Invalid(_) | Incoming::Rejected(_))),
             None => {
                 route.trial_failed(false);

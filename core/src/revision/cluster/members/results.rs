@@ -1,0 +1,135 @@
+//! Acts on the result of a probe: it takes the member, tries its other protocol, or goes on to the next.
+
+use alloc::string::String;
+
+use super::{NO_RESPONSE, PROBE_TIMEOUT_MS, is_from_etcd};
+use crate::revision::cluster::{ClusterClient, Error, Incoming};
+use crate::revision::{self, ErrorClass};
+
+/// The failed probes after which the gateway is tried again on a route where gRPC has worked.
+const GRPC_FAILURES: u32 = 8;
+const UNIMPLEMENTED: u32 = 12;
+const GATEWAY_HINT: &str =
+    " (if this port speaks only gRPC, as with --listen-client-http-urls, use gRPC or the HTTP port)";
+
+impl ClusterClient {
+    pub(in crate::revision::cluster) fn tick_probes(&mut self) {
+        for index in 0..self.members.all.len() {
+            let member = &mut self.members.all[index];
+            if let Some((stream, _)) = member.probe.take_if(|(_, deadline)| *deadline <= self.now) {
+                member.timeouts = member.timeouts.saturating_add(1);
+                if member.route.is_guessing() {
+                    member.route.switch_protocol();
+                }
+                self.abort_stream(stream);
+                self.probe_failed(index, NO_RESPONSE.into(), false);
+            }
+        }
+    }
+
+    pub(in crate::revision::cluster) fn handle_probe_result(&mut self, index: usize, incoming: Incoming) {
+        let member = &mut self.members.all[index];
+        let sent_at = member
+            .probe
+            .take()
+            .map_or(0, |(_, deadline)| deadline - member.probe_timeout_ms());
+        if self.now - sent_at < PROBE_TIMEOUT_MS {
+            member.timeouts = 0;
+        }
+        let (is_grpc, is_guessing) = (member.is_probe_grpc, member.route.is_guessing());
+        if is_from_etcd(&incoming) {
+            self.members.answered(index, is_grpc);
+        }
+        match incoming {
+            Incoming::Status {
+                code: UNIMPLEMENTED,
+                message,
+            } => self.protocol_failed(index, message, true),
+            Incoming::Status { code, message } => match revision::Error::from_grpc(code, &message) {
+                revision::Error::PermissionDenied => self.probe_succeeded(index),
+                error if error.class() == ErrorClass::NeedsToken => self.probe_succeeded(index),
+                revision::Error::NoLeader => {
+                    self.probe_failed(index, message, false);
+                    self.send_local_calls(index);
+                }
+                error => {
+                    let is_rejected = error.class() == ErrorClass::Final && !revision::retry::may_have_run(error);
+                    self.probe_failed(index, message, is_rejected);
+                }
+            },
+            Incoming::Rejected(cause) if !is_guessing => self.probe_failed(index, cause, true),
+            Incoming::NotSent(cause) if !is_guessing => self.probe_failed(index, cause, false),
+            Incoming::Exhausted(cause) => self.probe_failed(index, cause, false),
+            Incoming::NotSent(cause) | Incoming::Lost(cause) => self.protocol_failed(index, cause, false),
+            Incoming::Rejected(cause) | Incoming::Invalid(cause) => self.protocol_failed(index, cause, true),
+            Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) | Incoming::Watch(_) => {
+                self.probe_succeeded(index);
+            }
+        }
+    }
+
+    fn probe_succeeded(&mut self, index: usize) {
+        self.members.all[index].last_error.clear();
+        if self.members.is_searching() {
+            self.members.current = index;
+        }
+        self.member_confirmed(index);
+        if index == self.members.current && self.members.in_use != self.members.target() {
+            self.members.in_use = self.members.target();
+            self.move_calls();
+        }
+    }
+
+    /// Handles a failed probe that the other protocol might pass.
+    fn protocol_failed(&mut self, index: usize, mut cause: String, mut is_rejected: bool) {
+        let has_worked = self.members.all.iter().any(|member| member.route.has_grpc);
+        let is_searching = self.members.is_searching();
+        let member = &mut self.members.all[index];
+        if member.route.may_lack_gateway() {
+            cause += GATEWAY_HINT;
+        } else if member.route.is_guessing() && !member.last_error.is_empty() {
+            // The gateway's error says more than that of HTTP/2 on a port that may not speak it.
+            (cause, is_rejected) = (member.last_error.clone(), member.is_rejected);
+        }
+        let keeps_grpc = member.route.is_grpc && member.route.has_grpc && member.failures < GRPC_FAILURES;
+        if is_searching && !keeps_grpc && member.is_probe_grpc == member.route.is_grpc && member.route.switch_protocol()
+        {
+            // A refusal is final only if the other protocol has failed since an earlier one.
+            let was_refused = member.was_refused;
+            member.was_refused |= is_rejected;
+            if member.failures == 0 {
+                (member.failures, member.last_error) = (1, cause);
+                return self.distrust_if_current(index);
+            }
+            is_rejected &= was_refused && !has_worked;
+        }
+        is_rejected &= !(keeps_grpc && member.route.has_gateway);
+        self.probe_failed(index, cause, is_rejected);
+    }
+
+    fn distrust_if_current(&mut self, index: usize) {
+        if index == self.members.current {
+            self.members.distrust();
+        }
+    }
+
+    fn probe_failed(&mut self, index: usize, cause: String, is_rejected: bool) {
+        let retry_at = self.short_backoff_until(self.members.all[index].failures);
+        let member = &mut self.members.all[index];
+        (member.last_error, member.is_rejected) = (cause, is_rejected);
+        (member.failures, member.retry_at) = (member.failures.saturating_add(1), retry_at);
+        if self.members.is_searching() || index != self.members.current {
+            self.members.renew(index, self.now);
+        }
+        if !self.members.is_searching() {
+            return;
+        }
+        self.distrust_if_current(index);
+        self.members.widen_search(self.now);
+        let endpoints = self.config.endpoints.len();
+        let rejected = self.members.all[..endpoints].iter().filter(|member| member.is_rejected);
+        if is_rejected && rejected.count() > endpoints / 2 {
+            self.fail_waiting_calls(&Error::Rejected(self.describe_members()));
+        }
+    }
+}
