@@ -749,7 +749,6 @@ fn a_put_with_a_ttl_repeats_its_grant_but_not_its_write() {
 }
 
 #[test]
-#[cfg(feature = "grpc")]
 fn a_refusal_by_the_gateway_is_final_only_after_grpc_has_failed_too() {
     let mut rig = Rig::new(|_| Reaction::Fail(HttpFailure::NotSent));
     rig.http = HttpClient::new(ClusterClient::with_pools(Config::new(["a"]), Protocol::Auto).unwrap());

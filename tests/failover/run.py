@@ -1,6 +1,6 @@
 """Six consumers share jobs through a lock with fencing, while real etcd members and the lock's holder fail.
 
-Four reach the members through one address of HAProxy, unless they are limited to JSON.
+Four reach the members through one address of HAProxy.
 Each consumer also writes, reads and watches one key. `etcd_checker.py` judges what they report.
 """
 
@@ -38,7 +38,7 @@ class Consumer:
         # Over gRPC, two consumers log in by their certificate, and the others with tokens.
         by_certificate = "json" not in command and name in ("c3", "c4")
         login = [members.login_folder, "", ""] if by_certificate else [members.folder, USER, PASSWORD]
-        urls = members.urls if "json" in command or name in ("c1", "c2") else [balancer.url]
+        urls = members.urls if name in ("c0", "c1") else [balancer.url]
         arguments = [name, *login, str(TTL_SECONDS), *urls]
         self.process = subprocess.Popen([*command, *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         stack.callback(self.process.wait)

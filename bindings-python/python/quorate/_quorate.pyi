@@ -26,7 +26,7 @@ from typing_extensions import deprecated
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
 from typing_extensions import Buffer, disjoint_base
 
-__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "ClusterOperation", "Connections", "Decoder", "Discovery", "Drill", "Election", "Encoder", "Entry", "FaultSearch", "Fence", "Gateway", "Ledger", "Listener", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "can_replay", "check_trace", "command_info", "command_name", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "migrate", "migration_over", "move_slot", "move_slots", "operation_url", "pack_command", "parse_redirect", "parse_time", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "system_url", "tag_for_slot", "to_json", "unsupported_warning", "world_for_guests", "write_counts"]
+__all__ = ["SLOTS", "__version__", "Auth", "BusDecoder", "BusMessage", "BusNode", "Client", "ClusterClient", "ClusterOperation", "Connections", "Decoder", "Discovery", "Drill", "Election", "Encoder", "Entry", "EtcdPools", "FaultSearch", "Fence", "Gateway", "Ledger", "Listener", "Members", "Message", "Mutex", "Namespace", "Node", "Observer", "Part", "Plan", "Prefix", "ReadRouter", "Reader", "ReadyNode", "RedisClient", "RequestDecoder", "Router", "Sentinel", "Server", "Session", "ShardSubscriptions", "SlotMap", "Snowflake", "Stm", "Store", "WatchCache", "WatchTracker", "Worker", "World", "applied_faults", "can_replay", "check_trace", "command_info", "command_name", "create", "creation_steps", "decide", "decode_conf_change", "decode_conf_change_v1", "decode_hard_state", "decode_snapshot", "driver_directives", "encode", "encode_command", "encode_conf_change", "encode_conf_change_v1", "encode_hard_state", "encode_pipeline", "encode_snapshot", "fix", "group_by_slot", "hash_tag", "is_server_error_code", "key_slot", "key_slots", "keys_of", "linked_report", "merge", "migrate", "migration_over", "move_slot", "move_slots", "operation_url", "pack_command", "parse_redirect", "parse_time", "plan", "prefix_end", "rebalance", "reshard", "rewrite_config", "run_command", "script_hash", "script_paths", "split_inline", "system_url", "tag_for_slot", "to_json", "unsupported_warning", "world_for_guests", "write_counts"]
 
 SLOTS: Final[int]
 """
@@ -562,13 +562,22 @@ class ClusterClient:
         Call this when an `HttpRequest` fails. `cause` appears in error messages.
 
         `failure` is ``"not_sent"`` if no connection was established, ``"rejected"`` if one side rejected the other's
-        certificate or protocol in the TLS handshake, and ``"lost"`` in any other case.
+        certificate or protocol in the TLS handshake, ``"exhausted"`` if the process may open no further file, and
+        ``"lost"`` in any other case.
         """
     def is_held(self, /, id: SupportsIndex, *, now: SupportsIndex) -> bool:
         """
         Returns whether a recipe holds its lease, lock, leadership or worker number at `now`.
 
         This is false from the moment that the lease may have expired, even if no timer has run since.
+        """
+    def is_live(self, /, id: SupportsIndex, *, now: SupportsIndex) -> bool:
+        """
+        Returns whether a recipe's watch is established on a member that has a quorum, at `now`.
+        """
+    def limit_wait(self, /, id: SupportsIndex, wait_ms: SupportsIndex) -> None:
+        """
+        Makes a lock that was just started fail with the code ``locked`` if another still holds it after `wait_ms`.
         """
     @property
     def member(self, /) -> int:
@@ -585,6 +594,10 @@ class ClusterClient:
     def next_tick_ms(self, /) -> int | None:
         """
         The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
+        """
+    def put_with_ttl(self, /, key: Buffer | str, value: Buffer | str, ttl_s: SupportsIndex, namespace: Buffer | str | None = None, *, now: SupportsIndex) -> int:
+        """
+        Starts a put whose key is deleted after `ttl_s` seconds, and returns its ID. It first grants a lease for the key.
         """
     def received(self, /, stream: SupportsIndex, status: SupportsIndex, data: Buffer, *, now: SupportsIndex) -> None:
         """
@@ -1253,6 +1266,38 @@ class Entry:
     def term(self, /) -> int:
         """
         The term of the leader that created the entry.
+        """
+
+@final
+class EtcdPools:
+    """
+    An etcd client with its HTTP connections, but without sockets. It takes its settings from `settings`.
+    """
+    def __new__(cls, /, settings: ClusterClient, protocol: str) -> EtcdPools: ...
+    def closed(self, /, link: SupportsIndex, failure: str, cause: str, now: SupportsIndex) -> None:
+        """
+        Call this when a connection ends or cannot be opened. `failure` is that of `ClusterClient.failed`.
+        """
+    def connected(self, /, link: SupportsIndex, now: SupportsIndex) -> None:
+        """
+        Call this when a connection is established.
+        """
+    def drain(self, /) -> tuple[list[Any], int | None]:
+        """
+        Returns the outputs, each as its kind, its link or operation, and its data; and the time of the next tick.
+        """
+    @property
+    def machine(self, /) -> ClusterClient:
+        """
+        The client. Take its outputs from `drain` here.
+        """
+    def received(self, /, link: SupportsIndex, data: Buffer, now: SupportsIndex) -> None:
+        """
+        Handles bytes read from a connection.
+        """
+    def sibling(self, /, seed: SupportsIndex) -> EtcdPools:
+        """
+        Returns a client without operations or connections that has this one's auth token and member.
         """
 
 @final
@@ -4108,6 +4153,12 @@ class WatchTracker(Client):
     def revision(self, /) -> int:
         """
         The revision up to which all changes have been reported, or -1 before the first listing.
+        """
+    def start_at(self, /, revision: SupportsIndex) -> None:
+        """
+        Starts over with the changes from `revision` on, in place of the existing keys.
+
+        It fails with ``compacted`` or ``future_revision`` if the server lacks the revision before that one.
         """
 
 @final

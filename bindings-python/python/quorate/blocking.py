@@ -1,4 +1,4 @@
-"""A client of Redis and Valkey for threads.
+"""Clients for threads: of Redis and Valkey, and of etcd (`Etcd`).
 
     from quorate import blocking
 

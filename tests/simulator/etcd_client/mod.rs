@@ -68,7 +68,7 @@ impl Process {
         (config.user, config.seed) = (Some("app".into()), seed);
         let client = match (deployment, number) {
             (Deployment::Members, 0) => ClusterClient::new(config),
-            (Deployment::Members | Deployment::Name, 1) => ClusterClient::with_pools(config, Protocol::Json),
+            (_, 1) => ClusterClient::with_pools(config, Protocol::Json),
             _ => ClusterClient::with_pools(config, Protocol::Auto),
         };
         let mut client = client.expect("valid settings");
@@ -233,8 +233,8 @@ impl History {
             Err(_) if pending.is_slow && pending.value.is_none() && is_exposed => {}
             Err(error) => assert!(
                 pending.is_hit,
-                "2: calls succeed, but one from {} got: {error}",
-                pending.started
+                "2: calls succeed, but one from {} got: {error}; it wrote {:?}, and faults changed at {:?}",
+                pending.started, pending.value, self.changes
             ),
         }
         self.puts.extend(pending.value.map(|value| (value, result)));

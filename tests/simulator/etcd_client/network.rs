@@ -54,6 +54,7 @@ pub(super) struct Network {
     pub(super) inbox: Vec<GuestOutput>,
     pub(super) logins: u64,
     deployment: Deployment,
+    connections: u32,
     /// The member behind each generation of each pool, and the one that got the latest call.
     pools: BTreeMap<(u32, u32), u32>,
     pub(super) member: u32,
@@ -110,10 +111,15 @@ impl Network {
         };
         let next = match self.deployment {
             Deployment::Members => request.member,
-            Deployment::Balancer => self.pools.len() as u32,
+            Deployment::Balancer => self.connections,
             Deployment::Name => request.generation + now as u32 / 20_000,
         };
-        let member = *self.pools.entry((request.pool, request.generation)).or_insert(next % 3);
+        let pool = (request.pool, request.generation);
+        self.connections += u32::from(!self.pools.contains_key(&pool));
+        let member = *self.pools.entry(pool).or_insert(next % 3);
+        if request.is_watch && !request.is_grpc {
+            self.pools.remove(&pool);
+        }
         if !request.is_urgent {
             self.member = member;
         }

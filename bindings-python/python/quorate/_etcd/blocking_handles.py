@@ -143,7 +143,7 @@ class Watch(Generic[_Item]):
         # Items wait here, so that an interrupted read loses none.
         self._items: deque[_Item] = deque()
         started: list[Running[Any]] = []
-        self._cancel = weakref.finalize(self, thread.post, lambda: [running.cancel() for running in started])
+        self._cancel = weakref.finalize(self, thread.post, lambda: started[0].cancel() if started else None)
         self._cancel.atexit = False
         thread.call(lambda: started.append(source._start()))
         self._running = started[0]

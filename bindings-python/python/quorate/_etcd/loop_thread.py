@@ -47,7 +47,7 @@ class LoopThread:
             while self._is_running() and not done.acquire(timeout=_POLL_SECONDS):
                 pass
         except BaseException:
-            self.post(lambda: [_discard(task) for task in tasks])
+            self.post(lambda: _discard(tasks[0]) if tasks else None)
             if tasks and not tasks[0].done():
                 done.acquire(timeout=_CLEANUP_SECONDS)
             raise

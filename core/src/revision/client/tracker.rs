@@ -307,11 +307,14 @@ impl WatchTracker {
             }
             return;
         }
-        self.fragments.extend_from_slice(&response.events);
+        if response.fragment || !self.fragments.is_empty() {
+            self.fragments.extend_from_slice(&response.events);
+        }
         if response.fragment {
             return;
         }
-        let events = core::mem::take(&mut self.fragments);
+        let joined = core::mem::take(&mut self.fragments);
+        let events = if joined.is_empty() { &response.events } else { &joined };
         if events.is_empty() {
             return self.handle_progress(revision, now);
         }

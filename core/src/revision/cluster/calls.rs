@@ -4,13 +4,14 @@
 mod stalls;
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::Error;
 use super::machine::{ClusterClient, Stream};
 use super::message::{Attempt, Incoming, Message, OperationId, Outcome};
+use super::{IdMap, sorted};
 use crate::revision::{self, ErrorClass, Namespace, PutRequest, Request, Response, StreamId, WatchResponse, retry};
 
 /// The time in milliseconds after which a silent member is probed while it owes a response.
@@ -30,7 +31,7 @@ pub(super) struct Calls {
     /// The time at which the latest call was sent that a healthy member never answered. The network may have dropped
     /// the connections of that time, and a watch cannot tell that from silence.
     stuck_at: Option<u64>,
-    all: BTreeMap<OperationId, Call>,
+    all: IdMap<Call>,
     /// The number of watches that were sent, but are not created yet.
     opening: u32,
     /// The calls that can be sent as soon as there is a member, a token and room.
@@ -102,6 +103,8 @@ struct Flight {
     token_generation: u64,
     /// Whether the member has created the watch.
     is_watching: bool,
+    /// The time of the watch's latest response, and etcd's ID of its sender.
+    heard: (u64, u64),
 }
 
 impl Flight {
@@ -133,7 +136,7 @@ impl Calls {
     }
 
     pub(super) fn ids(&self) -> Vec<OperationId> {
-        self.all.keys().copied().collect()
+        sorted(self.all.keys().copied())
     }
 
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
@@ -274,7 +277,7 @@ impl ClusterClient {
     /// Fails all calls that are not in flight, because no member or token can be had.
     pub(super) fn fail_waiting_calls(&mut self, error: &Error) {
         let unsent = self.calls.all.iter().filter(|(_, call)| call.flight.is_none());
-        for id in unsent.map(|(id, _)| *id).collect::<Vec<_>>() {
+        for id in sorted(unsent.map(|(id, _)| *id)) {
             self.fail_call(id, error.clone());
         }
     }
@@ -375,6 +378,7 @@ impl ClusterClient {
             arrived_at: None,
             token_generation: self.login.generation,
             is_watching: false,
+            heard: (0, 0),
         };
         self.set_flight(id, flight);
         self.open_stream(Stream::Call(id), attempt);
@@ -439,6 +443,7 @@ impl ClusterClient {
             Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) => {
                 if needs_quorum && flight.target() == self.members.target() {
                     self.member_confirmed(flight.member);
+                    self.members.identify(&incoming);
                 }
                 self.complete_call(id, incoming);
             }
@@ -539,6 +544,7 @@ impl ClusterClient {
         if let Some(call) = self.calls.all.get_mut(&id) {
             call.flight = Some(Flight {
                 is_watching: true,
+                heard: (self.now, response.header.member_id),
                 arrived_at: None,
                 ..flight
             });

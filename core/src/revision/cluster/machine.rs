@@ -1,8 +1,9 @@
 //! The state of a cluster client, and its inputs and outputs for calls.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
+use super::IdMap;
 use super::calls::{Calls, Owner};
 use super::config::Config;
 use super::error::Error;
@@ -30,7 +31,7 @@ pub struct ClusterClient {
     pub(super) login: Login,
     pub(super) calls: Calls,
     pub(super) recipes: Recipes,
-    pub(super) streams: BTreeMap<StreamId, Stream>,
+    pub(super) streams: IdMap<Stream>,
     pub(super) outputs: VecDeque<Output>,
     pub(super) phase: Phase,
     last_id: u64,
@@ -85,7 +86,7 @@ impl ClusterClient {
             login: Login::default(),
             calls: Calls::default(),
             recipes: Recipes::default(),
-            streams: BTreeMap::new(),
+            streams: IdMap::default(),
             outputs: VecDeque::new(),
             phase: Phase::Open,
             last_id: 0,
@@ -106,7 +107,7 @@ impl ClusterClient {
             login: self.login.sibling(),
             calls: Calls::default(),
             recipes: Recipes::default(),
-            streams: BTreeMap::new(),
+            streams: IdMap::default(),
             outputs: VecDeque::new(),
             phase: Phase::Open,
             last_id: 0,

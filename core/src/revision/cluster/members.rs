@@ -34,6 +34,9 @@ pub(super) struct Members {
     search: Option<Search>,
     /// The member and the generation that the calls were last moved to.
     in_use: (usize, u32),
+    /// etcd's ID of the member that has last shown a quorum there, or 0; and whether another has answered there too.
+    member_id: u64,
+    is_balanced: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -93,6 +96,8 @@ impl Members {
             confirmed_at: None,
             search: None,
             in_use: (0, 0),
+            member_id: 0,
+            is_balanced: false,
         }
     }
 
@@ -117,6 +122,20 @@ impl Members {
         for sibling in self.all.iter_mut().filter(|it| it.route.endpoint == endpoint) {
             sibling.route.answered(is_grpc);
         }
+    }
+
+    /// Records which member has shown a quorum on the current route. A check that lacks a permission does not tell.
+    pub(super) fn identify(&mut self, incoming: &Incoming) {
+        if let Incoming::Response(response) = incoming {
+            self.member_id = response.header().member_id;
+        }
+    }
+
+    /// Returns whether the checks of the current route may miss this member, which has a watch on it.
+    pub(super) fn may_miss(&mut self, member_id: u64) -> bool {
+        let is_other = member_id != 0 && member_id != self.member_id;
+        self.is_balanced |= is_other && self.member_id != 0;
+        is_other && self.is_balanced
     }
 
     /// Makes the next request wait for a check.

@@ -48,3 +48,12 @@ pub use error::Error;
 pub use machine::ClusterClient;
 pub use message::{Attempt, Incoming, Message, OperationId, Outcome, Output, Secret};
 pub use route::Protocol;
+
+/// A map by IDs that the client has chosen. Sort them wherever their order matters.
+type IdMap<T> = hashbrown::HashMap<u64, T, foldhash::fast::FixedState>;
+
+fn sorted(ids: impl Iterator<Item = u64>) -> alloc::vec::Vec<u64> {
+    let mut ids = alloc::vec::Vec::from_iter(ids);
+    crate::sort::SharedSort::shared_sort_by_key(&mut ids[..], |id| *id);
+    ids
+}

@@ -3,13 +3,14 @@
 mod health;
 mod wait_limit;
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::{BTreeSet, VecDeque};
 use alloc::vec::Vec;
 
 use super::calls::Owner;
 use super::error::Error;
 use super::machine::{ClusterClient, Phase};
 use super::message::{Message, OperationId, Outcome, Output};
+use super::{IdMap, sorted};
 use crate::revision::client::{Call, CallFailure, Client, EndReason, Failure, Output as Event, Session};
 use crate::revision::{
     Compare, KeyValue, LeaseRevokeRequest, Namespace, RangeRequest, RangeResponse, Request, Response, WatchResponse,
@@ -24,7 +25,7 @@ const MAX_CALLS: usize = 4;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Recipes {
-    all: BTreeMap<OperationId, Running>,
+    all: IdMap<Running>,
     timers: BTreeSet<(u64, OperationId)>,
 }
 
@@ -55,7 +56,7 @@ impl Recipes {
     }
 
     pub(super) fn ids(&self) -> Vec<OperationId> {
-        self.all.keys().copied().collect()
+        sorted(self.all.keys().copied())
     }
 
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
@@ -359,8 +360,14 @@ impl ClusterClient {
         while let Some(event) = self.recipes.live(id).and_then(|running| running.recipe.poll()) {
             self.handle_event(id, event);
         }
-        self.remove_recipe_calls(id, |recipe, call| recipe.asked(call).is_none());
-        self.check_wait_limit(id);
+        if self
+            .recipes
+            .live(id)
+            .is_some_and(|it| !it.calls.is_empty() || it.wait_limit.is_some())
+        {
+            self.remove_recipe_calls(id, |recipe, call| recipe.asked(call).is_none());
+            self.check_wait_limit(id);
+        }
         self.recipes.update_timer(id);
         Some(result)
     }
@@ -394,10 +401,8 @@ impl ClusterClient {
                 if running.events.is_empty() {
                     self.outputs.push_back(Output::Ready { id });
                 }
-                if let Some(running) = self.recipes.live(id) {
-                    running.backlog += size(&event);
-                    running.events.push_back(event);
-                }
+                running.backlog += size(&event);
+                running.events.push_back(event);
             }
         }
     }

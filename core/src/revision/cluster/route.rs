@@ -101,10 +101,13 @@ impl Route {
     /// Returns an attempt without a token. A raw call prefers the gateway, which knows every path and field of its server.
     pub(super) fn attempt(&self, stream: StreamId, message: Message, is_urgent: bool) -> Attempt {
         let is_grpc = self.is_grpc && !(self.has_gateway && matches!(message, Message::Raw { .. }));
+        // Over HTTP/1, a write takes the connection that was just checked. A watch would take it for good, so watches
+        // have their own pool, which starts with the connection of the first check.
+        let is_apart = matches!(message, Message::Watch(_)) || (is_urgent && !self.has_gateway);
         Attempt {
             stream,
             member: self.endpoint,
-            pool: 3 * self.index + if is_grpc { 2 } else { u32::from(is_urgent) },
+            pool: 3 * self.index + if is_grpc { 2 } else { u32::from(is_apart) },
             generation: self.generation,
             is_grpc,
             token: Secret::default(),

@@ -9,6 +9,8 @@ use crate::revision::cluster::{ClusterClient, Error, OperationId};
 
 /// The longest gap in milliseconds between two parts of a response that counts as still arriving.
 const MAX_GAP_MS: u64 = 2_000;
+/// The number of times that a JSON watch is sent again without waiting for half the timeout.
+const QUICK_RETRIES: u32 = 5;
 
 impl ClusterClient {
     pub(in crate::revision::cluster) fn handle_arrival(&mut self, id: OperationId, stream: StreamId) {
@@ -112,7 +114,8 @@ impl ClusterClient {
         let Some((call, flight)) = self.in_flight(id) else {
             return;
         };
-        if flight.is_watching && Some(flight.active_at()) <= self.calls.stuck_at {
+        let is_movable = call.may_be_abandoned();
+        if flight.is_watching && (Some(flight.active_at()) <= self.calls.stuck_at || self.is_unchecked(flight)) {
             return self.end_attempt(id, NO_RESPONSE, true);
         }
         let silence_ms = if flight.is_watching {
@@ -121,11 +124,18 @@ impl ClusterClient {
             STALL_MS
         };
         let check_at = self.members.confirmed_at().unwrap_or(0).saturating_add(silence_ms);
-        if (flight.member == self.members.current || call.may_be_abandoned()) && check_at <= self.now {
+        if (flight.member == self.members.current || is_movable) && check_at <= self.now {
             self.check_member();
         }
         self.calls
             .set_timer(id, check_at.max(self.now.saturating_add(STALL_MS / 2)));
+    }
+
+    /// Returns whether a balancer has led a silent JSON watch to a member that the checks do not reach.
+    fn is_unchecked(&mut self, watch: Flight) -> bool {
+        let (heard_at, member_id) = watch.heard;
+        let is_silent = self.now - heard_at.max(watch.active_at()) >= self.config.health_interval_ms;
+        !watch.is_grpc && watch.target() == self.members.target() && self.members.may_miss(member_id) && is_silent
     }
 
     /// Sends a call again if it is unanswered although the current member has since answered others.
@@ -135,7 +145,13 @@ impl ClusterClient {
         };
         let confirmed_at = self.members.confirmed_at().unwrap_or(0);
         let overtaken_ms = confirmed_at.saturating_sub(flight.active_at());
-        let patience_ms = (self.config.timeout_ms / 2).saturating_mul(1 << call.failures.min(4));
+        let quick_retries = if call.priority() == Priority::Watch && !flight.is_grpc {
+            QUICK_RETRIES
+        } else {
+            0
+        };
+        let doublings = call.failures.saturating_sub(quick_retries).min(4);
+        let patience_ms = (self.config.timeout_ms / 2).saturating_mul(1 << doublings);
         let may_be_copied = call.priority() == Priority::KeepAlive && !call.is_copied;
         match call.owner {
             // A follower forwards a keep-alive to the leader, and keeps waiting for one that has frozen. The original
@@ -143,6 +159,13 @@ impl ClusterClient {
             Owner::Recipe { id: recipe, call } if may_be_copied && overtaken_ms >= STALL_MS => {
                 self.calls.all.entry(id).and_modify(|call| call.is_copied = true);
                 self.copy_recipe_call(recipe, call);
+            }
+            // A member creates a watch at once, so its own connection has probably reached a frozen one.
+            _ if call.failures < quick_retries && overtaken_ms >= STALL_MS => {
+                if call.failures > 0 {
+                    self.note_stuck(flight);
+                }
+                self.resend(id);
             }
             _ if overtaken_ms >= patience_ms.max(1) && call.may_be_abandoned() => {
                 // After a restore from backup, etcd waits for the log index in an older token, possibly forever.

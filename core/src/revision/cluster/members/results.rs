@@ -64,6 +64,9 @@ impl ClusterClient {
             Incoming::Rejected(cause) | Incoming::Invalid(cause) => self.protocol_failed(index, cause, true),
             Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_) | Incoming::Watch(_) => {
                 self.probe_succeeded(index);
+                if index == self.members.current {
+                    self.members.identify(&incoming);
+                }
             }
         }
     }
@@ -75,7 +78,7 @@ impl ClusterClient {
         }
         self.member_confirmed(index);
         if index == self.members.current && self.members.in_use != self.members.target() {
-            self.members.in_use = self.members.target();
+            (self.members.in_use, self.members.member_id) = (self.members.target(), 0);
             self.move_calls();
         }
     }
