@@ -749,16 +749,29 @@ fn a_put_with_a_ttl_repeats_its_grant_but_not_its_write() {
 }
 
 #[test]
-fn a_refusal_by_the_gateway_is_final_only_after_grpc_has_failed_too() {
-    let mut rig = Rig::new(|_| Reaction::Fail(HttpFailure::NotSent));
-    rig.http = HttpClient::new(ClusterClient::with_pools(Config::new(["a"]), Protocol::Auto).unwrap());
-    let id = rig.submit(get(false));
-    rig.run(100);
-    rig.react = Box::new(|request| match request.is_grpc {
-        true => Reaction::Fail(HttpFailure::Lost),
-        false => Reaction::Respond(400, "CommonName"),
-    });
-    rig.run(1_000);
-    assert!(matches!(&rig.results[&id], Err(Error::Rejected(cause)) if cause.contains("CommonName")));
-    assert!(rig.sent.iter().any(|request| request.is_grpc && request.pool == 2));
+fn a_refusal_by_the_gateway_is_final_unless_it_shows_that_grpc_will_work() {
+    for (body, code, cause) in [
+        ("404 page not found", "connection_rejected", "--enable-grpc-gateway"),
+        ("CommonName", "unreachable", "CommonName"),
+    ] {
+        let mut rig = Rig::new(move |request| match request.is_grpc {
+            true => Reaction::Fail(HttpFailure::Lost),
+            false => Reaction::Respond(400, body),
+        });
+        rig.http = HttpClient::new(ClusterClient::with_pools(Config::new(["a"]), Protocol::Auto).unwrap());
+        let error = rig.call(get(false)).0.unwrap_err();
+        assert!(error.code() == code && error.to_string().contains(cause), "{error}");
+        assert!(rig.sent.iter().filter(|request| request.is_grpc).count() >= 9);
+    }
+}
+
+#[test]
+fn a_refused_put_with_a_ttl_leaves_no_lease() {
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    let id = rig
+        .http
+        .client_mut()
+        .put_with_ttl(PutRequest::default(), 500, &Namespace::default(), 0);
+    rig.settle();
+    assert_eq!((rig.results[&id].is_err(), rig.count("/v3/lease/revoke")), (true, 1));
 }

@@ -88,6 +88,8 @@ struct Call {
     has_renewed_token: bool,
     /// Whether a copy of this keep-alive was queued.
     is_copied: bool,
+    /// The lease that was granted for this put alone.
+    own_lease: Option<i64>,
 }
 
 /// The attempt in flight.
@@ -225,6 +227,7 @@ impl ClusterClient {
             last_error: String::new(),
             has_renewed_token: false,
             is_copied: false,
+            own_lease: None,
         };
         let id = self.next_id();
         self.calls.all.insert(id, call);
@@ -487,7 +490,7 @@ impl ClusterClient {
                 put.lease = lease.id;
                 if let Some(call) = self.calls.all.get_mut(&id) {
                     call.message = Message::Request(namespace.request(Request::Put(*put)));
-                    call.owner = Owner::User(namespace);
+                    (call.owner, call.own_lease) = (Owner::User(namespace), Some(lease.id));
                 }
                 self.calls.enqueue(id);
             }
@@ -576,7 +579,12 @@ impl ClusterClient {
                 let message = message + "; the outcome of this write is unknown";
                 self.fail_call(id, Error::Server { error, message });
             }
-            ErrorClass::Final | ErrorClass::NeedsToken => self.fail_call(id, Error::Server { error, message }),
+            ErrorClass::Final | ErrorClass::NeedsToken => {
+                if let Some(lease) = call.own_lease {
+                    self.revoke_lease(id, lease);
+                }
+                self.fail_call(id, Error::Server { error, message });
+            }
         }
     }
 

@@ -54,8 +54,8 @@ struct Member {
     last_error: String,
     /// Whether the last probe of this search failed in a way that a retry cannot fix.
     is_rejected: bool,
-    /// Whether any probe of this search has failed so.
-    was_refused: bool,
+    /// The number of probes of this search that have failed so.
+    refusals: u32,
     /// The number of requests in flight that count toward the limit.
     in_flight: u32,
 }
@@ -215,7 +215,7 @@ impl ClusterClient {
         if self.members.search.is_none() {
             for member in &mut self.members.all {
                 (member.failures, member.retry_at) = (0, 0);
-                (member.is_rejected, member.was_refused) = (false, false);
+                (member.is_rejected, member.refusals) = (false, 0);
             }
             self.members.search = Some(Search {
                 first,

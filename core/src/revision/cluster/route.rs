@@ -93,9 +93,16 @@ impl Route {
         self.protocol == Some(Protocol::Auto) && self.is_grpc && !self.has_grpc
     }
 
-    /// Returns whether it is limited to a gateway that has never answered.
-    pub(super) fn may_lack_gateway(&self) -> bool {
-        self.protocol == Some(Protocol::Json) && !self.has_gateway
+    /// Returns the likely mistake if connections end before etcd has ever answered.
+    pub(super) fn hint(&self) -> &'static str {
+        match self.protocol.filter(|_| !self.has_gateway && !self.has_grpc) {
+            None => "",
+            Some(Protocol::Auto) => " (check the port, and whether it needs http:// or https://)",
+            Some(Protocol::Json) => {
+                " (check the scheme; with --listen-client-http-urls, the usual port speaks only gRPC)"
+            }
+            Some(Protocol::Grpc) => " (check the scheme, and that this port speaks gRPC)",
+        }
     }
 
     /// Returns an attempt without a token. A raw call prefers the gateway, which knows every path and field of its server.

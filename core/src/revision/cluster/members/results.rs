@@ -9,8 +9,11 @@ use crate::revision::{self, ErrorClass};
 /// The failed probes after which the gateway is tried again on a route where gRPC has worked.
 const GRPC_FAILURES: u32 = 8;
 const UNIMPLEMENTED: u32 = 12;
-const GATEWAY_HINT: &str =
-    " (if this port speaks only gRPC, as with --listen-client-http-urls, use gRPC or the HTTP port)";
+/// The gateway's refusals after which they count as final. gRPC is tried in between, and may only have met dead members.
+const FINAL_REFUSALS: u32 = 5;
+/// Parts of etcd's responses to a certificate that needs gRPC, and while its gateway is off.
+const COMMON_NAME: &str = "CommonName";
+const NO_HANDLER: &str = "404 page not found";
 
 impl ClusterClient {
     pub(in crate::revision::cluster) fn tick_probes(&mut self) {
@@ -88,23 +91,23 @@ impl ClusterClient {
         let has_worked = self.members.all.iter().any(|member| member.route.has_grpc);
         let is_searching = self.members.is_searching();
         let member = &mut self.members.all[index];
-        if member.route.may_lack_gateway() {
-            cause += GATEWAY_HINT;
-        } else if member.route.is_guessing() && !member.last_error.is_empty() {
+        if member.route.is_guessing() && !member.last_error.is_empty() {
             // The gateway's error says more than that of HTTP/2 on a port that may not speak it.
             (cause, is_rejected) = (member.last_error.clone(), member.is_rejected);
+        } else if cause.contains(NO_HANDLER) {
+            cause += " (the JSON gateway may be off: see etcd's --enable-grpc-gateway)";
+        } else if !is_rejected {
+            cause += member.route.hint();
         }
         let keeps_grpc = member.route.is_grpc && member.route.has_grpc && member.failures < GRPC_FAILURES;
         if is_searching && !keeps_grpc && member.is_probe_grpc == member.route.is_grpc && member.route.switch_protocol()
         {
-            // A refusal is final only if the other protocol has failed since an earlier one.
-            let was_refused = member.was_refused;
-            member.was_refused |= is_rejected;
+            member.refusals += u32::from(is_rejected);
             if member.failures == 0 {
                 (member.failures, member.last_error) = (1, cause);
                 return self.distrust_if_current(index);
             }
-            is_rejected &= was_refused && !has_worked;
+            is_rejected &= member.refusals >= FINAL_REFUSALS && !has_worked && !cause.contains(COMMON_NAME);
         }
         is_rejected &= !(keeps_grpc && member.route.has_gateway);
         self.probe_failed(index, cause, is_rejected);
