@@ -170,3 +170,36 @@ def test_celerys_workers_take_turns(etcd, url, request):
     with Servers("redis") as broker, serving(command, url, request.node.name, broker.url):
         subprocess.run([sys.executable, "-c", send, broker.url, request.node.name], check=True)
         eventually("all tasks have counted", lambda: etcd.get("count") == b"x" * 18)
+
+
+ENDINGS = {
+    "close under a lock": """
+for _ in range(20):
+    with suppress(RevisionError), (etcd := Etcd(url)).lock("ending"):
+        etcd.close()""",
+    "call at exit": """
+class Last:
+    def __del__(self, etcd=etcd, ignore=suppress(RevisionError)):
+        with ignore:
+            etcd.get("k")
+last = Last()""",
+    "gevent": """
+assert asyncio._get_running_loop() is None
+with Etcd(url.replace("127.0.0.1", "localhost")) as other, other.watch("green") as watch:
+    watch.get()
+    gevent.spawn_later(0.1, etcd.put, "green", "1")
+    assert watch.get(30).events""",
+}
+
+
+@pytest.mark.parametrize("name", ENDINGS)
+def test_a_program_ends_quietly(url, name):
+    program = "import gevent.monkey; gevent.monkey.patch_all()" if name == "gevent" else ""
+    program += f"""
+import asyncio
+from contextlib import suppress
+from quorate.blocking import Etcd
+from quorate.revision import RevisionError
+(etcd := Etcd(url := {url!r})).get("k"){ENDINGS[name]}"""
+    ran = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, timeout=30)
+    assert (ran.returncode, ran.stderr) == (0, "")

@@ -6,6 +6,7 @@ import copy
 import inspect
 import os
 import ssl
+import sys
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from typing import Any, Literal, Self, TypeVar
@@ -47,7 +48,8 @@ class Etcd:
 
     def close(self) -> None:
         """Fails the pending requests and watches, releases the locks and leases, and ends the connections and the thread."""
-        self._thread().stop()
+        if not sys.is_finalizing():
+            self._thread().stop()
 
     def __enter__(self) -> Self:
         return self

@@ -161,9 +161,15 @@ class Watch(Generic[_Item]):
                 self._items.append(await watch.next_item(self._running))
 
         while True:
-            with suppress(IndexError):
-                return self._items.popleft()
-            self._thread.run(fetch)
+            if not self._items:
+                self._thread.run(fetch)
+            try:
+                # Python runs no signal handler between these lines, unlike after a call of `popleft`.
+                item = self._items[0]
+                del self._items[0]
+                return item
+            except IndexError:  # Another thread has taken it.
+                pass
 
     def close(self) -> None:
         """Ends the watch, and with it a ``for`` loop on any thread."""

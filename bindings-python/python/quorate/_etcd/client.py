@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import asyncio
 import copy
 import json
 import math
 import ssl
 import warnings
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from contextlib import AbstractAsyncContextManager, asynccontextmanager, suppress
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import replace
 from types import TracebackType
 from typing import Any, Literal, Self, TypeVar
@@ -27,8 +26,6 @@ from .watch import Watch
 
 _Recipe = TypeVar("_Recipe", bound=Client)
 _Result = TypeVar("_Result")
-_CANCELLED_SECONDS = 1.0
-"""How long a cancelled task waits for its lease to be revoked. The revocation then goes on in the background."""
 
 
 class Etcd:
@@ -107,8 +104,7 @@ class Etcd:
 
     async def pages(self, prefix: Data, *, size: int = 1000) -> AsyncIterator[Sequence[KeyValue]]:
         """Yields the keys that start with `prefix` in pages of up to `size` keys, all as of the first page's revision."""
-        if size < 1:
-            raise ValueError(f"size must be at least 1, found {size!r}")
+        _check_number("size", size, 1)
         request = revision.RangeRequest(prefix, prefix_end(prefix), limit=size)
         while (page := await self.request(request)).kvs:
             request = replace(request, key=page.kvs[-1].key + b"\0", revision=request.revision or page.header.revision)
@@ -181,7 +177,7 @@ class Etcd:
         """
         session = Session(ttl)
         session.start(now=now_ms())
-        async with self._holding(session) as running:
+        async with self._start(session) as running:
             yield Lease((await running.wait(revision.Started)).lease, running)
 
     @asynccontextmanager
@@ -192,8 +188,8 @@ class Etcd:
         deadline, but raises `RevisionError` (code ``session_expired``) if an outage outlasts its lease. If the lock was
         lost during the block, that error is raised at its end.
         """
-        async with self.try_lock(name, ttl=ttl, timeout=math.inf) as lock:
-            yield lock
+        async with self._start(_queued(name, ttl)) as running:
+            yield await _acquired(running)
 
     @asynccontextmanager
     async def try_lock(self, name: Data, *, ttl: int = 60, timeout: float = 0) -> AsyncIterator[Lock]:
@@ -201,13 +197,9 @@ class Etcd:
 
         Raises `RevisionError` (code ``locked``) if another still holds it then.
         """
-        if not timeout >= 0:
-            raise ValueError(f"timeout must be 0 or more seconds, found {timeout!r}")
-        mutex = Mutex(name, Session(ttl))
-        mutex.lock()
-        async with self._holding(mutex, None if timeout == math.inf else min(math.ceil(timeout * 1000), 2**53)) as running:
-            held = await running.wait(revision.Held)
-            yield Lock(running.update(lambda mutex: mutex), held.token, running)
+        _check_number("timeout", timeout, 0)
+        async with self._start(_queued(name, ttl), math.ceil(min(timeout * 1000, 2**53))) as running:
+            yield await _acquired(running)
 
     @asynccontextmanager
     async def lead(self, name: Data, value: Data, *, ttl: int = 60) -> AsyncIterator[Leader]:
@@ -217,7 +209,7 @@ class Etcd:
         """
         election = Election(name, Session(ttl))
         election.campaign(value)
-        async with self._holding(election) as running:
+        async with self._start(election) as running:
             elected = await running.wait(revision.Elected)
             yield Leader(running.update(lambda election: election), elected.leader.rev, running)
 
@@ -229,7 +221,7 @@ class Etcd:
         """
         worker = Worker(name, config, ttl_s=ttl)
         worker.claim(unix_ms(), now=now_ms())
-        async with self._holding(worker) as running:
+        async with self._start(worker) as running:
             await running.wait(revision.Held)
             yield IdWorker(running.update(lambda worker: worker.number or 0), running)
 
@@ -249,8 +241,7 @@ class Etcd:
         """
         tracker = WatchTracker(key, prefix_end(key) if prefix else b"", prev_kv=prev_kv)
         if start_revision is not None:
-            if start_revision < 1:
-                raise ValueError(f"start_revision must be at least 1, found {start_revision!r}")
+            _check_number("start_revision", start_revision, 1)
             tracker.start_at(start_revision)
         return Watch(lambda: self._start(tracker))
 
@@ -261,21 +252,25 @@ class Etcd:
     def _start(self, recipe: _Recipe, wait_ms: int | None = None) -> Running[_Recipe]:
         return Running(self._drivers.current(), recipe, self._namespace, wait_ms)
 
-    @asynccontextmanager
-    async def _holding(self, recipe: _Recipe, wait_ms: int | None = None) -> AsyncIterator[Running[_Recipe]]:
-        running, patience = self._start(recipe, wait_ms), None
-        try:
-            yield running
-            running.check()
-        except asyncio.CancelledError:
-            patience = _CANCELLED_SECONDS
-            raise
-        finally:
-            with suppress(TimeoutError):
-                async with asyncio.timeout(patience):
-                    await running.stop()
-
 
 def lock(etcd: Etcd | str, name: str | bytes, *, ttl: int = 60) -> AbstractAsyncContextManager[Lock]:
     """Calls `Etcd.lock` on a client or a URL: ``async with aio.lock("http://localhost:2379", "jobs") as lock:``."""
     return (Etcd(etcd) if isinstance(etcd, str) else etcd).lock(name, ttl=ttl)
+
+
+def _queued(name: Data, ttl: int) -> Mutex:
+    mutex = Mutex(name, Session(ttl))
+    mutex.lock()
+    return mutex
+
+
+async def _acquired(running: Running[Mutex]) -> Lock:
+    held = await running.wait(revision.Held)
+    return Lock(running.update(lambda mutex: mutex), held.token, running)
+
+
+def _check_number(name: str, value: float, least: int) -> None:
+    if not isinstance(value, int | float):
+        raise TypeError(f"{name} must be a number, found {value!r}")
+    if not value >= least:
+        raise ValueError(f"{name} must be at least {least}, found {value!r}")

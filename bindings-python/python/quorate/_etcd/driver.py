@@ -7,7 +7,8 @@ import os
 import ssl
 from collections import deque
 from collections.abc import Callable, Sequence
-from typing import Any, Generic, TypeVar
+from contextlib import suppress
+from typing import Any, Generic, Self, TypeVar
 
 from .._errors import RevisionError
 from .._quorate import Client, EtcdPools
@@ -16,6 +17,8 @@ from .links import Links, now_ms
 
 _Recipe = TypeVar("_Recipe", bound=Client)
 _Result = TypeVar("_Result")
+_CANCELLED_SECONDS = 1.0
+"""How long a cancelled task waits for its lease to be revoked. The revocation then goes on in the background."""
 
 
 class Driver:
@@ -154,6 +157,18 @@ class Running(Generic[_Recipe]):
         if wait_ms is not None:
             self._machine.limit_wait(self._id, wait_ms)
         driver.flush()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> None:
+        try:
+            if error is None:
+                self.check()
+        finally:
+            with suppress(TimeoutError):
+                async with asyncio.timeout(_CANCELLED_SECONDS if isinstance(error, asyncio.CancelledError) else None):
+                    await self.stop()
 
     @property
     def is_live(self) -> bool:

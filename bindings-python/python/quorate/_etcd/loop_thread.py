@@ -7,11 +7,14 @@ from __future__ import annotations
 
 import asyncio
 import os
+import selectors
+import sys
 import threading
+import time
 import weakref
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, contextmanager, suppress
-from typing import Any, TypeVar
+from typing import Any, Generic, TypeVar
 
 from .._errors import RevisionError
 
@@ -26,35 +29,30 @@ class LoopThread:
     """An event loop on its own thread. It awaits `close` and ends once this object is stopped or dropped."""
 
     def __init__(self, close: Callable[[], Awaitable[None]]) -> None:
-        self._pid, self._loop, stopping = os.getpid(), asyncio.SelectorEventLoop(), asyncio.Event()
+        if sys.is_finalizing():
+            raise RevisionError("the etcd client cannot start while Python exits", "closed")
+        self._pid, self._loop, stopping = os.getpid(), asyncio.SelectorEventLoop(_selector()), asyncio.Event()
         self._stop = weakref.finalize(self, _post, self._pid, self._loop, stopping.set)
         self._stop.atexit = False
-        self._thread = threading.Thread(target=_serve, args=(self._loop, stopping, close), name="quorate-etcd", daemon=True)
-        self._thread.start()
+        threading.Thread(target=_serve, args=(self._loop, stopping, close), name="quorate-etcd", daemon=True).start()
 
     def run(self, work: Callable[[], Awaitable[_Result]]) -> _Result:
         """Awaits `work` on the loop, and returns its result. An exception in the caller cancels it."""
-        done = threading.Lock()
-        done.acquire()
-        tasks: list[asyncio.Task[_Result]] = []
-
-        def start() -> None:
-            tasks.append(asyncio.create_task(_awaited(work)))
-            tasks[0].add_done_callback(lambda _: done.release())
-
+        call = _Call(work)
         try:
-            self.post(start)
-            while self._is_running() and not done.acquire(timeout=_POLL_SECONDS):
+            self.post(call.start)
+            while self._is_running() and not call.done.acquire(timeout=_POLL_SECONDS):
                 pass
         except BaseException:
-            self.post(lambda: _discard(tasks[0]) if tasks else None)
-            if tasks and not tasks[0].done():
-                done.acquire(timeout=_CLEANUP_SECONDS)
+            self.post(call.cancel)
+            if call.task:
+                call.done.acquire(timeout=_CLEANUP_SECONDS)
             raise
-        if not tasks or not tasks[0].done() or tasks[0].cancelled():
-            reason = "the etcd client is closed" if self._pid == os.getpid() else "this belongs to the parent process"
-            raise RevisionError(reason, "closed")
-        return tasks.pop().result()
+        if call.results:
+            return call.results[0]
+        if call.errors:
+            raise call.errors.pop()
+        raise RevisionError("the etcd client is closed, or this belongs to the parent process", "closed")
 
     def call(self, function: Callable[[], _Result]) -> _Result:
         return self.run(lambda: asyncio.sleep(0, function()))
@@ -86,10 +84,65 @@ class LoopThread:
 
     def stop(self) -> None:
         self._stop()
-        self._thread.join()
+        while self._is_running():
+            time.sleep(0.001)
 
     def _is_running(self) -> bool:
-        return self._pid == os.getpid() and not self._loop.is_closed()
+        return self._pid == os.getpid() and not self._loop.is_closed() and not sys.is_finalizing()
+
+
+class _Call(Generic[_Result]):
+    """Only the loop's thread holds the task. Freeing one runs a callback that would swallow a signal handler's exception."""
+
+    def __init__(self, work: Callable[[], Awaitable[_Result]]) -> None:
+        self._work = work
+        self.task: asyncio.Task[None] | None = None
+        self.results: list[_Result] = []
+        self.errors: list[Exception] = []
+        self.done = threading.Lock()
+        self.done.acquire()
+
+    def start(self) -> None:
+        self.task = asyncio.create_task(self._perform())
+        self.task.add_done_callback(self._finish)
+
+    def cancel(self) -> None:
+        if self.task:
+            self.task.cancel()
+
+    async def _perform(self) -> None:
+        try:
+            self.results.append(await self._work())
+        except Exception as error:
+            self.errors.append(error)
+
+    def _finish(self, _: object) -> None:
+        self.task = None
+        self.done.release()
+
+
+def _selector() -> selectors.BaseSelector:
+    """Returns a selector that also works if gevent turns the thread into a greenlet."""
+    selector, pid = selectors.DefaultSelector(), os.getpid()
+    select = selector.select
+
+    def wait(timeout: float | None = None) -> list[tuple[selectors.SelectorKey, int]]:
+        # Other greenlets run meanwhile. Django refuses queries where it sees a running loop.
+        loop, hooks = asyncio._get_running_loop(), sys.get_asyncgen_hooks()
+        asyncio._set_running_loop(None)
+        try:
+            events = select(timeout)
+            # A greenlet survives a fork, and would take its parent's wakeups.
+            while os.getpid() != pid:
+                selector.close()
+                time.sleep(3600)
+            return events
+        finally:
+            asyncio._set_running_loop(loop)
+            sys.set_asyncgen_hooks(*hooks)
+
+    selector.select = wait  # type: ignore[method-assign]
+    return selector
 
 
 def _serve(loop: asyncio.AbstractEventLoop, stopping: asyncio.Event, close: Callable[[], Awaitable[None]]) -> None:
@@ -101,15 +154,6 @@ def _serve(loop: asyncio.AbstractEventLoop, stopping: asyncio.Event, close: Call
 
     with asyncio.Runner(loop_factory=lambda: loop) as runner:
         runner.run(main())
-
-
-async def _awaited(work: Callable[[], Awaitable[_Result]]) -> _Result:
-    return await work()
-
-
-def _discard(task: asyncio.Task[Any]) -> None:
-    task.cancel()
-    task.add_done_callback(lambda _: task.cancelled() or task.exception())
 
 
 def _post(pid: int, loop: asyncio.AbstractEventLoop, function: Callable[[], object]) -> None:
