@@ -169,7 +169,9 @@ export class Etcd {
     checkOptions(options, ["lease", "ttlS", "signal"], "put");
     const { ttlS, signal } = options;
     const put = { key: dataOf(key), value: dataOf(value), lease: options.lease ?? 0 };
+    checkData(put.value, "value");
     if (ttlS === undefined) return (await this.#request({ put }, signal)).put!.header.revision;
+    checkPositive(ttlS, "ttlS");
     if (put.lease) throw new ArgumentError("pass either ttlS or lease");
     const response = await this.#driver.result((now) => this.#driver.machine.putWithTtl(put.key, put.value, ttlS, now, this.#namespace), signal);
     return (response as Response).put!.header.revision;
@@ -178,7 +180,7 @@ export class Etcd {
   /** Deletes a key, or with `prefix` all keys that start with it. Returns the number of keys deleted. */
   async delete(key: Data, options: CallOptions & { readonly prefix?: boolean } = {}): Promise<number> {
     checkOptions(options, ["prefix", "signal"], "delete");
-    const range = { key: dataOf(key), range_end: options.prefix ? prefixEnd(key) : "" };
+    const range = { key: dataOf(key), range_end: endOf(key, options.prefix) };
     return (await this.#request({ delete_range: range }, options.signal)).delete_range!.deleted;
   }
 
@@ -284,7 +286,7 @@ export class Etcd {
     const { prefix, prevKv = false, startRevision, signal } = options;
     if (startRevision !== undefined) checkPositive(startRevision, "startRevision");
     const create = (): WatchTracker => {
-      const tracker = new WatchTracker({ key, rangeEnd: prefix ? prefixEnd(key) : "", prevKv });
+      const tracker = new WatchTracker({ key, rangeEnd: endOf(key, prefix), prevKv });
       if (startRevision !== undefined) tracker.startAt(startRevision);
       return tracker;
     };
@@ -365,6 +367,11 @@ function nodeTransport(urls: readonly URL[], tls: TlsOptions | undefined, load: 
     if (message) return grpcPool(load("node:http2") as typeof Http2, url, { ...options, ...tls });
     return jsonPool(load(`node:${url.protocol.slice(0, -1)}`) as typeof Https, url, { ...options, ...tls });
   });
+}
+
+function endOf(key: Data, prefix: boolean | undefined): Data {
+  if (typeof prefix === "string") throw new ArgumentError("prefix must be true or false, and not a text");
+  return prefix ? prefixEnd(key) : "";
 }
 
 function checkPositive(value: number, name: string): void {

@@ -63,6 +63,11 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
     for (const options of [{ ttlS: 0 }, { ttlS: 1, lease: 1 }]) await assert.rejects(etcd.put("k", "", options), { code: "invalid_argument" });
   });
 
+  test("refuses a missing value, and a text for prefix", async (t) => {
+    const etcd = client(t);
+    for (const call of [() => etcd.put("k"), () => etcd.delete("k", { prefix: "false" })]) await assert.rejects(call, { code: "invalid_argument" });
+  });
+
   test("reads pages of one revision", async (t) => {
     const [etcd, pages] = [client(t), []];
     for (const key of "abcde") await etcd.put(key, "");
