@@ -85,7 +85,7 @@ class Bench:
         reader, writer = self.run(asyncio.open_connection(sock=bare_watch(self.port)))
         others = {
             GATEWAY: self.after_writes("gateway", COUNT, in_turn(events.__next__)),
-            BARE: self.after_writes("bare", COUNT, partial(repeat, partial(reader.readuntil, b"]}}"))),
+            BARE: self.after_writes("bare", COUNT, partial(repeat, partial(reader.readuntil, b"mod_revision"))),
         }
         compare("watch event", "k", COUNT, partial(repeat, ours.__anext__), partial(repeat, theirs.__anext__), others)
         cancel()
