@@ -775,3 +775,17 @@ fn a_refused_put_with_a_ttl_leaves_no_lease() {
     rig.settle();
     assert_eq!((rig.results[&id].is_err(), rig.count("/v3/lease/revoke")), (true, 1));
 }
+
+#[test]
+fn a_silent_json_watch_moves_to_the_member_that_is_checked() {
+    let checked = Reaction::Respond(200, r#"{"header":{"member_id":"1","revision":"1"}}"#);
+    let mut rig = balanced(move |request| if request.is_watch { Reaction::Ignore } else { checked });
+    rig.start(tracker());
+    for (member, wait, watches) in [(2, 3_400, 2), (1, 30_000, 2)] {
+        let created = format!(r#"{{"result":{{"header":{{"member_id":"{member}"}},"created":true}}}}"#) + "\n";
+        rig.http
+            .received(*rig.open.keys().next().unwrap(), 200, created.as_bytes(), rig.now);
+        rig.run(wait);
+        assert_eq!(rig.count("/v3/watch"), watches);
+    }
+}
