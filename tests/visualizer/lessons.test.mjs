@@ -244,7 +244,7 @@ test("Next has the focus, and reload and Back keep the lesson, the step and the 
 test("a reload keeps an experiment in the workbench", async () => {
   const page = await browser.open({ still: true });
   await inLab(page, (lab) => lab.act("crash 2"));
-  await page.waitForURL(/#run=/, { timeout: 10_000 });
+  await page.waitForFunction(() => history.state);
   await page.reload();
   await page.waitForFunction(() => document.querySelector("quorum-lab").run);
   assert.equal(await inLab(page, (lab) => lab.run.ask("up 2")), "no");

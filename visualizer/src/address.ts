@@ -1,5 +1,5 @@
 /** The browser's address and history. The element changes them only on the Lab's own page. */
-import { FRAME_FIELD } from "./link.js";
+import { FRAME_FIELD, LARGEST, type Linked } from "./link.js";
 
 const LANGUAGE = "quorum-lab language";
 
@@ -28,6 +28,15 @@ export class Address {
 
   set language(language: string) {
     this.#withStorage((storage) => storage.setItem(LANGUAGE, language));
+  }
+
+  /** The experiment that belongs to this entry of the history. */
+  get kept(): Linked | undefined {
+    return this.isOwn ? ((history.state as Linked | null) ?? undefined) : undefined;
+  }
+
+  keep(script: string, at: number): void {
+    if (script.length <= LARGEST) history.replaceState({ script, at }, "");
   }
 
   push(link: string): void {

@@ -12,7 +12,7 @@ import { Header } from "./header.js";
 
 import { actionOf, isForControl } from "./keys.js";
 import type { Scene } from "./kinds/kind.js";
-import { FRAME_FIELD, LARGEST, type Linked, fromLink, frameOf, toLink } from "./link.js";
+import { FRAME_FIELD, type Linked, fromLink, frameOf, toLink } from "./link.js";
 import { type Look, lookOf, sizeOf } from "./look.js";
 import { isCalm } from "./motion.js";
 import type { RespView } from "./resp.js";
@@ -282,10 +282,9 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
       refresh: () => lab.#refresh(),
       show: (tour) => lab.#show(lab.view, tour),
       async keep(session) {
-        const script = lab.#address.isOwn && session.run.toScript();
-        if (!script || script.length > LARGEST) return;
-        const link = await toLink({ script, at: session.run.now });
-        if (session === lab.#session && !session.isTold) lab.#address.replace(link);
+        // Leaving a lesson adds an entry to the history first.
+        await lab.updateComplete;
+        if (session === lab.#session && !session.isTold && lab.#address.isOwn) lab.#address.keep(session.run.toScript(), session.run.now);
       },
     };
   }
@@ -316,7 +315,7 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
   }
 
   #navigated = (): void => {
-    if (!location.hash && this.#address.isOwn) this.#show("raft", null, { at: 0 });
+    if (!location.hash && this.#address.isOwn && !this.#address.kept) this.#show("raft", null, { at: 0 });
     else void this.#linked();
   };
 
@@ -324,7 +323,7 @@ export class QuorumLab extends LitElement implements QuorumLabElement {
   async #linked(): Promise<boolean> {
     const { isRead, isOwn } = this.#address;
     if (!isRead) return false;
-    const linked = await fromLink(location.hash);
+    const linked = this.#address.kept ?? (await fromLink(location.hash));
     const frame = (linked || isOwn) && frameOf(location.hash);
     if (frame) [this.#isFramed, this.lang] = [true, frame];
     const view = VIEWS.find((view) => view === (linked?.view ?? linked?.tour?.split("/")[0]));

@@ -58,7 +58,7 @@ export interface Page {
   redraw(): void;
   /** Draws the panels of text anew, too. */
   refresh(): void;
-  /** Puts the run in the address, so that a reload keeps it. */
+  /** Puts the run in the browser's history, so that a reload keeps it. */
   keep(session: Session): Promise<void>;
 }
 
