@@ -61,9 +61,9 @@ def response(stream):
     return body
 
 
-def etcd_rounds(connect):
+def etcd_rounds(connect, members):
     """Writes and reads each key in every round, on its own connection. Compacts after every 10,000 requests."""
-    streams = {base64.b64encode(key): connect(number % 2) for number, key in enumerate(KEYS)}
+    streams = {base64.b64encode(key): connect(number % members) for number, key in enumerate(KEYS)}
     while True:
         for _ in range(10_000 // ROUND):
             for method, rest in [
@@ -106,7 +106,8 @@ def test_memory_is_bounded(system, fault):
             connection = stack.enter_context(socket.create_connection(addresses[index].split(":"), timeout=60))
             return stack.enter_context(connection.makefile("rwb"))
 
-        rounds = etcd_rounds(connect) if system == "etcd" else redis_rounds(connect, 3 if system == "cluster" else 1)
+        members = 3 if fault == "heal" else 2
+        rounds = etcd_rounds(connect, members) if system == "etcd" else redis_rounds(connect, 3 if system == "cluster" else 1)
 
         def mebibytes_after(requests):
             for _ in range(requests // ROUND):

@@ -235,6 +235,7 @@ mod tests {
             fixture.receive(0, notice);
             maintenance.pushed(&mut fixture.cx(), 0);
             assert_eq!(maintenance.min_deadline(), deadline);
+            assert_eq!(fixture.connections[0].queue.next_deadline(), Some(deadline.max(1_000)));
         }
         assert_eq!(
             [999, 1_000].map(|now| fixture.connections[0].queue.expire(now).len()),

@@ -41,7 +41,9 @@ struct Pending {
     acknowledged_before: i64,
     /// Whether its own connection or process was hit.
     is_hit: bool,
+    /// Whether its response is to be slow over gRPC, and whether one was.
     is_slow: bool,
+    was_slowed: bool,
 }
 
 /// A process that writes and reads one key, watches it, and takes turns with a lock.
@@ -120,6 +122,7 @@ impl Process {
             value,
             acknowledged_before: history.acknowledged,
             is_hit: false,
+            was_slowed: false,
             is_slow: self.puts.is_multiple_of(30),
         };
         self.pending = Some((
@@ -147,6 +150,7 @@ impl Process {
                         _ => Fate::Delivered,
                     };
                     if let Some((_, pending)) = &mut self.pending {
+                        pending.was_slowed |= fate == Fate::Slow;
                         pending.is_hit |= fate == Fate::Dropped
                             || fate == Fate::Reset && request.path.to_lowercase().ends_with("/put");
                     }
@@ -230,7 +234,7 @@ impl History {
             }
             Err(Error::UnknownOutcome(_)) if pending.value.is_some() && is_exposed => {}
             // An election takes the time that a slow read needs.
-            Err(_) if pending.is_slow && pending.value.is_none() && is_exposed => {}
+            Err(_) if pending.was_slowed && pending.value.is_none() && is_exposed => {}
             Err(error) => assert!(
                 pending.is_hit,
                 "2: calls succeed, but one from {} got: {error}; it wrote {:?}, and faults changed at {:?}",
