@@ -611,7 +611,7 @@ impl ClusterClient {
         };
         let is_repeated = call.failures > 0;
         if flight.target() == self.members.target() {
-            // Over HTTP/1 the check has another connection, which may lead to another member.
+            // Over HTTP/1 the check may take another connection, which may lead to another member.
             if !flight.is_grpc {
                 self.members.renew(flight.member, self.now);
             }

@@ -79,9 +79,13 @@ impl ClusterClient {
 
     fn create(config: Config, protocol: Option<Protocol>) -> Result<Self, Error> {
         config.check()?;
-        Ok(Self {
+        Ok(Self::of(Members::new(config.endpoints.len(), protocol), config))
+    }
+
+    fn of(members: Members, config: Config) -> Self {
+        Self {
             now: 0,
-            members: Members::new(config.endpoints.len(), protocol),
+            members,
             trial: None,
             login: Login::default(),
             calls: Calls::default(),
@@ -92,7 +96,7 @@ impl ClusterClient {
             last_id: 0,
             random: Random::new(config.seed),
             config,
-        })
+        }
     }
 
     /// Returns an open client without operations that has this one's settings, auth token and member, for example for
@@ -100,18 +104,10 @@ impl ClusterClient {
     #[must_use]
     pub fn sibling(&self, seed: u64) -> Self {
         Self {
-            config: self.config.clone(),
             now: self.now,
-            members: self.members.sibling(),
-            trial: None,
             login: self.login.sibling(),
-            calls: Calls::default(),
-            recipes: Recipes::default(),
-            streams: IdMap::default(),
-            outputs: VecDeque::new(),
-            phase: Phase::Open,
-            last_id: 0,
             random: Random::new(seed),
+            ..Self::of(self.members.sibling(), self.config.clone())
         }
     }
 
