@@ -473,6 +473,9 @@ fn a_write_at_the_quota_has_etcds_code_and_an_unknown_outcome() {
         error.code() == "no_space" && error.to_string().ends_with("is unknown"),
         "{error}"
     );
+    let mut rig = Rig::new(once("/v3/lease/grant", Reaction::Respond(429, FULL)));
+    let id = rig.start(lock());
+    assert!(rig.events(id).unwrap_err().to_string().ends_with("space exceeded"));
 }
 
 #[test]
@@ -787,5 +790,44 @@ fn a_silent_json_watch_moves_to_the_member_that_is_checked() {
             .received(*rig.open.keys().next().unwrap(), 200, created.as_bytes(), rig.now);
         rig.run(wait);
         assert_eq!(rig.count("/v3/watch"), watches);
+    }
+}
+
+/// Returns a client with default settings and one endpoint, whose gRPC connections get this reaction.
+fn with_grpc(reaction: Reaction) -> Rig {
+    let mut rig = Rig::new(move |request| if request.is_grpc { reaction } else { Reaction::Delay(10) });
+    rig.http = HttpClient::new(ClusterClient::with_pools(Config::new(["a"]), Protocol::Auto).unwrap());
+    rig
+}
+
+#[test]
+fn first_writes_behind_a_balancer_use_the_checked_connection() {
+    let mut rig = with_grpc(Reaction::Ignore);
+    rig.submit(put());
+    rig.submit(put());
+    for count in [1, 2] {
+        rig.run(10);
+        assert_eq!(rig.count(PUT), count);
+    }
+    assert!(rig.sent.iter().all(|it| it.is_grpc || it.pool == rig.sent[0].pool));
+}
+
+#[test]
+fn grpc_is_tried_again_after_transient_failures() {
+    let mut rig = with_grpc(Reaction::Fail(HttpFailure::Lost));
+    for trials in [3, 3, 4, 4, 5] {
+        assert!(rig.call(put()).0.is_ok());
+        assert_eq!(rig.sent.iter().filter(|request| request.is_grpc).count(), trials);
+        rig.run(20_000);
+    }
+}
+
+#[test]
+fn a_raw_call_to_a_streaming_path_is_refused() {
+    let mut rig = Rig::new(|_| Reaction::Ignore);
+    for path in ["/v3/watch", "/v3/election/observe"] {
+        let id = rig.http.client_mut().call_raw(path, b"{}".into(), 0);
+        rig.settle();
+        assert!(matches!(rig.results.get(&id), Some(Err(Error::InvalidArgument(_)))));
     }
 }

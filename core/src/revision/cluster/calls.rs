@@ -19,8 +19,6 @@ const STALL_MS: u64 = 500;
 /// A write goes only to a member that showed a quorum at most this many milliseconds ago. On a member that is frozen or
 /// cut off, its outcome would be unknown.
 const TRUST_MS: u64 = 1_000;
-/// The requests in flight while gRPC is being tried. Each takes a connection that will soon be useless.
-const MAX_IN_FLIGHT_DURING_TRIAL: u32 = 2;
 /// The gRPC watches that are opened at a time. More would hold up the checks on their connection.
 const MAX_OPENING_WATCHES: u32 = 128;
 const TOO_MANY_WATCHES: &str = "; without gRPC each watch takes a connection, so watch a prefix or use gRPC";
@@ -356,8 +354,8 @@ impl ClusterClient {
 
     fn has_room(&mut self, member: usize) -> bool {
         let in_flight = *self.members.in_flight(member);
-        in_flight < self.config.max_in_flight
-            && (in_flight < MAX_IN_FLIGHT_DURING_TRIAL || !self.members.route(member).needs_trial())
+        // While gRPC is being tried, a second request would open an unchecked connection that is soon useless.
+        in_flight < self.config.max_in_flight && (in_flight == 0 || !self.members.route(member).needs_trial())
     }
 
     fn send_call(&mut self, id: OperationId, member: usize) {
@@ -575,7 +573,7 @@ impl ClusterClient {
             ErrorClass::Final if error == revision::Error::Server(2) && is_typed_write => {
                 self.attempt_failed(id, &message, true);
             }
-            ErrorClass::Final if may_have_run && !call.is_idempotent() => {
+            ErrorClass::Final if may_have_run && !call.may_be_abandoned() => {
                 let message = message + "; the outcome of this write is unknown";
                 self.fail_call(id, Error::Server { error, message });
             }

@@ -148,6 +148,11 @@ impl ClusterClient {
             let rule = "a gateway path must start with / and have only printable ASCII characters, without spaces";
             return self.refuse(Error::InvalidArgument(rule));
         }
+        if matches!(path, "/v3/watch" | "/v3/election/observe") {
+            return self.refuse(Error::InvalidArgument(
+                "the response of this path never ends; use watch or observe",
+            ));
+        }
         let message = Message::Raw {
             path: path.into(),
             body,

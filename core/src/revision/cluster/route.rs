@@ -8,8 +8,9 @@ use crate::revision::StreamId;
 
 /// The shortest life of a route's connections in milliseconds. An election would otherwise cause a flood of handshakes.
 const MIN_LIFE_MS: u64 = 1_000;
-/// The number of times that gRPC is tried on a route whose gateway works.
+/// The number of trials of gRPC that calls wait for, and the milliseconds between later ones.
 const MAX_TRIALS: u8 = 3;
+const TRIAL_INTERVAL_MS: u64 = 30_000;
 
 /// How a client talks to its members.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -39,6 +40,8 @@ pub(super) struct Route {
     pub(super) has_gateway: bool,
     pub(super) has_grpc: bool,
     failed_trials: u8,
+    next_trial_at: u64,
+    is_only_endpoint: bool,
 }
 
 impl Route {
@@ -49,6 +52,7 @@ impl Route {
             protocol,
             generation: (index / endpoints) as u32,
             is_grpc: protocol == Some(Protocol::Grpc),
+            is_only_endpoint: endpoints == 1,
             ..Self::default()
         }
     }
@@ -79,8 +83,17 @@ impl Route {
         may_switch
     }
 
-    pub(super) fn trial_failed(&mut self, is_final: bool) {
-        self.failed_trials = if is_final { MAX_TRIALS } else { self.failed_trials + 1 };
+    pub(super) fn trial_failed(&mut self, is_final: bool, now: u64) {
+        self.failed_trials = if is_final {
+            MAX_TRIALS
+        } else {
+            self.failed_trials.saturating_add(1)
+        };
+        self.next_trial_at = now.saturating_add(if is_final { u64::MAX } else { TRIAL_INTERVAL_MS });
+    }
+
+    pub(super) fn is_trial_due(&self, now: u64) -> bool {
+        self.needs_trial() || (!self.is_grpc && self.failed_trials >= MAX_TRIALS && now >= self.next_trial_at)
     }
 
     /// Returns whether it uses the gateway, and has yet to find out whether gRPC works too.
@@ -109,8 +122,9 @@ impl Route {
     pub(super) fn attempt(&self, stream: StreamId, message: Message, is_urgent: bool) -> Attempt {
         let is_grpc = self.is_grpc && !(self.has_gateway && matches!(message, Message::Raw { .. }));
         // Over HTTP/1, a write takes the connection that was just checked. A watch would take it for good, so watches
-        // have their own pool, which starts with the connection of the first check.
-        let is_apart = matches!(message, Message::Watch(_)) || (is_urgent && !self.has_gateway);
+        // have their own pool. That gets the first check's connection, unless one address stands for all members.
+        let is_first_check = is_urgent && !self.has_gateway;
+        let is_apart = matches!(message, Message::Watch(_)) || (is_first_check && !self.is_only_endpoint);
         Attempt {
             stream,
             member: self.endpoint,

@@ -15,7 +15,10 @@ pub(super) struct Trial {
 impl ClusterClient {
     pub(super) fn start_trial(&mut self) {
         let member = self.members.current;
-        if self.trial.is_some() || !self.members.route(member).needs_trial() || self.members.confirmed_at().is_none() {
+        if self.trial.is_some()
+            || !self.members.route(member).is_trial_due(self.now)
+            || self.members.confirmed_at().is_none()
+        {
             return;
         }
         let mut route = self.members.route(member).clone();
@@ -44,10 +47,17 @@ impl ClusterClient {
         match incoming {
             None if self.now < deadline => {}
             Some(incoming) if is_from_etcd(incoming) => self.members.answered(member, true),
-            Some(incoming) => route.trial_failed(matches!(incoming, Incoming::Invalid(_) | Incoming::Rejected(_))),
+            Some(incoming) => route.trial_failed(
+                matches!(incoming, Incoming::Invalid(_) | Incoming::Rejected(_)),
+                self.now,
+            ),
             None => {
-                route.trial_failed(false);
-                self.members.renew(member, self.now);
+                // Later trials leave the connections alone, which carry watches by then.
+                let is_awaited = route.needs_trial();
+                route.trial_failed(false, self.now);
+                if is_awaited {
+                    self.members.renew(member, self.now);
+                }
             }
         }
     }
