@@ -147,3 +147,89 @@ fn a_new_sentinel_client_names_a_master_that_stays_unreachable() {
         assert!(!error.may_be_done());
     }
 }
+
+fn lose(net: &mut Net, server: &str) {
+    let link = *net.links.iter().rfind(|(_, address)| *address == server).unwrap().0;
+    net.client.closed(link, net.now).unwrap();
+}
+
+/// A cluster whose primary `a:1` is dead or frozen. In epoch 2, its replica `c:1` has replaced it.
+fn election(is_dead: bool, failed_slots: u32, epoch: u32) -> impl FnMut(&str, &str) -> Option<String> {
+    move |address, command| match (address, command) {
+        ("a:1", _) if is_dead => None,
+        ("c:1", "CLUSTER INFO") => {
+            let info =
+                format!("cluster_slots_pfail:0\r\ncluster_slots_fail:{failed_slots}\r\ncluster_my_epoch:{epoch}");
+            Some(format!("${}\r\n{info}\r\n", info.len()))
+        }
+        _ => frozen_cluster(epoch == 2)(address, command),
+    }
+}
+
+#[test]
+fn a_cluster_client_writes_within_25_ms_of_an_election() {
+    for (is_dead, down_ms) in [(true, 2_000), (true, 15_130), (false, 2_270), (false, 15_400)] {
+        let mut net = connected("redis-cluster://a:1");
+        net.shows_handshakes = true;
+        if is_dead {
+            lose(&mut net, "a:1");
+        }
+        net.submit("GET bar");
+        net.wait(down_ms, &mut election(is_dead, 0, 1));
+        assert_eq!(net.wait(510, &mut election(is_dead, 8192, 1)), []);
+        assert!(!net.asked.contains(&"c:1: GET bar".into()));
+        let mut ended = net.wait(25, &mut election(is_dead, 0, 2));
+        net.submit("SET bar 1");
+        ended.extend(net.settle(&mut election(is_dead, 0, 2)));
+        assert_eq!(results(ended), ["c", "OK"], "{down_ms}");
+    }
+}
+
+#[test]
+fn a_replica_is_asked_often_only_at_the_start_of_an_election() {
+    let mut net = connected("redis-cluster://a:1");
+    lose(&mut net, "a:1");
+    net.submit("GET bar");
+    for (failed_slots, epoch, expected) in [
+        (0, 1, 20..=26),
+        (1, 1, 60..=110),
+        (1, 1, 20..=26),
+        (0, 2, 0..=4),
+        (0, 2, 0..=0),
+    ] {
+        net.wait(10_000, &mut election(true, failed_slots, epoch));
+        let count = net.asked.drain(..).filter(|asked| asked.ends_with("INFO")).count();
+        assert!(expected.contains(&count), "{count} is not in {expected:?}");
+    }
+}
+
+#[test]
+fn a_sentinel_client_writes_as_soon_as_any_sentinel_announces_a_promotion() {
+    for (is_dead, down_ms) in [(true, 3_000), (false, 3_000), (false, 12_500)] {
+        let servers = |is_promoted: bool| {
+            move |address: &str, command: &str| match address {
+                "m1:1" => (command.is_empty() && !is_dead).then(String::new),
+                "s3:26379" | "m2:1" if is_promoted => sentinel(address, command, "m2:1"),
+                _ => sentinel(address, command, "m1:1"),
+            }
+        };
+        let mut net = net("redis-sentinel://s1,s2,s3?master=orders");
+        net.submit("GET a");
+        net.settle(&mut |address, command| sentinel(address, command, "m1:1"));
+        if is_dead {
+            lose(&mut net, "m1:1");
+        }
+        net.submit("GET a");
+        net.wait(down_ms, &mut servers(false));
+        assert!(net.asked.contains(&"s3:26379: SUBSCRIBE +promoted-slave".into()));
+        let link = *net.links.iter().find(|(_, address)| *address == "s3:26379").unwrap().0;
+        let message = b"*3\r\n+message\r\n++promoted-slave\r\n+slave m2:1 m2 1 @ orders m1 1\r\n";
+        // The message alone is not believed.
+        for (is_promoted, expected) in [(false, &[][..]), (true, &["OK"])] {
+            net.client.received(link, message, net.now).unwrap();
+            assert_eq!(results(net.settle(&mut servers(is_promoted))), expected, "{down_ms}");
+        }
+        net.wait(30_000, &mut |address, command| sentinel(address, command, "m2:1"));
+        assert_eq!(net.client.stats().connections, 2);
+    }
+}

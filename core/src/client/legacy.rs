@@ -13,4 +13,5 @@ pub(super) const LEGACY: Recovery = Recovery {
     awaits_first_failover: false,
     withdraws_sends: false,
     refreshes_map_on_timeout: false,
+    follows_elections: false,
 };

@@ -88,6 +88,7 @@ mod connection;
 mod context;
 mod credentials;
 mod diagnosis;
+mod election;
 mod endpoint;
 mod error;
 mod events;

@@ -37,6 +37,8 @@ pub(super) enum RequestKind {
     Resubscribe,
     /// `PING`, which checks that the server is alive.
     Ping,
+    /// `CLUSTER INFO` to a replica whose primary has failed.
+    Election,
     /// The question to a sentinel of who the master is.
     Survey,
     /// `WAIT` or `WAITAOF` for one or more callers, with the ID of this send.

@@ -24,6 +24,8 @@ pub(super) struct Recovery {
     /// Whether a cluster's command that has ended is taken out of its node's queue.
     pub(super) withdraws_sends: bool,
     pub(super) refreshes_map_on_timeout: bool,
+    /// Whether the client watches for the end of a failover, and then skips its backoff.
+    pub(super) follows_elections: bool,
 }
 
 impl Default for Recovery {
@@ -39,6 +41,7 @@ impl Default for Recovery {
             awaits_first_failover: true,
             withdraws_sends: true,
             refreshes_map_on_timeout: true,
+            follows_elections: true,
         }
     }
 }

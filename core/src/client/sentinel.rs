@@ -52,6 +52,9 @@ impl Sentinels {
         settings.max_backoff_ms = millis(max_backoff_ms.unwrap_or(config.recovery.sentinel_interval_ms));
         let mut discovery = Discovery::new(settings).ok()?;
         discovery.set_first_turn(config.seed as u32);
+        if config.recovery.follows_elections {
+            discovery.follow_promotions();
+        }
         Some(Self {
             discovery,
             name: name.clone(),

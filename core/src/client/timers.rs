@@ -163,6 +163,10 @@ impl Timers<'_> {
         Some(since.saturating_add(self.config.recovery.suspect_after_ms?))
     }
 
+    pub(super) fn is_suspected(&self, connection: &Connection, now: u64) -> bool {
+        self.suspected_at(connection).is_some_and(|at| at <= now)
+    }
+
     /// Returns when a connection's silence next makes the client look up the primary.
     pub(super) fn lookup_at(&self, connection: &Connection) -> Option<u64> {
         let suspected_at = self.suspected_at(connection)?;
@@ -176,8 +180,7 @@ impl Timers<'_> {
 
     /// Moves the suspected nodes to the end of those that are asked for the slot map.
     pub(super) fn suspected_last(&self, nodes: Vec<Address>, connections: &Connections, now: u64) -> Vec<Address> {
-        let is_suspected = |connection: &&Connection| self.suspected_at(connection).is_some_and(|at| at <= now);
-        let suspected: Vec<&Connection> = connections.iter().filter(is_suspected).collect();
+        let suspected: Vec<&Connection> = connections.iter().filter(|it| self.is_suspected(it, now)).collect();
         let (mut first, last): (Vec<_>, Vec<_>) = nodes
             .into_iter()
             .partition(|node| suspected.iter().all(|connection| connection.address != *node));

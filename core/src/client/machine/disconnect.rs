@@ -245,6 +245,9 @@ impl Client {
 
     /// Handles the loss of a node's socket. The router decides whether its sends are retried.
     pub(super) fn node_lost(&mut self, index: usize) {
+        if !self.connections[index].is_established() {
+            self.suspect_node(index);
+        }
         let connection = &mut self.connections[index];
         let Some(cluster) = &mut self.cluster else { return };
         connection.state = State::Disconnected { retry_at: self.now };
@@ -259,9 +262,8 @@ impl Client {
         self.report_lost_sends(&address, lost);
     }
 
-    /// Moves the retryable sends off a node's silent connection, and lets the next send open a new one.
-    pub(super) fn retire_node(&mut self, index: usize) {
-        self.connections.forget_node(index);
+    /// Moves the retryable sends off a node's silent connection.
+    pub(super) fn move_sends(&mut self, index: usize) {
         let address = self.connections[index].address.clone();
         let queue = &mut self.connections[index].queue;
         let Some(cluster) = &mut self.cluster else { return };

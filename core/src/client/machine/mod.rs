@@ -21,6 +21,7 @@ use crate::client::config::Config;
 use crate::client::connection::{Connection, Purpose, State};
 use crate::client::credentials::Provider;
 use crate::client::diagnosis::Survey;
+use crate::client::election::Election;
 use crate::client::endpoint::ConnectOptions;
 use crate::client::error::Error;
 use crate::client::events::Level;
@@ -60,6 +61,7 @@ pub struct Client {
     provider: Provider,
     maintenance: Maintenance,
     survey: Survey,
+    election: Election,
     last_checks: LastChecks,
     /// Whether a tick is deferred until `poll` has read the buffered replies.
     is_tick_deferred: bool,
@@ -100,6 +102,7 @@ impl Client {
             provider: Provider::default(),
             maintenance: Maintenance::default(),
             survey: Survey::default(),
+            election: Election::default(),
             last_checks: LastChecks::default(),
             is_tick_deferred: false,
             outbox: Outbox::default(),

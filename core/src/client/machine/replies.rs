@@ -208,6 +208,11 @@ impl Client {
                 let error = String::from_utf8_lossy(error_text(&reply).unwrap_or_default()).into_owned();
                 self.provider.login_refused(&mut context!(self), index, &error);
             }
+            (RequestKind::Election, _) => {
+                if self.election.replied(reply.as_bytes().unwrap_or_default(), self.now) {
+                    self.query_map(index);
+                }
+            }
             (RequestKind::Survey, _) => self.survey.replied(&mut context!(self), index),
             (RequestKind::Ping, _) => socket.pong_end = Some(socket.decoder.offset()),
             (RequestKind::Reset, _) if reply.is_error() => self.connections.drain(index),

@@ -318,6 +318,15 @@ impl Client {
             return;
         };
         let index = self.connections.node(node, false, false);
+        self.query_map(index);
+    }
+
+    pub(super) fn suspect_node(&mut self, index: usize) {
+        let node = self.connections[index].address.clone();
+        self.election.suspect(&context!(self), &node);
+    }
+
+    pub(super) fn query_map(&mut self, index: usize) {
         let pending = PendingRequest {
             request: MAP_REQUEST,
             ..PendingRequest::internal(RequestKind::Command)
@@ -342,17 +351,10 @@ impl Client {
         let replaced = cluster.topology.compare(&map, &connection.address, &mut self.outbox);
         cluster.routed.router_mut().topology(map, self.now);
         self.answer_node_lists(index);
-        for index in self.connections.indexes(|other| replaced.contains(&other.address)) {
-            self.limit_wait(index);
-        }
         self.subscriptions.map_changed(&mut context!(self), index);
         for index in waiting {
             self.connections[index].state = State::Disconnected { retry_at: self.now };
             self.open(index);
-        }
-        for node in &gone {
-            self.waits.primary_replaced(&mut self.connections, node);
-            self.connections.drain_node(node);
         }
         // These connections held writes for an unresponsive node that is no longer a primary.
         for index in self
@@ -360,6 +362,19 @@ impl Client {
             .indexes(|other| other.is_retired && !self.is_primary(&other.address))
         {
             self.close(index);
+        }
+        for index in self.connections.indexes(|other| replaced.contains(&other.address)) {
+            self.limit_wait(index);
+        }
+        for node in &gone {
+            self.waits.primary_replaced(&mut self.connections, node);
+            self.connections.drain_node(node);
+        }
+        if !replaced.is_empty()
+            && self.config.recovery.follows_elections
+            && let Some(cluster) = &mut self.cluster
+        {
+            cluster.routed.router_mut().end_backoff(self.now);
         }
     }
 

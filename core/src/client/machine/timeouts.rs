@@ -35,8 +35,13 @@ impl Client {
             self.tick_connection(index);
         }
         self.tick_lookup();
+        self.election.tick(&mut context!(self));
         self.tick_survey();
-        self.feed_discovery(|sentinels, cx| sentinels.discovery.tick(millis(cx.now)));
+        self.feed_discovery(|sentinels, cx| {
+            let has_callers = cx.connections.iter().any(|other| other.requests().next().is_some());
+            sentinels.discovery.set_has_callers(has_callers);
+            sentinels.discovery.tick(millis(cx.now));
+        });
         self.tick_router();
     }
 
@@ -49,7 +54,7 @@ impl Client {
                 self.survey.next_tick_ms(&self.connections, &self.config),
             ),
             (None, Some(cluster)) => earlier(
-                cluster.next_tick_ms(),
+                earlier(cluster.next_tick_ms(), self.election.next_tick_ms()),
                 earlier(self.cluster_scans.next_tick_ms(), self.subscriptions.next_tick_ms()),
             ),
             (None, None) => None,
@@ -199,7 +204,8 @@ impl Client {
         let old = &mut self.connections[index];
         (old.state, old.is_retired) = (State::Draining, true);
         if let Purpose::Node { .. } = old.purpose {
-            return self.retire_node(index);
+            self.connections.forget_node(index);
+            return self.move_sends(index);
         }
         let is_resent = |pending: &PendingRequest| pending.request != INTERNAL && pending.can_resend();
         let ((first, count), address) = (old.queue.summarize_sent(is_resent), old.address.clone());
@@ -285,7 +291,8 @@ impl Client {
 
     fn tick_lookup(&mut self) {
         let is_due = |connection: &Connection| self.timers().lookup_at(connection).is_some_and(|at| at <= self.now);
-        if self.connections.iter().any(is_due) {
+        if let Some(index) = self.connections.find(is_due) {
+            self.suspect_node(index);
             self.last_checks.lookup = self.now;
             self.feed_discovery(|sentinels, cx| sentinels.discovery.check(millis(cx.now)));
             self.refresh_map();
@@ -309,9 +316,20 @@ impl Client {
         }
     }
 
-    /// Limits the wait for a connection whose server a failover has replaced.
+    /// Limits the wait for a connection whose server a failover has replaced. If it is silent, only its sent writes stay.
     pub(super) fn limit_wait(&mut self, index: usize) {
-        self.connections[index].socket.kept_until = self.timers().grace_until(&self.connections[index], self.now);
+        let connection = &self.connections[index];
+        let kept_until = self.timers().grace_until(connection, self.now);
+        if kept_until.is_some() && !connection.is_established() {
+            return self.close(index);
+        }
+        let is_silent = connection.state == State::Ready && self.timers().is_suspected(connection, self.now);
+        self.connections[index].socket.kept_until = kept_until;
+        match self.cluster {
+            _ if !is_silent => {}
+            Some(_) => self.move_sends(index),
+            None => self.retire(index),
+        }
     }
 
     pub(super) fn record_timeout(&mut self, index: Option<usize>, pending: &PendingRequest, error: Error) -> Error {

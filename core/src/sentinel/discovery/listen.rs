@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use super::super::{Address, LinkId, Millis};
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Trace};
+use super::promotions::PROMOTED;
 use super::replies;
 use crate::hash::pinned;
 
@@ -42,7 +43,12 @@ impl Listening {
 
 impl Discovery {
     pub(super) fn listen_if_due(&mut self) {
-        let wanted = self.config.listeners.min(self.rounds.sentinels.len());
+        let limit = self.promotions.listeners(self.now).unwrap_or(self.config.listeners);
+        while self.listening.listeners.len() > limit {
+            let surplus = self.listening.listeners.pop();
+            self.close(surplus.map(|listener| listener.link));
+        }
+        let wanted = limit.min(self.rounds.sentinels.len());
         if self.listening.next_at.is_some_and(|at| self.now < at) {
             return;
         }
@@ -75,6 +81,10 @@ impl Discovery {
             let mut argv = Vec::from(["SUBSCRIBE"]);
             argv.extend(CHANNELS);
             self.send(link, &argv);
+            // An ACL that forbids one channel fails the whole command.
+            if self.promotions.is_on {
+                self.send(link, &["SUBSCRIBE", PROMOTED]);
+            }
         }
     }
 
@@ -103,20 +113,26 @@ impl Discovery {
     /// Handles a published message. A switch only triggers a check, because a sentinel that was partitioned may publish
     /// outdated changes.
     pub(super) fn handle_message(&mut self, link: LinkId, channel: &str, payload: &[u8]) {
-        if channel != CHANNELS[0] {
-            return;
-        }
-        let Some(switch) = replies::switch(payload) else {
-            return;
+        let switch = match channel {
+            PROMOTED if self.promotions.is_on => replies::promotion(payload),
+            _ => replies::switch(payload).filter(|_| channel == CHANNELS[0]),
         };
+        let Some(switch) = switch else { return };
         if switch.name != self.config.name {
             let name = switch.name.into();
             self.trace(|| Trace::SwitchOfAnother { name });
             return;
         }
         let to = switch.to;
-        if self.primary.as_ref().is_none_or(|known| known.same(&to)) {
+        if self
+            .primary
+            .as_ref()
+            .map_or(!self.promotions.is_on, |known| known.same(&to))
+        {
             return;
+        }
+        if self.promotions.is_on {
+            self.restart_round(&to);
         }
         self.trace(|| Trace::SwitchHeard { to });
         // Query this sentinel first: the others may not know of the switch yet.

@@ -8,6 +8,7 @@ use super::config::{Config, Stale};
 use super::error::{Error, Failure};
 use super::listen::Listening;
 use super::output::{InvalidReason, NodeRole, Output, Purpose, RequestId, Trace};
+use super::promotions::Promotions;
 use super::replies::{self, Instance, Role};
 use super::review::Review;
 use super::round::{Round, Rounds};
@@ -22,7 +23,7 @@ use crate::sorted_map::SortedMap;
 /// A state machine that finds the primary and its replicas through sentinels. See the [module](super) for the contract.
 #[pinned(
     "Discovery config random now links next_link requests next_request rounds listening primary checked_at
-     replica_turns any_turns out first_turn review"
+     replica_turns any_turns out first_turn review promotions"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -49,6 +50,8 @@ pub struct Discovery {
     start_offset: Added<u32, 4>,
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) review: Added<Unhashed<Review>, 5>,
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub(super) promotions: Unhashed<Promotions>,
 }
 
 /// The current use of a connection.
@@ -135,6 +138,7 @@ impl Discovery {
             any_balancer: RoundRobin::default(),
             start_offset: Added(0),
             review: Added::default(),
+            promotions: Unhashed::default(),
             outputs: VecDeque::new(),
             config,
         })
@@ -507,6 +511,7 @@ impl Discovery {
         let Some(candidate) = rest.pop_front() else {
             let preference = self.requests[at].preference;
             self.requests[at].probe = None;
+            self.promotions.expect(self.now);
             // A single-round request must still try the remaining sentinels.
             if self.rounds.distrust_answer() && self.config.give_up_after_ms == Some(0) {
                 self.start_round_if_due();
@@ -626,6 +631,20 @@ impl Discovery {
         }
     }
 
+    /// Gives up the probes of other primaries than `address`. Returns whether that one is being probed.
+    pub(super) fn probe_only(&mut self, address: &Address) -> bool {
+        let mut is_probed = false;
+        for at in 0..self.requests.len() {
+            let candidate = self.requests[at].probe.as_ref().map(|probe| &probe.candidate);
+            match candidate.filter(|candidate| candidate.role == NodeRole::Primary) {
+                Some(candidate) if candidate.address.same(address) => is_probed = true,
+                Some(_) => self.drop_probe(at),
+                None => {}
+            }
+        }
+        is_probed
+    }
+
     fn drop_probe(&mut self, at: usize) {
         let link = self.requests[at].probe.take().map(|probe| probe.link);
         self.close(link);
@@ -710,6 +729,7 @@ impl Discovery {
     #[cfg(feature = "client")]
     pub(crate) fn check(&mut self, now: Millis) {
         self.now = now;
+        self.promotions.expect(now);
         self.check_primary();
         self.advance();
     }

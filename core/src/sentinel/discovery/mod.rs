@@ -66,6 +66,7 @@ mod legacy;
 mod listen;
 mod machine;
 mod output;
+mod promotions;
 mod replies;
 mod review;
 mod round;

@@ -141,6 +141,13 @@ pub(super) fn switch(payload: &[u8]) -> Option<Switch<'_>> {
     Some(Switch { name, to })
 }
 
+/// Parses `slave NAME IP PORT @ MASTER OLDIP OLDPORT`, the payload of `+promoted-slave`.
+pub(super) fn promotion(payload: &[u8]) -> Option<Switch<'_>> {
+    let mut words = core::str::from_utf8(payload).ok()?.split(' ');
+    let to = endpoint(words.nth(2), words.next())?;
+    words.nth(1).map(|name| Switch { name, to })
+}
+
 fn endpoint(host: Option<&str>, port: Option<&str>) -> Option<Address> {
     let host = host.filter(|host| !host.is_empty())?;
     Some(Address::new(host, port?.parse().ok()?))

@@ -58,7 +58,7 @@ pub(super) struct Round {
     /// The sentinels left to query, the current one first.
     order: VecDeque<Address>,
     tried: usize,
-    link: LinkId,
+    pub(super) link: LinkId,
     give_up_at: Millis,
     queries: Vec<Query>,
     /// The queries awaiting a reply.

@@ -51,6 +51,13 @@ impl Router {
         request
     }
 
+    /// Retries all waiting commands now, in their order.
+    pub(crate) fn end_backoff(&mut self, now: u64) {
+        for (request, part) in self.requests.due(u64::MAX) {
+            self.send_again(request, part, now);
+        }
+    }
+
     /// Sets the starting point of round-robin reads, so that clients do not all choose the same node first.
     pub(crate) fn set_first_turn(&mut self, turn: u32) {
         *self.reads.first_turn = turn;

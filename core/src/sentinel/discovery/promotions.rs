@@ -1,0 +1,51 @@
+//! Lets a client learn of a promotion from the sentinel that leads the failover. That one names the new primary from its
+//! `+promoted-slave` on, but publishes `+switch-master` only after it has reconfigured the other replicas.
+
+use super::super::{Address, Millis};
+use super::machine::Discovery;
+
+pub(super) const PROMOTED: &str = "+promoted-slave";
+
+/// Any sentinel may become the leader. So this many are listened to, for this long after a sign of a failed primary.
+const LISTENERS: usize = 5;
+const EXPECT_MS: Millis = 5_000;
+
+/// This is not saved, because only the client turns it on.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Promotions {
+    pub(super) is_on: bool,
+    expected_until: Option<Millis>,
+    has_callers: bool,
+}
+
+impl Promotions {
+    pub(super) fn expect(&mut self, now: Millis) {
+        self.expected_until = self.is_on.then(|| now.saturating_add(EXPECT_MS));
+    }
+
+    pub(super) fn listeners(&self, now: Millis) -> Option<usize> {
+        (self.has_callers && Some(now) < self.expected_until).then_some(LISTENERS)
+    }
+}
+
+impl Discovery {
+    #[cfg(feature = "client")]
+    pub(crate) fn follow_promotions(&mut self) {
+        self.promotions.is_on = true;
+    }
+
+    /// Records whether any caller waits. Otherwise a promotion is not worth further connections.
+    #[cfg(feature = "client")]
+    pub(crate) fn set_has_callers(&mut self, has_callers: bool) {
+        self.promotions.has_callers = has_callers;
+    }
+
+    /// Ends every wait for an older answer than `primary`, so that the next round starts at once.
+    pub(super) fn restart_round(&mut self, primary: &Address) {
+        if !self.probe_only(primary) {
+            let round = self.rounds.current.take();
+            self.close(round.map(|round| round.link));
+            self.rounds.succeeded();
+        }
+    }
+}
