@@ -572,6 +572,11 @@ fn c(purpose: Purpose) -> Vec<Step> {
         tests("c tests, valgrind", "--valgrind")
             .needs(&[Tool::Valgrind])
             .interop(),
+        Step::new(Language::C, "c abi", Count::Pytest)
+            .needs(&[Tool::Cc])
+            .after(&[C_LIBRARY, PYTEST])
+            .live()
+            .run(purpose.with_dist_env(pytest("tests/abi"))),
         Step::new(Language::C, "c live", Count::Lines)
             .needs(&C_TOOLS)
             .uses(&[Tool::Libuv, Tool::OpenSsl])
