@@ -9,6 +9,7 @@ mod cmd;
 mod commands;
 mod cutter;
 mod env;
+mod ffi_header;
 mod plan;
 mod platform;
 mod process;

@@ -6,6 +6,7 @@ use std::path::Path;
 use super::{Purpose, VERSION};
 use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
+use crate::ffi_header;
 use crate::platform::System;
 use crate::step::{Language, Step};
 use crate::steps::notices::NOTICES;
@@ -65,10 +66,8 @@ impl Libraries {
     /// Adds the work that fills the prefix with libraries, headers, licences, and files for pkg-config and CMake.
     pub(super) fn install(self, step: Step) -> Step {
         let Self { built, prefix, .. } = &self;
-        let (header, docs) = (
-            format!("{prefix}/include/quorate.h"),
-            format!("{prefix}/share/doc/quorate"),
-        );
+        let (include, docs) = (format!("{prefix}/include"), format!("{prefix}/share/doc/quorate"));
+        let header = format!("{include}/quorate.h");
         let (lib, system_libs) = (format!("{prefix}/lib"), format!("{built}/system-libs.txt"));
         // The static library needs the same system libraries as Rust's standard library, so query an empty crate.
         let query =
@@ -79,6 +78,7 @@ impl Libraries {
             .run(cmd(format!("mkdir -p {lib} {docs}")))
             .run(cmd(format!("cp -R bindings-c/include {prefix}/include")))
             .act(format!("make {header} a single file"), move || inline_includes(&header))
+            .act("derive the header for FFI tools", move || ffi_header::write(&include))
             .run(cmd(format!("cp LICENSE-MIT LICENSE-APACHE {NOTICES} {docs}")))
             // The headers that imitate other libraries are handwritten.
             .run(cmd(format!("cp -R bindings-c/compat/. {prefix}/include/quorate")));
