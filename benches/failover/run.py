@@ -5,12 +5,17 @@
 All clients run at once against the same real servers. Each starts an `INCR` of its own key every 10 ms, whether or not
 the last one has ended, with a timeout of one second. The primary is killed or frozen. This program polls the replica
 every millisecond for its role and the keys. Results are JSON lines, with medians of five failovers.
+
+Then the fastest peer and our client in its language each go through a failover as 1,000 clients. Each of those has one
+write at a time, and repeats a failed one after 10 ms. Their lookups are all commands that the other servers get meanwhile.
 """
 
 from __future__ import annotations
 
 import json
 import random
+import re
+import resource
 import signal
 import statistics
 import subprocess
@@ -28,11 +33,12 @@ sys.path.insert(0, str(HERE.parent))
 from servers import HOST, Server, Servers, servers, wait_until  # noqa: E402
 
 FAILOVERS = 5
+CROWD = 1_000
 LIMIT_S = 20
 """A client that has not written by then is reported with this time."""
 FAULTS = {"killed": signal.SIGKILL, "frozen": signal.SIGSTOP}
 OURS = "quorate"
-SENTINEL_CLIENTS = {"python": [OURS, "redis-py"], "javascript": [OURS, "ioredis", "node-redis"]}
+SENTINEL_CLIENTS = {"python": [OURS, "redis-py"], "javascript": [OURS, "ioredis", "node-redis"], "rust": [OURS, "redis-rs"]}
 CLUSTER_CLIENTS = {
     "python": [OURS, "redis-py", "valkey-glide"],
     "javascript": [OURS, "ioredis", "node-redis", "valkey-glide"],
@@ -111,6 +117,30 @@ def fail_over(kind: str, fault: signal.Signals, programs: dict[str, Sequence[str
             return watch(observer, keys)
 
 
+def count_commands(survivors: list[Server]) -> int:
+    """Redirected and rejected commands count only as errors."""
+    stats = "".join(one.call("INFO", "stats") for one in survivors)
+    return sum(map(int, re.findall(r"total_(?:commands_processed|error_replies):(\d+)", stats)))
+
+
+def count_lookups(kind: str, fault: signal.Signals, program: Sequence[str]) -> int:
+    """Returns the commands per second that a crowd sends between the fault and the promotion."""
+    with servers() as started, ExitStack() as writers:
+        primary, replica, seeds = (start_cluster if kind == "cluster" else start_sentinel)(started)
+        ports, survivors = ",".join(str(seed.port) for seed in seeds), [seed for seed in seeds if seed != primary]
+        argv = [*program, kind, ports, "{bench}:", str(CROWD)]
+        writers.callback(writers.enter_context(subprocess.Popen(argv, stdout=subprocess.DEVNULL)).kill)
+        wait_until("every client writes", lambda: len(primary.call("KEYS", "{bench}:*").split()) == CROWD, 180)
+        counts = [(count_commands(survivors), time.monotonic())]
+        primary.process.send_signal(fault)
+        while not replica.call("ROLE").startswith("master") and counts[-1][1] < counts[0][1] + 60:
+            time.sleep(0.05)
+            counts.append(
+                (count_commands(survivors) - len(counts) * (len(survivors) + (replica in survivors)), time.monotonic())
+            )
+        return round((counts[-2][0] - counts[0][0]) / (counts[-2][1] - counts[0][1]))
+
+
 def main(rust_benches: str) -> None:
     programs: dict[str, Sequence[str]] = {
         "python": [sys.executable, str(HERE / "writer.py")],
@@ -132,8 +162,15 @@ def main(rust_benches: str) -> None:
                         "ratio": ours / theirs if theirs else None,
                     }
                     print(json.dumps(row | figures), flush=True)
+            peers = [(language, peer) for language, names in clients.items() for peer in names[1:]]
+            language, peer = min(peers, key=lambda each: medians[key_of(*each)])
+            ours, theirs = (count_lookups(kind, number, [*programs[language], name]) for name in (OURS, peer))
+            workload = f"{kind}, primary {fault}: {ours} against {theirs} lookups a second"
+            row = {"suite": "failover", "workload": workload, "language": language, "peer": peer, "unit": "second"}
+            print(json.dumps(row | {"ours_ns": None, "peer_ns": None, "ratio": ours / max(theirs, 1)}), flush=True)
 
 
 if __name__ == "__main__":
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
+    resource.setrlimit(resource.RLIMIT_NOFILE, (20_000, resource.getrlimit(resource.RLIMIT_NOFILE)[1]))
     main(*sys.argv[1:])

@@ -1,6 +1,6 @@
 """Starts an `INCR` every 10 ms until it is killed. See run.py.
 
-python writer.py CLIENT sentinel|cluster PORT,PORT... KEY
+python writer.py CLIENT sentinel|cluster PORT,PORT... KEY [CROWD]
 """
 
 from __future__ import annotations
@@ -50,6 +50,20 @@ async def main(client: str, kind: str, ports: str, key: str) -> None:
             await asyncio.sleep(0.01)
 
 
+async def crowd(client: str, kind: str, ports: str, key: str, count: str) -> None:
+    async def write(connected: Any, number: int) -> None:
+        while True:
+            with contextlib.suppress(Exception):
+                await connected.incr(f"{key}{number}")
+                await asyncio.sleep(0.5)
+            await asyncio.sleep(0.01)
+
+    async with asyncio.TaskGroup() as writers:
+        for number in range(int(count)):
+            writers.create_task(write(await connect(client, kind, [int(port) for port in ports.split(",")]), number))
+            await asyncio.sleep(0.005)
+
+
 if __name__ == "__main__":
     logging.disable()
-    asyncio.run(main(*sys.argv[1:]))
+    asyncio.run(crowd(*sys.argv[1:]) if sys.argv[5:] else main(*sys.argv[1:]))

@@ -1,12 +1,13 @@
 // Starts an `INCR` every 10 ms until it is killed. See ../failover/run.py.
 //
-//     node writer.mjs CLIENT sentinel|cluster PORT,PORT... KEY
+//     node writer.mjs CLIENT sentinel|cluster PORT,PORT... KEY [CROWD]
 
 import { createRequire } from "node:module";
+import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 
 const require = createRequire(import.meta.url);
-const [client, kind, ports, key] = process.argv.slice(2);
+const [client, kind, ports, key, crowd] = process.argv.slice(2);
 const addresses = ports.split(",").map((port) => ({ host: "127.0.0.1", port: Number(port) }));
 const ignore = () => {};
 
@@ -43,5 +44,16 @@ const clients = {
   },
 };
 
-const redis = await clients[client]();
-setInterval(() => redis.incr(key).catch(ignore), 10);
+async function writeInTurn(redis, number) {
+  for (;;) await sleep(await redis.incr(key + number).then(() => 510, () => 10));
+}
+
+if (crowd) {
+  for (let number = 0; number < Number(crowd); number++) {
+    writeInTurn(await clients[client](), number);
+    await sleep(5);
+  }
+} else {
+  const redis = await clients[client]();
+  setInterval(() => redis.incr(key).catch(ignore), 10);
+}

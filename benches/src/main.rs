@@ -20,7 +20,7 @@ use std::process::ExitCode;
 
 const USAGE: &str = "usage: quorate-benches client|cluster|raft|resp|revision|sentinel|simulator|slots [--json]
        quorate-benches gen DIR
-       quorate-benches writer CLIENT cluster PORTS KEY";
+       quorate-benches writer CLIENT sentinel|cluster PORTS KEY [CROWD]";
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
@@ -34,7 +34,8 @@ fn main() -> ExitCode {
         ["sentinel"] | ["sentinel", "--json"] => sentinel::run(),
         ["simulator"] | ["simulator", "--json"] => simulator::run(),
         ["slots"] | ["slots", "--json"] => slots::run(),
-        ["writer", client, "cluster", ports, key] => client::writer::run(client, ports, key),
+        ["writer", client, kind, ports, key] => client::writer::run(client, kind, ports, key, None),
+        ["writer", client, kind, ports, key, crowd] => client::writer::run(client, kind, ports, key, Some(crowd)),
         ["gen", dir] => {
             if let Err(error) = workloads::write(Path::new(dir)) {
                 eprintln!("cannot write the workloads to {dir}: {error}");
