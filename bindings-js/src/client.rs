@@ -222,6 +222,10 @@ impl RawClient {
         self.client.set_event_level(levels.get(level).copied());
     }
 
+    pub fn set_timeout(&mut self, timeout_ms: Option<f64>) {
+        self.client.set_timeout(timeout_ms.map(|ms| ms as u64));
+    }
+
     pub fn messages_dropped(&mut self, count: u32, now: f64) {
         self.client.messages_dropped(count.into(), now as u64);
     }

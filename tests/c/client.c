@@ -142,6 +142,19 @@ static void refused(void) {
     quorate_client_free(NULL);
 }
 
+static void a_request_has_its_own_timeout(void) {
+    quorate_client *client = made("redis://db:7?timeout_ms=500");
+    quorate_client_stats stats;
+    CHECK_STATUS(quorate_client_set_timeout(client, 100), QUORATE_OK);
+    submit(client, "GET", "a", QUORATE_OK);
+    CHECK_STATUS(quorate_client_set_timeout(client, -1), QUORATE_OK);
+    submit(client, "GET", "b", QUORATE_OK);
+    quorate_client_tick(client, 100);
+    CHECK_STATUS(quorate_client_get_stats(client, &stats), QUORATE_OK);
+    CHECK(stats.timeouts == 1);
+    quorate_client_free(client);
+}
+
 static void events_and_statistics(void) {
     quorate_client *client = made("redis://db:7?timeout_ms=500");
     quorate_client_stats stats;
@@ -254,6 +267,7 @@ static void large_values(void) {
 int main(void) {
     large_values();
     events_and_statistics();
+    a_request_has_its_own_timeout();
     a_provider_and_connect_options();
     scripts_and_chosen_nodes();
     a_command();

@@ -11,6 +11,7 @@ mod client_failover_time;
 mod client_guarantees;
 mod client_large_values;
 mod client_observation;
+mod client_options;
 mod client_random;
 #[path = "client_servers.rs"]
 mod client_servers;

@@ -148,13 +148,13 @@ fn a_new_sentinel_client_names_a_master_that_stays_unreachable() {
     }
 }
 
-fn lose(net: &mut Net, server: &str) {
+pub(crate) fn lose(net: &mut Net, server: &str) {
     let link = *net.links.iter().rfind(|(_, address)| *address == server).unwrap().0;
     net.client.closed(link, net.now).unwrap();
 }
 
 /// A cluster whose primary `a:1` is dead or frozen. In epoch 2, its replica `c:1` has replaced it.
-fn election(is_dead: bool, failed_slots: u32, epoch: u32) -> impl FnMut(&str, &str) -> Option<String> {
+pub(crate) fn election(is_dead: bool, failed_slots: u32, epoch: u32) -> impl FnMut(&str, &str) -> Option<String> {
     move |address, command| match (address, command) {
         ("a:1", _) if is_dead => None,
         ("c:1", "CLUSTER INFO") => {

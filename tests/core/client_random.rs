@@ -7,7 +7,10 @@ use quorate::client::{Channels, Client, Config, EventKind, Level, Nodes};
 
 use crate::client_servers::{Net, OK, cluster, sentinel};
 
-const URLS: [&str; 7] = [
+const URLS: [&str; 10] = [
+    "redis://a:1?fail_fast=1&cache_mb=1&key_prefix=p",
+    "redis-cluster://a:1?fail_fast=1&key_prefix=p&max_connections=2",
+    "redis-sentinel://s1,s2?master=orders&fail_fast=1&reads=replica",
     "redis-cluster://a:1?max_connections=1",
     "redis-sentinel://s1?master=orders&max_connections=1",
     "redis://a:1?maintenance_notices=internal-ip&health_check_ms=700&cache_mb=1",

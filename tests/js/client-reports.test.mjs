@@ -43,3 +43,13 @@ test("command names and script hashes", () => {
   assert.deepEqual([["config", "set", "a"], ["get", "key"], ["AUTH secret"], []].map(commandName), ["CONFIG SET", "GET", undefined, undefined]);
   assert.equal(scriptHash("return 1"), "e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
 });
+
+test("a request has its own timeout", () => {
+  const client = new Client("redis://db?timeout_ms=100");
+  for (const timeoutMs of [300, undefined]) {
+    client.setTimeout(timeoutMs);
+    client.submit(["PING"], 0);
+    assert.equal(client.nextTickMs, timeoutMs ?? 100);
+  }
+  assert.throws(() => client.setTimeout(-1), ArgumentError);
+});

@@ -88,3 +88,11 @@ def test_a_connect_that_was_pickled_without_options_gets_the_defaults():
     assert (old, old.options) == (Connect(1, address, True), ConnectOptions())
     new = Connect(1, address, True, options=ConnectOptions(tls_name="name"))
     assert pickle.loads(pickle.dumps(new)).options.tls_name == "name"
+
+
+def test_a_request_has_its_own_timeout() -> None:
+    client = Client("redis://10.0.0.1?timeout_ms=100")
+    for timeout_ms, due in [(300, 300), (None, 100)]:
+        client.set_timeout(timeout_ms)
+        client.submit(["PING"], 0)
+        assert client.next_tick_ms == due

@@ -41,6 +41,7 @@
  *     quorate_client_string_received - Call this when you have read the rest of a partial string.
  *
  * Operating a client: events, statistics, connect options, the credential provider and chosen nodes.
+ *     quorate_client_set_timeout - Sets the timeout of the requests that are submitted from now on.
  *     quorate_client_set_event_level - Sets the lowest level of the QUORATE_CLIENT_EVENT outputs.
  *     quorate_client_get_stats - Writes the client's statistics to `stats`.
  *     quorate_client_get_connect_options - Writes the options for the latest QUORATE_CLIENT_CONNECT to `options`.
@@ -817,6 +818,14 @@ enum quorate_status quorate_client_string_received(struct quorate_client *client
                                                    uint64_t *request);
 
 /* ---- Operating a client: events, statistics, connect options, the credential provider and chosen nodes. ---- */
+
+/**
+ * Sets the timeout of the requests that are submitted from now on. It includes the time for which a command blocks.
+ * With a negative `timeout_ms`, the URL's applies again.
+ *
+ * To give one request its own deadline, call this before and after submitting it.
+ */
+enum quorate_status quorate_client_set_timeout(struct quorate_client *client, int64_t timeout_ms);
 
 /**
  * Sets the lowest level of the QUORATE_CLIENT_EVENT outputs. `level` is a quorate_client_level; the default is

@@ -122,6 +122,16 @@ impl quorate_client_event {
     }
 }
 
+/// Sets the timeout of the requests that are submitted from now on. It includes the time for which a command blocks.
+/// With a negative `timeout_ms`, the URL's applies again.
+///
+/// To give one request its own deadline, call this before and after submitting it.
+#[unsafe(no_mangle)]
+pub unsafe extern "C" fn quorate_client_set_timeout(client: *mut quorate_client, timeout_ms: i64) -> quorate_status {
+    // SAFETY: the header requires that `client` is NULL or a live handle.
+    boundary::status(|| unsafe { update(client, |client| client.set_timeout(timeout_ms.try_into().ok())) })
+}
+
 /// Sets the lowest level of the QUORATE_CLIENT_EVENT outputs. `level` is a quorate_client_level; the default is
 /// QUORATE_CLIENT_LEVEL_OFF. Other values give QUORATE_ERR_INVALID_ARGUMENT.
 #[unsafe(no_mangle)]

@@ -382,6 +382,13 @@ export class Client {
     ask(() => client.credentials_failed(toInbox(cause), now));
   }
 
+  /** Sets the timeout of the requests that are submitted from now on, including the time for which a command blocks. With `undefined`, the URL's applies again. */
+  setTimeout(timeoutMs: number | undefined): void {
+    const client = this.#handle.live;
+    if (timeoutMs !== undefined) checkCount(timeoutMs, "timeoutMs");
+    ask(() => client.set_timeout(timeoutMs));
+  }
+
   /** Sets the lowest level of the events that {@link drainAll} returns. With `undefined`, the default, there are none. */
   setEventLevel(level: EventLevel | undefined): void {
     const client = this.#handle.live;

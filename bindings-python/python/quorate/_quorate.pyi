@@ -2698,6 +2698,11 @@ class RedisClient:
         """
         Sets the lowest level of the `Event` outputs of `drain_all`. With `None`, the default, there are none.
         """
+    def set_timeout(self, /, timeout_ms: SupportsIndex | None) -> None:
+        """
+        Sets the timeout of the requests that are submitted from now on, including the time for which a command blocks.
+        With `None`, the URL's applies again.
+        """
     def stats(self, /) -> Stats:
         """
         Returns the current statistics. The cost grows with the number of requests in flight.

@@ -375,6 +375,14 @@ impl RedisClient {
         Ok(())
     }
 
+    /// Sets the timeout of the requests that are submitted from now on, including the time for which a command blocks.
+    /// With `None`, the URL's applies again.
+    #[pyo3(signature = (timeout_ms))]
+    fn set_timeout(&self, py: Python<'_>, timeout_ms: Option<u64>) -> PyResult<()> {
+        self.0.lock(py)?.client.set_timeout(timeout_ms);
+        Ok(())
+    }
+
     /// Sets the lowest level of the `Event` outputs of `drain_all`. With `None`, the default, there are none.
     #[pyo3(signature = (level))]
     fn set_event_level(&self, py: Python<'_>, level: Option<Level>) -> PyResult<()> {

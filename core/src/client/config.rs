@@ -8,7 +8,7 @@ use super::error::Error;
 use super::maintenance::EndpointType;
 use super::recovery::Recovery;
 use super::url::UrlError;
-use crate::cluster::{Address, ReadPolicy};
+use crate::cluster::{Address, CommandTraits, Instead, ReadPolicy, Waits};
 use crate::resp::Limits;
 use crate::secrets::debug_without_secrets;
 
@@ -166,6 +166,16 @@ pub struct Config {
     /// The most connections to one server for sessions, blocking commands and pipelines with `WAIT`. Further ones wait
     /// for a free connection. With the default, `None`, only sessions beyond 32 wait, and only briefly.
     pub max_connections: Option<usize>,
+    /// Whether commands fail at once while their server cannot be reached, instead of waiting for it. Default false.
+    pub fail_fast: bool,
+    /// The text that is put before every key, and removed from the keys in replies. Default none.
+    pub key_prefix: Option<String>,
+    /// The library's name in `CLIENT LIST`. Default none, which means `quorate`.
+    pub lib_name: Option<String>,
+    /// The library's version in `CLIENT LIST`. Default none, which means Quorate's unless `lib_name` is set.
+    pub lib_version: Option<String>,
+    /// The last commands of each handshake with a data server.
+    pub(super) on_connect: Option<Vec<Vec<Vec<u8>>>>,
     pub(super) has_credential_provider: bool,
 }
 
@@ -212,6 +222,11 @@ impl Default for Config {
             maintenance_notices: None,
             explains_timeouts: false,
             max_connections: None,
+            fail_fast: false,
+            key_prefix: None,
+            lib_name: None,
+            lib_version: None,
+            on_connect: None,
             has_credential_provider: false,
         }
     }
@@ -280,6 +295,28 @@ impl Config {
         }
     }
 
+    /// Adds a command, such as `CLIENT NO-EVICT ON`, to the end of each handshake with a data server. If the server
+    /// answers it with an error, the connection counts as [refused](Error::Refused).
+    ///
+    /// # Errors
+    /// [`UrlError`] if the command is empty, may block, or changes state that the client manages.
+    pub fn add_handshake_command<A: AsRef<[u8]>>(&mut self, argv: &[A]) -> Result<(), UrlError> {
+        let traits = CommandTraits::of(argv);
+        let problem = match traits.instead {
+            _ if argv.is_empty() || traits.waits != Waits::No => "needs a command that does not block",
+            Some(("auth" | "hello" | "select" | "client|tracking", _)) => {
+                "cannot set the login, protocol, db or tracking, which have their own options"
+            }
+            None | Some((_, Instead::Opening)) => {
+                let words = argv.iter().map(|word| word.as_ref().to_vec());
+                self.on_connect.get_or_insert_default().push(words.collect());
+                return Ok(());
+            }
+            Some(_) => "cannot change the mode of a shared connection",
+        };
+        Err(UrlError::unusable("on_connect", problem))
+    }
+
     pub(super) fn with_cause(&self, error: Error, cause: Option<String>) -> Error {
         match cause.filter(|_| self.names_causes) {
             Some(cause) => error.caused_by(cause),
@@ -314,6 +351,9 @@ impl Config {
             tls: self.sentinel_tls.unwrap_or(self.tls),
             tls_name: self.sentinel_tls_name.clone(),
             maintenance_notices: None,
+            lib_name: None,
+            lib_version: None,
+            on_connect: None,
             has_credential_provider: false,
             ..self.clone()
         }
@@ -325,5 +365,6 @@ debug_without_secrets!(Config {
     relaxes_timeout, recovery, idle_timeout_ms, names_causes, backoff_ms, max_backoff_ms, retry_writes, strict_pipelines, max_waiting,
     cache_bytes, cache_stale_ms, cache_max_age_ms, limits, seed, address_map, tls_name, sentinel_tls, sentinel_tls_name,
     sentinel_timeout_ms, max_redirects, refresh_ms, health_check_ms, keepalive_ms, resp2, maintenance_notices,
-    explains_timeouts, max_connections, has_credential_provider; password, sentinel_password
+    explains_timeouts, max_connections, fail_fast, key_prefix, lib_name, lib_version, has_credential_provider;
+    password, sentinel_password, on_connect
 });

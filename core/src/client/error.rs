@@ -19,7 +19,7 @@ pub enum Error {
     #[error("a command needs at least its name")]
     EmptyCommand,
     /// The command would change the state of a shared connection.
-    #[error("{command} would change the state of a shared connection: {instead}")]
+    #[error("{command} would change the state of a shared connection: {instead}{}", match instead { Instead::Opening => ", with its URL option or on_connect", _ => "" })]
     ChangesConnection {
         /// The command name.
         command: String,
@@ -134,6 +134,9 @@ pub enum Error {
     /// `WAIT` or `WAITAOF` follows a write in a transaction, where the server would not count that write.
     #[error("WAIT does not cover the writes of its own transaction; send it after EXEC")]
     WaitInTransaction,
+    /// [`Config::key_prefix`](super::Config::key_prefix) is set, and the keys of this command are not known.
+    #[error("key_prefix cannot be applied to {0}, because its keys are not known; use a client without a prefix")]
+    UnknownKeys(String),
 }
 
 impl Error {
@@ -179,6 +182,7 @@ impl Error {
             | Self::NotAScript
             | Self::InvalidNode
             | Self::BlocksNode(_)
+            | Self::UnknownKeys(_)
             | Self::WaitInTransaction => "invalid_argument",
             Self::ChangesConnection { .. } | Self::ChangesSession(_) => "changes_connection",
             Self::Full(_) => "full",

@@ -9,7 +9,7 @@ use super::config::Config;
 use super::connection::Purpose;
 use super::credentials::is_wrong_password;
 use super::sentinel::Sentinels;
-use crate::resp::{View, write_command};
+use crate::resp::{View, with_slices, write_command};
 
 /// The command that a reply answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -19,6 +19,8 @@ enum Step {
     Select,
     Tracking,
     Notices,
+    /// A command of `on_connect`.
+    Added,
     /// Old servers and proxies may refuse it.
     Optional,
 }
@@ -94,9 +96,11 @@ impl Handshake {
             hello.extend([&b"SETNAME"[..], name.as_bytes()]);
         }
         self.send(Step::Hello, &hello);
-        self.send(Step::Optional, &[b"CLIENT", b"SETINFO", b"LIB-NAME", b"quorate"]);
-        let version = env!("CARGO_PKG_VERSION").as_bytes();
-        self.send(Step::Optional, &[b"CLIENT", b"SETINFO", b"LIB-VER", version]);
+        let own_version = config.lib_name.is_none().then_some(env!("CARGO_PKG_VERSION"));
+        self.name_library(
+            config.lib_name.as_deref().or(Some("quorate")),
+            config.lib_version.as_deref().or(own_version),
+        );
         self.select(config);
         if config.cache_bytes > 0 {
             self.send(Step::Tracking, &[b"CLIENT", b"TRACKING", b"ON"]);
@@ -126,11 +130,36 @@ impl Handshake {
         if let Some(name) = &config.name {
             self.send(Step::Optional, &[b"CLIENT", b"SETNAME", name.as_bytes()]);
         }
+        // Only on request, because twemproxy closes the connection on it.
+        self.name_library(config.lib_name.as_deref(), config.lib_version.as_deref());
         self.select(config);
         match self.steps.is_empty() {
-            true => HandshakeStatus::Done,
+            true => self.send_added(config),
             false => HandshakeStatus::Waiting,
         }
+    }
+
+    pub(super) fn awaits_hello(&self) -> bool {
+        self.steps.front() == Some(&Step::Hello)
+    }
+
+    fn name_library(&mut self, name: Option<&str>, version: Option<&str>) {
+        for (field, value) in [("LIB-NAME", name), ("LIB-VER", version)] {
+            if let Some(value) = value {
+                self.send(Step::Optional, &["CLIENT", "SETINFO", field, value].map(str::as_bytes));
+            }
+        }
+    }
+
+    /// Sends the commands of `on_connect`. Behind a failed login or `SELECT`, they would run in the wrong place.
+    fn send_added(&mut self, config: &Config) -> HandshakeStatus {
+        let Some(commands) = &config.on_connect else {
+            return HandshakeStatus::Done;
+        };
+        for argv in commands {
+            with_slices(argv, |argv| self.send(Step::Added, argv));
+        }
+        HandshakeStatus::Waiting
     }
 
     fn select(&mut self, config: &Config) {
@@ -172,6 +201,7 @@ impl Handshake {
                 Some(Step::Hello) => self.must_fall_back = true,
                 Some(Step::Auth | Step::Select) => return HandshakeStatus::Refused(message()),
                 Some(Step::Notices) => return HandshakeStatus::Refused(format!("maintenance_notices: {}", message())),
+                Some(Step::Added) => return HandshakeStatus::Refused(format!("on_connect: {}", message())),
                 Some(Step::Tracking) => self.tracking_error = Some(message()),
                 Some(Step::Optional) | None => {}
             }
@@ -189,7 +219,8 @@ impl Handshake {
             (false, _) => HandshakeStatus::Waiting,
             (true, _) if self.is_outdated => HandshakeStatus::Outdated,
             (true, true) => self.begin_resp2(config),
-            (true, false) => HandshakeStatus::Done,
+            (true, false) if step == Some(Step::Added) => HandshakeStatus::Done,
+            (true, false) => self.send_added(config),
         }
     }
 }

@@ -4,7 +4,9 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use super::config::Config;
 use super::error::Error;
+use super::key_prefix::KeyPrefix;
 use super::large_values::References;
 use super::nodes::NodeLists;
 use super::queue::INTERNAL;
@@ -24,9 +26,19 @@ pub(super) struct Requests {
     pub(super) scripts: Scripts,
     pub(super) references: References,
     pub(super) node_lists: NodeLists,
+    pub(super) prefix: Option<KeyPrefix>,
+    /// The timeout that the driver has set in place of the configured one.
+    pub(super) timeout_ms: Option<u64>,
 }
 
 impl Requests {
+    pub(super) fn new(config: &Config) -> Self {
+        Self {
+            prefix: config.key_prefix.as_deref().map(KeyPrefix::new),
+            ..Self::default()
+        }
+    }
+
     pub(super) fn new_id(&mut self) -> u64 {
         self.last_id += 1;
         self.last_id
@@ -48,7 +60,9 @@ impl Requests {
     }
 
     pub(super) fn may_replace_reply(&self, request: u64) -> bool {
-        self.scripts.contains(request) || self.node_lists.contains_key(&request)
+        self.scripts.contains(request)
+            || self.node_lists.contains_key(&request)
+            || self.prefix.as_ref().is_some_and(|it| it.changes_reply(request))
     }
 
     /// Forgets a request that ends without a reply.
@@ -56,6 +70,9 @@ impl Requests {
         self.scripts.forget(request);
         self.references.remove(request);
         self.node_lists.remove(&request);
+        if let Some(prefix) = &mut self.prefix {
+            prefix.forget(request);
+        }
     }
 
     pub(super) fn track_peers(&mut self) {

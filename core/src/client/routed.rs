@@ -169,6 +169,13 @@ impl Routed {
         }
     }
 
+    /// Lets the next tick end a request, as its deadline would.
+    pub(super) fn expire(&mut self, request: u64, now: u64) {
+        if let Some(router_request) = self.router_request(request) {
+            _ = self.router.deadline(router_request, now);
+        }
+    }
+
     fn router_request(&mut self, request: u64) -> Option<u64> {
         self.router_mut();
         Some(self.router_requests.get(&request)?.0)

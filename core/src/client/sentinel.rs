@@ -43,7 +43,11 @@ impl Sentinels {
         };
         let sentinels = sentinels.iter().map(|at| sentinel::Address::new(&at.host, at.port));
         let mut settings = discovery::Config::new(name, &sentinels.collect::<Vec<_>>());
-        settings.give_up_after_ms = Some(millis(config.connect_timeout_ms));
+        settings.give_up_after_ms = Some(if config.fail_fast {
+            0
+        } else {
+            millis(config.connect_timeout_ms)
+        });
         settings.seed = config.seed;
         settings.sentinel_timeout_ms = millis(config.sentinel_timeout_ms.max(1));
         settings.node_timeout_ms = settings.sentinel_timeout_ms.saturating_mul(2);

@@ -122,7 +122,9 @@ impl Timers<'_> {
     pub(super) fn outlasts_silence(&self, pending: &PendingRequest) -> bool {
         let config = &self.config;
         let would_fail = pending.request != INTERNAL && !pending.survives_loss(config);
-        would_fail && (config.timeout_ms != 0 || pending.may_block) && config.recovery.keeps_silent_writes
+        would_fail
+            && (config.timeout_ms != 0 || pending.may_block || pending.deadline < u64::MAX)
+            && config.recovery.keeps_silent_writes
     }
 
     /// Returns when an idle connection is closed. The shared connection to each server stays open.

@@ -8,6 +8,7 @@ use super::endpoint::AddressMapping;
 use super::maintenance::EndpointType;
 use super::url::{UrlError, address, decoded, decoded_optional};
 use crate::cluster::{Address, ReadPolicy};
+use crate::resp::split_inline;
 
 /// Returns our name for an option of lettuce, go-redis, rueidis, redis-py, Celery or ioredis.
 fn canonical(name: &str) -> &str {
@@ -21,6 +22,8 @@ fn canonical(name: &str) -> &str {
         "socket_keepalive" | "keepAlive" => "keepalive_ms",
         "sentinelUsername" => "sentinel_username",
         "sentinelPassword" => "sentinel_password",
+        "keyPrefix" => "key_prefix",
+        "enableOfflineQueue" => "fail_fast",
         name => name,
     }
 }
@@ -69,6 +72,24 @@ impl Parameter<'_> {
             "0" | "false" | "no" => Ok(false),
             _ => Err(self.invalid("must be 0 or 1")),
         }
+    }
+
+    fn fails_fast(self) -> Result<bool, UrlError> {
+        Ok(self.flag()? != (self.name == "enableOfflineQueue"))
+    }
+
+    /// Returns a value that `CLIENT SETINFO` accepts.
+    fn word(self) -> Result<Option<String>, UrlError> {
+        match decoded(self.value)? {
+            word if !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_graphic()) => Ok(Some(word)),
+            _ => Err(self.invalid("must be printable ASCII, without spaces")),
+        }
+    }
+
+    /// Returns the words of an inline command. Form encoders write its spaces as `+`.
+    fn command(self) -> Result<Vec<Vec<u8>>, UrlError> {
+        let line = decoded(&self.value.replace('+', " "))?;
+        split_inline(line.as_bytes()).map_err(|_| self.invalid("has unbalanced quotes"))
     }
 
     /// Returns a username or password. In these options, redis-py and ioredis read `+` as a space.
@@ -128,13 +149,11 @@ impl Parameter<'_> {
         let is_true = self.flag().is_ok_and(|is_on| is_on);
         let problem = match (self.name, self.value) {
             ("family", "0") | ("ssl_cert_reqs", "required" | "CERT_REQUIRED") => return Ok(()),
-            ("ssl_check_hostname" | "lazyConnect" | "enableAutoPipelining" | "enableOfflineQueue" | "noDelay", _)
-                if is_true =>
-            {
+            ("ssl_check_hostname" | "lazyConnect" | "enableAutoPipelining" | "noDelay", _) if is_true => {
                 return Ok(());
             }
             ("family", _) => "must be 0: every address of a name is tried",
-            ("lazyConnect" | "enableAutoPipelining" | "enableOfflineQueue" | "noDelay", _) => "cannot be turned off",
+            ("lazyConnect" | "enableAutoPipelining" | "noDelay", _) => "cannot be turned off",
             (name, _) if name.starts_with("ssl") || name == "tls" => {
                 "is not supported: use a rediss scheme, and pass other TLS settings to the driver"
             }
@@ -166,9 +185,11 @@ impl Config {
             let option = Parameter { name, value };
             let is_same = |earlier: &Parameter<'_>| match canonical(name).ends_with("_ms") && earlier.name != name {
                 true => earlier.milliseconds() == option.milliseconds(),
+                false if canonical(name) == "fail_fast" => earlier.fails_fast() == option.fails_fast(),
                 false => earlier.value == value,
             };
             match seen.iter().find(|earlier| canonical(earlier.name) == canonical(name)) {
+                _ if name == "on_connect" => {}
                 Some(earlier) if !is_same(earlier) => return Err(UrlError::Repeated(canonical(name).into())),
                 Some(_) => continue,
                 None => seen.push(option),
@@ -189,6 +210,10 @@ impl Config {
             "username" => self.username = option.credential(self.username.as_ref())?,
             "password" => self.password = option.credential(self.password.as_ref())?,
             "client_name" => self.name = decoded_optional(value)?,
+            "lib_name" => self.lib_name = option.word()?,
+            "lib_version" => self.lib_version = option.word()?,
+            "on_connect" => self.add_handshake_command(&option.command()?)?,
+            "key_prefix" => self.key_prefix = decoded_optional(value)?,
             "reads" => self.reads = option.read_policy()?,
             "seed" => self.seed = option.number()?,
             "protocol" if matches!(value, "2" | "3") => self.resp2 = value == "2",
@@ -217,6 +242,7 @@ impl Config {
 
             "backoff_ms" => self.backoff_ms = option.number()?,
             "max_backoff_ms" => self.max_backoff_ms = option.number()?,
+            "fail_fast" => self.fail_fast = option.fails_fast()?,
             "retry_writes" => self.retry_writes = option.flag()?,
             "strict_pipelines" if option.number::<u64>()? > 1 => {
                 return Err(UrlError::unusable("strict_pipelines", "must be 0 or 1"));

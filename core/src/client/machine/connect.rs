@@ -254,6 +254,7 @@ impl Client {
 
     /// Lets commands use a connection whose handshake has succeeded.
     fn become_ready(&mut self, index: usize) {
+        self.end_outage(index);
         let is_moving = self.maintenance.is_on_old_endpoint(&self.connections[index]);
         // A chosen node's answer says nothing about the configured servers.
         self.connections.was_connected |= self.connections[index].purpose != Purpose::Direct;

@@ -58,6 +58,8 @@ impl Client {
             }
         }
         self.close_with_cause(index, cause);
+        // The server is there, and the next caller should get its answer.
+        self.end_outage(index);
     }
 
     /// Handles a close that the driver has reported.
@@ -80,6 +82,7 @@ impl Client {
         {
             return;
         }
+        self.begin_outage(index, &old, error);
         let connection = &mut self.connections[index];
         let was_established = connection.is_established();
         match connection.purpose {
@@ -274,10 +277,13 @@ impl Client {
         self.report_lost_sends(&address, moved.into_iter().map(|(send, _)| (send, false)).collect());
     }
 
-    fn report_lost_sends(&mut self, node: &Address, sends: Vec<(PendingRequest, bool)>) {
+    pub(super) fn report_lost_sends(&mut self, node: &Address, sends: Vec<(PendingRequest, bool)>) {
         let mut has_lost_map = false;
         let mut resent = Vec::new();
         for (send, was_sent) in sends {
+            if !was_sent && send.request != INTERNAL {
+                self.fail_if_down(send.request, node);
+            }
             match (send.request, &mut self.cluster) {
                 (MAP_REQUEST, _) => has_lost_map = true,
                 (INTERNAL, _) | (_, None) => self.fail(

@@ -2,7 +2,9 @@
 
 mod connect;
 mod disconnect;
+mod fail_fast;
 mod outputs;
+mod prefixed;
 mod replies;
 mod routing;
 mod sessions;
@@ -27,6 +29,7 @@ use crate::client::error::Error;
 use crate::client::events::Level;
 use crate::client::legacy::LEGACY;
 use crate::client::maintenance::Maintenance;
+use crate::client::outages::Outages;
 use crate::client::outbox::Outbox;
 use crate::client::pool::Connections;
 use crate::client::requests::Requests;
@@ -61,6 +64,7 @@ pub struct Client {
     provider: Provider,
     maintenance: Maintenance,
     survey: Survey,
+    outages: Outages,
     election: Election,
     last_checks: LastChecks,
     /// Whether a tick is deferred until `poll` has read the buffered replies.
@@ -89,7 +93,7 @@ impl Client {
             now: 0,
             random: Random::new(config.seed),
             connections: Connections::new(&config),
-            requests: Requests::default(),
+            requests: Requests::new(&config),
             sentinels: Sentinels::new(&config),
             cluster: Cluster::new(&config),
             subscriptions: Subscriptions::default(),
@@ -102,6 +106,7 @@ impl Client {
             provider: Provider::default(),
             maintenance: Maintenance::default(),
             survey: Survey::default(),
+            outages: Outages::default(),
             election: Election::default(),
             last_checks: LastChecks::default(),
             is_tick_deferred: false,
@@ -209,6 +214,14 @@ impl Client {
             false => self.closed_by_peer(index),
         }
         Ok(())
+    }
+
+    /// Sets the timeout in milliseconds of the requests that are submitted from now on. It includes the time for which a
+    /// command blocks. With `None`, [`Config::timeout_ms`] applies again.
+    ///
+    /// To give one request its own deadline, call this before and after submitting it.
+    pub fn set_timeout(&mut self, timeout_ms: Option<u64>) {
+        self.requests.timeout_ms = timeout_ms;
     }
 
     /// Sets the lowest level of the [`Event`](crate::client::Output::Event) outputs. With `None`, the default, there are none.

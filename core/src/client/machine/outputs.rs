@@ -126,6 +126,9 @@ impl Client {
     /// Lets requests go on that have waited for others. Returns whether there is more to poll.
     fn resume(&mut self) -> bool {
         let has_resumed = self.resume_pipeline();
+        if !self.outages.is_empty() {
+            self.fail_unreachable();
+        }
         self.poll_router();
         self.subscriptions.advance(&mut context!(self));
         if !self.waits.is_idle()
@@ -153,10 +156,13 @@ impl Client {
             }
             Queued::Reply(request, reply) => {
                 let reply = self.buffers.decode(&reply)?;
-                let changed = match self.requests.node_lists.remove(&request) {
+                let mut changed = match self.requests.node_lists.remove(&request) {
                     Some(list) => Some(list_nodes(&reply, list, self.cluster.is_some())),
                     None => self.scans.finish(request, &reply),
                 };
+                if let Some(prefix) = self.requests.prefix.as_mut().filter(|it| it.changes_reply(request)) {
+                    prefix.finish(request, changed.get_or_insert_with(|| reply.to_value()));
+                }
                 self.outbox.counters.replies += 1;
                 if let Some(changed) = changed {
                     self.buffers.decode(&encoded(&changed));
@@ -188,7 +194,8 @@ impl Client {
             Queued::Invalidated(key) => {
                 let has_key = key.is_some();
                 self.buffers.bytes = key.unwrap_or_default();
-                let key = has_key.then_some(&*self.buffers.bytes);
+                let key = &*self.buffers.bytes;
+                let key = has_key.then(|| self.requests.prefix.as_ref().map_or(key, |prefix| prefix.strip(key)));
                 Output::Invalidated { key }
             }
         })

@@ -364,6 +364,13 @@ impl Client {
         }
         let (name, tries) = commands.first().map_or(("", 0), |(first, _)| (first.name, first.tries));
         let address = self.connections[index].address.clone();
+        // One new connection may lead to the new primary.
+        if self.config.fail_fast && (tries > 0 || !must_reconnect) && !self.connections[index].is_subscriber() {
+            let error = self.config.with_cause(Error::Unreachable(address), cause);
+            return commands
+                .iter()
+                .for_each(|(pending, _)| self.fail(pending, error.clone()));
+        }
         self.outbox
             .record_retry(&address, name, commands.len(), cause.as_deref());
         let due_at = self.now.saturating_add(self.backoff(tries));

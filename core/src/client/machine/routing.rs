@@ -203,7 +203,7 @@ impl Client {
         connection.pop();
         let is_fast_path = !is_error && cluster.pipelines.is_in_order() && !self.is_scanning();
         if let Some(redirect) = &redirect {
-            self.record_rejection(index, send, redirect);
+            self.rejected(index, send, redirect);
         }
         let mut processed = Processed::Continue;
         if send == MAP_REQUEST {
@@ -218,8 +218,8 @@ impl Client {
         processed
     }
 
-    /// Reports a redirect or a temporary error that the router will act on.
-    fn record_rejection(&mut self, index: usize, send: u64, redirect: &Redirect) {
+    /// Reports a redirect or a temporary error that the router will act on, unless the request is to fail fast.
+    fn rejected(&mut self, index: usize, send: u64, redirect: &Redirect) {
         let Some(&pending) = self.cluster.as_ref().and_then(|cluster| cluster.request_of(send)) else {
             return;
         };
@@ -229,6 +229,10 @@ impl Client {
                     .record_redirect(&self.connections[index].address, pending.name, redirect);
             }
             Redirect::CrossSlot => {}
+            Redirect::ClusterDown | Redirect::Loading | Redirect::MasterDown if self.config.fail_fast => {
+                let error = Error::Unreachable(self.connections[index].address.clone());
+                self.give_up(send, error.caused_by(redirect.to_string()));
+            }
             _ => {
                 let address = self.connections[index].address.clone();
                 self.outbox

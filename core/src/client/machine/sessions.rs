@@ -7,6 +7,7 @@ use crate::client::backlog::Caller;
 use crate::client::connection::{Purpose, State};
 use crate::client::context::context;
 use crate::client::error::Error;
+use crate::client::key_prefix::Submission;
 use crate::client::queue::{PendingRequest, RequestKind, command_size};
 use crate::client::session::Place;
 use crate::client::writes::is_needed_for_wait;
@@ -32,6 +33,11 @@ impl Client {
     /// [`Error::UnknownSession`]; [`Error::SessionLost`] if the session's connection was lost; otherwise the same as
     /// for [`submit`](Self::submit).
     pub fn submit_in<A: AsRef<[u8]>>(&mut self, session: u64, argv: &[A], now: u64) -> Result<u64, Error> {
+        if self.requests.prefix.is_some() {
+            return self.prefixed(&[argv], Submission::Session(session), |it, all| {
+                it.submit_in(session, &all[0], now)
+            });
+        }
         self.now = now;
         if !self.sessions.contains(session) && !self.backlog.has_session(session) {
             return Err(Error::UnknownSession(session));
@@ -126,6 +132,7 @@ impl Client {
     pub fn end_session(&mut self, session: u64, now: u64) -> Result<(), Error> {
         self.now = now;
         if self.backlog.has_session(session) {
+            self.requests.forget(session);
             self.backlog.remove(session);
             return Ok(());
         }
@@ -137,7 +144,10 @@ impl Client {
         let is_moving = self.maintenance.is_on_old_endpoint(&self.connections[index]);
         let connection = &mut self.connections[index];
         let requests = connection.queue.iter().map(|pending| pending.request);
-        requests.chain([session]).for_each(|request| self.scans.forget(request));
+        for id in requests.chain([session]) {
+            self.scans.forget(id);
+            self.requests.forget(id);
+        }
         let is_current = connection.socket.handshake.credentials_version == self.provider.version() && !is_moving;
         if !((state.is_clean() || reset.is_some()) && is_current && connection.is_idle()) {
             connection.queue.clear();

@@ -8,6 +8,7 @@ use crate::client::config::Servers;
 use crate::client::connection::Purpose;
 use crate::client::context::context;
 use crate::client::error::Error;
+use crate::client::key_prefix::Submission;
 use crate::client::large_values::{LARGE_VALUE, has_opaque_arguments};
 use crate::client::nodes::Nodes;
 use crate::client::outbox::Queued;
@@ -26,6 +27,9 @@ impl Client {
     /// [`Error::EmptyCommand`], [`Error::ChangesConnection`], [`Error::Full`], [`Error::NoServers`]; [`Error::Cluster`]
     /// for a command that a cluster cannot run, such as one with keys in different slots.
     pub fn submit<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, Error> {
+        if self.requests.prefix.is_some() {
+            return self.prefixed(&[argv], Submission::Commands, |it, all| it.submit(&all[0], now));
+        }
         self.now = now;
         with_slices(argv, |argv| {
             let traits = *self.check(argv)?;
@@ -45,6 +49,9 @@ impl Client {
     /// # Errors
     /// The same as for [`submit`](Self::submit).
     pub fn submit_all<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<Range<u64>, Error> {
+        if self.requests.prefix.is_some() {
+            return self.prefixed(commands, Submission::Commands, |it, all| it.submit_all(all, now));
+        }
         self.now = now;
         let all_traits = commands
             .iter()
@@ -213,6 +220,11 @@ impl Client {
     /// # Errors
     /// The same as for [`submit`](Self::submit).
     pub fn submit_for<A: AsRef<[u8]>>(&mut self, key: &[u8], argv: &[A], now: u64) -> Result<u64, Error> {
+        if let Some(key) = self.requests.prefix.as_ref().map(|prefix| prefix.key(key)) {
+            return self.prefixed(&[argv], Submission::Commands, |it, all| {
+                it.submit_for(&key, &all[0], now)
+            });
+        }
         if self.cluster.is_none() || CommandTraits::of(argv).binding == Binding::Connection {
             return self.submit(argv, now);
         }
@@ -238,6 +250,11 @@ impl Client {
     /// # Errors
     /// The same as for [`submit`](Self::submit). `WAIT` or `WAITAOF` after a write is refused with the code `invalid_argument`.
     pub fn submit_transaction<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<u64, Error> {
+        if self.requests.prefix.is_some() {
+            return self.prefixed(commands, Submission::Transaction, |it, all| {
+                it.submit_transaction(all, now)
+            });
+        }
         self.now = now;
         let mut commands: Vec<Vec<&[u8]>> = commands
             .iter()
@@ -294,6 +311,9 @@ impl Client {
     /// [`Error::NotAScript`] for any other command, and for an unknown hash;
     /// otherwise the same as for [`submit`](Self::submit).
     pub fn submit_script<A: AsRef<[u8]>>(&mut self, argv: &[A], now: u64) -> Result<u64, Error> {
+        if self.requests.prefix.is_some() {
+            return self.prefixed(&[argv], Submission::Commands, |it, all| it.submit_script(&all[0], now));
+        }
         self.now = now;
         let mut by_hash: Vec<&[u8]> = argv.iter().map(AsRef::as_ref).collect();
         let traits = *self.check(&by_hash)?;
@@ -330,6 +350,11 @@ impl Client {
         references: &[(usize, usize)],
         now: u64,
     ) -> Result<Option<u64>, Error> {
+        if self.requests.prefix.is_some() {
+            return self.prefixed(&[argv], Submission::Commands, |it, all| {
+                it.submit_by_reference(&all[0], references, now)
+            });
+        }
         self.now = now;
         with_slices(argv, |argv| {
             let traits = *self.check(argv)?;
@@ -410,6 +435,11 @@ impl Client {
     /// # Errors
     /// [`Error::InvalidNode`], [`Error::BlocksNode`]; otherwise the same as for [`submit`](Self::submit).
     pub fn submit_to<A: AsRef<[u8]>>(&mut self, node: &str, argv: &[A], now: u64) -> Result<u64, Error> {
+        if self.requests.prefix.is_some() {
+            return self.prefixed(&[argv], Submission::Commands, |it, all| {
+                it.submit_to(node, &all[0], now)
+            });
+        }
         self.now = now;
         let address = match self.config.servers.first() {
             socket if socket.is_path() && socket.host == node => socket.clone(),
@@ -529,7 +559,10 @@ impl Client {
         };
         PendingRequest {
             request: self.requests.new_id(),
-            deadline: deadline.max(self.maintenance.min_deadline()),
+            deadline: match self.requests.timeout_ms {
+                Some(own) => self.now.saturating_add(own),
+                None => deadline.max(self.maintenance.min_deadline()),
+            },
             ..PendingRequest::internal(RequestKind::Command)
         }
     }

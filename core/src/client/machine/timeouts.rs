@@ -36,6 +36,7 @@ impl Client {
         }
         self.tick_lookup();
         self.election.tick(&mut context!(self));
+        self.outages.tick(&mut context!(self));
         self.tick_survey();
         self.feed_discovery(|sentinels, cx| {
             let has_callers = cx.connections.iter().any(|other| other.requests().next().is_some());
@@ -64,6 +65,7 @@ impl Client {
             earlier(self.provider.renewal_at(&self.connections), self.backlog.next_tick_ms()),
             earlier(self.maintenance.next_tick_ms(), self.outbox.next_tick_ms()),
         );
+        other_timer = earlier(other_timer, self.outages.next_tick_ms());
         if !self.waits.is_idle() {
             other_timer = earlier(other_timer, self.waits.next_tick_ms(&self.connections));
         }

@@ -44,9 +44,11 @@ impl Listening {
 impl Discovery {
     pub(super) fn listen_if_due(&mut self) {
         let limit = self.promotions.listeners(self.now).unwrap_or(self.config.listeners);
-        while self.listening.listeners.len() > limit {
-            let surplus = self.listening.listeners.pop();
-            self.close(surplus.map(|listener| listener.link));
+        // The driver may not have seen the `Connect` of one that is still opening.
+        while self.listening.listeners.len() > limit
+            && let Some(surplus) = self.listening.listeners.pop_if(|last| last.give_up_at.is_none())
+        {
+            self.close(Some(surplus.link));
         }
         let wanted = limit.min(self.rounds.sentinels.len());
         if self.listening.next_at.is_some_and(|at| self.now < at) {

@@ -101,6 +101,23 @@ impl Router {
         }
     }
 
+    /// Returns whether several nodes can serve a send, and it has not yet had an attempt for each.
+    pub(crate) fn may_try_other_node(&self, send: u64) -> bool {
+        let check = || {
+            let flight = self.flights.get(&send)?;
+            let request = self.requests.get(flight.request)?;
+            let part = request.parts.get(flight.part)?;
+            let uses_replicas = request.readonly && !*request.primary_only && self.config.reads != ReadPolicy::Primary;
+            let others = match part.slot {
+                Some(slot) if uses_replicas => self.map.shard_for_slot(slot)?.replicas.len(),
+                None if request.parts.len() == 1 => 1,
+                _ => 0,
+            };
+            Some((part.retries as usize) < others)
+        };
+        check().unwrap_or(false)
+    }
+
     /// Returns whether a send is one of several parts of its request.
     pub(crate) fn is_split(&self, send: u64) -> bool {
         let request = self.request_of(send).and_then(|request| self.requests.get(request));
