@@ -162,6 +162,7 @@ pub(crate) fn election(is_dead: bool, failed_slots: u32, epoch: u32) -> impl FnM
                 format!("cluster_slots_pfail:0\r\ncluster_slots_fail:{failed_slots}\r\ncluster_my_epoch:{epoch}");
             Some(format!("${}\r\n{info}\r\n", info.len()))
         }
+        ("c:1", "ROLE") => sentinel(address, command, if epoch == 2 { "c:1" } else { "a:1" }),
         _ => frozen_cluster(epoch == 2)(address, command),
     }
 }
@@ -198,16 +199,22 @@ fn a_replica_is_asked_often_only_at_the_start_of_an_election() {
         (0, 2, 0..=0),
     ] {
         net.wait(10_000, &mut election(true, failed_slots, epoch));
-        let count = net.asked.drain(..).filter(|asked| asked.ends_with("INFO")).count();
+        let count = net
+            .asked
+            .drain(..)
+            .filter(|asked| asked.ends_with("INFO") || asked.ends_with("ROLE"))
+            .count();
         assert!(expected.contains(&count), "{count} is not in {expected:?}");
     }
 }
 
 #[test]
 fn a_sentinel_client_writes_as_soon_as_any_sentinel_announces_a_promotion() {
+    const CONFIRMED: &str = "*3\r\n+subscribe\r\n++promoted-slave\r\n:2\r\n";
     for (is_dead, down_ms) in [(true, 3_000), (false, 3_000), (false, 12_500)] {
         let servers = |is_promoted: bool| {
             move |address: &str, command: &str| match address {
+                _ if command.ends_with("+promoted-slave") => Some(CONFIRMED.into()),
                 "m1:1" => (command.is_empty() && !is_dead).then(String::new),
                 "s3:26379" | "m2:1" if is_promoted => sentinel(address, command, "m2:1"),
                 _ => sentinel(address, command, "m1:1"),
@@ -215,13 +222,23 @@ fn a_sentinel_client_writes_as_soon_as_any_sentinel_announces_a_promotion() {
         };
         let mut net = net("redis-sentinel://s1,s2,s3?master=orders");
         net.submit("GET a");
-        net.settle(&mut |address, command| sentinel(address, command, "m1:1"));
+        net.settle(&mut |address, command| {
+            servers(false)(address, command).or_else(|| sentinel(address, command, "m1:1"))
+        });
         if is_dead {
             lose(&mut net, "m1:1");
         }
         net.submit("GET a");
         net.wait(down_ms, &mut servers(false));
-        assert!(net.asked.contains(&"s3:26379: SUBSCRIBE +promoted-slave".into()));
+        assert!(
+            net.asked
+                .contains(&"s3:26379: SUBSCRIBE +switch-master +promoted-slave".into())
+        );
+        assert!(
+            is_dead || lookups(&net) as u64 <= 1 + down_ms / 2_000,
+            "{:?}",
+            net.asked
+        );
         let link = *net.links.iter().find(|(_, address)| *address == "s3:26379").unwrap().0;
         let message = b"*3\r\n+message\r\n++promoted-slave\r\n+slave m2:1 m2 1 @ orders m1 1\r\n";
         // The message alone is not believed.

@@ -27,6 +27,7 @@ const MAX_NAMED_NODES: usize = 3;
 pub(super) struct Survey {
     /// The earliest start of the next survey. This one is outdated some time after that.
     next_at: u64,
+    asked_at: u64,
     asked: usize,
     answers: Vec<Address>,
 }
@@ -82,8 +83,14 @@ impl Survey {
     /// Asks all sentinels, if a request is about to time out.
     pub(super) fn start(&mut self, cx: &mut Context<'_>, sentinels: &Sentinels) {
         let next_at = cx.now.saturating_add(survey_lead_ms(cx.config));
+        let age = cx.now.saturating_sub(self.asked_at);
+        if self.asked > 0 && age < sentinels.discovery.answer_lifetime_ms().into() {
+            self.next_at = next_at;
+            return;
+        }
         *self = Survey {
             next_at,
+            asked_at: cx.now,
             ..Survey::default()
         };
         // The timer comes from a lower bound, whose request may have been answered.

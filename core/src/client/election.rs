@@ -1,15 +1,19 @@
-//! Follows the election in a cluster's failed shard, by asking one of its replicas for `CLUSTER INFO`.
+//! Follows the election in a cluster's failed shard, by asking one of its replicas.
 //!
-//! A cluster announces no failover to clients. But it marks the primary as failed shortly before the election, so only
-//! that time needs frequent questions. The answer just says when to fetch the slot map, which alone routes commands.
+//! A cluster announces no failover to clients. But `CLUSTER INFO` shows the primary as failed shortly before the election,
+//! so only that time needs frequent questions. Those are `ROLE`, because `CLUSTER INFO` visits every slot. The answers just
+//! say when to fetch the slot map, which alone routes commands.
+
+use alloc::vec::Vec;
 
 use super::context::Context;
 use super::queue::{PendingRequest, RequestKind};
 use super::recovery::LOOKUP_INTERVAL_MS;
 use crate::cluster::{Address, SlotMap};
+use crate::resp::View;
 
 /// The milliseconds between two questions while the primary is marked as failed, and while it is only suspected.
-const FAILED_INTERVAL_MS: u64 = 20;
+const FAILED_INTERVAL_MS: u64 = 25;
 const SUSPECTED_INTERVAL_MS: u64 = 100;
 /// For how long those apply. The best replica starts its election within a second (`clusterHandleSlaveFailover`).
 const ELECTION_MS: u64 = 1_500;
@@ -24,10 +28,13 @@ struct Watch {
     primary: Address,
     until: u64,
     next_at: u64,
+    next_report_at: u64,
     /// The number of questions without an answer. Each one moves the next to another replica.
     unanswered: u64,
-    /// The latest answer, and since when it has been the same.
+    /// The latest `CLUSTER INFO`, and since when it has been the same.
     report: Option<(Report, u64)>,
+    /// The host and port that the replica last followed, as `ROLE` encodes them.
+    followed: Option<Vec<u8>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,8 +77,10 @@ impl Election {
                     primary: node.clone(),
                     until,
                     next_at: cx.now,
+                    next_report_at: cx.now,
                     unanswered: 0,
                     report: None,
+                    followed: None,
                 });
             }
             _ => {}
@@ -93,32 +102,56 @@ impl Election {
             return;
         };
         watch.unanswered += 1;
-        watch.next_at = cx.now.saturating_add(LOOKUP_INTERVAL_MS);
+        let argv: &[&[u8]] = if watch.next_report_at <= cx.now {
+            watch.next_report_at = cx.now.saturating_add(LOOKUP_INTERVAL_MS);
+            &[b"CLUSTER", b"INFO"]
+        } else {
+            &[b"ROLE"]
+        };
+        watch.next_at = watch.next_report_at;
         // This is the connection that the writes will take.
         let index = cx.connections.node(replica, false, false);
-        cx.push(
-            index,
-            PendingRequest::internal(RequestKind::Election),
-            &[b"CLUSTER", b"INFO"],
-        );
+        cx.push(index, PendingRequest::internal(RequestKind::Election), argv);
     }
 
     /// Handles a replica's answer. Returns whether a failover may have ended.
-    pub(super) fn replied(&mut self, info: &[u8], now: u64) -> bool {
-        let (Some(watch), Some(report)) = (&mut self.0, Report::parse(info)) else {
+    pub(super) fn replied(&mut self, reply: &View<'_>, now: u64) -> bool {
+        let Some(watch) = self.0.as_mut().filter(|_| !reply.is_error()) else {
             return false;
         };
-        let (before, since) = watch.report.unwrap_or((report, now));
-        let since = if before == report { since } else { now };
-        (watch.report, watch.unanswered) = (Some((report, since)), watch.unanswered.saturating_sub(1));
-        watch.next_at = now.saturating_add(match report {
-            _ if now.saturating_sub(since) > ELECTION_MS => LOOKUP_INTERVAL_MS,
-            Report { failed_slots: 1.., .. } => FAILED_INTERVAL_MS,
-            Report {
-                suspected_slots: 1.., ..
-            } => SUSPECTED_INTERVAL_MS,
+        watch.unanswered = watch.unanswered.saturating_sub(1);
+        let has_changed = match reply.as_bytes() {
+            Some(info) => Report::parse(info).is_some_and(|report| watch.record_report(report, now)),
+            None => watch.record_role(reply),
+        };
+        let interval = match watch
+            .report
+            .filter(|(_, since)| now.saturating_sub(*since) <= ELECTION_MS)
+        {
+            Some((report, _)) if report.failed_slots > 0 => FAILED_INTERVAL_MS,
+            Some((report, _)) if report.suspected_slots > 0 => SUSPECTED_INTERVAL_MS,
             _ => LOOKUP_INTERVAL_MS,
-        });
-        report.epoch != before.epoch || report.failed_slots < before.failed_slots
+        };
+        watch.next_at = watch.next_report_at.min(now.saturating_add(interval));
+        has_changed
+    }
+}
+
+impl Watch {
+    fn record_report(&mut self, report: Report, now: u64) -> bool {
+        let (before, since) = self.report.unwrap_or((report, now));
+        self.report = Some((report, if before == report { since } else { now }));
+        report.epoch != before.epoch
+    }
+
+    fn record_role(&mut self, reply: &View<'_>) -> bool {
+        let mut items = reply.items();
+        let is_primary = items.next().and_then(|role| role.as_bytes()) == Some(b"master");
+        let followed = Vec::from_iter(items.take(2).flat_map(|item| item.raw()).copied());
+        is_primary
+            || self
+                .followed
+                .replace(followed.clone())
+                .is_some_and(|before| before != followed)
     }
 }

@@ -37,7 +37,7 @@ pub(super) enum RequestKind {
     Resubscribe,
     /// `PING`, which checks that the server is alive.
     Ping,
-    /// `CLUSTER INFO` to a replica whose primary has failed.
+    /// `CLUSTER INFO` or `ROLE` to a replica whose primary has failed.
     Election,
     /// The question to a sentinel of who the master is.
     Survey,

@@ -209,7 +209,7 @@ impl Client {
                 self.provider.login_refused(&mut context!(self), index, &error);
             }
             (RequestKind::Election, _) => {
-                if self.election.replied(reply.as_bytes().unwrap_or_default(), self.now) {
+                if self.election.replied(&reply, self.now) {
                     self.query_map(index);
                 }
             }

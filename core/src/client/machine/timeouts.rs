@@ -38,11 +38,7 @@ impl Client {
         self.election.tick(&mut context!(self));
         self.outages.tick(&mut context!(self));
         self.tick_survey();
-        self.feed_discovery(|sentinels, cx| {
-            let has_callers = cx.connections.iter().any(|other| other.requests().next().is_some());
-            sentinels.discovery.set_has_callers(has_callers);
-            sentinels.discovery.tick(millis(cx.now));
-        });
+        self.feed_discovery(|sentinels, cx| sentinels.discovery.tick(millis(cx.now)));
         self.tick_router();
     }
 

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::super::{Address, LinkId, Millis};
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Trace};
-use super::promotions::PROMOTED;
+use super::promotions::{LISTENERS, PROMOTED};
 use super::replies;
 use crate::hash::pinned;
 
@@ -35,6 +35,11 @@ struct Listener {
 }
 
 impl Listening {
+    #[cfg(feature = "client")]
+    pub(super) fn count_connected(&self) -> usize {
+        self.listeners.iter().filter(|it| it.give_up_at.is_none()).count()
+    }
+
     pub(super) fn next_tick(&self) -> Option<Millis> {
         let opening = self.listeners.iter().filter_map(|listener| listener.give_up_at);
         opening.chain(self.next_at).min()
@@ -43,7 +48,10 @@ impl Listening {
 
 impl Discovery {
     pub(super) fn listen_if_due(&mut self) {
-        let limit = self.promotions.listeners(self.now).unwrap_or(self.config.listeners);
+        let limit = match self.promotions.is_expected(self.now) {
+            true => LISTENERS,
+            false => self.config.listeners,
+        };
         // The driver may not have seen the `Connect` of one that is still opening.
         while self.listening.listeners.len() > limit
             && let Some(surplus) = self.listening.listeners.pop_if(|last| last.give_up_at.is_none())
@@ -82,9 +90,10 @@ impl Discovery {
             listener.give_up_at = None;
             let mut argv = Vec::from(["SUBSCRIBE"]);
             argv.extend(CHANNELS);
+            argv.extend(self.promotions.is_granted.then_some(PROMOTED));
             self.send(link, &argv);
             // An ACL that forbids one channel fails the whole command.
-            if self.promotions.is_on {
+            if self.promotions.is_on && !self.promotions.is_granted {
                 self.send(link, &["SUBSCRIBE", PROMOTED]);
             }
         }

@@ -8,7 +8,7 @@ use super::config::{Config, Stale};
 use super::error::{Error, Failure};
 use super::listen::Listening;
 use super::output::{InvalidReason, NodeRole, Output, Purpose, RequestId, Trace};
-use super::promotions::Promotions;
+use super::promotions::{PROMOTED, Promotions};
 use super::replies::{self, Instance, Role};
 use super::review::Review;
 use super::round::{Round, Rounds};
@@ -234,6 +234,7 @@ impl Discovery {
             Link::Ask => self.round_reply(link, reply, now)?,
             Link::Listen => {
                 self.now = now;
+                self.promotions.is_granted |= self.promotions.is_on && replies::confirms(reply, PROMOTED);
                 if let Some((channel, payload)) = replies::published(reply) {
                     self.handle_message(link, channel, payload);
                 }
@@ -725,12 +726,14 @@ impl Discovery {
         (handed && !checks).then(|| self.checked_at.saturating_add(every))
     }
 
-    /// Checks now whether the primary has changed.
+    /// Checks whether the primary has changed, unless the last answer is still good.
     #[cfg(feature = "client")]
     pub(crate) fn check(&mut self, now: Millis) {
         self.now = now;
         self.promotions.expect(now);
-        self.check_primary();
+        if now.saturating_sub(self.checked_at) >= self.answer_lifetime_ms().into() {
+            self.check_primary();
+        }
         self.advance();
     }
 

@@ -7,7 +7,7 @@ use super::machine::Discovery;
 pub(super) const PROMOTED: &str = "+promoted-slave";
 
 /// Any sentinel may become the leader. So this many are listened to, for this long after a sign of a failed primary.
-const LISTENERS: usize = 5;
+pub(super) const LISTENERS: usize = 5;
 const EXPECT_MS: Millis = 5_000;
 
 /// This is not saved, because only the client turns it on.
@@ -15,7 +15,8 @@ const EXPECT_MS: Millis = 5_000;
 pub(super) struct Promotions {
     pub(super) is_on: bool,
     expected_until: Option<Millis>,
-    has_callers: bool,
+    /// Whether a sentinel has confirmed the subscription, which an ACL may forbid.
+    pub(super) is_granted: bool,
 }
 
 impl Promotions {
@@ -23,8 +24,8 @@ impl Promotions {
         self.expected_until = self.is_on.then(|| now.saturating_add(EXPECT_MS));
     }
 
-    pub(super) fn listeners(&self, now: Millis) -> Option<usize> {
-        (self.has_callers && Some(now) < self.expected_until).then_some(LISTENERS)
+    pub(super) fn is_expected(&self, now: Millis) -> bool {
+        self.is_granted && Some(now) < self.expected_until
     }
 }
 
@@ -34,10 +35,10 @@ impl Discovery {
         self.promotions.is_on = true;
     }
 
-    /// Records whether any caller waits. Otherwise a promotion is not worth further connections.
+    /// Returns for how long an answer about the primary stays good, because several sentinels would announce a change.
     #[cfg(feature = "client")]
-    pub(crate) fn set_has_callers(&mut self, has_callers: bool) {
-        self.promotions.has_callers = has_callers;
+    pub(crate) fn answer_lifetime_ms(&self) -> u16 {
+        if self.listening.count_connected() > 1 { 3_000 } else { 0 }
     }
 
     /// Ends every wait for an older answer than `primary`, so that the next round starts at once.

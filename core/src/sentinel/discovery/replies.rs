@@ -128,6 +128,11 @@ pub(super) fn published(reply: &Value) -> Option<(&str, &[u8])> {
     }
 }
 
+/// Returns whether a reply confirms the subscription to `channel`.
+pub(super) fn confirms(reply: &Value, channel: &str) -> bool {
+    matches!(reply, Value::Array(items) if items.iter().take(2).filter_map(text).eq(["subscribe", channel]))
+}
+
 /// A parsed `+switch-master NAME OLDIP OLDPORT NEWIP NEWPORT` message.
 pub(super) struct Switch<'a> {
     pub(super) name: &'a str,
