@@ -6,6 +6,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deflateRawSync } from "node:zlib";
 import { build, transformSync } from "esbuild";
+import { addCommonJs } from "./commonjs.mjs";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const [ts, pkg, dist, tools] = ["ts", "pkg", "dist", "scripts/node_modules"].map((folder) => join(root, folder));
@@ -26,6 +27,7 @@ for (const [folder, license] of [[root, "LICENSE-MIT"], [root, "LICENSE-APACHE"]
   if (existsSync(join(root, "..", license))) write(join(folder, license), read(join(root, "..", license)));
 }
 prune();
+addCommonJs(dist, entries, modules);
 
 /** Puts a module in: its glue, its bytes as a file and, for the entries that need no init, as text. */
 function embed(name) {

@@ -120,6 +120,15 @@ export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || (ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === "Uint8Array");
 }
 
+/**
+ * Like `instanceof` for a built-in class, but also true for a value of another realm. Under Jest, Node's own functions return such values.
+ *
+ * @internal
+ */
+export function isInstance<T>(value: unknown, type: { new (): unknown; readonly prototype: T }): value is T {
+  return value instanceof type || (!(value instanceof Object) && Object.prototype.toString.call(value) === `[object ${type.name}]`);
+}
+
 /** Checks that `data` is bytes or text. */
 export function checkData(data: unknown, what: string): asserts data is Uint8Array | string {
   if (typeof data !== "string" && !isBytes(data)) {

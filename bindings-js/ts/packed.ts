@@ -1,7 +1,7 @@
 /** What goes into a module in one piece. */
 import { type CommandArgument, sentForAll } from "./argument.js";
 import { type Data, checkList } from "./check.js";
-import { ArgumentError, describe, isBytes } from "./error.js";
+import { ArgumentError, describe, isBytes, isInstance } from "./error.js";
 import { checkData } from "./instance.js";
 import { Attributed, Pairs, Push, type Reply, ReplyError, Verbatim } from "./resp/value.js";
 import * as scratch from "./scratch.js";
@@ -75,18 +75,18 @@ function put(value: Reply, depth: number): void {
     return line(Number.isFinite(value) ? `,${Object.is(value, -0) ? "-0" : value}` : `,${String(value).toLowerCase().replace("infinity", "inf")}`);
   }
   // Other clients have errors of their own.
-  if (value instanceof Error) return sized("!", value instanceof ReplyError ? value.bytes : encoder.encode((value as Error).message));
+  if (isInstance(value, Error)) return sized("!", value instanceof ReplyError ? value.bytes : encoder.encode((value as Error).message));
   if (value instanceof Verbatim) return sized("=", value.bytes, `${value.format}:`);
   if (value instanceof Attributed) {
     const { attributes } = value;
-    pairs("|", attributes instanceof Map || attributes instanceof Pairs ? [...attributes] : Object.entries(attributes as object), depth);
+    pairs("|", isInstance(attributes, Map) || attributes instanceof Pairs ? [...attributes] : Object.entries(attributes as object), depth);
     return put(value.value, depth + 1);
   }
   if (value instanceof Push) return items(">", value, depth);
   if (value instanceof Pairs) return pairs("%", value, depth);
   if (Array.isArray(value)) return items("*", value, depth);
-  if (value instanceof Set) return items("~", [...value], depth);
-  if (value instanceof Map) return pairs("%", [...value], depth);
+  if (isInstance(value, Set)) return items("~", [...value], depth);
+  if (isInstance(value, Map)) return pairs("%", [...value], depth);
   if (typeof value !== "object") throw new ArgumentError(`reply must be a value of RESP, found ${describe(value)}`);
   pairs("%", Object.entries(value), depth);
 }

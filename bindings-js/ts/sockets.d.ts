@@ -149,6 +149,7 @@ declare module "node:module" {
   export interface Require {
     (name: string): unknown;
     resolve(name: string): string;
+    main?: { filename: string } | null;
     cache: { [path: string]: { exports?: unknown; loaded?: boolean } | undefined };
   }
   export function createRequire(from: string): Require;
@@ -160,7 +161,7 @@ declare module "node:path" {
   export function resolve(path: string): string;
 }
 declare module "node:perf_hooks" {
-  export const performance: { readonly nodeTiming?: { readonly idleTime?: number } };
+  export const performance: { now(): number; readonly nodeTiming?: { readonly idleTime?: number } };
 }
 
 declare module "node:timers" {

@@ -364,8 +364,9 @@ test("publint finds nothing", async () => {
 
 test("the package holds what it exports and names nobody's internals", () => {
   const manifest = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
+  const pathsOf = (target) => (typeof target === "string" ? [target] : Object.values(target).flatMap(pathsOf));
   for (const [entry, target] of Object.entries(manifest.exports)) {
-    for (const path of typeof target === "string" ? [target] : Object.values(target)) {
+    for (const path of pathsOf(target)) {
       assert.ok(existsSync(join(installed, path)), `${entry}: ${path}`);
     }
   }

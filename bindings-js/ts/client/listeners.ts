@@ -42,7 +42,8 @@ export class Listeners {
   /** Delivers an event in a microtask, so that a listener can call the client. */
   emit(event: ClientEvent): void {
     Object.freeze(event);
-    queueMicrotask(() => {
+    // Fake timers would hold back `queueMicrotask`.
+    void Promise.resolve().then(() => {
       diagnostics.publish({ client: this.#client, event });
       for (const [listener, level] of [...this.#levels]) {
         if (LEVELS.indexOf(event.level) < LEVELS.indexOf(level) || !this.#levels.has(listener)) continue;

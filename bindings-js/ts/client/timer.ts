@@ -1,10 +1,9 @@
 /** The Node driver's clock and its one timer. */
+import { performance } from "node:perf_hooks";
 import { clearTimeout, setImmediate, setTimeout, type Timeout } from "node:timers";
 
 /** Node fires a longer timer after 1 ms. */
 const MAX_DELAY_MS = 2 ** 31 - 1;
-
-const { performance } = globalThis;
 
 /** Calls `tick` when a deadline has passed and the sockets have been read since. */
 export class Timer {

@@ -1,7 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** Cluster administration: check, create, add and remove nodes, move slots, rebalance, and repair. */
 import { checkObject, checkText, checkWord } from "../check.js";
-import { ArgumentError, describe, isBytes } from "../error.js";
+import { ArgumentError, describe, isBytes, isInstance } from "../error.js";
 import { checkCount } from "../instance.js";
 import { type Setting, count, flag, list, object, pair, port, size, text } from "../settings.js";
 import { address, ask, made, outputs } from "./call.js";
@@ -214,7 +214,7 @@ if (Symbol.dispose) Operation.prototype[Symbol.dispose] = Operation.prototype.fr
 function encodeGoal(goal: Goal): string {
   const weights: Setting = (value, what) => {
     checkObject(value, what);
-    return list(pair(text, number))(value instanceof Map ? value : Object.entries(value), what);
+    return list(pair(text, number))(isInstance(value, Map) ? value : Object.entries(value), what);
   };
   const goals: Record<Goal["kind"], [fields: Setting, defaults?: object]> = {
     check: [object({})],

@@ -1,6 +1,6 @@
 /** What a cluster's administrator does, as lists of steps: create a cluster, move slots, balance them, and fix it. */
 import { checkList, checkObject, checkWord } from "../check.js";
-import { ArgumentError, describe } from "../error.js";
+import { ArgumentError, describe, isInstance } from "../error.js";
 import { checkCount } from "../instance.js";
 import { packed, putReply } from "../packed.js";
 import type { Reply } from "../resp/value.js";
@@ -185,7 +185,7 @@ export function rebalance(map: SlotMap, balance: Balance = {}): SlotMove[] {
   const known = rawMap(map);
   const { weights = {}, useEmpty = false, threshold = 2, ...rest } = balance;
   for (const name of Object.keys(rest)) throw new ArgumentError(`balance.${name} is no setting; there are weights, useEmpty, threshold`);
-  const pairs = list(pair(text, number))(weights instanceof Map ? weights : Object.entries(weights), "balance.weights");
+  const pairs = list(pair(text, number))(isInstance(weights, Map) ? weights : Object.entries(weights), "balance.weights");
   const json = `{"weights":${pairs},"use_empty":${flag(useEmpty, "balance.useEmpty")},"threshold":${number(threshold, "balance.threshold")}}`;
   call(() => raw.rebalance(known, toInbox(json)), clusterError);
   return left();

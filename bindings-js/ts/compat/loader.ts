@@ -1,5 +1,5 @@
 /** Installs the drop-ins in every copy of a client that Node loads, and warns wherever that fails. */
-import { Module, createRequire } from "node:module";
+import { Module, type Require, createRequire } from "node:module";
 import process, { cwd, emitWarning } from "node:process";
 import { setTimeout } from "node:timers";
 import { type Entry, usage } from "./active.js";
@@ -18,10 +18,14 @@ const UNUSED_AFTER_MS = 5000;
 
 /** Installs the drop-ins in the clients of an entry: those that are loaded, and those that will be. */
 export function installEverywhere(entry: Entry): void {
-  installInWorkingDirectory(entry);
-  for (const [file, module] of Object.entries(createRequire(`${cwd()}/`).cache)) {
+  const { cache, main } = createRequire(`${cwd()}/`);
+  const isHooked = isWritable(cache);
+  if (isHooked) installFrom(entry, cwd());
+  else installInJest(entry, main?.filename ?? cwd());
+  for (const [file, module] of Object.entries(cache)) {
     if (module?.loaded) visit(entry, file, "loaded");
   }
+  if (!isHooked) return;
   const { load } = Module.prototype;
   Module.prototype.load = function (file) {
     visit(entry, file, "loading");
@@ -30,13 +34,32 @@ export function installEverywhere(entry: Entry): void {
   warnIfUnused(entry);
 }
 
-/** Covers runtimes that do not load modules through `Module.prototype.load`. */
-function installInWorkingDirectory(entry: Entry): void {
+/** Jest's module cache ignores writes. */
+function isWritable(cache: Require["cache"]): boolean {
+  const key = "quorate:probe";
+  cache[key] = {};
+  const isKept = key in cache;
+  delete cache[key];
+  return isKept;
+}
+
+/** Jest has no hook for the modules that it loads, so this covers the clients that the test file or the working directory would get. */
+function installInJest(entry: Entry, testFile: string): void {
+  const names = [...new Set([entry, ...CLIENTS[entry].packages])];
+  const clients = [testFile, cwd()].flatMap((from) => names.flatMap((name) => installFrom(name, from) ?? []));
+  const problem = clients.length === 0 ? `found no ${CLIENTS[entry].description} from ${testFile}` : clients.map(versionError).find(Boolean)?.message;
+  if (problem) emitWarning(`quorate/compat/${entry}: ${problem}`);
+}
+
+/** Covers runtimes that do not load modules through `Module.prototype.load`. Returns the client's package, if it is found. */
+function installFrom(name: string, from: string): Package | undefined {
   try {
-    const client = packageOf(resolveMain(entry, cwd()));
-    if (!versionError(client)) (usesRedisParser(client) ? installSocketParser : installDecoder)(entry, cwd());
+    const client = packageOf(resolveMain(name, from));
+    if (!versionError(client)) (usesRedisParser(client) ? installSocketParser : installDecoder)(name, from);
+    return client;
   } catch (error) {
     if ((error as { code?: string }).code !== "MODULE_NOT_FOUND") throw error;
+    return undefined;
   }
 }
 

@@ -177,6 +177,11 @@ export function install(client = "ioredis", from = `${cwd()}/`): void {
   usage.classes.add(Parser);
   const module = { id: path, filename: path, loaded: true, exports: Parser, children: [], paths: [] };
   require.cache[path] = module;
+  if (require(path) === Parser) return;
+  // Jest's cache takes no new entries, but the one that it has just made can be changed.
+  const entry = require.cache[path] as { exports?: unknown } | undefined;
+  if (entry === undefined) throw noSuchParser("redis-parser is not in the module cache, as within jest.isolateModules, and cannot be replaced");
+  entry.exports = Parser;
 }
 
 export default Parser;

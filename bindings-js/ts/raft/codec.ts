@@ -2,7 +2,7 @@
  * Values to and from the module, field by field, as `src/raft/codec.rs` reads and writes them: numbers as LEB128, signed ones in
  * zigzag, bytes and lists after their length.
  */
-import { ArgumentError, describe, isBytes } from "../error.js";
+import { ArgumentError, describe, isBytes, isInstance } from "../error.js";
 import { checkStored, checkStoredEntry } from "./fields.js";
 import { putByte, putBytes } from "../scratch.js";
 import { memory, raw } from "./wasm.js";
@@ -113,7 +113,7 @@ export function putList<T>(values: Iterable<T> | undefined, what: string, put: (
 }
 
 export function checkMap(map: unknown, what: string): asserts map is ReadonlyMap<NodeId, unknown> {
-  if (!(map instanceof Map)) throw new ArgumentError(`${what} must be a Map, found ${describe(map)}`);
+  if (!isInstance(map, Map)) throw new ArgumentError(`${what} must be a Map, found ${describe(map)}`);
 }
 
 /** Puts what a map has for each member. */

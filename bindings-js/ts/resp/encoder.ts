@@ -1,6 +1,6 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** Values to bytes, as servers send them: for servers, proxies and visualizers. */
-import { ArgumentError, describe, EncodeError, isBytes } from "../error.js";
+import { ArgumentError, describe, EncodeError, isBytes, isInstance } from "../error.js";
 import * as scratch from "../scratch.js";
 import { Handle, checkCount, checkData, fromOutbox, raw, toInbox, trapped } from "../wasm.js";
 import { Attributed, Pairs, Push, ReplyError, Verbatim } from "./value.js";
@@ -403,7 +403,7 @@ function putObject(value: object): Iterator<unknown> | undefined {
     putVerbatim(value);
     return undefined;
   }
-  if (value instanceof Error) {
+  if (isInstance(value, Error)) {
     const bytes = value instanceof ReplyError ? value.bytes : undefined;
     const lines = /[\r\n]/.test(value.message);
     scratch.putByte(lines ? Op.BulkError : Op.SimpleError);
@@ -417,7 +417,7 @@ function putObject(value: object): Iterator<unknown> | undefined {
   }
   if (value instanceof Push) return putItems(Op.Push, value);
   if (Array.isArray(value) && !(value instanceof Pairs)) return putItems(Op.Array, value);
-  if (value instanceof Set) return putItems(Op.Set, [...value]);
+  if (isInstance(value, Set)) return putItems(Op.Set, [...value]);
   const pairs = pairsOf(value);
   putCount(Op.Map, pairs.length);
   return pairs.flat().values();
@@ -454,8 +454,10 @@ function pairsOf(value: object): readonly (readonly [unknown, unknown])[] {
     }
     return value;
   }
-  if (value instanceof Map) return [...value];
+  if (isInstance(value, Map)) return [...value];
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== null && prototype !== Object.prototype) throw new ArgumentError(`a value cannot be ${describe(value)}`);
+  // The last case is the `Object.prototype` of another realm.
+  const isPlain = prototype === null || prototype === Object.prototype || (Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype as object, "isPrototypeOf"));
+  if (!isPlain) throw new ArgumentError(`a value cannot be ${describe(value)}`);
   return Object.entries(value);
 }

@@ -76,9 +76,11 @@ export async function drill(system: System, scenario: Scenario, options: DrillOp
   return rows;
 }
 
-/** Returns the body of a test for `node:test`, with a subtest for each incident of a {@link drill}. An inconclusive one is skipped. */
-export function withDrill(system: System, scenario: Scenario, options: DrillOptions = {}): (context: DrillContext) => Promise<void> {
-  return async (context) => {
+/** Returns the body of a test for `node:test`, with a subtest for each incident of a {@link drill}. An inconclusive one is skipped. In Jest, it is one test. */
+export function withDrill(system: System, scenario: Scenario, options: DrillOptions = {}): (context?: DrillContext) => Promise<void> {
+  // Jest would take a declared parameter for a `done` callback.
+  return async (...[context]) => {
+    if (context === undefined) return void (await drill(system, scenario, options));
     const { runs, table } = await perform(system, scenario, options);
     for (const { row, text, failure } of runs) {
       await context.test(row.incident, { skip: row.verdict === "inconclusive" && `inconclusive: ${row.explanation}` }, () => {

@@ -1,13 +1,15 @@
 /** Moves bytes between real sockets and a simulated world, and advances the world's clock. */
 import { Buffer } from "node:buffer";
 import type { Socket } from "node:net";
+import { performance } from "node:perf_hooks";
+import * as timers from "node:timers";
 import { raw } from "../sim/wasm.js";
 import { MILLISECOND, type World, ask, shown } from "../sim/world.js";
 import { GrpcConnection, type Link, PREFACE, type Receiver } from "./grpc.js";
 import { Port } from "./port.js";
 
 // Test runners replace the global timers with fake ones, which would stop the servers too.
-export const { setTimeout, clearTimeout } = globalThis;
+export const { setTimeout, clearTimeout } = timers;
 export const readClock = performance.now.bind(performance);
 
 export class Listener {
