@@ -6,8 +6,8 @@ import { connect as connectTls } from "node:tls";
 
 const OK = "+OK\r\n";
 
-/** Returns a `get` and a `set` that work only for `key`, and for an ASCII value of `size` bytes. */
-export async function bareSocket({ port, ca, isBytes }, key, size) {
+/** Returns a `get` and a `set` that work only for `key`, and for an ASCII value of `size` bytes. With `copiesBytes`, `set` copies a buffer once. */
+export async function bareSocket({ port, ca, isBytes, copiesBytes }, key, size) {
   const header = `$${size}\r\n`;
   const [start, end] = [header.length, header.length + size];
   const getCommand = Buffer.from(`*2\r\n$3\r\nGET\r\n$${key.length}\r\n${key}\r\n`);
@@ -51,6 +51,7 @@ export async function bareSocket({ port, ca, isBytes }, key, size) {
     set(_, value) {
       // A socket takes only bytes, so text has to be copied once.
       if (!isBytes) setCommand.latin1Write(value, setStart.length);
+      else if (copiesBytes) setCommand.set(value, setStart.length);
       return ask(setCommand);
     },
     plain: (result) => result,

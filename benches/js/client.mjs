@@ -13,6 +13,8 @@ const ROUNDS = 15;
 /** The least CPU time of a turn. It is long enough for most garbage to be collected in the turn that made it. */
 const TURN_US = 30_000;
 const BARE = "limit: a bare socket";
+/** A client that lets its caller reuse a buffer has to keep a copy for retries. */
+const BARE_WITH_COPY = "limit: a bare socket and one copy";
 
 const SHORT = "v".repeat(20);
 const LARGE = Buffer.alloc(1_000_000, "v");
@@ -95,7 +97,7 @@ function workloads() {
     ...inBothTypes("HGETALL of 100 fields", { send: (client) => client.hash("hash"), commands: 50 }),
     ...inBothTypes("LRANGE of 1000 items", { send: (client) => client.list("list"), commands: 20 }),
     ...inBothTypes("GET of 1 MB", large),
-    ...inBothTypes("SET of 1 MB", { ...large, send: (client) => client.set("large", text) }, { send: (client) => client.set("large", LARGE) }),
+    ...inBothTypes("SET of 1 MB", { ...large, send: (client) => client.set("large", text) }, { send: (client) => client.set("large", LARGE), copiesBytes: true }),
     { name: "cluster GET, 50 callers", ...many, server: "cluster" },
     { name: "TLS GET, 50 callers", ...many, server: "tls" },
     ...inBothTypes("TLS GET of 1 MB", { ...large, server: "tls" }),
@@ -171,8 +173,9 @@ export async function client(url, require, tools) {
     if (!clients.has(key)) clients.set(key, { ours: quorate(module, target), ...(await peers(require, target)) });
     const { ours, ...others } = clients.get(key);
     if (workload.bare) others[BARE] = await bareSocket(target, ...workload.bare);
+    if (workload.copiesBytes) others[BARE_WITH_COPY] = await bareSocket({ ...target, copiesBytes: true }, ...workload.bare);
     await run(workload, ours, others, tools);
-    others[BARE]?.close();
+    for (const limit of [BARE, BARE_WITH_COPY]) others[limit]?.close();
   }
   for (const each of [...clients.values()].flatMap(Object.values)) each.close();
   const name = "memory after 1,000,000 commands";
