@@ -32,10 +32,12 @@ const { keySlot, keySlots } = await quorate("quorate/cluster");
 const WINDOW_US = 8_000;
 const PAIRS = 21;
 const PIECES = { "64 KiB": 65_536, "16 KiB": 16_384, "1460 B": 1_460 };
+/** The unit of each workload, how many a run has, and the least runs in a turn. */
 const UNITS = {
   w1: ["reply", 10_000],
   w2: ["reply", 10_000],
-  w3: ["element", 100_000],
+  // One collection costs as much as several runs, so a shorter turn would often pay for the other side's garbage.
+  w3: ["element", 100_000, 8],
   w4: ["reply", 200],
   w5: ["leaf", 89_600],
   w6: ["reply", 100_000],
@@ -63,8 +65,9 @@ function urlOf(name) {
  * Lets the two take turns, in windows of a few milliseconds, and prints the medians and that of the turns' ratios. Time is what
  * the process ran, so that other programs do not count but collecting garbage does.
  */
-function line(suite, workload, [unit, count], peer, ours, theirs) {
-  const [ourRuns, peerRuns] = [repeats(ours), repeats(theirs)];
+function line(suite, workload, [unit, count, minRuns = 1], peer, ours, theirs) {
+  if (!workload.includes(process.env.QUORATE_BENCH_ONLY ?? "")) return;
+  const [ourRuns, peerRuns] = [ours, theirs].map((run) => Math.max(repeats(run), minRuns));
   const [ourTimes, peerTimes] = [[], []];
   for (let pair = 0; pair < PAIRS; pair++) {
     // Each goes first in every other pair, so that neither always finds the caches as the other left them.

@@ -62,6 +62,7 @@ export async function dropIns({ dir, load, require, piecesOf, pieces: sizes, uni
   const { Decoder, encodeCommand } = await load("quorate/compat/node-redis");
   const RedisParser = require("redis-parser");
   const { Decoder: RedisDecoder } = require("@redis/client/dist/lib/RESP/decoder.js");
+  const { Decoder: IoredisDecoder } = require("ioredis/built/resp/decoder.js");
   const { default: redisEncode } = require("@redis/client/dist/lib/RESP/encoder.js");
   const installed = await installedParsers(load, require);
 
@@ -78,6 +79,7 @@ export async function dropIns({ dir, load, require, piecesOf, pieces: sizes, uni
     ["redis-parser 3", "buffers", parser(installed.Parser, true), parser(RedisParser, true)],
     ["redis-parser 3", "copied buffers", parser(Parser, true), parser(RedisParser, true)],
     ["redis-parser 3", "strings", parser(installed.Parser, false), parser(RedisParser, false)],
+    ["ioredis 6", "buffers", decoder(installed.Decoder, buffers), decoder(IoredisDecoder, buffers)],
     ["node-redis 6", "buffers", decoder(installed.Decoder, buffers), decoder(RedisDecoder, buffers)],
     ["node-redis 6", "copied buffers", decoder(Decoder, buffers), decoder(RedisDecoder, buffers)],
     ["node-redis 6", "strings", decoder(installed.Decoder, {}), decoder(RedisDecoder, {})],
