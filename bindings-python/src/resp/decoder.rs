@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use pyo3::exceptions::{PyStopIteration, PyValueError};
+use pyo3::exceptions::PyValueError;
 use pyo3::ffi;
 use pyo3::inspect::{PyStaticConstant, PyStaticExpr};
 use pyo3::prelude::*;
@@ -193,11 +193,8 @@ impl Decoder {
         slf
     }
 
-    fn __next__<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
-        match self.machine(py)?.poll(py, true)? {
-            Some(reply) => Ok(reply),
-            None => Err(PyStopIteration::new_err(())),
-        }
+    fn __next__<'py>(&self, py: Python<'py>) -> PyResult<Option<Bound<'py, PyAny>>> {
+        self.machine(py)?.poll(py, true)
     }
 
     /// Discards all input and any error, as for a new connection. Offsets start at 0 again.
