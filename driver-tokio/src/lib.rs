@@ -29,6 +29,7 @@ macro_rules! observed {
 }
 
 mod builder;
+pub mod commands;
 mod connect;
 mod credentials;
 mod driver;
@@ -38,6 +39,7 @@ pub mod etcd;
 mod events;
 mod large_values;
 mod link;
+mod lock;
 mod messages;
 mod operations;
 mod outgoing;
@@ -66,6 +68,7 @@ use credentials::Provider;
 use driver::Driver;
 pub use error::Error;
 use link::Tls;
+pub use lock::RedisLock;
 pub use messages::{Message, Messages};
 use shared::{Replies, Reply, Shared};
 #[cfg(feature = "opentelemetry")]

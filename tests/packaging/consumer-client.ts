@@ -1,6 +1,6 @@
 // A program on the client, in types alone.
 import { Client, ClientError, type ClientOutput } from "quorate/client";
-import { type Message, type Reply, type Session, connect } from "quorate/node";
+import { type Message, type Redis, type Reply, type Session, connect, createClient } from "quorate/node";
 
 const client = new Client("redis://localhost", { maps: "object" });
 const request: number = client.submit(["GET", "a", 1, 2n, new Uint8Array(1)], 0);
@@ -57,3 +57,21 @@ operated.onEvent((event) => {
 const sum: number = await operated.withAbortSignal(AbortSignal.timeout(1)).script("return 1").run<number>({ keys: ["a"], arguments: [1] });
 const polled: Message | undefined = messages.poll() ?? (await messages.receive({ timeoutMs: sum }));
 await messages.unsubscribe(String(polled?.channel));
+
+// Data has the type of its handle, and a chain's results those of their methods.
+const binary = connect("redis://a", { strings: "buffer" });
+const [bytes, , visits] = await binary.multi().get("a").call("PING").incr("n").exec();
+console.log(bytes?.byteLength, visits.toFixed());
+// @ts-expect-error Bytes are not text.
+bytes?.toUpperCase();
+for await (const { payload } of await binary.subscribe("a")) console.log(payload.byteLength);
+for await (const { payload } of await operated.subscribe("a")) console.log(payload.toUpperCase());
+// @ts-expect-error It may be an error.
+(await operated.pipeline().incr("n").exec({ throwOnError: false }))[0].toFixed();
+let growing = operated.multi().get("a");
+growing = growing.incr("n");
+const declared: [string, number] = await growing.exec();
+// @ts-expect-error A plain `set` gives nothing to test.
+if (!(await operated.set("a", 1))) console.log(declared);
+const ported = await createClient({ url: "redis://a" }).on("error", (error) => console.log(error.message)).connect();
+if (!(await ported.set("a", 1))) console.log(operated satisfies Redis);

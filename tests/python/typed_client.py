@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Any, assert_never, assert_type
+from typing import Any, Literal, assert_never, assert_type
 
 from quorate import aio, blocking, client
 
@@ -38,3 +38,20 @@ async def operate() -> None:
         assert_type(await messages.get(timeout=0), client.Message | None)
     blocking.connect(credentials=provide)  # type: ignore[arg-type]
     await redis.nodes("masters")  # type: ignore[arg-type]
+
+
+async def data_follows_the_handle(unknown: blocking.Redis) -> None:
+    with blocking.connect() as text, text.session() as own, text.subscribe("news") as messages:
+        text.get("a").decode()  # type: ignore[union-attr]
+        assert_type(own.hgetall("a"), dict[str, str])
+        assert_type(next(messages).payload, str)
+    async with aio.connect(encoding=None) as binary, binary.subscribe("news") as subscription:
+        assert_type(await binary.smembers("a"), set[bytes])
+        async for message in subscription:
+            assert_type(message.payload, bytes)
+    assert_type(await aio.Redis.from_url("redis://").get(name="a"), bytes | None)
+    ported = blocking.from_url("redis://", decode_responses=True)
+    assert_type(ported.set("a", 1), Literal[True] | None)
+    assert_type(ported.get("a"), str | None)
+    assert_type(unknown.keys(), list[Any])
+    await data_follows_the_handle(ported)

@@ -1,6 +1,7 @@
 /** The queue between the Node driver and a reader of a subscription or monitor. */
 import { clearTimeout, setImmediate, setTimeout } from "node:timers";
 import { Backlog } from "./backlog.js";
+import { withBuffers } from "./buffers.js";
 import { ClientError } from "./error.js";
 import { emitWarning } from "./listeners.js";
 import type { Message } from "./machine.js";
@@ -25,6 +26,7 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
   /** How often the connection was lost. An unknown number of messages may have been missed each time. */
   interruptions = 0;
   readonly #hasOwnLimit: boolean;
+  readonly #givesBuffers: boolean;
   readonly #onClose: () => void;
   readonly #queue: Backlog<Item>;
   /** Errors not yet thrown, each with the number of items that were ever queued before it. */
@@ -36,9 +38,10 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
   #turn: Promise<void> | undefined;
 
   /** @internal */
-  constructor(limit: number | undefined, onClose: () => void) {
+  constructor(limit: number | undefined, givesBuffers: boolean, onClose: () => void) {
     this.#queue = new Backlog(limit);
     this.#hasOwnLimit = limit !== undefined;
+    this.#givesBuffers = givesBuffers;
     this.#onClose = onClose;
   }
 
@@ -47,7 +50,8 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
    *
    * @internal
    */
-  put(message: Item, size: number): number {
+  put(item: Item, size: number): number {
+    const message = this.#givesBuffers ? withBuffers(item) : item;
     const reader = this.#readers.shift();
     reader?.resolve({ value: message, done: false });
     if (reader) return 0;

@@ -1,15 +1,16 @@
 /** The Node driver's reserved connections: sessions and monitors. */
 import type { CommandArgument } from "../argument.js";
 import { watch } from "./abort.js";
-import type { Driver, Signals } from "./driver.js";
+import { withBuffers } from "./buffers.js";
+import type { Signals } from "./driver.js";
 import { ClientError } from "./error.js";
 import { Messages } from "./messages.js";
-import type { Telemetry } from "./telemetry.js";
+import type { Parts } from "./setup.js";
 
 type Submit = <R>(argv: CommandArgument[]) => Promise<R>;
 
 /** Reserves a connection as long as `run` takes, or until a signal aborts. Calls that still wait then are rejected. */
-export async function runSession<T>(run: (submit: Submit) => Promise<T>, signals: Signals, driver: Driver, telemetry: Telemetry | undefined): Promise<T> {
+export async function runSession<T>(run: (submit: Submit) => Promise<T>, signals: Signals, { driver, telemetry, givesBuffers }: Parts): Promise<T> {
   driver.check(signals);
   const session = driver.tell((client) => client.session())!;
   const pending = new Map<number, Promise<unknown>>();
@@ -18,7 +19,8 @@ export async function runSession<T>(run: (submit: Submit) => Promise<T>, signals
   function submit<R>(argv: CommandArgument[]): Promise<R> {
     let request = -1;
     const ask = (): Promise<R> => driver.ask((client, now) => (request = client.submitIn(session, argv, now)), signals);
-    const reply = telemetry ? telemetry.command(argv, ask) : ask();
+    const sent = telemetry ? telemetry.command(argv, ask) : ask();
+    const reply = givesBuffers ? sent.then(withBuffers) : sent;
     // Replies come in order, so the settled calls are the oldest.
     for (const earlier of pending.keys()) {
       if (driver.isPending(earlier)) break;
@@ -49,10 +51,10 @@ export async function runSession<T>(run: (submit: Submit) => Promise<T>, signals
 }
 
 /** Starts `MONITOR` on a reserved connection, and returns its lines. */
-export async function startMonitor(limit: number | undefined, signals: Signals, driver: Driver): Promise<Messages<string | Uint8Array>> {
+export async function startMonitor(limit: number | undefined, signals: Signals, { driver, givesBuffers }: Parts): Promise<Messages<string | Uint8Array>> {
   driver.check(signals);
   const session = driver.tell((client) => client.session())!;
-  const lines = new Messages<string | Uint8Array>(limit, () => {
+  const lines = new Messages<string | Uint8Array>(limit, givesBuffers, () => {
     driver.monitors.delete(session);
     driver.tell((client, now) => client.endSession(session, now));
   });

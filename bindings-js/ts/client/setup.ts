@@ -30,24 +30,37 @@ export interface RedisOptions extends ReplyShape {
   readonly telemetry?: TelemetryOptions | undefined;
 }
 
+/** The settings of a client whose data are `Buffer`s. */
+export interface BufferOptions extends Omit<RedisOptions, "strings"> {
+  readonly strings: "buffer";
+}
+
+/** @internal What all handles of a client share. */
+export interface Parts {
+  readonly driver: Driver;
+  readonly telemetry: Telemetry | undefined;
+  readonly givesBuffers: boolean;
+}
+
 /**
  * The parts of a client. `owner` is published with its events.
  *
  * @internal
  */
-export function setUp(url: string, options: RedisOptions, owner: object): { driver: Driver; telemetry: Telemetry | undefined } {
+export function setUp(url: string, options: RedisOptions | BufferOptions, owner: object): Parts {
   checkOptions(options, ["tls", "sentinelTls", "addressMap", "credentials", "telemetry", "strings", "maps", "sets"], "connect");
   const { strings, maps, sets, addressMap, credentials } = options;
   if ((options.tls as unknown) === false && /^(rediss|valkeys)\b/i.test(url)) throw new ArgumentError("tls is false, but the URL's scheme asks for TLS");
   if ((options.sentinelTls as unknown) === false) throw new ArgumentError("sentinelTls cannot be false; put sentinel_tls=0 in the URL");
   const tls = checkTls(options.tls, "tls");
   const sentinelTls = checkTls(options.sentinelTls, "sentinelTls");
+  const givesBuffers = strings === "buffer";
   const client = new Client(
     url,
-    { strings, maps, sets },
+    { strings: givesBuffers ? "bytes" : strings, maps, sets },
     { tls: tls !== undefined, sentinelTls: sentinelTls !== undefined, credentialProvider: credentials !== undefined, explainsTimeouts: true },
   );
   const driver = new Driver(client, new Listeners(owner), { tls, sentinelTls, addressMap }, credentials);
   if (options.telemetry !== undefined) client.trackPeers();
-  return { driver, telemetry: options.telemetry === undefined ? undefined : new Telemetry(options.telemetry, client.settings(), driver) };
+  return { driver, givesBuffers, telemetry: options.telemetry === undefined ? undefined : new Telemetry(options.telemetry, client.settings(), driver) };
 }

@@ -1,9 +1,10 @@
 /** A subscription of the Node driver, whose channels can be changed. */
 import { dataOf } from "../packed.js";
 import type { Driver, Signals } from "./driver.js";
-import type { Channels } from "./machine.js";
+import type { Channels, Message } from "./machine.js";
 import { Messages } from "./messages.js";
 import { checkNoExtra, checkOptions } from "./options.js";
+import type { Parts } from "./setup.js";
 import type { Topic } from "./subscribers.js";
 
 /** The patterns and sharded channels that are named beside ordinary channels. */
@@ -14,13 +15,20 @@ export interface TopicOptions {
   readonly sharded?: readonly string[];
 }
 
+/** A {@link Message} whose parts have the type of its client's data. */
+export interface TypedMessage<Text extends string | Uint8Array> extends Message {
+  readonly channel: Text;
+  readonly pattern: Text | undefined;
+  readonly payload: Text;
+}
+
 /** The {@link Messages} of a set of channels and patterns. Other subscriptions to the same channels are independent of it. */
-export class Subscription extends Messages {
+export class Subscription<Item extends Message = Message> extends Messages<Item> {
   readonly #driver: Driver;
 
   /** @internal */
-  constructor(driver: Driver, limit: number | undefined) {
-    super(limit, () => this.#release(driver.subscribers.remove(this)));
+  constructor({ driver, givesBuffers }: Parts, limit: number | undefined) {
+    super(limit, givesBuffers, () => this.#release(driver.subscribers.remove(this)));
     this.#driver = driver;
   }
 

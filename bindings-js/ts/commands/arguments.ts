@@ -1,7 +1,7 @@
 /** Turns the parameters of command methods into words. Errors show no values, which may be secret. */
 import { checkOptions, isRecord, nonNegative } from "../client/options.js";
 import { ArgumentError, isBytes } from "../error.js";
-import type { Argument, Cursor, Expiration, Fields, Integer, Limit, OneOrMany, Scores, Streams, Trim, Weighted } from "./types.js";
+import type { Area, Argument, BitRange, Coordinates, Cursor, Expiration, Fields, Integer, Limit, OneOrMany, Places, Scores, Streams, Trim, Weighted } from "./types.js";
 
 export const NONE: readonly Argument[] = [];
 
@@ -57,6 +57,33 @@ export function scores(members: Scores): Argument[] {
 export function streams(positions: Streams): Argument[] {
   const all = oneOrMany(positions).map((position) => only(position, ["key", "id"], "a stream"));
   return [...all.map(({ key }) => key), ...all.map(({ id }) => id)];
+}
+
+export function sortPatterns(patterns: OneOrMany<Argument>): Argument[] {
+  return oneOrMany(patterns).flatMap((pattern) => ["GET", pattern]);
+}
+
+export function bitRange(range: BitRange): Argument[] {
+  const { start, end, mode } = only(range, ["start", "end", "mode"], "a range");
+  return mode === undefined ? [start, end] : [start, end, mode];
+}
+
+export function places(given: Places): Argument[] {
+  return oneOrMany(given).flatMap((place) => [only(place, ["longitude", "latitude", "member"], "a place").longitude, place.latitude, place.member]);
+}
+
+export function origin(center: Argument | Coordinates): Argument[] {
+  return isArgument(center) ? ["FROMMEMBER", center] : ["FROMLONLAT", only(center, ["longitude", "latitude"], "a center").longitude, center.latitude];
+}
+
+export function area(shape: Area): Argument[] {
+  checkOptions(shape, ["radius", "width", "height", "unit"], "an area");
+  if ("radius" in shape) return ["BYRADIUS", only(shape, ["radius", "unit"], "a circle").radius, shape.unit];
+  return ["BYBOX", shape.width, shape.height, shape.unit];
+}
+
+export function scriptInput(keys: OneOrMany<Argument> = NONE, values: OneOrMany<Argument> = NONE): Argument[] {
+  return [...counted(keys), ...oneOrMany(values)];
 }
 
 export function cursor(value: Cursor): Cursor {

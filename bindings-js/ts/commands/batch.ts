@@ -5,7 +5,7 @@ import { type Script, type ScriptInput, scriptCommand } from "../client/script.j
 import { type Reply, ReplyError } from "../resp/value.js";
 import { flag } from "./arguments.js";
 import { QUEUE, Queue } from "./methods.js";
-import type { Conversion } from "./types.js";
+import type { Chained, Conversion, ResultsOf } from "./types.js";
 
 /** Options of {@link Batch.exec}. */
 export interface ExecOptions {
@@ -18,28 +18,37 @@ export interface ExecOptions {
  *
  * `Aborted` is `null` for a session's transaction, which does not run if a watched key has changed.
  */
-export class Batch<Aborted extends null = never> extends Queue {
+export class Batch<Aborted extends null = never, Text = string, Stored = void> extends Queue<Batch<Aborted, Text, Stored>, Text, Stored> {
+  readonly #confirmsSet: boolean;
   readonly #run: (commands: CommandArgument[][]) => Promise<Reply[] | Aborted>;
   #queued: { argv: CommandArgument[]; convert: Conversion | undefined }[] = [];
 
   /** @internal */
-  constructor(run: (commands: CommandArgument[][]) => Promise<Reply[] | Aborted>) {
+  constructor(run: (commands: CommandArgument[][]) => Promise<Reply[] | Aborted>, confirmsSet: boolean) {
     super();
+    this.#confirmsSet = confirmsSet;
     this.#run = run;
   }
 
   /** Adds any command. Its result is the unconverted reply. */
+  call<Self>(this: Self, ...argv: CommandArgument[]): Chained<Batch<Aborted, Text, Stored>, Self, Reply>;
   call(...argv: CommandArgument[]): this {
     return this[QUEUE](argv);
   }
 
   /** Adds a script. Its source is sent, so that it keeps its place even if the server lacks it. */
-  runScript(script: Script, input?: ScriptInput): this;
+  runScript<Self>(this: Self, script: Script, input?: ScriptInput): Chained<Batch<Aborted, Text, Stored>, Self, Reply>;
   runScript(script: Script, input?: ScriptInput, ...extra: unknown[]): this {
     return this[QUEUE](scriptCommand(script, input, extra));
   }
 
-  /** Sends the commands, empties the batch, and returns their results in order. An error reply does not stop the other commands. */
+  /**
+   * Sends the commands, empties the batch, and returns their results in order. An error reply does not stop the other commands.
+   *
+   * The results have their methods' types if one chain of calls has built the batch.
+   */
+  exec<T extends unknown[] = [...ResultsOf<this>, ...unknown[]]>(options?: { readonly throwOnError?: true | undefined }): Promise<T | Aborted>;
+  /** With `throwOnError: false`, any result may be a `ReplyError`. */
   exec<T extends unknown[] = unknown[]>(options?: ExecOptions): Promise<T | Aborted>;
   async exec(options: ExecOptions = {}, ...extra: unknown[]): Promise<unknown[] | Aborted> {
     checkNoExtra(extra, "exec(options)");
@@ -51,7 +60,7 @@ export class Batch<Aborted extends null = never> extends Queue {
     if (replies === null) return replies;
     return queued.map(({ argv, convert }, index) => {
       const reply = replies[index];
-      if (!(reply instanceof ReplyError)) return convert === undefined ? reply : convert(reply as never, argv);
+      if (!(reply instanceof ReplyError)) return convert === undefined ? reply : convert(reply as never, argv, this.#confirmsSet);
       if (throwOnError) throw reply;
       return reply;
     });

@@ -1,7 +1,7 @@
 /** Installs the generated command methods on the base classes of clients, sessions and builders. */
 import { checkNoExtra, checkOptions, isFromMap } from "../client/options.js";
 import { ArgumentError } from "../error.js";
-import { COMMANDS, type Commands, ITERATORS, type ScanIterators } from "./generated.js";
+import { COMMANDS, type Commands, ITERATORS, type QueuedCommands, type ScanIterators } from "./generated.js";
 import { record } from "./replies.js";
 import type { Argument, Conversion, Definition, IteratorDefinition } from "./types.js";
 
@@ -9,13 +9,15 @@ import type { Argument, Conversion, Definition, IteratorDefinition } from "./typ
 export const SEND = Symbol("send");
 /** @internal The method of a builder that adds a command. */
 export const QUEUE = Symbol("queue");
+/** @internal The property of a client or a session that makes a plain `set` give `"OK"`. */
+export const CONFIRMS_SET = Symbol("confirmsSet");
 
 type Pages = Record<string, (...parameters: unknown[]) => Promise<Record<string, unknown>>>;
 
 /** The base class of clients and sessions. */
-export const Sender = class {} as new () => Commands & ScanIterators;
+export const Sender = class {} as new <Text, Stored>() => Commands<false, Text, Stored> & ScanIterators<Text>;
 /** The base class of builders. */
-export const Queue = class {} as new () => Commands<true>;
+export const Queue = class {} as new <Builder, Text, Stored>() => QueuedCommands<Builder, Text, Stored>;
 
 const NO_OPTIONS = Object.freeze({});
 
@@ -23,11 +25,11 @@ for (const [name, definition] of Object.entries(COMMANDS)) {
   const { convert } = definition;
   // Building a `Map` only to turn it into an object would double the cost.
   const flattensMap = convert === record;
-  install(Sender, name, function (this: { [SEND](argv: Argument[], flattensMap: boolean): Promise<never> }, ...given: unknown[]) {
+  install(Sender, name, function (this: { [CONFIRMS_SET]: boolean; [SEND](argv: Argument[], flattensMap: boolean): Promise<never> }, ...given: unknown[]) {
     try {
       const argv = commandOf(name, definition, given);
       const reply = this[SEND](argv, flattensMap);
-      return convert === undefined ? reply : reply.then((value) => convert(value, argv));
+      return convert === undefined ? reply : reply.then((value) => convert(value, argv, this[CONFIRMS_SET]));
     } catch (error) {
       return Promise.reject(error);
     }

@@ -3,7 +3,7 @@
  *
  * Each function accepts the forms of RESP2 and RESP3 under any `strings`, `maps` and `sets`. Data stays as `strings` made it.
  */
-import type { Reply } from "../resp/value.js";
+import { type Reply, Verbatim } from "../resp/value.js";
 import type { Argument, Autoclaimed, Entry } from "./types.js";
 
 /** A reply that pairs items: a map of any shape, a list of pairs, or a list in which the two parts alternate. */
@@ -31,11 +31,17 @@ export function texts(reply: Reply[]): string[] {
   return reply.map(text);
 }
 
-export function setResult(reply: Reply, argv: readonly Argument[]): Reply | undefined {
+export function setResult(reply: Reply, argv: readonly Argument[], confirmsSet: boolean): Reply | undefined {
   // The condition and GET come last, after the key, the value and any expiry.
   const last = argv.length > 3 ? argv[argv.length - 1] : undefined;
   if (last === "GET") return reply;
-  return last === "NX" || last === "XX" ? optionalText(reply) : undefined;
+  return confirmsSet || last === "NX" || last === "XX" ? optionalText(reply) : undefined;
+}
+
+/** Returns the text of `INFO`. A cluster's nodes follow each other. */
+export function serverInfo(reply: Reply): string {
+  const parts = Array.isArray(reply) ? reply : [reply];
+  return parts.map((part) => text(part instanceof Verbatim ? part.content : part)).join("\r\n");
 }
 
 export function score(reply: Reply): number {

@@ -4,19 +4,24 @@ import { checkNoExtra } from "../client/options.js";
 import { type Script, type ScriptInput, scriptCommand } from "../client/script.js";
 import { ArgumentError } from "../error.js";
 import { type Reply, ReplyError } from "../resp/value.js";
+import { oneOrMany } from "./arguments.js";
 import { Batch } from "./batch.js";
-import { SEND, Sender } from "./methods.js";
+import { CONFIRMS_SET, SEND, Sender } from "./methods.js";
 import { text } from "./replies.js";
+import type { Arguments } from "./types.js";
 
 /** A reserved connection, from `Redis.session`. If it is lost, so are the watched keys (`session_lost`): start a new session. */
-export class CommandSession extends Sender {
+export class CommandSession<Text = string, Stored = void> extends Sender<Text, Stored> {
+  /** @internal */
+  readonly [CONFIRMS_SET]: boolean;
   readonly #submit: <T>(argv: CommandArgument[]) => Promise<T>;
   /** Whether `MULTI` was sent, and not yet `EXEC` or `DISCARD`. */
   #isQueueing = false;
 
   /** @internal */
-  constructor(submit: <T>(argv: CommandArgument[]) => Promise<T>) {
+  constructor(submit: <T>(argv: CommandArgument[]) => Promise<T>, confirmsSet: boolean) {
     super();
+    this[CONFIRMS_SET] = confirmsSet;
     this.#submit = submit;
   }
 
@@ -41,16 +46,30 @@ export class CommandSession extends Sender {
     return this[SEND](scriptCommand(script, input, extra));
   }
 
+  /** Makes the next transaction give `null` if one of these keys changes before it. */
+  watch(keys: Arguments): Promise<"OK">;
+  async watch(keys: Arguments, ...extra: unknown[]): Promise<string> {
+    checkNoExtra(extra, "watch(keys)");
+    return text(await this[SEND](["WATCH", ...oneOrMany(keys)]));
+  }
+
+  /** Stops watching all keys. */
+  unwatch(): Promise<"OK">;
+  async unwatch(...extra: unknown[]): Promise<string> {
+    checkNoExtra(extra, "unwatch()");
+    return text(await this[SEND](["UNWATCH"]));
+  }
+
   /** Returns a builder of a transaction on this connection. Its `exec` gives `null` if a watched key has changed. */
-  multi(): Batch<null>;
-  multi(...extra: unknown[]): Batch<null> {
+  multi(): Batch<null, Text, Stored>;
+  multi(...extra: unknown[]): Batch<null, Text, Stored> {
     checkNoExtra(extra, "multi()");
-    return new Batch<null>((commands) => this.#transact(commands));
+    return new Batch<null, Text, Stored>((commands) => this.#transact(commands), this[CONFIRMS_SET]);
   }
 
   /** The same as {@link multi}. */
-  transaction(): Batch<null>;
-  transaction(...extra: unknown[]): Batch<null> {
+  transaction(): Batch<null, Text, Stored>;
+  transaction(...extra: unknown[]): Batch<null, Text, Stored> {
     checkNoExtra(extra, "a session's transaction()");
     return this.multi();
   }

@@ -30,6 +30,23 @@ export type Expiration<Word extends string> =
   | { readonly type: Word }
   | Word;
 
+/** A range of a string, in bytes by default. */
+export interface BitRange {
+  readonly start: Integer;
+  readonly end: Integer;
+  readonly mode?: "BYTE" | "BIT" | undefined;
+}
+
+/** A position, in degrees. */
+export interface Coordinates {
+  readonly longitude: number | string;
+  readonly latitude: number | string;
+}
+/** Positions with names. */
+export type Places = OneOrMany<Coordinates & { readonly member: Argument }>;
+/** A circle or a rectangle. */
+export type Area = ({ readonly radius: number } | { readonly width: number; readonly height: number }) & { readonly unit: "m" | "km" | "mi" | "ft" };
+
 /** A part of a range. */
 export interface Limit {
   readonly offset: Integer;
@@ -45,14 +62,14 @@ export interface Trim {
 }
 
 /** A field of a hash. */
-export interface Field {
-  field: string;
-  value: string;
+export interface Field<Text = string> {
+  field: Text;
+  value: Text;
 }
 
 /** A member of a sorted set. */
-export interface Scored {
-  value: string;
+export interface Scored<Text = string> {
+  value: Text;
   score: number;
 }
 
@@ -63,9 +80,9 @@ export interface Entry<Message = Record<string, string>> {
 }
 
 /** The entries that were read from one stream. */
-export interface Stream {
+export interface Stream<Text = string> {
   name: string;
-  messages: Entry<Record<string, string> | null>[];
+  messages: Entry<Record<string, Text> | null>[];
 }
 
 /** The result of `XAUTOCLAIM`. */
@@ -92,13 +109,13 @@ export interface Delivery {
 }
 
 /** The fields of `XINFO STREAM`, which depend on the server's version. */
-export interface StreamInfo {
+export interface StreamInfo<Text = string> {
   [name: string]: unknown;
   length: number;
   groups: number;
   "last-generated-id": string;
-  "first-entry": Entry | null;
-  "last-entry": Entry | null;
+  "first-entry": Entry<Record<string, Text>> | null;
+  "last-entry": Entry<Record<string, Text>> | null;
 }
 
 /** The fields of `XINFO GROUPS`, which depend on the server's version. */
@@ -121,8 +138,24 @@ export interface ConsumerInfo {
 /** What a command method returns: the builder if it only queues the command, and otherwise a promise. */
 export type Result<Queued extends boolean, Builder, T> = Queued extends true ? Builder : Promise<T>;
 
+/**
+ * A builder with one more result than `Self`.
+ *
+ * Methods take `Self` as a parameter: with the type `this`, comparing two builders would expand every possible chain.
+ */
+export type Chained<Builder, Self, T> = Builder & Collected<[...ResultsOf<Self>, T]>;
+
+/** Records the types of a builder's results. `object` keeps builders with different commands assignable to each other. */
+export interface Collected<Results> {
+  /** Exists only for the type checker. */
+  readonly "~results"?: Results | object;
+}
+
+/** The types of the results that a chain of calls has added to a builder. */
+export type ResultsOf<Builder> = "~results" extends keyof Builder ? (Builder extends Collected<infer Results extends unknown[]> ? Results : never) : [];
+
 /** @internal Turns a command's reply into its method's result. */
-export type Conversion = (reply: never, argv: readonly Argument[]) => unknown;
+export type Conversion = (reply: never, argv: readonly Argument[], confirmsSet: boolean) => unknown;
 
 /** @internal A command method. */
 export interface Definition {

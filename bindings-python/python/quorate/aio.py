@@ -24,48 +24,99 @@ import math
 import ssl
 import sys
 from collections.abc import AsyncIterator, Coroutine, Iterable
-from contextlib import asynccontextmanager, nullcontext
+from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext
 from os import getpid
 from time import monotonic
 from types import EllipsisType, TracebackType
-from typing import Any, overload
+from typing import TYPE_CHECKING, Any, Generic, Literal, Self, overload
 
 from ._client import Message, Nodes
-from ._commands.base import MultiTracker
+from ._commands.arguments import Argument, Arguments, one_or_many
+from ._commands.base import Command, MultiTracker, String
 from ._commands.builders import AsyncBatch as Batch
+from ._commands.builders import AsyncPortedBatch as PortedBatch
 from ._commands.builders import run_async_transaction
-from ._commands.generated.aio import AsyncCommands
+from ._commands.generated.aio import AsyncCommands, PortedCommands
+from ._commands.replies import info_by_node
 from ._drivers.base import CLEANUP_SECONDS, Driver, Operation, SessionState, check_seconds, closed_error, node_names, now_ms
+from ._drivers.constants import LOCK_RETRY_MS
 from ._drivers.endpoint import AddressMap
 from ._drivers.event_loop import EventLoopDriver
+from ._drivers.keywords import connect_arguments
 from ._drivers.messages import Item, MessageQueue, channel_list, ended_error
 from ._drivers.observable import Observable
 from ._drivers.provider import AsyncProvider
 from ._drivers.settings import Settings
+from ._errors import ClientError, ReplyError
 from ._etcd.client import Etcd, lock
 from ._etcd.holders import IdWorker, Leader, Lease, Lock
 from ._etcd.transaction import Transaction
 from ._etcd.watch import Watch
+from ._lock import AsyncLock as RedisLock
+from ._lock import LockError, LockNotOwnedError
 from ._script import AsyncScript as Script
+
+if TYPE_CHECKING:
+    from ._drivers.messages import TypedMessage
 
 __all__ = [
     "Batch",
+    "ClientError",
     "Etcd",
     "IdWorker",
     "Leader",
     "Lease",
     "Lock",
+    "LockError",
+    "LockNotOwnedError",
     "Messages",
+    "PortedBatch",
+    "PortedRedis",
+    "PortedSession",
     "Redis",
+    "RedisLock",
+    "ReplyError",
     "Script",
     "Session",
+    "Subscription",
     "Transaction",
     "Watch",
     "connect",
+    "from_url",
     "lock",
 ]
 
 
+@overload
+def connect(
+    url: str = "redis://localhost",
+    *,
+    encoding: str = "utf-8",
+    tls: ssl.SSLContext | None = None,
+    sentinel_tls: ssl.SSLContext | None = None,
+    credentials: AsyncProvider | None = None,
+    address_map: AddressMap | None = None,
+) -> Redis[str]: ...
+@overload
+def connect(
+    url: str = "redis://localhost",
+    *,
+    encoding: None,
+    tls: ssl.SSLContext | None = None,
+    sentinel_tls: ssl.SSLContext | None = None,
+    credentials: AsyncProvider | None = None,
+    address_map: AddressMap | None = None,
+) -> Redis[bytes]: ...
+@overload
+def connect(
+    url: str = "redis://localhost",
+    *,
+    encoding: str | None,
+    tls: ssl.SSLContext | None = None,
+    sentinel_tls: ssl.SSLContext | None = None,
+    credentials: AsyncProvider | None = None,
+    address_map: AddressMap | None = None,
+) -> Redis: ...
 def connect(
     url: str = "redis://localhost",
     *,
@@ -93,12 +144,29 @@ def connect(
     return Redis(url, encoding=encoding, tls=tls, sentinel_tls=sentinel_tls, credentials=credentials, address_map=address_map)
 
 
-class Redis(AsyncCommands, Observable):
+@overload
+def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Any) -> PortedRedis[bytes]: ...
+@overload
+def from_url(url: str, *, decode_responses: Literal[True], **options: Any) -> PortedRedis[str]: ...
+@overload
+def from_url(url: str, *, decode_responses: bool, **options: Any) -> PortedRedis: ...
+def from_url(url: str, *, decode_responses: bool = False, **options: Any) -> PortedRedis:
+    """Returns a client with redis-py's defaults: replies are `bytes`, `set` gives `True`, and `pipeline()` is atomic.
+
+    `options` are those of the URL, such as ``db`` and ``socket_timeout``, and those of `connect`. As in redis-py, the URL wins.
+    """
+    return PortedRedis(**connect_arguments(url, decode_responses, options))
+
+
+class Redis(AsyncCommands[String], Observable):
     """A client, as `connect` returns it.
 
     It belongs to the event loop that first uses it, and raises `RuntimeError` in another. After that loop is closed, or in a
     forked child, it opens new connections, with the same login.
     """
+
+    from_url = staticmethod(from_url)
+    _batch: type[Batch[Any]] = Batch
 
     def __init__(
         self,
@@ -139,15 +207,21 @@ class Redis(AsyncCommands, Observable):
             raise
 
     @overload
-    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]]) -> Coroutine[Any, Any, list[Any]]: ...
+    def pipeline(
+        self, commands: Iterable[Iterable[str | bytes | float]], *, transaction: bool = False
+    ) -> Coroutine[Any, Any, list[Any]]: ...
     @overload
-    def pipeline(self) -> Batch[list[Any]]: ...
-    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]] | EllipsisType = ...) -> Any:
+    def pipeline(self, *, transaction: bool = False) -> Batch[list[Any]]: ...
+    def pipeline(
+        self, commands: Iterable[Iterable[str | bytes | float]] | EllipsisType = ..., *, transaction: bool = False
+    ) -> Any:
         """Sends commands in one write, and returns their replies and error replies in order.
 
         If one gets no reply, the remaining ones are cancelled and its `ClientError` is raised. Without `commands`, returns a
-        `Batch` that collects them. Unlike redis-py's pipeline, it is not a transaction.
+        `Batch` that collects them. Unlike redis-py's pipeline, it is a `transaction` only on request.
         """
+        if transaction:
+            return self.transaction() if commands is ... else self.transaction(commands)
         if commands is ...:
             return Batch(self.pipeline)
         return self._execute_all(Driver.submit_pipeline, commands)
@@ -162,12 +236,36 @@ class Redis(AsyncCommands, Observable):
         Without `commands`, returns a `Batch` that collects them.
         """
         if commands is ...:
-            return Batch(self.transaction)
+            return self._batch(self.transaction)
         return self._execute_all(Driver.submit_transaction, commands)
 
     def register_script(self, script: str | bytes) -> Script:
         """Returns an object that runs a Lua script, also after ``SCRIPT FLUSH``, a restart or a failover."""
         return Script(self, script)
+
+    def lock(
+        self,
+        name: str | bytes,
+        timeout: float | None = None,
+        sleep: float = LOCK_RETRY_MS / 1000,
+        blocking: bool = True,
+        blocking_timeout: float | None = None,
+        *,
+        thread_local: bool = True,
+    ) -> RedisLock:
+        """Returns a lock in the key `name`, which expires `timeout` seconds after it is taken. Without that, it never does.
+
+        If `blocking`, taking it tries every `sleep` seconds, for up to `blocking_timeout`. With `thread_local`, only the
+        thread that took it can release it. **A failover can give it two holders**: see `RedisLock`.
+        """
+        return RedisLock(self, name, timeout, sleep, blocking, blocking_timeout, thread_local)
+
+    async def info(self, section: Argument | None = None, *args: Argument) -> dict[str, Any]:
+        """Returns a server's statistics and settings. For a cluster, returns those of each primary by its address."""
+        info = await super().info(section, *args)
+        if not isinstance(info.get("nodes"), list):
+            return info
+        return info_by_node(await self.call_on_each("primaries", "INFO", *([] if section is None else [section]), *args))
 
     async def nodes(self, which: Nodes = "all") -> list[str]:
         """Returns the sorted addresses of ``"all"`` data servers, of the ``"primaries"`` or of the ``"replicas"``."""
@@ -192,13 +290,13 @@ class Redis(AsyncCommands, Observable):
         patterns: Iterable[str | bytes] = (),
         sharded: Iterable[str | bytes] = (),
         limit: int | None = None,
-    ) -> AsyncIterator[Messages[Message]]:
+    ) -> AsyncIterator[Subscription[String]]:
         """Subscribes to channels, patterns and `sharded` channels (``SSUBSCRIBE``) until the ``async with`` block ends.
 
         Beyond `limit` unread messages, or by default beyond both 10,000 and 128 MiB, the oldest are dropped. That is an event
         and a log line, and `Messages.missed` counts them.
         """
-        messages = Messages[Message](limit, channel_list(channels, patterns, sharded))
+        messages = Subscription[String](limit, channel_list(channels, patterns, sharded))
         messages._redis = self
         try:
             await self._execute(Driver.subscribe, messages)
@@ -210,11 +308,11 @@ class Redis(AsyncCommands, Observable):
             await asyncio.wait([unsubscribed], timeout=CLEANUP_SECONDS)
 
     @asynccontextmanager
-    async def session(self) -> AsyncIterator[Session]:
+    async def session(self) -> AsyncIterator[Session[String]]:
         """Reserves a connection, for ``WATCH``, ``MULTI`` and ``EXEC``, until the ``async with`` block ends."""
         state = SessionState()
         try:
-            yield Session(self, state)
+            yield self._session(state)
         finally:
             state.is_ended = True
             self._notify(Driver.end_session, state)
@@ -251,7 +349,7 @@ class Redis(AsyncCommands, Observable):
         finally:
             await self._close()
 
-    async def __aenter__(self) -> Redis:
+    async def __aenter__(self) -> Self:
         return self
 
     async def __aexit__(
@@ -343,6 +441,12 @@ class Redis(AsyncCommands, Observable):
         self._driver = self._latest_driver = replacement
         return replacement
 
+    def _session(self, state: SessionState) -> Session[String]:
+        return Session(self, state)
+
+    def _send_cleanup(self, argv: Command) -> None:
+        self._notify(Driver.submit, argv)
+
     def _drivers(self) -> list[Driver]:
         return [self._latest_driver] if self._latest_driver else []
 
@@ -355,7 +459,7 @@ for _method in (Redis.pipeline, Redis.transaction):
         vars(_method)["_is_coroutine"] = vars(asyncio.coroutines)["_is_coroutine"]
 
 
-class Session(AsyncCommands):
+class Session(AsyncCommands[String]):
     """A reserved connection, from `Redis.session`.
 
     If it is lost, so are the watched keys: calls raise a `ClientError` (code ``session_lost``). Start again in a new session.
@@ -370,9 +474,17 @@ class Session(AsyncCommands):
         with MultiTracker(self, argv):
             return await self._redis._execute(Driver.submit_in_session, (self._state, argv))
 
+    async def watch(self, *names: Argument) -> bool:
+        """Makes the next transaction give `None` if one of these keys changes before it."""
+        return bool(await self.call("WATCH", *names))
+
+    async def unwatch(self) -> bool:
+        """Stops watching all keys."""
+        return bool(await self.call("UNWATCH"))
+
     def transaction(self) -> Batch[list[Any] | None]:
         """Returns a `Batch` for a transaction on this connection. Its result is `None` if a watched key has changed."""
-        return Batch(lambda commands: run_async_transaction(self, commands))
+        return self._redis._batch(lambda commands: run_async_transaction(self, commands))
 
 
 _MAX_BUSY_SECONDS = 0.002
@@ -465,3 +577,46 @@ class Messages(MessageQueue[Item]):
 
     def _is_own_loop(self) -> bool:
         return not isinstance(self._driver, EventLoopDriver) or self._driver.loop is asyncio.get_running_loop()
+
+
+class Subscription(Messages[Message], Generic[String]):
+    """The `Messages` of `Redis.subscribe`. Type checkers know whether iterating gives text or bytes."""
+
+    if TYPE_CHECKING:
+
+        def __aiter__(self) -> Self: ...
+        async def __anext__(self) -> TypedMessage[String]: ...
+
+
+class PortedRedis(PortedCommands[String], Redis[String]):
+    """A `Redis` with redis-py's defaults, as `from_url` returns it."""
+
+    _batch = PortedBatch
+
+    @overload
+    def pipeline(
+        self, commands: Iterable[Iterable[str | bytes | float]], *, transaction: bool = True
+    ) -> Coroutine[Any, Any, list[Any]]: ...
+    @overload
+    def pipeline(self, commands: bool = True, /, *, transaction: bool = True) -> PortedBatch[list[Any]]: ...
+    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]] | bool = True, *, transaction: bool = True) -> Any:
+        """Works like `Redis.pipeline`, but is a transaction, except for ``pipeline(False)`` and ``transaction=False``."""
+        if isinstance(commands, bool):
+            return PortedBatch(self.transaction if commands and transaction else super().pipeline)
+        return super().pipeline(commands, transaction=transaction)
+
+    async def mget(self, keys: Arguments, *args: Argument) -> list[String | None]:
+        """Returns the values of keys, in their order. Without keys, it sends nothing."""
+        listed = [*one_or_many(keys), *args]
+        return await super().mget(listed) if listed else []
+
+    if TYPE_CHECKING:
+
+        def session(self) -> AbstractAsyncContextManager[PortedSession[String]]: ...  # type: ignore[override]
+
+    def _session(self, state: SessionState) -> Session[String]:
+        return PortedSession(self, state)
+
+
+class PortedSession(PortedCommands[String], Session[String]):
+    """The `Session` of a client of `from_url`."""

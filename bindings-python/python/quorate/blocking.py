@@ -19,43 +19,94 @@ import ssl
 import time
 import weakref
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager
 from types import EllipsisType, TracebackType
-from typing import Any, overload
+from typing import TYPE_CHECKING, Any, Generic, Literal, Self, overload
 
 from ._client import Message, Nodes
-from ._commands.base import MultiTracker
+from ._commands.arguments import Argument, Arguments, one_or_many
+from ._commands.base import Command, MultiTracker, String
 from ._commands.builders import BlockingBatch as Batch
+from ._commands.builders import BlockingPortedBatch as PortedBatch
 from ._commands.builders import run_blocking_transaction
-from ._commands.generated.blocking import BlockingCommands
+from ._commands.generated.blocking import BlockingCommands, PortedCommands
+from ._commands.replies import info_by_node
 from ._drivers.base import Driver, Operation, SessionState, check_seconds, closed_error, node_names
+from ._drivers.constants import LOCK_RETRY_MS
 from ._drivers.dispatcher import Call, Dispatcher, no_operation
 from ._drivers.endpoint import AddressMap
+from ._drivers.keywords import connect_arguments
 from ._drivers.messages import Channel, Item, MessageQueue, channel_list, ended_error
 from ._drivers.observable import Observable
 from ._drivers.provider import Provider, is_async
 from ._drivers.settings import Settings
+from ._errors import ClientError, ReplyError
 from ._etcd.blocking import Etcd
 from ._etcd.blocking_handles import IdWorker, Leader, Lease, Lock, Transaction, Watch
+from ._lock import BlockingLock as RedisLock
+from ._lock import LockError, LockNotOwnedError
 from ._script import BlockingScript as Script
+
+if TYPE_CHECKING:
+    from ._drivers.messages import TypedMessage
 
 __all__ = [
     "Batch",
+    "ClientError",
     "Etcd",
     "IdWorker",
     "Leader",
     "Lease",
     "Lock",
+    "LockError",
+    "LockNotOwnedError",
     "Messages",
+    "PortedBatch",
+    "PortedRedis",
+    "PortedSession",
     "Redis",
+    "RedisLock",
+    "ReplyError",
     "Script",
     "Session",
+    "Subscription",
     "Transaction",
     "Watch",
     "connect",
+    "from_url",
 ]
 
 
+@overload
+def connect(
+    url: str = "redis://localhost",
+    *,
+    encoding: str = "utf-8",
+    tls: ssl.SSLContext | None = None,
+    sentinel_tls: ssl.SSLContext | None = None,
+    credentials: Provider | None = None,
+    address_map: AddressMap | None = None,
+) -> Redis[str]: ...
+@overload
+def connect(
+    url: str = "redis://localhost",
+    *,
+    encoding: None,
+    tls: ssl.SSLContext | None = None,
+    sentinel_tls: ssl.SSLContext | None = None,
+    credentials: Provider | None = None,
+    address_map: AddressMap | None = None,
+) -> Redis[bytes]: ...
+@overload
+def connect(
+    url: str = "redis://localhost",
+    *,
+    encoding: str | None,
+    tls: ssl.SSLContext | None = None,
+    sentinel_tls: ssl.SSLContext | None = None,
+    credentials: Provider | None = None,
+    address_map: AddressMap | None = None,
+) -> Redis: ...
 def connect(
     url: str = "redis://localhost",
     *,
@@ -72,8 +123,22 @@ def connect(
     return Redis(url, encoding=encoding, tls=tls, sentinel_tls=sentinel_tls, credentials=credentials, address_map=address_map)
 
 
-class Redis(BlockingCommands, Observable):
+@overload
+def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Any) -> PortedRedis[bytes]: ...
+@overload
+def from_url(url: str, *, decode_responses: Literal[True], **options: Any) -> PortedRedis[str]: ...
+@overload
+def from_url(url: str, *, decode_responses: bool, **options: Any) -> PortedRedis: ...
+def from_url(url: str, *, decode_responses: bool = False, **options: Any) -> PortedRedis:
+    """Returns a client with redis-py's defaults, like `quorate.aio.from_url`."""
+    return PortedRedis(**connect_arguments(url, decode_responses, options))
+
+
+class Redis(BlockingCommands[String], Observable):
     """A client, as `connect` returns it. In a forked child it opens new connections, with the same login."""
+
+    from_url = staticmethod(from_url)
+    _batch: type[Batch[Any]] = Batch
 
     def __init__(
         self,
@@ -102,15 +167,19 @@ class Redis(BlockingCommands, Observable):
         return self._dispatcher().execute(Call(Driver.submit, argv))
 
     @overload
-    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]]) -> list[Any]: ...
+    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]], *, transaction: bool = False) -> list[Any]: ...
     @overload
-    def pipeline(self) -> Batch[list[Any]]: ...
-    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]] | EllipsisType = ...) -> Any:
+    def pipeline(self, *, transaction: bool = False) -> Batch[list[Any]]: ...
+    def pipeline(
+        self, commands: Iterable[Iterable[str | bytes | float]] | EllipsisType = ..., *, transaction: bool = False
+    ) -> Any:
         """Sends commands in one write, and returns their replies and error replies in order.
 
         If one gets no reply, the remaining ones are cancelled and its `ClientError` is raised. Without `commands`, returns a
-        `Batch` that collects them. Unlike redis-py's pipeline, it is not a transaction.
+        `Batch` that collects them. Unlike redis-py's pipeline, it is a `transaction` only on request.
         """
+        if transaction:
+            return self.transaction() if commands is ... else self.transaction(commands)
         if commands is ...:
             return Batch(self.pipeline)
         return self._execute(Driver.submit_pipeline, [list(argv) for argv in commands])
@@ -125,12 +194,36 @@ class Redis(BlockingCommands, Observable):
         Without `commands`, returns a `Batch` that collects them.
         """
         if commands is ...:
-            return Batch(self.transaction)
+            return self._batch(self.transaction)
         return self._execute(Driver.submit_transaction, [list(argv) for argv in commands])
 
     def register_script(self, script: str | bytes) -> Script:
         """Returns an object that runs a Lua script, also after ``SCRIPT FLUSH``, a restart or a failover."""
         return Script(self, script)
+
+    def lock(
+        self,
+        name: str | bytes,
+        timeout: float | None = None,
+        sleep: float = LOCK_RETRY_MS / 1000,
+        blocking: bool = True,
+        blocking_timeout: float | None = None,
+        *,
+        thread_local: bool = True,
+    ) -> RedisLock:
+        """Returns a lock in the key `name`, which expires `timeout` seconds after it is taken. Without that, it never does.
+
+        If `blocking`, taking it tries every `sleep` seconds, for up to `blocking_timeout`. With `thread_local`, only the
+        thread that took it can release it. **A failover can give it two holders**: see `RedisLock`.
+        """
+        return RedisLock(self, name, timeout, sleep, blocking, blocking_timeout, thread_local)
+
+    def info(self, section: Argument | None = None, *args: Argument) -> dict[str, Any]:
+        """Returns a server's statistics and settings. For a cluster, returns those of each primary by its address."""
+        info = super().info(section, *args)
+        if not isinstance(info.get("nodes"), list):
+            return info
+        return info_by_node(self.call_on_each("primaries", "INFO", *([] if section is None else [section]), *args))
 
     def nodes(self, which: Nodes = "all") -> list[str]:
         """Returns the sorted addresses of ``"all"`` data servers, of the ``"primaries"`` or of the ``"replicas"``."""
@@ -155,13 +248,13 @@ class Redis(BlockingCommands, Observable):
         patterns: Iterable[str | bytes] = (),
         sharded: Iterable[str | bytes] = (),
         limit: int | None = None,
-    ) -> Iterator[Messages[Message]]:
+    ) -> Iterator[Subscription[String]]:
         """Subscribes to channels, patterns and `sharded` channels (``SSUBSCRIBE``) until the ``with`` block ends.
 
         Beyond `limit` unread messages, or by default beyond both 10,000 and 128 MiB, the oldest are dropped. That is an event
         and a log line, and `Messages.missed` counts them.
         """
-        messages = Messages[Message](self, limit, channel_list(channels, patterns, sharded))
+        messages = Subscription[String](self, limit, channel_list(channels, patterns, sharded))
         # Not `finally`: an interrupted cleanup gets a second try. If that is interrupted too, the I/O thread finds the flag.
         try:
             self._dispatcher().execute(Call(Driver.subscribe, messages))
@@ -173,12 +266,12 @@ class Redis(BlockingCommands, Observable):
             raise
 
     @contextmanager
-    def session(self) -> Iterator[Session]:
+    def session(self) -> Iterator[Session[String]]:
         """Reserves a connection, for ``WATCH``, ``MULTI`` and ``EXEC``, until the ``with`` block ends."""
         self._dispatcher()
         state = SessionState()
         try:
-            yield Session(self, state)
+            yield self._session(state)
             state.is_ended = True
             self._clean_up(Driver.end_session, state, state, wait=True)
         except BaseException:
@@ -220,7 +313,7 @@ class Redis(BlockingCommands, Observable):
         for driver in dispatcher.drivers() if dispatcher else ():
             driver.events.wait()
 
-    def __enter__(self) -> Redis:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:
@@ -234,6 +327,12 @@ class Redis(BlockingCommands, Observable):
             call.operation = trace.submit
             trace.result = self._dispatcher().find(driver).execute(call)
             return trace.result
+
+    def _session(self, state: SessionState) -> Session[String]:
+        return Session(self, state)
+
+    def _send_cleanup(self, argv: Command) -> None:
+        self._clean_up(Driver.submit, argv, wait=True)
 
     def _drivers(self) -> Iterable[Driver]:
         dispatcher = self._by_process.get(os.getpid())
@@ -255,7 +354,7 @@ class Redis(BlockingCommands, Observable):
             dispatcher.broadcast(operation, argument, session, wait=wait)
 
 
-class Session(BlockingCommands):
+class Session(BlockingCommands[String]):
     """A reserved connection, from `Redis.session`.
 
     If it is lost, so are the watched keys: calls raise a `ClientError` (code ``session_lost``). Start again in a new session.
@@ -271,9 +370,17 @@ class Session(BlockingCommands):
         with MultiTracker(self, argv):
             return self._redis._execute(Driver.submit_in_session, (state, argv), state)
 
+    def watch(self, *names: Argument) -> bool:
+        """Makes the next transaction give `None` if one of these keys changes before it."""
+        return bool(self.call("WATCH", *names))
+
+    def unwatch(self) -> bool:
+        """Stops watching all keys."""
+        return bool(self.call("UNWATCH"))
+
     def transaction(self) -> Batch[list[Any] | None]:
         """Returns a `Batch` for a transaction on this connection. Its result is `None` if a watched key has changed."""
-        return Batch(lambda commands: run_blocking_transaction(self, commands))
+        return self._redis._batch(lambda commands: run_blocking_transaction(self, commands))
 
 
 class Messages(MessageQueue[Item]):
@@ -355,3 +462,44 @@ class Messages(MessageQueue[Item]):
             finally:
                 self._readers.discard(reader)
         return item
+
+
+class Subscription(Messages[Message], Generic[String]):
+    """The `Messages` of `Redis.subscribe`. Type checkers know whether iterating gives text or bytes."""
+
+    if TYPE_CHECKING:
+
+        def __iter__(self) -> Self: ...
+        def __next__(self) -> TypedMessage[String]: ...
+
+
+class PortedRedis(PortedCommands[String], Redis[String]):
+    """A `Redis` with redis-py's defaults, as `from_url` returns it."""
+
+    _batch = PortedBatch
+
+    @overload
+    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]], *, transaction: bool = True) -> list[Any]: ...
+    @overload
+    def pipeline(self, commands: bool = True, /, *, transaction: bool = True) -> PortedBatch[list[Any]]: ...
+    def pipeline(self, commands: Iterable[Iterable[str | bytes | float]] | bool = True, *, transaction: bool = True) -> Any:
+        """Works like `Redis.pipeline`, but is a transaction, except for ``pipeline(False)`` and ``transaction=False``."""
+        if isinstance(commands, bool):
+            return PortedBatch(self.transaction if commands and transaction else super().pipeline)
+        return super().pipeline(commands, transaction=transaction)
+
+    def mget(self, keys: Arguments, *args: Argument) -> list[String | None]:
+        """Returns the values of keys, in their order. Without keys, it sends nothing."""
+        listed = [*one_or_many(keys), *args]
+        return super().mget(listed) if listed else []
+
+    if TYPE_CHECKING:
+
+        def session(self) -> AbstractContextManager[PortedSession[String]]: ...  # type: ignore[override]
+
+    def _session(self, state: SessionState) -> Session[String]:
+        return PortedSession(self, state)
+
+
+class PortedSession(PortedCommands[String], Session[String]):
+    """The `Session` of a client of `from_url`."""

@@ -97,6 +97,7 @@ mod key_prefix;
 mod labels;
 mod large_values;
 mod legacy;
+pub mod lock;
 mod machine;
 mod maintenance;
 mod nodes;

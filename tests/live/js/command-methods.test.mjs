@@ -18,7 +18,7 @@ const read = (path) => readFileSync(new URL(path, import.meta.url), "utf8");
 
 const DATA = read("../command-data.txt").trim().split("\n").map((line) => line.split(" "));
 const TABLE = read("../../../xtask/commands.txt").split("\n[commands]\n")[1];
-const METHODS = new Set(Array.from(TABLE.matchAll(/^(?!#)[^;\n]*; (\w+) ;/gm), ([, name]) => name));
+const METHODS = new Set(Array.from(TABLE.matchAll(/^(?!#)[^;\n]*; (\w+)(?:\(.*?\))? ;/gm), ([, name]) => name));
 // Times to live, in units that are long enough for two runs to agree.
 const EXPIRIES = `local found = {}
 for _, key in ipairs({'text', 'brief', 'new'}) do
@@ -57,7 +57,9 @@ function plain(value, bytes = (same) => same) {
 /** Runs each case on fresh data. Returns its result, and the data that it leaves. */
 async function outcomes(admin, run) {
   const found = [];
+  const [hasFieldExpiry] = await admin.call("COMMAND", "INFO", "HEXPIRE");
   for (const [method, ...parameters] of CASES) {
+    if (["hExpire", "hTTL"].includes(method) && !hasFieldExpiry) continue;
     const replies = await admin.pipeline(method === "randomKey" ? [["FLUSHALL"], ["SET", "only", 1]] : DATA);
     assert.ok(!replies.some((reply) => reply instanceof ReplyError));
     const result = plain(await run(method, parameters));
@@ -190,7 +192,11 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
   test("iterators return every item of a cluster", async (t) => {
     const cluster = await Cluster.start(30_000);
     t.after(() => cluster.stop());
-    await checkIterators(open(t, `redis-cluster://127.0.0.1:${cluster.nodes[0].port}`));
+    const redis = open(t, `redis-cluster://127.0.0.1:${cluster.nodes[0].port}`);
+    await checkIterators(redis);
+    const labelled = (await redis.info("server")).matchAll(/# Node (\S+:(\d+))\r\n# Server[^#]*tcp_port:\2\r/g);
+    assert.deepEqual(Array.from(labelled, ([, node]) => node), await redis.nodes("primaries"));
+    assert.deepEqual([await redis.ping(), await redis.flushDb(), await redis.dbSize()], ["PONG", "OK", 0]);
   });
 
   test("the released forms keep their results", async (t) => {

@@ -88,7 +88,10 @@ def outcomes(port: int, run: Any) -> list[Any]:
     """Runs each case on fresh data. Returns its result with exact types, and the data that it leaves."""
     found = []
     with blocking.connect(f"redis://127.0.0.1:{port}") as admin:
+        has_field_expiry = admin.call("COMMAND", "INFO", "HEXPIRE") != [None]
         for case in CASES:
+            if case.method in ("hexpire", "httl") and not has_field_expiry:
+                continue
             assert not any(isinstance(reply, ReplyError) for reply in admin.pipeline(DATA))
             if case.method == "randomkey":
                 admin.pipeline([["FLUSHALL"], ["SET", "only", 1]])
@@ -284,9 +287,19 @@ def test_iterators_return_every_item(servers: dict[int, int], protocol: int) -> 
     check_iterators(f"redis://127.0.0.1:{servers[protocol]}")
 
 
-def test_iterators_return_every_item_of_a_cluster(port: int, tmp_path: Path) -> None:
+def test_iterators_and_server_methods_cover_a_whole_cluster(port: int, tmp_path: Path) -> None:
     with cluster(tmp_path, 30_000, replicas=0) as group:
-        check_iterators(f"redis-cluster://127.0.0.1:{group.members[0].port}")
+        url = f"redis-cluster://127.0.0.1:{group.members[0].port}"
+        check_iterators(url)
+        for driver in ("aio", "blocking"):
+            with opened(driver, url) as redis:
+                ports = {node: fields["tcp_port"] for node, fields in redis.info("server").items()}
+                assert ports == {f"127.0.0.1:{member.port}": member.port for member in group.members}
+                sha = redis.script_load("return KEYS[1]")
+                for key in "abc":
+                    with redis.lock(key, 60):
+                        assert redis.evalsha(sha, 1, key) == key
+                assert (redis.ping(), redis.flushdb(), redis.dbsize()) == (True, True, 0)
 
 
 def test_an_iterator_passes_on_a_cursor_of_64_bits() -> None:

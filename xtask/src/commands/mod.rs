@@ -1,7 +1,8 @@
-//! Generates the command methods of the Python and Node clients from `xtask/commands.txt`, and their constants.
+//! Generates the command methods of the Python, Node and tokio clients from `xtask/commands.txt`, and their constants.
 
 mod constants;
 mod python;
+mod rust;
 mod table;
 mod typescript;
 
@@ -40,7 +41,8 @@ fn paths(files: Vec<(String, String)>) -> String {
 fn files() -> Result<Vec<(String, String)>, String> {
     let table = read(TABLE)?;
     let mut files = python::files(&methods(&table, Language::Python)?);
-    files.push(typescript::file(&methods(&table, Language::Node)?));
+    let node = methods(&table, Language::Node)?;
+    files.extend([typescript::file(&node), rust::file(&node)]);
     files.extend(constants::files()?);
     Ok(files)
 }

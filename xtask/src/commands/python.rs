@@ -17,9 +17,12 @@ enum Class {
 
 /// Returns the path and the text of each file.
 pub(super) fn files(methods: &[Method]) -> Vec<(String, String)> {
-    let builders = methods.iter().filter(|method| has_builder(method)).map(builder);
+    let builders = methods
+        .iter()
+        .filter(|method| has_builder(method) && !method.is_ported)
+        .map(builder);
     let argv = format!(
-        "from datetime import datetime, timedelta\n\n\
+        "from collections.abc import Sequence\nfrom datetime import datetime, timedelta\n\n\
          from .. import arguments\n{ARGUMENT_TYPES}\n\n{}",
         join(builders, "\n\n")
     );
@@ -42,25 +45,40 @@ pub(super) fn files(methods: &[Method]) -> Vec<(String, String)> {
 }
 
 fn class(methods: &[Method], class: Class) -> String {
-    const DIRECT: &str = "Any, Literal, overload";
-    const REPLY_TYPES: &str = "from ..replies import Entry, Members, Scored, String\n";
-    let (name, base, iterator, typing, reply_types) = match class {
-        Class::Async => ("AsyncCommands", "Sender", "AsyncIterator, ", DIRECT, REPLY_TYPES),
-        Class::Blocking => ("BlockingCommands", "Sender", "Iterator, ", DIRECT, REPLY_TYPES),
-        Class::Queued => ("QueuedCommands", "Queue", "", "Self", ""),
+    let (name, iterator) = match class {
+        Class::Async => ("AsyncCommands", "AsyncIterator, "),
+        Class::Blocking => ("BlockingCommands", "Iterator, "),
+        Class::Queued => ("QueuedCommands", ""),
     };
-    let methods = methods.iter().filter_map(|method| match (&method.pages, class) {
-        (Some(_), Class::Queued) => None,
-        (Some(pages), _) => Some(iterator_method(method, pages, class)),
-        (None, Class::Queued) => Some(queued_method(method)),
-        (None, _) => Some(direct_method(method, class)),
+    let (builtins, typing, imported, bases, generic) = match class {
+        Class::Queued => ("", "Self", "Queue", "Queue", ""),
+        _ => (
+            "import builtins\n",
+            "Any, Generic, Literal, overload",
+            "Sender, String",
+            "Sender, Generic[String]",
+            "[String]",
+        ),
+    };
+    let [common, ported] = [false, true].map(|is_ported| {
+        let chosen = methods.iter().filter(|method| method.is_ported == is_ported);
+        let written = chosen.filter_map(|method| match (&method.pages, class) {
+            (Some(_), Class::Queued) => None,
+            (Some(pages), _) => Some(iterator_method(method, pages, class)),
+            (None, Class::Queued) => Some(queued_method(method)),
+            (None, _) => Some(direct_method(method, class)),
+        });
+        join(written, "\n")
     });
+    // `set` has another result than in the base class.
+    let ported = ported.replacen("@overload", "@overload  # type: ignore[override]", 1);
     format!(
-        "from collections.abc import {iterator}Sequence\nfrom datetime import datetime, timedelta\n\
+        "{builtins}from collections.abc import {iterator}Sequence\nfrom datetime import datetime, timedelta\n\
          from typing import {typing}\n\nfrom .. import arguments, replies\n{ARGUMENT_TYPES}\
-         from ..base import {base}\n{reply_types}from . import argv\n\n\nclass {name}({base}):\n    \
-         \"\"\"The common commands, with redis-py's names and parameters.\"\"\"\n\n{}",
-        join(methods, "\n")
+         from ..base import {imported}\nfrom . import argv\n\n\nclass {name}({bases}):\n    \
+         \"\"\"The common commands, with redis-py's names and parameters.\"\"\"\n\n{common}\n\n\
+         class PortedCommands({name}{generic}):\n    \
+         \"\"\"The commands in which a client of ``from_url`` follows redis-py more closely.\"\"\"\n\n{ported}"
     )
 }
 
@@ -173,10 +191,10 @@ fn has_builder(method: &Method) -> bool {
 }
 
 fn builder(method: &Method) -> String {
-    let declared = method
-        .parameters
-        .iter()
-        .map(|one| format!("{}: {}", one.name, annotation(one)));
+    let declared = method.parameters.iter().map(|one| match one.kind {
+        Kind::Variadic => format!("{}: Sequence[{}]", one.name, annotation(one)),
+        _ => format!("{}: {}", one.name, annotation(one)),
+    });
     let mut text = call(
         0,
         &format!("def {}(", method.name),
@@ -228,8 +246,9 @@ fn builder(method: &Method) -> String {
 /// Returns the arguments that make up the command.
 fn words(method: &Method) -> Vec<String> {
     if has_builder(method) {
-        let arguments = names(&method.parameters).join(", ");
-        return vec![format!("*argv.{}({arguments})", method.name)];
+        // In pieces, so that a long call can be wrapped.
+        let call = format!("*argv.{}({})", method.name, names(&method.parameters).join(", "));
+        return call.split(", ").map(String::from).collect();
     }
     expressions(&method.parts)
 }

@@ -18,6 +18,8 @@ pub(super) struct Type {
     pub(super) conversion: String,
     /// Whether the conversion returns a list of words.
     pub(super) is_list: bool,
+    /// The Rust type and its conversion. Either may be empty.
+    pub(super) rust: (String, String),
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -59,6 +61,8 @@ pub(super) enum Rule {
 pub(super) struct Method {
     pub(super) name: String,
     pub(super) doc: String,
+    /// Whether it replaces the method of that name for the clients of `from_url`.
+    pub(super) is_ported: bool,
     /// In the order of the signature.
     pub(super) parameters: Vec<Parameter>,
     pub(super) parts: Vec<Part>,
@@ -110,11 +114,14 @@ impl<'a> Parser<'a> {
             return Err(format!("expected 5 columns, found {}", columns.len()));
         };
         if self.section != "[commands]" {
+            let mut rest = fifth.split(';').map(str::trim);
+            let [fifth, rust_type, rust_conversion] = [(); 3].map(|()| rest.next().unwrap_or_default());
             let (annotation, conversion) = self.choose((second, third), (fourth, fifth));
             let of = Type {
                 annotation: annotation.into(),
                 conversion: conversion.trim_start_matches('*').into(),
                 is_list: conversion.starts_with('*'),
+                rust: (rust_type.into(), rust_conversion.into()),
             };
             self.types.insert((self.section, first), of);
             return Ok(());
@@ -132,7 +139,8 @@ impl<'a> Parser<'a> {
     fn method(&self, heading: &str, command: &str, replies: &str) -> Result<Method, String> {
         let (name, order) = heading.split_once('(').unwrap_or((heading, ""));
         let mut method = Method {
-            name: name.into(),
+            name: name.trim_start_matches('~').into(),
+            is_ported: name.starts_with('~'),
             doc: self.doc.into(),
             ..Method::default()
         };

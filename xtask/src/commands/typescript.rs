@@ -5,11 +5,13 @@ use super::{NOTICE, join};
 
 const PATH: &str = "bindings-js/ts/commands/generated.ts";
 
-const IMPORTS: &str = r#"import * as args from "./arguments.js";
+const IMPORTS: &str = r#"import type { Reply } from "../resp/value.js";
+import * as args from "./arguments.js";
 import * as replies from "./replies.js";
 import type { Argument, Arguments, Cursor, Expiration, Fields, Integer, Limit, Scores, Streams, Trim, Weighted } from "./types.js";
 import type { Autoclaimed, ConsumerInfo, Delivery, Entry, Field, GroupInfo, Pending, Scored, Stream, StreamInfo } from "./types.js";
-import type { Definition, IteratorDefinition, Result } from "./types.js";
+import type { Area, BitRange, Coordinates, Places } from "./types.js";
+import type { Chained, Definition, IteratorDefinition, Result } from "./types.js";
 "#;
 
 /// Returns the path and the text of the file.
@@ -26,12 +28,15 @@ pub(super) fn file(methods: &[Method]) -> (String, String) {
     let text = format!(
         "// {NOTICE}\n{IMPORTS}\n\
          /** The common commands, with node-redis' names and options. Methods return promises, or the builder if `Queued`. */\n\
-         export interface Commands<Queued extends boolean = false> {{\n{}}}\n\n\
+         export interface Commands<Queued extends boolean = false, Text = string, Stored = void> {{\n{}}}\n\n\
+         /** The same commands on a builder, which records the type of each result. */\n\
+         export interface QueuedCommands<Builder, Text, Stored> {{\n{}}}\n\n\
          /** Iterators over the pages of a scan. A page may be empty. */\n\
-         export interface ScanIterators {{\n{}}}\n\n\
+         export interface ScanIterators<Text = string> {{\n{}}}\n\n\
          /** @internal */\nexport const COMMANDS: Record<keyof Commands, Definition> = {{\n{}}};\n\n\
          /** @internal */\nexport const ITERATORS: Record<keyof ScanIterators, IteratorDefinition> = {{\n{}}};\n",
-        join(declared.map(|method| declaration(method)), ""),
+        join(declared.clone().map(|method| declaration(method)), ""),
+        join(declared.map(|method| queued_declaration(method)), ""),
         join(iterators.iter().map(|method| declaration(method)), ""),
         join(definitions, ""),
         join(iterators.iter().map(|method| iterator(method)), ""),
@@ -52,6 +57,16 @@ fn declaration(method: &Method) -> String {
     };
     let signature = signature(&parameters, "options?");
     format!("  /** {} */\n  {}({signature}): {returns};\n", method.doc, method.name)
+}
+
+fn queued_declaration(method: &Method) -> String {
+    let Method { doc, name, reply, .. } = method;
+    let signature = format!("this: Self, {}", signature(&method.parameters, "options?"));
+    format!(
+        "  /** {doc} */\n  {name}<Self>({}): Chained<Builder, Self, {}>;\n",
+        signature.trim_end_matches(", "),
+        reply.annotation
+    )
 }
 
 fn definition(method: &Method) -> String {

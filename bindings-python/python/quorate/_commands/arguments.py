@@ -61,6 +61,10 @@ def streams(ids: Pairs) -> list[Argument]:
     return [*_checked(ids), *ids.values()]
 
 
+def sort_patterns(patterns: Arguments) -> list[Argument]:
+    return [word for pattern in one_or_many(patterns) for word in ("GET", pattern)]
+
+
 def hash_fields(
     key: Argument | None, value: Argument | None, mapping: Pairs | None, items: Sequence[Argument] | None
 ) -> list[Argument]:

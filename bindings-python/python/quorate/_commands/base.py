@@ -3,10 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, Self, TypeAlias
+from typing import TYPE_CHECKING, Any, Self, TypeAlias
 
 from .._errors import ReplyError
 from .arguments import Argument, invalid
+
+# The type of a client's data: `str`, or `bytes` without an encoding. Before Python 3.13, only type checkers know defaults.
+if TYPE_CHECKING:
+    from typing_extensions import TypeVar
+
+    String = TypeVar("String", bound=str | bytes, default=Any)
+else:
+    from typing import TypeVar
+
+    String = TypeVar("String", bound=str | bytes)
 
 Conversion: TypeAlias = Callable[[Any], Any] | None
 Command: TypeAlias = Sequence[Argument]
@@ -59,6 +69,13 @@ class Queue:
     def call(self, *argv: Argument) -> Self:
         """Adds any command. Its result is the unconverted reply."""
         return self._queue(None, *argv)
+
+    def __len__(self) -> int:
+        return len(self._queued)
+
+    def __bool__(self) -> bool:
+        """An empty batch is true, so that ``batch or redis`` chooses it."""
+        return True
 
     def _queue(self, convert: Conversion, *argv: Argument) -> Self:
         self._queued.append((argv, convert))

@@ -8,7 +8,7 @@ from typing import Any, Generic, Self, TypeVar, cast
 
 from .._errors import ClientError, ReplyError
 from .base import Command, Conversion, Sender
-from .generated.queued import QueuedCommands
+from .generated.queued import PortedCommands, QueuedCommands
 
 Results = TypeVar("Results", bound=list[Any] | None)
 """A session's transaction gives `None` if a watched key has changed."""
@@ -28,6 +28,10 @@ class AsyncBatch(QueuedCommands, Generic[Results]):
         """
         commands, conversions = self._take()
         return _results(await self._run(commands), conversions, raise_on_error)
+
+    async def reset(self) -> None:
+        """Empties the batch without sending it."""
+        self._take()
 
     async def __aenter__(self) -> Self:
         return self
@@ -51,11 +55,23 @@ class BlockingBatch(QueuedCommands, Generic[Results]):
         commands, conversions = self._take()
         return _results(self._run(commands), conversions, raise_on_error)
 
+    def reset(self) -> None:
+        """Empties the batch without sending it."""
+        self._take()
+
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
         self._take()
+
+
+class AsyncPortedBatch(PortedCommands, AsyncBatch[Results]):
+    """The batch of a client of ``from_url``."""
+
+
+class BlockingPortedBatch(PortedCommands, BlockingBatch[Results]):
+    """The batch of a client of ``from_url``."""
 
 
 # Both wait for each reply: after a refused MULTI, commands that were sent with it would run on their own.

@@ -8,11 +8,20 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Generic, TypeAlias, TypeVar
 
 from .._client import Message
+from .._commands.base import String
 from .._errors import ClientError
 from .constants import MAX_UNREAD_BYTES, MESSAGE_OVERHEAD, MIN_UNREAD_MESSAGES
 
 if TYPE_CHECKING:
     from .base import Driver, Waiter
+
+    class TypedMessage(Message, Generic[String]):
+        """A `Message` as type checkers see it, once they know its client."""
+
+        channel: String
+        pattern: String | None
+        payload: String
+
 
 Item = TypeVar("Item")
 Name: TypeAlias = str | bytes

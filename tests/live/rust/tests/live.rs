@@ -8,6 +8,7 @@ mod corpus;
 
 mod client;
 mod client_large_values;
+mod client_methods;
 mod client_operations;
 mod client_stories;
 mod client_telemetry;

@@ -5,18 +5,18 @@
 
 from __future__ import annotations
 
+import builtins
 from collections.abc import AsyncIterator, Sequence
 from datetime import datetime, timedelta
-from typing import Any, Literal, overload
+from typing import Any, Generic, Literal, overload
 
 from .. import arguments, replies
 from ..arguments import Argument, Arguments, Pairs, Scores, Weighted
-from ..base import Sender
-from ..replies import Entry, Members, Scored, String
+from ..base import Sender, String
 from . import argv
 
 
-class AsyncCommands(Sender):
+class AsyncCommands(Sender, Generic[String]):
     """The common commands, with redis-py's names and parameters."""
 
     async def copy(
@@ -153,6 +153,31 @@ class AsyncCommands(Sender):
             if cursor == 0:
                 return
 
+    @overload
+    async def sort(
+        self, name: Argument, start: int | None = None, num: int | None = None, by: Argument | None = None,
+        get: Arguments | None = None, desc: bool = False, alpha: bool = False, store: None = None,
+    ) -> list[String | None]: ...
+    @overload
+    async def sort(
+        self, name: Argument, start: int | None = None, num: int | None = None, by: Argument | None = None,
+        get: Arguments | None = None, desc: bool = False, alpha: bool = False, *, store: Argument,
+    ) -> int: ...
+    @overload
+    async def sort(
+        self, name: Argument, start: int | None = None, num: int | None = None, by: Argument | None = None,
+        get: Arguments | None = None, desc: bool = False, alpha: bool = False, store: Argument | None = None,
+    ) -> int | list[String | None]: ...
+    async def sort(
+        self, name: Argument, start: int | None = None, num: int | None = None, by: Argument | None = None,
+        get: Arguments | None = None, desc: bool = False, alpha: bool = False, store: Argument | None = None,
+    ) -> int | list[String | None]:
+        """Sorts the elements of a list, a set or a sorted set."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: int | list[String | None] = await self.call(*argv.sort(name, start, num, by, get, desc, alpha, store))
+        return reply
+
     async def touch(self, *args: Argument) -> int:
         """Updates the keys' last access time, and returns how many exist."""
         if self._is_queueing:
@@ -188,6 +213,22 @@ class AsyncCommands(Sender):
         reply: int = await self.call("APPEND", key, value)
         return reply
 
+    async def bitcount(
+        self, key: Argument, start: int | None = None, end: int | None = None, mode: Argument | None = None,
+    ) -> int:
+        """Returns the number of bits that are set."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: int = await self.call(*argv.bitcount(key, start, end, mode))
+        return reply
+
+    async def bitop(self, operation: str, dest: Argument, *keys: Argument) -> int:
+        """Stores a bitwise combination of strings, and returns its length in bytes."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: int = await self.call("BITOP", operation, dest, *keys)
+        return reply
+
     async def decr(self, name: Argument, amount: int = 1) -> int:
         """Decrements an integer, and returns its new value."""
         if self._is_queueing:
@@ -202,11 +243,11 @@ class AsyncCommands(Sender):
         reply: int = await self.call("DECRBY", name, amount)
         return reply
 
-    async def get(self, key: Argument) -> String:
+    async def get(self, key: Argument) -> String | Any:
         """Returns the value of a key, if it exists."""
         if self._is_queueing:
             raise self._queueing_error()
-        reply: String = await self.call("GET", key)
+        reply: String | Any = await self.call("GET", key)
         return reply
 
     async def getbit(self, name: Argument, offset: int) -> int:
@@ -382,6 +423,16 @@ class AsyncCommands(Sender):
             raise self._queueing_error()
         return replies.boolean(await self.call("HEXISTS", name, key))
 
+    async def hexpire(
+        self, name: Argument, seconds: int | timedelta, *fields: Argument, nx: bool = False, xx: bool = False, gt: bool = False,
+        lt: bool = False,
+    ) -> list[int]:
+        """Sets fields' time to live in seconds (Redis 7.4, Valkey 9). Returns 1 for each that was set, and -2 if missing."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: list[int] = await self.call(*argv.hexpire(name, seconds, fields, nx, xx, gt, lt))
+        return reply
+
     async def hget(self, name: Argument, key: Argument) -> String | None:
         """Returns the value of a field, if it exists."""
         if self._is_queueing:
@@ -495,6 +546,13 @@ class AsyncCommands(Sender):
         if self._is_queueing:
             raise self._queueing_error()
         reply: int = await self.call("HSTRLEN", name, key)
+        return reply
+
+    async def httl(self, key: Argument, *fields: Argument) -> list[int]:
+        """Returns fields' time to live in seconds (Redis 7.4, Valkey 9): -1 without an expiry, -2 if missing."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: list[int] = await self.call("HTTL", key, "FIELDS", *arguments.counted(fields))
         return reply
 
     async def hvals(self, name: Argument) -> list[String]:
@@ -682,7 +740,7 @@ class AsyncCommands(Sender):
         reply: int = await self.call("SCARD", name)
         return reply
 
-    async def sdiff(self, keys: Arguments, *args: Argument) -> Members:
+    async def sdiff(self, keys: Arguments, *args: Argument) -> builtins.set[String]:
         """Returns the members of the first set that are in none of the others."""
         if self._is_queueing:
             raise self._queueing_error()
@@ -695,7 +753,7 @@ class AsyncCommands(Sender):
         reply: int = await self.call("SDIFFSTORE", dest, *arguments.one_or_many(keys), *args)
         return reply
 
-    async def sinter(self, keys: Arguments, *args: Argument) -> Members:
+    async def sinter(self, keys: Arguments, *args: Argument) -> builtins.set[String]:
         """Returns the intersection of sets."""
         if self._is_queueing:
             raise self._queueing_error()
@@ -722,7 +780,7 @@ class AsyncCommands(Sender):
         reply: int = await self.call("SISMEMBER", name, value)
         return reply
 
-    async def smembers(self, name: Argument) -> Members:
+    async def smembers(self, name: Argument) -> builtins.set[String]:
         """Returns all members of a set."""
         if self._is_queueing:
             raise self._queueing_error()
@@ -794,7 +852,7 @@ class AsyncCommands(Sender):
             if cursor == 0:
                 return
 
-    async def sunion(self, keys: Arguments, *args: Argument) -> Members:
+    async def sunion(self, keys: Arguments, *args: Argument) -> builtins.set[String]:
         """Returns the union of sets."""
         if self._is_queueing:
             raise self._queueing_error()
@@ -864,15 +922,15 @@ class AsyncCommands(Sender):
     @overload
     async def zdiff(self, keys: Arguments, withscores: Literal[False] = False) -> list[String]: ...
     @overload
-    async def zdiff(self, keys: Arguments, withscores: Literal[True]) -> list[Scored]: ...
+    async def zdiff(self, keys: Arguments, withscores: Literal[True]) -> list[tuple[String, float]]: ...
     @overload
-    async def zdiff(self, keys: Arguments, withscores: bool = False) -> list[Scored] | list[String]: ...
-    async def zdiff(self, keys: Arguments, withscores: bool = False) -> list[Scored] | list[String]:
+    async def zdiff(self, keys: Arguments, withscores: bool = False) -> list[tuple[String, float]] | list[String]: ...
+    async def zdiff(self, keys: Arguments, withscores: bool = False) -> list[tuple[String, float]] | list[String]:
         """Returns the members of the first sorted set that are in none of the others."""
         if self._is_queueing:
             raise self._queueing_error()
         reply = await self.call(*argv.zdiff(keys, withscores))
-        result: list[Scored] | list[String] = (
+        result: list[tuple[String, float]] | list[String] = (
             replies.scored(reply) if withscores else reply
         )
         return result
@@ -895,19 +953,21 @@ class AsyncCommands(Sender):
         self, keys: Weighted, aggregate: str | None = None, withscores: Literal[False] = False,
     ) -> list[String]: ...
     @overload
-    async def zinter(self, keys: Weighted, aggregate: str | None = None, *, withscores: Literal[True]) -> list[Scored]: ...
+    async def zinter(
+        self, keys: Weighted, aggregate: str | None = None, *, withscores: Literal[True],
+    ) -> list[tuple[String, float]]: ...
     @overload
     async def zinter(
         self, keys: Weighted, aggregate: str | None = None, withscores: bool = False,
-    ) -> list[Scored] | list[String]: ...
+    ) -> list[tuple[String, float]] | list[String]: ...
     async def zinter(
         self, keys: Weighted, aggregate: str | None = None, withscores: bool = False,
-    ) -> list[Scored] | list[String]:
+    ) -> list[tuple[String, float]] | list[String]:
         """Returns the intersection of sorted sets."""
         if self._is_queueing:
             raise self._queueing_error()
         reply = await self.call(*argv.zinter(keys, aggregate, withscores))
-        result: list[Scored] | list[String] = (
+        result: list[tuple[String, float]] | list[String] = (
             replies.scored(reply) if withscores else reply
         )
         return result
@@ -932,13 +992,13 @@ class AsyncCommands(Sender):
             raise self._queueing_error()
         return replies.scores(await self.call("ZMSCORE", key, *arguments.one_or_many(members)))
 
-    async def zpopmax(self, name: Argument, count: int | None = None) -> list[Scored]:
+    async def zpopmax(self, name: Argument, count: int | None = None) -> list[tuple[String, float]]:
         """Pops the highest member, or up to `count`, with scores."""
         if self._is_queueing:
             raise self._queueing_error()
         return replies.scored(await self.call(*argv.zpopmax(name, count)))
 
-    async def zpopmin(self, name: Argument, count: int | None = None) -> list[Scored]:
+    async def zpopmin(self, name: Argument, count: int | None = None) -> list[tuple[String, float]]:
         """Pops the lowest member, or up to `count`, with scores."""
         if self._is_queueing:
             raise self._queueing_error()
@@ -947,21 +1007,23 @@ class AsyncCommands(Sender):
     @overload
     async def zrandmember(self, key: Argument, count: None = None, withscores: Literal[False] = False) -> String | None: ...
     @overload
-    async def zrandmember(self, key: Argument, count: int | None = None, *, withscores: Literal[True]) -> list[Scored]: ...
+    async def zrandmember(
+        self, key: Argument, count: int | None = None, *, withscores: Literal[True],
+    ) -> list[tuple[String, float]]: ...
     @overload
     async def zrandmember(self, key: Argument, count: int, withscores: Literal[False] = False) -> list[String]: ...
     @overload
     async def zrandmember(
         self, key: Argument, count: int | None = None, withscores: bool = False,
-    ) -> list[Scored] | list[String] | String | None: ...
+    ) -> list[tuple[String, float]] | list[String] | String | None: ...
     async def zrandmember(
         self, key: Argument, count: int | None = None, withscores: bool = False,
-    ) -> list[Scored] | list[String] | String | None:
+    ) -> list[tuple[String, float]] | list[String] | String | None:
         """Returns a random member, or a list of `count` members."""
         if self._is_queueing:
             raise self._queueing_error()
         reply = await self.call(*argv.zrandmember(key, count, withscores))
-        result: list[Scored] | list[String] | String | None = (
+        result: list[tuple[String, float]] | list[String] | String | None = (
             replies.scored(reply) if withscores else reply
         )
         return result
@@ -975,21 +1037,21 @@ class AsyncCommands(Sender):
     async def zrange(
         self, name: Argument, start: Argument, end: Argument, desc: bool = False, *, withscores: Literal[True],
         byscore: bool = False, bylex: bool = False, offset: int | None = None, num: int | None = None,
-    ) -> list[Scored]: ...
+    ) -> list[tuple[String, float]]: ...
     @overload
     async def zrange(
         self, name: Argument, start: Argument, end: Argument, desc: bool = False, withscores: bool = False, *,
         byscore: bool = False, bylex: bool = False, offset: int | None = None, num: int | None = None,
-    ) -> list[Scored] | list[String]: ...
+    ) -> list[tuple[String, float]] | list[String]: ...
     async def zrange(
         self, name: Argument, start: Argument, end: Argument, desc: bool = False, withscores: bool = False, *,
         byscore: bool = False, bylex: bool = False, offset: int | None = None, num: int | None = None,
-    ) -> list[Scored] | list[String]:
+    ) -> list[tuple[String, float]] | list[String]:
         """Returns the members in a range of ranks, scores or names."""
         if self._is_queueing:
             raise self._queueing_error()
         reply = await self.call(*argv.zrange(name, start, end, desc, withscores, byscore, bylex, offset, num))
-        result: list[Scored] | list[String] = (
+        result: list[tuple[String, float]] | list[String] = (
             replies.scored(reply) if withscores else reply
         )
         return result
@@ -1012,21 +1074,21 @@ class AsyncCommands(Sender):
     async def zrangebyscore(
         self, name: Argument, min: Argument, max: Argument, start: int | None = None, num: int | None = None, *,
         withscores: Literal[True],
-    ) -> list[Scored]: ...
+    ) -> list[tuple[String, float]]: ...
     @overload
     async def zrangebyscore(
         self, name: Argument, min: Argument, max: Argument, start: int | None = None, num: int | None = None,
         withscores: bool = False,
-    ) -> list[Scored] | list[String]: ...
+    ) -> list[tuple[String, float]] | list[String]: ...
     async def zrangebyscore(
         self, name: Argument, min: Argument, max: Argument, start: int | None = None, num: int | None = None,
         withscores: bool = False,
-    ) -> list[Scored] | list[String]:
+    ) -> list[tuple[String, float]] | list[String]:
         """Returns the members between two scores, lowest first."""
         if self._is_queueing:
             raise self._queueing_error()
         reply = await self.call(*argv.zrangebyscore(name, min, max, start, num, withscores))
-        result: list[Scored] | list[String] = (
+        result: list[tuple[String, float]] | list[String] = (
             replies.scored(reply) if withscores else reply
         )
         return result
@@ -1079,17 +1141,21 @@ class AsyncCommands(Sender):
     @overload
     async def zrevrange(self, name: Argument, start: int, end: int, withscores: Literal[False] = False) -> list[String]: ...
     @overload
-    async def zrevrange(self, name: Argument, start: int, end: int, withscores: Literal[True]) -> list[Scored]: ...
+    async def zrevrange(
+        self, name: Argument, start: int, end: int, withscores: Literal[True],
+    ) -> list[tuple[String, float]]: ...
     @overload
     async def zrevrange(
         self, name: Argument, start: int, end: int, withscores: bool = False,
-    ) -> list[Scored] | list[String]: ...
-    async def zrevrange(self, name: Argument, start: int, end: int, withscores: bool = False) -> list[Scored] | list[String]:
+    ) -> list[tuple[String, float]] | list[String]: ...
+    async def zrevrange(
+        self, name: Argument, start: int, end: int, withscores: bool = False,
+    ) -> list[tuple[String, float]] | list[String]:
         """Returns the members between two ranks, highest first."""
         if self._is_queueing:
             raise self._queueing_error()
         reply = await self.call(*argv.zrevrange(name, start, end, withscores))
-        result: list[Scored] | list[String] = (
+        result: list[tuple[String, float]] | list[String] = (
             replies.scored(reply) if withscores else reply
         )
         return result
@@ -1103,21 +1169,21 @@ class AsyncCommands(Sender):
     async def zrevrangebyscore(
         self, name: Argument, max: Argument, min: Argument, start: int | None = None, num: int | None = None, *,
         withscores: Literal[True],
-    ) -> list[Scored]: ...
+    ) -> list[tuple[String, float]]: ...
     @overload
     async def zrevrangebyscore(
         self, name: Argument, max: Argument, min: Argument, start: int | None = None, num: int | None = None,
         withscores: bool = False,
-    ) -> list[Scored] | list[String]: ...
+    ) -> list[tuple[String, float]] | list[String]: ...
     async def zrevrangebyscore(
         self, name: Argument, max: Argument, min: Argument, start: int | None = None, num: int | None = None,
         withscores: bool = False,
-    ) -> list[Scored] | list[String]:
+    ) -> list[tuple[String, float]] | list[String]:
         """Returns the members between two scores, highest first."""
         if self._is_queueing:
             raise self._queueing_error()
         reply = await self.call(*argv.zrevrangebyscore(name, max, min, start, num, withscores))
-        result: list[Scored] | list[String] = (
+        result: list[tuple[String, float]] | list[String] = (
             replies.scored(reply) if withscores else reply
         )
         return result
@@ -1131,7 +1197,7 @@ class AsyncCommands(Sender):
 
     async def zscan(
         self, name: Argument, cursor: int = 0, match: Argument | None = None, count: int | None = None,
-    ) -> tuple[int, list[Scored]]:
+    ) -> tuple[int, list[tuple[String, float]]]:
         """Returns the next cursor and a page of members with scores."""
         if self._is_queueing:
             raise self._queueing_error()
@@ -1139,7 +1205,7 @@ class AsyncCommands(Sender):
 
     async def zscan_iter(
         self, name: Argument, match: Argument | None = None, count: int | None = None,
-    ) -> AsyncIterator[Scored]:
+    ) -> AsyncIterator[tuple[String, float]]:
         """Iterates over a sorted set's members with scores. A member may come more than once."""
         cursor = 0
         while True:
@@ -1160,19 +1226,21 @@ class AsyncCommands(Sender):
         self, keys: Weighted, aggregate: str | None = None, withscores: Literal[False] = False,
     ) -> list[String]: ...
     @overload
-    async def zunion(self, keys: Weighted, aggregate: str | None = None, *, withscores: Literal[True]) -> list[Scored]: ...
+    async def zunion(
+        self, keys: Weighted, aggregate: str | None = None, *, withscores: Literal[True],
+    ) -> list[tuple[String, float]]: ...
     @overload
     async def zunion(
         self, keys: Weighted, aggregate: str | None = None, withscores: bool = False,
-    ) -> list[Scored] | list[String]: ...
+    ) -> list[tuple[String, float]] | list[String]: ...
     async def zunion(
         self, keys: Weighted, aggregate: str | None = None, withscores: bool = False,
-    ) -> list[Scored] | list[String]:
+    ) -> list[tuple[String, float]] | list[String]:
         """Returns the union of sorted sets."""
         if self._is_queueing:
             raise self._queueing_error()
         reply = await self.call(*argv.zunion(keys, aggregate, withscores))
-        result: list[Scored] | list[String] = (
+        result: list[tuple[String, float]] | list[String] = (
             replies.scored(reply) if withscores else reply
         )
         return result
@@ -1249,7 +1317,7 @@ class AsyncCommands(Sender):
         self, name: Argument, groupname: Argument, consumername: Argument, min_idle_time: int, message_ids: Arguments,
         idle: int | None = None, time: int | datetime | None = None, retrycount: int | None = None, force: bool = False,
         justid: Literal[False] = False,
-    ) -> list[Entry]: ...
+    ) -> list[tuple[String, dict[String, String]]]: ...
     @overload
     async def xclaim(
         self, name: Argument, groupname: Argument, consumername: Argument, min_idle_time: int, message_ids: Arguments,
@@ -1261,19 +1329,19 @@ class AsyncCommands(Sender):
         self, name: Argument, groupname: Argument, consumername: Argument, min_idle_time: int, message_ids: Arguments,
         idle: int | None = None, time: int | datetime | None = None, retrycount: int | None = None, force: bool = False,
         justid: bool = False,
-    ) -> list[String] | list[Entry]: ...
+    ) -> list[String] | list[tuple[String, dict[String, String]]]: ...
     async def xclaim(
         self, name: Argument, groupname: Argument, consumername: Argument, min_idle_time: int, message_ids: Arguments,
         idle: int | None = None, time: int | datetime | None = None, retrycount: int | None = None, force: bool = False,
         justid: bool = False,
-    ) -> list[String] | list[Entry]:
+    ) -> list[String] | list[tuple[String, dict[String, String]]]:
         """Gives pending entries to a consumer, and returns them."""
         if self._is_queueing:
             raise self._queueing_error()
         reply = await self.call(
             *argv.xclaim(name, groupname, consumername, min_idle_time, message_ids, idle, time, retrycount, force, justid),
         )
-        result: list[String] | list[Entry] = (
+        result: list[String] | list[tuple[String, dict[String, String]]] = (
             reply if justid else replies.entries(reply)
         )
         return result
@@ -1359,7 +1427,9 @@ class AsyncCommands(Sender):
             raise self._queueing_error()
         return replies.deliveries(await self.call(*argv.xpending_range(name, groupname, min, max, count, consumername, idle)))
 
-    async def xrange(self, name: Argument, min: Argument = "-", max: Argument = "+", count: int | None = None) -> list[Entry]:
+    async def xrange(
+        self, name: Argument, min: Argument = "-", max: Argument = "+", count: int | None = None,
+    ) -> list[tuple[String, dict[String, String]]]:
         """Returns the entries between two IDs, oldest first."""
         if self._is_queueing:
             raise self._queueing_error()
@@ -1382,7 +1452,7 @@ class AsyncCommands(Sender):
 
     async def xrevrange(
         self, name: Argument, max: Argument = "+", min: Argument = "-", count: int | None = None,
-    ) -> list[Entry]:
+    ) -> list[tuple[String, dict[String, String]]]:
         """Returns the entries between two IDs, newest first."""
         if self._is_queueing:
             raise self._queueing_error()
@@ -1444,3 +1514,143 @@ class AsyncCommands(Sender):
             raise self._queueing_error()
         reply: int = await self.call("SPUBLISH", shard_channel, message)
         return reply
+
+    async def pfadd(self, name: Argument, *values: Argument) -> int:
+        """Adds elements to a distinct count. Returns 1 if its estimate may have changed, and otherwise 0."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: int = await self.call("PFADD", name, *values)
+        return reply
+
+    async def pfcount(self, *sources: Argument) -> int:
+        """Estimates the number of distinct elements that were added to any of the keys."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: int = await self.call("PFCOUNT", *sources)
+        return reply
+
+    async def pfmerge(self, dest: Argument, *sources: Argument) -> bool:
+        """Adds the elements of other distinct counts to one."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        return replies.boolean(await self.call("PFMERGE", dest, *sources))
+
+    async def geoadd(self, name: Argument, values: Arguments, nx: bool = False, xx: bool = False, ch: bool = False) -> int:
+        """Adds places, each with its longitude, latitude and name. Returns the number of new ones."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: int = await self.call(*argv.geoadd(name, values, nx, xx, ch))
+        return reply
+
+    async def geodist(self, name: Argument, place1: Argument, place2: Argument, unit: str | None = None) -> float | None:
+        """Returns the distance between two places, by default in metres."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        return replies.optional_score(await self.call(*argv.geodist(name, place1, place2, unit)))
+
+    async def geopos(self, name: Argument, *values: Argument) -> list[tuple[float, float] | None]:
+        """Returns the longitude and latitude of each place."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        return replies.positions(await self.call("GEOPOS", name, *values))
+
+    async def geosearch(
+        self, name: Argument, member: Argument | None = None, longitude: float | None = None, latitude: float | None = None,
+        unit: str = "m", radius: float | None = None, width: float | None = None, height: float | None = None,
+        sort: str | None = None, count: int | None = None, any: bool = False, withcoord: bool = False, withdist: bool = False,
+        withhash: bool = False,
+    ) -> list[Any]:
+        """Returns the places within an area."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        return replies.places(await self.call(
+            *argv.geosearch(name, member, longitude, latitude, unit, radius, width, height, sort, count, any, withcoord,
+            withdist, withhash),
+        ))
+
+    async def eval(self, script: Argument, numkeys: int, *keys_and_args: Argument) -> Any:
+        """Runs a Lua script, and returns its reply. A script object saves sending the source each time."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: Any = await self.call("EVAL", script, numkeys, *keys_and_args)
+        return reply
+
+    async def evalsha(self, sha: Argument, numkeys: int, *keys_and_args: Argument) -> Any:
+        """Runs a loaded script. Unlike a script object, it fails with `NOSCRIPT` after a restart or a failover."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: Any = await self.call("EVALSHA", sha, numkeys, *keys_and_args)
+        return reply
+
+    async def script_load(self, script: Argument) -> str:
+        """Loads a script, on all nodes of a cluster, and returns its hash."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        return replies.text(await self.call("SCRIPT", "LOAD", script))
+
+    async def flushall(self, asynchronous: bool = False) -> bool:
+        """Deletes the keys of all databases, on all primaries of a cluster."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        return replies.boolean(await self.call(*argv.flushall(asynchronous)))
+
+    async def flushdb(self, asynchronous: bool = False) -> bool:
+        """Deletes the keys of this database, on all primaries of a cluster."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        return replies.boolean(await self.call(*argv.flushdb(asynchronous)))
+
+    async def info(self, section: Argument | None = None, *args: Argument) -> dict[str, Any]:
+        """Returns a server's statistics and settings."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        return replies.server_info(await self.call(*argv.info(section, args)))
+
+    async def ping(self) -> bool:
+        """Checks that the server answers, or all primaries of a cluster."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        return replies.boolean(await self.call("PING"))
+
+
+class PortedCommands(AsyncCommands[String]):
+    """The commands in which a client of ``from_url`` follows redis-py more closely."""
+
+    async def get(self, name: Argument) -> String | None:
+        """Returns the value of a key, if it exists."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply: String | None = await self.call("GET", name)
+        return reply
+
+    @overload  # type: ignore[override]
+    async def set(
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        nx: bool = False, xx: bool = False, keepttl: bool = False, get: Literal[False] = False,
+        exat: int | datetime | None = None, pxat: int | datetime | None = None,
+    ) -> Literal[True] | None: ...
+    @overload
+    async def set(
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        nx: bool = False, xx: bool = False, keepttl: bool = False, *, get: Literal[True], exat: int | datetime | None = None,
+        pxat: int | datetime | None = None,
+    ) -> String | None: ...
+    @overload
+    async def set(
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
+        pxat: int | datetime | None = None,
+    ) -> String | Literal[True] | None: ...
+    async def set(
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
+        pxat: int | datetime | None = None,
+    ) -> String | Literal[True] | None:
+        """Sets a key. Returns `True`, or `None` if `nx` or `xx` prevented the write. With `get`, returns the previous value."""
+        if self._is_queueing:
+            raise self._queueing_error()
+        reply = await self.call(*argv.set(name, value, ex, px, nx, xx, keepttl, get, exat, pxat))
+        result: String | Literal[True] | None = (
+            reply if get else replies.true_or_none(reply)
+        )
+        return result

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime, timedelta
 
 from .. import arguments
@@ -99,6 +100,45 @@ def scan(cursor: int, match: Argument | None, count: int | None, _type: Argument
     return words
 
 
+def sort(
+    name: Argument, start: int | None, num: int | None, by: Argument | None, get: Arguments | None, desc: bool, alpha: bool,
+    store: Argument | None,
+) -> list[Argument]:
+    if start is not None and num is None:
+        raise arguments.invalid("start needs num")
+    if num is not None and start is None:
+        raise arguments.invalid("num needs start")
+    words: list[Argument] = ["SORT", name]
+    if by is not None:
+        words += ["BY", by]
+    if start is not None and num is not None:
+        words += ["LIMIT", start, num]
+    if get is not None:
+        words += [*arguments.sort_patterns(get)]
+    if desc:
+        words += ["DESC"]
+    if alpha:
+        words += ["ALPHA"]
+    if store is not None:
+        words += ["STORE", store]
+    return words
+
+
+def bitcount(key: Argument, start: int | None, end: int | None, mode: Argument | None) -> list[Argument]:
+    if start is not None and end is None:
+        raise arguments.invalid("start needs end")
+    if end is not None and start is None:
+        raise arguments.invalid("end needs start")
+    if mode is not None and start is None:
+        raise arguments.invalid("mode needs start")
+    words: list[Argument] = ["BITCOUNT", key]
+    if start is not None and end is not None:
+        words += [start, end]
+    if mode is not None:
+        words += [mode]
+    return words
+
+
 def getex(
     name: Argument, ex: int | timedelta | None, px: int | timedelta | None, exat: int | datetime | None,
     pxat: int | datetime | None, persist: bool,
@@ -144,6 +184,24 @@ def set(
         words += ["XX"]
     if get:
         words += ["GET"]
+    return words
+
+
+def hexpire(
+    name: Argument, seconds: int | timedelta, fields: Sequence[Argument], nx: bool, xx: bool, gt: bool, lt: bool,
+) -> list[Argument]:
+    if bool(nx) + bool(xx) + bool(gt) + bool(lt) > 1:
+        raise arguments.conflict("nx, xx, gt, lt")
+    words: list[Argument] = ["HEXPIRE", name, arguments.seconds(seconds)]
+    if nx:
+        words += ["NX"]
+    if xx:
+        words += ["XX"]
+    if gt:
+        words += ["GT"]
+    if lt:
+        words += ["LT"]
+    words += ["FIELDS", *arguments.counted(fields)]
     return words
 
 
@@ -515,4 +573,89 @@ def xrevrange(name: Argument, max: Argument, min: Argument, count: int | None) -
     words: list[Argument] = ["XREVRANGE", name, max, min]
     if count is not None:
         words += ["COUNT", count]
+    return words
+
+
+def geoadd(name: Argument, values: Arguments, nx: bool, xx: bool, ch: bool) -> list[Argument]:
+    if nx and xx:
+        raise arguments.conflict("nx, xx")
+    words: list[Argument] = ["GEOADD", name]
+    if nx:
+        words += ["NX"]
+    if xx:
+        words += ["XX"]
+    if ch:
+        words += ["CH"]
+    words += [*arguments.one_or_many(values)]
+    return words
+
+
+def geodist(name: Argument, place1: Argument, place2: Argument, unit: str | None) -> list[Argument]:
+    words: list[Argument] = ["GEODIST", name, place1, place2]
+    if unit is not None:
+        words += [unit]
+    return words
+
+
+def geosearch(
+    name: Argument, member: Argument | None, longitude: float | None, latitude: float | None, unit: str, radius: float | None,
+    width: float | None, height: float | None, sort: str | None, count: int | None, any: bool, withcoord: bool, withdist: bool,
+    withhash: bool,
+) -> list[Argument]:
+    if longitude is not None and latitude is None:
+        raise arguments.invalid("longitude needs latitude")
+    if latitude is not None and longitude is None:
+        raise arguments.invalid("latitude needs longitude")
+    if member is not None and longitude is not None:
+        raise arguments.conflict("member, longitude")
+    if width is not None and height is None:
+        raise arguments.invalid("width needs height")
+    if height is not None and width is None:
+        raise arguments.invalid("height needs width")
+    if radius is not None and width is not None:
+        raise arguments.conflict("radius, width")
+    words: list[Argument] = ["GEOSEARCH", name]
+    if member is not None:
+        words += ["FROMMEMBER", member]
+    if longitude is not None and latitude is not None:
+        words += ["FROMLONLAT", longitude, latitude]
+    if radius is not None:
+        words += ["BYRADIUS", radius]
+    if width is not None and height is not None:
+        words += ["BYBOX", width, height]
+    words += [unit]
+    if sort is not None:
+        words += [sort]
+    if count is not None:
+        words += ["COUNT", count]
+    if any:
+        words += ["ANY"]
+    if withcoord:
+        words += ["WITHCOORD"]
+    if withdist:
+        words += ["WITHDIST"]
+    if withhash:
+        words += ["WITHHASH"]
+    return words
+
+
+def flushall(asynchronous: bool) -> list[Argument]:
+    words: list[Argument] = ["FLUSHALL"]
+    if asynchronous:
+        words += ["ASYNC"]
+    return words
+
+
+def flushdb(asynchronous: bool) -> list[Argument]:
+    words: list[Argument] = ["FLUSHDB"]
+    if asynchronous:
+        words += ["ASYNC"]
+    return words
+
+
+def info(section: Argument | None, args: Sequence[Argument]) -> list[Argument]:
+    words: list[Argument] = ["INFO"]
+    if section is not None:
+        words += [section]
+    words += [*args]
     return words

@@ -96,6 +96,13 @@ class QueuedCommands(Queue):
         """Returns the next cursor and a page of keys. A scan starts and ends with cursor 0."""
         return self._queue(replies.page, *argv.scan(cursor, match, count, _type))
 
+    def sort(
+        self, name: Argument, start: int | None = None, num: int | None = None, by: Argument | None = None,
+        get: Arguments | None = None, desc: bool = False, alpha: bool = False, store: Argument | None = None,
+    ) -> Self:
+        """Sorts the elements of a list, a set or a sorted set."""
+        return self._queue(None, *argv.sort(name, start, num, by, get, desc, alpha, store))
+
     def touch(self, *args: Argument) -> Self:
         """Updates the keys' last access time, and returns how many exist."""
         return self._queue(None, "TOUCH", *args)
@@ -115,6 +122,14 @@ class QueuedCommands(Queue):
     def append(self, key: Argument, value: Argument) -> Self:
         """Appends to a string, and returns its new length."""
         return self._queue(None, "APPEND", key, value)
+
+    def bitcount(self, key: Argument, start: int | None = None, end: int | None = None, mode: Argument | None = None) -> Self:
+        """Returns the number of bits that are set."""
+        return self._queue(None, *argv.bitcount(key, start, end, mode))
+
+    def bitop(self, operation: str, dest: Argument, *keys: Argument) -> Self:
+        """Stores a bitwise combination of strings, and returns its length in bytes."""
+        return self._queue(None, "BITOP", operation, dest, *keys)
 
     def decr(self, name: Argument, amount: int = 1) -> Self:
         """Decrements an integer, and returns its new value."""
@@ -186,8 +201,8 @@ class QueuedCommands(Queue):
     ) -> Self:
         """Sets a key. Returns the previous value with `get`, `True` if `nx` or `xx` allowed the write, and otherwise `None`."""
         return self._queue(
-            None if get else replies.true_or_none if nx or xx else replies.nothing,
-            *argv.set(key, value, ex, px, nx, xx, keepttl, get, exat, pxat),
+            None if get else replies.true_or_none if nx or xx else replies.nothing, *argv.set(key, value, ex, px, nx, xx,
+            keepttl, get, exat, pxat),
         )
 
     def setbit(self, name: Argument, offset: int, value: int) -> Self:
@@ -217,6 +232,13 @@ class QueuedCommands(Queue):
     def hexists(self, name: Argument, key: Argument) -> Self:
         """Returns whether a field exists."""
         return self._queue(replies.boolean, "HEXISTS", name, key)
+
+    def hexpire(
+        self, name: Argument, seconds: int | timedelta, *fields: Argument, nx: bool = False, xx: bool = False, gt: bool = False,
+        lt: bool = False,
+    ) -> Self:
+        """Sets fields' time to live in seconds (Redis 7.4, Valkey 9). Returns 1 for each that was set, and -2 if missing."""
+        return self._queue(None, *argv.hexpire(name, seconds, fields, nx, xx, gt, lt))
 
     def hget(self, name: Argument, key: Argument) -> Self:
         """Returns the value of a field, if it exists."""
@@ -268,6 +290,10 @@ class QueuedCommands(Queue):
     def hstrlen(self, name: Argument, key: Argument) -> Self:
         """Returns the length of a field's value in bytes."""
         return self._queue(None, "HSTRLEN", name, key)
+
+    def httl(self, key: Argument, *fields: Argument) -> Self:
+        """Returns fields' time to live in seconds (Redis 7.4, Valkey 9): -1 without an expiry, -2 if missing."""
+        return self._queue(None, "HTTL", key, "FIELDS", *arguments.counted(fields))
 
     def hvals(self, name: Argument) -> Self:
         """Returns the values of a hash's fields."""
@@ -494,8 +520,8 @@ class QueuedCommands(Queue):
     ) -> Self:
         """Returns the members in a range of ranks, scores or names."""
         return self._queue(
-            replies.scored if withscores else None,
-            *argv.zrange(name, start, end, desc, withscores, byscore, bylex, offset, num),
+            replies.scored if withscores else None, *argv.zrange(name, start, end, desc, withscores, byscore, bylex, offset,
+            num),
         )
 
     def zrangebylex(
@@ -588,8 +614,8 @@ class QueuedCommands(Queue):
     ) -> Self:
         """Claims idle pending entries. Returns the next ID to start from, the entries, and the IDs of deleted ones."""
         return self._queue(
-            replies.autoclaimed_ids if justid else replies.autoclaimed,
-            *argv.xautoclaim(name, groupname, consumername, min_idle_time, start_id, count, justid),
+            replies.autoclaimed_ids if justid else replies.autoclaimed, *argv.xautoclaim(name, groupname, consumername,
+            min_idle_time, start_id, count, justid),
         )
 
     def xclaim(
@@ -599,8 +625,8 @@ class QueuedCommands(Queue):
     ) -> Self:
         """Gives pending entries to a consumer, and returns them."""
         return self._queue(
-            None if justid else replies.entries,
-            *argv.xclaim(name, groupname, consumername, min_idle_time, message_ids, idle, time, retrycount, force, justid),
+            None if justid else replies.entries, *argv.xclaim(name, groupname, consumername, min_idle_time, message_ids, idle,
+            time, retrycount, force, justid),
         )
 
     def xdel(self, name: Argument, *ids: Argument) -> Self:
@@ -709,3 +735,85 @@ class QueuedCommands(Queue):
     def spublish(self, shard_channel: Argument, message: Argument) -> Self:
         """Publishes a message to a shard channel, and returns the number of its subscribers."""
         return self._queue(None, "SPUBLISH", shard_channel, message)
+
+    def pfadd(self, name: Argument, *values: Argument) -> Self:
+        """Adds elements to a distinct count. Returns 1 if its estimate may have changed, and otherwise 0."""
+        return self._queue(None, "PFADD", name, *values)
+
+    def pfcount(self, *sources: Argument) -> Self:
+        """Estimates the number of distinct elements that were added to any of the keys."""
+        return self._queue(None, "PFCOUNT", *sources)
+
+    def pfmerge(self, dest: Argument, *sources: Argument) -> Self:
+        """Adds the elements of other distinct counts to one."""
+        return self._queue(replies.boolean, "PFMERGE", dest, *sources)
+
+    def geoadd(self, name: Argument, values: Arguments, nx: bool = False, xx: bool = False, ch: bool = False) -> Self:
+        """Adds places, each with its longitude, latitude and name. Returns the number of new ones."""
+        return self._queue(None, *argv.geoadd(name, values, nx, xx, ch))
+
+    def geodist(self, name: Argument, place1: Argument, place2: Argument, unit: str | None = None) -> Self:
+        """Returns the distance between two places, by default in metres."""
+        return self._queue(replies.optional_score, *argv.geodist(name, place1, place2, unit))
+
+    def geopos(self, name: Argument, *values: Argument) -> Self:
+        """Returns the longitude and latitude of each place."""
+        return self._queue(replies.positions, "GEOPOS", name, *values)
+
+    def geosearch(
+        self, name: Argument, member: Argument | None = None, longitude: float | None = None, latitude: float | None = None,
+        unit: str = "m", radius: float | None = None, width: float | None = None, height: float | None = None,
+        sort: str | None = None, count: int | None = None, any: bool = False, withcoord: bool = False, withdist: bool = False,
+        withhash: bool = False,
+    ) -> Self:
+        """Returns the places within an area."""
+        return self._queue(
+            replies.places, *argv.geosearch(name, member, longitude, latitude, unit, radius, width, height, sort, count, any,
+            withcoord, withdist, withhash),
+        )
+
+    def eval(self, script: Argument, numkeys: int, *keys_and_args: Argument) -> Self:
+        """Runs a Lua script, and returns its reply. A script object saves sending the source each time."""
+        return self._queue(None, "EVAL", script, numkeys, *keys_and_args)
+
+    def evalsha(self, sha: Argument, numkeys: int, *keys_and_args: Argument) -> Self:
+        """Runs a loaded script. Unlike a script object, it fails with `NOSCRIPT` after a restart or a failover."""
+        return self._queue(None, "EVALSHA", sha, numkeys, *keys_and_args)
+
+    def script_load(self, script: Argument) -> Self:
+        """Loads a script, on all nodes of a cluster, and returns its hash."""
+        return self._queue(replies.text, "SCRIPT", "LOAD", script)
+
+    def flushall(self, asynchronous: bool = False) -> Self:
+        """Deletes the keys of all databases, on all primaries of a cluster."""
+        return self._queue(replies.boolean, *argv.flushall(asynchronous))
+
+    def flushdb(self, asynchronous: bool = False) -> Self:
+        """Deletes the keys of this database, on all primaries of a cluster."""
+        return self._queue(replies.boolean, *argv.flushdb(asynchronous))
+
+    def info(self, section: Argument | None = None, *args: Argument) -> Self:
+        """Returns a server's statistics and settings."""
+        return self._queue(replies.server_info, *argv.info(section, args))
+
+    def ping(self) -> Self:
+        """Checks that the server answers, or all primaries of a cluster."""
+        return self._queue(replies.boolean, "PING")
+
+
+class PortedCommands(QueuedCommands):
+    """The commands in which a client of ``from_url`` follows redis-py more closely."""
+
+    def get(self, name: Argument) -> Self:
+        """Returns the value of a key, if it exists."""
+        return self._queue(None, "GET", name)
+
+    def set(
+        self, name: Argument, value: Argument, ex: float | timedelta | None = None, px: int | timedelta | None = None,
+        nx: bool = False, xx: bool = False, keepttl: bool = False, get: bool = False, exat: int | datetime | None = None,
+        pxat: int | datetime | None = None,
+    ) -> Self:
+        """Sets a key. Returns `True`, or `None` if `nx` or `xx` prevented the write. With `get`, returns the previous value."""
+        return self._queue(
+            None if get else replies.true_or_none, *argv.set(name, value, ex, px, nx, xx, keepttl, get, exat, pxat),
+        )

@@ -1,0 +1,190 @@
+/** The client with node-redis' defaults and its methods for connecting, closing and listening. */
+import { EventEmitter } from "node:events";
+import { type CommandArgument, sentForAll } from "../argument.js";
+import { word } from "../commands/arguments.js";
+import { CONFIRMS_SET, SEND } from "../commands/methods.js";
+import type { Reply } from "../resp/value.js";
+import { ClientError } from "./error.js";
+import { emitWarning } from "./listeners.js";
+import { type MessageListener, MessageListeners } from "./message-listeners.js";
+import { checkNoExtra } from "./options.js";
+import { type RedisClientOptions, connectArguments } from "./ported-options.js";
+import { Redis, type SubscribeOptions } from "./redis.js";
+import type { ClientEvent } from "./reports.js";
+import type { Subscription, TypedMessage } from "./subscription.js";
+
+/** The events of a client of {@link createClient}, with their arguments. */
+export interface ClientEvents {
+  /** The first connection, or the first after a failed attempt, is established. */
+  connect: [];
+  /** Follows `connect`. */
+  ready: [];
+  /** A connection attempt failed, or a listener's subscription cannot resume. */
+  error: [error: Error];
+  /** Follows the `error` of a connection attempt. */
+  reconnecting: [];
+  /** The client was closed. */
+  end: [];
+}
+
+const EVENTS = ["connect", "ready", "error", "reconnecting", "end"] as const;
+
+/** Returns a client with node-redis' defaults: a plain `set` gives `"OK"`, and `close` waits for pending replies. */
+export function createClient(options?: RedisClientOptions): RedisClientType;
+export function createClient(options: RedisClientOptions = {}, ...extra: unknown[]): RedisClientType {
+  checkNoExtra(extra, "createClient(options)");
+  return new RedisClientType(options);
+}
+
+/** A client, as {@link createClient} returns it. */
+export class RedisClientType extends Redis<string, "OK", TypedMessage<string>> {
+  readonly #options: RedisClientOptions;
+  readonly #events = new EventEmitter();
+  readonly #channels = this.#listeners("channels");
+  readonly #patterns = this.#listeners("patterns");
+  #state: "new" | "open" | "closed" = "new";
+  #isConnected = false;
+
+  /** @internal */
+  constructor(options: RedisClientOptions) {
+    super(...connectArguments(options));
+    this[CONFIRMS_SET] = true;
+    this.#options = { ...options };
+    this.onEvent((event) => this.#translate(event));
+  }
+
+  /** The options that it was created with. */
+  get options(): RedisClientOptions {
+    return this.#options;
+  }
+
+  /** Whether {@link connect} was called, has not failed, and the client is not closed. */
+  get isOpen(): boolean {
+    return this.#state === "open";
+  }
+
+  /** The same as {@link isOpen}, also during an outage: a command is what makes the client reconnect. */
+  get isReady(): boolean {
+    return this.isOpen;
+  }
+
+  /** Checks that the server answers. Commands work without it. */
+  async connect(): Promise<this> {
+    if (this.#state === "new") this.#state = "open";
+    try {
+      await this.ping();
+    } catch (error) {
+      if (this.#state === "open") this.#state = "new";
+      throw error;
+    }
+    return this;
+  }
+
+  /** Returns another client with the same options, apart from `overrides`. */
+  duplicate(overrides?: RedisClientOptions): RedisClientType {
+    return new RedisClientType({ ...this.#options, ...overrides });
+  }
+
+  /** Sends a command like `call`. */
+  sendCommand<T = Reply>(argv: readonly CommandArgument[]): Promise<T>;
+  async sendCommand<T>(argv: readonly CommandArgument[], ...extra: unknown[]): Promise<T> {
+    checkNoExtra(extra, "sendCommand(argv)");
+    return this[SEND](sentForAll(argv, "argv"), false);
+  }
+
+  /** Calls `listener` with each message of the channels. */
+  override subscribe(channels: string | readonly string[], listener: MessageListener): Promise<void>;
+  /** Returns the messages as an iterator, like a client of `connect`. */
+  override subscribe(channels: string | readonly string[], options?: SubscribeOptions): Promise<Subscription<TypedMessage<string>>>;
+  override async subscribe(channels: string | readonly string[], given?: MessageListener | SubscribeOptions, ...extra: unknown[]): Promise<unknown> {
+    checkNoExtra(extra, "subscribe(channels, listener)");
+    return typeof given === "function" ? this.#channels.add(channels, given) : super.subscribe(channels, given);
+  }
+
+  /** Calls `listener` with each message of the channels that the patterns match. */
+  pSubscribe(patterns: string | readonly string[], listener: MessageListener): Promise<void>;
+  async pSubscribe(patterns: string | readonly string[], listener: MessageListener, ...extra: unknown[]): Promise<void> {
+    checkNoExtra(extra, "pSubscribe(patterns, listener)");
+    return this.#patterns.add(patterns, listener);
+  }
+
+  /** Removes a listener, or all, from these channels, or from all. */
+  unsubscribe(channels?: string | readonly string[], listener?: MessageListener): Promise<void> {
+    return this.#channels.remove(channels, listener);
+  }
+
+  /** Removes a listener, or all, from these patterns, or from all. */
+  pUnsubscribe(patterns?: string | readonly string[], listener?: MessageListener): Promise<void> {
+    return this.#patterns.remove(patterns, listener);
+  }
+
+  /** Adds a listener for an event. */
+  on<Name extends keyof ClientEvents>(event: Name, listener: (...values: ClientEvents[Name]) => unknown): this {
+    this.#events.on(word(event, EVENTS, "event"), listener);
+    return this;
+  }
+
+  /** Adds a listener for the next such event. */
+  once<Name extends keyof ClientEvents>(event: Name, listener: (...values: ClientEvents[Name]) => unknown): this {
+    this.#events.once(word(event, EVENTS, "event"), listener);
+    return this;
+  }
+
+  /** Removes a listener for an event. */
+  off<Name extends keyof ClientEvents>(event: Name, listener: (...values: ClientEvents[Name]) => unknown): this {
+    this.#events.off(word(event, EVENTS, "event"), listener);
+    return this;
+  }
+
+  /** Calls an event's listeners, and returns whether there are any. An `error` without listeners is not thrown. */
+  emit<Name extends keyof ClientEvents>(event: Name, ...values: ClientEvents[Name]): boolean {
+    return this.#events.listenerCount(event) > 0 && this.#events.emit(event, ...values);
+  }
+
+  override async quit(...given: Parameters<Redis["quit"]>): Promise<void> {
+    await super.quit(...given);
+    this.destroy();
+  }
+
+  /** Waits for pending replies and closes, like `quit`. */
+  override close(): Promise<void> {
+    return this.quit();
+  }
+
+  /** Closes at once. Pending calls are rejected (code `closed`). */
+  destroy(): void {
+    if (this.#state === "closed") return;
+    this.#state = "closed";
+    super.close();
+    this.emit("end");
+  }
+
+  /** The name of {@link destroy} in node-redis 4. */
+  disconnect(): Promise<void> {
+    this.destroy();
+    return Promise.resolve();
+  }
+
+  /** @internal */
+  override [SEND]<T>(argv: CommandArgument[], flattensMap: boolean): Promise<T> {
+    // node-redis' error has no code, so programs recognize it by these words.
+    if (this.#state === "closed") return Promise.reject(new ClientError("closed", "The client is closed"));
+    return super[SEND](argv, flattensMap);
+  }
+
+  #listeners(kind: "channels" | "patterns"): MessageListeners {
+    return new MessageListeners(kind, () => this.subscribe([]), (error) => this.emit("error", error) || emitWarning(error.message));
+  }
+
+  #translate({ kind, message }: ClientEvent): void {
+    if (kind === "connect_failed") {
+      this.#isConnected = false;
+      this.emit("error", new ClientError("unreachable", message));
+      this.emit("reconnecting");
+    } else if (kind === "connect" && !this.#isConnected) {
+      this.#isConnected = true;
+      this.emit("connect");
+      this.emit("ready");
+    }
+  }
+}

@@ -1,0 +1,305 @@
+/// <reference lib="esnext.disposable" preserve="true" />
+/** The Node client's handle. */
+import { type CommandArgument, sentForAll } from "../argument.js";
+import { checkList } from "../check.js";
+import { checkSignal } from "./abort.js";
+import { withBuffers } from "./buffers.js";
+import type { Driver, Signals } from "./driver.js";
+import type { ClientError, ClientStats, EventLevel, Message, Nodes, Reply, ReplyError } from "./index.js";
+import type { ClientListener } from "./listeners.js";
+import { type LockOptions, type RedisLock, acquire } from "./lock.js";
+import type { Messages } from "./messages.js";
+import { addressesOf, callOnEach } from "./nodes.js";
+import { checkNoExtra, checkOptions, nonNegative, timeLimit } from "./options.js";
+import { Script, type ScriptInput, type ScriptOptions, scriptCommand, submitScript } from "./script.js";
+import { runSession, startMonitor } from "./sessions.js";
+import { type Parts, type RedisOptions, setUp } from "./setup.js";
+import { Subscription, type TopicOptions, topicsOf } from "./subscription.js";
+import type { Telemetry } from "./telemetry.js";
+import { Batch } from "../commands/batch.js";
+import { CONFIRMS_SET, SEND, Sender } from "../commands/methods.js";
+import { serverInfo } from "../commands/replies.js";
+import { CommandSession } from "../commands/session.js";
+
+/** What {@link Redis.subscribe} listens to beside channels. */
+export interface SubscribeOptions extends TopicOptions {
+  /** The most messages that wait to be read. By default, 128 MiB of them do, and at least 10,000. */
+  readonly limit?: number;
+}
+
+/** How long `quit` waits by default. */
+const QUIT_MS = 5_000;
+/** How long `await using` waits. It is short, since a block may leave a call behind that never ends, such as `BLPOP key 0`. */
+const DISPOSE_MS = 1_000;
+
+/** The arguments with which `withAbortSignal` makes a second handle of a client. */
+class Shared {
+  constructor(
+    readonly parts: Parts,
+    readonly signals: Signals,
+  ) {}
+}
+
+/**
+ * A client, as `connect` returns it.
+ *
+ * `Text` is the type of its data, `Stored` the result of a plain `set`, and `Received` the type of its messages.
+ */
+export class Redis<Text = string, Stored = void, Received extends Message = Message> extends Sender<Text, Stored> {
+  /** @internal */
+  [CONFIRMS_SET] = false;
+  readonly #parts: Parts;
+  readonly #driver: Driver;
+  readonly #telemetry: Telemetry | undefined;
+  readonly #signals: Signals;
+
+  /** See `connect`. */
+  constructor(url: string, options: RedisOptions = {}) {
+    super();
+    const { parts, signals } = options instanceof Shared ? options : new Shared(setUp(url, options, this), []);
+    this.#parts = parts;
+    this.#driver = parts.driver;
+    this.#telemetry = parts.telemetry;
+    this.#signals = signals;
+  }
+
+  /**
+   * Sends a command, its name and arguments, and gives the reply.
+   *
+   * It is rejected with a `ReplyError` for an error of the server's, and with a {@link ClientError} where there is no reply; its `mayBeDone` says
+   * whether the command may have been carried out.
+   */
+  call<T = Reply>(...argv: CommandArgument[]): Promise<T> {
+    return this.#send(argv);
+  }
+
+  /** @internal */
+  [SEND]<T>(argv: CommandArgument[], flattensMap: boolean): Promise<T> {
+    return this.#send(argv, flattensMap);
+  }
+
+  /** Returns a builder of a pipeline. */
+  pipeline(): Batch<never, Text, Stored>;
+  /** Sends commands in one write, and gives their replies, and errors of the server's, in their order. */
+  pipeline(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]>;
+  pipeline(...given: [] | [Iterable<Iterable<CommandArgument>>]): Batch<never, Text, Stored> | Promise<Reply[]> {
+    return given.length === 0 ? new Batch<never, Text, Stored>((commands) => this.#pipeline(commands), this[CONFIRMS_SET]) : this.#pipeline(...given);
+  }
+
+  async #pipeline(commands: Iterable<Iterable<CommandArgument>>, ...extra: unknown[]): Promise<Reply[]> {
+    checkNoExtra(extra, "pipeline(commands)");
+    return this.#batch("PIPELINE", commands, (all) => this.#driver.askAll(all, this.#signals));
+  }
+
+  /** Returns a builder of a transaction. */
+  transaction(): Batch<never, Text, Stored>;
+  /** Carries out commands as one, without `MULTI` and `EXEC`, and gives their replies and single errors. */
+  transaction(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]>;
+  transaction(...given: [] | [Iterable<Iterable<CommandArgument>>]): Batch<never, Text, Stored> | Promise<Reply[]> {
+    return given.length === 0 ? this.multi() : this.#transaction(...given);
+  }
+
+  async #transaction(commands: Iterable<Iterable<CommandArgument>>, ...extra: unknown[]): Promise<Reply[]> {
+    checkNoExtra(extra, "transaction(commands)");
+    return this.#batch("MULTI", commands, (all) => this.#driver.ask((client, now) => client.submitTransaction(all, now), this.#signals));
+  }
+
+  /** Returns a builder of a transaction, like `transaction()`. */
+  multi(): Batch<never, Text, Stored>;
+  multi(...extra: unknown[]): Batch<never, Text, Stored> {
+    checkNoExtra(extra, "multi()");
+    return new Batch<never, Text, Stored>((commands) => this.transaction(commands), this[CONFIRMS_SET]);
+  }
+
+  /** Deletes keys, and gives how many there were. */
+  delete(...keys: CommandArgument[]): Promise<number> {
+    return this.#send(["DEL", ...keys]);
+  }
+
+  /** Returns a Lua script that is sent by its hash, and with its source only to a server that lacks it. */
+  script(source: string, options?: ScriptOptions): Script;
+  script(source: string, options: ScriptOptions = {}, ...extra: unknown[]): Script {
+    checkNoExtra(extra, "script(source, { readOnly })");
+    return new Script(source, options, (script, input) => this.runScript(script, input));
+  }
+
+  /** Runs a script like {@link Script.run}, but on this client and with its abort signals. */
+  runScript<T = Reply>(script: Script, input?: ScriptInput): Promise<T>;
+  async runScript<T>(script: Script, input?: ScriptInput, ...extra: unknown[]): Promise<T> {
+    const argv = scriptCommand(script, input, extra);
+    const run = (): Promise<T> => this.#driver.ask((client, now) => submitScript(client, script, argv, now), this.#signals);
+    return this.#typed(this.#telemetry ? this.#telemetry.script(script, run) : run());
+  }
+
+  /**
+   * Waits for a lock in a key. **A failover can give it two holders**: see {@link RedisLock}.
+   *
+   * It rejects with the code `lock_not_acquired` after `waitMs`. Abort signals end the wait, and do not affect the lock afterwards.
+   */
+  lock(key: CommandArgument, options: LockOptions): Promise<RedisLock>;
+  async lock(key: CommandArgument, options: LockOptions, ...extra: unknown[]): Promise<RedisLock> {
+    checkNoExtra(extra, "lock(key, { ttlMs, waitMs })");
+    return acquire(key, options, this, this.#handle([]));
+  }
+
+  /** Returns a server's statistics and settings. For a cluster, each primary's text follows a line `# Node host:port`. */
+  override info(section?: CommandArgument): Promise<string>;
+  override async info(section?: CommandArgument, ...extra: unknown[]): Promise<string> {
+    checkNoExtra(extra, "info(section)");
+    const argv = section === undefined ? ["INFO"] : ["INFO", section];
+    const reply = await this.call(...argv);
+    // A cluster's reply is a list that does not name its nodes.
+    if (!Array.isArray(reply)) return serverInfo(reply);
+    const texts = Array.from(await this.callOnEach("primaries", ...argv), ([node, outcome]) => {
+      if (outcome instanceof Error) throw outcome;
+      return `# Node ${node}\r\n${serverInfo(outcome)}`;
+    });
+    return serverInfo(texts);
+  }
+
+  /** Returns the sorted addresses of the data servers, as they announce them. Outside a cluster, listing replicas needs permission to run `ROLE`. */
+  nodes(which?: Nodes): Promise<string[]>;
+  async nodes(which: Nodes = "all", ...extra: unknown[]): Promise<string[]> {
+    checkNoExtra(extra, "nodes(which)");
+    return addressesOf(await this.#driver.ask((client, now) => client.submitNodes(which, now), this.#signals));
+  }
+
+  /** Sends a command to the server at `host:port`, and returns its own reply. Nothing is redirected or retried, and blocking commands are refused. */
+  callOn<T = Reply>(node: string, ...argv: CommandArgument[]): Promise<T> {
+    const run = (): Promise<T> => this.#driver.ask((client, now) => client.submitTo(node, argv, now), this.#signals);
+    return this.#typed(this.#telemetry ? this.#telemetry.command(argv, run, node) : run());
+  }
+
+  /** Sends a command to several servers at once, and returns each one's reply or error by its address. It rejects if they cannot be listed. */
+  async callOnEach<T = Reply>(which: Nodes, ...argv: CommandArgument[]): Promise<Map<string, T | ReplyError | ClientError>> {
+    return this.#typed(callOnEach<T>(which, argv, this.#signals, this.#driver, this.#telemetry));
+  }
+
+  /**
+   * Returns a handle of the same client whose calls are cancelled when `signal` aborts, or any signal of this handle.
+   *
+   * They are rejected with the code `aborted`, and the signal's reason as `cause`. An unsent command is never sent, and a blocked one's connection is
+   * closed. `mayBeDone` is false only if the command has certainly not run.
+   * A subscription or a monitor is cancelled only while it is being started.
+   */
+  withAbortSignal(signal: AbortSignal): Redis<Text, Stored, Received>;
+  withAbortSignal(signal: AbortSignal, ...extra: unknown[]): Redis<Text, Stored, Received> {
+    checkNoExtra(extra, "withAbortSignal(signal)");
+    checkSignal(signal);
+    return this.#handle([...this.#signals, signal]);
+  }
+
+  /**
+   * Listens to channels, and to those that patterns match, until `close()`, or until the `for await` over it ends.
+   *
+   * Beyond `limit` unread messages, or by default beyond both 10,000 and 128 MiB, the oldest are dropped. That is an event, and {@link Messages.missed} counts them.
+   */
+  subscribe(channels: string | readonly string[], options?: SubscribeOptions): Promise<Subscription<Received>>;
+  async subscribe(channels: string | readonly string[], options: SubscribeOptions = {}, ...extra: unknown[]): Promise<Subscription<Received>> {
+    checkNoExtra(extra, "subscribe(channels, options)");
+    checkOptions(options, ["patterns", "sharded", "limit"], "subscribe");
+    const { limit } = options;
+    const topics = topicsOf(channels, options);
+    const messages = new Subscription<Received>(this.#parts, limit === undefined ? undefined : nonNegative(limit, "limit"));
+    try {
+      await messages.add(topics, this.#signals);
+    } catch (error) {
+      messages.close();
+      throw error;
+    }
+    return messages;
+  }
+
+  /** A connection of one's own, for `WATCH`, as long as `run` takes. What is watched is forgotten then, and calls that still wait are rejected. */
+  session<T>(run: (own: CommandSession<Text, Stored>) => Promise<T>): Promise<T>;
+  async session<T>(run: (own: CommandSession<Text, Stored>) => Promise<T>, ...extra: unknown[]): Promise<T> {
+    checkNoExtra(extra, "session(run)");
+    return runSession((submit) => run(new CommandSession(submit, this[CONFIRMS_SET])), this.#signals, this.#parts);
+  }
+
+  /** What a server is asked by anybody, line by line, until `close()`, until the `for await` over it ends, or until its connection is lost. */
+  monitor(options?: { readonly limit?: number }): Promise<Messages<string | Uint8Array>>;
+  async monitor(options: { readonly limit?: number } = {}, ...extra: unknown[]): Promise<Messages<string | Uint8Array>> {
+    checkNoExtra(extra, "monitor(options)");
+    checkOptions(options, ["limit"], "monitor");
+    const limit = options.limit ?? undefined;
+    return startMonitor(limit === undefined ? undefined : nonNegative(limit, "limit"), this.#signals, this.#parts);
+  }
+
+  /** Says this from now on where connections log in, and to those that stand: tokens that run out are renewed in time. */
+  login(password: string, options?: { readonly username?: string }): void;
+  login(password: string, options: { readonly username?: string } = {}, ...extra: unknown[]): void {
+    checkNoExtra(extra, "login(password, { username })");
+    checkOptions(options, ["username"], "login");
+    this.#driver.check([]);
+    this.#driver.tell((client, now) => client.login(password, now, options.username));
+  }
+
+  /** Adds a listener for the events of `level` and above, by default for all. They also go to the `diagnostics_channel` named `quorate:event`. */
+  onEvent(listener: ClientListener, options?: { readonly level?: EventLevel | undefined }): void;
+  onEvent(listener: ClientListener, options: { readonly level?: EventLevel | undefined } = {}, ...extra: unknown[]): void {
+    checkNoExtra(extra, "onEvent(listener, { level })");
+    checkOptions(options, ["level"], "onEvent");
+    this.#driver.listeners.add(listener, options.level ?? "debug");
+  }
+
+  /** Removes a listener, if it was added. */
+  offEvent(listener: ClientListener): void;
+  offEvent(listener: ClientListener, ...extra: unknown[]): void {
+    checkNoExtra(extra, "offEvent(listener)");
+    this.#driver.listeners.remove(listener);
+  }
+
+  /** Returns the current statistics. After closing, the counters keep their last values. */
+  stats(): ClientStats;
+  stats(...extra: unknown[]): ClientStats {
+    checkNoExtra(extra, "stats()");
+    return this.#driver.stats();
+  }
+
+  /**
+   * Refuses new calls, waits for the pending ones, and closes. Those that still wait after `timeoutMs`, by default 5,000, are rejected (code
+   * `closed`). `await using` does the same with a limit of 1,000.
+   */
+  quit(options?: { readonly timeoutMs?: number | undefined }): Promise<void>;
+  async quit(options: { readonly timeoutMs?: number | undefined } = {}, ...extra: unknown[]): Promise<void> {
+    checkNoExtra(extra, "quit({ timeoutMs })");
+    checkOptions(options, ["timeoutMs"], "quit");
+    await this.#driver.quit(timeLimit(options.timeoutMs ?? QUIT_MS, "timeoutMs"));
+  }
+
+  /** Closes all connections. What waits for a reply is rejected (code `closed`). */
+  close(): void {
+    this.#driver.close();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.quit({ timeoutMs: DISPOSE_MS });
+  }
+
+  #handle(signals: Signals): Redis<Text, Stored, Received> {
+    const handle = new Redis<Text, Stored, Received>("", new Shared(this.#parts, signals) as RedisOptions);
+    handle[CONFIRMS_SET] = this[CONFIRMS_SET];
+    return handle;
+  }
+
+  #send<T>(argv: CommandArgument[], flattensMap = false): Promise<T> {
+    if (this.#telemetry === undefined) return this.#typed(this.#driver.send(argv, this.#signals, flattensMap));
+    return this.#typed(this.#telemetry.command(argv, () => this.#driver.send(argv, this.#signals, flattensMap)));
+  }
+
+  #typed<T>(reply: Promise<T>): Promise<T> {
+    return this.#parts.givesBuffers ? reply.then(withBuffers) : reply;
+  }
+
+  #batch(kind: "PIPELINE" | "MULTI", commands: Iterable<Iterable<CommandArgument>>, run: (all: typeof commands) => Promise<Reply[]>): Promise<Reply[]> {
+    if (this.#telemetry === undefined) return this.#typed(run(commands));
+    // An iterator can be read only once.
+    const all = checkList(commands, "commands", "commands").map((argv, index) => sentForAll(argv, "commands", index));
+    return this.#typed(this.#telemetry.batch(kind, all, () => run(all)));
+  }
+}
