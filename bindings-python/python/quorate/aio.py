@@ -165,7 +165,6 @@ class Redis(AsyncCommands[String], Observable):
     forked child, it opens new connections, with the same login.
     """
 
-    from_url = staticmethod(from_url)
     _batch: type[Batch[Any]] = Batch
 
     def __init__(
@@ -184,6 +183,20 @@ class Redis(AsyncCommands[String], Observable):
         self._driver: EventLoopDriver | None = None
         # Unlike `_driver`, it stays during and after the close.
         self._latest_driver: EventLoopDriver | None = None
+
+    @overload
+    @staticmethod
+    def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Any) -> PortedRedis[bytes]: ...
+    @overload
+    @staticmethod
+    def from_url(url: str, *, decode_responses: Literal[True], **options: Any) -> PortedRedis[str]: ...
+    @overload
+    @staticmethod
+    def from_url(url: str, *, decode_responses: bool, **options: Any) -> PortedRedis: ...
+    @staticmethod
+    def from_url(url: str, *, decode_responses: bool = False, **options: Any) -> PortedRedis:
+        """The same as the module's `from_url`."""
+        return from_url(url, decode_responses=decode_responses, **options)
 
     async def call(self, *argv: str | bytes | float) -> Any:
         """Sends a command, its name and arguments, and returns the reply.

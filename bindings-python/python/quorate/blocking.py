@@ -16,6 +16,7 @@ from __future__ import annotations
 import math
 import os
 import ssl
+import sys
 import time
 import weakref
 from collections.abc import Iterable, Iterator
@@ -137,7 +138,6 @@ def from_url(url: str, *, decode_responses: bool = False, **options: Any) -> Por
 class Redis(BlockingCommands[String], Observable):
     """A client, as `connect` returns it. In a forked child it opens new connections, with the same login."""
 
-    from_url = staticmethod(from_url)
     _batch: type[Batch[Any]] = Batch
 
     def __init__(
@@ -155,6 +155,20 @@ class Redis(BlockingCommands[String], Observable):
             raise TypeError("an async credential provider needs quorate.aio")
         Observable.__init__(self, Settings(url, encoding, tls, sentinel_tls, credentials, address_map))
         self._by_process = {os.getpid(): Dispatcher(self._settings, weakref.ref(self))}
+
+    @overload
+    @staticmethod
+    def from_url(url: str, *, decode_responses: Literal[False] = False, **options: Any) -> PortedRedis[bytes]: ...
+    @overload
+    @staticmethod
+    def from_url(url: str, *, decode_responses: Literal[True], **options: Any) -> PortedRedis[str]: ...
+    @overload
+    @staticmethod
+    def from_url(url: str, *, decode_responses: bool, **options: Any) -> PortedRedis: ...
+    @staticmethod
+    def from_url(url: str, *, decode_responses: bool = False, **options: Any) -> PortedRedis:
+        """The same as the module's `from_url`."""
+        return from_url(url, decode_responses=decode_responses, **options)
 
     def call(self, *argv: str | bytes | float) -> Any:
         """Sends a command, its name and arguments, and returns the reply.
@@ -496,6 +510,17 @@ class PortedRedis(PortedCommands[String], Redis[String]):
     if TYPE_CHECKING:
 
         def session(self) -> AbstractContextManager[PortedSession[String]]: ...  # type: ignore[override]
+
+    def __del__(self) -> None:
+        """Closes the connections without a `ResourceWarning`, because redis-py's users rarely call `close`."""
+        super().__del__()
+        if (
+            not sys.is_finalizing()
+            and (dispatcher := getattr(self, "_by_process", {}).get(os.getpid()))
+            and not self._settings.is_closed
+        ):
+            self._settings.is_closed = True
+            dispatcher.broadcast(no_operation, None, wait=False)
 
     def _session(self, state: SessionState) -> Session[String]:
         return PortedSession(self, state)

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use quorate::resp::{Argument, Value};
 
-use super::{Command, Entry, FromReply, arguments};
+use super::{Autoclaimed, Command, Delivery, Entry, FromReply, Pending, Stream, arguments};
 use crate::Redis;
 
 /// The common commands. Await the [`Command`] to send it.
@@ -745,12 +745,12 @@ impl Redis {
     }
 
     /// Claims idle pending entries. Returns the next ID to start from, the entries, and the IDs of deleted ones.
-    pub fn xautoclaim<T: FromReply>(&self, key: impl Argument, group: impl Argument, consumer: impl Argument, min_idle_time: i64, start: impl Argument) -> Command<'_, (String, Vec<Option<Entry<T>>>, Vec<String>), options::XAutoClaim> {
+    pub fn xautoclaim<T: FromReply>(&self, key: impl Argument, group: impl Argument, consumer: impl Argument, min_idle_time: i64, start: impl Argument) -> Command<'_, Autoclaimed<Option<Entry<T>>>, options::XAutoClaim> {
         Command::new(self).with(0, arguments::one("XAUTOCLAIM")).with(1, arguments::one(key)).with(2, arguments::one(group)).with(3, arguments::one(consumer)).with(4, arguments::one(min_idle_time)).with(5, arguments::one(start))
     }
 
     /// Claims idle pending entries, and returns only their IDs.
-    pub fn xautoclaim_just_id(&self, key: impl Argument, group: impl Argument, consumer: impl Argument, min_idle_time: i64, start: impl Argument) -> Command<'_, (String, Vec<String>, Vec<String>), options::XAutoClaimJustId> {
+    pub fn xautoclaim_just_id(&self, key: impl Argument, group: impl Argument, consumer: impl Argument, min_idle_time: i64, start: impl Argument) -> Command<'_, Autoclaimed<String>, options::XAutoClaimJustId> {
         Command::new(self).with(0, arguments::one("XAUTOCLAIM")).with(1, arguments::one(key)).with(2, arguments::one(group)).with(3, arguments::one(consumer)).with(4, arguments::one(min_idle_time)).with(5, arguments::one(start)).with(7, arguments::one("JUSTID"))
     }
 
@@ -815,12 +815,12 @@ impl Redis {
     }
 
     /// Returns a summary of a group's pending entries.
-    pub fn xpending(&self, key: impl Argument, group: impl Argument) -> Command<'_, (i64, Option<String>, Option<String>, HashMap<String, i64>)> {
+    pub fn xpending(&self, key: impl Argument, group: impl Argument) -> Command<'_, Pending> {
         Command::new(self).with(0, arguments::one("XPENDING")).with(1, arguments::one(key)).with(2, arguments::one(group))
     }
 
     /// Describes a group's pending entries between two IDs.
-    pub fn xpending_range(&self, key: impl Argument, group: impl Argument, min: impl Argument, max: impl Argument, count: i64) -> Command<'_, Vec<(String, String, u64, u64)>, options::XPendingRange> {
+    pub fn xpending_range(&self, key: impl Argument, group: impl Argument, min: impl Argument, max: impl Argument, count: i64) -> Command<'_, Vec<Delivery>, options::XPendingRange> {
         Command::new(self).with(0, arguments::one("XPENDING")).with(1, arguments::one(key)).with(2, arguments::one(group)).with(4, arguments::one(min)).with(5, arguments::one(max)).with(6, arguments::one(count))
     }
 
@@ -830,12 +830,12 @@ impl Redis {
     }
 
     /// Returns each stream's entries after an ID. Blocking is in milliseconds; 0 is no limit.
-    pub fn xread<T: FromReply>(&self, streams: &[(impl Argument, impl Argument)]) -> Command<'_, Vec<(String, Vec<Entry<T>>)>, options::XRead> {
+    pub fn xread<T: FromReply>(&self, streams: &[(impl Argument, impl Argument)]) -> Command<'_, Vec<Stream<T>>, options::XRead> {
         Command::new(self).with(0, arguments::one("XREAD")).with(3, arguments::one("STREAMS")).with(4, arguments::streams(streams))
     }
 
     /// Reads streams as a consumer of a group. The ID ">" asks for new entries.
-    pub fn xreadgroup<T: FromReply>(&self, group: impl Argument, consumer: impl Argument, streams: &[(impl Argument, impl Argument)]) -> Command<'_, Vec<(String, Vec<Entry<T>>)>, options::XReadGroup> {
+    pub fn xreadgroup<T: FromReply>(&self, group: impl Argument, consumer: impl Argument, streams: &[(impl Argument, impl Argument)]) -> Command<'_, Vec<Stream<T>>, options::XReadGroup> {
         Command::new(self).with(0, arguments::one("XREADGROUP")).with(1, arguments::one("GROUP")).with(2, arguments::one(group)).with(3, arguments::one(consumer)).with(7, arguments::one("STREAMS")).with(8, arguments::streams(streams))
     }
 

@@ -19,6 +19,14 @@ pub use replies::FromReply;
 
 /// A stream entry's ID and fields. A pending entry that was deleted has no fields.
 pub type Entry<T> = (String, HashMap<String, T>);
+/// A stream's key, and the entries that were read from it.
+pub type Stream<T> = (String, Vec<Entry<T>>);
+/// The next ID to start from, the claimed entries, and the IDs of deleted ones.
+pub type Autoclaimed<T> = (String, Vec<T>, Vec<String>);
+/// The number of a group's pending entries, their first and last ID, and their number for each consumer.
+pub type Pending = (i64, Option<String>, Option<String>, HashMap<String, i64>);
+/// A pending entry's ID, its consumer, the milliseconds since its last delivery, and its number of deliveries.
+pub type Delivery = (String, String, u64, u64);
 
 /// A command whose result is a `T`. Add its options in any order, and await it to send it.
 ///

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import subprocess
+import sys
 from collections.abc import Iterator
 from typing import Any
 
@@ -135,3 +137,8 @@ def test_a_cancelled_task_leaves_no_lock(server: Any) -> None:
                 assert await redis.exists("cancelled") == 0, turns
 
     asyncio.run(run())
+
+
+def test_a_client_that_is_dropped_without_close_gives_no_warning(server: Any) -> None:
+    program = f"import gc; from quorate import blocking; blocking.from_url({server.url!r}).ping(); gc.collect()"
+    assert subprocess.run([sys.executable, "-W", "error", "-c", program], capture_output=True, check=True).stderr == b""

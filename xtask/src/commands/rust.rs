@@ -6,7 +6,8 @@ use super::{NOTICE, join};
 const PATH: &str = "driver-tokio/src/commands/generated.rs";
 
 const IMPORTS: &str = "use std::collections::HashMap;\n\nuse quorate::resp::{Argument, Value};\n\n\
-                       use super::{Command, Entry, FromReply, arguments};\nuse crate::Redis;\n";
+                       use super::{Autoclaimed, Command, Delivery, Entry, FromReply, Pending, Stream, arguments};\n\
+                       use crate::Redis;\n";
 
 /// `SET` is the one exception: its `GET` changes the reply, so Rust lacks that option.
 const SET_DOC: &str = "Sets a key. Returns false if `nx` or `xx` prevented the write.";

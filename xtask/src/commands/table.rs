@@ -54,7 +54,7 @@ pub(super) enum Part {
 /// A rule about which optional parameters may be given together.
 pub(super) enum Rule {
     Apart(Vec<Parameter>),
-    Needs(Parameter, Parameter),
+    Needs(Parameter, Box<Parameter>),
 }
 
 #[derive(Default)]
@@ -233,8 +233,8 @@ impl<'a> Parser<'a> {
         }
         let switch = parameters[0].clone();
         for other in &parameters[1..] {
-            method.rules.push(Rule::Needs(switch.clone(), other.clone()));
-            method.rules.push(Rule::Needs(other.clone(), switch.clone()));
+            method.rules.push(Rule::Needs(switch.clone(), other.clone().into()));
+            method.rules.push(Rule::Needs(other.clone(), switch.clone().into()));
         }
         method.parts.push(Part::If(switch.clone(), parts));
         method.parameters.extend(parameters);
@@ -247,7 +247,7 @@ impl<'a> Parser<'a> {
             let named: Vec<_> = words.map(|word| method.find(word)).collect::<Result<_, _>>()?;
             method.rules.push(match (name, &named[..]) {
                 ("apart", _) => Rule::Apart(named),
-                (_, [option, needed]) => Rule::Needs(option.clone(), needed.clone()),
+                (_, [option, needed]) => Rule::Needs(option.clone(), needed.clone().into()),
                 _ => return Err("needs takes two names".into()),
             });
         } else {

@@ -13,8 +13,11 @@ from .._errors import ClientError
 from .constants import MAX_UNREAD_BYTES, MESSAGE_OVERHEAD, MIN_UNREAD_MESSAGES
 
 if TYPE_CHECKING:
+    from typing import type_check_only
+
     from .base import Driver, Waiter
 
+    @type_check_only
     class TypedMessage(Message, Generic[String]):
         """A `Message` as type checkers see it, once they know its client."""
 
