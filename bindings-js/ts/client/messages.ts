@@ -1,4 +1,5 @@
 /** The queue between the Node driver and a reader of a subscription or monitor. */
+import { performance } from "node:perf_hooks";
 import { clearTimeout, setImmediate, setTimeout } from "node:timers";
 import { Backlog } from "./backlog.js";
 import { withBuffers } from "./buffers.js";
@@ -57,7 +58,7 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
     if (reader) return 0;
     this.#queuedTotal += 1;
     const dropped = this.#queue.push(message, size);
-    if (dropped > 0 && this.missed === 0 && !this.#hasOwnLimit) queueMicrotask(() => emitWarning("a subscriber is too far behind, and loses its oldest messages"));
+    if (dropped > 0 && this.missed === 0 && !this.#hasOwnLimit) void Promise.resolve().then(() => emitWarning("a subscriber is too far behind, and loses its oldest messages"));
     this.missed += dropped;
     return dropped;
   }

@@ -1,6 +1,6 @@
 /** Turns the parameters of command methods into words. Errors show no values, which may be secret. */
 import { checkOptions, isRecord, nonNegative } from "../client/options.js";
-import { ArgumentError, isBytes } from "../error.js";
+import { ArgumentError, isBytes, isInstance } from "../error.js";
 import type { Area, Argument, BitRange, Coordinates, Cursor, Expiration, Fields, Integer, Limit, OneOrMany, Places, Scores, Streams, Trim, Weighted } from "./types.js";
 
 export const NONE: readonly Argument[] = [];
@@ -33,7 +33,7 @@ export function weighted(keys: Weighted): Argument[] {
 
 export function flatten(fields: Fields): Argument[] {
   if (Array.isArray(fields) && !fields.some(Array.isArray) && fields.length % 2 === 0) return fields;
-  const pairs: unknown = fields instanceof Map ? [...fields] : isRecord(fields) ? Object.entries(fields) : fields;
+  const pairs: unknown = isInstance(fields, Map) ? [...fields] : isRecord(fields) ? Object.entries(fields) : fields;
   if (!Array.isArray(pairs) || !pairs.every((pair) => Array.isArray(pair) && pair.length === 2)) {
     throw new ArgumentError("expected an object, a Map or a list with one value for each name");
   }
@@ -129,11 +129,11 @@ export function secondsAsMilliseconds(seconds: number): number {
 }
 
 export function unixSeconds(when: Integer | Date): Integer {
-  return when instanceof Date ? Math.floor(when.getTime() / 1000) : when;
+  return isInstance(when, Date) ? Math.floor(when.getTime() / 1000) : when;
 }
 
 export function unixMilliseconds(when: Integer | Date): Integer {
-  return when instanceof Date ? when.getTime() : when;
+  return isInstance(when, Date) ? when.getTime() : when;
 }
 
 function isArgument(value: unknown): value is Argument {
