@@ -108,5 +108,5 @@ function timeToLive(ttlMs: number): number {
 }
 
 function checkOwned(reply: unknown): void {
-  if (reply !== 1) throw new ClientError("lock_not_owned", "the lock has expired, or was lost in a failover");
+  if (reply !== 1) throw new ClientError("lock_not_owned", "the lock is released, has expired, or was lost in a failover");
 }

@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, Self
+from weakref import WeakKeyDictionary
 
 from ._commands.arguments import Argument, invalid
 from ._drivers.base import check_seconds
@@ -56,11 +57,22 @@ class _Lock:
         self._blocking = blocking
         self._blocking_timeout = blocking_timeout
         self._local = threading.local() if thread_local else SimpleNamespace()
+        # A task whose lock has expired must not get the token of the next one.
+        self._task_tokens: WeakKeyDictionary[asyncio.Task[Any], str] = WeakKeyDictionary()
 
     @property
     def token(self) -> str | None:
         """The random text that identifies the owner, from `acquire` until `release`. It is not a fencing token."""
+        with suppress(RuntimeError):
+            if (task := asyncio.current_task()) and task in self._task_tokens:
+                return self._task_tokens[task]
         return getattr(self._local, "token", None)
+
+    def _released(self, token: str, reply: int) -> None:
+        self._task_tokens = WeakKeyDictionary({task: own for task, own in self._task_tokens.items() if own != token})
+        if getattr(self._local, "token", None) == token:
+            self._local.token = None
+        _check_owned(reply)
 
     def _token(self) -> str:
         if (token := self.token) is None:
@@ -101,7 +113,7 @@ class AsyncLock(_Lock):
     """A lock in one Redis key, from `Redis.lock`, with the methods of redis-py's. It is not reentrant.
 
     **A failover can give it two holders**, and so can a holder that outlasts its `timeout`. Where that would do harm, use
-    `Etcd.lock` and its fencing token. Give each task an object of its own.
+    `Etcd.lock` and its fencing token.
     """
 
     async def acquire(self, *, blocking: bool | None = None, blocking_timeout: float | None = None) -> bool:
@@ -113,6 +125,8 @@ class AsyncLock(_Lock):
         while True:
             with self._releasing_on_failure(token):
                 if await self._take(token):
+                    if task := asyncio.current_task():
+                        self._task_tokens[task] = token
                     self._local.token = token
                     return True
             if (left := deadline - time.monotonic()) <= 0:
@@ -123,9 +137,8 @@ class AsyncLock(_Lock):
         """Releases the lock. Raises `LockNotOwnedError` if it was lost before."""
         token = self._token()
         with self._releasing_on_failure(token):
-            self._local.token = None
             reply = await self._run(LOCK_RELEASE, token)
-        _check_owned(reply)
+        self._released(token, reply)
 
     async def extend(self, additional_time: float, replace_ttl: bool = False) -> bool:
         """Adds seconds to the lock's time to live, or replaces that. Returns true, or raises `LockNotOwnedError`."""
@@ -179,9 +192,8 @@ class BlockingLock(_Lock):
         """Releases the lock. Raises `LockNotOwnedError` if it was lost before."""
         token = self._token()
         with self._releasing_on_failure(token):
-            self._local.token = None
             reply = self._run(LOCK_RELEASE, token)
-        _check_owned(reply)
+        self._released(token, reply)
 
     def extend(self, additional_time: float, replace_ttl: bool = False) -> bool:
         """Adds seconds to the lock's time to live, or replaces that. Returns true, or raises `LockNotOwnedError`."""

@@ -23,7 +23,7 @@ import inspect
 import math
 import ssl
 import sys
-from collections.abc import AsyncIterator, Coroutine, Iterable
+from collections.abc import AsyncIterator, Coroutine, Generator, Iterable
 from contextlib import AbstractAsyncContextManager, asynccontextmanager, nullcontext
 from os import getpid
 from time import monotonic
@@ -605,6 +605,11 @@ class PortedRedis(PortedCommands[String], Redis[String]):
     """A `Redis` with redis-py's defaults, as `from_url` returns it."""
 
     _batch = PortedBatch
+
+    def __await__(self) -> Generator[None, None, Self]:
+        """Returns this client, for ``await from_url(...)``."""
+        yield from ()
+        return self
 
     @overload
     def pipeline(

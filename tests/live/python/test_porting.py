@@ -157,3 +157,30 @@ def test_testing_the_result_of_a_plain_set_warns_on_a_client_of_connect(server: 
             with pytest.warns(RuntimeWarning, match="from_url") as caught:
                 _ = "failed" if not redis.set("a", 1, ex=9) else "stored"
         assert caught[0].filename == __file__
+
+
+def test_a_failed_release_can_be_repeated(from_url: Any, server: Any) -> None:
+    lock = from_url(server.url).lock("job", 100)
+    assert lock.acquire()
+    server.call("ACL", "SETUSER", "default", "-eval")
+    with pytest.raises(aio.ReplyError):
+        lock.release()
+    with pytest.raises(aio.ReplyError):
+        lock.locked()
+    server.call("ACL", "SETUSER", "default", "+eval")
+    lock.release()
+    assert not lock.locked()
+
+
+def test_a_task_whose_lock_has_expired_does_not_release_that_of_another(server: Any) -> None:
+    async def main() -> None:
+        async with await aio.from_url(server.url) as redis:
+            lock = redis.lock("tasks", 100)
+            assert await lock.acquire()
+            await redis.delete("tasks")
+            assert await asyncio.create_task(lock.acquire())
+            with pytest.raises(aio.LockNotOwnedError):
+                await lock.release()
+            await asyncio.create_task(lock.release())
+
+    asyncio.run(main())
