@@ -215,6 +215,7 @@ fn a_sentinel_client_writes_as_soon_as_any_sentinel_announces_a_promotion() {
         let servers = |is_promoted: bool| {
             move |address: &str, command: &str| match address {
                 _ if command.ends_with("+promoted-slave") => Some(CONFIRMED.into()),
+                _ if command.ends_with("+switch-master") => Some(CONFIRMED.replace("promoted-slave", "switch-master")),
                 "m1:1" => (command.is_empty() && !is_dead).then(String::new),
                 "s3:26379" | "m2:1" if is_promoted => sentinel(address, command, "m2:1"),
                 _ => sentinel(address, command, "m1:1"),
@@ -247,6 +248,32 @@ fn a_sentinel_client_writes_as_soon_as_any_sentinel_announces_a_promotion() {
             assert_eq!(results(net.settle(&mut servers(is_promoted))), expected, "{down_ms}");
         }
         net.wait(30_000, &mut |address, command| sentinel(address, command, "m2:1"));
-        assert_eq!(net.client.stats().connections, 2);
+        assert_eq!(net.client.stats().connections, 3);
+    }
+}
+
+#[test]
+fn a_manual_failover_is_noticed_despite_a_frozen_sentinel_or_a_refused_subscription() {
+    for is_refused in [false, true] {
+        let servers = |master: &'static str| {
+            move |address: &str, command: &str| match address {
+                "s1:26379" if !is_refused => command.is_empty().then(String::new),
+                _ if is_refused && command.starts_with("SUBSCRIBE") => Some("-NOPERM no\r\n".into()),
+                _ => sentinel(address, command, master),
+            }
+        };
+        let mut net = net("redis-sentinel://s1,s2,s3?master=orders");
+        net.submit("SET a 1");
+        net.wait(2_000, &mut servers("m1:1"));
+        for (link, _) in net
+            .links
+            .iter()
+            .filter(|(_, address)| !is_refused && *address == "s2:26379")
+        {
+            let message = b"*3\r\n+message\r\n++switch-master\r\n+orders m1 1 m2 1\r\n";
+            net.client.received(*link, message, net.now).unwrap();
+        }
+        net.wait(1_000, &mut servers("m2:1"));
+        assert_eq!(net.client.stats().failovers, 1);
     }
 }

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::super::{Address, LinkId, Millis};
 use super::machine::{Discovery, Link};
 use super::output::{Purpose, Trace};
-use super::promotions::{LISTENERS, PROMOTED};
+use super::promotions::{PROMOTED, SPARE_RETRY_MS};
 use super::replies;
 use crate::hash::pinned;
 
@@ -35,7 +35,6 @@ struct Listener {
 }
 
 impl Listening {
-    #[cfg(feature = "client")]
     pub(super) fn count_connected(&self) -> usize {
         self.listeners.iter().filter(|it| it.give_up_at.is_none()).count()
     }
@@ -48,15 +47,19 @@ impl Listening {
 
 impl Discovery {
     pub(super) fn listen_if_due(&mut self) {
-        let limit = match self.promotions.is_expected(self.now) {
-            true => LISTENERS,
-            false => self.config.listeners,
-        };
+        let limit = self.promotions.listeners(self.now).unwrap_or(self.config.listeners);
         // The driver may not have seen the `Connect` of one that is still opening.
         while self.listening.listeners.len() > limit
             && let Some(surplus) = self.listening.listeners.pop_if(|last| last.give_up_at.is_none())
         {
             self.close(Some(surplus.link));
+        }
+        // A sentinel may have failed together with the primary.
+        if self.promotions.is_expected(self.now) {
+            self.listening.next_at = self
+                .listening
+                .next_at
+                .min(Some(self.now.saturating_add(self.config.max_backoff_ms)));
         }
         let wanted = limit.min(self.rounds.sentinels.len());
         if self.listening.next_at.is_some_and(|at| self.now < at) {
@@ -103,7 +106,15 @@ impl Discovery {
     pub(super) fn listen_lost(&mut self, link: LinkId) {
         self.listening.listeners.retain(|listener| listener.link != link);
         self.listening.attempts = self.listening.attempts.wrapping_add(1);
-        self.listening.next_at = Some(self.now.saturating_add(self.config.max_backoff_ms));
+        // Sentinels that stay unreachable, as behind NAT, would cause a steady stream of warnings.
+        let is_spare =
+            self.promotions.is_on && self.listening.count_connected() > 0 && !self.promotions.is_expected(self.now);
+        let delay = if is_spare {
+            SPARE_RETRY_MS
+        } else {
+            self.config.max_backoff_ms
+        };
+        self.listening.next_at = Some(self.now.saturating_add(delay));
     }
 
     pub(super) fn expire_listeners(&mut self) {

@@ -8,7 +8,7 @@ use super::config::{Config, Stale};
 use super::error::{Error, Failure};
 use super::listen::Listening;
 use super::output::{InvalidReason, NodeRole, Output, Purpose, RequestId, Trace};
-use super::promotions::{PROMOTED, Promotions};
+use super::promotions::Promotions;
 use super::replies::{self, Instance, Role};
 use super::review::Review;
 use super::round::{Round, Rounds};
@@ -234,7 +234,7 @@ impl Discovery {
             Link::Ask => self.round_reply(link, reply, now)?,
             Link::Listen => {
                 self.now = now;
-                self.promotions.is_granted |= self.promotions.is_on && replies::confirms(reply, PROMOTED);
+                self.promotions.record_reply(reply);
                 if let Some((channel, payload)) = replies::published(reply) {
                     self.handle_message(link, channel, payload);
                 }
@@ -720,7 +720,7 @@ impl Discovery {
 
     /// Returns the time of the next periodic check of the primary.
     fn next_check(&self) -> Option<Millis> {
-        let every = self.config.check_every_ms?;
+        let every = self.promotions.check_every_ms().or(self.config.check_every_ms)?;
         let handed = self.handed_out().next().is_some();
         let checks = self.requests.iter().any(|request| request.is_check);
         (handed && !checks).then(|| self.checked_at.saturating_add(every))

@@ -179,7 +179,8 @@ impl Discovery {
             return;
         }
         let mut queries = Vec::from([Query::Address]);
-        if self.config.learn_sentinels || self.config.min_other_sentinels > 0 {
+        // During a failover, enough sentinels are known while several are connected.
+        if (self.config.learn_sentinels && self.answer_lifetime_ms() == 0) || self.config.min_other_sentinels > 0 {
             queries.push(Query::Sentinels);
         }
         let wants = self.requests.iter().filter(|request| request.is_waiting());
@@ -314,7 +315,9 @@ impl Discovery {
             self.learn_sentinels(live);
         } else {
             self.rounds.trust.is_answer_untested = true;
-            self.update_sentinels(live);
+            if round.others.is_some() {
+                self.update_sentinels(live);
+            }
         }
         self.trace(|| Trace::SentinelAnswered {
             sentinel,
@@ -367,6 +370,7 @@ impl Discovery {
     pub(super) fn expire_round(&mut self) {
         let late = |round: &Round| self.now >= round.give_up_at;
         if self.rounds.current.as_ref().is_some_and(late) {
+            self.promotions.has_met_silence = self.promotions.is_on;
             self.skip_sentinel(Skipped::Silent);
         }
     }
