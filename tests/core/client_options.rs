@@ -31,7 +31,7 @@ fn commands_fail_at_once_until_their_server_is_back() {
         net.settle(&mut servers);
         lose(&mut net, "a:1");
         net.submit("SET bar 1");
-        let error = only_error(net.wait(if is_frozen { 5_000 } else { 0 }, &mut down));
+        let error = only_error(net.wait(if is_frozen { 5_020 } else { 0 }, &mut down));
         assert!(error.code().ends_with("unreachable") && !error.may_be_done(), "{error}");
         for _ in 0..8 {
             net.wait(10_300, &mut down);
@@ -42,7 +42,7 @@ fn commands_fail_at_once_until_their_server_is_back() {
                 .unwrap();
             let session = net.client.session();
             net.client.submit_in(session, &["WATCH", "bar"], net.now).unwrap();
-            let codes = results(net.settle(&mut down));
+            let codes = results(net.wait(20, &mut down));
             assert_eq!(
                 (&codes[..4], codes.len()),
                 (&vec![error.code().to_owned(); 4][..], 5),
@@ -178,5 +178,47 @@ fn a_request_has_its_own_timeout() {
             let error = only_error(net.wait(1, &mut silent));
             assert!(error.may_be_done() || command == "GET bar", "{error}");
         }
+    }
+}
+
+#[test]
+fn a_driver_that_runs_only_during_calls_gets_no_outdated_failure() {
+    for (url, is_frozen) in URLS.into_iter().flat_map(|url| [(url, false), (url, true)]) {
+        let mut net = net(&format!("{url}&fail_fast=1"));
+        net.shows_handshakes = true;
+        net.submit("GET bar");
+        net.settle(&mut servers);
+        lose(&mut net, "a:1");
+        net.submit("GET bar");
+        only_error(net.wait(5_700, &mut |address, command| {
+            servers(address, command).filter(|_| address != "a:1" || (is_frozen && command.is_empty()))
+        }));
+        net.now += 7_000;
+        net.submit("GET bar");
+        assert_eq!(results(net.wait(2_000, &mut servers)), ["a"], "{url}");
+    }
+}
+
+#[test]
+fn an_idle_client_fetches_the_slot_map_before_it_fails_fast() {
+    let mut net = connected("redis-cluster://a:1?fail_fast=1");
+    lose(&mut net, "a:1");
+    net.wait(20_000, &mut election(true, 0, 2));
+    net.submit("GET bar");
+    assert_eq!(results(net.wait(20, &mut election(true, 0, 2))), ["c"]);
+}
+
+#[test]
+fn a_cluster_pipeline_may_be_done_only_if_a_command_was_written() {
+    for (option, key) in ["fail_fast=1", "timeout_ms=900"]
+        .into_iter()
+        .flat_map(|it| [(it, "bar"), (it, "foo")])
+    {
+        let mut net = connected(&format!("redis-cluster://a:1?{option}"));
+        lose(&mut net, "a:1");
+        pipeline(&mut net, &["INCR bar", &format!("INCR {key}")]);
+        let ended = net.wait(1_000, &mut election(true, 0, 1));
+        let error = ended.into_iter().find_map(|(_, result)| result.err()).unwrap();
+        assert_eq!(error.may_be_done(), key == "foo", "{error}");
     }
 }

@@ -14,7 +14,7 @@ use super::pool::Connections;
 use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
 use super::routed::Routed;
 use super::timers::earlier;
-use super::topology::Topology;
+use super::topology::{MAP_REQUEST, Topology};
 use crate::cluster::{Address, Binding, CommandName, MergeError, PlanError, RouteError, Router, RouterConfig, SlotMap};
 use crate::resp::{Value, with_slices, write_command};
 
@@ -247,18 +247,49 @@ impl Cluster {
         Some(Value::Null)
     }
 
+    /// Records the pipelines of sends that are being written.
+    pub(super) fn record_sent<'a>(&mut self, mut sends: impl Iterator<Item = &'a PendingRequest>) {
+        while !self.pipelines.unsent.is_empty()
+            && let Some(send) = sends.next()
+        {
+            if let Some(first) = self.request_of(send.request).and_then(PendingRequest::pipeline) {
+                self.pipelines.unsent.remove(&first);
+            }
+        }
+    }
+
+    /// Returns the error of a request, marked if other commands of its pipeline may have run or may still run.
+    pub(super) fn pipeline_error(&self, pending: &PendingRequest, error: Error, connections: &Connections) -> Error {
+        // Without a map, no command was sent.
+        let Some(first) = pending
+            .pipeline()
+            .filter(|_| !error.may_be_done() && !self.map().nodes().is_empty())
+        else {
+            return error;
+        };
+        let may_be_own = |(connection, send): (&Connection, &PendingRequest)| {
+            !matches!(send.request, INTERNAL | MAP_REQUEST)
+                && !connection.queue.is_sent(send)
+                && self
+                    .request_of(send.request)
+                    .is_none_or(|other| other.pipeline() == Some(first))
+        };
+        let nodes = connections.iter().filter(|it| !it.has_callers());
+        let mut sends = nodes.flat_map(|it| it.queue.iter().map(move |send| (it, send)));
+        match self.pipelines.unsent.contains(&first) && !sends.any(may_be_own) {
+            true => error,
+            false => Error::Pipeline(Box::new(error)),
+        }
+    }
+
     /// Fails a request that has left the router, together with the unfinished commands of its pipeline.
-    pub(super) fn fail(&mut self, pending: &PendingRequest, mut error: Error, outbox: &mut Outbox) {
+    pub(super) fn fail(&mut self, pending: &PendingRequest, error: Error, outbox: &mut Outbox) {
         let mut failed = Vec::from([pending.request]);
-        if let Some(first) = pending.pipeline() {
-            // Without a map, no command was sent.
-            if !error.may_be_done() && !self.map().nodes().is_empty() {
-                error = Error::Pipeline(Box::new(error));
-            }
-            if let Some((requests, held_back)) = self.pipelines.remove(first) {
-                failed.extend(requests.filter(|request| self.cancel(*request).is_some()));
-                failed.extend(held_back);
-            }
+        if let Some(first) = pending.pipeline()
+            && let Some((requests, held_back)) = self.pipelines.remove(first)
+        {
+            failed.extend(requests.filter(|request| self.cancel(*request).is_some()));
+            failed.extend(held_back);
         }
         outbox.extend(failed.into_iter().map(|request| Queued::Failed(request, error.clone())));
     }

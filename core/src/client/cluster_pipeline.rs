@@ -62,6 +62,8 @@ pub(super) struct Pipelines {
     /// The first requests of those that hold commands back, and the number of those with delayed commands.
     holding_back: Vec<u64>,
     with_delays: usize,
+    /// The first requests of those that have written no command to a socket.
+    pub(super) unsent: BTreeSet<u64>,
     /// The size of all held-back commands.
     pub(super) held_bytes: usize,
 }
@@ -79,6 +81,7 @@ impl Pipelines {
             written: Vec::new(),
         };
         self.all.insert(requests.start, pipeline);
+        self.unsent.insert(requests.start);
     }
 
     pub(super) fn count_held_back(&self) -> usize {
@@ -88,6 +91,7 @@ impl Pipelines {
     /// Removes a pipeline. Returns its request IDs, and those of the commands that it held back.
     pub(super) fn remove(&mut self, first: u64) -> Option<(Range<u64>, Vec<u64>)> {
         let pipeline = self.all.remove(&first)?;
+        self.unsent.remove(&first);
         self.holding_back.retain(|other| *other != first);
         self.with_delays -= usize::from(!pipeline.delayed.is_empty());
         self.held_bytes -= pipeline.held_back.iter().map(|held| held.size).sum::<usize>();

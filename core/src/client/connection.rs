@@ -113,6 +113,8 @@ pub(super) struct Connection {
     pub(super) was_lost: bool,
     /// When the first of those sockets was lost. For discovery's connections, when they began to connect.
     pub(super) down_since: u64,
+    /// When the latest attempt to get a socket began.
+    pub(super) opened_at: u64,
     /// Counts since the last reply: sockets closed as unresponsive, and sockets that the server closed with requests in
     /// flight.
     pub(super) silence_timeouts: u32,
@@ -196,6 +198,7 @@ impl Connection {
             last_failure: None,
             was_lost: false,
             down_since: 0,
+            opened_at: 0,
             silence_timeouts: 0,
             peer_closes: 0,
             last_activity: 0,

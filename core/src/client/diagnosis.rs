@@ -216,6 +216,8 @@ impl Diagnosis<'_> {
                 .connections
                 .was_connected
                 .then(|| self.describe_server(index, pending, error.may_be_done() || pending.may_have_run)),
+            // It has failed fast, without waiting for any node.
+            None if self.config.fail_fast && pending.deadline > self.now => None,
             None => self.describe_nodes(pending),
         };
         let explained = match (error.clone(), seen) {

@@ -135,7 +135,9 @@ pub enum Error {
     #[error("WAIT does not cover the writes of its own transaction; send it after EXEC")]
     WaitInTransaction,
     /// [`Config::key_prefix`](super::Config::key_prefix) is set, and the keys of this command are not known.
-    #[error("key_prefix cannot be applied to {0}, because its keys are not known; use a client without a prefix")]
+    #[error(
+        "key_prefix cannot be applied to {0}, because its keys are not known; check its arguments, or use a client without a prefix"
+    )]
     UnknownKeys(String),
 }
 

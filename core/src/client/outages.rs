@@ -13,6 +13,8 @@ use crate::sorted_map::SortedMap;
 const RETRY_MS: u64 = 250;
 /// The milliseconds after its last caller at which an outage is forgotten. The next caller then waits for an attempt.
 const FORGET_MS: u64 = 60_000;
+/// A timer that is this many milliseconds late shows that the driver has paused, and with it the background attempts.
+const PAUSE_MS: u64 = 500;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Target {
@@ -40,6 +42,7 @@ pub(super) struct Outages {
     /// Each one's latest error, and when it last had a caller.
     all: SortedMap<Target, (Error, u64)>,
     retry_at: u64,
+    resumed_at: Option<u64>,
 }
 
 impl Outages {
@@ -47,7 +50,19 @@ impl Outages {
         self.all.is_empty()
     }
 
-    pub(super) fn begin(&mut self, target: Target, error: Error, now: u64) {
+    /// Forgets all outages if the driver has paused.
+    fn notice_pause(&mut self, now: u64) {
+        if self.next_tick_ms().is_some_and(|at| now.saturating_sub(at) > PAUSE_MS) {
+            (self.all, self.resumed_at) = (SortedMap::new(), Some(now));
+        }
+    }
+
+    /// Records the failure of an attempt that began at `since`, unless a pause may have caused it.
+    pub(super) fn begin(&mut self, target: Target, error: Error, since: u64, now: u64) {
+        self.notice_pause(now);
+        if Some(since.saturating_add(PAUSE_MS)) < self.resumed_at {
+            return;
+        }
         if self.is_empty() {
             self.retry_at = now.saturating_add(RETRY_MS);
         }
@@ -61,6 +76,7 @@ impl Outages {
 
     /// Records that a caller needs the target, and returns the error if that is down.
     pub(super) fn refuse(&mut self, target: &Target, now: u64) -> Option<Error> {
+        self.notice_pause(now);
         let (error, wanted_at) = self.all.get_mut(target)?;
         *wanted_at = now;
         Some(error.clone())
@@ -72,6 +88,7 @@ impl Outages {
 
     /// Queues a `PING` for each target if that is due, which opens its connection.
     pub(super) fn tick(&mut self, cx: &mut Context<'_>) {
+        self.notice_pause(cx.now);
         if self.next_tick_ms().is_none_or(|at| at > cx.now) {
             return;
         }

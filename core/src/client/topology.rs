@@ -27,6 +27,8 @@ pub(super) struct Topology {
     deadline: Option<u64>,
     /// When the map is fetched again without a reason.
     refresh_at: Option<u64>,
+    /// When the latest fetch ended, with or without a map.
+    ended_at: u64,
     /// The connections that need a map to find their node.
     waiting: Vec<usize>,
     /// The latest map as a node gave it. The router's own also follows redirects.
@@ -81,6 +83,10 @@ impl Topology {
         self.deadline.is_some()
     }
 
+    pub(super) fn is_recent(&self, now: u64) -> bool {
+        now.saturating_sub(self.ended_at) <= MAP_TIMEOUT_MS
+    }
+
     pub(super) fn is_node_overdue(&self, now: u64) -> bool {
         self.deadline.is_some_and(|deadline| deadline <= now)
     }
@@ -103,6 +109,9 @@ impl Topology {
             false => MAP_TIMEOUT_MS,
         };
         self.deadline = node.as_ref().map(|_| now.saturating_add(timeout));
+        if node.is_none() {
+            self.ended_at = now;
+        }
         node
     }
 
@@ -124,6 +133,7 @@ impl Topology {
             .ok()
             .filter(|map| !map.nodes().is_empty())?;
         (self.candidates, self.deadline, self.refusal) = Default::default();
+        self.ended_at = now;
         self.refresh_at = (config.refresh_ms > 0).then(|| now.saturating_add(config.refresh_ms));
         Some(map)
     }

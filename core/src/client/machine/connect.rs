@@ -66,6 +66,7 @@ impl Client {
     }
 
     pub(super) fn admitted(&mut self, index: usize, admission: Admission) {
+        self.connections[index].opened_at = self.now;
         match admission {
             Admission::Reuse(idle) => {
                 self.move_socket(idle, index);

@@ -241,7 +241,8 @@ impl Client {
         let requests = sends.filter_map(|send| cluster.request_of(send.request));
         for pending in requests.copied().collect::<Vec<_>>() {
             if cluster.cancel(pending.request).is_some() {
-                cluster.fail(&pending, error.clone(), &mut self.outbox);
+                let error = cluster.pipeline_error(&pending, error.clone(), &self.connections);
+                cluster.fail(&pending, error, &mut self.outbox);
             }
         }
     }

@@ -31,7 +31,7 @@ impl Client {
                 connection.last_failure.clone(),
             ),
         };
-        self.outages.begin(target, error, self.now);
+        self.outages.begin(target, error, connection.opened_at, self.now);
     }
 
     pub(super) fn end_outage(&mut self, index: usize) {
@@ -66,10 +66,14 @@ impl Client {
         }
     }
 
-    /// Fails the request of a send that was not written, if its node is down.
+    /// Fails the request of a send that was not written, if its node is down. An old map may have missed a failover.
     pub(super) fn fail_if_down(&mut self, send: u64, node: &Address) {
         if !self.outages.is_empty()
             && let Some(error) = self.outages.refuse(&Target::Node(node.clone()), self.now)
+            && self
+                .cluster
+                .as_ref()
+                .is_some_and(|cluster| cluster.topology.is_recent(self.now))
         {
             self.give_up(send, error);
         }
@@ -95,6 +99,6 @@ impl Client {
         };
         cluster.refresh(self.now);
         cluster.cancel(pending.request);
-        cluster.fail(&pending, error, &mut self.outbox);
+        self.fail_routed(&pending, error);
     }
 }

@@ -1,6 +1,6 @@
 //! Processes a connection: matches replies to requests, retries rejected commands, and sends queued commands.
 
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use core::ops::Range;
 
 use super::Client;
@@ -103,6 +103,9 @@ impl Client {
         let range = connection.queue.send();
         if range.is_empty() {
             return Processed::Idle;
+        }
+        if let (Some(cluster), Purpose::Node { .. }) = (&mut self.cluster, connection.purpose) {
+            cluster.record_sent(connection.queue.starting_at(range.start));
         }
         if self.requests.tracks_peers() {
             for pending in connection.queue.starting_at(range.start) {
@@ -297,7 +300,8 @@ impl Client {
                 Retry {
                     commands: [(first, bytes)].into(),
                     must_reconnect,
-                    cause: error,
+                    // A transaction's own reply is only `EXECABORT`.
+                    cause: rejection.filter(|_| first.skip > 0).map(|it| it.to_string()).or(error),
                 },
             );
             return Processed::Continue;

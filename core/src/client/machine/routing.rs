@@ -66,8 +66,9 @@ impl Client {
         true
     }
 
-    fn fail_routed(&mut self, pending: &PendingRequest, error: Error) {
+    pub(super) fn fail_routed(&mut self, pending: &PendingRequest, error: Error) {
         if let Some(cluster) = &mut self.cluster {
+            let error = cluster.pipeline_error(pending, error, &self.connections);
             cluster.fail(pending, error, &mut self.outbox);
         }
     }
