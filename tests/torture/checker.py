@@ -510,9 +510,13 @@ def surplus_connections(history: History) -> Findings:
         if count > MAX_IDLE_CONNECTIONS:
             yield worker, f"{count} idle connections to {server} stay open"
     for (worker, name), count in Counter((one.worker, name) for one in remaining for name in one.subscriptions).items():
+        # A sentinel may be frozen, so a second one is listened to.
+        has_spare = (
+            len({one.server for one in remaining if one.is_sentinel and one.worker == worker and name in one.subscriptions}) > 1
+        )
         if name.startswith(TAG_PREFIX):
             yield worker, f"the subscription {name} outlives its end"
-        elif count > 1 + len(HASH_TAGS) * (name == KEY_EVENTS and history.topology == "cluster"):
+        elif count > 1 + has_spare + len(HASH_TAGS) * (name == KEY_EVENTS and history.topology == "cluster"):
             yield worker, f"{count} connections for {name} stay open"
 
 

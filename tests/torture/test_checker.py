@@ -385,6 +385,14 @@ def test_idle_connections_are_closed():
     assert story.breaks(checker.connections_are_bounded)
 
 
+@pytest.mark.parametrize(("sentinels", "is_wrong"), [([7, 8], False), ([7, 7], True), ([7, 8, 9], True)])
+def test_at_most_two_different_sentinels_are_listened_to(sentinels, is_wrong):
+    story = Story()
+    for number, server in enumerate(sentinels, 2):
+        story.connections.append(Connection(number, WORKER, server, 0, is_sentinel=True, subscriptions=["+switch-master"]))
+    assert story.breaks(checker.connections_are_bounded) == is_wrong
+
+
 def test_a_subscription_that_has_ended_is_released():
     story = Story()
     story.connections[0].subscriptions = ["#1"]
