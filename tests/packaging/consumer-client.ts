@@ -1,6 +1,6 @@
 // A program on the client, in types alone.
 import { Client, ClientError, type ClientOutput } from "quorate/client";
-import { type Message, type Redis, type Reply, type Session, connect, createClient } from "quorate/node";
+import { type Message, Redis, type Reply, type Session, connect, createClient } from "quorate/node";
 
 const client = new Client("redis://localhost", { maps: "object" });
 const request: number = client.submit(["GET", "a", 1, 2n, new Uint8Array(1)], 0);
@@ -75,3 +75,6 @@ const declared: [string, number] = await growing.exec();
 if (!(await operated.set("a", 1))) console.log(declared);
 const ported = await createClient({ url: "redis://a" }).on("error", (error) => console.log(error.message)).connect();
 if (!(await ported.set("a", 1))) console.log(operated satisfies Redis);
+
+// Inference must not take the result of `set` for the type of the data.
+export const Cache: new (url: string) => { get(key: string): Promise<string | null>; set(key: string, value: string): Promise<void> } = Redis;

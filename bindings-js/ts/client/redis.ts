@@ -45,7 +45,7 @@ class Shared {
  *
  * `Text` is the type of its data, `Stored` the result of a plain `set`, and `Received` the type of its messages.
  */
-export class Redis<Text = string, Stored = void, Received extends Message = Message> extends Sender<Text, Stored> {
+export class Redis<Text extends string | Uint8Array = string, Stored = void, Received extends Message = Message> extends Sender<Text, Stored> {
   /** @internal */
   [CONFIRMS_SET] = false;
   readonly #parts: Parts;
