@@ -831,3 +831,39 @@ fn a_raw_call_to_a_streaming_path_is_refused() {
         assert!(matches!(rig.results.get(&id), Some(Err(Error::InvalidArgument(_)))));
     }
 }
+
+#[test]
+fn concurrent_json_calls_avoid_connections_to_a_frozen_member() {
+    for request in [put(), get(false)] {
+        let mut members = BTreeMap::new();
+        let mut rig = balanced(move |request| {
+            let next = members.len() % 3;
+            match members.entry((request.pool, request.generation)).or_insert(next) {
+                1 => Reaction::Ignore,
+                _ => Reaction::Delay(10),
+            }
+        });
+        let ids = [(); 30].map(|()| rig.submit(request.clone()));
+        rig.run(15);
+        let pools = BTreeSet::from_iter(rig.open.values().map(|request| request.pool));
+        assert_eq!(pools.len(), 30);
+        rig.run(4_000);
+        assert!(ids.iter().all(|id| rig.results[id].is_ok()));
+        assert!(rig.open.is_empty());
+    }
+}
+
+#[test]
+fn a_slow_check_of_a_connection_starts_its_write_once() {
+    for handshake_ms in [600, 900, 1_500, 3_000] {
+        let mut open = BTreeSet::new();
+        let mut rig = balanced(move |request| {
+            let is_new = open.insert((request.pool, request.generation)) && !request.is_urgent;
+            Reaction::Delay(if is_new { handshake_ms } else { 200 })
+        });
+        let ids = [(); 100].map(|()| rig.submit(put()));
+        rig.run(10_000);
+        assert!(ids.iter().all(|id| rig.results[id].is_ok()));
+        assert_eq!(rig.count(PUT), 100);
+    }
+}

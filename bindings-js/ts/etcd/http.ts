@@ -68,7 +68,8 @@ export function jsonPool(module: typeof Https, url: URL, options: object): Pool 
         const status = response.statusCode ?? 0;
         if (isWatch) response.socket.setKeepAlive(true, TCP_KEEPALIVE_MS);
         response.on("data", (piece: Uint8Array) => listener.received(stream, status, piece));
-        response.on("end", () => listener.ended(stream, status));
+        // The agent frees the socket in the next tick. A request before that would open an unchecked connection.
+        response.on("end", () => queueMicrotask(() => listener.ended(stream, status)));
         response.on("error", fail);
       });
       request.on("error", fail).end(body);

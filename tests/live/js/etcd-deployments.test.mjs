@@ -40,6 +40,22 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
     });
   }
 
+  test("writes only on connections that have passed a check", async (t) => {
+    const firsts = [];
+    const relay = createServer((near) => near.on("error", () => undefined).once("data", (first) => {
+      near.pause().unshift(first);
+      // Every third connection leads to a frozen member.
+      if (firsts.push(String(first)) % 3 === 0) near.resume();
+      else pipeline(near, connect(port(), "127.0.0.1"), near, () => undefined);
+    })).listen(0, "127.0.0.1");
+    await once(relay, "listening");
+    t.after(() => relay.close());
+    const etcd = new Etcd(`http://127.0.0.1:${relay.address().port}`, { timeoutMs: 30_000 });
+    t.after(() => etcd.close());
+    await Promise.all(Array.from({ length: 30 }, () => etcd.call("/v3/kv/put", { key: "aw==" })));
+    assert.deepEqual(firsts.filter((first) => first.includes("/kv/put")), []);
+  });
+
   test("leaves a silent address of its name", { skip: process.platform !== "linux" }, async (t) => {
     const silent = createServer((socket) => socket.on("error", () => undefined).resume()).listen(port(), "127.0.0.2");
     await once(silent, "listening");

@@ -45,6 +45,18 @@ def test_a_port_with_one_protocol_needs_no_setting(relay, refused):
     asyncio.run(watch_keys(relay.url, 3))
 
 
+@pytest.mark.parametrize("protocol", ["auto", "json"])
+def test_no_write_is_the_first_request_of_its_connection(relay, protocol):
+    async def write():
+        async with Etcd(relay.url, protocol=protocol) as etcd:
+            await asyncio.gather(*(etcd.call("/v3/kv/put", {"key": "aw=="}) for _ in range(100)))
+
+    opened = []
+    relay.cut(opened.append)
+    asyncio.run(write())
+    assert opened and not [first for first in opened if b"/kv/put" in first]
+
+
 def test_json_on_a_grpc_port_names_the_remedy(relay):
     relay.cut(lambda first: first.startswith(b"POST"))
     with pytest.raises(RevisionError, match="listen-client-http-urls"):

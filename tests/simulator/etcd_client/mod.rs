@@ -51,7 +51,7 @@ struct Process {
     number: usize,
     http: HttpClient,
     network: Network,
-    pending: Option<(u64, Pending)>,
+    pending: BTreeMap<u64, Pending>,
     puts: u64,
     watch: u64,
     watched: Vec<(String, i64)>,
@@ -92,7 +92,7 @@ impl Process {
                 HttpClient::new(client)
             },
             network: Network::new(deployment),
-            pending: None,
+            pending: BTreeMap::new(),
             puts: 0,
             watched: Vec::new(),
             release_at: None,
@@ -125,10 +125,12 @@ impl Process {
             was_slowed: false,
             is_slow: self.puts.is_multiple_of(30),
         };
-        self.pending = Some((
-            self.http.client_mut().call(request, &Namespace::default(), now),
-            pending,
-        ));
+        let client = self.http.client_mut();
+        let id = match pending.value.is_some() && random.below(2) == 0 {
+            true => client.call_raw(request.path(), request.to_json().into(), now),
+            false => client.call(request, &Namespace::default(), now),
+        };
+        self.pending.insert(id, pending);
     }
 
     /// Handles what has arrived and what is due.
@@ -141,15 +143,14 @@ impl Process {
         while let Some(output) = self.http.poll() {
             match output {
                 Output::Send(request) => {
-                    let is_slow =
-                        |(_, pending): &(u64, Pending)| pending.is_slow && request.body.ends_with(b"register");
+                    let is_slow = |pending: &Pending| pending.is_slow && request.body.ends_with(b"register");
                     let fate = match random.below(60) {
                         0 => Fate::Reset,
                         1 if !request.is_watch && !request.is_urgent => Fate::Dropped,
-                        _ if request.is_grpc && self.pending.as_ref().is_some_and(is_slow) => Fate::Slow,
+                        _ if request.is_grpc && self.pending.values().any(is_slow) => Fate::Slow,
                         _ => Fate::Delivered,
                     };
-                    if let Some((_, pending)) = &mut self.pending {
+                    for pending in self.pending.values_mut() {
                         pending.was_slowed |= fate == Fate::Slow;
                         pending.is_hit |= fate == Fate::Dropped
                             || fate == Fate::Reset && request.path.to_lowercase().ends_with("/put");
@@ -158,7 +159,7 @@ impl Process {
                 }
                 Output::Abort { stream } => self.network.abort(world, stream),
                 Output::Done { id, result } => {
-                    if let Some((_, pending)) = self.pending.take_if(|(pending, _)| *pending == id) {
+                    if let Some(pending) = self.pending.remove(&id) {
                         history.record(pending, result);
                     }
                 }
@@ -225,6 +226,10 @@ impl History {
         let result = result.map(|outcome| match outcome {
             Outcome::Response(Response::Put(put)) => put.header.revision,
             Outcome::Response(Response::Range(found)) => found.kvs.first().map_or(0, |kv| kv.mod_revision),
+            Outcome::Raw(json) => {
+                let mut fields = json.split('"').skip_while(|field| *field != "revision");
+                fields.nth(2).and_then(|it| it.parse().ok()).expect("a revision")
+            }
             other => panic!("unexpected {other:?}"),
         });
         match &result {
@@ -285,8 +290,10 @@ impl Storm {
             }
             for process in self.processes.iter_mut().filter(|process| process.paused_until <= now) {
                 // The processes have different paces, so that some find their member unchecked.
-                if is_busy && process.pending.is_none() && self.random.below(10 << (2 * process.number)) == 0 {
-                    process.start_request(&self.history, &mut self.random, now);
+                if is_busy && process.pending.is_empty() && self.random.below(10 << (2 * process.number)) == 0 {
+                    for _ in 0..[1, 1, 1, 5][self.random.below(4) as usize] {
+                        process.start_request(&self.history, &mut self.random, now);
+                    }
                 }
                 if is_busy {
                     process.use_lock(&mut self.history, &mut self.random, now);
@@ -345,10 +352,7 @@ impl Storm {
         let now = self.now();
         if let Some(process) = self.processes.iter_mut().find(|process| process.release_at.is_some()) {
             (process.paused_until, process.was_paused) = (now + 2 * TTL, true);
-            process
-                .pending
-                .iter_mut()
-                .for_each(|(_, pending)| pending.is_hit = true);
+            process.pending.values_mut().for_each(|pending| pending.is_hit = true);
         }
     }
 }

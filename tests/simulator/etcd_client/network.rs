@@ -35,6 +35,8 @@ pub(super) enum Deployment {
 
 struct Exchange {
     stream: u64,
+    /// The pool, the generation and the member of its connection.
+    connection: ((u32, u32), u32),
     /// The request, until the connection is established.
     unsent: Option<Vec<u8>>,
     fate: Fate,
@@ -55,8 +57,8 @@ pub(super) struct Network {
     pub(super) logins: u64,
     deployment: Deployment,
     connections: u32,
-    /// The member behind each generation of each pool, and the one that got the latest call.
-    pools: BTreeMap<(u32, u32), u32>,
+    /// The members behind the free connections of each pool and generation, and the one that got the latest call.
+    pools: BTreeMap<(u32, u32), Vec<u32>>,
     pub(super) member: u32,
     /// The slow responses: their streams, their remaining bytes, and when they end.
     slow: Vec<(u64, Vec<u8>, u64)>,
@@ -101,25 +103,26 @@ impl Network {
         } else if is_expired {
             return self.immediate.push((request.stream, 401, EXPIRED.into()));
         }
-        let exchange = Exchange {
-            stream: request.stream,
-            unsent: Some(encode(request)),
-            fate,
-            response: Vec::new(),
-            head: None,
-            frames: request.is_grpc.then(FrameDecoder::default),
-        };
         let next = match self.deployment {
             Deployment::Members => request.member,
             Deployment::Balancer => self.connections,
             Deployment::Name => request.generation + now as u32 / 20_000,
         };
         let pool = (request.pool, request.generation);
-        self.connections += u32::from(!self.pools.contains_key(&pool));
-        let member = *self.pools.entry(pool).or_insert(next % 3);
-        if request.is_watch && !request.is_grpc {
-            self.pools.remove(&pool);
-        }
+        let free = self.pools.entry(pool).or_default();
+        self.connections += u32::from(free.is_empty());
+        let member = free.pop().unwrap_or(next % 3);
+        // An HTTP/1 connection carries one request at a time.
+        free.extend(request.is_grpc.then_some(member));
+        let exchange = Exchange {
+            stream: request.stream,
+            connection: (pool, member),
+            unsent: Some(encode(request)),
+            fate,
+            response: Vec::new(),
+            head: None,
+            frames: request.is_grpc.then(FrameDecoder::default),
+        };
         if !request.is_urgent {
             self.member = member;
         }
@@ -178,6 +181,8 @@ impl Network {
                 (GuestOutput::Data(_, bytes), Fate::Delivered) => {
                     exchange.response.extend(bytes);
                     if exchange.read(http, now) {
+                        let (pool, member) = exchange.connection;
+                        self.pools.entry(pool).or_default().push(member);
                         self.close(world, link);
                     }
                 }

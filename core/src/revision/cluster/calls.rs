@@ -10,6 +10,7 @@ use alloc::vec::Vec;
 
 use super::error::Error;
 use super::machine::{ClusterClient, Stream};
+use super::members::{probe, shows_health};
 use super::message::{Attempt, Incoming, Message, OperationId, Outcome};
 use super::{IdMap, sorted};
 use crate::revision::{self, ErrorClass, Namespace, PutRequest, Request, Response, StreamId, WatchResponse, retry};
@@ -97,6 +98,8 @@ struct Flight {
     member: usize,
     generation: u32,
     is_grpc: bool,
+    /// Whether it only probes the connection that the call is to take.
+    is_check: bool,
     sent_at: u64,
     /// The time of the latest part of an incomplete response.
     arrived_at: Option<u64>,
@@ -169,8 +172,10 @@ impl Call {
         }
     }
 
+    /// Returns whether the attempt in flight, or else the next one, may run twice.
     fn is_idempotent(&self) -> bool {
         match &self.message {
+            _ if self.flight.is_some_and(|flight| flight.is_check) => true,
             Message::Request(Request::LeaseRevoke(_)) if matches!(self.owner, Owner::Cleanup(_)) => true,
             // A lease without keys expires by itself.
             _ if matches!(self.owner, Owner::Grant(..)) => true,
@@ -193,6 +198,14 @@ impl Call {
             Message::Raw { path, .. } => retry::is_local_path(path),
             Message::Login { .. } | Message::Watch(_) => false,
         }
+    }
+
+    /// Returns whether it must probe an HTTP/1 connection first, whose last check is so many milliseconds old. A read
+    /// risks one attempt on a connection that has worked before.
+    fn needs_check(&self, age_ms: Option<u64>) -> bool {
+        let may_risk = self.is_idempotent() && self.failures == 0;
+        let is_trusted = age_ms.is_some_and(|age_ms| may_risk || age_ms <= TRUST_MS);
+        !is_trusted && !self.is_local() && self.priority() != Priority::KeepAlive
     }
 
     /// Returns whether a successful response shows that the member has a quorum.
@@ -248,7 +261,8 @@ impl ClusterClient {
     /// Removes the lease grant of a finished recipe. One that is in flight stays, so that its lease can be revoked.
     /// Returns whether it stays.
     pub(super) fn abandon_grant(&mut self, id: OperationId, recipe: OperationId) -> bool {
-        let Some(call) = self.calls.all.get_mut(&id).filter(|call| call.flight.is_some()) else {
+        let is_sent = |call: &&mut Call| call.flight.is_some_and(|flight| !flight.is_check);
+        let Some(call) = self.calls.all.get_mut(&id).filter(is_sent) else {
             self.remove_call(id);
             return false;
         };
@@ -354,26 +368,35 @@ impl ClusterClient {
 
     fn has_room(&mut self, member: usize) -> bool {
         let in_flight = *self.members.in_flight(member);
-        // While gRPC is being tried, a second request would open an unchecked connection that is soon useless.
+        // While gRPC is being tried, a second request would open a connection that is soon useless.
         in_flight < self.config.max_in_flight && (in_flight == 0 || !self.members.route(member).needs_trial())
     }
 
     fn send_call(&mut self, id: OperationId, member: usize) {
         let stream = self.next_id();
-        let Some(call) = self.calls.all.get(&id) else { return };
-        let is_urgent = call.priority() == Priority::KeepAlive;
-        let attempt = Attempt {
-            token: self.login.token(),
-            requires_leader: !call.is_local(),
-            ..self
-                .members
-                .route(member)
-                .attempt(stream, call.message.clone(), is_urgent)
+        let Some(call) = self.calls.all.get_mut(&id) else {
+            return;
         };
+        let route = self.members.route(member);
+        let is_tracked = route.tracks_connection(&call.message);
+        let is_check = is_tracked && call.needs_check(self.connections.checked_at(route).map(|at| self.now - at));
+        let mut attempt = Attempt {
+            requires_leader: !call.is_local(),
+            ..route.attempt(stream, call.message.clone(), call.priority() == Priority::KeepAlive)
+        };
+        match is_check {
+            true => attempt.message = probe(),
+            false => attempt.token = self.login.token(),
+        }
+        if is_tracked {
+            self.connections
+                .assign(&mut attempt, route, if is_check { call.failures } else { 0 });
+        }
         let flight = Flight {
             stream,
             member,
-            generation: attempt.generation,
+            generation: route.generation,
+            is_check,
             is_grpc: attempt.is_grpc,
             sent_at: self.now,
             arrived_at: None,
@@ -381,6 +404,10 @@ impl ClusterClient {
             is_watching: false,
             heard: (0, 0),
         };
+        // A late check must not start the call a second time.
+        if let Some(earlier) = call.earlier.take_if(|earlier| earlier.is_check && !is_check) {
+            self.abort_stream(earlier.stream);
+        }
         self.set_flight(id, flight);
         self.open_stream(Stream::Call(id), attempt);
     }
@@ -416,7 +443,7 @@ impl ClusterClient {
 
     pub(super) fn handle_call_result(&mut self, id: OperationId, stream: StreamId, incoming: Incoming) {
         if let Some(earlier) = self.take_earlier(id, stream) {
-            if !matches!(incoming, Incoming::Response(_) | Incoming::Raw(_)) {
+            if !shows_health(&incoming) {
                 self.streams.remove(&stream);
                 return;
             }
@@ -431,6 +458,13 @@ impl ClusterClient {
             self.streams.remove(&flight.stream);
         }
         match incoming {
+            _ if flight.is_check && shows_health(&incoming) => {
+                if flight.target() == self.members.target() && !self.members.route(flight.member).is_grpc {
+                    self.member_confirmed(flight.member);
+                }
+                self.end_flight(id);
+                self.calls.enqueue(id);
+            }
             Incoming::Watch(response) => self.handle_watch_response(id, response),
             Incoming::Status { code, message } => {
                 self.handle_error(id, revision::Error::from_grpc(code, &message), message);

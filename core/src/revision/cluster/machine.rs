@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use super::IdMap;
 use super::calls::{Calls, Owner};
 use super::config::Config;
+use super::connections::Connections;
 use super::error::Error;
 use super::login::Login;
 use super::members::Members;
@@ -27,6 +28,7 @@ pub struct ClusterClient {
     pub(super) config: Config,
     pub(super) now: u64,
     pub(super) members: Members,
+    pub(super) connections: Connections,
     pub(super) trial: Option<Trial>,
     pub(super) login: Login,
     pub(super) calls: Calls,
@@ -86,6 +88,7 @@ impl ClusterClient {
         Self {
             now: 0,
             members,
+            connections: Connections::default(),
             trial: None,
             login: Login::default(),
             calls: Calls::default(),
@@ -190,6 +193,7 @@ impl ClusterClient {
     /// Handles what a stream of an [`Output::Send`] received. `now` is in milliseconds.
     pub fn received(&mut self, stream: StreamId, incoming: Incoming, now: u64) {
         self.set_time(now);
+        self.connections.release(stream, Some(&incoming), self.now);
         match self.streams.get(&stream).copied() {
             Some(Stream::Call(id)) => self.handle_call_result(id, stream, incoming),
             Some(Stream::Probe(member)) => {
@@ -311,6 +315,7 @@ impl ClusterClient {
     /// Aborts a stream, unless it has ended.
     pub(super) fn abort_stream(&mut self, stream: StreamId) {
         if self.streams.remove(&stream).is_some() {
+            self.connections.release(stream, None, self.now);
             self.outputs.push_back(Output::Abort { stream });
         }
     }

@@ -258,7 +258,10 @@ impl ClusterClient {
         let member = &mut self.members.all[index];
         member.probe = Some((stream, self.now.saturating_add(member.probe_timeout_ms())));
         member.is_probe_grpc = member.route.is_grpc;
-        let attempt = member.route.attempt(stream, probe(), true);
+        let mut attempt = member.route.attempt(stream, probe(), true);
+        if member.route.tracks_connection(&attempt.message) {
+            self.connections.assign(&mut attempt, &member.route, 0);
+        }
         self.open_stream(Stream::Probe(index), attempt);
     }
 
@@ -299,6 +302,17 @@ pub(super) fn probe() -> Message {
         count_only: true,
         ..RangeRequest::default()
     }))
+}
+
+/// Returns whether a result would pass a probe.
+pub(super) fn shows_health(incoming: &Incoming) -> bool {
+    match incoming {
+        Incoming::Status { code, message } => {
+            let error = revision::Error::from_grpc(*code, message);
+            error == revision::Error::PermissionDenied || error.class() == ErrorClass::NeedsToken
+        }
+        other => matches!(other, Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_)),
+    }
 }
 
 /// Returns whether a probe's result is etcd's own, and not that of a proxy or the network.

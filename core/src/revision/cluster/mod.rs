@@ -34,6 +34,7 @@
 
 mod calls;
 mod config;
+mod connections;
 mod error;
 mod login;
 mod machine;

@@ -29,7 +29,7 @@ pub enum Protocol {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Route {
-    index: u32,
+    pub(super) index: u32,
     pub(super) endpoint: u32,
     /// `None` if the driver chooses the protocol and the connections itself.
     protocol: Option<Protocol>,
@@ -118,17 +118,32 @@ impl Route {
         }
     }
 
-    /// Returns an attempt without a token. A raw call prefers the gateway, which knows every path and field of its server.
+    /// Returns whether a message goes over gRPC. A raw call prefers the gateway, which knows every path and field of its
+    /// server.
+    fn sends_as_grpc(&self, message: &Message) -> bool {
+        self.is_grpc && !(self.has_gateway && matches!(message, Message::Raw { .. }))
+    }
+
+    /// Returns whether a message takes one of the [`Connections`](super::connections::Connections). Several endpoints
+    /// are taken for members' own until the protocol is settled.
+    pub(super) fn tracks_connection(&self, message: &Message) -> bool {
+        let is_tracked = self.protocol.is_some() && (self.is_only_endpoint || !self.needs_trial());
+        is_tracked && !self.sends_as_grpc(message) && !matches!(message, Message::Watch(_))
+    }
+
+    /// Returns the pool of a tracked connection, which no route's attempt names.
+    pub(super) fn own_pool(number: u32) -> u32 {
+        4 * number + 3
+    }
+
+    /// Returns an attempt without a token.
     pub(super) fn attempt(&self, stream: StreamId, message: Message, is_urgent: bool) -> Attempt {
-        let is_grpc = self.is_grpc && !(self.has_gateway && matches!(message, Message::Raw { .. }));
-        // Over HTTP/1, a write takes the connection that was just checked. A watch would take it for good, so watches
-        // have their own pool. That gets the first check's connection, unless one address stands for all members.
-        let is_first_check = is_urgent && !self.has_gateway;
-        let is_apart = matches!(message, Message::Watch(_)) || (is_first_check && !self.is_only_endpoint);
+        let is_grpc = self.sends_as_grpc(&message);
+        let is_apart = is_urgent || matches!(message, Message::Watch(_));
         Attempt {
             stream,
             member: self.endpoint,
-            pool: 3 * self.index + if is_grpc { 2 } else { u32::from(is_apart) },
+            pool: 4 * self.index + if is_grpc { 2 } else { u32::from(is_apart) },
             generation: self.generation,
             is_grpc,
             token: Secret::default(),

@@ -9,7 +9,7 @@ use crate::revision::cluster::{ClusterClient, Error, OperationId};
 
 /// The longest gap in milliseconds between two parts of a response that counts as still arriving.
 const MAX_GAP_MS: u64 = 2_000;
-/// The number of times that a JSON watch is sent again without waiting for half the timeout.
+/// The number of times that a JSON watch or the check of a connection is sent again without waiting for half the timeout.
 const QUICK_RETRIES: u32 = 5;
 
 impl ClusterClient {
@@ -67,7 +67,7 @@ impl ClusterClient {
         };
         let is_read =
             call.priority() == Priority::Limited && call.is_idempotent() && !matches!(call.owner, Owner::Grant(..));
-        if !is_read || call.earlier.is_some() {
+        if !(is_read || flight.is_check) || call.earlier.is_some() {
             return self.end_attempt(id, NO_RESPONSE, true);
         }
         let earlier = self.take_flight(id);
@@ -145,7 +145,7 @@ impl ClusterClient {
         };
         let confirmed_at = self.members.confirmed_at().unwrap_or(0);
         let overtaken_ms = confirmed_at.saturating_sub(flight.active_at());
-        let quick_retries = if call.priority() == Priority::Watch && !flight.is_grpc {
+        let quick_retries = if flight.is_check || call.priority() == Priority::Watch && !flight.is_grpc {
             QUICK_RETRIES
         } else {
             0
@@ -160,9 +160,9 @@ impl ClusterClient {
                 self.calls.all.entry(id).and_modify(|call| call.is_copied = true);
                 self.copy_recipe_call(recipe, call);
             }
-            // A member creates a watch at once, so its own connection has probably reached a frozen one.
+            // A member answers these at once, so their connection has probably reached a frozen one.
             _ if call.failures < quick_retries && overtaken_ms >= STALL_MS => {
-                if call.failures > 0 {
+                if call.failures > 0 && !flight.is_check {
                     self.note_stuck(flight);
                 }
                 self.resend(id);

@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use super::{NO_RESPONSE, PROBE_TIMEOUT_MS, is_from_etcd};
+use super::{NO_RESPONSE, PROBE_TIMEOUT_MS, is_from_etcd, shows_health};
 use crate::revision::cluster::{ClusterClient, Error, Incoming};
 use crate::revision::{self, ErrorClass};
 
@@ -44,13 +44,12 @@ impl ClusterClient {
             self.members.answered(index, is_grpc);
         }
         match incoming {
+            Incoming::Status { .. } if shows_health(&incoming) => self.probe_succeeded(index),
             Incoming::Status {
                 code: UNIMPLEMENTED,
                 message,
             } => self.protocol_failed(index, message, true),
             Incoming::Status { code, message } => match revision::Error::from_grpc(code, &message) {
-                revision::Error::PermissionDenied => self.probe_succeeded(index),
-                error if error.class() == ErrorClass::NeedsToken => self.probe_succeeded(index),
                 revision::Error::NoLeader => {
                     self.probe_failed(index, message, false);
                     self.send_local_calls(index);
