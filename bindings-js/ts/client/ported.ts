@@ -19,7 +19,7 @@ export interface ClientEvents {
   connect: [];
   /** Follows `connect`. */
   ready: [];
-  /** A connection attempt failed, or a listener's subscription cannot resume. */
+  /** A connection attempt failed while no data server was connected, or a listener's subscription cannot resume. */
   error: [error: Error];
   /** Follows the `error` of a connection attempt. */
   reconnecting: [];
@@ -44,6 +44,8 @@ export class RedisClientType extends Redis<string, "OK", TypedMessage<string>> {
   readonly #patterns = this.#listeners("patterns");
   #state: "new" | "open" | "closed" = "new";
   #isConnected = false;
+  /** The established connections to data servers. */
+  #connections = 0;
 
   /** @internal */
   constructor(options: RedisClientOptions) {
@@ -177,7 +179,8 @@ export class RedisClientType extends Redis<string, "OK", TypedMessage<string>> {
   }
 
   #translate({ kind, message }: ClientEvent): void {
-    if (kind === "connect_failed") {
+    this.#connections += Number(kind === "connect") - Number(kind === "disconnect");
+    if (kind === "connect_failed" && this.#connections === 0) {
       this.#isConnected = false;
       this.emit("error", new ClientError("unreachable", message));
       this.emit("reconnecting");

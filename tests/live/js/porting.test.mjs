@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { after, before, describe, test } from "node:test";
 import { ArgumentError, createClient } from "quorate/node";
 import { freePort, until } from "./cluster-net.mjs";
-import { Servers, open, skip } from "./servers.mjs";
+import { Servers, eventsOf, open, skip } from "./servers.mjs";
 
 const peer = createRequire(new URL("../../../bindings-js/", import.meta.url))("redis");
 
@@ -52,6 +52,18 @@ describe("porting", { skip, timeout: 120_000 }, () => {
     await assert.rejects(client.connect(), { code: "unreachable" });
     await until("an error event", () => errors.length > 0);
     assert.equal(client.isOpen, false);
+  });
+
+  test("an unreachable spare sentinel is no error of a connected client", async (t) => {
+    const sentinel = await servers.sentinel(server);
+    const client = createClient({ url: `redis-sentinel://${sentinel.address},127.0.0.1:${await freePort()}?master=main&sentinel_timeout_ms=5000` });
+    t.after(() => client.destroy());
+    await client.connect();
+    const [events, errors] = [eventsOf(client), []];
+    client.on("error", (error) => errors.push(error));
+    await sentinel.call("CLIENT", "KILL", "TYPE", "pubsub");
+    await until("a failed attempt", () => events.some(({ kind }) => kind === "connect_failed"));
+    assert.deepEqual(errors, []);
   });
 
   test("a client of Buffers gives them on every path", async (t) => {
