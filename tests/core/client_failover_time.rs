@@ -168,21 +168,21 @@ pub(crate) fn election(is_dead: bool, failed_slots: u32, epoch: u32) -> impl FnM
 }
 
 #[test]
-fn a_cluster_client_writes_within_25_ms_of_an_election() {
+fn a_busy_cluster_client_writes_within_25_ms_of_an_election() {
     for (is_dead, down_ms) in [(true, 2_000), (true, 15_130), (false, 2_270), (false, 15_400)] {
         let mut net = connected("redis-cluster://a:1");
         net.shows_handshakes = true;
         if is_dead {
             lose(&mut net, "a:1");
         }
-        net.submit("GET bar");
+        (0..16).for_each(|_| _ = net.submit("GET bar"));
         net.wait(down_ms, &mut election(is_dead, 0, 1));
         assert_eq!(net.wait(510, &mut election(is_dead, 8192, 1)), []);
         assert!(!net.asked.contains(&"c:1: GET bar".into()));
         let mut ended = net.wait(25, &mut election(is_dead, 0, 2));
         net.submit("SET bar 1");
         ended.extend(net.settle(&mut election(is_dead, 0, 2)));
-        assert_eq!(results(ended), ["c", "OK"], "{down_ms}");
+        assert_eq!(results(ended), [&["c"; 16][..], &["OK"]].concat(), "{down_ms}");
     }
 }
 
@@ -190,7 +190,7 @@ fn a_cluster_client_writes_within_25_ms_of_an_election() {
 fn a_replica_is_asked_often_only_at_the_start_of_an_election() {
     let mut net = connected("redis-cluster://a:1");
     lose(&mut net, "a:1");
-    net.submit("GET bar");
+    (0..100).for_each(|_| _ = net.submit("GET bar"));
     for (failed_slots, epoch, expected) in [
         (0, 1, 20..=26),
         (1, 1, 60..=110),
@@ -205,6 +205,18 @@ fn a_replica_is_asked_often_only_at_the_start_of_an_election() {
             .filter(|asked| asked.ends_with("INFO") || asked.ends_with("ROLE"))
             .count();
         assert!(expected.contains(&count), "{count} is not in {expected:?}");
+    }
+}
+
+#[test]
+fn lookups_during_an_election_grow_with_the_waiting_calls() {
+    for (calls, most) in [(1, 5), (2, 13), (4, 21)] {
+        let mut net = connected("redis-cluster://a:1");
+        lose(&mut net, "a:1");
+        (0..calls).for_each(|_| _ = net.submit("GET bar"));
+        net.wait(1_500, &mut election(true, 1, 1));
+        assert!(net.asked.len() <= most, "{:?}", net.asked);
+        assert_eq!(net.wait(500, &mut election(true, 0, 2)).len(), calls);
     }
 }
 

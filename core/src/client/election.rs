@@ -3,6 +3,9 @@
 //! A cluster announces no failover to clients. But `CLUSTER INFO` shows the primary as failed shortly before the election,
 //! so only that time needs frequent questions. Those are `ROLE`, because `CLUSTER INFO` visits every slot. The answers just
 //! say when to fetch the slot map, which alone routes commands.
+//!
+//! The questions grow with the calls that wait, and a single call causes none. A thousand workers would otherwise flood
+//! the replica during its election.
 
 use alloc::vec::Vec;
 
@@ -12,7 +15,7 @@ use super::recovery::LOOKUP_INTERVAL_MS;
 use crate::cluster::{Address, SlotMap};
 use crate::resp::View;
 
-/// The milliseconds between two questions while the primary is marked as failed, and while it is only suspected.
+/// The least milliseconds between two questions while the primary is marked as failed, and while it is only suspected.
 const FAILED_INTERVAL_MS: u64 = 25;
 const SUSPECTED_INTERVAL_MS: u64 = 100;
 /// For how long those apply. The best replica starts its election within a second (`clusterHandleSlaveFailover`).
@@ -29,6 +32,8 @@ struct Watch {
     until: u64,
     next_at: u64,
     next_report_at: u64,
+    /// The number of waiting calls at the last question.
+    calls: u64,
     /// The number of questions without an answer. Each one moves the next to another replica.
     unanswered: u64,
     /// The latest `CLUSTER INFO`, and since when it has been the same.
@@ -65,6 +70,14 @@ fn replica_of(map: &SlotMap, primary: &Address, turn: u64) -> Option<Address> {
         .clone()
 }
 
+/// Calls that fail fast cannot be counted, and each of them is an error.
+fn waiting_calls(cx: &Context<'_>) -> u64 {
+    match cx.config.fail_fast {
+        true => u64::MAX,
+        false => cx.cluster.as_ref().map_or(0, |cluster| cluster.routed.len() as u64),
+    }
+}
+
 impl Election {
     /// Records that commands wait for a node which does not serve them.
     pub(super) fn suspect(&mut self, cx: &Context<'_>, node: &Address) {
@@ -72,12 +85,13 @@ impl Election {
         let has_replica = || cx.map().is_some_and(|map| replica_of(map, node, 0).is_some());
         match &mut self.0 {
             Some(watch) if watch.primary == *node => watch.until = until,
-            None if cx.config.recovery.follows_elections && has_replica() => {
+            None if cx.config.recovery.follows_elections && waiting_calls(cx) > 1 && has_replica() => {
                 self.0 = Some(Watch {
                     primary: node.clone(),
                     until,
                     next_at: cx.now,
                     next_report_at: cx.now,
+                    calls: 1,
                     unanswered: 0,
                     report: None,
                     followed: None,
@@ -102,6 +116,7 @@ impl Election {
             return;
         };
         watch.unanswered += 1;
+        watch.calls = waiting_calls(cx).max(1);
         let argv: &[&[u8]] = if watch.next_report_at <= cx.now {
             watch.next_report_at = cx.now.saturating_add(LOOKUP_INTERVAL_MS);
             &[b"CLUSTER", b"INFO"]
@@ -132,6 +147,7 @@ impl Election {
             Some((report, _)) if report.suspected_slots > 0 => SUSPECTED_INTERVAL_MS,
             _ => LOOKUP_INTERVAL_MS,
         };
+        let interval = interval.max(LOOKUP_INTERVAL_MS / watch.calls);
         watch.next_at = watch.next_report_at.min(now.saturating_add(interval));
         has_changed
     }
