@@ -289,3 +289,16 @@ fn a_manual_failover_is_noticed_despite_a_frozen_sentinel_or_a_refused_subscript
         assert_eq!(net.client.stats().failovers, 1);
     }
 }
+
+#[test]
+fn explaining_a_timeout_costs_each_sentinel_one_command() {
+    let mut net = net("redis-sentinel://s1,s2,s3?master=orders&timeout_ms=1000");
+    net.submit("GET a");
+    net.wait(100, &mut |address, command| sentinel(address, command, "m1:1"));
+    (net.shows_handshakes, net.asked) = (true, Vec::new());
+    net.submit("SET a 1");
+    net.wait(900, &mut |address, command| {
+        sentinel(address, command, "m1:1").filter(|_| address != "m1:1")
+    });
+    assert_eq!((lookups(&net), net.asked.len()), (3, 4), "{:?}", net.asked);
+}

@@ -78,7 +78,7 @@ impl Handshake {
             false => self.begin(config),
         };
         // A load balancer accepts connections even without a backend. A write sent there would have an unknown outcome.
-        if progress == HandshakeStatus::Done && !matches!(purpose, Purpose::Discovery { .. }) {
+        if progress == HandshakeStatus::Done && !matches!(purpose, Purpose::Discovery { .. } | Purpose::Survey) {
             self.send(Step::Optional, &[b"PING"]);
             return HandshakeStatus::Waiting;
         }

@@ -68,7 +68,7 @@ impl Discovery {
     /// Returns for how long an answer about the primary stays good, because several sentinels would announce a change.
     pub(crate) fn answer_lifetime_ms(&self) -> u16 {
         if self.listening.count_connected() > 1 && self.promotions.is_expected(self.now) {
-            5_000
+            3_000
         } else {
             0
         }
