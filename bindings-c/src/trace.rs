@@ -11,7 +11,7 @@ use crate::handle::{Handle, put};
 use crate::json;
 use crate::text::read;
 
-/// A file of a Raft trace. docs/traces.md describes the format.
+/// A file of a Raft trace. docs/teaching/traces.md describes the format.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_trace_file {

@@ -1,7 +1,7 @@
 /**
  * Checks a trace of any Raft implementation for the five safety properties in Figure 3 of the Raft paper.
  *
- * A trace is JSON Lines: each node prints a line when its state or its log changes. `docs/traces.md` has the format.
+ * A trace is JSON Lines: each node prints a line when its state or its log changes. `docs/teaching/traces.md` has the format.
  *
  * ```js
  * import { check } from "quorate/trace";

@@ -1,5 +1,5 @@
 /// <reference types="vite/client" />
-// An animated Raft election. docs/draw-your-own.md says how to run it.
+// An animated Raft election. docs/teaching/draw-your-own.md says how to run it.
 import engine from "quorate/sim/raft.wasm?url";
 import { type InFlight, type MachineView, World, init } from "quorate/sim/slim";
 

@@ -1,4 +1,4 @@
-// One member of a replicated counter. docs/build-on-raft.md explains it.
+// One member of a replicated counter. docs/teaching/build-on-raft.md explains it.
 import { randomBytes, randomInt } from "node:crypto";
 import fs from "node:fs";
 import net from "node:net";

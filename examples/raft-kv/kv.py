@@ -1,4 +1,4 @@
-"""A replicated key-value store. docs/build-on-raft.md explains it."""
+"""A replicated key-value store. docs/teaching/build-on-raft.md explains it."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""Replicates a state machine with Raft, SQLite and TCP. Copy this file unchanged; docs/build-on-raft.md explains it."""
+"""Replicates a state machine with Raft, SQLite and TCP. Copy this file unchanged; docs/teaching/build-on-raft.md explains it."""
 
 import argparse
 import asyncio

@@ -29,7 +29,7 @@
 //! # Scripts
 //!
 //! A script describes a world, the actions on it and the expected results, as text. See [`World::from_script`] and, for
-//! the format, `docs/scripts.md`.
+//! the format, `docs/testing/reference/scripts.md`.
 //!
 //! ```
 //! use quorate_simulator::World;

@@ -464,7 +464,7 @@ impl World {
         self.engine.events
     }
 
-    /// Answers a question as written in scripts: `leader`, `commit 1`, `value 3 x`. `docs/scripts.md` lists all
+    /// Answers a question as written in scripts: `leader`, `commit 1`, `value 3 x`. `docs/testing/reference/scripts.md` lists all
     /// questions.
     ///
     /// # Errors

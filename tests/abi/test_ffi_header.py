@@ -98,7 +98,7 @@ def test_constants_keep_their_values() -> None:
 def test_manual_names_the_functions_that_take_a_struct_by_value() -> None:
     types = {name: ffi.typeof(getattr(lib, name)) for name in dir(lib) if name.startswith("quorate_")}
     by_value = [name for name, each in types.items() if any(part.kind == "struct" for part in (each.result, *each.args))]
-    manual = (Path(__file__).parents[2] / "docs/write-a-client.md").read_text("utf-8")
+    manual = (Path(__file__).parents[2] / "docs/clients/write-a-client.md").read_text("utf-8")
     [line] = re.findall(r".*by value.*", manual)
     assert sorted(re.findall(r"quorate_\w+", line)) == by_value
 

@@ -15,7 +15,7 @@ import { RequestDecoder, encode } from "quorate/resp";
 
 const path = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 const TOOLS = path("../../bindings-js/node_modules");
-const PAGE = readFileSync(path("../../docs/replace-a-parser.md"), "utf8");
+const PAGE = readFileSync(path("../../docs/clients/replace-a-parser.md"), "utf8");
 const [, EXAMPLE, OUTPUT] = PAGE.match(/```js\n(.*?)```\s+```text\n(.*?)```/s);
 const RECIPES = [...PAGE.matchAll(/^\$ npx (esbuild .*?)(?: +#.*)?$/gm)].map(([, line]) => line);
 

@@ -1,4 +1,4 @@
-"""The drivers that users copy, against a real server: those of docs/write-a-client.md, as printed, and those of examples/."""
+"""The drivers that users copy, against a real server: those of docs/clients/write-a-client.md, as printed, and those of examples/."""
 
 import contextlib
 import json
@@ -20,7 +20,7 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 DIST = Path(os.environ.get("QUORATE_DIST", ROOT / "dist"))
-PAGE = (ROOT / "docs/write-a-client.md").read_text("utf-8")
+PAGE = (ROOT / "docs/clients/write-a-client.md").read_text("utf-8")
 PASSWORD = "not-in-the-clear"
 WITH_TLS = ["page.py", "page.mjs", "poll-tls", "command.py", "command.mjs"]
 WITHOUT_TLS = ["page.c", "poll", "uv"]

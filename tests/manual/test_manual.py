@@ -16,9 +16,10 @@ from quorate.testing import Servers
 
 ROOT = Path(__file__).resolve().parents[2]
 DIST = Path(os.environ.get("QUORATE_DIST", ROOT / "dist"))
-PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("docs/*.md")])
+MANUAL = sorted(page for page in ROOT.glob("docs/**/*.md") if "node_modules" not in page.parts)
+PAGES = [*sorted(ROOT.glob("*.md")), *MANUAL]
 EXAMPLES = [
-    pytest.param(*example, id=f"{page.stem}-{example[0]}")
+    pytest.param(*example, id=f"{page.relative_to(ROOT).with_suffix('')}-{example[0]}")
     for page in PAGES
     for example in re.findall(r"(?ms)^```(python|js|c)\n(.*?)^```\n(?:\n```text\n(.*?)^```)?", page.read_text("utf-8"))
 ]
@@ -80,13 +81,14 @@ def test_links(page):
 
 
 def test_every_page_is_listed_and_its_rust_is_a_doctest():
-    readme = (ROOT / "README.md").read_text("utf-8")
+    contents = (ROOT / "docs/SUMMARY.md").read_text("utf-8")
     doctests = "".join((ROOT / crate / "src/lib.rs").read_text("utf-8") for crate in ("xtask/whole", "tests/live/rust"))
-    for page in ROOT.glob("docs/*.md"):
-        assert f"docs/{page.name}" in readme
-        assert (f"docs/{page.name}" in doctests) == ("```rust" in page.read_text("utf-8")), page.name
+    for page in MANUAL:
+        path = page.relative_to(ROOT / "docs").as_posix()
+        assert f"({path})" in contents or path == "SUMMARY.md"
+        assert (f"docs/{path}" in doctests) == ("```rust" in page.read_text("utf-8")), path
 
 
 def test_the_tour_for_teachers_runs():
-    [script] = re.findall(r"(?s)```scenario\n(.*?)```", (ROOT / "docs/teach.md").read_text("utf-8"))
+    [script] = re.findall(r"(?s)```scenario\n(.*?)```", (ROOT / "docs/teaching/README.md").read_text("utf-8"))
     assert World.from_script(script).run().ok

@@ -99,7 +99,7 @@ test("TypeScript knows the element and its events", () => {
 test("the manual's election is typed, elects a leader, and another after a click", async (t) => {
   cpSync(join(ROOT, "examples/election"), project, { recursive: true });
   for (const name of ["quorate", "vite"]) symlinkSync(join(ROOT, "visualizer/node_modules", name), join(project, "node_modules", name));
-  assert.ok(readFileSync(join(ROOT, "docs/draw-your-own.md"), "utf8").includes(readFileSync(join(project, "main.ts"), "utf8")));
+  assert.ok(readFileSync(join(ROOT, "docs/teaching/draw-your-own.md"), "utf8").includes(readFileSync(join(project, "main.ts"), "utf8")));
   assert.equal(run(process.execPath, join(ROOT, "visualizer/node_modules/typescript/bin/tsc"), "--strict", "--noEmit", "main.ts"), "");
   const { output } = await vite.build({ root: project, configFile: false, logLevel: "error", build: { reportCompressedSize: false } });
   const page = await browser.open({ url: await serve(t, "dist"), hash: "", ready: false });

@@ -18,7 +18,7 @@ pub enum Role {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
-#[allow(missing_docs, reason = "docs/traces.md defines them")]
+#[allow(missing_docs, reason = "docs/teaching/traces.md defines them")]
 pub enum EventKind {
     State,
     Append,

@@ -14,7 +14,7 @@
 
 #include "common.h"
 /**
- * A file of a Raft trace. docs/traces.md describes the format.
+ * A file of a Raft trace. docs/teaching/traces.md describes the format.
  */
 typedef struct quorate_trace_file {
     /**

@@ -124,7 +124,7 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
     try {
       expected = await outcomes(servers[3].admin, async (method, parameters) => {
         const result = await peer[method](...parameters);
-        // The one difference, which docs/migrating.md lists.
+        // The one difference, which docs/clients/migrating.md lists.
         const { NX, XX, GET, condition } = parameters[2] ?? {};
         return method === "set" && !(NX || XX || GET || condition) ? undefined : result;
       });

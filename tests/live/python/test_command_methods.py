@@ -112,7 +112,7 @@ def invoke(target: Any, case: Case) -> Any:
 
 
 def documented(case: Case, result: Any) -> Any:
-    """Applies to redis-py's result the differences that docs/migrating.md lists."""
+    """Applies to redis-py's result the differences that docs/clients/migrating.md lists."""
     if case.method == "set" and not {"nx", "xx", "get"} & set(case.options):
         return None
     if case.method == "hrandfield" and case.options:

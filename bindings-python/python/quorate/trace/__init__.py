@@ -1,6 +1,6 @@
 """Checks a trace of any Raft implementation for the safety properties and the rules of the Raft paper (Figures 3 and 2).
 
-A trace is JSON Lines: each node prints a line when its state or its log changes. ``docs/traces.md`` has the format.
+A trace is JSON Lines: each node prints a line when its state or its log changes. ``docs/teaching/traces.md`` has the format.
 
 >>> from quorate.trace import check
 >>> report = check({

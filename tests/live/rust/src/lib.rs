@@ -224,5 +224,5 @@ fn free_port() -> u16 {
 }
 
 #[cfg(doctest)]
-#[doc = include_str!("../../../../docs/client.md")]
+#[doc = include_str!("../../../../docs/clients/reference/client.md")]
 pub mod manual {}
