@@ -187,6 +187,15 @@ impl Trace {
     /// Checks the five properties and the rules.
     ///
     /// This takes a few passes over the events. Locating a violation of Leader Completeness takes up to 20 more.
+    ///
+    /// To avoid false warnings, the rules allow for lines that are printed early or late:
+    ///
+    /// - Term, role and vote may change in separate lines.
+    /// - A node counts as absent from a majority only once it has printed a later term.
+    /// - A leader that takes a higher term counts as leading in it only if it changes its log, commit index or term
+    ///   before it steps down.
+    /// - A crash may lose a printed vote or term. It counts as saved once the node sends a message to that candidate,
+    ///   or applies an entry of that term.
     pub fn check(&self) -> Report {
         let checker = Checker::run(self);
         let (completeness, commit) = completeness::check(self);

@@ -65,7 +65,8 @@ pub struct Config {
     /// heartbeats. Default on. When off, each has its own, as in etcd.
     pub coalesce_appends: bool,
     /// The election priority. A voter rejects a candidate whose priority is lower than its own, if their logs are
-    /// equal. A raft-rs extension. Default 0.
+    /// equal. This is only a preference: other voters can outweigh it, and a leader does not yield to a higher
+    /// priority. To choose the leader, transfer leadership. A raft-rs extension. Default 0.
     pub priority: i64,
     /// Whether vote messages carry the commit index, so that a new leader learns it sooner. A raft-rs extension.
     /// Default off.
@@ -169,7 +170,8 @@ pub enum ConfigError {
 ///
 /// A group may also start without a snapshot, as with etcd's `Bootstrap`: `conf_state` lists the voters, and everything
 /// else is empty. A member that is added later must then be given the same `conf_state`. If it started empty, it would
-/// receive a log that does not list the initial voters, and would consider itself the only member.
+/// receive a log that does not list the initial voters, and would consider itself the only member. No write holds that
+/// `conf_state`, so pass it again at each restart until there is a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stored {

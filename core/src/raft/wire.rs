@@ -20,7 +20,7 @@ use super::message::{
 /// decoded, so no other code depends on the dialect.
 ///
 /// Both carry every field that members exchange. One that etcd or raft-rs lacks is written only if it is set, under a
-/// number that they skip.
+/// number from 1001 to 1004, which they skip.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Dialect {
