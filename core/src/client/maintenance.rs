@@ -5,6 +5,9 @@
 //! | `MOVING id seconds endpoint` | The server closes its connections after `seconds` | Reconnect before then |
 //! | `MIGRATING`, `FAILING_OVER`, `SMIGRATING` | Replies may be slow | Extend `socket_timeout`, and do not take silence for a failure |
 //! | `MIGRATED`, `FAILED_OVER`, `SMIGRATED` | That is over | Undo it; a cluster fetches its slot map |
+//!
+//! After `MOVING`, the client finishes the commands in flight. It reconnects at once to a named endpoint, and otherwise
+//! to the same address halfway through the notice period.
 
 use super::connection::{Connection, Purpose};
 use super::context::Context;

@@ -1,4 +1,7 @@
 //! Tells the parts of a lost socket, fails or keeps its requests, and schedules the next attempt.
+//!
+//! A read that loses its connection twice in a row backs off, because its reply may exceed the server's output buffer.
+//! Outside a cluster it also gets its own connection.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;

@@ -1,4 +1,6 @@
 //! With `fail_fast`, fails the requests that would wait for a server which is down.
+//!
+//! A write that is split over a cluster's nodes ends as it would at its deadline.
 
 use super::Client;
 use crate::client::connection::{Purpose, Socket};
