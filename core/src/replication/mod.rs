@@ -68,6 +68,11 @@
 //! # Sources
 //!
 //! `replication.c` of Redis 7.0.15. The code cites the server function that each rule comes from.
+//!
+//! As in that version, a replica announces only `eof` and `psync2`, and applies a transaction and moves its offset only
+//! at `EXEC`. A primary refuses Valkey's `REPLCONF version`, after which the replica continues. The sender of `SYNC`
+//! gets no `+FULLRESYNC` line, and need not acknowledge. Redis 8.2 and Valkey 8.1 and 9.1 use a second connection for
+//! snapshots only on request, so they replicate to and from a [`Server`].
 
 mod backlog;
 mod config;

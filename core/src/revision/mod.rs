@@ -47,6 +47,11 @@
 //!
 //! The store writes no files and replicates nothing: [`Store::snapshot`] serializes it, and [`raft`](crate::raft)
 //! orders commands. It enforces no storage quota.
+//!
+//! # Cost of watches
+//!
+//! Idle watches cost almost nothing. A watch that catches up visits only its own keys and changes if they number at
+//! most 4,096, and otherwise searches all changes since its revision.
 
 mod auth;
 pub mod client;

@@ -267,7 +267,7 @@ pub struct Timing {
     /// The time after which a running script is killed (`script-max-runtime`). Default 60,000 ms.
     pub script_max_runtime: Millis,
     /// The delay before the first retry of a script, doubled for each further retry (`script-retry-delay`). Default
-    /// 30,000 ms.
+    /// 30,000 ms. A script runs at most ten times.
     pub script_retry_delay: Millis,
 }
 

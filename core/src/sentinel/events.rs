@@ -38,6 +38,10 @@ pub enum Level {
 macro_rules! kinds {
     ($($(#[$doc:meta])* $name:ident = $text:literal,)*) => {
         /// The type of a sentinel event, such as `+sdown` or `+switch-master`.
+        ///
+        /// # Payloads
+        /// Unless stated otherwise, a payload is `<type> <name> <ip> <port>`, followed by `@ <master> <ip> <port>` for
+        /// replicas and sentinels. Script events describe the script instead.
         #[pinned]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -59,11 +63,11 @@ macro_rules! kinds {
 }
 
 kinds! {
-    /// Monitoring of a master started.
+    /// Monitoring of a master started. The payload ends with `quorum N`.
     Monitor = "+monitor",
     /// Monitoring of a master stopped.
     Unmonitor = "-monitor",
-    /// A setting of a master changed.
+    /// A setting of a master changed. The payload ends with `OPTION VALUE`.
     Set = "+set",
     /// A master was reset, which removes its known replicas and sentinels.
     ResetMaster = "+reset-master",
@@ -71,29 +75,32 @@ kinds! {
     Slave = "+slave",
     /// Another sentinel was discovered.
     Sentinel = "+sentinel",
-    /// A known sentinel changed its address.
+    /// A known sentinel changed its address. The payload ends with `ip IP port PORT for RUNID`.
     SentinelAddressSwitch = "+sentinel-address-switch",
-    /// A sentinel's new address was also applied to its entries under other masters.
+    /// A sentinel's new address was also applied to its entries under other masters. The payload ends with `N
+    /// additional matching instances`.
     SentinelAddressUpdate = "+sentinel-address-update",
     /// A known sentinel was removed, because another sentinel announced the same address.
     SentinelInvalidAddr = "+sentinel-invalid-addr",
     /// An instance restarted: its run ID changed.
     Reboot = "+reboot",
-    /// An instance's reported role changed, and now matches the sentinel's configuration.
+    /// An instance's reported role changed, and now matches the sentinel's configuration. The payload ends with `new
+    /// reported role is ROLE`.
     RoleChange = "+role-change",
-    /// An instance's reported role changed, and does not match the sentinel's configuration.
+    /// An instance's reported role changed, and does not match the sentinel's configuration. The payload ends with `new
+    /// reported role is ROLE`.
     RoleMismatch = "-role-change",
     /// An instance is subjectively down: this sentinel considers it down.
     Sdown = "+sdown",
     /// An instance is no longer subjectively down.
     SdownOver = "-sdown",
-    /// A master is objectively down: a quorum of sentinels considers it down.
+    /// A master is objectively down: a quorum of sentinels considers it down. The payload ends with `#quorum N/QUORUM`.
     Odown = "+odown",
-    /// A master is no longer objectively down.
+    /// A master is no longer objectively down. A leader also emits this when the others already monitor the new master.
     OdownOver = "-odown",
-    /// The current epoch increased.
+    /// The current epoch increased. The payload is the epoch.
     NewEpoch = "+new-epoch",
-    /// This sentinel voted for a failover leader.
+    /// This sentinel voted for a failover leader. The payload is the leader's run ID and the epoch.
     VoteForLeader = "+vote-for-leader",
     /// This sentinel started a failover attempt, and is waiting to be elected.
     TryFailover = "+try-failover",
@@ -131,7 +138,7 @@ kinds! {
     AbortNoGoodSlave = "-failover-abort-no-good-slave",
     /// The failover was aborted, because the selected replica did not become a master in time.
     AbortSlaveTimeout = "-failover-abort-slave-timeout",
-    /// The address of a master changed.
+    /// The address of a master changed. The payload is `NAME OLDIP OLDPORT NEWIP NEWPORT`.
     SwitchMaster = "+switch-master",
     /// Another sentinel announced a newer configuration, which this one adopted.
     ConfigUpdateFrom = "+config-update-from",
@@ -139,13 +146,14 @@ kinds! {
     ConvertToSlave = "+convert-to-slave",
     /// A replica of the wrong master was sent `SLAVEOF` with the right address.
     FixSlaveConfig = "+fix-slave-config",
-    /// The sentinel entered TILT mode after a clock jump or a stall, and takes no action for a while.
+    /// The sentinel entered TILT mode after a clock jump or a stall, and takes no action for a while. The payload is
+    /// `#tilt mode entered`.
     Tilt = "+tilt",
-    /// The sentinel left TILT mode.
+    /// The sentinel left TILT mode. The payload is `#tilt mode exited`.
     TiltOver = "-tilt",
-    /// A script started.
+    /// A script started. This is not published.
     ScriptChild = "+script-child",
-    /// A script exited.
+    /// A script exited. This is not published.
     ScriptChildOver = "-script-child",
     /// A script failed, and will not be retried.
     ScriptError = "-script-error",

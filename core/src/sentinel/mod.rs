@@ -43,6 +43,20 @@
 //!
 //! A sentinel does not panic, and trusts no number that it receives. The numbers of instances and scripts are bounded
 //! by the settings and by the limits that Redis has.
+//!
+//! Events, script arguments and errors show no password. The persisted lines do, including a `requirepass` that came
+//! from a file. An empty value in a directive means unset.
+//!
+//! # Failover rules
+//!
+//! - `+PONG`, `-LOADING` and `-MASTERDOWN` are valid replies to `PING`. A master is also down if it reports itself a
+//!   replica for `down-after` plus two INFO periods.
+//! - A link older than [`Timing::min_link_reconnect`] is closed after half of `down-after` without a reply, or three
+//!   hello periods without a message.
+//! - To be promoted, a replica must be up, connected, heard from within 5 seconds, and have a fresh INFO. Its link must
+//!   not have been down for longer than the master plus ten times `down-after`.
+//! - A resolved name and its address are one server. So are spellings of an IPv6 address, and names in any letter case.
+//! - A coordinated failover omits the `-sdown` that Valkey's leader publishes without a preceding `+sdown`.
 
 mod acl;
 mod acl_command;

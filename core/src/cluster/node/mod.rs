@@ -57,6 +57,14 @@
 //! The node executes only `CLUSTER` commands, and moves no keys. It passes TLS ports on, but does not choose between
 //! ports. Of the additions in Redis 7.2, it sends and receives forgotten nodes, shard IDs and human-readable node
 //! names.
+//!
+//! # Timers
+//!
+//! - A node pings one of five random peers each second, and every peer that was silent for half the node timeout.
+//! - A master waits 2 s after it starts before it serves, and 0.5 to 5 s after it was in a minority.
+//! - The FAIL flag of a master that was not replaced can be cleared after two node timeouts.
+//! - A spare replica migrates to a master that has had no replica for 5 s.
+//! - A manual failover is aborted after 5 s.
 
 mod command;
 mod config;

@@ -10,6 +10,29 @@
 //! ([`Request::path`](super::Request::path)) or otherwise, and pass the result to `answer`. Times are milliseconds of
 //! any monotonic clock. Call `tick` at `next_tick_ms`, and before anything else after a long pause. [`Client`] wraps
 //! any recipe, so that one loop can drive them all.
+//!
+//! A driver that cannot send [`Output::RequestProgress`] may ignore it; the watch is then reopened. After
+//! [`Output::Failed`], a recipe can be started again.
+//!
+//! # Retries
+//!
+//! A request without a response is resent after 50 ms, backing off to 2 s, but an [`Stm`] commit ends with
+//! [`Output::Unknown`]. As in the Go client, transient errors such as `no leader` are retried too. So are rejected auth
+//! tokens: get a new one while `needs_token` is true. Any other error fails the recipe, except that a session retries
+//! until its lease expires.
+//!
+//! # Leases
+//!
+//! Give each lock or candidate its own [`Session`]. With a shared lease, a delayed duplicate request can recreate a
+//! released key until the lease ends. A recipe deletes only the key that it created, and leaves the queue when it
+//! fails.
+//!
+//! # Watches
+//!
+//! A [`WatchTracker`] lists its keys again after a compaction, unless progress notifications covered it and one read
+//! confirms them. It also does so if the server is behind or is another cluster, and emits [`Output::Restarted`] if
+//! revisions have started over. It trusts a progress notification only the second time, because etcd before 3.4.25 and
+//! 3.5.8 can send one ahead of events.
 
 mod any;
 mod cache;

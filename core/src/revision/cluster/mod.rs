@@ -31,6 +31,26 @@
 //! assert_eq!((store.revision(), client.member()), (2, 1));
 //! # Ok::<(), quorate::revision::cluster::Error>(())
 //! ```
+//!
+//! Behind a balancer, use [`ClusterClient::with_pools`]; `quorate_http2::client` turns its requests into bytes. A
+//! client cannot be saved, because it holds a password and open streams.
+//!
+//! # Health checks
+//!
+//! A check is a linearizable read of the key `health`, which needs no permission. It precedes the first request, and a
+//! write after a second without proof of a quorum. It also runs when a response is 500 ms late, and at
+//! [`Config::health_interval_ms`]. If it fails or takes 250 ms, the next member, or a new connection to the only
+//! endpoint, is checked too. The first to pass gets all reads, keep-alives and watches. Without a leader, serializable
+//! reads, the status and the member list still work, except in browsers and before the first login.
+//!
+//! # Retries
+//!
+//! - Any request is resent, after 50 ms to 1 s with jitter, if it surely did not run: no connection, `no leader`, `too
+//!   many requests`, a dropped proposal or a learner. After an expired token, one login serves all requests.
+//! - A read is resent if a healthy member has not begun to answer within half the timeout. Then, or when a write times
+//!   out in that way, older watches are reopened, because their connections may be dead too.
+//! - A keep-alive waits for no check, and a copy follows after 500 ms. A holder or waiter then reads its own key.
+//! - A watch that is silent for a minute reads its keys, and is reopened 30 s later if they have changed.
 
 mod calls;
 mod config;

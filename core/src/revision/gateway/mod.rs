@@ -11,6 +11,19 @@
 //! let Some(Output::Send { bytes, .. }) = gateway.poll() else { panic!("expected a response") };
 //! assert!(bytes.starts_with(b"HTTP/1.1 200 OK\r\n") && bytes.ends_with(br#"{"header":{"revision":"2"}}"#));
 //! ```
+//!
+//! # Status and metrics
+//!
+//! For a store, sizes are estimates of its snapshot, Raft indexes are the revision, and `hash` covers the keys.
+//! `/livez` and `/readyz` pass while there is a leader. `/metrics` has four gauges: the revision, the compacted
+//! revision, `has_leader` and `is_leader`.
+//!
+//! # Profiles
+//!
+//! With authentication on, profiles from `v3_6` need a token for the member list, the status and the alarm list, and
+//! root to change an alarm. Earlier ones need neither, like etcd 3.4.23 and 3.5.16, although 3.5.33 needs both. From
+//! `v3_6`, unknown enum names in JSON are ignored. A proxy refuses them, and unknown sort options, in key and watch
+//! requests.
 
 mod about;
 mod accounts;

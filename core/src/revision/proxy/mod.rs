@@ -20,6 +20,12 @@
 //! assert!(matches!(proxy.poll(), Some(Output::Ask { member: 0, ask: Ask::Watch(_), .. })));
 //! assert_eq!(proxy.poll(), None); // all clients share one watch
 //! ```
+//!
+//! # Limits
+//!
+//! The cache holds 1,024 responses of up to 64 KiB. Watches are shared whatever their start, filters and `prev_kv`. A
+//! paused client gets another 16 MiB of events; then its watches leave the shared ones, and catch up from a member when
+//! it resumes.
 
 mod cache;
 mod calls;

@@ -59,6 +59,9 @@
 //!
 //! There is no connection pool. A dead subscription cannot be distinguished from an idle one, so correctness does not
 //! depend on subscriptions.
+//!
+//! A sentinel that names a dead server, or one with the wrong role, is queried last. Of the learned sentinels that are
+//! reported as down or omitted, only four are kept, at the end of the list.
 
 mod config;
 mod error;

@@ -22,6 +22,13 @@
 //! assert!(matches!(frames.poll(), Some(Frame::Data(_))));
 //! assert_eq!(frames.poll(), Some(Frame::Status { code: 0, message: "" }));
 //! ```
+//!
+//! # Edge cases
+//!
+//! - A paused watch stream holds back only events. 64 MiB of other messages end it with `Unavailable`.
+//! - An empty `range_end` that is encoded means one key, as in etcd 3.7 and at a proxy. With profiles up to `v3_6`, a
+//!   read continues from that key, and needs permission for that whole range.
+//! - A snapshot is the store's own, padded and with a SHA-256. A proxy passes on its member's.
 
 pub(super) mod client;
 mod empty_end;
