@@ -26,10 +26,11 @@
 //! # Ok::<(), quorate_simulator::Error>(())
 //! ```
 //!
-//! # Scripts
+//! # Scenario scripts
 //!
-//! A script describes a world, the actions on it and the expected results, as text. See [`World::from_script`] and, for
-//! the format, `docs/testing/reference/scripts.md`.
+//! A scenario script describes a world, the actions on it and the expected results, as text. See [`World::from_script`]
+//! and, for the format, `docs/testing/reference/scripts.md`. Its settings are those of [`Config`], [`RaftConfig`],
+//! [`SentinelConfig`], [`ClusterConfig`], [`RevisionConfig`] and [`RevisionExtras`].
 //!
 //! ```
 //! use quorate_simulator::World;
@@ -171,3 +172,7 @@ pub use storm::{Outcome as StormOutcome, Storm, storm};
 pub use time::{MILLISECOND, SECOND, Time, parse_time, print_time};
 pub use view::{ClientView, Link, MachineView, RuleView, Slow, StateView, View};
 pub use world::{Done, InFlight, Moment, World};
+
+#[cfg(doctest)]
+#[doc = include_str!("../README.md")]
+mod readme {}

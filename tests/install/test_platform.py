@@ -19,6 +19,20 @@ WHEEL_TAG, SHARED = {
     "windows": ("win_amd64", "bin/quorate_c.dll"),
 }[SYSTEM]
 [WHEEL] = RELEASE.glob(f"quorate-{VERSION}-*{WHEEL_TAG}*.whl")
+# The README's example needs the simulator, which libquorate-client lacks.
+DECODER = r"""
+#include <quorate.h>
+#include <stdio.h>
+
+int main(void) {
+    quorate_resp_decoder *decoder = quorate_resp_decoder_new(NULL);
+    quorate_resp_value reply;
+    quorate_resp_decoder_feed(decoder, (const uint8_t *)"$5\r\nhello\r\n", 11);
+    while (quorate_resp_decoder_poll(decoder, &reply) == QUORATE_OK)
+        printf("%.*s\n", (int)reply.len, (const char *)reply.data);
+    quorate_resp_decoder_free(decoder);
+}
+"""
 
 
 def unpack(part, folder):
@@ -71,8 +85,15 @@ if f"{sys.platform}-{platform.machine()}" == PLATFORM:
     def test_wheel_and_command_run(quorate, tmp_path):
         assert run(quorate, "--version") == run(pip_install(WHEEL, tmp_path), "--version")
 
-    @pytest.mark.parametrize("library", ["libquorate.so", "libquorate-client.so", "libquorate.a"])
+    def run_c(source, c, library, folder):
+        (folder / "app.c").write_text(source)
+        run("cc", "app.c", f"-I{c}/include", c / "lib" / library, "-lm", f"-Wl,-rpath,{c}/lib", cwd=folder)
+        return run(folder / "a.out")
+
+    @pytest.mark.parametrize("library", ["libquorate.so", "libquorate.a"])
     def test_c_example_runs(c, library, tmp_path):
-        (tmp_path / "app.c").write_text(readme_example("c"))
-        run("cc", "app.c", f"-I{c}/include", c / "lib" / library, "-lm", f"-Wl,-rpath,{c}/lib", cwd=tmp_path)
-        assert run(tmp_path / "a.out") == "hello\n"
+        assert run_c(readme_example("c"), c, library, tmp_path) == "machine 2 took over\n"
+
+    @pytest.mark.parametrize("library", ["libquorate.so", "libquorate-client.so", "libquorate.a"])
+    def test_c_decoder_runs(c, library, tmp_path):
+        assert run_c(DECODER, c, library, tmp_path) == "hello\n"

@@ -51,3 +51,7 @@ pub const MAX_BYTES: usize = 256 << 20;
 pub const MAX_LINE_BYTES: usize = 1 << 20;
 /// The maximum number of nodes that print events.
 pub const MAX_NODES: usize = 100;
+
+#[cfg(doctest)]
+#[doc = include_str!("../README.md")]
+mod readme {}

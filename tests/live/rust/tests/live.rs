@@ -22,6 +22,7 @@ mod commands;
 mod discovery;
 mod proxy;
 mod raft;
+mod readme;
 mod replication;
 mod resp;
 mod revision;
