@@ -6,6 +6,9 @@ use alloc::vec::Vec;
 use crate::message::Message;
 
 /// A property that the simulator checks during a run.
+///
+/// Scenario scripts and reports use its [`name`](Self::name), such as `election-safety`. The last four are checked only
+/// with the setting `served-within`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[non_exhaustive]
 pub enum Invariant {
@@ -22,30 +25,53 @@ pub enum Invariant {
     /// A node's commit index never decreases while the node runs, and never exceeds its last index.
     CommitMonotone,
     /// A node or sentinel votes for at most one candidate in a term or epoch, even across restarts.
+    ///
+    /// As in Redis, a cluster replica that has won an election can vote for another in the same epoch.
     OneVote,
     /// The clients' replies are consistent with a single register that executes one operation at a time, in real-time
     /// order.
+    ///
+    /// The check is Wing and Gong's search, with Lowe's memoization.
     Linearizable,
     /// All nodes go through the same sequence of memberships, and any two quorums of consecutive memberships intersect.
     ConfigurationSafety,
     /// No node receives input that contradicts its state, and all data reads back as it was written.
+    ///
+    /// In Redis worlds, also: no server is told to replicate itself, no offset lies inside a transaction, and a
+    /// sentinel whose only fault is its own slow disk flags no master as down.
     Fence,
     /// At most one sentinel is elected to lead the failover of a master in an epoch.
+    ///
+    /// Manual failovers are excluded.
     OneLeader,
     /// No two sentinels record different masters for a group with the same configuration epoch.
     ConfigAgreement,
     /// The ledger of lost writes is exact: it lists all writes that were acknowledged and are gone, and no others.
+    ///
+    /// Masters without a backlog are excluded. A write that is in flight when its last holder dies counts as lost; the
+    /// question `lost` leaves it out if it arrives.
     LedgerTruth,
     /// Write loss is bounded. A server that requires replicas accepts no write after hearing from too few for too long,
     /// and a cluster replica that fails over automatically is missing only recent writes.
+    ///
+    /// The bounds are `min-replicas-max-lag` plus two seconds, and the age that `replica-validity-factor` allows.
     BoundedLoss,
     /// No two masters own the same slot with the same configuration epoch.
+    ///
+    /// As in Redis, a manual takeover or slot assignment takes an epoch without a vote, and two owners may share it
+    /// until the collision is resolved (`clusterBumpConfigEpochWithoutConsensus`).
     OneOwner,
     /// At most one node of a cluster is elected in an epoch.
     OneWinner,
     /// A master that cannot reach a majority of the masters soon stops accepting writes.
+    ///
+    /// The bound is 1.5 node timeouts, plus half a second and three ticks. As in Redis, a paused master serves waiting
+    /// commands before it checks the clock, and one that starts cut off serves until it suspects the others.
     NoLateWrites,
     /// A client reaches the server that owns its key within the redirect limit.
+    ///
+    /// As in Redis, clients may be redirected in a circle if the target of a migration is replaced. An importing node
+    /// may also miss a failover of the slot's owner and consider the cluster down, so `fix` first tells it the owner.
     ReachesOwner,
     /// A watch delivers events in revision order.
     Ordered,
@@ -60,6 +86,8 @@ pub enum Invariant {
     /// After a progress notification for a revision, a watch delivers no event up to that revision.
     Bookmarkable,
     /// A lock's fencing token belongs to one client, and no client acquires the lock while another may still act on it.
+    ///
+    /// Two workers that generate IDs with the same number and time also violate it.
     OneHolder,
     /// No client writes under a lock that another client has acquired since.
     NoStaleWrites,

@@ -216,6 +216,11 @@ pub enum Setup {
     /// A Sentinel or Cluster setup whose clients are complete Redis clients: the setting `client whole`.
     WholeClients(Box<Setup>),
     /// Any other setup, with drivers that delay and lose as much as their contract allows: the setting `driver worst`.
+    ///
+    /// Sentinels and cluster nodes learn of finished writes some ticks late; nodes in batches, newest first. They may
+    /// crash right after they request votes, vote or win, and nodes also during a synced write. That happens at most
+    /// three times in a run, with a restart within 20 ms. A node's crash loses all writes since the last synced one;
+    /// with `torn-writes`, any one of them may remain.
     WorstDriver(Box<Setup>),
     /// Any other setup, under a version of the rules before [`RULES_VERSION`]: the setting `rules`.
     OldRules(u32, Box<Setup>),

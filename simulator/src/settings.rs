@@ -19,7 +19,12 @@ macro_rules! settings {
         $(#[$about])+
         #[derive(Clone, Debug, PartialEq, Eq)]
         pub struct $Config {
-            $($(#[doc = $doc])+ pub $field: $type,)+
+            $(
+                $(#[doc = $doc])+
+                #[doc = ""]
+                #[doc = concat!(" In scenario scripts: `", $name, "`. Default: `", stringify!($default), "`.")]
+                pub $field: $type,
+            )+
             $($(#[doc = $more_doc])+ $(#[cfg($cfg)])? pub $more: $more_type,)*
         }
 

@@ -14,11 +14,23 @@ use crate::random::Random;
 use crate::time::{MILLISECOND, SECOND, Time, print_time};
 use crate::world::World;
 
-/// A randomized fault test: a world and a schedule of faults, both generated from a seed.
+/// A soak storm, which tests Quorate's own machines: a world and a schedule of faults, both generated from a seed.
 ///
 /// During the storm anything may fail, and only safety is checked. Then all faults end, and the system must recover
 /// within [`Storm::patience`]. For example, a Raft group must have a leader whose log every member has applied, and the
 /// sentinels must agree on one master per group, which all replicas follow.
+///
+/// # The mix of faults
+///
+/// - Raft: of eight seeds, one changes leaders rapidly, one reboots candidates whose disks hang, one keeps changing
+///   members, and five mix all faults. Half set `driver worst`. None uses lease reads, which a slow clock makes stale.
+/// - Sentinel and Cluster: two seeds in five set `client whole`. Multiples of 6 set `driver worst`, and move no slots,
+///   because a node can then forget a slot that it was given, as in Redis.
+/// - Sentinel: the profile is `strict`, and faults start after discovery. Every twelfth seed adds a stalled disk, host
+///   names, slow loading and transactions.
+/// - Cluster: every twelfth seed repairs after each crash or pause. From seed 25 on, every fourth aims at slot moves,
+///   and crashes the administrator too.
+/// - etcd: three seeds in four use [`RevisionExtras`](crate::RevisionExtras).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Storm {
     /// The settings of the world.

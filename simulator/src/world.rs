@@ -359,6 +359,9 @@ impl World {
     }
 
     /// Seeks backwards or forwards to the time `at`. All events and actions up to that time are then in effect.
+    ///
+    /// It replays from a checkpoint. A world keeps one every 128 events, fewer in long runs, and takes no more beyond
+    /// about 8,000 writes or 180 cluster nodes, so seeking then takes longer.
     pub fn seek(&mut self, at: Time) {
         self.restore(at < self.engine.now, |checkpoint| checkpoint.at <= at);
         self.run_until(at);
@@ -464,8 +467,8 @@ impl World {
         self.engine.events
     }
 
-    /// Answers a question as written in scripts: `leader`, `commit 1`, `value 3 x`. `docs/testing/reference/scripts.md` lists all
-    /// questions.
+    /// Answers a question as written in scenario scripts: `leader`, `commit 1`, `value 3 x`.
+    /// `docs/testing/reference/scripts.md` lists all questions.
     ///
     /// # Errors
     /// [`Error::InvalidQuestion`] if the question is unknown or refers to something that does not exist.

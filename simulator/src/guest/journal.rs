@@ -29,7 +29,8 @@ const SHOWN_COMMAND: usize = 200;
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize)]
 #[non_exhaustive]
 pub struct Findings {
-    /// Writes that were acknowledged, and are gone however the present faults end.
+    /// Writes that were acknowledged, and are gone however the present faults end. Also those, except Lua scripts, that
+    /// changed nothing only because their master had been replaced, such as a `DEL` that missed its key.
     pub lost: Vec<String>,
     /// Writes that were acknowledged, and whose fate depends on how long the present faults last.
     pub endangered: Vec<String>,
@@ -41,7 +42,7 @@ pub struct Findings {
     pub late: Vec<String>,
     /// Commands that were answered with `MOVED` or `ASK`.
     pub redirected: Vec<String>,
-    /// The names of the commands that guests used and the simulated servers lack.
+    /// The names of the commands that guests used and the simulated servers lack, or that exceeded one of their limits.
     pub unsupported: Vec<String>,
     /// The number of forgotten writes for which those in `lost` stand.
     #[serde(skip)]

@@ -79,7 +79,7 @@ settings! {
     RaftConfig {
         /// The initial number of members, from 1 to 9.
         "nodes" nodes: u64, number = 5;
-        /// The number of additional machines that run but are not members yet.
+        /// The number of additional machines that run but are not members yet. With `nodes`, at most 9.
         "spares" spares: u64, number = 0;
         /// The election timeout in ticks. The actual timeout is random, from this value to twice this value minus one.
         "election-ticks" election_ticks: u64, number = 15;
@@ -96,7 +96,7 @@ settings! {
         "step-down-on-removal" step_down_on_removal: bool, switch = false;
         /// Whether followers forward proposals to the leader. If off, they refuse them.
         "forwarding" forwarding: bool, switch = true;
-        /// The method by which the clients' reads are served.
+        /// The method by which the clients' reads are served: `index`, `lease`, `log` or `local`.
         "reads" reads: Reads, reads = Reads::Index;
         /// The maximum size of the entries in one message, in bytes.
         "max-message-size" max_message_size: u64, number = 1 << 20;

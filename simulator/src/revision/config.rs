@@ -66,10 +66,10 @@ impl BrokenRevision {
 
 settings! {
     /// The settings of an etcd world, including those of its Raft group. [`RevisionConfig::default`] gives five members
-    /// with etcd's defaults.
+    /// with etcd's defaults: `election-ticks 10`, `heartbeat-ticks 1`, `prevote on` and `check-quorum on`.
     ///
     /// Clients are numbered in this order: those that generate reads and writes (`clients`), consumers, watchers,
-    /// candidates, and clients that only run scripted actions.
+    /// candidates, workers, the proxy, and clients that only run scripted actions.
     ///
     /// By default, members behave better than real ones, and the guarantees of clients are not checked.
     /// [`RevisionExtras`] has the settings for both.
@@ -122,7 +122,8 @@ settings! {
         /// that there is no leader.
         "refusals" refusals: bool, switch = false;
         /// Whether the members' whole stores are compared every 16 log entries, up to entry 4,096. If off, only the
-        /// changes are, and the whole stores each time that the log doubles from there. That suits large values.
+        /// changes are, and the whole stores each time that the log doubles from there. That suits large values,
+        /// so simulated servers turn it off.
         "whole-comparisons" whole_comparisons: bool, switch = true;
         /// The share of requests, in parts per million, that a member delays by up to three seconds while later ones
         /// pass. They are executed even if the client has timed out and retried.
@@ -145,9 +146,9 @@ settings! {
         /// checks that holders have a key and that sessions last as long as their leases. `0s` disables all of this.
         "served-within" served_within: Time, time = 0;
         /// The number of clients, numbered after the candidates, that claim a worker number and generate an ID every
-        /// `work-every`. Default 0.
+        /// `work-every`: 0 to 16.
         "workers" workers: u64, number = 0;
-        /// Whether all clients connect through a proxy, which is numbered after them as one more client. Default off.
+        /// Whether all clients connect through a proxy, which is numbered after them as one more client.
         "proxy" proxy: bool, switch = false;
     }
     and {

@@ -45,7 +45,7 @@ settings! {
     /// sentinels.
     ///
     /// Servers are numbered group by group, each group starting with its initial master. The sentinels follow. Groups
-    /// are named `m1`, `m2` and so on.
+    /// are named `m1`, `m2` and so on. Clients are assigned to the groups in turn, starting with `c1` to `m1`.
     SentinelConfig {
         /// The number of servers in each group, including the master: 1 to 9.
         "servers" servers: u64, number = 3;
@@ -68,7 +68,7 @@ settings! {
         "min-replicas-to-write" min_replicas_to_write: u64, number = 0;
         /// `min-replicas-max-lag` on every server: the largest lag of a good replica, in seconds.
         "min-replicas-max-lag" min_replicas_max_lag: u64, number = 10;
-        /// `replica-priority` for each server of a group, in order. The last value applies to all remaining servers.
+        /// `replica-priority` for each server of a group, in order: `100,50,0`. The last value applies to the rest.
         "priorities" priorities: Vec<u64>, priorities = Vec::from([100]);
         /// The interval at which servers save their data to disk, where it survives a crash; `0s` disables saving.
         "save-every" save_every: Time, time = SECOND;

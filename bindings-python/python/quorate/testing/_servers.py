@@ -27,11 +27,13 @@ class Servers:
     - `password`: the password of the Redis servers. Without it, any password is accepted.
     - `users`: Redis users with their ACL rules, such as ``["app on >secret ~app:* +@all"]``.
     - `sentinel_password`: the password of the sentinels.
-    - `master_name`: the name under which the sentinels know the master, instead of ``m1``.
+    - `master_name`: the name under which the sentinels know the master, instead of ``m1``. Actions, questions and the
+      Lab still say ``m1``.
     - `settings`: the settings of `quorate.sim.World`.
 
     An exception that leaves its ``with`` block gets the `report` as a note. The block raises `AssertionError` at its end
-    if an action of `after` was refused.
+    if an action of `after` was refused. While the process has no file descriptors left, new connections wait or are
+    closed.
     """
 
     host = HOST

@@ -94,7 +94,7 @@ def storm(
 
     A first run without faults shows when and where the scenario uses the servers, and the faults aim at that. Returns the
     failing run with its unnecessary faults removed, or `None` if all runs pass. Raises `NoFaultsError` if no fault took
-    effect, or if none of the scenario's commands succeeded.
+    effect, or if none of the scenario's commands succeeded. With the setting ``clients``, it need not send any.
 
     - `seeds`: the number of runs. With `seed`, there are at most ten.
     - `seed`: the seed of every run, such as that of a `Trouble`.
