@@ -100,13 +100,13 @@ fn ready() -> Client {
 }
 
 #[test]
-fn nothing_is_opened_before_there_is_something_to_do() {
+fn no_connection_is_opened_before_the_first_command() {
     let mut client = client();
     assert_eq!((drained(&mut client), client.next_tick_ms()), (vec![], None));
 }
 
 #[test]
-fn who_we_are_is_said_in_one_write_and_before_all_else() {
+fn the_handshake_is_one_write_and_precedes_all_commands() {
     let mut config = Config::from_url("redis://ada:s%3Acret@db/2?client_name=w").expect("a url");
     config.timeout_ms = 0;
     let mut client = Client::new(config);
@@ -129,7 +129,7 @@ fn who_we_are_is_said_in_one_write_and_before_all_else() {
 }
 
 #[test]
-fn a_server_that_does_not_know_hello_is_greeted_in_its_own_words() {
+fn the_handshake_falls_back_to_auth_and_select_if_hello_is_unsupported() {
     for error in [
         "ERR unknown command `HELLO`",
         "NOPROTO unsupported protocol version",
@@ -155,14 +155,14 @@ fn a_server_that_does_not_know_hello_is_greeted_in_its_own_words() {
 }
 
 #[test]
-fn a_proxy_that_hangs_up_on_hello_is_not_greeted_so_again() {
+fn hello_is_skipped_after_a_proxy_repeatedly_closes_on_it() {
     let said = after_an_outage(|_, word| word == "HELLO");
     assert_eq!(said, "HELLO PING HELLO PING INCR");
 }
 
 /// Load balancers, and Docker's published ports, accept a connection and close it while the server is down.
 #[test]
-fn a_write_waits_until_a_server_is_behind_the_port_and_goes_in_resp3() {
+fn a_write_waits_out_an_outage_behind_a_proxy_and_still_uses_resp3() {
     assert_eq!(after_an_outage(|link, _| link < 4), "HELLO PING HELLO INCR");
     assert_eq!(after_an_outage(|link, _| link < 5), "HELLO PING HELLO PING HELLO INCR");
 }
@@ -200,7 +200,7 @@ fn first_words(mut client: Client, hangs_up: fn(u64, &str) -> bool) -> String {
 }
 
 #[test]
-fn a_wrong_password_ends_what_waits_and_is_not_tried_again() {
+fn a_wrong_password_fails_pending_requests_without_a_retry() {
     let mut client = Client::new(Config::from_url("redis://:no@db").expect("a url"));
     let request = client.submit(&["GET", "a"], 0).expect("a command");
     drained(&mut client);
@@ -225,7 +225,7 @@ fn a_wrong_password_ends_what_waits_and_is_not_tried_again() {
 }
 
 #[test]
-fn what_is_submitted_together_leaves_together() {
+fn commands_submitted_together_are_sent_in_one_write() {
     let mut client = ready();
     let requests: Vec<u64> = (0..3)
         .map(|n| client.submit(&["GET".into(), format!("k{n}")], 5).expect("a command"))
@@ -240,7 +240,7 @@ fn what_is_submitted_together_leaves_together() {
 }
 
 #[test]
-fn a_lost_connection_is_told_of_writes_alone() {
+fn a_lost_connection_fails_sent_writes_and_retries_other_commands() {
     let mut client = ready();
     let read = client.submit(&["GET", "a"], 0).expect("a command");
     let write = client.submit(&["INCR", "a"], 0).expect("a command");
@@ -261,7 +261,7 @@ fn a_lost_connection_is_told_of_writes_alone() {
 }
 
 #[test]
-fn replies_that_came_before_the_end_are_taken_at_their_word() {
+fn replies_received_before_a_close_complete_their_requests() {
     let mut client = ready();
     let requests = ["a", "b"].map(|key| client.submit(&["INCR", key], 0).expect("a command"));
     drained(&mut client);
@@ -279,7 +279,7 @@ fn replies_that_came_before_the_end_are_taken_at_their_word() {
 }
 
 #[test]
-fn a_server_that_was_never_there_is_told_at_once() {
+fn a_failed_first_connection_fails_the_request_at_once() {
     let mut client = client();
     let request = client.submit(&["GET", "a"], 0).expect("a command");
     drained(&mut client);
@@ -294,7 +294,7 @@ fn a_server_that_was_never_there_is_told_at_once() {
 }
 
 #[test]
-fn a_server_that_was_there_is_waited_for_until_the_time_is_over() {
+fn reconnection_is_retried_until_the_request_times_out() {
     let mut client = ready();
     client.closed(1, 0).expect("it stood");
     let request = client.submit(&["INCR", "a"], 0).expect("a command");
@@ -326,7 +326,7 @@ fn a_server_that_was_there_is_waited_for_until_the_time_is_over() {
 }
 
 #[test]
-fn who_waits_for_others_has_a_connection_alone() {
+fn a_blocking_command_gets_a_dedicated_connection() {
     let mut client = ready();
     let pop = client.submit(&["BLPOP", "jobs", "0"], 0).expect("a command");
     let get = client.submit(&["GET", "a"], 0).expect("a command");
@@ -351,7 +351,7 @@ fn who_waits_for_others_has_a_connection_alone() {
 
 /// The server would give the next element to somebody who is gone (valkey-glide#6794, redis-py#2579).
 #[test]
-fn who_is_cancelled_while_they_wait_takes_nothing_more() {
+fn cancelling_a_blocking_command_closes_its_connection() {
     let mut client = ready();
     let pop = client.submit(&["BLPOP", "jobs", "0"], 0).expect("a command");
     drained(&mut client);
@@ -364,7 +364,7 @@ fn who_is_cancelled_while_they_wait_takes_nothing_more() {
 
 /// The reply of a command that nobody waits for any more is not the next one's (redis-py#2624).
 #[test]
-fn a_cancelled_command_keeps_its_place() {
+fn the_reply_to_a_cancelled_command_is_discarded() {
     let mut client = ready();
     let [first, second] = ["a", "b"].map(|key| client.submit(&["GET", key], 0).expect("a command"));
     drained(&mut client);
@@ -374,7 +374,7 @@ fn a_cancelled_command_keeps_its_place() {
 }
 
 #[test]
-fn what_has_no_time_left_ends_and_its_reply_is_nobodys() {
+fn a_timed_out_request_fails_and_its_late_reply_is_discarded() {
     let mut config = Config::new(address());
     (config.timeout_ms, config.silence_ms) = (100, 0);
     let mut client = Client::new(config);
@@ -404,7 +404,7 @@ fn what_has_no_time_left_ends_and_its_reply_is_nobodys() {
 }
 
 #[test]
-fn a_connection_that_says_nothing_is_given_up() {
+fn a_silent_connection_is_replaced_and_its_read_is_retried() {
     let mut client = ready();
     let request = client.submit(&["GET", "a"], 50_000).expect("a command");
     drained(&mut client);
@@ -418,7 +418,7 @@ fn a_connection_that_says_nothing_is_given_up() {
 }
 
 #[test]
-fn a_server_that_reads_its_data_is_asked_again() {
+fn a_command_is_retried_after_a_loading_error() {
     let mut client = ready();
     let request = client.submit(&["INCR", "a"], 0).expect("a command");
     drained(&mut client);
@@ -435,7 +435,7 @@ fn a_server_that_reads_its_data_is_asked_again() {
 
 /// Behind a name there may be another server by now (ioredis#144, node-redis#2326).
 #[test]
-fn a_write_to_a_replica_looks_once_for_another_server() {
+fn a_readonly_error_causes_one_reconnect_and_retry() {
     let mut client = ready();
     let request = client.submit(&["INCR", "a"], 0).expect("a command");
     drained(&mut client);
@@ -454,7 +454,7 @@ fn a_write_to_a_replica_looks_once_for_another_server() {
 }
 
 #[test]
-fn commands_that_are_wanted_together_are_taken_together_or_not_at_all() {
+fn a_pipeline_is_accepted_or_rejected_as_a_whole() {
     let mut client = ready();
     let commands = [vec!["INCR", "a"], vec!["GET", "a"]];
     let requests = client.submit_all(&commands, 0).expect("commands");
@@ -490,7 +490,7 @@ fn a_transaction_has_one_reply() {
 }
 
 #[test]
-fn what_changes_a_connection_is_refused_with_the_way_out() {
+fn a_command_that_changes_connection_state_is_rejected_with_an_alternative() {
     let mut client = client();
     let error = client.submit(&["select", "1"], 0).expect_err("it is shared");
     assert_eq!(
@@ -505,7 +505,7 @@ fn what_changes_a_connection_is_refused_with_the_way_out() {
 }
 
 #[test]
-fn what_is_no_reply_ends_the_connection() {
+fn invalid_resp_fails_the_request_and_closes_the_connection() {
     let mut client = ready();
     let request = client.submit(&["GET", "a"], 0).expect("a command");
     drained(&mut client);
@@ -520,7 +520,7 @@ fn what_is_no_reply_ends_the_connection() {
 }
 
 #[test]
-fn urls_are_read_as_people_write_them() {
+fn common_url_forms_are_parsed_and_invalid_ones_are_rejected() {
     let read = |url: &str| {
         let config = Config::from_url(url).expect(url);
         let login = (config.username.unwrap_or_default(), config.password.unwrap_or_default());
@@ -555,7 +555,7 @@ fn urls_are_read_as_people_write_them() {
 
 /// `SUBSCRIBE` is answered by a push in RESP3, and by an array in RESP2; both name the channel.
 #[test]
-fn subscriptions_have_a_connection_of_their_own_and_go_on_over_the_next() {
+fn subscriptions_use_a_dedicated_connection_and_resume_after_a_reconnect() {
     for [before, message] in [[">3", ">"], ["*3", "*"]] {
         let mut client = ready();
         let named = client.subscribe(Channels::Named, b"news", 0);
@@ -596,7 +596,7 @@ fn subscriptions_have_a_connection_of_their_own_and_go_on_over_the_next() {
 }
 
 #[test]
-fn a_subscription_that_is_refused_or_over_is_not_begun_again() {
+fn a_refused_or_ended_subscription_is_not_resumed() {
     let mut client = ready();
     let refused = client.subscribe(Channels::Named, b"secret", 0);
     let ended = client.subscribe(Channels::Named, b"news", 0);
@@ -621,7 +621,7 @@ fn a_subscription_that_is_refused_or_over_is_not_begun_again() {
 }
 
 #[test]
-fn a_session_watches_and_is_over_when_its_connection_is() {
+fn a_session_allows_watch_and_ends_when_its_connection_closes() {
     let mut client = ready();
     let session = client.session();
     let say = |client: &mut Client, argv: &[&str]| client.submit_in(session, argv, 0);
@@ -664,7 +664,7 @@ fn a_session_watches_and_is_over_when_its_connection_is() {
 }
 
 #[test]
-fn a_login_that_is_renewed_is_told_to_connections_that_stand_and_to_those_to_come() {
+fn new_credentials_apply_to_open_and_future_connections() {
     let mut client = ready();
     client.login(Some("ada"), "second", 1);
     let request = client.submit(&["GET", "a"], 1).expect("a command");
@@ -684,7 +684,7 @@ fn a_login_that_is_renewed_is_told_to_connections_that_stand_and_to_those_to_com
 
 /// `MONITOR` answers `+OK`, and then with a line for each command of anybody (`replicationFeedMonitors`).
 #[test]
-fn a_session_may_look_at_what_a_server_is_asked() {
+fn monitor_works_only_in_a_session() {
     let mut client = ready();
     let session = client.session();
     let begun = client.submit_in(session, &["MONITOR"], 0).expect("a session");
@@ -707,7 +707,7 @@ fn a_session_may_look_at_what_a_server_is_asked() {
 
 /// Twemproxy answers `HELLO` by closing (go-redis#2616).
 #[test]
-fn a_proxy_that_hangs_up_on_the_first_hello_serves_the_first_command() {
+fn the_first_command_succeeds_through_a_proxy_that_closes_on_hello() {
     assert_eq!(
         first_words(client(), |_, word| word == "HELLO"),
         "HELLO PING HELLO PING INCR"
@@ -717,7 +717,7 @@ fn a_proxy_that_hangs_up_on_the_first_hello_serves_the_first_command() {
 
 /// Replies that came before the connection was lost are no replies to what is sent again.
 #[test]
-fn a_transaction_that_is_sent_again_has_all_its_replies_before_it() {
+fn a_retried_transaction_ignores_the_replies_of_its_first_attempt() {
     let mut config = Config::new(address());
     config.retry_writes = true;
     let mut client = Client::new(config);

@@ -59,7 +59,7 @@ fn keys<const N: usize>(keys: [(&str, &str); N]) -> BTreeMap<String, String> {
 }
 
 #[test]
-fn a_reply_is_given_again_until_its_key_changes() {
+fn a_reply_is_cached_until_its_key_is_invalidated() {
     let mut net = Net::new("redis://db?cache_mb=1");
     let old = keys([("a", "1"), ("b", "2")]);
     assert_eq!(ask(&mut net, &old, "GET a"), ("1".into(), 1));
@@ -75,7 +75,7 @@ fn a_reply_is_given_again_until_its_key_changes() {
 }
 
 #[test]
-fn who_writes_reads_what_they_wrote() {
+fn a_caching_client_reads_its_own_writes() {
     let mut net = Net::new("redis://db?cache_mb=1");
     let (old, new) = (keys([("a", "1")]), keys([("a", "2")]));
     ask(&mut net, &old, "GET a");
@@ -97,7 +97,7 @@ fn who_writes_reads_what_they_wrote() {
 }
 
 #[test]
-fn a_connection_that_is_lost_takes_along_what_it_would_have_told_of() {
+fn a_lost_connection_flushes_the_cache() {
     let mut net = Net::new("redis://db?cache_mb=1");
     let old = keys([("a", "1")]);
     ask(&mut net, &old, "GET a");
@@ -109,7 +109,7 @@ fn a_connection_that_is_lost_takes_along_what_it_would_have_told_of() {
 
 /// In RESP2 the server says yes to `CLIENT TRACKING`, and then tells nothing (`sendTrackingMessage`).
 #[test]
-fn nothing_is_kept_where_the_server_tells_of_no_changes() {
+fn nothing_is_cached_without_resp3() {
     let mut net = Net::new("redis://db?cache_mb=1");
     net.hello = "-ERR unknown command `HELLO`\r\n";
     let old = keys([("a", "1")]);

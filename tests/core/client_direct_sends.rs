@@ -54,7 +54,7 @@ fn run(url: &str, steps: &[(u8, usize, u64)]) -> Vec<String> {
 proptest! {
     /// With a cache, every command is registered at once. These commands are all writes, so it changes nothing else.
     #[test]
-    fn the_outcome_is_that_of_registering_at_once(
+    fn direct_sends_have_the_same_outcomes_as_registered_requests(
         steps in prop::collection::vec((0..14_u8, 0..12_usize, 0..400_u64), 0..60),
     ) {
         let url = "redis-cluster://a:1?timeout_ms=1000&silence_ms=0";

@@ -111,7 +111,7 @@ fn an_invalidation_does_not_answer_a_subscription() {
 }
 
 #[test]
-fn an_invalidation_does_not_answer_the_question_for_a_role() {
+fn an_invalidation_is_not_mistaken_for_the_role_reply() {
     let mut net = net("redis-sentinel://s?master=orders&cache_mb=1");
     net.submit("SET a 1");
     let ended = net.settle(&mut |address, command| {
@@ -484,7 +484,7 @@ fn a_read_that_loses_its_connection_again_and_again_backs_off_and_lets_others_pa
 }
 
 #[test]
-fn a_read_on_a_connection_of_its_own_notices_silence() {
+fn a_read_on_a_dedicated_connection_is_retried_after_silence() {
     let mut net = connected("redis://a:1?timeout_ms=0");
     net.closes_on = Some("big");
     net.submit("GET big");
@@ -720,7 +720,7 @@ fn scan(net: &mut Net, way: &str, cursor: &str, run_id: &'static str) -> (String
 }
 
 #[test]
-fn a_scan_starts_again_on_another_server_and_goes_on_with_the_same() {
+fn after_a_reconnect_a_scan_restarts_only_if_the_run_id_changed() {
     for url in ["redis://a:1", "redis-cluster://a:1"] {
         for way in ["call", "pipeline", "transaction", "session", "MULTI in a session"] {
             for (run_id, expected) in [("one", ["17", "17", "17"]), ("two", ["17", "0", "17"])] {
@@ -739,7 +739,7 @@ fn a_scan_starts_again_on_another_server_and_goes_on_with_the_same() {
 }
 
 #[test]
-fn a_scan_that_stays_within_multi_gets_ahead() {
+fn a_scan_that_always_runs_within_multi_makes_progress() {
     for url in ["redis://a:1", "redis-cluster://a:1"] {
         let (mut net, mut cursor) = (connected(url), "0".to_owned());
         let sent = [(); 6].map(|()| {

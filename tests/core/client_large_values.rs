@@ -68,7 +68,7 @@ fn a_command_whose_arguments_the_client_must_read_takes_no_references() {
 }
 
 #[test]
-fn every_attempt_has_the_argument() {
+fn retries_and_redirects_resend_a_referenced_argument() {
     for (url, rejection, last) in [
         ("redis://b:1", LOADING, &["b:1: SET foo value"][..]),
         ("redis-cluster://a:1", "-MOVED 12182 a:1\r\n", &["a:1: SET foo value"]),
@@ -162,7 +162,7 @@ fn the_driver_reads_the_rest_of_a_large_reply() {
 }
 
 #[test]
-fn a_reply_without_a_caller_goes_through_the_client() {
+fn a_large_reply_to_a_cancelled_request_is_discarded_by_the_client() {
     for url in URLS {
         let (mut net, request, link) = receiving(url, "GET foo");
         net.client.cancel(request, 0).unwrap();

@@ -311,7 +311,7 @@ fn a_timeout_tells_a_slow_server_from_a_silent_one() {
 }
 
 #[test]
-fn a_timeout_says_whom_the_sentinels_name() {
+fn a_timeout_lists_the_masters_that_the_sentinels_report() {
     for (third, expected) in [
         (Some("m:1"), "3 of 3 sentinels still name it"),
         (Some("n:1"), "2 of 3 sentinels still name it, 1 of them n:1"),

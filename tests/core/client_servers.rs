@@ -205,7 +205,7 @@ pub(crate) fn sentinel(address: &str, command: &str, master: &str) -> Option<Str
 }
 
 #[test]
-fn the_master_is_whom_sentinels_name_and_says_so_itself() {
+fn writes_go_to_the_master_that_sentinels_report_and_follow_a_failover() {
     let mut net = Net::new("redis-sentinel://s1,s2?master=orders");
     let request = net.submit("SET a 1");
     // The first sentinel is not there.
@@ -233,7 +233,7 @@ fn the_master_is_whom_sentinels_name_and_says_so_itself() {
 }
 
 #[test]
-fn a_master_that_nobody_knows_is_told_by_its_name() {
+fn an_unknown_master_fails_with_an_error_that_names_it() {
     let mut net = Net::new("redis-sentinel://s1?master=other");
     let request = net.submit("GET a");
     let ended = net.wait(10_000, &mut |address, command| sentinel(address, command, "m1:1"));
@@ -249,7 +249,7 @@ fn a_master_that_nobody_knows_is_told_by_its_name() {
 
 /// What only reads may be read where the master is copied to; what writes may not.
 #[test]
-fn replicas_that_sentinels_know_are_read_from_if_that_is_wanted() {
+fn replica_reads_go_to_a_replica_that_sentinels_report() {
     let mut net = Net::new("redis-sentinel://s1?master=orders&reads=replica");
     let reply = |pairs: &[(&str, &str)]| {
         let words = pairs.iter().flat_map(|(name, value)| [*name, *value]);
@@ -308,7 +308,7 @@ pub(crate) fn cluster(address: &str, command: &str) -> Option<String> {
 }
 
 #[test]
-fn in_a_cluster_each_key_is_looked_for_where_it_is() {
+fn cluster_commands_are_routed_by_key_and_cross_slot_ones_are_rejected() {
     let mut net = Net::new("redis-cluster://gone:1,a:1");
     let (one, both) = (net.submit("GET foo"), net.submit("MGET foo bar"));
     let mut nodes = |address: &str, command: &str| (address != "gone:1").then(|| cluster(address, command)).flatten();
@@ -331,7 +331,7 @@ fn in_a_cluster_each_key_is_looked_for_where_it_is() {
 }
 
 #[test]
-fn a_slot_that_moved_is_followed_and_a_session_is_begun_anew() {
+fn moved_redirects_a_command_but_ends_a_session() {
     let mut net = Net::new("redis-cluster://a:1");
     net.submit("PING");
     net.settle(&mut cluster);
@@ -367,7 +367,7 @@ fn a_slot_that_moved_is_followed_and_a_session_is_begun_anew() {
 
 /// Whoever only listens needs a node that is there, too.
 #[test]
-fn a_subscription_goes_to_any_node_that_is_there() {
+fn a_cluster_subscription_uses_any_reachable_node() {
     let mut net = Net::new("redis-cluster://a:1,b:1");
     let begun = net.client.subscribe(Channels::Named, b"news", 0);
     let mut without_a = |address: &str, command: &str| match (address, command) {
@@ -386,7 +386,7 @@ fn a_subscription_goes_to_any_node_that_is_there() {
 /// A channel that is kept apart by its slot is at the slot's node, and goes with it: the server says `sunsubscribe` unasked when the slot leaves
 /// (`removeChannelsInSlot`).
 #[test]
-fn a_sharded_channel_is_followed_to_the_node_of_its_slot() {
+fn a_sharded_subscription_follows_its_slot() {
     let mut net = Net::new("redis-cluster://a:1");
     // `foo` is of slot 12182.
     let answer = |owner: &'static str| {
@@ -444,7 +444,7 @@ fn a_sharded_channel_is_followed_to_the_node_of_its_slot() {
 }
 
 #[test]
-fn a_cluster_that_cannot_be_reached_or_is_none_is_told() {
+fn unreachable_seeds_or_disabled_cluster_support_fail_the_request() {
     let mut net = Net::new("redis-cluster://a:1,b:1");
     let request = net.submit("GET foo");
     let nobody = net.settle(&mut |_, _| None);
@@ -463,7 +463,7 @@ fn a_cluster_that_cannot_be_reached_or_is_none_is_told() {
 }
 
 #[test]
-fn a_write_that_was_on_its_way_to_a_node_is_not_done_twice() {
+fn a_lost_cluster_connection_retries_reads_but_not_sent_writes() {
     let mut net = Net::new("redis-cluster://a:1");
     net.submit("PING");
     net.settle(&mut cluster);
@@ -518,7 +518,7 @@ fn a_pipeline_that_has_to_wait_keeps_its_order() {
 }
 
 #[test]
-fn what_is_cancelled_in_any_order_is_never_sent_and_the_rest_is() {
+fn commands_cancelled_in_any_order_are_dropped_and_the_rest_are_sent_in_order() {
     for refusals in [0, 1] {
         let mut net = Net::new("redis://a:1");
         let mut left = BTreeMap::new();

@@ -28,7 +28,7 @@ fn of_kind(kind: MessageKind) -> Vec<Message> {
 }
 
 #[test]
-fn what_a_server_sent_is_written_again_byte_for_byte() {
+fn recorded_messages_round_trip_byte_for_byte() {
     let messages = recorded();
     assert_eq!(messages.len(), 21);
     for (message, bytes) in messages {
@@ -37,14 +37,14 @@ fn what_a_server_sent_is_written_again_byte_for_byte() {
 }
 
 #[test]
-fn every_kind_but_the_modules_was_recorded() {
+fn the_recording_has_every_message_kind_except_module() {
     for kind in MessageKind::ALL {
         assert_eq!(of_kind(kind).is_empty(), kind == MessageKind::Module, "{kind:?}");
     }
 }
 
 #[test]
-fn the_header_says_who_sends_it() {
+fn the_header_identifies_the_sender() {
     let meet = &of_kind(MessageKind::Meet)[0];
     let header = &meet.header;
     assert_eq!(
@@ -109,7 +109,7 @@ fn a_ping_carries_gossip_and_a_hostname() {
 }
 
 #[test]
-fn the_other_bodies_say_what_happened() {
+fn fail_publish_and_update_bodies_are_decoded() {
     let stopped = NodeId::parse("052df7b191dc07fbfac9622990d0fe2938c69d37").unwrap();
     assert_eq!(of_kind(MessageKind::Fail)[0].body, Body::Fail { node: stopped });
     let (channel, message) = (b"hello".to_vec(), b"world".to_vec());
@@ -132,7 +132,7 @@ fn the_other_bodies_say_what_happened() {
 }
 
 #[test]
-fn a_stream_is_cut_the_same_however_it_comes() {
+fn a_stream_decodes_the_same_in_any_chunk_size() {
     let expected: Vec<_> = recorded().into_iter().map(|(message, _)| message).collect();
     for size in [1, 7, 8, 2_255, 2_256, 2_257, 60_000] {
         let mut decoder = BusDecoder::default();
@@ -149,7 +149,7 @@ fn a_stream_is_cut_the_same_however_it_comes() {
 }
 
 #[test]
-fn what_is_cut_off_is_refused() {
+fn truncated_messages_are_rejected() {
     for (message, bytes) in recorded() {
         for length in [0, 4, 8, 16, HEADER_LENGTH - 1, bytes.len() - 1] {
             assert!(
@@ -206,7 +206,7 @@ fn an_extension_that_is_no_multiple_of_eight_is_refused() {
 }
 
 #[test]
-fn a_message_that_cannot_be_read_is_passed_over_and_a_stream_that_cannot_be_cut_is_over() {
+fn an_invalid_message_is_skipped_but_a_framing_error_is_fatal() {
     let good = of_kind(MessageKind::Fail)[0].encode();
     let mut bad = good.clone();
     bad[9] = 7;
@@ -313,13 +313,16 @@ proptest! {
 
     /// Every message is read as it was written.
     #[test]
-    fn any_message_survives(message in message()) {
+    fn any_message_round_trips(message in message()) {
         prop_assert_eq!(Message::decode(&message.encode()).unwrap(), message);
     }
 
     /// Whatever bytes a message is changed in, it is read or refused, and what is read is written the same way.
     #[test]
-    fn no_bytes_make_it_panic(message in message(), changes in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..6)) {
+    fn corrupt_messages_cause_no_panic(
+        message in message(),
+        changes in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..6),
+    ) {
         let mut bytes = message.encode();
         for (at, byte) in changes {
             let at = at.index(bytes.len());
@@ -336,7 +339,7 @@ proptest! {
 
     /// A set of slots is that of its slots, whatever is put in and taken out.
     #[test]
-    fn slots_are_a_set(steps in prop::collection::vec((0_u16..16_400, any::<bool>()), 0..60)) {
+    fn slot_set_behaves_like_a_b_tree_set(steps in prop::collection::vec((0_u16..16_400, any::<bool>()), 0..60)) {
         let mut set = SlotSet::new();
         let mut plain = std::collections::BTreeSet::new();
         for (slot, insert) in steps {
@@ -353,7 +356,7 @@ proptest! {
 
 /// What Valkey 8 sends for `PUBLISH` to those who take it: 16 bytes of a header, then the lengths and the text.
 #[test]
-fn messages_without_a_whole_header_are_passed_over() {
+fn messages_with_a_light_header_are_skipped() {
     let mut light = b"RCmb".to_vec();
     light.extend(30u32.to_be_bytes());
     light.extend([0, 1, 0, 0, 0x80, 4, 0, 0]);

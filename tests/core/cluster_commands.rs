@@ -10,7 +10,7 @@ fn keys(line: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_table_is_sorted_and_whole() {
+fn the_command_table_is_sorted_and_complete() {
     // Counts are those of a live 7.0.15, and what 8.8.0 and Valkey 9.1.2 have beside.
     assert_eq!(CommandInfo::ALL.len(), 366 + 80);
     assert!(CommandInfo::ALL.is_sorted_by_key(|info| info.name));
@@ -60,7 +60,7 @@ fn newer_commands_have_their_keys() {
 }
 
 #[test]
-fn keys_that_only_a_special_rule_finds() {
+fn keys_of_sort_migrate_xread_and_georadius_are_found() {
     assert_eq!(keys("SORT a BY b GET c STORE d STORE e"), ["a", "e"]);
     assert_eq!(keys("SORT a LIMIT store 1 GET store"), ["a"]);
     assert_eq!(keys("MIGRATE h 1 a 0 10 COPY"), ["a"]);
@@ -70,7 +70,7 @@ fn keys_that_only_a_special_rule_finds() {
 }
 
 #[test]
-fn what_is_done_to_a_key_may_depend_on_other_arguments() {
+fn key_access_flags_depend_on_the_arguments() {
     let access = |line: &str, wanted: KeyAccess| {
         let argv: Vec<&str> = line.split(' ').collect();
         keys_of(&argv).expect(line)[0].is(wanted)
@@ -83,7 +83,7 @@ fn what_is_done_to_a_key_may_depend_on_other_arguments() {
 }
 
 #[test]
-fn what_cannot_be_told_is_an_error() {
+fn key_lookup_rejects_unknown_commands_and_invalid_arguments() {
     let code = |line: &str| keys_of(&line.split(' ').collect::<Vec<_>>()).expect_err(line).code();
     assert_eq!(code("NOSUCH a"), "unknown_command");
     assert_eq!(code("GET"), "wrong_arity");
@@ -97,7 +97,7 @@ fn what_cannot_be_told_is_an_error() {
 
 proptest! {
     #[test]
-    fn no_arguments_are_too_strange(
+    fn key_indexes_stay_in_bounds_for_arbitrary_arguments(
         command in 0..CommandInfo::ALL.len(),
         rest in proptest::collection::vec(prop_oneof!["[0-9]{1,21}", "STORE|KEYS|STREAMS|GET|BY|LIMIT|AUTH2|", ".{0,4}"], 0..12),
     ) {

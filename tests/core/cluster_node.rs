@@ -12,7 +12,7 @@ const DOWN: NodeFlags = NodeFlags(NodeFlags::PFAIL.0 | NodeFlags::FAIL.0);
 // ---- joining (clusterStartHandshake, clusterProcessGossipSection)
 
 #[test]
-fn nodes_that_were_met_by_one_know_all() {
+fn gossip_spreads_all_nodes_and_slots_after_meet() {
     let net = Net::cluster(3, 1);
     for node in &net.nodes {
         assert_eq!(node.known_nodes().count(), 6);
@@ -29,7 +29,7 @@ fn nodes_that_were_met_by_one_know_all() {
 }
 
 #[test]
-fn a_handshake_that_nobody_answers_is_given_up() {
+fn an_unanswered_handshake_times_out() {
     let mut net = Net::new(vec![config(0)]);
     net.ok(0, "meet 127.0.0.1 7009");
     net.run(900);
@@ -109,7 +109,7 @@ fn reports_expire_after_two_timeouts() {
 }
 
 #[test]
-fn a_master_that_comes_back_with_its_slots_is_well_after_two_timeouts() {
+fn fail_is_cleared_after_two_timeouts_for_a_returning_master_with_slots() {
     let mut net = Net::cluster(3, 0);
     net.stop(0);
     net.run_until(|net| net.all_see_failed(0));
@@ -121,7 +121,7 @@ fn a_master_that_comes_back_with_its_slots_is_well_after_two_timeouts() {
 }
 
 #[test]
-fn a_replica_that_comes_back_is_well_at_once() {
+fn fail_is_cleared_at_once_for_a_returning_replica() {
     let mut net = Net::cluster(3, 1);
     net.stop(3);
     net.run_until(|net| net.all_see_failed(3));
@@ -172,7 +172,7 @@ fn reports_of_masters_without_slots_count_in_redis_and_not_in_valkey() {
 // ---- the state of the cluster (clusterUpdateState)
 
 #[test]
-fn a_minority_stops_to_serve_and_waits_before_it_serves_again() {
+fn a_minority_stops_serving_and_resumes_after_the_rejoin_delay() {
     let mut net = Net::cluster(3, 0);
     net.isolate(&[0]);
     let stopped = net.run_until(|net| net.nodes[0].state() == ClusterState::Fail);
@@ -195,7 +195,7 @@ fn a_master_that_starts_waits_for_two_seconds() {
 }
 
 #[test]
-fn without_full_coverage_what_is_served_is_served() {
+fn a_failed_master_takes_the_cluster_down_only_if_full_coverage_is_required() {
     for require in [true, false] {
         let mut net = Net::cluster_with(3, 0, |config| config.require_full_coverage = require);
         net.stop(0);
@@ -240,7 +240,7 @@ fn a_replica_takes_its_failed_masters_place() {
 }
 
 #[test]
-fn the_replica_that_is_further_goes_first() {
+fn the_replica_with_the_higher_offset_is_elected() {
     let mut net = Net::cluster(3, 2);
     net.lagging.insert(3);
     net.offsets[0] = 500;
@@ -292,7 +292,7 @@ fn a_replica_that_was_without_its_master_for_too_long_does_not_try() {
 }
 
 #[test]
-fn without_a_majority_of_masters_nobody_is_elected() {
+fn no_replica_is_elected_without_a_majority_of_masters() {
     let mut net = Net::cluster(3, 1);
     net.stop(0);
     net.stop(1);
@@ -302,7 +302,7 @@ fn without_a_majority_of_masters_nobody_is_elected() {
 }
 
 #[test]
-fn a_replica_that_may_not_fail_over_does_not() {
+fn replica_no_failover_prevents_promotion() {
     let mut net = Net::cluster_with(3, 1, |config| config.replica_no_failover = true);
     assert!(net.flag(0, 3, NodeFlags::NO_FAILOVER));
     net.stop(0);
@@ -313,7 +313,7 @@ fn a_replica_that_may_not_fail_over_does_not() {
 // ---- storage (clusterSaveConfigOrDie before clusterSendFailoverAuth)
 
 #[test]
-fn a_vote_leaves_only_once_it_is_on_the_disk() {
+fn a_vote_is_sent_only_once_durable() {
     let mut net = Net::cluster(3, 1);
     net.keep_sent = true;
     net.stop(0);
@@ -344,7 +344,7 @@ fn a_vote_leaves_only_once_it_is_on_the_disk() {
 // ---- epochs (clusterHandleConfigEpochCollision)
 
 #[test]
-fn masters_of_one_epoch_part_and_the_smaller_name_moves() {
+fn an_epoch_collision_bumps_the_master_with_the_smaller_id() {
     let mut net = Net::new((0..3).map(config).collect());
     for index in 0..3 {
         net.ok(index, &format!("addslots {index}"));
@@ -370,7 +370,7 @@ fn masters_of_one_epoch_part_and_the_smaller_name_moves() {
 // ---- UPDATE (clusterProcessPacket, clusterSendUpdate)
 
 #[test]
-fn whoever_claims_what_another_owns_later_is_told() {
+fn a_stale_slot_claim_is_answered_with_an_update() {
     let mut net = Net::cluster(3, 1);
     net.stop(0);
     // The new owner itself cannot tell the old one.
@@ -393,7 +393,7 @@ fn whoever_claims_what_another_owns_later_is_told() {
 // ---- replica migration (clusterHandleSlaveMigration)
 
 #[test]
-fn a_replica_comes_to_a_master_that_lost_its_own() {
+fn a_replica_migrates_to_an_orphaned_master() {
     let mut net = Net::cluster(3, 2);
     // 3 and 4 are the replicas of 0.
     net.stop(3);
@@ -449,7 +449,7 @@ fn a_manual_failover_waits_for_the_offset_and_loses_nothing() {
 }
 
 #[test]
-fn a_manual_failover_that_takes_too_long_is_given_up() {
+fn a_manual_failover_times_out_and_writes_resume() {
     let mut net = Net::cluster(3, 1);
     net.lagging.insert(3);
     net.offsets[0] = 777;
@@ -469,7 +469,7 @@ fn a_manual_failover_that_takes_too_long_is_given_up() {
 }
 
 #[test]
-fn a_forced_failover_asks_for_votes_and_not_the_master() {
+fn a_forced_failover_needs_votes_but_not_the_master() {
     let mut net = Net::cluster(3, 1);
     net.lagging.insert(3);
     net.offsets[0] = 777;
@@ -480,7 +480,7 @@ fn a_forced_failover_asks_for_votes_and_not_the_master() {
 }
 
 #[test]
-fn a_takeover_asks_nobody() {
+fn a_takeover_needs_no_votes() {
     let mut net = Net::cluster(3, 1);
     net.stop(0);
     net.stop(1);
@@ -497,7 +497,7 @@ fn a_takeover_asks_nobody() {
 // ---- resharding (CLUSTER SETSLOT)
 
 #[test]
-fn a_slot_that_was_imported_is_everybodys_news() {
+fn a_completed_import_bumps_the_epoch_and_reaches_all_nodes() {
     let mut net = Net::cluster(3, 0);
     net.ok(1, &format!("setslot 0 importing {}", id(0)));
     net.ok(0, &format!("setslot 0 migrating {}", id(1)));
@@ -556,7 +556,7 @@ fn a_master_that_loses_its_last_slot_becomes_a_replica() {
 // ---- publish (clusterPropagatePublish)
 
 #[test]
-fn what_is_published_reaches_all_and_what_is_sharded_the_shard() {
+fn publish_reaches_all_nodes_and_sharded_publish_only_the_shard() {
     let mut net = Net::cluster(3, 1);
     net.nodes[0].publish(b"c", b"m", false, net.now);
     net.settle();
@@ -590,7 +590,7 @@ fn the_same_inputs_give_the_same_states() {
 
 #[cfg(feature = "serde")]
 #[test]
-fn a_state_that_was_read_again_goes_on_alike() {
+fn deserialized_nodes_are_equal_and_complete_a_failover() {
     let mut net = Net::cluster(3, 1);
     net.stop(0);
     net.run(1_300);

@@ -63,14 +63,14 @@ fn a_vote_is_given_once_an_epoch() {
 }
 
 #[test]
-fn whoever_has_no_slots_has_no_vote() {
+fn a_node_without_slots_does_not_vote() {
     let (mut net, request) = voter();
     // 4 is a replica.
     assert_eq!(ask(&mut net, 4, &request), Some(VoteRefusal::NotVoting));
 }
 
 #[test]
-fn a_request_of_an_epoch_that_is_over_is_refused() {
+fn a_vote_request_with_an_old_epoch_is_refused() {
     let (mut net, mut request) = voter();
     request.header.current_epoch = 1;
     let current = net.nodes[1].current_epoch();
@@ -88,14 +88,14 @@ fn a_master_gets_no_vote() {
 }
 
 #[test]
-fn a_replica_of_nobody_gets_no_vote() {
+fn a_replica_of_an_unknown_master_gets_no_vote() {
     let (mut net, request) = voter();
     net.ok(1, &format!("forget {}", id(0)));
     assert_eq!(ask(&mut net, 1, &request), Some(VoteRefusal::UnknownMaster));
 }
 
 #[test]
-fn a_replica_of_a_master_that_is_up_gets_a_vote_only_if_somebody_asked_for_it() {
+fn a_replica_of_a_healthy_master_gets_a_vote_only_with_force_ack() {
     let (mut net, mut request) = voter();
     request.header.sender = id(5);
     request.header.replica_of = Some(id(2));
@@ -107,7 +107,7 @@ fn a_replica_of_a_master_that_is_up_gets_a_vote_only_if_somebody_asked_for_it() 
 }
 
 #[test]
-fn a_master_is_voted_about_once_in_two_timeouts() {
+fn votes_to_replace_the_same_master_are_two_timeouts_apart() {
     let (mut net, mut request) = voter();
     assert_eq!(ask(&mut net, 1, &request), None);
     net.now += 500;
@@ -122,7 +122,7 @@ fn a_master_is_voted_about_once_in_two_timeouts() {
 
 /// valkey#2169: such a replica can never win until it hears of the later owner.
 #[test]
-fn slots_of_a_later_owner_get_no_vote() {
+fn a_candidate_with_a_stale_slot_claim_gets_no_vote() {
     let (mut net, mut request) = voter();
     request.header.slots.insert(16_383);
     request.header.config_epoch = 2;
@@ -152,7 +152,7 @@ fn claim(net: &mut Net, at: usize, from: usize, epoch: u64, slots: SlotSet) {
 }
 
 #[test]
-fn a_slot_goes_to_whoever_claims_it_with_a_greater_epoch_and_to_nobody_else() {
+fn a_claim_takes_an_owned_slot_only_with_a_greater_epoch() {
     let mut net = Net::cluster(3, 0);
     let all: SlotSet = (5_461..=5_470)
         .chain(net.nodes[2].slots_of(id(2)).unwrap().iter())
@@ -164,7 +164,7 @@ fn a_slot_goes_to_whoever_claims_it_with_a_greater_epoch_and_to_nobody_else() {
 }
 
 #[test]
-fn a_slot_that_is_being_imported_moves_by_hand_alone() {
+fn claims_on_an_importing_slot_are_ignored() {
     let mut net = Net::cluster(3, 0);
     net.ok(0, &format!("setslot 6000 importing {}", id(1)));
     let all: SlotSet = (6_000..=6_001)
@@ -176,7 +176,7 @@ fn a_slot_that_is_being_imported_moves_by_hand_alone() {
 }
 
 #[test]
-fn a_slot_that_is_not_claimed_any_more_stays_until_somebody_claims_it() {
+fn a_released_slot_keeps_its_owner_until_a_claim_of_any_epoch() {
     let mut net = Net::cluster(3, 0);
     let slots = net.nodes[2]
         .slots_of(id(2))
@@ -200,7 +200,7 @@ fn answer(node: &mut Node, words: &str) -> String {
 }
 
 #[test]
-fn a_lone_node_answers_as_a_server_does() {
+fn a_lone_node_replies_like_redis() {
     // As redis-server 7.0.15 answered these, in this order.
     let own = id(0).to_string();
     let cases = [
@@ -288,7 +288,7 @@ fn a_lone_node_answers_as_a_server_does() {
 }
 
 #[test]
-fn a_replica_and_a_master_with_data_refuse_what_servers_refuse() {
+fn invalid_commands_on_a_replica_or_a_master_with_data_fail_as_in_redis() {
     let mut net = Net::cluster(3, 1);
     let cases = [
         (
@@ -416,7 +416,7 @@ fn settings_outside_their_range_are_refused() {
 }
 
 #[test]
-fn late_news_of_closed_links_and_strange_tickets_do_no_harm() {
+fn unknown_links_unknown_tickets_and_bad_signatures_are_errors() {
     let mut node = Node::new(config(0), 1).unwrap();
     assert_eq!(node.connected(7, 1), Err(Error::UnknownLink(7)));
     assert_eq!(node.disconnected(7, 1), Err(Error::UnknownLink(7)));
@@ -431,7 +431,7 @@ fn late_news_of_closed_links_and_strange_tickets_do_no_harm() {
 }
 
 #[test]
-fn strangers_change_nothing() {
+fn messages_from_unknown_nodes_are_ignored() {
     let mut net = Net::cluster(3, 0);
     let before = net.nodes[0].nodes_text();
     for body in [

@@ -53,7 +53,7 @@ fn a_human_name_reaches_the_others_and_their_files() {
 
 /// `clusterGetReplicaRank`, valkey#2227.
 #[test]
-fn of_equal_replicas_the_lesser_name_asks_as_soon_as_the_other_agrees() {
+fn the_tied_replica_with_the_smaller_id_starts_its_election_without_delay() {
     let mut net = valkey(3, 2);
     let replicas = replicas_of(&net, 0);
     net.stop(0);
@@ -67,7 +67,7 @@ fn of_equal_replicas_the_lesser_name_asks_as_soon_as_the_other_agrees() {
 
 /// valkey#2449.
 #[test]
-fn without_word_from_the_other_replica_it_waits_by_the_timeout() {
+fn an_election_is_delayed_while_the_other_replica_is_silent() {
     let mut net = valkey(3, 2);
     let replicas = replicas_of(&net, 0);
     net.stop(replicas[0]);
@@ -83,7 +83,7 @@ fn without_word_from_the_other_replica_it_waits_by_the_timeout() {
 
 /// valkey#1018.
 #[test]
-fn a_shard_waits_for_one_of_a_lesser_id() {
+fn an_election_waits_for_a_failed_shard_with_a_smaller_id() {
     for (first, second, waits) in [(0, 1, true), (1, 0, false)] {
         let mut net = valkey(5, 1);
         net.stop(replicas_of(&net, first)[0]);

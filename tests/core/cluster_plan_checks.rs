@@ -81,7 +81,7 @@ fn fix_refuses_to_reassign_the_slots_of_a_primary_that_is_down() {
 
 /// The first node was asked just before it heard that its replica had taken over.
 #[test]
-fn fix_believes_any_map_that_names_a_missing_primary() {
+fn fix_refuses_if_any_map_names_a_missing_primary() {
     let (before, after) = (
         [A, B, "r slave=a connected"],
         ["a slave=r connected", B, "r master connected 0-8191"],
@@ -190,7 +190,7 @@ fn fix_refuses_to_hide_the_keys_that_moved_to_a_dead_target() {
 }
 
 #[test]
-fn fix_takes_untidy_input() {
+fn fix_accepts_unsorted_slots_and_replicas_but_not_duplicate_nodes() {
     let lines = [A, B, "r slave=a connected"];
     let mut nodes = survey(&["a", "b", "r"], &lines);
     nodes[0].owned.reverse();

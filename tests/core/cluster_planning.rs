@@ -35,7 +35,7 @@ fn words(step: &Step) -> String {
 // ---- create
 
 #[test]
-fn slots_are_dealt_out_as_the_servers_tool_deals_them() {
+fn create_distributes_slots_like_redis_cli() {
     let ends = |count: usize| -> Vec<u16> {
         create(&hosts(count), 0, 0)
             .expect("a plan")
@@ -71,7 +71,7 @@ fn slots_are_dealt_out_as_the_servers_tool_deals_them() {
 }
 
 #[test]
-fn hosts_take_turns_and_replicas_go_elsewhere() {
+fn create_alternates_hosts_and_separates_replicas_from_their_primaries() {
     // Two hosts of three nodes each: primaries are a, b, a and replicas must cross over.
     let nodes: Vec<Address> = [("a", 1), ("a", 2), ("a", 3), ("b", 1), ("b", 2), ("b", 3)]
         .map(|(host, port)| Address::new(host, port))
@@ -99,7 +99,7 @@ fn nodes_that_are_left_over_become_replicas_too() {
 }
 
 #[test]
-fn a_cluster_that_cannot_be_is_refused() {
+fn create_rejects_too_few_primaries_and_duplicate_nodes() {
     assert_eq!(
         create(&hosts(5), 1, 0).expect_err("two primaries").code(),
         "too_few_primaries"
@@ -151,7 +151,7 @@ fn map(slots: &[(&str, &str)]) -> SlotMap {
 }
 
 #[test]
-fn each_source_gives_in_proportion_its_lowest_slots_first() {
+fn reshard_takes_the_lowest_slots_of_each_source_in_proportion() {
     let map = map(&[("a", "0-5460"), ("b", "5461-10922"), ("c", "10923-16383"), ("d", "")]);
     // b has one slot more than the others, so it is the one that rounds up.
     let moves = reshard(&map, 10, "d", &[]).expect("a plan");
@@ -190,7 +190,7 @@ fn each_source_gives_in_proportion_its_lowest_slots_first() {
 }
 
 #[test]
-fn of_equals_the_first_that_was_named_gives_more_else_who_was_asked() {
+fn reshard_breaks_ties_by_source_order_or_else_by_the_queried_node() {
     let text = "a a:1@2 master - 0 0 1 connected 0-4\n\
                 b b:1@2 myself,master - 0 0 2 connected 5-9\n\
                 c c:1@2 master - 0 0 3 connected 10-16383\n";
@@ -206,7 +206,7 @@ fn of_equals_the_first_that_was_named_gives_more_else_who_was_asked() {
 
 /// On Valkey 9 the commands that find and move keys act on one database, and a node that loses a slot deletes its keys in all (PR 1671).
 #[test]
-fn the_old_owner_is_told_first_unless_there_is_one_database() {
+fn setslot_goes_to_the_old_owner_first_unless_there_is_one_database() {
     let (a, b, c) = (Address::new("a", 1), Address::new("b", 1), Address::new("c", 1));
     let steps = move_slot(5, (&a, "A"), (&b, "B"), &[c]);
     let plan = |databases| -> Vec<String> { with_databases(steps.clone(), databases).iter().map(words).collect() };
@@ -238,7 +238,7 @@ fn after(map: &SlotMap, moves: &[quorate::cluster::planning::SlotMove]) -> Vec<u
 }
 
 #[test]
-fn balance_is_by_weight_and_within_a_threshold_nothing_moves() {
+fn rebalance_follows_weights_and_moves_nothing_within_the_threshold() {
     let even = map(&[("a", "0-5460"), ("b", "5461-10922"), ("c", "10923-16383")]);
     assert_eq!(rebalance(&even, &Balance::default()), Ok(Vec::new()));
 
@@ -374,7 +374,7 @@ fn with_unknown_databases_a_slot_that_was_given_up_goes_to_its_importer() {
 }
 
 #[test]
-fn what_is_whole_is_left_alone() {
+fn fix_plans_nothing_for_a_healthy_cluster() {
     assert_eq!(
         fixed(&[node("a", 0..8192), node("b", 8192..16384)]),
         Vec::<String>::new()
@@ -382,7 +382,7 @@ fn what_is_whole_is_left_alone() {
 }
 
 #[test]
-fn an_interrupted_migration_goes_on_to_its_end() {
+fn fix_completes_an_interrupted_migration() {
     let mut nodes = [node("a", 0..8192), node("b", 8192..16384)];
     nodes[0].migrating.push((7, "B".into()));
     nodes[1].importing.push((7, "A".into()));
@@ -398,7 +398,7 @@ fn an_interrupted_migration_goes_on_to_its_end() {
 }
 
 #[test]
-fn an_open_slot_goes_to_whoever_holds_most_of_its_keys() {
+fn fix_gives_a_half_open_slot_to_the_node_with_most_keys() {
     let open = |a: u64, b: u64, agreed: bool| {
         let mut nodes = [node("a", 0..8192), node("b", 8192..16384)];
         if agreed {
@@ -435,7 +435,7 @@ fn an_open_slot_goes_to_whoever_holds_most_of_its_keys() {
 }
 
 #[test]
-fn who_takes_over_from_a_node_that_was_replaced_is_told_of_the_owner_first() {
+fn fix_first_sets_the_owner_on_a_node_that_imports_from_a_replaced_one() {
     let mut nodes = [node("a", 0..8192), node("b", 8192..16384)];
     nodes[1].importing.push((7, "OLD".into()));
     nodes[0].keys.push((7, 2));
@@ -507,7 +507,7 @@ fn a_slot_that_only_one_side_opened_stays_with_its_owner() {
 }
 
 #[test]
-fn keys_that_lie_with_a_stranger_are_let_out_and_come_to_the_owner() {
+fn fix_returns_keys_from_a_target_that_is_not_importing() {
     let mut nodes = [node("a", 0..8192), node("b", 8192..16384)];
     nodes[0].migrating.push((7, "B".into()));
     nodes[0].keys.push((7, 2));
@@ -526,7 +526,7 @@ fn keys_that_lie_with_a_stranger_are_let_out_and_come_to_the_owner() {
 }
 
 #[test]
-fn a_slot_of_nobodys_goes_to_whoever_holds_its_keys_else_to_whoever_has_least() {
+fn fix_assigns_an_unowned_slot_by_its_keys_or_else_to_the_smallest_node() {
     let mut nodes = [node("a", 1..8192), node("b", 8192..16383)];
     nodes[0].keys.push((16383, 1));
     let steps = fixed(&nodes);
@@ -539,7 +539,7 @@ fn a_slot_of_nobodys_goes_to_whoever_holds_its_keys_else_to_whoever_has_least() 
 }
 
 #[test]
-fn a_slot_of_two_goes_to_the_one_with_more_keys_and_all_keys_with_it() {
+fn fix_gives_a_slot_with_two_owners_to_the_one_with_more_keys() {
     let mut nodes = [node("a", 0..8193), node("b", 8192..16384)];
     nodes[0].keys.push((8192, 1));
     nodes[1].keys.push((8192, 5));

@@ -74,7 +74,7 @@ fn channels_of_several_slots_are_never_in_one_command() {
 }
 
 #[test]
-fn messages_come_from_what_is_subscribed_to() {
+fn only_messages_of_subscribed_channels_are_delivered() {
     let mut subscriptions = standing();
     subscriptions.push(&node("b"), &push("smessage", "foo", Value::bulk("hi")));
     subscriptions.push(&node("b"), &push("smessage", "other", Value::bulk("hi")));
@@ -84,7 +84,7 @@ fn messages_come_from_what_is_subscribed_to() {
 }
 
 #[test]
-fn an_unsubscribe_that_nobody_asked_for_means_that_the_slot_left() {
+fn an_unsolicited_unsubscribe_refreshes_the_map_and_resubscribes() {
     let mut subscriptions = standing();
     subscriptions.push(&node("b"), &push("sunsubscribe", "foo", Value::Integer(0)));
     assert_eq!(drain(&mut subscriptions), ["interrupted foo", "refresh"]);
@@ -95,7 +95,7 @@ fn an_unsubscribe_that_nobody_asked_for_means_that_the_slot_left() {
 }
 
 #[test]
-fn an_unsubscribe_that_was_asked_for_is_no_news() {
+fn a_requested_unsubscribe_emits_no_event() {
     let mut subscriptions = standing();
     subscriptions.unsubscribe(&["foo"]);
     assert_eq!(drain(&mut subscriptions), ["b SUNSUBSCRIBE foo"]);
@@ -105,7 +105,7 @@ fn an_unsubscribe_that_was_asked_for_is_no_news() {
 }
 
 #[test]
-fn a_new_map_moves_subscriptions_and_a_late_yes_of_the_old_node_is_none() {
+fn a_new_map_moves_subscriptions_and_late_replies_of_the_old_node_are_ignored() {
     let mut subscriptions = standing();
     subscriptions.topology(&map(&[(FOO, "c")]));
     assert_eq!(

@@ -110,7 +110,7 @@ fn the_first_command_waits_for_the_first_map() {
 }
 
 #[test]
-fn what_no_map_can_make_right_is_refused_at_once() {
+fn invalid_commands_and_settings_are_rejected_at_once() {
     let mut router = Router::new(config()).expect("a router");
     assert_eq!(
         router.submit(&["NOSUCH"], 0).expect_err("no command").code(),
@@ -133,7 +133,7 @@ fn what_no_map_can_make_right_is_refused_at_once() {
 }
 
 #[test]
-fn nobody_gives_a_map() {
+fn a_failed_first_map_fetch_fails_waiting_commands() {
     let mut router = Router::new(config()).expect("a router");
     router.submit(&["GET", "foo"], 0).expect("a command");
     drain(&mut router);
@@ -142,7 +142,7 @@ fn nobody_gives_a_map() {
 }
 
 #[test]
-fn moved_patches_the_map_and_goes_there_at_once() {
+fn moved_updates_the_map_and_resends_at_once() {
     let mut router = ready(config());
     router.submit(&["GET", "foo"], 2_000).expect("a command");
     assert_eq!(drain(&mut router), ["5 b:1 GET foo"]);
@@ -161,7 +161,7 @@ fn moved_patches_the_map_and_goes_there_at_once() {
 }
 
 #[test]
-fn an_empty_host_means_the_one_that_was_asked() {
+fn moved_with_an_empty_host_uses_the_host_of_the_replying_node() {
     let mut router = ready(config());
     router.submit(&["GET", "foo"], 0).expect("a command");
     drain(&mut router);
@@ -170,7 +170,7 @@ fn an_empty_host_means_the_one_that_was_asked() {
 }
 
 #[test]
-fn refreshes_are_rare_however_many_are_moved() {
+fn map_refreshes_after_moved_are_rate_limited() {
     let mut router = ready(config());
     for _ in 0..10 {
         router.submit(&["GET", "foo"], 500).expect("a command");
@@ -193,7 +193,7 @@ fn refreshes_are_rare_however_many_are_moved() {
 }
 
 #[test]
-fn ask_goes_behind_asking_in_one_write_and_changes_nothing() {
+fn ask_resends_with_asking_in_one_write_and_keeps_the_map() {
     let mut router = ready(config());
     router.submit(&["GET", "foo"], 0).expect("a command");
     drain(&mut router);
@@ -231,7 +231,7 @@ fn a_command_outlasts_two_seconds_of_redirects_in_a_circle() {
 }
 
 #[test]
-fn redirects_end() {
+fn a_command_fails_after_max_redirects() {
     let mut router = ready(RouterConfig {
         max_redirects: 3,
         ..config()
@@ -250,7 +250,7 @@ fn redirects_end() {
 }
 
 #[test]
-fn try_again_and_cluster_down_wait_longer_and_longer_and_end() {
+fn temporary_errors_back_off_exponentially_up_to_max_retries() {
     for text in [
         "TRYAGAIN Multiple keys",
         "CLUSTERDOWN The cluster is down",
@@ -290,7 +290,7 @@ fn try_again_and_cluster_down_wait_longer_and_longer_and_end() {
 }
 
 #[test]
-fn crossslot_and_other_errors_are_answers() {
+fn crossslot_and_other_errors_are_returned_as_replies() {
     let mut router = ready(config());
     for (id, text) in [(5, "CROSSSLOT Keys in request"), (7, "WRONGTYPE Operation")] {
         router.submit(&["GET", "foo"], 0).expect("a command");
@@ -320,7 +320,7 @@ fn a_read_that_was_lost_goes_to_another_node() {
 }
 
 #[test]
-fn a_write_that_was_lost_is_not_done_twice_unless_it_is_asked_for() {
+fn a_lost_write_is_retried_only_if_unsent_or_with_retry_writes() {
     let mut router = ready(config());
     router.submit(&["INCR", "bar"], 0).expect("a command");
     drain(&mut router);
@@ -341,7 +341,7 @@ fn a_write_that_was_lost_is_not_done_twice_unless_it_is_asked_for() {
 }
 
 #[test]
-fn after_a_failover_what_waited_goes_to_the_new_primary() {
+fn waiting_commands_go_to_the_new_primary_after_a_failover() {
     let mut router = ready(config());
     router.submit(&["SET", "bar", "1"], 2_000).expect("a command");
     drain(&mut router);
@@ -384,7 +384,7 @@ fn parts_are_redirected_one_by_one_and_merged_in_order() {
 }
 
 #[test]
-fn a_transaction_goes_as_a_whole_and_again_as_a_whole() {
+fn a_transaction_is_sent_and_retried_as_a_whole() {
     let mut router = ready(config());
     let commands = [vec!["SET", "foo", "1"], vec!["INCR", "foo"]];
     router.submit_transaction(&commands, 0).expect("one slot");
@@ -439,7 +439,7 @@ fn a_transaction_goes_as_a_whole_and_again_as_a_whole() {
 }
 
 #[test]
-fn a_command_without_keys_goes_to_somebody_who_is_there() {
+fn a_keyless_command_is_retried_on_another_node() {
     let mut router = ready(config());
     router.submit(&["ECHO", "x"], 0).expect("a command");
     assert_eq!(drain(&mut router), ["5 a:1 ECHO x"]);
@@ -450,7 +450,7 @@ fn a_command_without_keys_goes_to_somebody_who_is_there() {
 }
 
 #[test]
-fn who_waits_for_a_map_that_nobody_gives_is_told_in_the_end() {
+fn a_command_fails_after_max_retries_if_map_refreshes_keep_failing() {
     let mut router = ready(RouterConfig {
         max_retries: 3,
         ..config()
@@ -481,7 +481,7 @@ fn who_waits_for_a_map_that_nobody_gives_is_told_in_the_end() {
 }
 
 #[test]
-fn a_command_that_the_table_does_not_know_goes_where_its_caller_says() {
+fn submit_to_slot_routes_an_unknown_command() {
     let mut router = ready(config());
     let argv = ["JSON.SET", "foo", "$", "1"];
     assert_eq!(
@@ -500,7 +500,7 @@ fn a_command_that_the_table_does_not_know_goes_where_its_caller_says() {
 
 /// What each does to the server's `client` is in `multi.c`, `pubsub.c`, `networking.c`, `replication.c`, `cluster.c` and `eval.c`.
 #[test]
-fn what_changes_a_connection_for_all_is_refused_and_the_right_way_named() {
+fn commands_that_change_connection_state_are_rejected_with_an_alternative() {
     let mut router = ready(config());
     let before = router.state_hash();
     let right_ways = [
@@ -551,7 +551,7 @@ fn what_changes_a_connection_for_all_is_refused_and_the_right_way_named() {
 }
 
 #[test]
-fn who_waits_for_others_wants_a_connection_of_its_own() {
+fn blocking_commands_need_a_dedicated_connection() {
     let mut router = ready(config());
     let alone = [
         "BLPOP foo 5",
@@ -612,7 +612,7 @@ fn moved_to_the_same_address_means_a_new_connection() {
 }
 
 #[test]
-fn a_server_that_became_a_replica_is_left() {
+fn readonly_causes_a_reconnect_and_redirect_is_followed() {
     let mut router = ready(config());
     router.submit(&["SET", "foo", "1"], 2_000).expect("a command");
     drain(&mut router);
@@ -629,7 +629,7 @@ fn a_server_that_became_a_replica_is_left() {
 
 /// The texts are those of `disconnectAllBlockedClients` and `clientCommand`.
 #[test]
-fn who_was_unblocked_by_a_failover_waits_at_the_new_primary() {
+fn a_command_unblocked_by_a_failover_is_retried_on_the_new_primary() {
     let force = "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)";
     let mut router = ready(config());
     router.submit(&["BLPOP", "foo", "0"], 2_000).expect("a command");
@@ -657,7 +657,7 @@ fn who_was_unblocked_by_a_failover_waits_at_the_new_primary() {
 }
 
 #[test]
-fn a_replica_that_cannot_be_read_from_is_passed_over() {
+fn a_read_falls_back_to_the_primary_after_loading_or_masterdown() {
     for text in [
         "LOADING Redis is loading the dataset",
         "MASTERDOWN Link with MASTER is down",
@@ -676,7 +676,7 @@ fn a_replica_that_cannot_be_read_from_is_passed_over() {
 
 /// A cluster replaces a primary 15 s after it was heard of last, at the earliest (`cluster-node-timeout`), and some seconds later as a rule.
 #[test]
-fn patience_outlasts_a_failover_with_the_default_timeouts() {
+fn default_retries_outlast_a_failover() {
     for seed in 0..20 {
         let mut router = ready(RouterConfig { seed, ..config() });
         router.submit(&["GET", "foo"], 0).expect("a command");
@@ -711,7 +711,7 @@ fn without_b() -> SlotMap {
 }
 
 #[test]
-fn a_node_that_hangs_is_given_up() {
+fn a_hung_node_is_disconnected_and_gets_no_new_commands() {
     let mut router = ready(config());
     router.submit(&["GET", "foo"], 1_000).expect("a command");
     router.submit(&["INCR", "foo"], 2_000).expect("a command");
@@ -757,7 +757,7 @@ fn a_node_that_hangs_is_given_up() {
 }
 
 #[test]
-fn a_node_that_answers_again_is_taken_back() {
+fn a_hung_node_is_used_again_once_it_answers_ping() {
     let mut router = ready(config());
     router.submit(&["GET", "foo"], 0).expect("a command");
     drain(&mut router);
@@ -784,7 +784,7 @@ fn a_node_that_answers_again_is_taken_back() {
 
 /// Callers that give up sooner than the router do not keep it from seeing why.
 #[test]
-fn a_node_that_hangs_is_found_though_nobody_waits_so_long() {
+fn a_hung_node_is_detected_even_if_its_requests_are_cancelled() {
     let mut router = ready(config());
     for nth in 0..10 {
         let request = router.submit(&["INCR", "foo"], nth * 1_000).expect("a command");
@@ -804,7 +804,7 @@ fn a_node_that_hangs_is_found_though_nobody_waits_so_long() {
 }
 
 #[test]
-fn who_answers_one_thing_after_the_other_does_not_hang() {
+fn a_slow_node_that_keeps_replying_is_not_considered_hung() {
     let mut router = ready(config());
     for _ in 0..10 {
         router.submit(&["INCR", "foo"], 0).expect("a command");
@@ -836,7 +836,7 @@ fn quiet_until(router: &mut Router, until: u64) {
 }
 
 #[test]
-fn who_waits_by_itself_has_its_own_time_on_top() {
+fn a_blocking_timeout_extends_the_reply_timeout() {
     let mut router = ready(config());
     router.submit(&["BLPOP", "foo", "5"], 0).expect("a command");
     router.submit(&["BLPOP", "foo", "0"], 0).expect("a command");
@@ -869,7 +869,7 @@ fn who_waits_by_itself_has_its_own_time_on_top() {
 
 /// Timers of a program that stood still run out before it reads what came meanwhile.
 #[test]
-fn who_slept_reads_before_anybody_counts_as_silent() {
+fn a_late_tick_or_an_unpolled_send_does_not_mark_a_node_as_hung() {
     let mut router = ready(config());
     router.submit(&["INCR", "foo"], 0).expect("a command");
     drain(&mut router);
@@ -888,7 +888,7 @@ fn who_slept_reads_before_anybody_counts_as_silent() {
 // ---- giving up
 
 #[test]
-fn what_was_cancelled_is_not_sent() {
+fn a_cancelled_request_is_not_sent_and_its_reply_is_discarded() {
     let mut router = ready(config());
     // Nobody took the output yet.
     let request = router.submit(&["SET", "foo", "old"], 0).expect("a command");
@@ -923,7 +923,7 @@ fn what_was_cancelled_is_not_sent() {
 }
 
 #[test]
-fn a_deadline_says_whether_something_may_be_done() {
+fn a_deadline_error_says_whether_a_write_may_have_run() {
     let mut router = ready(config());
     let ends = |router: &mut Router, argv: &[&str], answers: &[(u64, Value)]| {
         let request = router.submit(argv, 0).expect("a command");
@@ -1023,7 +1023,7 @@ fn any_node_may_give_the_random_key() {
 }
 
 #[test]
-fn no_command_is_empty() {
+fn an_empty_command_is_rejected() {
     let mut router = ready(config());
     let empty: [&str; 0] = [];
     for refused in [
@@ -1038,7 +1038,7 @@ fn no_command_is_empty() {
 /// Everything at once: sends under way, waits, a wait for a map, outputs that nobody took.
 #[cfg(feature = "serde")]
 #[test]
-fn a_state_goes_on_where_it_was() {
+fn a_restored_router_produces_the_same_outputs() {
     use quorate::saved;
 
     let mut router = ready(config());
@@ -1087,7 +1087,7 @@ fn info(name: &str, flags: &[&str], keys: [i64; 3]) -> Value {
 }
 
 #[test]
-fn commands_of_modules_are_asked_about_once() {
+fn module_commands_are_looked_up_once_with_command_info() {
     let mut router = ready(RouterConfig {
         reads: ReadPolicy::RoundRobinReplicas,
         ..config()
@@ -1145,7 +1145,7 @@ fn last_sent(router: &mut Router) -> (u64, String) {
 }
 
 #[test]
-fn what_a_server_does_not_know_it_refuses_itself() {
+fn a_command_is_still_sent_if_command_info_fails() {
     let mut router = Router::new(config()).expect("a router");
     router.learn();
     let request = router.submit(&["NOSUCH", "foo"], 0).expect("somebody may know it");
@@ -1177,7 +1177,7 @@ fn what_a_server_does_not_know_it_refuses_itself() {
 
 /// Fields of `INFO server` as Valkey 8.1 has them. Its maps tell no zones.
 #[test]
-fn zones_that_the_map_does_not_tell_are_asked_for() {
+fn zones_missing_from_the_map_are_fetched_with_info() {
     const REPLICAS: &str = "aa a:1@2 master - 0 0 1 connected 0-16383\n\
                             a1 a1:1@2 slave aa 0 0 1 connected\n\
                             a2 a2:1@2 slave aa 0 0 1 connected\n\

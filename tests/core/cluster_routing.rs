@@ -70,7 +70,7 @@ fn keys_of_several_slots_are_split_by_slot_even_on_one_node() {
 
 /// Few keys and many go different ways; what comes out is what the rule says, key by key.
 #[test]
-fn any_number_of_keys_is_dealt_by_the_same_rule() {
+fn splitting_matches_a_naive_model_for_any_number_of_keys() {
     let map = map();
     for (name, step) in [("MGET", 1), ("MSET", 2)] {
         for count in [2, 50, 1_023, 5_000] {
@@ -106,7 +106,7 @@ fn any_number_of_keys_is_dealt_by_the_same_rule() {
 }
 
 #[test]
-fn what_cannot_be_split_is_refused_before_it_is_sent() {
+fn planning_rejects_cross_slot_and_invalid_commands() {
     assert_eq!(code("SUNION foo bar"), "cross_slot");
     assert_eq!(code("RENAME foo bar"), "cross_slot");
     assert_eq!(
@@ -119,7 +119,7 @@ fn what_cannot_be_split_is_refused_before_it_is_sent() {
 }
 
 #[test]
-fn keyless_commands_go_where_their_tips_say() {
+fn keyless_commands_are_routed_by_their_request_policy() {
     assert_eq!(parts("DBSIZE"), ["aa: DBSIZE", "bb: DBSIZE", "cc: DBSIZE"]);
     assert_eq!(parts("SCRIPT FLUSH").len(), 7, "all nodes, replicas too");
     assert_eq!(parts("ECHO hi"), ["aa: ECHO hi"]);
@@ -170,7 +170,7 @@ fn reads_go_by_policy_and_writes_to_the_primary() {
 }
 
 #[test]
-fn reads_pass_over_replicas_that_failed() {
+fn reads_skip_failed_replicas() {
     // Slot 5500 is of the middle third; its tag is found by search.
     let tag = quorate::cluster::tag_for_slot(5500).expect("a tag");
     assert_eq!(
@@ -180,7 +180,7 @@ fn reads_pass_over_replicas_that_failed() {
 }
 
 #[test]
-fn reads_go_to_whoever_answers_soonest_once_all_were_measured() {
+fn reads_go_to_the_fastest_node_once_all_are_measured() {
     let (map, mut router) = (map(), ReadRouter::new(ReadPolicy::LowestLatency, 1));
     let shard = map.shard_for_slot(0).expect("a shard");
     router.measured("aa", 500);
@@ -213,7 +213,7 @@ fn list(items: &[&str]) -> Option<Value> {
 }
 
 #[test]
-fn values_of_keys_go_where_their_keys_stand() {
+fn merged_values_are_in_the_order_of_their_keys() {
     let plan = planned("MGET foo bar {foo}2 hello");
     assert_eq!(plan.scope, Scope::Slots);
     // Parts: aa bar, aa hello, cc foo {foo}2.
@@ -227,7 +227,7 @@ fn values_of_keys_go_where_their_keys_stand() {
 }
 
 #[test]
-fn integers_become_one_as_the_tips_say() {
+fn integer_replies_are_aggregated_by_their_response_policy() {
     let three = |a, b, c| vec![int(a), int(b), int(c)];
     assert_eq!(
         merge(&planned("DEL bar hello foo"), three(1, 0, 1)),
@@ -244,7 +244,7 @@ fn integers_become_one_as_the_tips_say() {
 }
 
 #[test]
-fn arrays_of_whole_nodes_are_joined_and_of_single_values_one_is_taken() {
+fn keys_and_info_replies_are_joined_and_randomkey_picks_one() {
     let merged = merge(&planned("KEYS *"), vec![list(&["a"]), list(&[]), list(&["b", "c"])]);
     assert_eq!(merged.expect("a reply").to_string(), r#"["a", "b", "c"]"#);
     let merged = merge(
@@ -326,7 +326,7 @@ fn other() -> Address {
 }
 
 #[test]
-fn a_node_serves_what_is_its_own_and_what_has_no_keys() {
+fn a_node_serves_its_own_slots_and_keyless_commands() {
     assert_eq!(decide(5, &serving(Owner::Me), &one_key()), Decision::Serve);
     let keyless = Asked {
         cluster_down: true,
@@ -340,7 +340,7 @@ fn a_node_serves_what_is_its_own_and_what_has_no_keys() {
 }
 
 #[test]
-fn several_slots_come_before_health_and_whose_they_are() {
+fn crossslot_takes_precedence_over_clusterdown_and_moved() {
     let asked = Asked {
         several_slots: true,
         cluster_down: true,
@@ -356,7 +356,7 @@ fn several_slots_come_before_health_and_whose_they_are() {
 }
 
 #[test]
-fn a_cluster_that_is_down_serves_what_it_is_set_to() {
+fn a_down_cluster_serves_reads_and_pubsub_only_if_configured() {
     let down = |asked: Asked| {
         decide(
             5,
@@ -392,7 +392,7 @@ fn a_cluster_that_is_down_serves_what_it_is_set_to() {
 }
 
 #[test]
-fn a_slot_on_its_way_out_is_served_asked_elsewhere_or_later() {
+fn a_migrating_slot_answers_ask_or_tryagain_for_missing_keys() {
     let out = SlotServing {
         owner: Owner::Me,
         migrating_to: Some(other()),
@@ -432,7 +432,7 @@ fn a_slot_on_its_way_out_is_served_asked_elsewhere_or_later() {
 }
 
 #[test]
-fn a_slot_on_its_way_in_is_served_behind_asking() {
+fn an_importing_slot_is_served_only_after_asking() {
     let coming = SlotServing {
         owner: Owner::Other(other()),
         migrating_to: None,
@@ -478,7 +478,7 @@ fn a_slot_on_its_way_in_is_served_behind_asking() {
 }
 
 #[test]
-fn a_replica_serves_reads_to_those_who_asked_for_it() {
+fn a_replica_serves_reads_only_after_readonly() {
     let replica = serving(Owner::MyPrimary(other()));
     assert_eq!(decide(5, &replica, &one_key()).to_string(), "MOVED 5 b:2");
     let readonly = Asked {

@@ -54,7 +54,7 @@ fn address(map: &SlotMap, slot: u16) -> Option<String> {
 }
 
 #[test]
-fn slots_names_hosts_in_five_ways() {
+fn cluster_slots_accepts_five_forms_of_host() {
     // Nil and empty mean the host that was asked, `?` one that the server does not know (redix#328, redis-py#4266).
     let answer = array([
         range(0, 99, &[("-", 7001, 1)]),
@@ -86,7 +86,7 @@ fn slots_of_one_shard_in_several_ranges_are_one_shard() {
 }
 
 #[test]
-fn a_shard_may_tell_of_a_slot_twice() {
+fn overlapping_ranges_of_one_shard_are_accepted() {
     let nodes = [("a", 1, 1)];
     let answer = array([range(0, 5, &nodes), range(4, 9, &nodes)]);
     let map = SlotMap::from_slots(&answer, &asked()).expect("a map");
@@ -114,7 +114,7 @@ fn slots_of_old_servers_have_nodes_of_two_fields() {
 }
 
 #[test]
-fn what_is_no_map_is_refused_with_its_place() {
+fn an_invalid_cluster_slots_reply_is_rejected_with_the_error_position() {
     let cases: [(&str, &str, &str); 6] = [
         (
             "-ERR This instance has cluster support disabled\r\n",
@@ -170,7 +170,7 @@ fn shard(slots: &[i64], nodes: &[&[(&str, &str)]]) -> Value {
 }
 
 #[test]
-fn shards_with_failed_nodes_and_shards_without_slots() {
+fn cluster_shards_may_list_failed_nodes_and_shards_without_slots() {
     let answer = array([
         shard(
             &[0, 100, 200, 300],
@@ -243,7 +243,7 @@ fn shards_with_failed_nodes_and_shards_without_slots() {
 
 /// A server has no plain port where all is TLS, and says 0 for it (`clusterNodeClientPort`; go-redis#3726).
 #[test]
-fn a_port_of_0_is_the_one_that_was_asked() {
+fn port_0_defaults_to_the_queried_port() {
     let answer = array([
         range(0, 9, &[("10.0.0.1", 0, 1), ("10.0.0.2", 0, 2)]),
         range(10, 19, &[("-", 0, 3)]),
@@ -273,7 +273,7 @@ fn a_port_of_0_is_the_one_that_was_asked() {
 
 /// Redis 7.0.15 with `tls-cluster yes` tells both ports of each node, however it is asked.
 #[test]
-fn who_asked_over_tls_goes_on_with_the_ports_for_tls() {
+fn a_map_fetched_from_a_tls_port_uses_tls_ports() {
     let node = |endpoint| {
         [
             ("id", endpoint),
@@ -297,7 +297,7 @@ fn who_asked_over_tls_goes_on_with_the_ports_for_tls() {
 }
 
 #[test]
-fn nodes_text_with_all_that_it_may_hold() {
+fn every_field_of_cluster_nodes_is_parsed() {
     let map = nodes_text(&[
         "aa 10.0.0.1:7001@17001,a.ex,shard-id=1,tls-port=6000 myself,master - 0 1426238317000 7 connected 0-5 7 [93->-bb] [77-<-bb]",
         "bb 2001:db8::2:7002@17002 master - 0 1426238316232 2 connected 6 8-16383",
@@ -346,13 +346,13 @@ fn nodes_text_with_all_that_it_may_hold() {
 }
 
 #[test]
-fn replicas_in_a_circle_hang_nothing_up() {
+fn a_replication_cycle_yields_no_shards() {
     let map = nodes_text(&["aa a:1@2 slave bb 0 0 1 connected", "bb b:1@2 slave aa 0 0 1 connected"]);
     assert!(map.shards().is_empty());
 }
 
 #[test]
-fn nodes_text_that_is_none_is_refused_with_its_line() {
+fn invalid_cluster_nodes_text_is_rejected_with_its_line() {
     for (text, wanted) in [
         ("aa a:1@2 master - 0 0 1", "line 1: expected at least eight fields"),
         ("\naa a:1@2 master - 0 0 x connected", "line 2: expected a config epoch"),
@@ -411,7 +411,7 @@ fn moved_to_another_shards_replica_makes_a_shard_of_it() {
 }
 
 #[test]
-fn moved_to_nobody_known_makes_a_node_and_a_shard() {
+fn moved_to_an_unknown_address_adds_a_node_and_a_shard() {
     let mut map = two_shards();
     assert_eq!(map.apply_moved(3, &Address::new("z", 1)), Moved::NewNode);
     assert_eq!(
@@ -426,7 +426,7 @@ fn moved_to_nobody_known_makes_a_node_and_a_shard() {
 // ---- merging
 
 #[test]
-fn merging_believes_the_highest_config_epoch_and_not_the_many() {
+fn merge_prefers_the_highest_config_epoch_to_the_majority() {
     // Two nodes were cut off while bb took over at epoch 3; glide#5769 is what happens if the many are believed.
     let old = nodes_text(&[
         "aa a:1@2 master - 0 0 1 connected 0-16383",
@@ -452,7 +452,7 @@ fn merging_believes_the_highest_config_epoch_and_not_the_many() {
 }
 
 #[test]
-fn merging_takes_each_slot_by_itself() {
+fn merge_resolves_each_slot_separately() {
     // One slot migrated: the new owner bumped its epoch, and the other view does not know yet.
     let first = nodes_text(&[
         "aa a:1@2 master - 0 0 1 connected 0-9",
@@ -471,7 +471,7 @@ fn merging_takes_each_slot_by_itself() {
 }
 
 #[test]
-fn merging_tells_of_slots_that_two_claim_at_one_epoch() {
+fn merge_reports_slots_claimed_twice_in_one_epoch() {
     let first = nodes_text(&[
         "aa a:1@2 master - 0 0 1 connected 5",
         "bb b:1@2 master - 0 0 1 connected",
@@ -492,7 +492,7 @@ fn merging_tells_of_slots_that_two_claim_at_one_epoch() {
 }
 
 #[test]
-fn plurality_is_that_of_glide() {
+fn plurality_picks_the_same_view_as_glide() {
     let one = nodes_text(&["aa a:1@2 master - 0 0 1 connected 0-9"]);
     let two = nodes_text(&["aa a:1@2 master - 0 0 1 connected 0-10"]);
     let three = nodes_text(&["aa a:1@2 master - 0 0 1 connected 0-11"]);
@@ -511,7 +511,7 @@ fn plurality_is_that_of_glide() {
 // ---- what changed
 
 #[test]
-fn a_difference_says_why() {
+fn diff_reports_each_change_with_its_cause() {
     let old = two_shards();
     let mut new = old.clone();
     new.apply_moved(3, &Address::new("b", 1));
@@ -662,7 +662,7 @@ const ANSWERS: [&str; 2] = [
 ];
 
 #[test]
-fn an_answer_says_the_same_where_it_lies_as_on_its_own() {
+fn borrowed_and_owned_replies_parse_to_the_same_map() {
     let mut maps = 0;
     for answer in ANSWERS {
         for (place, byte) in (0..answer.len()).flat_map(|place| b"019:+$*%x\0".map(|byte| (place, byte))) {
@@ -683,7 +683,7 @@ fn an_answer_says_the_same_where_it_lies_as_on_its_own() {
 }
 
 #[test]
-fn text_reads_as_editors_and_terminals_leave_it() {
+fn cluster_nodes_text_may_have_a_bom_a_txt_prefix_crlf_and_blank_lines() {
     let text = "405e 127.0.0.1:1@2 master - 0 0 3 connected 0-16383\n9c9a 127.0.0.1:2@3 slave 405e 0 0 3 connected\n";
     let asked = Address::new("127.0.0.1", 1);
     let map = SlotMap::from_nodes(text.as_bytes(), &asked).unwrap();
@@ -702,7 +702,7 @@ fn text_reads_as_editors_and_terminals_leave_it() {
 }
 
 #[test]
-fn what_is_no_address_is_not_taken_for_one() {
+fn malformed_addresses_are_rejected() {
     for text in [
         "::1",
         "redis://10.0.0.1:6379",

@@ -33,7 +33,7 @@ fn merge_prefers_the_address_at_which_peers_reach_a_node() {
 }
 
 #[test]
-fn merge_believes_both_nodes_concerned_unless_a_third_knows_a_later_epoch() {
+fn merge_trusts_the_nodes_involved_unless_a_third_has_a_later_epoch() {
     let truth = ["a a 1 0-9", "b b 2 10", "c c 3 11"];
     for (rumour, owner) in [("b b 2 0 10", "a"), ("b b 4 0 10", "b")] {
         let merged = SlotMap::merge(&[
@@ -73,7 +73,7 @@ fn an_empty_map_makes_the_router_ask_each_other_node_once() {
 }
 
 #[test]
-fn a_busy_replica_is_checked_again_and_left_once_its_link_is_down() {
+fn a_busy_replica_is_rechecked_and_avoided_once_its_link_is_down() {
     let nodes = b"a a:1@2 master - 0 0 1 connected 0-16383\nb b:1@2 slave a 0 0 1 connected";
     let (seeds, reads) = (vec![Address::new("a", 1)], ReadPolicy::RandomReplica);
     let map = SlotMap::from_nodes(nodes, &seeds[0]).unwrap();

@@ -61,7 +61,10 @@ proptest! {
     }
 
     #[test]
-    fn a_prefix_writes_what_the_whole_command_would(fixed in vec(vec(any::<u8>(), 0..20), 0..4), rest in any_command()) {
+    fn a_prefix_encodes_the_same_bytes_as_the_whole_command(
+        fixed in vec(vec(any::<u8>(), 0..20), 0..4),
+        rest in any_command(),
+    ) {
         let whole: Vec<&[u8]> = slices(&fixed).into_iter().chain(slices(&rest)).collect();
         let mut expected = Vec::new();
         encode_command(&whole, &mut expected);
@@ -77,7 +80,7 @@ proptest! {
     }
 
     #[test]
-    fn a_request_tells_its_place(commands in vec(any_command(), 1..5)) {
+    fn a_request_reports_its_arguments_and_offset(commands in vec(any_command(), 1..5)) {
         let mut bytes = Vec::new();
         for command in &commands {
             encode_command(&slices(command), &mut bytes);
@@ -104,7 +107,7 @@ proptest! {
 }
 
 #[test]
-fn errors_are_the_servers_own_words() {
+fn protocol_errors_match_the_messages_of_redis() {
     let many = "1".repeat(70_000);
     let cases = [
         ("*x\r\n", "Protocol error: invalid multibulk length"),
@@ -137,7 +140,7 @@ fn errors_are_the_servers_own_words() {
 }
 
 #[test]
-fn authentication_lifts_its_bounds_for_what_comes_after() {
+fn authentication_lifts_the_limits_for_later_requests() {
     let auth = b"*2\r\n$4\r\nAUTH\r\n$1\r\nx\r\n";
     let large = b"*11\r\n$16385\r\n";
     let mut decoder = fed(unauthenticated(), &[&auth[..], large].concat());
@@ -155,7 +158,7 @@ fn authentication_lifts_its_bounds_for_what_comes_after() {
 }
 
 #[test]
-fn a_state_goes_on_where_it_was_taken() {
+fn a_restored_request_decoder_resumes_at_any_byte() {
     let bytes = b"PING\r\n*2\r\n$4\r\nECHO\r\n$5\r\nhello\r\nECHO \"x\"\r\n*1\r\nbad\r\n";
     let run = |decoder: &mut RequestDecoder| {
         let mut lines = Vec::new();
@@ -189,7 +192,7 @@ fn a_state_goes_on_where_it_was_taken() {
 }
 
 #[test]
-fn inline_requests_say_that_they_are() {
+fn inline_requests_are_flagged_as_inline() {
     let mut decoder = fed(RequestLimits::default(), b"ECHO 'a b'\r\n");
     let request = decoder.poll().expect("balanced").expect("complete");
     assert!(request.is_inline());
@@ -202,7 +205,7 @@ fn inline_requests_say_that_they_are() {
 
 /// Servers pass over `*0` and answer nothing (`processMultibulkBuffer`): a client would wait for ever, or take the next answer for it.
 #[test]
-fn no_command_is_empty() {
+fn an_empty_command_is_never_encoded() {
     let mut out = Vec::new();
     assert_eq!(try_encode_command::<&str>(&[], &mut out), Err(EmptyCommand));
     assert_eq!(EmptyCommand.code(), "invalid_argument");

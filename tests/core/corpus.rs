@@ -47,7 +47,7 @@ fn compare(what: &str, expected: &[String], found: &[String]) -> Result<(), Stri
 }
 
 #[test]
-fn resp() {
+fn resp_matches_the_corpus() {
     run(
         "resp",
         &["command", "decode", "encode", "request", "tokens"],
@@ -63,7 +63,7 @@ fn resp() {
 }
 
 #[test]
-fn slots_and_tags() {
+fn slots_and_tags_match_the_corpus() {
     run("cluster", &["group", "hash_tag", "slot", "tag"], |case| {
         match case.command.as_str() {
             "slot" => slot(case),

@@ -12,7 +12,7 @@ use quorate::cluster::{
 use quorate::resp::{Decoder, Value};
 
 #[test]
-fn routing() {
+fn routing_matches_the_corpus() {
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();
     let mut failures = Vec::new();
     for case in cases("routing") {

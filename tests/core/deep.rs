@@ -68,37 +68,37 @@ fn check(levels: usize, opening: &'static str, leaf: &'static str, closing: &'st
 }
 
 #[test]
-fn arrays() {
+fn nested_arrays_do_not_overflow_the_stack() {
     check(LEVELS, "*1\r\n", ":1\r\n", "");
 }
 
 #[test]
-fn maps_in_values() {
+fn nested_map_values_do_not_overflow_the_stack() {
     check(FEWER, "%1\r\n+k\r\n", ":1\r\n", "");
 }
 
 #[test]
-fn maps_in_keys() {
+fn nested_map_keys_do_not_overflow_the_stack() {
     check(FEWER, "%1\r\n", ":1\r\n", "+v\r\n");
 }
 
 #[test]
-fn sets() {
+fn nested_sets_do_not_overflow_the_stack() {
     check(FEWER, "~1\r\n", ":1\r\n", "");
 }
 
 #[test]
-fn streams() {
+fn nested_streamed_arrays_do_not_overflow_the_stack() {
     check(FEWER, "*?\r\n", ":1\r\n", ".\r\n");
 }
 
 #[test]
-fn attributes_in_attributes() {
+fn nested_attributes_do_not_overflow_the_stack() {
     check(FEWER, "|1\r\n", ":1\r\n", "+v\r\n:2\r\n");
 }
 
 #[test]
-fn values_that_differ_at_the_bottom_are_compared_to_the_bottom() {
+fn deep_values_are_compared_without_overflowing_the_stack() {
     on_a_small_stack(|| {
         let build = |leaf: i64| {
             (0..LEVELS).fold(Value::Integer(leaf), |value, level| match level % 3 {

@@ -16,7 +16,7 @@ const REPLICA: ReadPreference = ReadPreference::Replica;
 // ---- sentinels, in order (G: step 1)
 
 #[test]
-fn sentinels_are_asked_in_order_and_who_answers_is_asked_first_from_then_on() {
+fn sentinels_are_tried_in_order_and_the_first_to_answer_moves_to_the_front() {
     let mut net = Net::new(|config| config.listeners = 0);
     net.sentinels[0].up = false;
     net.ask(PRIMARY);
@@ -85,7 +85,7 @@ fn a_sentinel_that_is_silent_costs_no_more_than_its_timeout() {
 }
 
 #[test]
-fn sentinels_that_others_name_are_asked_after_those_known_from_the_start() {
+fn discovered_sentinels_are_tried_after_configured_ones() {
     let mut net = Net::new(|config| {
         config.sentinels.truncate(1);
         config.listeners = 0;
@@ -125,7 +125,7 @@ fn failure_of(prepare: impl Fn(&mut Net)) -> Failure {
 }
 
 #[test]
-fn no_sentinel_answers_is_told_from_no_such_master() {
+fn unreachable_sentinels_and_an_unknown_master_are_distinct_failures() {
     let down = failure_of(|net| net.sentinels.iter_mut().for_each(|sentinel| sentinel.up = false));
     assert_eq!(down, Failure::NoSentinelAnswers { tried: 3 });
     let silent = failure_of(|net| net.sentinels.iter_mut().for_each(|sentinel| sentinel.silent = true));
@@ -148,7 +148,7 @@ fn no_sentinel_answers_is_told_from_no_such_master() {
 }
 
 #[test]
-fn each_other_reason_has_a_failure_of_its_own() {
+fn refusal_too_few_sentinels_unreachable_node_and_wrong_role_are_distinct_failures() {
     let refused = failure_of(|net| {
         net.sentinels
             .iter_mut()
@@ -185,7 +185,7 @@ fn each_other_reason_has_a_failure_of_its_own() {
 }
 
 #[test]
-fn a_request_is_tried_until_its_time_is_over() {
+fn a_request_is_retried_until_its_deadline() {
     let mut net = Net::new(|config| config.give_up_after_ms = Some(3_000));
     net.sentinels.iter_mut().for_each(|sentinel| sentinel.up = false);
     net.ask(PRIMARY);
@@ -199,7 +199,7 @@ fn a_request_is_tried_until_its_time_is_over() {
 }
 
 #[test]
-fn a_request_of_one_round_waits_for_its_own_while_another_has_just_failed() {
+fn a_single_round_request_gets_a_fresh_round_after_an_earlier_failure() {
     let mut net = Net::new(|config| config.give_up_after_ms = Some(0));
     net.sentinels.iter_mut().for_each(|sentinel| sentinel.up = false);
     net.ask(PRIMARY);
@@ -212,7 +212,7 @@ fn a_request_of_one_round_waits_for_its_own_while_another_has_just_failed() {
 }
 
 #[test]
-fn whoever_is_patient_is_answered_when_there_is_an_answer() {
+fn a_request_without_a_deadline_waits_until_a_sentinel_answers() {
     let mut net = Net::new(|config| config.give_up_after_ms = None);
     net.sentinels.iter_mut().for_each(|sentinel| sentinel.up = false);
     net.ask(PRIMARY);
@@ -226,7 +226,7 @@ fn whoever_is_patient_is_answered_when_there_is_an_answer() {
 // ---- the server must say so itself (G: step 3)
 
 #[test]
-fn a_server_that_says_it_is_a_replica_is_left_and_everything_begins_anew() {
+fn discovery_restarts_if_the_reported_primary_is_a_replica() {
     let mut net = Net::new(|_| {});
     net.nodes[0].role = NodeRole::Replica;
     net.ask(PRIMARY);
@@ -251,7 +251,7 @@ fn where_role_is_forbidden_info_is_asked() {
 }
 
 #[test]
-fn every_connection_asks_a_sentinel_anew() {
+fn every_new_connection_queries_a_sentinel() {
     let mut net = Net::new(|config| config.listeners = 0);
     net.ask(PRIMARY);
     net.point_to(2);
@@ -263,7 +263,7 @@ fn every_connection_asks_a_sentinel_anew() {
 }
 
 #[test]
-fn requests_that_come_together_share_one_question() {
+fn concurrent_requests_share_one_sentinel_query() {
     let mut net = Net::new(|config| config.listeners = 0);
     for _ in 0..20 {
         net.discovery.request(PRIMARY, net.now).expect("there is room");
@@ -275,7 +275,7 @@ fn requests_that_come_together_share_one_question() {
 // ---- changes (G: connection pools, and Pub/Sub)
 
 #[test]
-fn a_change_gives_up_what_leads_to_the_old_primary_and_nothing_else() {
+fn a_failover_invalidates_only_connections_to_the_old_and_new_primary() {
     let mut net = Net::new(|_| {});
     let old = [net.ask(PRIMARY), net.ask(PRIMARY)];
     let replicas = [net.ask(REPLICA), net.ask(REPLICA)];
@@ -307,7 +307,7 @@ fn a_change_gives_up_what_leads_to_the_old_primary_and_nothing_else() {
 
 /// It is the new primary's own word that counts, for a sentinel that was cut off tells of what is long past.
 #[test]
-fn an_old_change_that_is_published_late_loses_no_connection() {
+fn a_stale_switch_master_event_closes_no_connection() {
     let mut net = Net::new(|_| {});
     let link = net.ask(PRIMARY);
     net.sentinels[0].primary = Some(at(2));
@@ -318,7 +318,7 @@ fn an_old_change_that_is_published_late_loses_no_connection() {
 }
 
 #[test]
-fn a_change_that_nobody_told_of_is_found_by_looking() {
+fn periodic_checks_detect_an_unannounced_failover() {
     let mut net = Net::new(|config| config.listeners = 0);
     let link = net.ask(PRIMARY);
     net.fail_over(2);
@@ -329,7 +329,7 @@ fn a_change_that_nobody_told_of_is_found_by_looking() {
 }
 
 #[test]
-fn readonly_gives_up_all_connections_to_that_server() {
+fn readonly_invalidates_all_connections_to_that_server() {
     let mut net = Net::new(|config| config.listeners = 0);
     let links = [net.ask(PRIMARY), net.ask(PRIMARY)];
     let now = net.now;
@@ -349,7 +349,7 @@ fn readonly_gives_up_all_connections_to_that_server() {
 
 /// By the rule that clients of clusters go by, too (`cluster::Redirect`).
 #[test]
-fn what_only_a_replica_says_ends_connections_to_a_primary() {
+fn errors_invalidate_a_connection_depending_on_its_role() {
     let only_a_replica = [
         "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)",
         "REDIRECT 10.0.0.2:6379",
@@ -392,7 +392,7 @@ fn what_only_a_replica_says_ends_connections_to_a_primary() {
 // ---- replicas (G: connecting to replicas)
 
 #[test]
-fn replicas_are_chosen_among_those_that_are_up_and_follow() {
+fn down_or_disconnected_replicas_are_not_chosen() {
     let mut net = Net::new(|_| {});
     net.flags(2, "slave,s_down");
     net.flags(3, "slave,disconnected");
@@ -489,7 +489,7 @@ fn servers_are_chosen_in_proportion_to_their_weights() {
 // ---- behind address translation
 
 #[test]
-fn addresses_are_translated_where_they_are_connected_to() {
+fn nat_mapping_applies_to_connections_but_not_to_events() {
     let outside = Address::new("203.0.113.7", 7_001);
     let mut net = Net::new(|config| {
         config.nat = vec![
@@ -515,7 +515,7 @@ fn addresses_are_translated_where_they_are_connected_to() {
 /// go-redis subscribes to `+replica-reconf-done`, and node-redis to `switch-master`: no server publishes either. Our own sentinel
 /// publishes as the server does, and knows all names.
 #[test]
-fn bug_of_channels_that_no_server_publishes() {
+fn only_channels_that_sentinels_publish_are_subscribed_to() {
     let names = discovery_net::published_names();
     for channel in CHANNELS {
         assert!(names.contains(&channel), "{channel} is not published");
@@ -530,7 +530,7 @@ fn bug_of_channels_that_no_server_publishes() {
 
 /// ioredis reacts to any `+switch-master`: with sentinels of many masters, it reconnects for nothing.
 #[test]
-fn bug_of_changes_of_other_masters() {
+fn unrelated_or_malformed_events_are_ignored() {
     let mut net = Net::new(|_| {});
     let link = net.ask(PRIMARY);
     net.asked.clear();
@@ -545,7 +545,7 @@ fn bug_of_changes_of_other_masters() {
 
 /// `SENTINEL REPLICAS` came with Redis 5; the older name is known to all (`sentinelCommand`).
 #[test]
-fn a_sentinel_that_does_not_know_replicas_is_asked_for_slaves() {
+fn sentinel_replicas_falls_back_to_sentinel_slaves() {
     let mut net = Net::new(|_| {});
     net.sentinels.iter_mut().for_each(|sentinel| sentinel.is_old = true);
     let link = net.ask(ReadPreference::Replica);
@@ -560,7 +560,7 @@ fn a_sentinel_that_does_not_know_replicas_is_asked_for_slaves() {
 /// redis-py asks `SENTINEL MASTERS` and takes no master that is down: for the whole outage it says that there is none. And during the
 /// failover that list shows the old address, when the other command already tells the new one.
 #[test]
-fn bug_of_asking_for_the_list_of_masters() {
+fn lookup_uses_get_master_addr_by_name_which_works_during_sdown() {
     let mut net = Net::new(|_| {});
     net.ask(PRIMARY);
     assert_eq!(net.questions[0], "SENTINEL GET-MASTER-ADDR-BY-NAME mymaster");
@@ -593,7 +593,7 @@ fn bug_of_asking_for_the_list_of_masters() {
 
 /// `num-other-sentinels` counts all that were ever seen (redis-py#689), so it says nothing of who is there. We count those that are.
 #[test]
-fn bug_of_counting_sentinels_that_are_gone() {
+fn min_other_sentinels_does_not_count_down_sentinels() {
     let mut net = Net::new(|config| config.min_other_sentinels = 2);
     net.sentinels[0].others_down = true;
     net.ask(PRIMARY);
@@ -604,7 +604,7 @@ fn bug_of_counting_sentinels_that_are_gone() {
 // ---- robustness
 
 #[test]
-fn late_news_of_a_connection_that_was_closed_does_no_harm() {
+fn input_for_a_closed_connection_is_rejected_and_changes_nothing() {
     let mut net = Net::new(|_| {});
     net.ask(PRIMARY);
     let before = net.discovery.clone();
@@ -623,7 +623,7 @@ fn late_news_of_a_connection_that_was_closed_does_no_harm() {
 }
 
 #[test]
-fn settings_that_make_no_sense_are_refused() {
+fn invalid_settings_are_rejected() {
     let good = Config::new("mymaster", &[sentinel(0)]);
     let broken: [fn(&mut Config); 5] = [
         |config| config.name.clear(),
@@ -716,7 +716,7 @@ proptest! {
 /// What was written down and read again goes on the same, in the middle of a round and of a server's answer.
 #[cfg(feature = "serde")]
 #[test]
-fn a_state_that_is_read_again_goes_on_the_same() {
+fn a_deserialized_discovery_completes_its_request() {
     let mut net = Net::new(|config| config.weights = vec![(at(2), 3)]);
     net.sentinels[0].silent = true;
     net.ask(REPLICA);

@@ -3,7 +3,7 @@
 use quorate::resp::{Decoder, Limits, RequestDecoder, RequestLimits};
 
 #[test]
-fn nothing_counts_until_it_is_committed() {
+fn reserved_bytes_are_not_decoded_until_committed() {
     let mut decoder = Decoder::default();
     decoder.reserve(100).fill(b'x');
     assert_eq!((decoder.buffered(), decoder.offset()), (0, 0));
@@ -23,7 +23,7 @@ fn nothing_counts_until_it_is_committed() {
 }
 
 #[test]
-fn more_than_was_reserved_is_refused() {
+fn committing_more_than_was_reserved_is_rejected() {
     let mut decoder = Decoder::default();
     decoder.feed(b"+O");
     let reserved = decoder.reserve(4).len();
@@ -44,7 +44,7 @@ fn more_than_was_reserved_is_refused() {
 }
 
 #[test]
-fn a_tail_can_be_reserved_again_and_again() {
+fn repeated_reserve_calls_lose_no_input() {
     let mut decoder = Decoder::default();
     let wire = b"*2\r\n$5\r\nhello\r\n:1\r\n+OK\r\n".repeat(50);
     let mut replies = 0;
@@ -101,7 +101,7 @@ fn an_error_comes_after_the_replies_before_it() {
 }
 
 #[test]
-fn a_batch_of_none_is_no_error() {
+fn an_empty_batch_is_not_an_error() {
     let mut decoder = Decoder::default();
     assert_eq!(decoder.poll_all().expect("nothing was fed").len(), 0);
     decoder.feed(b":1\r\n:2\r\n");
@@ -112,7 +112,7 @@ fn a_batch_of_none_is_no_error() {
 }
 
 #[test]
-fn what_is_needed_is_exact_inside_a_string() {
+fn needed_is_exact_inside_a_bulk_string() {
     let mut decoder = Decoder::new(Limits::default());
     decoder.feed(b"$1000\r\nabc");
     assert!(decoder.poll().expect("unfinished").is_none());
@@ -124,7 +124,7 @@ fn what_is_needed_is_exact_inside_a_string() {
 
 /// What a binding does that reads many replies and gives them out one by one: what it takes back comes again, as if it had never been read.
 #[test]
-fn replies_that_are_taken_back_come_again() {
+fn take_back_makes_replies_available_again() {
     let wire = b"+a\r\n|1\r\n+x\r\n+y\r\n:1\r\n*2\r\n$1\r\nb\r\n>1\r\n+p\r\n:2\r\n$?\r\n;1\r\nc\r\n;0\r\n*?\r\n:3\r\n.\r\n%1\r\n+k\r\n+v\r\n*2\r\n:1\r\n";
     let mut whole = Decoder::default();
     whole.feed(wire);
@@ -163,7 +163,7 @@ fn replies_that_are_taken_back_come_again() {
 }
 
 #[test]
-fn what_was_not_given_out_can_be_taken_elsewhere() {
+fn unread_returns_the_bytes_after_the_last_polled_reply() {
     let mut decoder = Decoder::default();
     decoder.feed(b"+OK\r\n:1\r\nanother protocol");
     assert_eq!(decoder.poll_up_to(2).unwrap().count(), 2);
@@ -173,7 +173,7 @@ fn what_was_not_given_out_can_be_taken_elsewhere() {
 }
 
 #[test]
-fn a_string_that_is_waited_for_can_be_read_elsewhere() {
+fn a_partial_top_level_string_can_be_read_outside_the_decoder() {
     let mut decoder = Decoder::default();
     let mut waiting = |piece: &[u8]| {
         decoder.feed(piece);
@@ -192,7 +192,7 @@ fn a_string_that_is_waited_for_can_be_read_elsewhere() {
 }
 
 #[test]
-fn leaves_and_polls_take_turns_wherever_the_input_is_cut() {
+fn poll_leaf_and_poll_can_alternate_for_any_chunk_size() {
     let wire = b"+OK\r\n$2\r\nab\r\n:-12345678901\r\n*2\r\n+a\r\n$1\r\nb\r\n|1\r\n+k\r\n+v\r\n+c\r\n-ERR\r\n$0\r\n\r\n?+OK\r\n";
     let mut whole = Decoder::default();
     whole.feed(wire);

@@ -71,7 +71,7 @@ fn decode(wire: &[u8], piece: usize) -> usize {
 }
 
 #[test]
-fn a_bulk_string_byte_by_byte() {
+fn a_bulk_string_fed_bytewise_takes_linear_time() {
     check("bulk", 64 << 10, |size| {
         let wire = [format!("${size}\r\n").into_bytes(), vec![b'\r'; size], b"\r\n".to_vec()].concat();
         assert_eq!(decode(&wire, 1), 1);
@@ -79,7 +79,7 @@ fn a_bulk_string_byte_by_byte() {
 }
 
 #[test]
-fn a_line_byte_by_byte() {
+fn a_line_fed_bytewise_takes_linear_time() {
     check("line", 16 << 10, |size| {
         let wire = [&b"+"[..], &vec![b'a'; size], b"\r\n"].concat();
         assert_eq!(decode(&wire, 1), 1);
@@ -87,7 +87,7 @@ fn a_line_byte_by_byte() {
 }
 
 #[test]
-fn a_length_padded_with_zeros_byte_by_byte() {
+fn a_zero_padded_length_fed_bytewise_takes_linear_time() {
     check("zeros", 16 << 10, |size| {
         let wire = [&b"$"[..], &vec![b'0'; size], b"1\r\na\r\n"].concat();
         assert_eq!(decode(&wire, 1), 1);
@@ -95,7 +95,7 @@ fn a_length_padded_with_zeros_byte_by_byte() {
 }
 
 #[test]
-fn a_number_byte_by_byte() {
+fn a_big_number_fed_bytewise_takes_linear_time() {
     check("big number", 16 << 10, |size| {
         let wire = [&b"("[..], &vec![b'7'; size], b"\r\n"].concat();
         assert_eq!(decode(&wire, 1), 1);
@@ -103,7 +103,7 @@ fn a_number_byte_by_byte() {
 }
 
 #[test]
-fn an_array_byte_by_byte() {
+fn an_array_fed_bytewise_takes_linear_time() {
     check("array", 4 << 10, |size| {
         let wire = [format!("*{size}\r\n"), ":1\r\n".repeat(size)].concat();
         assert_eq!(decode(wire.as_bytes(), 1), 1);
@@ -111,7 +111,7 @@ fn an_array_byte_by_byte() {
 }
 
 #[test]
-fn a_stream_byte_by_byte() {
+fn a_streamed_array_fed_bytewise_takes_linear_time() {
     check("stream", 4 << 10, |size| {
         let wire = ["*?\r\n".to_owned(), ":1\r\n".repeat(size), ".\r\n".to_owned()].concat();
         assert_eq!(decode(wire.as_bytes(), 1), 1);
@@ -119,7 +119,7 @@ fn a_stream_byte_by_byte() {
 }
 
 #[test]
-fn chunks_byte_by_byte() {
+fn a_streamed_string_fed_bytewise_takes_linear_time() {
     check("chunks", 4 << 10, |size| {
         let wire = ["$?\r\n".to_owned(), ";1\r\na\r\n".repeat(size), ";0\r\n".to_owned()].concat();
         assert_eq!(decode(wire.as_bytes(), 1), 1);
@@ -127,7 +127,7 @@ fn chunks_byte_by_byte() {
 }
 
 #[test]
-fn levels_byte_by_byte() {
+fn nested_arrays_fed_bytewise_take_linear_time() {
     check("levels", 4 << 10, |size| {
         let wire = ["*1\r\n".repeat(size), ":1\r\n".to_owned()].concat();
         assert_eq!(decode(wire.as_bytes(), 1), 1);
@@ -135,7 +135,7 @@ fn levels_byte_by_byte() {
 }
 
 #[test]
-fn attributes_in_a_row_byte_by_byte() {
+fn consecutive_attributes_fed_bytewise_take_linear_time() {
     check("attributes", 2 << 10, |size| {
         let wire = ["|1\r\n+a\r\n:1\r\n".repeat(size), ":1\r\n".to_owned()].concat();
         assert_eq!(decode(wire.as_bytes(), 1), 1);
@@ -143,7 +143,7 @@ fn attributes_in_a_row_byte_by_byte() {
 }
 
 #[test]
-fn pushes_inside_an_array_byte_by_byte() {
+fn pushes_inside_an_array_fed_bytewise_take_linear_time() {
     check("pushes", 2 << 10, |size| {
         let wire = [format!("*{size}\r\n"), ">1\r\n+a\r\n:1\r\n".repeat(size)].concat();
         assert_eq!(decode(wire.as_bytes(), 1), size + 1);
@@ -151,7 +151,7 @@ fn pushes_inside_an_array_byte_by_byte() {
 }
 
 #[test]
-fn an_array_in_pieces_of_a_segment() {
+fn an_array_fed_in_tcp_segments_takes_linear_time() {
     check("segments", 16 << 10, |size| {
         let wire = [format!("*{size}\r\n"), "$3\r\nabc\r\n".repeat(size)].concat();
         assert_eq!(decode(wire.as_bytes(), 1460), 1);
@@ -159,7 +159,7 @@ fn an_array_in_pieces_of_a_segment() {
 }
 
 #[test]
-fn many_replies_in_one_piece() {
+fn many_replies_fed_at_once_take_linear_time() {
     check("replies", 8 << 10, |size| {
         let wire = "$3\r\nabc\r\n".repeat(size);
         assert_eq!(decode(wire.as_bytes(), wire.len()), size);
@@ -167,7 +167,7 @@ fn many_replies_in_one_piece() {
 }
 
 #[test]
-fn many_replies_in_batches() {
+fn many_replies_polled_in_batches_take_linear_time() {
     check("batches", 8 << 10, |size| {
         let mut decoder = Decoder::default();
         decoder.feed("$3\r\nabc\r\n".repeat(size).as_bytes());
@@ -184,7 +184,7 @@ fn many_replies_in_batches() {
 }
 
 #[test]
-fn reading_a_value_out_and_printing_it() {
+fn converting_and_printing_a_value_takes_linear_time() {
     check("values", 1 << 10, |size| {
         let wire = [
             format!("%{size}\r\n"),
@@ -205,7 +205,7 @@ fn reading_a_value_out_and_printing_it() {
 }
 
 #[test]
-fn a_request_byte_by_byte() {
+fn a_request_fed_bytewise_takes_linear_time() {
     check("request", 4 << 10, |size| {
         let wire = [format!("*{size}\r\n"), "$3\r\nabc\r\n".repeat(size)].concat();
         assert_eq!(requests(wire.as_bytes(), 1), 1);
@@ -213,7 +213,7 @@ fn a_request_byte_by_byte() {
 }
 
 #[test]
-fn an_inline_request_byte_by_byte() {
+fn an_inline_request_fed_bytewise_takes_linear_time() {
     check("inline", 4 << 10, |size| {
         let wire = ["a ".repeat(size / 2), "\r\n".to_owned()].concat();
         assert_eq!(requests(wire.as_bytes(), 1), 1);
@@ -221,7 +221,7 @@ fn an_inline_request_byte_by_byte() {
 }
 
 #[test]
-fn many_requests_in_one_piece() {
+fn many_requests_fed_at_once_take_linear_time() {
     check("requests", 4 << 10, |size| {
         let wire = "*1\r\n$4\r\nPING\r\n".repeat(size);
         assert_eq!(requests(wire.as_bytes(), wire.len()), size);
@@ -229,7 +229,7 @@ fn many_requests_in_one_piece() {
 }
 
 #[test]
-fn many_requests_of_no_arguments() {
+fn many_empty_requests_take_linear_time() {
     check("empty requests", 4 << 10, |size| {
         let wire = "\r\n*0\r\n".repeat(size);
         assert_eq!(requests(wire.as_bytes(), 1), 0);

@@ -161,7 +161,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 256, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn any_value_survives_any_spelling_and_any_cut(values in vec(any_value(), 1..5), seed: u64) {
+    fn resp3_values_decode_in_any_encoding_and_split(values in vec(any_value(), 1..5), seed: u64) {
         let mut dice = Dice::new(seed);
         let mut bytes = Vec::new();
         for value in &values {
@@ -172,7 +172,7 @@ proptest! {
     }
 
     #[test]
-    fn any_value_of_resp2_survives_any_cut(values in vec(any_resp2_value(), 1..5), seed: u64) {
+    fn resp2_values_decode_in_any_split(values in vec(any_resp2_value(), 1..5), seed: u64) {
         let mut dice = Dice::new(seed);
         let mut bytes = Vec::new();
         for value in &values {
@@ -183,19 +183,19 @@ proptest! {
     }
 
     #[test]
-    fn any_bytes_give_the_same_in_any_cut(bytes in any_wire(), limits in any_limits(), seed: u64) {
+    fn any_bytes_decode_the_same_in_any_split(bytes in any_wire(), limits in any_limits(), seed: u64) {
         check_cuts(&Limits::default(), &bytes, seed);
         check_cuts(&limits, &bytes, seed);
     }
 
     #[test]
-    fn damaged_values_give_the_same_in_any_cut(bytes in any_damaged_wire(), limits in any_limits(), seed: u64) {
+    fn corrupt_values_decode_the_same_in_any_split(bytes in any_damaged_wire(), limits in any_limits(), seed: u64) {
         check_cuts(&Limits::default(), &bytes, seed);
         check_cuts(&limits, &bytes, seed);
     }
 
     #[test]
-    fn limits_only_ever_refuse(bytes in any_wire(), limits in any_limits()) {
+    fn limits_only_add_limit_errors(bytes in any_wire(), limits in any_limits()) {
         let free = outcome(&Limits::off(), &[&bytes], Drive::Poll);
         let bound = outcome(&limits, &[&bytes], Drive::Poll);
         if free != bound {
@@ -206,7 +206,7 @@ proptest! {
     }
 
     #[test]
-    fn a_view_tells_its_place(values in vec(any_value(), 1..4), seed: u64) {
+    fn a_view_reports_its_raw_bytes_and_offsets(values in vec(any_value(), 1..4), seed: u64) {
         let mut dice = Dice::new(seed);
         let mut bytes = Vec::new();
         let mut ends = vec![0];
@@ -231,7 +231,7 @@ proptest! {
     }
 
     #[test]
-    fn views_and_the_tape_tell_the_same(values in vec(any_value(), 1..4), seed: u64) {
+    fn views_and_the_tape_hold_the_same_values(values in vec(any_value(), 1..4), seed: u64) {
         let mut dice = Dice::new(seed);
         let mut bytes = Vec::new();
         for value in &values {
@@ -321,7 +321,7 @@ proptest! {
     }
 
     #[test]
-    fn a_state_goes_on_where_it_was_taken(bytes in any_damaged_wire(), at: usize, limits in any_limits()) {
+    fn a_restored_decoder_resumes_at_any_byte(bytes in any_damaged_wire(), at: usize, limits in any_limits()) {
         for limits in [Limits::default(), limits] {
             let at = at % (bytes.len() + 1);
             let mut decoder = Decoder::new(limits.clone());
@@ -383,7 +383,7 @@ proptest! {
     }
 
     #[test]
-    fn what_is_encoded_decodes_to_the_same(values in vec(any_value(), 1..5), seed: u64) {
+    fn encoded_values_round_trip(values in vec(any_value(), 1..5), seed: u64) {
         let mut encoder = Encoder::new(Protocol::Resp3);
         for value in &values {
             encoder.value(value).expect("any value can be written");
@@ -415,7 +415,7 @@ proptest! {
     }
 
     #[test]
-    fn resp2_gets_what_redis_would_send_it(value in any_value()) {
+    fn values_are_downgraded_to_resp2_as_in_redis(value in any_value()) {
         let mut encoder = Encoder::new(Protocol::Resp2);
         encoder.value(&value).expect("any value can be written");
         let bytes = encoder.take();
@@ -434,7 +434,7 @@ proptest! {
     }
 
     #[test]
-    fn whatever_calls_are_made_the_bytes_are_well_formed(calls in vec((0..20_u8, 0..4_u64), 0..60), resp3: bool) {
+    fn any_encoder_calls_produce_valid_resp(calls in vec((0..20_u8, 0..4_u64), 0..60), resp3: bool) {
         let protocol = if resp3 { Protocol::Resp3 } else { Protocol::Resp2 };
         let mut encoder = Encoder::new(protocol);
         let mut bytes = Vec::new();
@@ -470,7 +470,7 @@ proptest! {
     }
 
     #[test]
-    fn any_bytes_give_the_same_requests_in_any_cut(
+    fn any_bytes_give_the_same_requests_in_any_split(
         parts in vec(proptest::sample::select(vec![
             &b"*1\r\n"[..], b"*2\r\n", b"*-1\r\n", b"*0\r\n", b"*", b"$", b"$4\r\nPING\r\n", b"$0\r\n\r\n", b"\r\n", b"\r",
             b"\n", b"PING", b" ", b"\"", b"'", b"\\", b"\\x41", b"1", b"99999999999", b"-", b"a", b"\x00", b"\xff",
@@ -741,14 +741,14 @@ mod through_json {
         #![proptest_config(ProptestConfig { cases: 128, failure_persistence: None, ..ProptestConfig::default() })]
 
         #[test]
-        fn values_survive(value in any_value()) {
+        fn values_round_trip_through_json(value in any_value()) {
             prop_assume!(is_for_json(&value));
             let text = serde_json::to_string(&value).expect("a value can be written");
             prop_assert_eq!(serde_json::from_str::<Value>(&text).expect("and read"), value);
         }
 
         #[test]
-        fn states_go_on(bytes in any_damaged_wire(), at: usize, limits in any_limits()) {
+        fn decoder_states_round_trip_through_json(bytes in any_damaged_wire(), at: usize, limits in any_limits()) {
             let at = at % (bytes.len() + 1);
             let mut decoder = Decoder::new(limits);
             decoder.feed(&bytes[..at]);

@@ -373,7 +373,7 @@ fn a_snapshot_with_the_wrong_term_or_members_is_refused() {
 }
 
 #[test]
-fn every_member_restarts_from_what_persist_handed_out() {
+fn every_member_restarts_from_its_persist_outputs() {
     let mut group = Group::new();
     // Member 3 misses the election, so its first write has entries.
     group.loses = |message| message.kind == MessageKind::Vote && message.to == 3;
@@ -531,7 +531,7 @@ fn the_proposer_declines_a_change_by_not_applying_it() {
 }
 
 #[test]
-fn a_ready_node_traces_a_skipped_change_and_goes_on() {
+fn a_ready_node_traces_a_skipped_change_and_continues() {
     for is_async in [false, true] {
         let finish = |node: &mut ReadyNode| {
             while node.has_ready() {

@@ -74,7 +74,7 @@ fn a_leader_that_is_cut_off_answers_no_read() {
 }
 
 #[test]
-fn a_lease_answers_at_once_and_nobody_leads_no_read() {
+fn a_lease_read_is_immediate_and_a_read_without_a_leader_is_dropped() {
     let mut node = leading(3, |config| {
         config.check_quorum = true;
         config.read_only = ReadOnly::LeaseBased;
@@ -89,7 +89,7 @@ fn a_lease_answers_at_once_and_nobody_leads_no_read() {
 // ---- flow control and limits
 
 #[test]
-fn messages_on_their_way_are_bounded_in_number() {
+fn in_flight_messages_are_bounded_in_number() {
     let mut node = leading(2, |config| config.max_inflight_msgs = 2);
     for _ in 0..4 {
         node.propose(&b"x"[..]).unwrap();
@@ -105,7 +105,7 @@ fn messages_on_their_way_are_bounded_in_number() {
 }
 
 #[test]
-fn messages_on_their_way_are_bounded_in_bytes_and_one_may_cross_the_bound() {
+fn in_flight_bytes_exceed_their_limit_by_at_most_one_message() {
     let mut node = leading(2, |config| {
         config.max_size_per_msg = 0;
         config.max_inflight_bytes = 10;
@@ -158,7 +158,7 @@ fn a_message_is_bounded_in_size() {
 }
 
 #[test]
-fn what_is_appended_in_one_go_leaves_in_one_message() {
+fn coalesced_appends_are_sent_in_one_message() {
     for coalesce in [false, true] {
         let mut node = leading(3, |config| config.coalesce_appends = coalesce);
         for _ in 0..5 {
@@ -188,7 +188,7 @@ fn what_is_appended_in_one_go_leaves_in_one_message() {
 }
 
 #[test]
-fn what_is_being_applied_is_bounded() {
+fn apply_batches_are_bounded_in_size() {
     let mut node = with(
         |config| config.max_committed_size = 1,
         stored(3, hard(1, 0, 4), &[1, 1, 1, 1]),
@@ -267,7 +267,7 @@ fn storage_may_be_many_writes_behind() {
 }
 
 #[test]
-fn a_node_that_starts_again_is_who_it_was() {
+fn a_restarted_node_keeps_its_term_vote_and_log() {
     let mut node = node_with(Stored {
         applied: 2,
         ..stored(3, hard(7, 3, 3), &[1, 5, 5, 7])
@@ -300,7 +300,7 @@ fn a_node_that_starts_again_is_who_it_was() {
 }
 
 #[test]
-fn what_does_not_fit_together_is_refused() {
+fn inconsistent_storage_and_invalid_settings_are_rejected() {
     let code = |stored: Stored| Node::new(config(1), stored).map(drop).map_err(|error| error.code());
     let refused = Err("invalid_stored");
     assert_eq!(code(stored(3, hard(1, 0, 5), &[1, 1])), refused);
@@ -484,7 +484,7 @@ fn a_commit_waits_for_a_second_group() {
 }
 
 #[test]
-fn votes_may_say_what_is_committed() {
+fn commit_by_vote_carries_the_commit_index_in_vote_messages() {
     let make = |commit_by_vote| {
         with(
             |config| config.commit_by_vote = commit_by_vote,
@@ -553,7 +553,7 @@ fn votes_may_say_what_is_committed() {
 
 /// raft-rs hands each entry out with the context that it was proposed with, whoever wrote, sent and kept it in between.
 #[test]
-fn a_context_goes_wherever_its_entry_goes() {
+fn an_entry_keeps_its_context_when_forwarded_stored_and_replicated() {
     let proposal = Entry::normal(&b"x"[..]).with_context(b"why");
     let has_it = |entry: &Entry| entry.context() == b"why" && entry.content().1 == b"x";
     let mut follower = node_with(stored(3, hard(1, 0, 0), &[]));
@@ -602,7 +602,7 @@ fn a_context_goes_wherever_its_entry_goes() {
 }
 
 #[test]
-fn a_ready_has_contexts_if_one_asks_for_them() {
+fn a_ready_includes_contexts_only_on_request() {
     for async_storage in [false, true] {
         let mut node = ReadyNode::new(config(1), empty_log(1), async_storage).unwrap();
         // What is applied, with a way to take out what is ready.
@@ -638,7 +638,7 @@ fn a_ready_has_contexts_if_one_asks_for_them() {
 
 /// With a context or without, a change of membership is one, and a command is none.
 #[test]
-fn a_context_makes_no_change_of_a_command() {
+fn a_context_does_not_change_the_kind_of_an_entry() {
     let mut node = leading(3, |_| {});
     let command = Entry::normal(&b"x"[..]).with_context(b"why");
     let learner = change_entry(0, 0, &change(&[(LEARN, 4)])).with_context(b"why");

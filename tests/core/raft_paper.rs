@@ -249,12 +249,12 @@ fn conflicts(prepare: impl Fn(&mut Node)) -> u32 {
 }
 
 #[test]
-fn followers_seldom_stand_for_election_at_once() {
+fn followers_rarely_campaign_simultaneously() {
     assert!(conflicts(|_| {}) <= 300);
 }
 
 #[test]
-fn candidates_seldom_stand_for_election_at_once() {
+fn candidates_rarely_campaign_simultaneously() {
     assert!(conflicts(|node| node.campaign().unwrap()) <= 300);
 }
 
@@ -327,7 +327,7 @@ fn a_leader_commits_what_a_majority_acknowledged() {
 }
 
 #[test]
-fn a_leader_commits_what_earlier_leaders_left() {
+fn a_leader_commits_entries_of_earlier_terms_with_its_own() {
     let cases: [&[u64]; 4] = [&[], &[2], &[1, 2], &[1]];
     for left in cases {
         let mut node = node_with(stored(3, hard(2, 0, 0), left));
@@ -358,7 +358,7 @@ fn a_follower_commits_what_the_leader_committed() {
 }
 
 #[test]
-fn a_follower_checks_that_entries_join_its_log() {
+fn a_follower_rejects_an_append_whose_previous_entry_does_not_match() {
     // Where the entries follow; then what is answered: an index and, in a refusal, where the logs may match.
     type Answer = (u64, Option<(u64, u64)>);
     let cases: [((u64, u64), Answer); 5] = [
@@ -403,7 +403,7 @@ fn a_follower_replaces_entries_that_conflict() {
 
 /// Figure 7: a leader brings every log that can exist into line with its own.
 #[test]
-fn a_leader_brings_logs_into_line() {
+fn a_leader_repairs_divergent_follower_logs() {
     let leader = [1, 1, 1, 4, 4, 5, 5, 6, 6, 6];
     let cases: [&[u64]; 6] = [
         &[1, 1, 1, 4, 4, 5, 5, 6, 6],
@@ -432,7 +432,7 @@ fn a_leader_brings_logs_into_line() {
 // ---- §5.4.1: who can be elected
 
 #[test]
-fn a_request_for_a_vote_says_where_the_log_ends() {
+fn a_vote_request_has_the_last_log_term_and_index() {
     let cases: [(&[u64], u64); 2] = [(&[1], 2), (&[1, 2], 3)];
     for (terms, term) in cases {
         let mut node = node(3);
@@ -449,7 +449,7 @@ fn a_request_for_a_vote_says_where_the_log_ends() {
 }
 
 #[test]
-fn a_voter_refuses_whose_log_is_behind() {
+fn a_voter_rejects_a_candidate_whose_log_is_behind() {
     let cases: [(&[u64], (u64, u64), bool); 9] = [
         // The same term: the longer log.
         (&[1], (1, 1), true),
@@ -480,7 +480,7 @@ fn a_voter_refuses_whose_log_is_behind() {
 // ---- §5.4.2: committing entries of earlier terms
 
 #[test]
-fn a_leader_counts_only_for_entries_of_its_own_term() {
+fn a_leader_counts_replicas_only_for_entries_of_its_own_term() {
     for (acknowledged, committed) in [(1, 0), (2, 0), (3, 3)] {
         let mut node = node_with(stored(2, hard(2, 0, 0), &[1, 2]));
         lead(&mut node);

@@ -28,7 +28,7 @@ fn rule_01_only_entries_of_the_term_are_committed_by_counting() {
 }
 
 #[test]
-fn rule_02_promises_leave_once_they_are_durable() {
+fn rule_02_votes_and_acks_are_sent_only_once_durable() {
     // A vote that is given.
     let mut voter = node(3);
     voter.step(request(MessageKind::Vote, 2, 1, (0, 0))).unwrap();
@@ -72,7 +72,7 @@ fn rule_02_promises_leave_once_they_are_durable() {
 }
 
 #[test]
-fn rule_03_who_may_have_a_vote() {
+fn rule_03_a_vote_is_granted_only_without_another_vote_or_a_known_leader() {
     let grants = |node: &mut Node, message: Message| {
         node.step(message).unwrap();
         let done = work(node);
@@ -114,7 +114,7 @@ fn rule_03_who_may_have_a_vote() {
 }
 
 #[test]
-fn rule_04_a_grant_is_of_the_term_asked_about_and_a_refusal_of_the_own() {
+fn rule_04_a_grant_has_the_requested_term_and_a_rejection_the_voters_term() {
     let answer = |stored: Stored, message: Message| {
         let mut node = node_with(stored);
         node.step(message).unwrap();
@@ -175,7 +175,7 @@ fn rule_05_candidates_are_ignored_while_the_leader_has_a_lease() {
 }
 
 #[test]
-fn rule_06_a_leader_of_an_earlier_term_is_told() {
+fn rule_06_a_stale_leader_is_answered_with_the_current_term() {
     let answers = |check_quorum, pre_vote, message: Message| {
         let mut config = config(1);
         (config.check_quorum, config.pre_vote) = (check_quorum, pre_vote);
@@ -213,7 +213,7 @@ fn pre_candidate(count: u64) -> Node {
 }
 
 #[test]
-fn rule_07_a_promise_for_a_later_term_does_not_begin_it() {
+fn rule_07_a_granted_pre_vote_does_not_advance_the_term() {
     let mut node = pre_candidate(5);
     node.step(message(MessageKind::PreVoteResp, 2, 2)).unwrap();
     assert_eq!(
@@ -230,7 +230,7 @@ fn rule_07_a_promise_for_a_later_term_does_not_begin_it() {
 }
 
 #[test]
-fn rule_08_votes_of_the_other_kind_do_not_count_and_the_first_answer_does() {
+fn rule_08_votes_and_pre_votes_are_separate_and_only_the_first_response_counts() {
     let mut node = pre_candidate(3);
     // A vote of this term is no promise.
     node.step(message(MessageKind::VoteResp, 2, 1)).unwrap();
@@ -268,7 +268,7 @@ fn rule_08_votes_of_the_other_kind_do_not_count_and_the_first_answer_does() {
 }
 
 #[test]
-fn rule_09_a_learner_votes_and_does_not_stand() {
+fn rule_09_a_learner_votes_but_does_not_campaign() {
     let learner = Stored {
         conf_state: group_state(&[2, 3], &[1]),
         ..Stored::default()
@@ -296,7 +296,7 @@ fn rule_09_a_learner_votes_and_does_not_stand() {
 }
 
 #[test]
-fn rule_10_nobody_stands_before_a_committed_change_is_applied() {
+fn rule_10_a_node_does_not_campaign_with_an_unapplied_membership_change() {
     let mut node = node(3);
     let added = change_entry(1, 1, &change(&[(ADD, 4)]));
     node.step(append(2, 1, (0, 0), vec![added.clone()], 1)).unwrap();
@@ -315,7 +315,7 @@ fn rule_10_nobody_stands_before_a_committed_change_is_applied() {
 }
 
 #[test]
-fn rule_11_told_to_stand_a_follower_does_so_at_once() {
+fn rule_11_timeout_now_starts_an_election_without_pre_vote() {
     let mut config = config(1);
     config.pre_vote = true;
     let mut node = Node::new(config, stored(3, hard(1, 0, 0), &[])).unwrap();
@@ -331,7 +331,7 @@ fn rule_11_told_to_stand_a_follower_does_so_at_once() {
 }
 
 #[test]
-fn rule_12_what_belongs_to_a_term_ends_with_it() {
+fn rule_12_a_new_term_resets_votes_progress_and_transfers() {
     let mut config = config(1);
     config.max_uncommitted_size = 10;
     let mut node = Node::new(config, empty_log(3)).unwrap();
@@ -376,7 +376,7 @@ fn rule_12_what_belongs_to_a_term_ends_with_it() {
 // ---- the log
 
 #[test]
-fn rule_13_nothing_that_is_committed_is_taken_back() {
+fn rule_13_an_append_truncates_only_conflicting_uncommitted_entries() {
     // Entries from before are acknowledged as far as is committed.
     let mut node = node_with(stored(3, hard(1, 0, 2), &[1, 1, 1]));
     work(&mut node);
@@ -398,7 +398,7 @@ fn rule_13_nothing_that_is_committed_is_taken_back() {
 }
 
 #[test]
-fn rule_14_a_follower_commits_no_further_than_the_message_goes() {
+fn rule_14_a_follower_commits_only_up_to_the_last_index_of_an_append() {
     let mut node = node_with(stored(3, hard(1, 0, 0), &[1, 1, 1]));
     // Entries 2 and 3 are here and may differ from the leader's.
     node.step(append(2, 2, (0, 0), entries(1, &[1]), 3)).unwrap();
@@ -456,7 +456,7 @@ fn probes(leader: &[u64], follower: &[u64]) -> usize {
 }
 
 #[test]
-fn rule_15_both_go_back_a_term_at_a_time() {
+fn rule_15_log_backtracking_skips_a_term_at_a_time() {
     // The leader's log first. Without the terms each entry would have to be tried.
     assert_eq!(probes(&[1, 2, 2, 4, 4, 4, 4], &[1, 2, 2, 3, 3, 3, 3]), 2);
     assert_eq!(probes(&[1, 2, 2, 3, 4, 4, 4, 5], &[1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3]), 2);
@@ -468,7 +468,7 @@ fn rule_15_both_go_back_a_term_at_a_time() {
 }
 
 #[test]
-fn rule_16_a_refusal_that_is_late_moves_nothing_back() {
+fn rule_16_a_stale_rejection_does_not_rewind_progress() {
     let mut node = leader_of(3, 4);
     let refusal = |rejected, hint| Message {
         index: rejected,
@@ -498,7 +498,7 @@ fn rule_16_a_refusal_that_is_late_moves_nothing_back() {
 }
 
 #[test]
-fn rule_17_a_probe_is_one_message_and_heartbeats_revive() {
+fn rule_17_a_probe_is_one_message_and_resumes_on_a_heartbeat_response() {
     let mut node = leader_of(3, 1);
     node.report_unreachable(2).unwrap();
     for _ in 0..3 {
@@ -529,7 +529,7 @@ fn rule_17_a_probe_is_one_message_and_heartbeats_revive() {
 }
 
 #[test]
-fn rule_18_a_snapshot_goes_to_members_that_were_heard_of() {
+fn rule_18_a_snapshot_is_sent_only_to_recently_active_members() {
     let mut node = leader_of(3, 4);
     node.snapshot_taken(snapshot(4, 1, group_state(&voters(3), &[])))
         .unwrap();
@@ -612,7 +612,7 @@ fn rule_18_a_snapshot_goes_to_members_that_were_heard_of() {
 }
 
 #[test]
-fn rule_19_a_snapshot_restores_only_what_is_missing() {
+fn rule_19_a_snapshot_is_restored_only_if_the_log_lacks_its_entry() {
     let state = || group_state(&voters(3), &[]);
     let log = || stored(3, hard(1, 0, 2), &[1, 1, 1]);
     // What is committed already is ignored.
@@ -649,7 +649,7 @@ fn rule_19_a_snapshot_restores_only_what_is_missing() {
 
 /// What is stored may say that the place before the first entry has a term, which no node writes.
 #[test]
-fn a_refusal_looks_for_nothing_before_the_first_place() {
+fn a_reject_hint_does_not_go_below_index_0() {
     let mut stored = stored(3, hard(1, 0, 0), &[]);
     stored.snapshot.metadata.term = 7;
     let mut node = node_with(stored);

@@ -73,7 +73,7 @@ fn a_member_that_joins_starts_from_nothing() {
 }
 
 #[test]
-fn a_leader_asks_for_a_snapshot_that_names_who_joins() {
+fn a_leader_requests_a_snapshot_that_includes_the_new_member() {
     let mut node = node_with(Stored::group(&voters(1)));
     lead(&mut node);
     node.propose_conf_change(&change(&[(LEARN, 2)])).unwrap();
@@ -107,7 +107,7 @@ fn a_group_may_begin_with_an_empty_log() {
 
 /// What a snapshot covers is committed, whether or not the hard state that came with it reached the disk.
 #[test]
-fn a_crash_between_a_snapshot_and_its_hard_state_is_no_loss() {
+fn a_node_recovers_from_a_crash_between_a_snapshot_and_its_hard_state() {
     let snapshot = snapshot(8, 3, group_state(&voters(3), &[]));
     let torn = |hard_state, terms| Stored {
         hard_state,
@@ -142,7 +142,7 @@ fn tickets(outputs: &[Output]) -> Vec<u64> {
 }
 
 #[test]
-fn rule_20_what_the_storage_says_of_an_earlier_term_is_ignored() {
+fn rule_20_a_storage_ack_for_entries_of_an_earlier_term_is_ignored() {
     let mut node = node_with(stored(3, hard(1, 0, 1), &[1]));
     work(&mut node);
     // An entry of term 1 is being written when one of term 2 takes its place, and then the first one's like again.
@@ -175,7 +175,7 @@ fn rule_20_what_the_storage_says_of_an_earlier_term_is_ignored() {
 }
 
 #[test]
-fn rule_21_only_storage_that_waits_may_apply_what_is_not_durable() {
+fn rule_21_unstable_entries_are_applied_only_with_synchronous_storage() {
     let ready = |asynchronous| {
         let mut node = ReadyNode::new(config(1), stored(3, hard(1, 0, 0), &[]), asynchronous).unwrap();
         node.step(append(2, 1, (0, 0), entries(1, &[1]), 1)).unwrap();
@@ -203,7 +203,7 @@ fn rule_22_a_single_voter_commits_what_is_durable() {
 }
 
 #[test]
-fn rule_23_only_a_commit_index_may_be_lost() {
+fn rule_23_only_a_commit_index_update_needs_no_sync() {
     let mut node = node_with(stored(3, hard(1, 0, 0), &[]));
     let persist = |node: &mut Node| {
         let outputs = handed_out(node);
@@ -258,7 +258,7 @@ fn acknowledge(node: &mut Node, peers: &[NodeId]) -> Work {
 }
 
 #[test]
-fn rule_24_one_change_at_a_time() {
+fn rule_24_only_one_membership_change_may_be_pending() {
     let mut node = leader_of(3, 1);
     assert_eq!(proposed(&mut node, &change(&[(ADD, 4)])), EntryKind::ConfChangeV2);
     // The index is used up all the same.
@@ -365,7 +365,7 @@ fn rule_26_a_new_member_is_active_and_probed_from_the_end() {
 }
 
 #[test]
-fn rule_27_what_a_new_membership_changes_at_once() {
+fn rule_27_a_membership_change_updates_commit_replication_and_leadership_at_once() {
     // A smaller quorum has what the larger had not.
     let mut node = leader_of(3, 1);
     node.propose_conf_change(&change(&[(REMOVE, 3)])).unwrap();
@@ -482,7 +482,7 @@ fn rule_28_a_simple_change_moves_one_voter() {
 }
 
 #[test]
-fn rule_29_both_halves_decide() {
+fn rule_29_a_joint_configuration_needs_both_majorities() {
     let joint = |voters: &[NodeId], outgoing: &[NodeId]| ConfState {
         voters: voters.to_vec(),
         voters_outgoing: outgoing.to_vec(),
@@ -532,7 +532,7 @@ fn heartbeat_answer(from: NodeId, term: u64, request: &Message) -> Message {
 }
 
 #[test]
-fn rule_30_a_read_waits_for_a_quorum_that_was_asked_after_it() {
+fn rule_30_a_read_waits_for_a_quorum_of_later_heartbeats() {
     let mut node = leader_of(3, 2);
     // Two reads of the same name. A late answer to the first round says nothing of the second.
     node.read_index(&b"same"[..]).unwrap();
@@ -579,7 +579,7 @@ fn rule_30_a_read_waits_for_a_quorum_that_was_asked_after_it() {
 }
 
 #[test]
-fn rule_31_alone_too_a_leader_commits_before_it_answers() {
+fn rule_31_a_sole_voter_commits_in_its_term_before_it_serves_reads() {
     // The last entry may have been acknowledged, and its commit index was not written.
     let mut node = node_with(stored(1, hard(1, 0, 1), &[1, 1]));
     node.campaign().unwrap();
@@ -595,7 +595,7 @@ fn rule_31_alone_too_a_leader_commits_before_it_answers() {
 }
 
 #[test]
-fn rule_32_a_transfer_has_one_election_timeout() {
+fn rule_32_a_leader_transfer_is_aborted_after_one_election_timeout() {
     let mut node = leader_of(4, 1);
     node.apply_conf_change(&change(&[(LEARN, 4)])).unwrap();
     // Neither a learner nor the leader itself nor a stranger.

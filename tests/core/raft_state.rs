@@ -20,7 +20,7 @@ fn busy() -> Node {
 
 /// Recorded once. The same numbers are in the tests of every language.
 #[test]
-fn hashes_stay_what_they_are() {
+fn state_hashes_are_stable() {
     let mut node = Node::new(Config::new(1, 42), Stored::group(&voters(3))).unwrap();
     let mut hashes = vec![node.state_hash()];
     node.campaign().unwrap();
@@ -41,7 +41,7 @@ fn hashes_stay_what_they_are() {
 }
 
 #[test]
-fn a_state_is_the_node() {
+fn a_restored_node_behaves_like_the_original() {
     let mut node = busy();
     let mut again = Node::from_state(&node.state()).unwrap();
     assert_eq!(again, node);
@@ -95,7 +95,7 @@ fn a_changed_bit_is_found() {
 }
 
 #[test]
-fn what_is_no_state_says_where() {
+fn an_invalid_state_is_rejected_with_its_offset() {
     let state = busy().state();
     let refusal = |bytes: &[u8]| match Node::from_state(bytes) {
         Err(Error::State { offset, expected }) => (offset, expected),
@@ -119,7 +119,7 @@ fn what_is_no_state_says_where() {
 
 /// Errors name messages as `raftpb` does, in every language.
 #[test]
-fn errors_say_the_names_of_the_wire() {
+fn errors_use_the_protobuf_message_names() {
     let text = |kind, term| {
         let error = node(3).step(message(kind, 2, term)).unwrap_err();
         error.to_string()
@@ -136,7 +136,7 @@ fn errors_say_the_names_of_the_wire() {
 
 /// Messages that hold messages, without end.
 #[test]
-fn a_state_is_read_only_so_deep() {
+fn a_deeply_nested_state_is_rejected() {
     let mut nested = Message::new(MessageKind::StorageAppend);
     for _ in 0..100 {
         nested = Message {
@@ -156,7 +156,7 @@ fn a_state_is_read_only_so_deep() {
 
 #[cfg(feature = "serde")]
 #[test]
-fn serde_keeps_a_node() {
+fn a_node_round_trips_through_serde() {
     let node = busy();
     let text = serde_json::to_string(&node).unwrap();
     assert_eq!(text.len(), 2 + 2 * node.state().len());

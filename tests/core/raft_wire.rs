@@ -18,7 +18,7 @@ fn hex(text: &str) -> Vec<u8> {
 // ---- known bytes: a tag is the field's number times 8, and 2 more where bytes follow
 
 #[test]
-fn an_append_by_hand() {
+fn an_append_matches_its_expected_bytes() {
     let message = Message {
         to: 2,
         from: 1,
@@ -46,7 +46,7 @@ fn an_append_by_hand() {
 }
 
 #[test]
-fn a_snapshot_by_hand() {
+fn a_snapshot_matches_its_expected_bytes() {
     let state = ConfState {
         voters: vec![1, 2],
         learners: vec![3],
@@ -79,7 +79,7 @@ fn a_snapshot_by_hand() {
 }
 
 #[test]
-fn the_dialects_part_at_the_last_fields() {
+fn the_dialects_differ_in_the_last_message_fields() {
     let bytes = hex("08 06  68 07  78 09  80 01 ff ff ff ff ff ff ff ff ff 01");
     let etcd = wire::decode_message(&bytes, Dialect::Etcd).unwrap();
     assert_eq!(
@@ -106,7 +106,7 @@ fn the_dialects_part_at_the_last_fields() {
 }
 
 #[test]
-fn changes_of_membership_by_hand() {
+fn membership_changes_match_their_expected_bytes() {
     let one = ConfChange {
         kind: ConfChangeKind::RemoveNode,
         node_id: 3,
@@ -135,7 +135,7 @@ fn changes_of_membership_by_hand() {
 /// `eraftpb.proto` has `AddLearnerNode = 2` and no `UpdateNode`, `raftpb/raft.proto` has `UpdateNode = 2, AddLearnerNode = 3`.
 /// What is 0 raft-rs' members leave out, and no byte of theirs may change when it is sent on.
 #[test]
-fn what_happens_to_a_member_has_a_number_of_its_own_in_each_dialect() {
+fn conf_change_types_are_numbered_by_dialect() {
     let one = "08 01  10 02  18 07  22 04 10";
     let many = "08 02  10 02  18 07  22 06 12 04 08";
     for (raft_rs, etcd, kind) in [
@@ -191,7 +191,7 @@ fn an_entry_may_have_a_context() {
 }
 
 #[test]
-fn bytes_that_are_wrong_say_where() {
+fn invalid_bytes_are_rejected_with_their_offset() {
     let wrong = |text: &str, offset| {
         let error = wire::decode_message(&hex(text), Dialect::Etcd).unwrap_err();
         assert_eq!(
@@ -211,7 +211,7 @@ fn bytes_that_are_wrong_say_where() {
 }
 
 #[test]
-fn what_is_not_known_is_passed_over_and_the_last_of_a_field_counts() {
+fn unknown_fields_are_skipped_and_the_last_duplicate_wins() {
     let bytes = hex("f8 07 01  fa 07 02 61 62  fd 07 01 02 03 04  f9 07 01 02 03 04 05 06 07 08  08 08  20 01  20 02");
     let message = wire::decode_message(&bytes, Dialect::Etcd).unwrap();
     assert_eq!((message.kind, message.term), (MessageKind::Heartbeat, 2));
@@ -308,7 +308,7 @@ fn any_change() -> impl Strategy<Value = ConfChangeV2> {
 
 proptest! {
     #[test]
-    fn messages_come_back_as_they_went(etcd in any_message(), raft_rs in any_message()) {
+    fn messages_round_trip(etcd in any_message(), raft_rs in any_message()) {
         for (message, dialect) in [(etcd, Dialect::Etcd), (raft_rs, Dialect::RaftRs)] {
             let bytes = wire::encode_message(&message, dialect);
             prop_assert_eq!(wire::decode_message(&bytes, dialect), Ok(message));
@@ -317,7 +317,11 @@ proptest! {
 
     /// Numbers change, and nothing else: whatever an entry holds, members of raft-rs are sent what they have sent.
     #[test]
-    fn what_is_sent_on_is_what_came(changes in prop::collection::vec(any_change(), 1..3), kind in 1u64..3, junk in any::<[u8; 6]>()) {
+    fn conf_change_entries_reencode_unchanged_in_either_dialect(
+        changes in prop::collection::vec(any_change(), 1..3),
+        kind in 1u64..3,
+        junk in any::<[u8; 6]>(),
+    ) {
         for data in changes.iter().map(wire::encode_change_v2).chain([junk.to_vec()]) {
             let entry = Entry { kind: EntryKind::from_number(kind).unwrap(), ..Entry::normal(data) };
             for (from, to) in [(Dialect::RaftRs, Dialect::Etcd), (Dialect::Etcd, Dialect::RaftRs)] {
@@ -331,7 +335,7 @@ proptest! {
     }
 
     #[test]
-    fn what_is_stored_comes_back_as_it_went(
+    fn stored_types_round_trip(
         entry in entry(),
         (term, vote, commit) in any::<(u64, u64, u64)>(),
         snapshot in any_snapshot(),
@@ -349,13 +353,13 @@ proptest! {
     }
 
     #[test]
-    fn no_bytes_make_it_panic(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
+    fn arbitrary_bytes_cause_no_panic(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         reads_anything(&bytes);
     }
 
     /// Almost right goes deeper than any bytes.
     #[test]
-    fn no_damage_makes_it_panic(
+    fn corrupt_messages_cause_no_panic(
         message in any_message(),
         damage in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..4),
         cut in any::<prop::sample::Index>(),
@@ -386,7 +390,7 @@ fn reads_anything(bytes: &[u8]) {
 }
 
 #[test]
-fn a_state_of_members_that_a_snapshot_keeps_is_whole() {
+fn a_snapshot_round_trips_with_voters_and_learners() {
     let whole = snapshot(3, 1, group_state(&[1, 2], &[3]));
     assert_eq!(wire::decode_snapshot(&wire::encode_snapshot(&whole)), Ok(whole));
 }

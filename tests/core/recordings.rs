@@ -94,7 +94,7 @@ fn the_ith_message_answers_the_ith_command() {
 }
 
 #[test]
-fn any_cut_gives_the_same_messages() {
+fn recordings_decode_the_same_in_any_chunk_size() {
     for name in ["redis-7.0.resp2", "redis-7.0.resp3"] {
         let bytes = recording(name);
         let whole = outcome(&Limits::default(), &[&bytes], DRIVES[0]);
@@ -115,7 +115,7 @@ fn any_cut_gives_the_same_messages() {
 }
 
 #[test]
-fn messages_are_written_again_byte_for_byte() {
+fn recorded_messages_round_trip_byte_for_byte() {
     for (name, protocol) in [
         ("redis-7.0.resp2", Protocol::Resp2),
         ("redis-7.0.resp3", Protocol::Resp3),

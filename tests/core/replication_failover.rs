@@ -25,7 +25,7 @@ fn primaries(net: &Net) -> Vec<usize> {
 }
 
 #[test]
-fn a_primary_waits_for_its_replica_and_changes_places_without_a_snapshot() {
+fn failover_waits_for_the_replica_and_swaps_roles_without_a_full_resync() {
     let mut net = lagging();
     net.failover(0, "failover to 10.0.0.1 6380").unwrap();
     net.run(15_000);
@@ -44,7 +44,7 @@ fn a_primary_waits_for_its_replica_and_changes_places_without_a_snapshot() {
 }
 
 #[test]
-fn without_a_target_it_takes_whoever_has_everything() {
+fn failover_without_a_target_picks_a_caught_up_replica() {
     let mut net = lagging();
     net.failover(0, "FAILOVER").unwrap();
     net.run(2_000);
@@ -52,7 +52,7 @@ fn without_a_target_it_takes_whoever_has_everything() {
 }
 
 #[test]
-fn it_is_given_up_when_the_time_is_over_unless_it_is_forced() {
+fn failover_aborts_at_its_timeout_unless_forced() {
     let mut net = lagging();
     net.failover(0, "FAILOVER TO 10.0.0.1 6380 TIMEOUT 1500").unwrap();
     net.run(3_000);
@@ -71,7 +71,7 @@ fn it_is_given_up_when_the_time_is_over_unless_it_is_forced() {
 }
 
 #[test]
-fn refusals_are_in_the_words_of_the_server() {
+fn failover_errors_match_the_messages_of_redis() {
     let mut net = lagging();
     for (index, command, answer) in [
         (0, "FAILOVER ABORT", "No failover in progress."),

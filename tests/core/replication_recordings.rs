@@ -252,7 +252,7 @@ fn a_demoted_primary_loses_76506_bytes_of_history() {
 /// A replica was stopped, and the recording tells the seconds of its lag and when the primary refused the first write. A machine
 /// with that clock and that second of the cron refuses at the same turn of it.
 #[test]
-fn a_stopped_replica_is_missed_at_the_cron_at_which_it_was() {
+fn a_stopped_replica_causes_write_refusals_at_the_recorded_time() {
     let events = events("e5_min_replicas_lag");
     let mut checked = 0;
     for record in of_kind(&events, "lag").filter(|lag| lag["tag"].as_str().is_some_and(|tag| tag.contains("stopped"))) {

@@ -53,7 +53,7 @@ fn full(reason: FullReason, discards: Discarded) -> Resync {
 }
 
 #[test]
-fn who_is_within_the_backlog_goes_on() {
+fn psync_is_partial_only_within_the_backlog() {
     assert_eq!(ask(Some('a'), 201), Resync::Partial { from: 201, bytes: 100 });
     // One past the end is what a replica asks for that lacks nothing.
     assert_eq!(ask(Some('a'), 301), Resync::Partial { from: 301, bytes: 0 });
@@ -70,7 +70,7 @@ fn who_is_within_the_backlog_goes_on() {
 }
 
 #[test]
-fn who_left_the_second_history_at_its_end_or_before_goes_on() {
+fn psync_with_the_second_id_is_partial_only_up_to_the_fork() {
     assert_eq!(ask(Some('b'), 251), Resync::Partial { from: 251, bytes: 50 });
     let (asked, up_to) = (252, 251);
     let tail = Discarded::Tail { after: 250, bytes: 1 };
@@ -78,7 +78,7 @@ fn who_left_the_second_history_at_its_end_or_before_goes_on() {
 }
 
 #[test]
-fn who_is_of_another_history_or_asks_for_it_starts_anew() {
+fn psync_is_full_on_request_for_an_unknown_id_or_without_a_backlog() {
     let unknown = FullReason::UnknownId { id: id('c') };
     assert_eq!(ask(Some('c'), 250), full(unknown, Discarded::All { bytes: 249 }));
     assert_eq!(ask(Some('c'), 1), full(unknown, Discarded::Nothing));
@@ -90,7 +90,7 @@ fn who_is_of_another_history_or_asks_for_it_starts_anew() {
 // ---- a replica's life
 
 #[test]
-fn a_replica_shakes_hands_loads_and_follows() {
+fn a_replica_handshakes_loads_a_snapshot_and_replicates() {
     let mut net = Net::new(&[quick(), quick()]);
     net.replicate(1, 0);
     net.settle();
@@ -123,7 +123,7 @@ fn a_replica_shakes_hands_loads_and_follows() {
 }
 
 #[test]
-fn a_replica_that_comes_back_goes_on_where_it_was() {
+fn a_reconnecting_replica_resumes_from_its_offset() {
     let mut net = Net::new(&[quick(), quick()]);
     net.replicate(1, 0);
     net.settle();
@@ -145,7 +145,7 @@ fn a_replica_that_comes_back_goes_on_where_it_was() {
 }
 
 #[test]
-fn a_backlog_that_is_too_short_makes_a_replica_start_anew() {
+fn a_short_backlog_forces_a_full_resync() {
     let mut net = Net::new(&[
         Config {
             backlog_size: 16 << 10,
@@ -173,7 +173,7 @@ fn a_backlog_that_is_too_short_makes_a_replica_start_anew() {
 
 /// S: replicationUnsetMaster, shiftReplicationId. Siblings at the promoted one's offset or behind go on.
 #[test]
-fn siblings_of_a_promoted_replica_go_on_and_learn_its_new_history() {
+fn siblings_of_a_promoted_replica_resync_partially_and_adopt_its_id() {
     let mut net = Net::new(&[quick(), quick(), quick()]);
     net.replicate(1, 0);
     net.replicate(2, 0);
@@ -203,7 +203,7 @@ fn siblings_of_a_promoted_replica_go_on_and_learn_its_new_history() {
 
 /// S: replicationCacheMasterUsingMyself. It asks in its own history, and is refused if it went on in it.
 #[test]
-fn a_demoted_primary_that_went_on_loses_what_it_wrote_since() {
+fn a_demoted_primary_loses_its_writes_after_the_fork() {
     let mut net = Net::new(&[quick(), quick()]);
     net.replicate(1, 0);
     net.settle();
@@ -233,7 +233,7 @@ fn a_demoted_primary_that_went_on_loses_what_it_wrote_since() {
 }
 
 #[test]
-fn a_demoted_primary_that_wrote_nothing_goes_on() {
+fn a_demoted_primary_without_new_writes_resyncs_partially() {
     let mut net = Net::new(&[quick(), quick()]);
     net.replicate(1, 0);
     net.settle();
@@ -249,7 +249,7 @@ fn a_demoted_primary_that_wrote_nothing_goes_on() {
 
 /// S: loadDataFromDisk of `server.c`.
 #[test]
-fn a_primary_that_starts_again_from_its_disk_lets_its_replicas_go_on() {
+fn a_primary_restarted_from_disk_allows_a_partial_resync() {
     let mut net = Net::new(&[quick(), quick()]);
     net.replicate(1, 0);
     net.settle();
@@ -285,7 +285,7 @@ fn a_replica_of_a_replica_gets_the_same_bytes() {
 
 /// S: syncCommand.
 #[test]
-fn a_replica_without_its_primary_takes_no_replica() {
+fn a_disconnected_replica_refuses_sync_with_nomasterlink() {
     let mut net = Net::new(&[quick(), quick(), quick()]);
     net.replicate(1, 0);
     net.stop(0);
@@ -303,7 +303,7 @@ fn a_replica_without_its_primary_takes_no_replica() {
 
 /// S: replicationCron, repl-timeout.
 #[test]
-fn either_side_gives_the_other_up_after_the_timeout() {
+fn both_sides_drop_a_silent_link_after_the_timeout() {
     let config = Config {
         timeout_s: 5,
         ..quick()
@@ -331,7 +331,7 @@ fn either_side_gives_the_other_up_after_the_timeout() {
 
 /// `replica-serve-stale-data no`.
 #[test]
-fn a_replica_that_may_not_serve_old_data_does_not() {
+fn a_disconnected_replica_refuses_reads_without_serve_stale() {
     let mut net = Net::new(&[
         quick(),
         Config {
@@ -350,7 +350,7 @@ fn a_replica_that_may_not_serve_old_data_does_not() {
 
 /// S: replicationCron, repl-backlog-ttl. What is written then is not counted, so the name must go.
 #[test]
-fn a_backlog_that_nobody_needs_for_long_is_freed_with_its_history() {
+fn an_unused_backlog_expires_and_the_replication_id_changes() {
     let mut net = Net::new(&[
         Config {
             backlog_ttl_s: 3,
@@ -378,7 +378,7 @@ fn a_backlog_that_nobody_needs_for_long_is_freed_with_its_history() {
 
 /// S: syncCommand and shouldStartChildReplication.
 #[test]
-fn a_diskless_snapshot_waits_for_others_and_the_stream_for_the_first_word() {
+fn a_diskless_sync_is_delayed_so_that_replicas_share_a_snapshot() {
     let config = Config {
         diskless_delay_s: 5,
         trace: true,
@@ -401,7 +401,7 @@ fn a_diskless_snapshot_waits_for_others_and_the_stream_for_the_first_word() {
 
 /// S: replicationSetupSlaveForFullResync, replicationFeedSlaves. A new replica does not know which database the stream is in.
 #[test]
-fn the_database_is_named_when_it_changes_and_again_for_each_new_replica() {
+fn select_is_sent_when_the_database_changes_or_a_replica_attaches() {
     let mut primary = Server::new(quick(), 0).expect("a config");
     let written = |primary: &mut Server, database| {
         let before = primary.history().offset;
@@ -445,7 +445,7 @@ fn careful(max_lag_s: u64) -> Config {
 }
 
 #[test]
-fn without_a_good_replica_nothing_is_written() {
+fn min_replicas_refuses_writes_without_a_good_replica() {
     let mut net = Net::new(&[careful(2), quick()]);
     assert_eq!(net.write(0, 1), Err(Refusal::NoReplicas));
     assert_eq!(net.server(0).check(Access::Read), Ok(()));
@@ -459,7 +459,7 @@ fn without_a_good_replica_nothing_is_written() {
 
 /// Both options must be set.
 #[test]
-fn either_option_at_0_switches_the_rule_off() {
+fn min_replicas_is_disabled_if_either_option_is_0() {
     for (to_write, max_lag_s) in [(0, 10), (3, 0)] {
         let config = Config {
             min_replicas_to_write: to_write,
@@ -474,7 +474,7 @@ fn either_option_at_0_switches_the_rule_off() {
 
 /// S: replconfCommand refreshes the time of a word whatever it says.
 #[test]
-fn a_replica_that_is_far_behind_is_good_while_it_speaks() {
+fn a_lagging_replica_counts_as_good_while_it_sends_acks() {
     let mut primary = Server::new(careful(2), 0).expect("a config");
     primary.accept(1, "10.0.0.2", 0).expect("it is new");
     primary.request(1, &[b"PSYNC", b"?", b"-1"], 0).expect("it is known");
@@ -559,7 +559,7 @@ fn wait_asks_the_replicas_and_counts_those_that_have_the_write() {
 }
 
 #[test]
-fn wait_ends_after_its_time_with_those_that_answered() {
+fn wait_returns_the_acks_so_far_at_its_timeout() {
     let mut net = Net::new(&[quick(), quick(), quick()]);
     net.replicate(1, 0);
     net.replicate(2, 0);
@@ -574,7 +574,7 @@ fn wait_ends_after_its_time_with_those_that_answered() {
 }
 
 #[test]
-fn a_replica_takes_no_wait_and_a_demoted_primary_breaks_it() {
+fn wait_is_refused_on_a_replica_and_aborted_by_a_demotion() {
     let mut net = Net::new(&[quick(), quick()]);
     net.replicate(1, 0);
     net.settle();
@@ -592,7 +592,7 @@ fn a_replica_takes_no_wait_and_a_demoted_primary_breaks_it() {
 // ---- what it says
 
 #[test]
-fn role_and_info_say_what_a_server_of_version_7_says() {
+fn role_and_info_match_redis_7() {
     let mut net = Net::new(&[careful(10), Config { priority: 7, ..quick() }]);
     net.replicate(1, 0);
     net.settle();
@@ -642,7 +642,7 @@ fn role_and_info_say_what_a_server_of_version_7_says() {
 // ---- refusals
 
 #[test]
-fn what_is_refused_changes_nothing() {
+fn rejected_calls_leave_the_state_unchanged() {
     let mut net = Net::new(&[quick(), quick()]);
     net.replicate(1, 0);
     net.settle();
@@ -692,7 +692,7 @@ fn what_is_refused_changes_nothing() {
 }
 
 #[test]
-fn a_primary_that_talks_nonsense_is_left_and_asked_again() {
+fn a_replica_drops_the_link_and_retries_after_an_invalid_handshake_reply() {
     for nonsense in ["-ERR what\r\n", "+FULLRESYNC x 1\r\n", "hello\r\n"] {
         let mut replica = Server::new(quick(), 0).expect("a config");
         replica.replicate_from("10.0.0.1", 6_379, 0);
@@ -727,7 +727,7 @@ fn a_primary_that_talks_nonsense_is_left_and_asked_again() {
 // ---- the same, however it is cut
 
 #[test]
-fn bytes_may_come_in_any_pieces() {
+fn replication_is_the_same_for_any_chunk_size() {
     for diskless in [false, true] {
         let config = Config {
             diskless,
@@ -843,7 +843,7 @@ proptest! {
     /// Whatever comes, in whatever order, and wherever the clock jumps: nothing panics, the backlog ends where the history does, and a
     /// refusal changes nothing.
     #[test]
-    fn nothing_that_comes_makes_a_server_panic(
+    fn arbitrary_input_causes_no_panic(
         steps in prop::collection::vec((0u8..14, 0u64..4, prop::collection::vec(0usize..14, 0..5), prop_oneof![0u64..5_000, Just(u64::MAX)]), 0..60),
     ) {
         let config = Config { diskless_delay_s: 0, held_limit: 200, ..quick() };
@@ -894,7 +894,7 @@ proptest! {
 /// A server that was written down and read again is the same, in the middle of whatever it does.
 #[cfg(feature = "serde")]
 #[test]
-fn a_state_that_is_read_again_goes_on_the_same() {
+fn a_deserialized_server_behaves_like_the_original() {
     let mut net = Net::new(&[quick(), quick()]);
     net.pieces = 5;
     net.replicate(1, 0);

@@ -50,7 +50,7 @@ fn held(token: i64, revision: i64) -> Output {
 
 /// Five nodes, one of which consumes a queue: the case that `five-nodes-one-consumer` of the recordings has, to the revision.
 #[test]
-fn of_five_nodes_one_consumes_and_when_it_dies_the_next_does() {
+fn a_lock_passes_to_the_next_live_waiter_and_fences_the_old_holder() {
     let mut etcd = Etcd::new();
     let leases = [1000, 2000, 3000, 4000, 5000];
     leases.iter().for_each(|lease| etcd.grant(*lease));
@@ -100,7 +100,7 @@ fn of_five_nodes_one_consumes_and_when_it_dies_the_next_does() {
 }
 
 #[test]
-fn a_lock_is_tried_taken_again_and_lost() {
+fn a_mutex_handles_contention_reentry_and_lease_expiry() {
     let mut etcd = Etcd::new();
     etcd.grant(1);
     etcd.grant(2);
@@ -201,7 +201,7 @@ fn a_session_ends_before_its_lease_can() {
 
 /// The answer to the grant was lost. Since when the lease lives is not known, so that it counts from when it was kept alive.
 #[test]
-fn a_lease_that_was_granted_unheard_is_kept_alive_first() {
+fn a_session_whose_grant_response_was_lost_starts_after_a_keep_alive() {
     let mut etcd = Etcd::new();
     let mut session = Session::new(SessionConfig {
         ttl_s: 10,
@@ -231,7 +231,7 @@ fn a_lease_that_was_granted_unheard_is_kept_alive_first() {
 
 /// What a program does before it has the lock, or while it waits, is not done.
 #[test]
-fn a_guard_holds_for_who_is_first_alone() {
+fn a_guard_succeeds_only_for_the_lock_holder() {
     let mut etcd = Etcd::new();
     etcd.grant(1);
     etcd.grant(2);
@@ -254,7 +254,7 @@ fn a_guard_holds_for_who_is_first_alone() {
 }
 
 #[test]
-fn an_election_has_one_leader_whom_all_can_see() {
+fn an_election_has_one_leader_and_an_observer_sees_each_change() {
     let mut etcd = Etcd::new();
     etcd.grant(1000);
     etcd.grant(2000);
@@ -642,7 +642,7 @@ proptest! {
 
     /// Whatever becomes of connections, history and the server itself, what is told adds up to what is there.
     #[test]
-    fn a_cache_ends_up_with_what_is_there(steps in prop::collection::vec(step(), 0..60)) {
+    fn a_cache_ends_up_equal_to_the_store(steps in prop::collection::vec(step(), 0..60)) {
         follow(steps);
     }
 }

@@ -15,7 +15,7 @@ fn store() -> Store {
 }
 
 #[test]
-fn it_answers_as_etcd_does() {
+fn gateway_responses_match_etcd() {
     let mut store = store();
     let mut ask = |path: &str, body: &str| {
         let served = store.serve(path, body.as_bytes(), 0);
@@ -63,7 +63,7 @@ fn it_answers_as_etcd_does() {
 
 /// What `protojson` takes, by which etcd's gateway reads since 3.6 (`encoding/protojson/decode.go`), and `jsonpb` before.
 #[test]
-fn requests_are_read_as_protocol_buffers_read_json() {
+fn requests_follow_the_protobuf_json_mapping() {
     let mut store = store();
     let mut ask = |path: &str, body: &str| {
         let served = store.serve(path, body.as_bytes(), 0);
@@ -241,7 +241,7 @@ fn every_field_has_its_name_in_json() {
 
 /// `rpc.proto` binds three requests to a second path, which clients of 3.3 and `etcd3gw` take.
 #[test]
-fn leases_are_asked_for_at_two_paths() {
+fn lease_calls_except_grant_also_have_a_kv_path() {
     let mut store = store();
     let mut ask = |path: &str| store.serve(path, br#"{"ID":"7","TTL":"60"}"#, 0).status;
     assert_eq!(ask("/v3/lease/grant"), 200);
@@ -273,7 +273,7 @@ fn a_request_that_is_too_large_is_refused() {
 }
 
 #[test]
-fn what_a_server_answers_is_read() {
+fn server_responses_and_errors_are_parsed() {
     let request = Request::LeaseGrant(LeaseGrantRequest { ttl: 9, id: 0 });
     let read = |body: &str| request.read_answer(body.as_bytes());
     let Ok(Ok(Response::LeaseGrant(granted))) = read(r#"{"header":{"cluster_id":"14841639068965178418"},"ID":"7587"}"#)
@@ -304,7 +304,7 @@ fn what_a_server_answers_is_read() {
 
 /// A lock over text alone, as a program has it that speaks to the gateway.
 #[test]
-fn a_lock_and_a_store_speak_to_each_other_by_text() {
+fn a_mutex_works_over_the_json_gateway() {
     let mut store = store();
     for id in [1, 2] {
         store.serve(

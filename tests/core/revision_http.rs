@@ -58,7 +58,7 @@ fn requests_are_framed_as_in_etcd() {
 }
 
 #[test]
-fn web_pages_may_call_it() {
+fn cross_origin_requests_are_allowed() {
     for (line, body) in [("OPTIONS /v3/watch HTTP/1.1", ""), ("POST /v3/kv/range HTTP/1.1", KEY)] {
         let response = respond(line, "Origin: http://page\r\n", body);
         assert!(response.starts_with("HTTP/1.1 200 ") && response.contains("Access-Control-Allow-Origin: *\r\n"));
@@ -66,7 +66,7 @@ fn web_pages_may_call_it() {
 }
 
 #[test]
-fn it_has_probes_and_metrics() {
+fn health_probes_and_metrics_are_served() {
     for (path, end) in [
         ("livez", "\r\nok\n"),
         ("readyz?verbose", "\r\nok\n"),

@@ -13,7 +13,7 @@ fn config(when_behind: WhenBehind, sequence_bits: u32) -> SnowflakeConfig {
 }
 
 #[test]
-fn a_clock_that_goes_back_is_waited_for_borrowed_from_or_refused() {
+fn a_clock_rollback_is_handled_by_the_configured_policy() {
     for (when, second) in [
         (WhenBehind::Wait, Err(IdError::Wait(5))),
         (WhenBehind::Borrow, Ok((T, 3, 1))),
@@ -27,7 +27,7 @@ fn a_clock_that_goes_back_is_waited_for_borrowed_from_or_refused() {
 }
 
 #[test]
-fn what_the_bits_do_not_hold_is_refused() {
+fn worker_time_and_sequence_overflows_are_rejected() {
     let config = config(WhenBehind::Wait, 0);
     assert!(Snowflake::new(config, 4, 0).is_err());
     let mut ids = Snowflake::new(config, 0, 0).unwrap();
@@ -47,7 +47,7 @@ fn settle(worker: &mut Worker, etcd: &mut Etcd) -> Option<Output> {
 }
 
 #[test]
-fn the_least_free_number_is_taken_and_one_that_is_given_back_is_of_use_at_once() {
+fn a_worker_claims_the_lowest_free_number_and_reuses_a_released_one() {
     let mut etcd = Etcd::new();
     let mut workers = vec![Worker::new(b"w", 10, config(WhenBehind::Wait, 4)).unwrap(); 5];
     let mut last = None;
@@ -70,7 +70,7 @@ fn the_least_free_number_is_taken_and_one_that_is_given_back_is_of_use_at_once()
 
 /// Both clocks of a paused worker stand still, as in a frozen virtual machine: it wakes up sure of its lease. Answers are lost, and requests done again late.
 #[test]
-fn of_a_million_ids_none_comes_twice() {
+fn a_million_ids_are_unique_under_faults() {
     let (mut etcd, mut dice) = (Etcd::new(), Dice(1));
     let new =
         |place: usize| Worker::new(b"w", 2, config([WhenBehind::Wait, WhenBehind::Borrow][place % 2], 5)).unwrap();

@@ -25,7 +25,7 @@ fn range(key: &[u8], range_end: &[u8]) -> RangeRequest {
 proptest! {
     /// A namespace over a store with strangers in it is a store of its own, wherever ranges begin and end.
     #[test]
-    fn a_namespace_is_a_store_of_its_own(
+    fn a_namespace_behaves_like_a_separate_store(
         prefix in prop::sample::select(vec![&b"n/"[..], b"n", b"\xff", b"a\xff"]),
         keys in prop::collection::vec(prop::collection::vec(prop::sample::select(vec![0, b'a', b'n', 0xff]), 1..3), 0..12),
         from in prop::collection::vec(prop::sample::select(vec![0, b'a', b'n', 0xff]), 1..3),
@@ -141,7 +141,7 @@ fn a_range_must_be_covered_as_a_whole_by_all_roles_together() {
 /// As 3.4.42, 3.5.28 and 3.6.9 have it (CVE-2026-33413): `checkLeaseRenew`, `checkLeaseLeases` and `checkLeaseTimeToLive` in `v3_server.go`,
 /// `checkPutAuth` and `checkLeasePuts` in `apply/auth.go`.
 #[test]
-fn leases_are_for_those_who_may_have_their_keys() {
+fn lease_calls_need_permission_for_the_attached_keys() {
     let auth = ada(&[
         (PermissionType::ReadWrite, b"a", b"c"),
         (PermissionType::Read, b"r", b""),
@@ -173,7 +173,7 @@ fn leases_are_for_those_who_may_have_their_keys() {
 }
 
 #[test]
-fn only_administrators_forget_history() {
+fn compact_and_hash_kv_need_the_root_role() {
     let mut auth = ada(&[(PermissionType::ReadWrite, b"\0", b"\0")]);
     let store = Store::new(Config::default());
     let compact = Request::Compact(CompactionRequest {
@@ -188,7 +188,7 @@ fn only_administrators_forget_history() {
 }
 
 #[test]
-fn users_and_roles_come_and_go() {
+fn user_and_role_changes_are_validated_and_take_effect() {
     let mut auth = ada(&[(PermissionType::Read, b"a/", &prefix_end(b"a/"))]);
     let store = Store::new(Config::default());
     let read = Request::Range(range(b"a/1", b""));

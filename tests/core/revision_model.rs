@@ -374,7 +374,10 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
-    fn it_is_a_list_of_changes(steps in prop::collection::vec(step(), 0..80), sweep_per_write in 1..17usize) {
+    fn the_store_matches_a_change_log_model(
+        steps in prop::collection::vec(step(), 0..80),
+        sweep_per_write in 1..17usize,
+    ) {
         run(steps, sweep_per_write);
     }
 }
@@ -388,7 +391,7 @@ fn put(key: &[u8]) -> PutRequest {
 
 /// Forgetting goes on bit by bit while more is forgotten: nothing that is there goes with it.
 #[test]
-fn what_is_forgotten_twice_takes_nothing_else_along() {
+fn overlapping_compactions_keep_live_keys() {
     let mut store = Store::new(Config::default());
     let keys: Vec<Vec<u8>> = (1..=20).map(|key| format!("k{key:02}").into_bytes()).collect();
     let all = TxnRequest {
@@ -415,7 +418,7 @@ fn what_is_forgotten_twice_takes_nothing_else_along() {
 
 /// Watches that are up to date are told before anything is forgotten, as etcd tells them when a write ends.
 #[test]
-fn a_deletion_is_told_before_it_is_forgotten() {
+fn a_delete_event_is_delivered_despite_a_compaction() {
     for profile in [Profile::Latest, Profile::V3_4] {
         let mut store = Store::new(Config {
             profile,
@@ -447,7 +450,7 @@ fn a_deletion_is_told_before_it_is_forgotten() {
 
 /// A watch that has not begun does not hear how far it is: its client would go on too early (etcd-io/etcd#20221).
 #[test]
-fn a_watch_of_the_future_hears_of_no_progress() {
+fn a_watch_from_a_future_revision_gets_no_progress_notification() {
     let mut store = Store::new(Config {
         max_batch_revisions: 0,
         ..Config::default()
@@ -537,7 +540,7 @@ fn ended(store: &mut Store, now: u64) -> Vec<i64> {
 
 /// Who grants leases by itself has nobody else to look at the clock.
 #[test]
-fn a_store_that_stands_alone_ends_its_leases() {
+fn only_a_standalone_store_expires_leases_by_default() {
     let grant = |id| LeaseGrantRequest { ttl: 5, id };
     let mut alone = Store::new(Config::default());
     alone.lease_grant(&grant(7), 0).expect("a lease");
@@ -577,7 +580,7 @@ fn a_lease_past_its_time_is_not_kept_alive() {
 
 /// `nextID` in `mvcc/watcher.go` only grows: news of a watch that was cancelled may still be on its way.
 #[test]
-fn a_number_that_was_chosen_for_a_watch_is_not_chosen_again() {
+fn assigned_watch_ids_are_not_reused_within_a_stream() {
     let mut store = Store::new(Config::default());
     let mut watch = |stream, watch_id| {
         let request = WatchCreateRequest {
@@ -602,7 +605,7 @@ fn a_number_that_was_chosen_for_a_watch_is_not_chosen_again() {
 
 /// `progressIfSync` tells the first watch of a stream: one without any hears nothing.
 #[test]
-fn a_stream_without_watches_hears_of_no_progress() {
+fn a_stream_without_watches_gets_progress_only_in_etcd_3_4() {
     for (profile, heard) in [(Profile::Latest, false), (Profile::V3_4, true)] {
         let mut store = Store::new(Config {
             profile,
@@ -695,7 +698,7 @@ fn versions_that_keep_other_deletions_have_the_same_hash() {
 
 /// Where versions differ: 3.7 beside 3.4 (`checkTxn` and `FastKeysOnly` in `etcdserver/txn`).
 #[test]
-fn each_version_tells_its_own_error_and_leases() {
+fn txn_errors_and_keys_only_leases_depend_on_the_version() {
     for (profile, error, leases) in [
         (Profile::Latest, Error::FutureRevision, [0, 9]),
         (Profile::V3_4, Error::LeaseNotFound, [9, 9]),

@@ -127,7 +127,7 @@ fn watch(start_revision: i64) -> Ask {
 }
 
 #[test]
-fn watches_from_any_start_become_one_and_each_gets_its_own() {
+fn watches_with_different_starts_are_coalesced_and_each_gets_its_events() {
     let mut site = Site::new();
     site.ask(9, put(b"k"));
     site.ask(1, watch(0));
@@ -335,7 +335,7 @@ fn a_write_goes_to_the_next_member_only_if_it_was_surely_not_done() {
 }
 
 #[test]
-fn the_cache_answers_until_a_write_or_its_time_and_only_to_the_same_token() {
+fn cached_reads_are_per_token_and_end_on_a_write_or_expiry() {
     let mut site = Site::new();
     for (ask, calls) in [
         (get(true), 1),

@@ -49,7 +49,7 @@ fn locks(leases: impl IntoIterator<Item = i64>) -> World {
 
 /// Lease 0 is what a session has that has not started: all would make the same key, and it would never go.
 #[test]
-fn nothing_is_held_without_a_lease() {
+fn locks_and_elections_fail_without_a_lease() {
     let mut world = World::new([Mutex::new(b"l", 0).into(), Election::new(b"e", 0).into()]);
     mutex(&mut world, 0).lock();
     election(&mut world, 1).campaign(b"me");
@@ -67,7 +67,7 @@ fn nothing_is_held_without_a_lease() {
 }
 
 #[test]
-fn a_lock_with_a_session_of_its_own_needs_nothing_else() {
+fn a_mutex_with_its_own_session_manages_its_lease() {
     let mut world = World::new([3, 3].map(|ttl_s| Mutex::with_session(b"l", session(ttl_s)).into()));
     mutex(&mut world, 0).lock();
     mutex(&mut world, 1).lock();
@@ -99,7 +99,7 @@ fn a_lock_with_a_session_of_its_own_needs_nothing_else() {
 }
 
 #[test]
-fn a_candidate_with_a_session_of_its_own_needs_nothing_else() {
+fn an_election_with_its_own_session_renews_its_lease_and_reports_expiry() {
     let mut world = World::new([3, 3].map(|ttl_s| Election::with_session(b"e", session(ttl_s)).into()));
     election(&mut world, 0).campaign(b"a");
     election(&mut world, 1).campaign(b"b");
@@ -124,7 +124,7 @@ fn a_candidate_with_a_session_of_its_own_needs_nothing_else() {
 
 /// It may have been begun already, by a program that wants to choose when.
 #[test]
-fn a_session_that_has_begun_is_taken_along() {
+fn a_mutex_adopts_a_session_that_has_already_started() {
     for steps in 0..3 {
         let mut world = World::new([]);
         let mut session = session(10);
@@ -179,7 +179,7 @@ fn a_session_lasts_as_long_as_its_lease() {
 }
 
 #[test]
-fn who_slept_hears_first_that_the_lease_can_have_ended() {
+fn a_session_ends_after_a_long_pause_despite_a_buffered_keep_alive() {
     let mut world = World::new([]);
     let mut session = session(10);
     session.start(0);
@@ -209,7 +209,7 @@ fn who_slept_hears_first_that_the_lease_can_have_ended() {
 
 /// What was sent to delete a key is carried out again when somebody has made it anew, by the same lease.
 #[test]
-fn a_late_repeat_deletes_nothing() {
+fn a_delayed_duplicate_unlock_does_not_delete_a_new_lock() {
     let mut world = locks([1]);
     mutex(&mut world, 0).lock();
     world.settle();
@@ -227,7 +227,7 @@ fn a_late_repeat_deletes_nothing() {
 }
 
 #[test]
-fn a_lock_of_an_earlier_life_is_given_back() {
+fn unlock_releases_a_lock_acquired_before_a_restart() {
     let mut world = locks([1]);
     mutex(&mut world, 0).lock();
     world.settle();
@@ -239,7 +239,7 @@ fn a_lock_of_an_earlier_life_is_given_back() {
 
 /// `Mutex.Lock` deletes its key when it cannot wait any more.
 #[test]
-fn who_fails_while_waiting_is_in_nobodys_way() {
+fn a_failed_waiter_deletes_its_key_and_blocks_no_other() {
     let mut world = locks([1, 2, 3]);
     for who in 0..2 {
         mutex(&mut world, who).lock();
@@ -261,7 +261,7 @@ fn who_fails_while_waiting_is_in_nobodys_way() {
 }
 
 #[test]
-fn who_gives_up_before_the_answer_leaves_no_key() {
+fn a_cancelled_or_failed_lock_attempt_leaves_no_key() {
     let mut world = locks([1]);
     mutex(&mut world, 0).lock();
     let Some(Output::Call(call)) = world.clients[0].poll() else {
@@ -291,7 +291,7 @@ fn who_gives_up_before_the_answer_leaves_no_key() {
 
 /// The lease of one that waits is revoked by hand, and its turn comes.
 #[test]
-fn who_leads_has_a_key() {
+fn a_candidate_whose_key_is_deleted_cannot_lead() {
     let mut world = World::new((1..=3).map(|lease| Election::new(b"e", lease).into()));
     election(&mut world, 0).campaign(b"a");
     world.settle();
@@ -315,7 +315,7 @@ fn who_leads_has_a_key() {
 }
 
 #[test]
-fn a_value_does_not_come_back_that_was_sent_earlier() {
+fn a_delayed_duplicate_proclaim_does_not_restore_an_old_value() {
     let mut world = World::new([Election::new(b"e", 1).into()]);
     election(&mut world, 0).campaign(b"a");
     world.settle();
@@ -343,7 +343,7 @@ fn a_value_does_not_come_back_that_was_sent_earlier() {
 // ---- watches
 
 #[test]
-fn who_waits_does_not_trust_silence() {
+fn waiters_and_observers_recheck_when_their_watch_is_silent() {
     let mut world = locks([1, 2]);
     world.clients.push(Observer::new(b"l").into());
     mutex(&mut world, 0).lock();
@@ -369,7 +369,7 @@ fn who_waits_does_not_trust_silence() {
 
 /// A member without a leader refuses every watch at once.
 #[test]
-fn a_watch_that_cannot_be_had_is_not_asked_for_all_the_time() {
+fn a_failing_watch_is_retried_with_backoff() {
     let mut lock = Mutex::new(b"l", 2);
     lock.lock();
     for mut client in [Client::from(lock), Observer::new(b"l").into()] {
@@ -436,7 +436,7 @@ fn revisions(said: &[(usize, Output)]) -> Vec<i64> {
 
 /// etcd-io/etcd#15220: before 3.4.25 and 3.5.8 "all is told up to N" can come before what happened in N.
 #[test]
-fn progress_that_comes_before_its_events_loses_none() {
+fn an_early_progress_notification_loses_no_events() {
     let cache = CacheConfig {
         tracker: tracker(b"k"),
         ..CacheConfig::default()
@@ -477,7 +477,7 @@ fn progress_that_comes_before_its_events_loses_none() {
 
 /// It answers, and says that nothing happened. The others know better.
 #[test]
-fn a_member_that_is_cut_off_is_not_believed() {
+fn a_tracker_recovers_from_stale_progress_of_a_partitioned_member() {
     let mut world = World::new([WatchTracker::new(tracker(b"k")).into()]);
     world.etcd.put(b"k", b"1");
     world.settle();
@@ -500,7 +500,7 @@ fn a_member_that_is_cut_off_is_not_believed() {
 
 /// It answers each question at once. Nobody else is asked more than once for that.
 #[test]
-fn a_member_that_answers_at_once_is_not_believed_either() {
+fn a_tracker_recovers_from_immediate_stale_progress_with_few_calls() {
     let mut world = World::new([WatchTracker::new(tracker(b"k")).into()]);
     world.etcd.put(b"k", b"1");
     world.settle();
@@ -530,7 +530,7 @@ fn a_member_that_answers_at_once_is_not_believed_either() {
 
 /// It makes watches, and answers nothing else.
 #[test]
-fn a_member_that_only_makes_watches_is_not_believed() {
+fn a_tracker_recovers_from_a_member_that_creates_watches_but_sends_no_events() {
     let mut world = World::new([WatchTracker::new(tracker(b"k")).into()]);
     world.etcd.put(b"k", b"1");
     world.settle();
@@ -564,7 +564,7 @@ fn a_member_that_only_makes_watches_is_not_believed() {
 
 /// A member that is late only needs time: asking what there is instead would lose what happened in between.
 #[test]
-fn a_member_that_catches_up_costs_no_history() {
+fn a_lagging_member_that_catches_up_causes_no_relist() {
     let mut world = World::new([WatchTracker::new(tracker(b"k")).into()]);
     for value in [b"1", b"2"] {
         world.etcd.put(b"k", value);
@@ -612,7 +612,7 @@ fn a_member_that_catches_up_costs_no_history() {
 
 /// Nothing happens to its keys, but to others: a read that must not be stale waits for it.
 #[test]
-fn a_quiet_cache_is_as_of_now() {
+fn an_idle_cache_advances_to_the_current_revision() {
     let config = CacheConfig {
         tracker: tracker(b"k"),
         ..CacheConfig::default()

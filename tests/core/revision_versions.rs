@@ -21,7 +21,7 @@ fn say(path: &str, body: &str, words: &str) -> [bool; 4] {
 }
 
 #[test]
-fn each_version_answers_as_its_source_says() {
+fn responses_differ_by_etcd_version() {
     let (yes, no) = (true, false);
     let put = r#"{"request_put":{"key":"Yg==","lease":2,"ignore_value":true}}"#;
     let both = format!(r#"{{"success":[{{"request_range":{{"key":"YQ==","revision":99}}}},{put}]}}"#);
@@ -114,7 +114,7 @@ fn requests_are_read_from_any_split_and_others_are_refused() {
 
 proptest! {
     #[test]
-    fn a_damaged_request_gets_http_or_nothing(at in 0..REQUESTS.len(), byte: u8, piece in 1_usize..99) {
+    fn a_corrupt_request_gets_an_http_response_or_none(at in 0..REQUESTS.len(), byte: u8, piece in 1_usize..99) {
         let mut bytes = REQUESTS.to_vec();
         bytes[at] = byte;
         let said = answers(&bytes, piece);

@@ -41,7 +41,7 @@ fn client(name: &str) -> Client {
 }
 
 #[test]
-fn clients_of_etcd_open() {
+fn saved_etcd_clients_are_restored() {
     let Client::Mutex(held) = client("lock-held") else {
         panic!("a lock")
     };
@@ -78,7 +78,7 @@ fn clients_of_etcd_open() {
 }
 
 #[test]
-fn a_store_opens() {
+fn a_saved_store_is_restored() {
     let store: Store = open("store", "store", Store::state_hash);
     let all = RangeRequest {
         key: b"a".to_vec(),
@@ -89,7 +89,7 @@ fn a_store_opens() {
 
 /// Whether it was saved with leases or before it had any.
 #[test]
-fn a_store_that_stands_alone_goes_on_to_end_its_leases() {
+fn a_restored_standalone_store_still_expires_leases() {
     let again = |store: &Store| -> Store {
         let bytes = saved::to_bytes("store", store.state_hash(), store);
         saved::from_bytes("store", &bytes, Store::state_hash).expect("what was written just now")
@@ -104,7 +104,7 @@ fn a_store_that_stands_alone_goes_on_to_end_its_leases() {
 }
 
 #[test]
-fn clients_of_clusters_open() {
+fn a_saved_router_and_subscriptions_are_restored() {
     let mut router: Router = open("router", "router", Router::state_hash);
     assert!(matches!(router.poll(), Some(RouterOutput::Send { .. })));
     let subscriptions: ShardSubscriptions =
@@ -113,7 +113,7 @@ fn clients_of_clusters_open() {
 }
 
 #[test]
-fn members_open() {
+fn a_saved_cluster_node_sentinel_and_discovery_are_restored() {
     let node: Node = open("node", "node", Node::state_hash);
     assert_eq!(node.current_epoch(), 6);
     let _: Sentinel = open("sentinel", "sentinel", Sentinel::state_hash);
@@ -121,7 +121,7 @@ fn members_open() {
 }
 
 #[test]
-fn what_is_damaged_is_refused() {
+fn a_corrupt_or_mismatched_state_is_rejected() {
     let whole = stored("node");
     let open = |bytes: &[u8]| saved::from_bytes("node", bytes, Node::state_hash);
     assert!(open(&whole[..whole.len() - 1]).is_err());

@@ -14,7 +14,7 @@ fn one() -> World {
 }
 
 #[test]
-fn the_fields_of_instances_are_the_recordings() {
+fn instance_fields_match_the_recording() {
     let mut world = World::new(1, 2, 2);
     world.run_for(5_000);
     let names = |value: &Value| {
@@ -78,7 +78,7 @@ fn the_fields_of_instances_are_the_recordings() {
 }
 
 #[test]
-fn flags_stand_in_the_servers_order() {
+fn flags_are_in_the_same_order_as_in_redis() {
     let mut world = one();
     world.kill(MASTER);
     world.until(0, EventKind::WaitPromotion, 10_000);
@@ -96,7 +96,7 @@ fn flags_stand_in_the_servers_order() {
 }
 
 #[test]
-fn maps_come_as_maps_in_resp3() {
+fn resp3_clients_get_map_replies() {
     let mut bare = Bare::new(seat_config(0, 1));
     assert!(matches!(bare.ask_as(7, &["HELLO", "3"])[..], [Value::Map(_)]));
     assert!(matches!(
@@ -118,7 +118,7 @@ fn maps_come_as_maps_in_resp3() {
 }
 
 #[test]
-fn ckquorum_counts_who_is_up_by_two_thresholds() {
+fn ckquorum_checks_both_quorum_and_majority() {
     let mut world = World::new(0, 3, 2);
     world.run_for(5_000);
     let ok = "+OK 3 usable Sentinels. Quorum and failover authorization can be reached";
@@ -146,7 +146,7 @@ fn ckquorum_counts_who_is_up_by_two_thresholds() {
 }
 
 #[test]
-fn masters_come_and_go_while_it_runs() {
+fn masters_can_be_added_and_removed_at_runtime() {
     let mut bare = Bare::new(Config::new(&run_id(1), 1));
     assert_eq!(bare.ask("SENTINEL MONITOR m 10.0.0.1 6379 2"), "+OK");
     let event = bare.outputs.iter().find_map(|output| match output {
@@ -193,7 +193,7 @@ fn masters_come_and_go_while_it_runs() {
 }
 
 #[test]
-fn settings_are_checked_and_told() {
+fn sentinel_set_validates_options_and_emits_events() {
     let mut bare = Bare::new(seat_config(0, 1));
     for (options, answer) in [
         ("down-after-milliseconds 500", "+OK"),
@@ -243,7 +243,7 @@ fn settings_are_checked_and_told() {
 }
 
 #[test]
-fn what_was_set_before_a_mistake_stays() {
+fn sentinel_set_keeps_the_options_before_an_invalid_one() {
     let mut bare = Bare::new(seat_config(0, 1));
     let answer = bare.ask("SENTINEL SET mymaster quorum 3 down-after-milliseconds x");
     assert_eq!(
@@ -281,7 +281,7 @@ fn the_sentinels_own_settings_can_be_read_and_set() {
 }
 
 #[test]
-fn periods_can_be_changed_for_tests() {
+fn sentinel_debug_changes_timer_periods() {
     let mut bare = Bare::new(seat_config(0, 1));
     assert!(
         bare.ask("SENTINEL DEBUG")
@@ -357,7 +357,7 @@ fn subscribers_hear_events_by_channel_and_by_pattern() {
 }
 
 #[test]
-fn a_password_is_asked_of_clients_and_told_to_the_others() {
+fn requirepass_applies_to_clients_and_is_sent_to_other_sentinels() {
     let mut config = seat_config(0, 1);
     config.requirepass = Some("secret".into());
     let mut bare = Bare::new(config);
@@ -380,7 +380,7 @@ fn a_password_is_asked_of_clients_and_told_to_the_others() {
 }
 
 #[test]
-fn credentials_go_to_masters_replicas_and_sentinels_each_their_own() {
+fn masters_and_sentinels_get_separate_credentials() {
     let mut config = seat_config(0, 1);
     (config.sentinel_user, config.sentinel_pass) = (Some("watcher".into()), Some("w".into()));
     (config.masters[0].auth_user, config.masters[0].auth_pass) = (Some("db".into()), Some("p".into()));
@@ -590,7 +590,7 @@ fn a_configuration_file_can_be_read() {
 }
 
 #[test]
-fn a_line_that_cannot_be_read_is_told_with_its_number() {
+fn an_invalid_config_line_is_reported_with_its_number() {
     for line in [
         "sentinel monitor m 10.0.0.1 6379 0",
         "sentinel down-after-milliseconds nobody 1",
@@ -605,7 +605,7 @@ fn a_line_that_cannot_be_read_is_told_with_its_number() {
 }
 
 #[test]
-fn what_was_persisted_goes_before_the_settings() {
+fn persisted_state_overrides_the_settings() {
     let mut bare = Bare::new(seat_config(0, 1));
     bare.ask("SENTINEL SET mymaster quorum 7");
     let lines = bare.sentinel.lines();
@@ -626,7 +626,7 @@ fn what_was_persisted_goes_before_the_settings() {
 }
 
 #[test]
-fn a_configuration_reads_as_editors_and_servers_leave_it() {
+fn a_config_file_may_have_a_bom_crlf_comments_and_upper_case() {
     let clean = Bare::with(Config::new(&run_id(1), 1), &["sentinel monitor m 127.0.0.1 16379 2"]);
     let lines = clean.sentinel.lines();
     for text in [
@@ -645,7 +645,7 @@ fn a_configuration_reads_as_editors_and_servers_leave_it() {
 }
 
 #[test]
-fn valkeys_words_are_understood() {
+fn valkey_primary_aliases_are_accepted() {
     // As a sentinel of Valkey 8.1 writes it.
     let lines = [
         "sentinel monitor m 127.0.0.1 16379 2",
@@ -676,7 +676,7 @@ fn valkeys_words_are_understood() {
 }
 
 #[test]
-fn a_reply_is_encoded_in_the_protocol_of_its_time() {
+fn a_queued_reply_keeps_its_protocol_after_a_later_hello() {
     let mut sentinel = Bare::new(Config::new(&"a".repeat(40), 1)).sentinel;
     for command in ["UNSUBSCRIBE", "HELLO 3", "UNSUBSCRIBE", "HELLO 2", "UNSUBSCRIBE"] {
         let argv: Vec<&[u8]> = command.split(' ').map(str::as_bytes).collect();

@@ -54,7 +54,7 @@ fn a_hello_makes_a_sentinel_known() {
 }
 
 #[test]
-fn a_hello_that_is_none_is_passed_over() {
+fn malformed_unrelated_and_own_hellos_are_ignored() {
     let mut world = one(0);
     let (id, own) = (peer(1), run_id(sentinel_port(0)));
     for payload in [
@@ -80,7 +80,7 @@ fn a_hello_raises_the_epoch_even_if_its_sender_cannot_be_known() {
 }
 
 #[test]
-fn a_sentinel_that_moved_keeps_its_name() {
+fn a_known_sentinel_at_a_new_address_is_updated_in_place() {
     let mut world = one(0);
     let id = peer(1);
     hello(&mut world, &format!("10.0.0.9,5000,{id},0,mymaster,127.0.0.1,6379,0"));
@@ -95,7 +95,7 @@ fn a_sentinel_that_moved_keeps_its_name() {
 }
 
 #[test]
-fn a_sentinel_whose_address_another_has_is_forgotten_under_all_masters() {
+fn a_sentinel_whose_address_is_taken_over_is_removed_from_all_masters() {
     let mut world = World::empty();
     world.add_redis(MASTER, None);
     let mut config = seat_config(0, 2);
@@ -121,7 +121,7 @@ fn a_sentinel_whose_address_another_has_is_forgotten_under_all_masters() {
 }
 
 #[test]
-fn hellos_that_are_no_news_are_read_once_and_change_nothing() {
+fn skipping_repeated_hellos_does_not_change_behaviour() {
     // With traces each is read anew, as every reason to ignore one is told. Nothing else may tell the two apart.
     let run = |trace: bool| {
         let mut world = World::empty();
@@ -210,7 +210,7 @@ fn a_leader_that_hears_of_a_newer_configuration_does_not_give_its_epoch_to_anoth
 }
 
 #[test]
-fn a_failover_that_was_overtaken_promotes_nobody_in_strict() {
+fn strict_promotes_no_replica_in_a_superseded_failover() {
     for (profile, promoted) in [(Profile::Compat, 1), (Profile::Strict, 0)] {
         let mut world = leading(profile, EventKind::WaitPromotion);
         let id = peer(1);
@@ -225,7 +225,7 @@ fn a_failover_that_was_overtaken_promotes_nobody_in_strict() {
 }
 
 #[test]
-fn strict_takes_no_epoch_without_its_address() {
+fn strict_ignores_a_config_epoch_with_an_unresolved_address() {
     // sentinelProcessHelloMessage takes the epoch first, and then finds that names are not resolved.
     for (profile, epoch) in [(Profile::Compat, 7), (Profile::Strict, 0)] {
         let mut world = World::empty();
@@ -247,7 +247,7 @@ fn strict_takes_no_epoch_without_its_address() {
 }
 
 #[test]
-fn a_reset_while_a_leader_points_replicas_to_the_new_master_keeps_it_in_strict() {
+fn strict_keeps_the_new_master_after_a_reset_during_replica_reconfiguration() {
     // sentinelResetMaster forgets which replica was promoted, and not the epoch in which it was.
     for (profile, master) in [(Profile::Compat, MASTER), (Profile::Strict, 6380)] {
         let mut world = leading(profile, EventKind::ReconfSlaves);
@@ -298,7 +298,7 @@ fn an_old_master_that_comes_back_is_made_a_replica_in_about_ten_seconds() {
 }
 
 #[test]
-fn a_replica_of_the_wrong_master_is_put_right_after_the_failover_timeout() {
+fn a_replica_of_the_wrong_master_is_reconfigured_after_the_failover_timeout() {
     let mut world = one(2);
     world.run_for(10_000);
     world.redis.get_mut(&6381).unwrap().master = Some(9_999);
@@ -313,7 +313,7 @@ fn a_replica_of_the_wrong_master_is_put_right_after_the_failover_timeout() {
 }
 
 #[test]
-fn nothing_is_put_right_while_the_master_is_down() {
+fn replicas_are_not_reconfigured_while_the_master_is_down() {
     let mut world = one(2);
     world.run_for(10_000);
     world.kill(MASTER);
@@ -333,7 +333,7 @@ fn nothing_is_put_right_while_the_master_is_down() {
 }
 
 #[test]
-fn a_jump_of_the_clock_is_tilt() {
+fn a_clock_jump_enters_tilt_for_30_seconds() {
     let mut world = World::new(1, 3, 2);
     world.run_for(6_000);
     world.stop_sentinel(0);
@@ -356,7 +356,7 @@ fn a_jump_of_the_clock_is_tilt() {
 }
 
 #[test]
-fn time_that_goes_backwards_is_tilt_and_down_is_told_as_up() {
+fn a_clock_rollback_enters_tilt_and_a_down_master_is_reported_as_up() {
     let mut world = one(0);
     world.run_for(5_000);
     world.kill(MASTER);
@@ -381,7 +381,7 @@ fn time_that_goes_backwards_is_tilt_and_down_is_told_as_up() {
 }
 
 #[test]
-fn tilt_again_begins_again() {
+fn a_second_clock_jump_restarts_the_tilt_period() {
     let mut world = one(0);
     for _ in 0..2 {
         world.stop_sentinel(0);
@@ -396,7 +396,7 @@ fn tilt_again_begins_again() {
 }
 
 #[test]
-fn a_restart_remembers_everybody() {
+fn a_restart_keeps_known_replicas_and_sentinels() {
     let mut world = World::new(2, 3, 2);
     world.run_for(8_000);
     let lines = world.seats[0].lines.clone();
@@ -423,7 +423,7 @@ fn a_restart_remembers_everybody() {
 }
 
 #[test]
-fn during_a_failover_the_lines_name_the_new_master() {
+fn the_config_persisted_during_a_failover_names_the_new_master() {
     let mut world = World::empty();
     for (port, master) in [(MASTER, None), (6380, Some(MASTER)), (6381, Some(MASTER))] {
         world.add_redis(port, master);

@@ -21,7 +21,7 @@ fn stall(world: &mut World) {
 }
 
 #[test]
-fn during_a_slow_write_nobody_is_taken_for_dead() {
+fn a_slow_disk_write_causes_no_sdown() {
     let mut world = World::new(1, 3, 1);
     world.run_for(10_000);
     stall(&mut world);

@@ -122,7 +122,7 @@ fn a_crash_gives_the_events_of_the_recording() {
 }
 
 #[test]
-fn a_replica_is_told_in_one_transaction() {
+fn promotion_commands_are_sent_in_one_transaction() {
     let mut world = alone(1, |_| {});
     world.kill(MASTER);
     world.until(0, EventKind::PromotedSlave, 10_000);
@@ -182,7 +182,7 @@ fn info_comes_every_second_while_a_failover_may_need_it() {
 }
 
 #[test]
-fn a_promotion_that_does_not_come_ends_the_failover() {
+fn a_promotion_timeout_aborts_the_failover() {
     let mut world = alone(1, |_| {});
     world.redis.get_mut(&6380).unwrap().obeys = false;
     world.kill(MASTER);
@@ -203,7 +203,7 @@ fn a_promotion_that_does_not_come_ends_the_failover() {
 }
 
 #[test]
-fn without_a_replica_that_will_do_the_failover_ends_at_once() {
+fn a_failover_aborts_at_once_without_an_eligible_replica() {
     let mut world = alone(0, |_| {});
     world.kill(MASTER);
     world.until(0, EventKind::AbortNoGoodSlave, 10_000);
@@ -219,7 +219,7 @@ fn without_a_replica_that_will_do_the_failover_ends_at_once() {
 }
 
 #[test]
-fn parallel_syncs_bounds_who_follows_at_once() {
+fn parallel_syncs_limits_concurrent_replica_reconfigurations() {
     let mut world = alone(5, |config| config.parallel_syncs = 2);
     world.redis.get_mut(&6380).unwrap().syncs = false;
     world.kill(MASTER);
@@ -239,7 +239,7 @@ fn parallel_syncs_bounds_who_follows_at_once() {
 }
 
 #[test]
-fn a_replica_that_does_not_follow_in_time_is_passed_over() {
+fn reconfiguring_an_unresponsive_replica_times_out() {
     // slave-reconf-timeout, 10 s. The server looks at it while there is room for another replica alone.
     let mut world = alone(2, |config| {
         (config.failover_timeout, config.parallel_syncs) = (60_000, 2);
@@ -254,7 +254,7 @@ fn a_replica_that_does_not_follow_in_time_is_passed_over() {
 }
 
 #[test]
-fn a_failover_that_takes_too_long_ends_and_says_that_it_told_the_rest() {
+fn a_timed_out_failover_ends_and_remaining_replicas_are_fixed_later() {
     let mut world = alone(3, |config| config.failover_timeout = 5_000);
     world.redis.get_mut(&6380).unwrap().syncs = false;
     world.kill(MASTER);
@@ -279,7 +279,7 @@ fn a_failover_that_takes_too_long_ends_and_says_that_it_told_the_rest() {
 }
 
 #[test]
-fn the_end_waits_while_the_promoted_replica_is_down() {
+fn a_failover_does_not_end_while_the_promoted_replica_is_down() {
     let mut world = alone(2, |config| config.failover_timeout = 5_000);
     world.redis.get_mut(&6380).unwrap().syncs = false;
     world.kill(MASTER);
@@ -290,7 +290,7 @@ fn the_end_waits_while_the_promoted_replica_is_down() {
 }
 
 #[test]
-fn a_user_can_have_a_failover_without_a_vote() {
+fn a_manual_failover_needs_no_vote() {
     let mut world = World::new(2, 3, 2);
     world.run_for(15_000);
     let from = world.now;
@@ -317,7 +317,7 @@ fn a_user_can_have_a_failover_without_a_vote() {
 }
 
 #[test]
-fn a_failover_by_hand_needs_a_replica() {
+fn a_manual_failover_needs_a_replica() {
     let mut world = alone(0, |_| {});
     assert_eq!(
         text(&world.ask(0, "SENTINEL FAILOVER mymaster")),
@@ -357,7 +357,7 @@ fn chosen(change: impl Fn(&mut World)) -> (String, Vec<(String, ReplicaRefusal)>
 }
 
 #[test]
-fn a_lower_priority_number_goes_before_more_data() {
+fn replica_selection_ranks_priority_above_offset() {
     let (name, _) = chosen(|world| {
         world.redis.get_mut(&6380).unwrap().offset = 9_000;
         world.redis.get_mut(&6382).unwrap().priority = 10;
@@ -366,13 +366,13 @@ fn a_lower_priority_number_goes_before_more_data() {
 }
 
 #[test]
-fn more_data_goes_before_a_smaller_run_id() {
+fn replica_selection_ranks_offset_above_run_id() {
     let (name, _) = chosen(|world| world.redis.get_mut(&6381).unwrap().offset = 1_001);
     assert_eq!(name, "127.0.0.1:6381");
 }
 
 #[test]
-fn the_smaller_run_id_goes_first_among_equals() {
+fn replica_selection_breaks_ties_by_the_smaller_run_id() {
     let (name, refusals) = chosen(|world| {
         world.redis.get_mut(&6380).unwrap().run_id = "B".repeat(40);
         world.redis.get_mut(&6381).unwrap().run_id = "c".repeat(40);
@@ -389,14 +389,14 @@ fn priority_zero_is_never_promoted() {
 }
 
 #[test]
-fn one_that_is_down_is_not_promoted() {
+fn a_down_replica_is_not_promoted() {
     let (name, refusals) = chosen(|world| world.kill(6380));
     assert_eq!(name, "127.0.0.1:6381");
     assert_eq!(refusals, [("127.0.0.1:6380".to_owned(), ReplicaRefusal::Down)]);
 }
 
 #[test]
-fn one_whose_link_to_the_master_was_down_for_too_long_is_not_promoted() {
+fn a_replica_whose_master_link_was_down_too_long_is_not_promoted() {
     // More than the time that the master is known to be down, and 10 x down_after: here 30 s.
     let (name, refusals) = chosen(|world| world.redis.get_mut(&6380).unwrap().link_down_seconds = Some(31));
     assert_eq!(name, "127.0.0.1:6381");
@@ -412,7 +412,7 @@ fn one_whose_link_to_the_master_was_down_for_too_long_is_not_promoted() {
 }
 
 #[test]
-fn one_that_is_not_announced_is_hidden_and_promoted_all_the_same() {
+fn an_unannounced_replica_is_hidden_but_can_be_promoted() {
     let mut world = alone(1, |_| {});
     world.redis.get_mut(&6380).unwrap().announced = false;
     world.run_for(12_000);
@@ -422,7 +422,7 @@ fn one_that_is_not_announced_is_hidden_and_promoted_all_the_same() {
 }
 
 #[test]
-fn one_whose_info_is_old_is_not_promoted() {
+fn a_replica_with_stale_info_is_not_promoted() {
     // 5 s while the master is down. INFO is refused here, PING is not.
     let mut world = alone(1, |_| {});
     world.redis.get_mut(&6380).unwrap().refuses_info = true;
@@ -436,7 +436,7 @@ fn one_whose_info_is_old_is_not_promoted() {
 }
 
 #[test]
-fn a_sentinel_that_comes_late_finds_no_replica_where_an_older_one_does() {
+fn a_sentinel_restarted_during_a_long_outage_finds_no_eligible_replica() {
     // The trap of a late restart: its knowledge of the outage is young, so the replicas' links seem down for too long.
     let late = |restart: bool| {
         let mut world = alone(1, |config| config.failover_timeout = 60_000);

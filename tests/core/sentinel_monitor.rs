@@ -12,7 +12,7 @@ fn error(text: &str) -> Value {
 }
 
 #[test]
-fn a_link_begins_with_a_name_and_a_ping() {
+fn a_new_link_sends_client_setname_and_ping() {
     // sentinelReconnectInstance: both connections at once, and a PING as soon as possible.
     let mut world = World::new(0, 1, 1);
     world.run_for(1);
@@ -113,7 +113,7 @@ fn a_hello_has_eight_parts() {
 }
 
 #[test]
-fn silence_longer_than_down_after_is_down() {
+fn silence_longer_than_down_after_causes_sdown() {
     let mut world = World::new(1, 1, 2);
     world.run_for(5_000);
     world.redis.get_mut(&MASTER).unwrap().stopped = true;
@@ -133,7 +133,7 @@ fn silence_longer_than_down_after_is_down() {
 }
 
 #[test]
-fn who_never_answers_goes_down_too() {
+fn a_master_that_never_answered_becomes_sdown() {
     // act_ping_time starts with the link.
     let mut world = World::new(0, 1, 2);
     world.redis.get_mut(&MASTER).unwrap().dead = true;
@@ -144,7 +144,7 @@ fn who_never_answers_goes_down_too() {
 }
 
 #[test]
-fn three_answers_to_ping_say_available_and_no_others() {
+fn only_pong_loading_and_masterdown_are_valid_ping_replies() {
     // sentinelPingReplyCallback: +PONG, -LOADING and -MASTERDOWN, by how they begin.
     for (pong, available) in [
         (Value::SimpleString("PONG".into()), true),
@@ -184,7 +184,7 @@ fn a_busy_script_is_killed_once() {
 }
 
 #[test]
-fn a_master_that_says_it_is_a_replica_is_down_in_the_end() {
+fn a_master_that_keeps_reporting_the_replica_role_becomes_sdown() {
     // Cause (b): down_after and two INFO periods after the role was first reported.
     let mut world = World::new(1, 1, 2);
     world.run_for(5_000);
@@ -204,7 +204,7 @@ fn a_master_that_says_it_is_a_replica_is_down_in_the_end() {
 }
 
 #[test]
-fn a_master_that_restarts_and_loads_for_long_is_down_only_if_that_is_asked_for() {
+fn a_loading_master_becomes_sdown_only_with_master_reboot_down_after() {
     // Cause (c): master-reboot-down-after-period, by default 0.
     for (period, down) in [(0, false), (2_000, true)] {
         let mut world = World::empty();
@@ -229,7 +229,7 @@ fn a_master_that_restarts_and_loads_for_long_is_down_only_if_that_is_asked_for()
 }
 
 #[test]
-fn a_silent_link_is_made_anew() {
+fn a_silent_link_is_reconnected() {
     // Links older than 15 s: commands after half of down_after without a pong, subscriptions after 6 s without a message.
     let mut world = World::new(0, 1, 2);
     world.run_for(20_000);
@@ -252,7 +252,7 @@ fn a_silent_link_is_made_anew() {
 }
 
 #[test]
-fn a_link_is_tried_once_in_a_ping_period() {
+fn a_reconnect_is_attempted_once_per_ping_period() {
     let mut world = World::new(0, 1, 2);
     world.redis.get_mut(&MASTER).unwrap().dead = true;
     world.run_for(10_000);
@@ -293,7 +293,7 @@ fn sentinels_of_several_masters_share_one_link() {
 }
 
 #[test]
-fn a_link_without_answers_is_not_filled_without_end() {
+fn pending_commands_on_a_link_are_bounded() {
     // SENTINEL_MAX_PENDING_COMMANDS: 100 for each user of the link. INFO is sent in every tick until it is answered.
     let mut config = seat_config(0, 1);
     config.masters[0].down_after = 1_000_000;
@@ -318,7 +318,7 @@ fn a_link_without_answers_is_not_filled_without_end() {
 }
 
 #[test]
-fn late_news_of_a_closed_link_changes_nothing() {
+fn input_for_unknown_links_or_tickets_is_rejected_and_changes_nothing() {
     let mut world = World::new(0, 1, 1);
     world.run_for(3_000);
     let before = world.seats[0].sentinel.clone();
@@ -331,7 +331,7 @@ fn late_news_of_a_closed_link_changes_nothing() {
 }
 
 #[test]
-fn the_same_inputs_give_the_same_outputs_and_the_state_can_be_written_down() {
+fn a_sentinel_is_deterministic_and_serializable() {
     let run = || {
         let mut world = World::new(2, 3, 2);
         world.run_for(5_000);

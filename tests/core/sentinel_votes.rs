@@ -76,7 +76,7 @@ fn candidate(number: u16) -> String {
 }
 
 #[test]
-fn a_question_without_a_candidate_gets_no_vote() {
+fn is_master_down_without_a_candidate_gets_no_vote() {
     // Frames of the recording: `... 26501 0 *` is answered [0, "*", 0].
     let mut voter = Voter::new(Profile::Compat);
     assert_eq!(voter.ask(MASTER, 5, "*"), r#"[0, "*", 0]"#);
@@ -94,7 +94,7 @@ fn a_question_without_a_candidate_gets_no_vote() {
 }
 
 #[test]
-fn a_vote_is_given_once_in_an_epoch_to_who_asks_first() {
+fn the_first_candidate_of_an_epoch_gets_the_only_vote() {
     let mut voter = Voter::new(Profile::Compat);
     let (a, b) = (candidate(1), candidate(2));
     let outputs = voter.command(&format!("SENTINEL is-master-down-by-addr 127.0.0.1 {MASTER} 1 {a}"));
@@ -124,7 +124,7 @@ fn a_voter_need_not_think_that_the_master_is_down() {
 }
 
 #[test]
-fn a_vote_leaves_once_it_is_durable_and_not_before() {
+fn a_vote_is_sent_only_once_durable() {
     let mut config = seat_config(0, 2);
     config.trace = true;
     let mut sentinel = Sentinel::new(config.clone(), &[], 0).unwrap();
@@ -199,7 +199,7 @@ fn a_vote_leaves_once_it_is_durable_and_not_before() {
 }
 
 #[test]
-fn one_write_serves_all_that_changed_meanwhile() {
+fn changes_during_a_disk_write_are_batched_into_the_next() {
     let mut sentinel = Sentinel::new(seat_config(0, 2), &[], 0).unwrap();
     let Some(Output::Persist { ticket, .. }) = sentinel.poll() else {
         panic!()
@@ -235,7 +235,7 @@ fn one_write_serves_all_that_changed_meanwhile() {
 }
 
 #[test]
-fn who_voted_for_another_does_not_try_itself_for_twice_the_timeout() {
+fn voting_for_another_sentinel_delays_a_failover_by_twice_the_timeout() {
     let mut world = World::new(1, 1, 1);
     world.run_for(5_000);
     world.ask(
@@ -267,7 +267,7 @@ fn a_negative_epoch_is_refused() {
 }
 
 #[test]
-fn the_greatest_epoch_there_is_does_no_harm() {
+fn the_maximum_epoch_causes_no_panic() {
     let mut voter = Voter::new(Profile::Compat);
     let id = candidate(1);
     let payload = format!("127.0.0.1,1,{id},18446744073709551615,mymaster,127.0.0.1,6379,0");
@@ -304,7 +304,7 @@ fn odown_needs_the_quorum_and_a_failover_the_majority() {
 }
 
 #[test]
-fn a_majority_below_the_quorum_does_not_lead_either() {
+fn a_majority_below_the_quorum_does_not_reach_odown() {
     let mut world = World::new(1, 3, 3);
     world.run_for(6_000);
     world.kill_sentinel(2);
@@ -340,7 +340,7 @@ fn the_others_are_asked_once_a_second_while_the_master_is_down() {
 }
 
 #[test]
-fn what_was_said_counts_for_five_seconds() {
+fn a_down_report_expires_after_five_seconds() {
     let mut world = World::new(0, 2, 2);
     world.run_for(6_000);
     world.kill(MASTER);
@@ -420,7 +420,7 @@ fn attempt_and_a_newer_epoch(profile: Profile) -> (Vec<String>, bool) {
 }
 
 #[test]
-fn compat_asks_by_the_shared_epoch_and_strict_by_its_own() {
+fn compat_requests_votes_in_the_current_epoch_and_strict_in_the_failover_epoch() {
     // redis/redis#12865: votes that are stamped with another attempt's epoch.
     let (compat, _) = attempt_and_a_newer_epoch(Profile::Compat);
     assert!(
@@ -435,7 +435,7 @@ fn compat_asks_by_the_shared_epoch_and_strict_by_its_own() {
 }
 
 #[test]
-fn strict_votes_by_the_epoch_that_was_asked_for_and_compat_does_not() {
+fn only_strict_votes_in_an_older_epoch_for_another_master() {
     // Epoch 5 is known from one master; a candidate for another asks in epoch 3.
     for (profile, expected) in [
         (Profile::Compat, r#"[0, "*", 0]"#.to_owned()),

@@ -35,7 +35,7 @@ fn any_key() -> impl Strategy<Value = Vec<u8>> {
 }
 
 #[test]
-fn every_kernel_is_right_for_all_lengths_and_places() {
+fn every_kernel_is_correct_for_all_lengths_and_alignments() {
     let mut dice = Dice::new(1);
     let bytes: Vec<u8> = (0..1200).map(|_| dice.below(256) as u8).collect();
     let kernels: Vec<Kernel> = Kernel::available().collect();
@@ -87,7 +87,7 @@ fn the_slot_of_a_literal_is_a_constant() {
 }
 
 #[test]
-fn every_slot_has_a_tag_and_the_shortest_first_one() {
+fn every_slot_has_the_first_of_its_shortest_tags() {
     let alphabet: Vec<u8> = (b'0'..=b'9').chain(b'A'..=b'Z').chain(b'a'..=b'z').collect();
     let mut first = vec![None; usize::from(SLOTS)];
     let mut texts: Vec<Vec<u8>> = vec![Vec::new()];
@@ -117,14 +117,14 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 256, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn tags_and_slots_follow_the_rule(key in any_key()) {
+    fn tags_and_slots_match_a_naive_implementation(key in any_key()) {
         prop_assert_eq!(hash_tag(&key), naive_tag(&key));
         prop_assert_eq!(key_slot(&key), naive_slot(&key));
         prop_assert_eq!(key_slot_const(&key), naive_slot(&key));
     }
 
     #[test]
-    fn a_batch_is_its_keys_one_by_one(keys in vec(any_key(), 0..40)) {
+    fn batch_hashing_matches_hashing_each_key(keys in vec(any_key(), 0..40)) {
         let expected: Vec<u16> = keys.iter().map(|key| naive_slot(key)).collect();
         prop_assert_eq!(&key_slots(&keys), &expected);
         for kernel in Kernel::available() {

@@ -97,7 +97,7 @@ fn a_stored_state_tells_a_given_line_limit_from_the_default() {
 
 /// The same inputs give the same state, however they came.
 #[test]
-fn the_way_there_does_not_show() {
+fn decoder_state_does_not_depend_on_how_input_was_split() {
     let bytes = b"*2\r\n:1\r\n*?\r\n+a\r\n|1\r\n+k\r\n+v\r\n$5\r\nhel";
     let whole = polled(Limits::default(), bytes);
     let mut pieces = Decoder::default();
@@ -111,7 +111,7 @@ fn the_way_there_does_not_show() {
 
 /// Recorded once: saved states and the corpora of other languages may hold them.
 #[test]
-fn hashes_stay_what_they_are() {
+fn state_hashes_are_stable() {
     let hashes = [
         Decoder::default().state_hash(),
         polled(Limits::off(), b"+OK\r\n$5\r\nhel").state_hash(),

@@ -21,7 +21,7 @@ fn forms(clean: &str) -> [String; 6] {
 }
 
 #[test]
-fn a_nodes_file_says_the_same_in_every_form() {
+fn a_nodes_file_parses_the_same_in_every_text_encoding() {
     let clean = Net::cluster(3, 1).files[&0].clone();
     let map = |bytes: &[u8]| SlotMap::from_nodes(bytes, &Address::new("asked", 1)).unwrap();
     let node = |text: &str| Node::restore(config(0), text, 1).unwrap();
@@ -36,7 +36,7 @@ fn a_nodes_file_says_the_same_in_every_form() {
 }
 
 #[test]
-fn what_is_no_text_is_refused_with_its_line() {
+fn invalid_unicode_is_rejected_with_its_line() {
     let line = |bytes: &[u8]| text::decode(bytes).unwrap_err().line;
     assert_eq!(line(b"a\nb\ncaf\xe9\n"), 3);
     assert_eq!(line(b"\xff\xfea\0\n\0b"), 2);

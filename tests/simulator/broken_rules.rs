@@ -48,7 +48,7 @@ fn scenario(name: &str) -> BTreeSet<Invariant> {
 }
 
 #[test]
-fn each_invariant_is_seen_to_fail() {
+fn each_invariant_check_can_fail() {
     let mut seen = BTreeSet::new();
     for name in [
         "broken/r07-commit-old-term",
@@ -66,7 +66,7 @@ fn each_invariant_is_seen_to_fail() {
 }
 
 #[test]
-fn each_rule_keeps_something() {
+fn each_broken_rule_violates_an_invariant() {
     for (rule, _) in Broken::ALL {
         let (what, by) = match rule {
             "commit-old-term" => (Invariant::StateMachineSafety, scenario("broken/r07-commit-old-term")),
@@ -87,7 +87,7 @@ fn each_rule_keeps_something() {
 /// One storm in eight is a whirl of elections: what only shows when an index is filled in term after term (figure 3.7 of Ongaro's
 /// dissertation) comes about by chance.
 #[test]
-fn a_whirl_finds_entries_of_old_terms_that_were_committed() {
+fn storms_detect_commits_of_old_term_entries() {
     let finds = (1..=125).map(|place| 8 * place).find(|seed| {
         let mut storm = Storm::new(Kind::Raft, *seed);
         storm.config.break_rule("commit-old-term").expect("a rule");
@@ -100,7 +100,7 @@ fn a_whirl_finds_entries_of_old_terms_that_were_committed() {
 
 /// Breadth first, so the way is as short as can be.
 #[test]
-fn the_way_to_a_violation_is_a_shortest_one() {
+fn exploration_finds_a_shortest_path_to_a_violation() {
     let (invariant, way) = explored("forget-vote", 2, 1, 0);
     assert_eq!(invariant, Invariant::OneVote);
     assert_eq!(way, ["timeout 1", "restart 1", "timeout 2", "2 -> 1 Vote t2 1/1"]);

@@ -134,7 +134,7 @@ const BACK_AND_FORTH: &str = "cluster
     until violations != none within 5s";
 
 #[test]
-fn each_invariant_is_seen_to_fail_and_each_rule_keeps_one() {
+fn each_invariant_check_can_fail_and_each_broken_rule_violates_one() {
     // Whether enough votes get through depends on when connections are made.
     let twice = (27..50).map(elected_twice).find(|found| found.len() == 3);
     let mut seen = twice.expect("two that are elected in one epoch");
@@ -166,7 +166,7 @@ fn the_whole_client_reports_its_redirect_limit() {
 
 /// Every sixth storm has `driver worst`.
 #[test]
-fn storms_find_a_vote_that_left_before_it_was_durable() {
+fn storms_find_a_vote_sent_before_it_was_durable() {
     let mut violations = (6..=120).step_by(6).flat_map(|seed| {
         let mut storm = Storm::new(Kind::Cluster, seed);
         storm.config.break_rule("vote-before-durable").expect("a rule");

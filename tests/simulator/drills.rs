@@ -89,7 +89,7 @@ fn a_correct_program_passes_every_incident() {
 }
 
 #[test]
-fn a_program_that_hides_its_errors_fails_with_what_it_did() {
+fn a_program_that_hides_its_errors_fails_with_an_explanation() {
     for (system, incident, on_error, explanation) in [
         (
             System::Sentinel,
@@ -150,7 +150,7 @@ fn a_program_that_ends_during_an_incident_has_not_passed() {
 }
 
 #[test]
-fn compaction_passes_a_watch_by() {
+fn the_compaction_incident_advances_the_compacted_revision_and_leaves_no_keys() {
     let mut world = started(System::Etcd, 1);
     world.act("incident compaction").unwrap();
     world.serve_guests(SECOND, 0);
@@ -213,7 +213,7 @@ fn unknown_names_list_the_valid_ones() {
 }
 
 #[test]
-fn a_refused_plan_fails_the_run_unless_it_is_a_storms() {
+fn a_refused_planned_action_fails_the_run_except_in_a_storm() {
     let mut world = started(System::Redis, 1);
     for action in ["restart 1", "command 1 explode"] {
         assert_eq!(world.run_failure(0, false), None);
@@ -264,7 +264,7 @@ fn neither_reads_nor_a_last_cleanup_hide_refused_writes() {
 }
 
 #[test]
-fn a_script_that_is_not_loaded_again_is_the_explanation() {
+fn a_drill_reports_repeated_noscript_errors_as_the_cause() {
     let row = row_of(System::Redis, "restart", |world| {
         let link = world.connect("1").unwrap();
         let hash = send(world, link, "SCRIPT LOAD return\r\n");

@@ -26,7 +26,7 @@ fn world(last_term: u64, proposals: u64, restarts: u64) -> Exploration {
 }
 
 #[test]
-fn all_of_a_world_with_one_term_and_one_command() {
+fn every_state_with_one_term_and_one_command_is_safe() {
     let explored = explore(world(2, 1, 0));
     assert!(explored.complete);
     assert!(explored.states > 100_000, "{explored:?}");
@@ -34,14 +34,14 @@ fn all_of_a_world_with_one_term_and_one_command() {
 }
 
 #[test]
-fn all_of_a_world_with_one_term_and_restarts() {
+fn every_state_with_one_term_and_restarts_is_safe() {
     let explored = explore(world(2, 0, 1));
     assert!(explored.complete);
     assert!(explored.with_leader > 1_000, "{explored:?}");
 }
 
 #[test]
-fn the_first_states_of_a_world_with_two_terms() {
+fn the_first_150000_states_with_two_terms_are_safe() {
     let explored = explore(world(3, 0, 0));
     assert_eq!(explored.states, 150_000);
     assert_eq!(
@@ -51,7 +51,7 @@ fn the_first_states_of_a_world_with_two_terms() {
 }
 
 #[test]
-fn pre_votes_change_nothing_of_it() {
+fn explored_states_with_pre_vote_are_safe() {
     let mut exploration = world(2, 0, 0);
     exploration.config.prevote = true;
     let explored = explore(exploration);

@@ -15,7 +15,7 @@ fn assert_survive(scripts: impl Iterator<Item = (String, String)>) {
 }
 
 #[test]
-fn in_a_setting() {
+fn extreme_numbers_in_settings_cause_no_panic() {
     for kind in ["raft", "sentinel", "cluster", "revision"] {
         let settings = World::from_script(kind).unwrap().config().all();
         let lines = settings.iter().flat_map(|(name, usual)| {
@@ -28,7 +28,7 @@ fn in_a_setting() {
 }
 
 #[test]
-fn in_an_action_or_a_question() {
+fn extreme_numbers_in_actions_and_queries_cause_no_panic() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../fuzz/corpus/scripts");
     for kind in ["raft", "sentinel", "cluster", "revision"] {
         let text = fs::read_to_string(format!("{folder}/steps-{kind}")).unwrap();

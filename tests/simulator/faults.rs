@@ -42,7 +42,7 @@ fn arrivals(world: &World, kind: &str, to: u64) -> Vec<u64> {
 }
 
 #[test]
-fn a_message_in_flight_says_what_it_is() {
+fn a_message_in_flight_shows_its_kind_sender_and_timing() {
     let (_, request) = candidate();
     assert_eq!(request.kind, MessageKind::named("Vote").expect("a kind"));
     assert_eq!((request.from, request.sent, request.held), (Address::Node(1), 0, false));
@@ -111,7 +111,7 @@ fn one_message_can_be_held_and_released() {
 }
 
 #[test]
-fn a_rule_holds_for_its_kind_and_link_alone() {
+fn a_rule_applies_only_to_its_message_kind_and_link() {
     let world = holds(
         "raft\nnodes 3\ntimers off\nrule drop Vote 1 2\nrule delay 200ms Vote 1 3\ntimeout 1\nrun 100ms\nexpect leader == none\n\
          expect term 2 == 1\nuntil leader == 1 within 200ms\nuntil converged == yes within 500ms",
@@ -129,7 +129,7 @@ fn a_link_can_be_cut_one_way() {
 }
 
 #[test]
-fn what_is_in_flight_when_a_link_is_cut_is_lost() {
+fn a_partition_drops_messages_in_flight() {
     let (mut world, _) = candidate();
     world.act("partition 1 | 2 3").expect("that can always be done");
     world.run_for(200 * MILLISECOND);
@@ -140,7 +140,7 @@ fn what_is_in_flight_when_a_link_is_cut_is_lost() {
 }
 
 #[test]
-fn a_paused_machine_takes_everything_in_when_it_goes_on() {
+fn a_paused_machine_receives_queued_messages_when_it_resumes() {
     let world = holds(
         "raft\nnodes 3\ntimers off\npause 2\ntimeout 1\nuntil leader == 1 within 200ms\nrun 300ms\nexpect term 2 == 1\n\
          expect in-flight Vote 1 2 == 1\nresume 2\nuntil converged == yes within 500ms",
@@ -149,7 +149,7 @@ fn a_paused_machine_takes_everything_in_when_it_goes_on() {
 }
 
 #[test]
-fn a_paused_machine_is_late_for_one_tick_at_the_most() {
+fn a_resumed_machine_does_not_replay_missed_ticks() {
     // Had it ticked for the whole second at once, it would stand for election before it heard of its leader.
     holds(
         "raft\nnodes 3\nseed 3\nuntil leader != none within 1s\nuntil converged == yes within 1s\nexpect leader == 3\npause 1\nrun 1s\n\
@@ -158,7 +158,7 @@ fn a_paused_machine_is_late_for_one_tick_at_the_most() {
 }
 
 #[test]
-fn a_slow_disk_delays_what_rests_on_it() {
+fn a_slow_disk_delays_vote_responses() {
     let world = holds(
         "raft\nnodes 3\ntimers off\nslow-disk 2 400ms\nslow-disk 3 400ms\ntimeout 1\nrun 300ms\nexpect vote 2 == 1\n\
                        expect sent VoteResp == 0\nuntil leader == 1 within 400ms",
@@ -201,14 +201,14 @@ fn a_client_tries_again_and_gives_up_in_the_end() {
 }
 
 #[test]
-fn who_refuses_says_so() {
+fn a_node_without_a_leader_refuses_requests_and_proposals() {
     holds(
         "raft\nnodes 3\ntimers off\nretries 0\nask c1 x=1 2\nuntil client c1 == refused within 200ms\nrefused refused propose 2 x=1",
     );
 }
 
 #[test]
-fn dials_turn_while_the_world_goes_on() {
+fn loss_and_latency_can_be_changed_during_a_run() {
     holds(
         "raft\nnodes 3\ntimers off\nset loss 100%\ntimeout 1\nrun 300ms\nexpect term 2 == 1\nset loss 0%\nset latency 50ms\ntimeout 1\n\
          run 40ms\nexpect term 2 == 1\nuntil leader == 1 within 300ms",
@@ -216,7 +216,7 @@ fn dials_turn_while_the_world_goes_on() {
 }
 
 #[test]
-fn a_diagram_shows_who_did_what() {
+fn a_diagram_shows_roles_messages_commits_and_crashes() {
     let world = holds(
         "raft\nnodes 3\ntimers off\ntimeout 1\nuntil leader == 1 within 500ms\nrule drop App 1 2\npropose 1 x=1\nrun 100ms\ncrash 3",
     );
@@ -238,7 +238,7 @@ fn a_diagram_shows_who_did_what() {
 }
 
 #[test]
-fn a_machine_that_is_stopped_just_after_it_restarted_goes_on() {
+fn a_machine_paused_just_after_a_restart_keeps_its_timer() {
     // A tick of the life before may come first while it stands still. It must not take the place of one of this life.
     for seed in 1..=20 {
         let config = Config {

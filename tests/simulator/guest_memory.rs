@@ -143,7 +143,7 @@ fn lost_writes_are_counted_after_they_are_forgotten() {
 }
 
 #[test]
-fn an_old_retry_is_still_reported() {
+fn a_duplicate_write_is_still_reported_after_many_later_writes() {
     let mut world = capped(System::Redis);
     increment(&mut world, "n", 1_500);
     let request = format!("SET n {}\r\n", "v".repeat(500));
@@ -157,7 +157,7 @@ fn an_old_retry_is_still_reported() {
 }
 
 #[test]
-fn a_replay_has_no_cap() {
+fn a_replay_is_exempt_from_the_recording_size_limit() {
     let mut world = World::from_script("sentinel\nguest 1 connect 1\nguest 1 close").unwrap();
     assert!(world.run().is_ok());
     let write = GuestAction::Write(vec![0; MAX_RECORDED_BYTES + 1]);

@@ -119,7 +119,7 @@ fn a_failover_ends_when_the_others_agree_on_a_successor() {
 }
 
 #[test]
-fn progress_ends_with_the_first_failure() {
+fn progress_reports_stop_after_the_first_failure() {
     let mut search = FaultSearch::new(probe(), 9, None);
     let runs = [false, true, true, false].map(|has_failed| (search.next_run().unwrap(), has_failed));
     let progress = runs.map(|(run, has_failed)| search.finished(run.id, &run.faults, has_failed));

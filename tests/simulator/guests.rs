@@ -60,7 +60,7 @@ fn every_command_with_extreme_arguments_is_answered_or_waits() {
 }
 
 #[test]
-fn bytes_that_are_no_request_end_the_connection_after_the_answers_before_them() {
+fn a_protocol_error_closes_the_connection_after_earlier_replies() {
     let mut world = World::from_script("sentinel").unwrap();
     let link = world.connect("10.0.0.1:6379").unwrap();
     for byte in b"ECHO \"# %\"\r\n*1\r\n:1\r\n" {
@@ -84,7 +84,7 @@ fn bytes_that_are_no_request_end_the_connection_after_the_answers_before_them() 
 }
 
 #[test]
-fn an_etcd_member_that_is_cut_off_refuses_those_who_require_a_leader() {
+fn a_partitioned_etcd_member_refuses_requests_that_require_a_leader() {
     let mut world = World::from_script("revision\nnodes 3\nrun 5s").unwrap();
     world.run();
     let open = |world: &mut World, path: &str, field: &str| {

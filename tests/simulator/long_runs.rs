@@ -36,7 +36,7 @@ fn old_events_are_dropped_and_recorded_again_after_a_seek() {
 }
 
 #[test]
-fn a_line_may_name_any_number_of_moments() {
+fn a_script_line_may_have_many_at_prefixes() {
     let world = run(&format!("raft\n{}crash 1", "at 1s ".repeat(20_000)));
     assert_eq!((world.now(), world.ask("up 1").unwrap()), (1_000_000, "no".into()));
 }

@@ -49,7 +49,7 @@ run 5s
 expect violations == holds-by-key";
 
 #[test]
-fn each_invariant_is_seen_to_fail_and_each_rule_keeps_one() {
+fn each_invariant_check_can_fail_and_each_broken_rule_violates_one() {
     // Without the condition that it still has the lock, a writer that slept does harm: no rule needs to be broken for that.
     let mut seen = scenario("e05a-late-writer");
     assert_eq!(seen, BTreeSet::from([Invariant::NoStaleWrites]));

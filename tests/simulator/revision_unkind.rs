@@ -37,7 +37,7 @@ fn watched(world: &World) -> Option<u64> {
 
 /// `monitorLeader` of etcd's `v3rpc/interceptor.go` ends streams that ask for a leader, after three election timeouts without one, and no others.
 #[test]
-fn a_member_that_is_cut_off_ends_the_watches_that_ask_for_a_leader_and_keeps_the_others_in_silence() {
+fn a_partitioned_member_cancels_only_watches_that_require_a_leader() {
     for (hasleader, is_told) in [("on", true), ("off", false)] {
         let mut world = run(&format!(
             "revision\nrules latest\nnodes 3\nseed 2\nwatchers 1\nhasleader {hasleader}\nuntil converged == yes within 5s\nrun 1s"
@@ -65,7 +65,7 @@ fn a_member_that_is_cut_off_ends_the_watches_that_ask_for_a_leader_and_keeps_the
 
 /// Texts and cases are those of `LeaseRenew` and `requestCurrentIndex` in etcd's `v3_server.go`.
 #[test]
-fn members_refuse_while_nobody_leads_and_when_somebody_else_does() {
+fn members_return_errors_without_a_leader_and_after_a_leader_change() {
     let world = run(
         "revision\nrules latest\nnodes 3\nseed 1\nconsumers 1\nttl 5s\nrefusals on\nuntil holder == c1 within 5s\n\
         crash 1\ncrash 2\nrun 4s\nexpect leader == none",
@@ -100,7 +100,7 @@ fn members_refuse_while_nobody_leads_and_when_somebody_else_does() {
 }
 
 #[test]
-fn a_late_request_is_carried_out_although_its_client_gave_up_on_it() {
+fn a_delayed_request_is_applied_after_its_client_timed_out() {
     run(
         "revision\nrules latest\nnodes 3\nlate 100%\nclient-timeout 100ms\nuntil leader != none\nask c1 x=1\n\
         until client c1 == unknown within 1s\nexpect revision 1 == 1\nuntil value 1 x == 1 within 5s",
@@ -109,7 +109,7 @@ fn a_late_request_is_carried_out_although_its_client_gave_up_on_it() {
 
 /// etcd-io/etcd#15220.
 #[test]
-fn an_answer_to_a_progress_request_may_overtake_what_it_speaks_of() {
+fn a_progress_response_may_overtake_its_events() {
     let mut world = run(
         "revision\nrules latest\nnodes 3\nwatchers 1\novertaking 100%\nprogress-every 20ms\nuntil told c1 == 1 within 5s",
     );
@@ -177,7 +177,7 @@ const HARD: [(&str, &str); 7] = [
 ];
 
 #[test]
-fn clients_bear_what_members_do_at_their_worst() {
+fn clients_survive_worst_case_member_behaviour() {
     let mut failed = Vec::new();
     for (name, script) in HARD {
         // Locks live by the session of their client, or by one of their own.

@@ -48,33 +48,33 @@ fn run_all(folder: &str) -> usize {
 }
 
 #[test]
-fn every_scenario_goes_as_it_says() {
+fn every_raft_scenario_passes() {
     assert!(run_all("raft/scenarios") >= 19);
 }
 
 #[test]
-fn every_scenario_of_sentinels_goes_as_it_says() {
+fn every_sentinel_scenario_passes() {
     assert!(run_all("sentinel/scenarios") >= 1);
 }
 
 #[test]
-fn every_scenario_of_clusters_goes_as_it_says() {
+fn every_cluster_scenario_passes() {
     assert!(run_all("cluster/scenarios") >= 7);
 }
 
 #[test]
-fn every_scenario_of_etcd_goes_as_it_says() {
+fn every_etcd_scenario_passes() {
     assert!(run_all("revision/scenarios") >= 8);
 }
 
 #[test]
-fn every_scenario_of_broken_rules_shows_what_they_are_good_for() {
+fn every_broken_rule_scenario_has_its_expected_outcome() {
     assert!(run_all("raft/scenarios/broken") >= 4);
     assert!(run_all("revision/scenarios/broken") >= 2);
 }
 
 #[test]
-fn what_is_not_as_expected_is_said_with_its_line() {
+fn a_failed_expectation_is_reported_with_its_line() {
     let script =
         "raft\nnodes 3\nuntil leader != none within 2s\nexpect leader == 7\nexpect commit 1 == 99 within 50ms\n";
     let report = World::from_script(script).expect("a script").run();
@@ -119,7 +119,7 @@ fn a_line_that_cannot_be_read_is_named() {
 }
 
 #[test]
-fn a_script_reads_as_people_write_it() {
+fn a_script_may_have_a_bom_crlf_and_comments() {
     let clean = "raft\nseed 2\nnodes 5\nuntil leader != none\nexpect leader == 4\ncrash 4\nrun 1s\n";
     let report = World::from_script(clean).expect("a script").run();
     assert!(report.is_ok(), "{report}");

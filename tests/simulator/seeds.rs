@@ -8,28 +8,28 @@ use std::thread;
 use quorate_simulator::{Kind, Storm, World};
 
 #[test]
-fn storms_over_raft_break_nothing() {
+fn raft_storms_violate_no_invariant() {
     break_nothing(Kind::Raft, 2_000);
 }
 
 #[test]
-fn storms_over_sentinels_break_nothing() {
+fn sentinel_storms_violate_no_invariant() {
     break_nothing(Kind::Sentinel, 600);
 }
 
 #[test]
-fn storms_over_clusters_break_nothing() {
+fn cluster_storms_violate_no_invariant() {
     break_nothing(Kind::Cluster, 400);
 }
 
 #[test]
-fn storms_over_etcd_break_nothing() {
+fn etcd_storms_violate_no_invariant() {
     break_nothing(Kind::Revision, 1_000);
 }
 
 /// Clients of the core's own machine, over sentinels and over clusters. What they say is not done is in no server.
 #[test]
-fn storms_over_whole_clients_break_nothing_and_what_is_not_done_is_nowhere() {
+fn full_client_storms_violate_no_invariant_and_apply_no_refused_write() {
     for (kind, seeds) in [(Kind::Sentinel, 300), (Kind::Cluster, 200)] {
         break_nothing_with(kind, seeds, |storm| {
             storm.config.set("client", "whole").expect("a setting");
@@ -57,7 +57,7 @@ fn storms_over_whole_clients_break_nothing_and_what_is_not_done_is_nowhere() {
 }
 
 #[test]
-fn storms_over_sentinels_that_once_found_something_find_nothing_more() {
+fn sentinel_regression_seeds_pass() {
     // Two masters in one epoch; clocks that stood after a restart; replicas that were heard of because they were put online.
     for seed in [1_101, 2_020, 2_078, 3_449, 5_786, 11_500, 14_057, 15_254, 20_607] {
         let outcome = Storm::new(Kind::Sentinel, seed).run().expect("a valid config");
@@ -82,7 +82,7 @@ fn cluster_storms_with_rare_interleavings_recover() {
 
 /// Every twelfth seed has host names, slow disks, slow loads and transactions, or repairs during outages.
 #[test]
-fn storms_over_awkward_deployments_break_nothing() {
+fn storms_on_unusual_deployments_violate_no_invariant() {
     for (kind, seeds, words) in [
         (
             Kind::Sentinel,
@@ -139,22 +139,22 @@ fn break_nothing_with(kind: Kind, seeds: u64, change: impl Fn(&mut Storm) + Sync
 }
 
 #[test]
-fn the_script_of_a_storm_does_it_again() {
+fn a_raft_storm_replays_from_its_script() {
     do_it_again(Kind::Raft, 40);
 }
 
 #[test]
-fn the_script_of_a_storm_over_sentinels_does_it_again() {
+fn a_sentinel_storm_replays_from_its_script() {
     do_it_again(Kind::Sentinel, 10);
 }
 
 #[test]
-fn the_script_of_a_storm_over_clusters_does_it_again() {
+fn a_cluster_storm_replays_from_its_script() {
     do_it_again(Kind::Cluster, 10);
 }
 
 #[test]
-fn the_script_of_a_storm_over_etcd_does_it_again() {
+fn an_etcd_storm_replays_from_its_script() {
     do_it_again(Kind::Revision, 10);
 }
 
@@ -170,7 +170,7 @@ fn do_it_again(kind: Kind, seeds: u64) {
 }
 
 #[test]
-fn a_storm_that_goes_wrong_is_made_as_short_as_it_can_be() {
+fn a_failing_storm_shrinks_and_still_fails() {
     let mut storm = (1..).map(|seed| Storm::new(Kind::Raft, seed)).find(|storm| {
         let mut broken = (*storm).clone();
         broken.config.break_rule("leader-rewrites").expect("a rule");

@@ -89,7 +89,7 @@ fn asked_again(rule: &str) -> BTreeSet<Invariant> {
 }
 
 #[test]
-fn each_invariant_is_seen_to_fail() {
+fn each_invariant_check_can_fail() {
     assert_eq!(script(STRANGERS), BTreeSet::from([Invariant::OneLeader]));
     assert_eq!(script(TWO_OPERATORS), BTreeSet::from([Invariant::ConfigAgreement]));
     assert_eq!(script(CLOCK_SET_BACK), BTreeSet::from([Invariant::BoundedLoss]));
@@ -102,7 +102,7 @@ fn each_invariant_is_seen_to_fail() {
 }
 
 #[test]
-fn each_rule_keeps_something() {
+fn each_broken_rule_violates_an_invariant() {
     for (rule, _) in BrokenSentinel::ALL {
         let (kept, found) = match rule {
             "forget-vote" | "vote-before-durable" => (Invariant::OneVote, asked_again(rule)),
@@ -117,7 +117,7 @@ fn each_rule_keeps_something() {
 
 /// Every sixth storm has `driver worst`.
 #[test]
-fn storms_find_a_vote_that_left_before_it_was_durable() {
+fn storms_find_a_vote_sent_before_it_was_durable() {
     let mut violations = (6..=120).step_by(6).flat_map(|seed| {
         let mut storm = Storm::new(Kind::Sentinel, seed);
         storm.config.break_rule("vote-before-durable").expect("a rule");

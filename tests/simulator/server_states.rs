@@ -27,7 +27,7 @@ fn sentinels_flag_only_a_busy_server_and_kill_its_script() {
 }
 
 #[test]
-fn a_world_recovers_from_states_and_an_operators_writes() {
+fn a_world_recovers_from_busy_oom_loading_and_operator_writes() {
     for kind in ["sentinel", "cluster"] {
         holds(
             kind,
@@ -50,7 +50,7 @@ fn a_world_recovers_from_states_and_an_operators_writes() {
 }
 
 #[test]
-fn rules_3_keep_the_few_commands_and_the_instant_restart() {
+fn rules_version_3_refuses_shutdown_and_restarts_without_loading() {
     holds(
         "sentinel",
         "3",

@@ -44,7 +44,7 @@ fn splits(nodes: u64, seeds: u64) -> u64 {
 }
 
 #[test]
-fn four_split_more_often_than_three_and_five() {
+fn four_nodes_split_votes_more_often_than_three_or_five() {
     let [three, four, five] = [3, 4, 5].map(|nodes| splits(nodes, 400));
     // About 13, 18 and 7 in a hundred.
     assert!(

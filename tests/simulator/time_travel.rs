@@ -34,7 +34,7 @@ fn eventful() -> World {
 }
 
 #[test]
-fn the_same_twice_is_the_same() {
+fn identical_runs_have_identical_events_and_hashes() {
     let (first, second) = (eventful(), eventful());
     assert_eq!(first.fingerprint(), second.fingerprint());
     assert_eq!(first.state_hash(), second.state_hash());
@@ -47,7 +47,7 @@ fn the_same_twice_is_the_same() {
 }
 
 #[test]
-fn another_seed_is_another_world() {
+fn different_seeds_give_different_states() {
     let hash = |seed| {
         let config = Config {
             seed,
@@ -61,7 +61,7 @@ fn another_seed_is_another_world() {
 }
 
 #[test]
-fn any_time_is_as_it_was() {
+fn seeking_to_a_time_restores_its_state() {
     let mut world = eventful();
     let end = (world.fingerprint(), world.events().len());
     let mut there = World::watched(world.config().clone(), true).expect("a valid config");
@@ -90,7 +90,7 @@ fn any_time_is_as_it_was() {
 }
 
 #[test]
-fn any_event_is_as_it_was() {
+fn seeking_to_an_event_restores_its_state() {
     let mut world = eventful();
     let end = world.event_count();
     let mut forward = Vec::new();
@@ -107,7 +107,7 @@ fn any_event_is_as_it_was() {
 }
 
 #[test]
-fn a_branch_goes_its_own_way_and_the_other_stays() {
+fn a_branch_diverges_without_changing_the_original() {
     let mut world = eventful();
     let end = world.fingerprint();
     world.seek(600 * MILLISECOND);
@@ -130,7 +130,7 @@ fn a_branch_goes_its_own_way_and_the_other_stays() {
 
 /// What arrives at a machine that stands still waits there, and counts for no event.
 #[test]
-fn a_machine_that_stood_still_does_so_again() {
+fn seeking_replays_a_paused_machine_identically() {
     for (last, steps) in [("crash 2", 60), ("resume 2", 60), ("pause 3", 60)] {
         for step in 0..steps {
             let mut world = World::from_script("raft\nnodes 3\nclients 2\nseed 5").expect("a script");
@@ -155,7 +155,7 @@ fn a_machine_that_stood_still_does_so_again() {
 }
 
 #[test]
-fn what_is_refused_in_the_past_leaves_the_future_as_it_was() {
+fn a_refused_action_after_a_rewind_keeps_later_events() {
     let mut world = eventful();
     let (end, events) = (world.fingerprint(), world.events().to_vec());
     world.seek(SECOND);
@@ -167,7 +167,7 @@ fn what_is_refused_in_the_past_leaves_the_future_as_it_was() {
 }
 
 #[test]
-fn a_run_is_its_script() {
+fn a_run_replays_from_its_script() {
     let world = eventful();
     let script = world.to_script();
     let mut again = World::from_script(&script).expect("a script");
@@ -195,7 +195,7 @@ fn an_action_between_two_events_of_one_time_is_replayed_between_them() {
 }
 
 #[test]
-fn what_cannot_be_done_changes_nothing() {
+fn an_invalid_action_changes_nothing() {
     let mut world = World::new(Config::default()).expect("a valid config");
     world.run_until(SECOND);
     let before = world.fingerprint();
@@ -216,7 +216,7 @@ fn what_cannot_be_done_changes_nothing() {
 }
 
 #[test]
-fn settings_that_do_not_go_together_are_refused() {
+fn invalid_settings_are_rejected() {
     for (name, value) in [
         ("nodes", "0"),
         ("nodes", "10"),
@@ -234,7 +234,7 @@ fn settings_that_do_not_go_together_are_refused() {
 
 /// What is due first may be for a machine that is gone or stands still. Then what comes behind it is not due yet.
 #[test]
-fn going_on_until_a_time_ends_at_that_time() {
+fn a_timed_run_stops_exactly_at_its_end_time() {
     let config = Config {
         seed: 6,
         clients: 3,
@@ -261,7 +261,7 @@ fn going_on_until_a_time_ends_at_that_time() {
 }
 
 #[test]
-fn a_world_can_go_to_another_thread() {
+fn a_world_is_send_and_sync() {
     fn check<T: Send + Sync>() {}
     check::<World>();
 }

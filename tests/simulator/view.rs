@@ -23,7 +23,7 @@ fn leading() -> World {
 }
 
 #[test]
-fn a_leader_shows_what_it_knows_of_each_member() {
+fn a_leader_shows_the_progress_of_each_member() {
     let mut world = leading();
     let view = world.view();
     assert_eq!(
@@ -120,7 +120,7 @@ fn faults_are_shown() {
 }
 
 #[test]
-fn a_world_answers_what_scripts_ask() {
+fn ask_answers_valid_queries_and_rejects_invalid_ones() {
     let world = leading();
     for (question, answer) in [
         ("leader", "1"),
@@ -150,7 +150,7 @@ fn a_world_answers_what_scripts_ask() {
 }
 
 #[test]
-fn a_world_goes_on_until_something_holds() {
+fn until_runs_to_its_condition_or_timeout() {
     let mut world = World::new(Config::default()).expect("a valid config");
     assert_eq!(world.until("leader != none", SECOND), Ok(true));
     let elected = world.now();
@@ -172,7 +172,7 @@ fn written(value: &impl serde::Serialize) -> Value {
 }
 
 #[test]
-fn what_is_shown_can_be_written_down() {
+fn views_and_events_serialize_to_json() {
     let mut world = leading();
     world.act("rule delay 50ms App 1 3").expect("a rule can always be made");
     world.act("cut c1 2").expect("a link can always be cut");
@@ -248,7 +248,7 @@ fn said(script: &str, channel: &str) -> (World, Vec<(u64, String)>) {
 }
 
 #[test]
-fn what_is_given_up_is_told() {
+fn dropped_entries_lost_writes_and_redirects_emit_events() {
     // An entry that a leader in a minority took is replaced (§3.4 of Raft): of term 2, where the next leader has one of term 3.
     let minority = "raft\nnodes 5\ntimers off\nretries 0\ntimeout 1\nuntil converged == yes within 500ms\n\
         partition 1 2 c1 | 3 4 5 c2\ntimeout 3\nuntil leader == 3 within 300ms\nask c1 x=old 1\nask c2 x=new 3\n\
@@ -275,7 +275,7 @@ fn what_is_given_up_is_told() {
 }
 
 #[test]
-fn a_storm_is_had_by_name() {
+fn a_storm_is_selected_by_the_name_of_its_kind() {
     let outcome = storm("raft", 11).expect("there is such a kind");
     assert!(outcome.is_ok());
     let expected = json!({
@@ -300,7 +300,7 @@ fn a_storm_is_had_by_name() {
 }
 
 #[test]
-fn a_member_of_a_cluster_shows_its_slots_and_what_it_knows() {
+fn a_cluster_node_shows_its_slots_and_peers() {
     let script = "cluster\nseed 4\nuntil converged == yes\ncrash 1\nuntil elected == 4\nuntil owner 4 0 == 4";
     let mut world = World::from_script(script).expect("a script");
     let report = world.run();
@@ -323,7 +323,7 @@ fn a_member_of_a_cluster_shows_its_slots_and_what_it_knows() {
 }
 
 #[test]
-fn a_report_and_a_violation_can_be_written_down() {
+fn reports_and_violations_serialize_to_json() {
     let script = "raft\nnodes 3\ntimers off\ntimeout 1\nuntil converged == yes\ncrash 2\nwipe 2\nrestart 2\nexpect leader == 7\nhash ?\n";
     let mut world = World::from_script(script).expect("a script");
     let report = world.run();
@@ -352,7 +352,7 @@ fn a_report_and_a_violation_can_be_written_down() {
 
 /// A master that is cut off with a client loses what it acknowledged meanwhile.
 #[test]
-fn the_ledger_shows_how_each_write_stands() {
+fn the_ledger_shows_the_status_of_each_write() {
     let mut world = World::from_script("sentinel\nseed 3\nclients 2\nthink 1s").expect("a script");
     let right = |world: &mut World, what| assert!(world.until(what, 30 * SECOND).expect("a question"), "{what}");
     right(&mut world, "converged == yes");

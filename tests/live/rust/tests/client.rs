@@ -106,8 +106,8 @@ fn tasks_share_a_client() {
 }
 
 #[test]
-fn the_next_master_is_found() {
-    if port("the_next_master_is_found").is_none() {
+fn a_sentinel_client_survives_a_killed_master() {
+    if port("a_sentinel_client_survives_a_killed_master").is_none() {
         return;
     }
     let mut master = Process::server(&[]);
@@ -136,8 +136,8 @@ fn the_next_master_is_found() {
 }
 
 #[test]
-fn a_cluster_is_gone_on_with() {
-    if port("a_cluster_is_gone_on_with").is_none() {
+fn a_cluster_client_survives_a_killed_primary() {
+    if port("a_cluster_client_survives_a_killed_primary").is_none() {
         return;
     }
     let mut cluster = Cluster::of_six(2_000);
@@ -211,8 +211,8 @@ pub(crate) fn trusting_tls_server() -> (Process, u16, Arc<rustls::ClientConfig>)
 }
 
 #[test]
-fn over_tls_who_is_known_is_spoken_to_and_nobody_else() {
-    if port("over_tls_who_is_known_is_spoken_to_and_nobody_else").is_none() {
+fn tls_connects_only_to_a_server_with_a_trusted_certificate() {
+    if port("tls_connects_only_to_a_server_with_a_trusted_certificate").is_none() {
         return;
     }
     let (_server, port, tls) = trusting_tls_server();

@@ -114,12 +114,15 @@ async fn count(redis: &Redis, key: &str, times: i64) -> Result<(), Error> {
 }
 
 #[test]
-fn every_story_ends_as_it_is_told() {
-    let Some(port) = port("every_story_ends_as_it_is_told") else {
+fn every_client_scenario_has_its_expected_results() {
+    let Some(port) = port("every_client_scenario_has_its_expected_results") else {
         return;
     };
     let Ok(cut) = std::env::var("QUORATE_CUT_PORT") else {
-        return quorate_live::skip("every_story_ends_as_it_is_told", "QUORATE_CUT_PORT is not set");
+        return quorate_live::skip(
+            "every_client_scenario_has_its_expected_results",
+            "QUORATE_CUT_PORT is not set",
+        );
     };
     assert!(STORIES.contains("\n# "), "no stories were found");
     let me = format!("story{}", std::process::id());

@@ -207,8 +207,8 @@ fn slot_move(cluster: &Cluster, slot: u16, from: usize, to: usize) -> SlotMove {
 }
 
 #[test]
-fn requests_go_on_while_slots_move_and_primaries_hand_over() {
-    if port("requests_go_on_while_slots_move_and_primaries_hand_over").is_none() {
+fn requests_succeed_during_slot_migration_and_manual_failover() {
+    if port("requests_succeed_during_slot_migration_and_manual_failover").is_none() {
         return;
     }
     let cluster = Cluster::of_six(5_000);
@@ -344,8 +344,8 @@ fn a_request_that_must_wait_for_a_slot_ends_when_the_slot_has_arrived() {
 }
 
 #[test]
-fn what_a_replica_has_survives_its_primary() {
-    if port("what_a_replica_has_survives_its_primary").is_none() {
+fn replicated_writes_survive_a_killed_primary() {
+    if port("replicated_writes_survive_a_killed_primary").is_none() {
         return;
     }
     let mut cluster = Cluster::of_six(1_000);
@@ -369,8 +369,8 @@ fn what_a_replica_has_survives_its_primary() {
 }
 
 #[test]
-fn a_primary_that_stands_still_is_left_behind() {
-    if port("a_primary_that_stands_still_is_left_behind").is_none() {
+fn requests_move_from_a_frozen_primary_to_its_successor() {
+    if port("requests_move_from_a_frozen_primary_to_its_successor").is_none() {
         return;
     }
     let cluster = Cluster::of_six(1_000);

@@ -44,8 +44,8 @@ fn words(words: &[&str]) -> Vec<String> {
 // ---- create
 
 #[test]
-fn a_new_cluster_is_planned_as_the_servers_tool_plans_it() {
-    if port("a_new_cluster_is_planned_as_the_servers_tool_plans_it").is_none() {
+fn create_plans_match_redis_cli() {
+    if port("create_plans_match_redis_cli").is_none() {
         return;
     }
     // Nine nodes on six hosts of the loopback network.
@@ -143,8 +143,8 @@ fn read_creation(printed: &str) -> (BTreeMap<String, (u16, u16)>, BTreeMap<Strin
 }
 
 #[test]
-fn a_cluster_that_we_make_is_content_and_is_mended() {
-    if port("a_cluster_that_we_make_is_content_and_is_mended").is_none() {
+fn a_created_cluster_passes_the_check_and_fix_repairs_its_slots() {
+    if port("a_created_cluster_passes_the_check_and_fix_repairs_its_slots").is_none() {
         return;
     }
     let cluster = Cluster::of_six(5_000);
@@ -256,8 +256,8 @@ fn expect_unowned_keys(node: &mut NodeSlots, slot: u16, count: u64) {
 /// A node that claims a slot before it has heard of its last owner's new epoch is told of that owner by others, who have not heard that the
 /// slot was given up, believes them, and deletes its keys. The tool lets that happen.
 #[test]
-fn a_slot_that_is_mended_keeps_its_keys_while_epochs_spread() {
-    if port("a_slot_that_is_mended_keeps_its_keys_while_epochs_spread").is_none() {
+fn a_fixed_slot_keeps_its_keys_while_epochs_propagate() {
+    if port("a_fixed_slot_keeps_its_keys_while_epochs_propagate").is_none() {
         return;
     }
     let cluster = Cluster::of_six(5_000);
@@ -462,8 +462,8 @@ fn seen_from(cluster: &Cluster, place: usize) -> SlotMap {
 }
 
 #[test]
-fn slots_move_as_the_servers_tool_moves_them() {
-    if port("slots_move_as_the_servers_tool_moves_them").is_none() {
+fn reshard_plans_match_redis_cli() {
+    if port("reshard_plans_match_redis_cli").is_none() {
         return;
     }
     let cluster = uneven();
@@ -515,8 +515,8 @@ fn slots_move_as_the_servers_tool_moves_them() {
 }
 
 #[test]
-fn slots_are_balanced_as_the_servers_tool_balances_them() {
-    if port("slots_are_balanced_as_the_servers_tool_balances_them").is_none() {
+fn rebalance_plans_match_redis_cli() {
+    if port("rebalance_plans_match_redis_cli").is_none() {
         return;
     }
     let cluster = uneven();

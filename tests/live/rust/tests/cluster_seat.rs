@@ -169,7 +169,7 @@ fn redis_cli(arguments: &str) -> String {
 }
 
 #[test]
-fn ours_joins_gossips_and_follows_as_slots_move() {
+fn our_node_joins_a_real_cluster_and_tracks_slot_moves() {
     if port("cluster_seat").is_none() {
         return;
     }
@@ -249,7 +249,7 @@ fn a_plan_moves_slots_to_and_from_our_node() {
 }
 
 #[test]
-fn its_report_and_its_vote_count_and_it_votes_once_an_epoch() {
+fn our_node_reports_a_failure_and_votes_once_per_epoch() {
     if port("cluster_seat").is_none() {
         return;
     }
@@ -297,7 +297,7 @@ fn its_report_and_its_vote_count_and_it_votes_once_an_epoch() {
 }
 
 #[test]
-fn it_has_a_replica_follows_it_and_takes_its_place_by_an_election_of_its_own() {
+fn our_node_fails_over_to_a_real_replica_and_is_elected_again() {
     if port("cluster_seat").is_none() {
         return;
     }
@@ -331,7 +331,7 @@ fn it_has_a_replica_follows_it_and_takes_its_place_by_an_election_of_its_own() {
 }
 
 #[test]
-fn ours_and_real_ones_agree_on_shard_ids_and_names() {
+fn our_node_and_real_nodes_agree_on_shard_ids_and_names() {
     if port("cluster_seat").is_none() {
         return;
     }

@@ -135,8 +135,8 @@ fn redirect(reply: &Value) -> String {
 }
 
 #[test]
-fn a_node_decides_as_the_server_does() {
-    let test = "a_node_decides_as_the_server_does";
+fn redirect_decisions_match_a_real_server() {
+    let test = "redirect_decisions_match_a_real_server";
     let Some(release) = port(test).and_then(|_| release(test)) else {
         return;
     };

@@ -29,8 +29,8 @@ fn views(cluster: &Cluster) -> Vec<SlotMap> {
 }
 
 #[test]
-fn every_form_of_every_node_is_one_map() {
-    if port("every_form_of_every_node_is_one_map").is_none() {
+fn all_topology_commands_on_all_nodes_give_the_same_map() {
+    if port("all_topology_commands_on_all_nodes_give_the_same_map").is_none() {
         return;
     }
     let cluster = Cluster::of_six(5_000);
@@ -69,8 +69,8 @@ fn every_form_of_every_node_is_one_map() {
 }
 
 #[test]
-fn a_reshard_is_a_migration_and_a_failover_is_one() {
-    if port("a_reshard_is_a_migration_and_a_failover_is_one").is_none() {
+fn diff_distinguishes_a_reshard_from_a_failover() {
+    if port("diff_distinguishes_a_reshard_from_a_failover").is_none() {
         return;
     }
     let mut cluster = Cluster::of_six(1_000);

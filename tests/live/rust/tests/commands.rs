@@ -266,8 +266,8 @@ fn extend_table(described: &[Described]) {
 }
 
 #[test]
-fn the_table_is_what_the_server_says() {
-    let test = "the_table_is_what_the_server_says";
+fn the_command_table_matches_a_real_server() {
+    let test = "the_command_table_matches_a_real_server";
     let Some(port) = port(test) else { return };
     let commands = commands_of(&mut Client::connect(port, 3));
     if std::env::var_os("QUORATE_BLESS").is_some() {
@@ -355,8 +355,8 @@ impl KeyComparison {
 }
 
 #[test]
-fn keys_are_where_the_server_finds_them() {
-    let test = "keys_are_where_the_server_finds_them";
+fn key_positions_match_a_real_server() {
+    let test = "key_positions_match_a_real_server";
     let Some(port) = port(test) else { return };
     let Some(release) = release(test) else { return };
     let mut comparison = KeyComparison {

@@ -322,7 +322,7 @@ fn fail_over(sentinel: &Process, name: &str) -> u16 {
 }
 
 #[test]
-fn it_rides_through_failovers_and_loses_no_connection_that_it_should_keep() {
+fn discovery_follows_failovers_and_keeps_unaffected_connections() {
     if port("discovery").is_none() {
         return;
     }

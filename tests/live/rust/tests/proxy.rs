@@ -71,8 +71,8 @@ fn serve(mut client: TcpStream, mut server: TcpStream) {
 }
 
 #[test]
-fn a_client_sees_the_same_through_it() {
-    let Some(port) = port("a_client_sees_the_same_through_it") else {
+fn proxied_replies_match_direct_ones() {
+    let Some(port) = port("proxied_replies_match_direct_ones") else {
         return;
     };
     let key: &[u8] = b"quorate:live:rust:proxy";

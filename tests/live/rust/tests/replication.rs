@@ -290,7 +290,7 @@ impl Ours {
 }
 
 #[test]
-fn ours_follows_a_real_primary_through_both_kinds_of_snapshot_and_a_broken_connection() {
+fn our_replica_syncs_from_a_real_primary_by_disk_or_diskless_and_resumes() {
     for diskless in ["yes", "no"] {
         let redis = Redis::start(&["--repl-diskless-sync", diskless, "--repl-diskless-sync-delay", "0"]);
         let mut ours = Ours::start(Config::default());
@@ -324,7 +324,7 @@ fn ours_follows_a_real_primary_through_both_kinds_of_snapshot_and_a_broken_conne
 }
 
 #[test]
-fn wait_at_a_real_primary_counts_ours() {
+fn wait_on_a_real_primary_counts_our_replica() {
     let redis = Redis::start(&["--repl-diskless-sync-delay", "0"]);
     let mut ours = Ours::start(Config::default());
     ours.follow(&redis);
@@ -379,8 +379,8 @@ fn says_the_same(ours: &Server, theirs: &Redis, release: Release) {
 }
 
 #[test]
-fn a_real_replica_follows_ours_and_says_the_same_of_itself() {
-    let Some(release) = live::release("a_real_replica_follows_ours_and_says_the_same_of_itself") else {
+fn a_real_replica_syncs_from_our_primary_and_info_has_the_same_fields() {
+    let Some(release) = live::release("a_real_replica_syncs_from_our_primary_and_info_has_the_same_fields") else {
         return;
     };
     let (pattern, other) = (
@@ -439,7 +439,7 @@ fn a_real_replica_follows_ours_and_says_the_same_of_itself() {
 }
 
 #[test]
-fn ours_is_promoted_and_a_real_primary_goes_on_as_its_replica_or_loses_what_it_wrote_since() {
+fn a_real_primary_resyncs_from_our_promoted_replica_and_loses_divergent_writes() {
     for wrote_since in [0, 7] {
         let redis = Redis::start(&["--repl-diskless-sync-delay", "0"]);
         let mut ours = Ours::start(Config {

@@ -12,8 +12,8 @@ fn command(parts: &[&[u8]]) -> Vec<Vec<u8>> {
 }
 
 #[test]
-fn plain_commands_in_both_protocols() {
-    let Some(port) = port("plain_commands_in_both_protocols") else {
+fn basic_replies_decode_in_both_protocols() {
+    let Some(port) = port("basic_replies_decode_in_both_protocols") else {
         return;
     };
     for protocol in [2, 3] {
@@ -106,8 +106,8 @@ fn numbers_are_exact() {
 }
 
 #[test]
-fn a_pipeline_of_ten_thousand() {
-    let Some(port) = port("a_pipeline_of_ten_thousand") else {
+fn ten_thousand_pipelined_replies_arrive_in_order() {
+    let Some(port) = port("ten_thousand_pipelined_replies_arrive_in_order") else {
         return;
     };
     for protocol in [2, 3] {
@@ -133,8 +133,8 @@ fn a_pipeline_of_ten_thousand() {
 }
 
 #[test]
-fn values_of_megabytes() {
-    let Some(port) = port("values_of_megabytes") else {
+fn a_five_megabyte_value_round_trips() {
+    let Some(port) = port("a_five_megabyte_value_round_trips") else {
         return;
     };
     let mut client = Client::connect(port, 3);
@@ -149,8 +149,8 @@ fn values_of_megabytes() {
 }
 
 #[test]
-fn pushes_between_the_replies_of_a_pipeline() {
-    let Some(port) = port("pushes_between_the_replies_of_a_pipeline") else {
+fn pushes_are_separated_from_pipelined_replies() {
+    let Some(port) = port("pushes_are_separated_from_pipelined_replies") else {
         return;
     };
     let mut client = Client::connect(port, 3);
@@ -181,8 +181,8 @@ fn pushes_between_the_replies_of_a_pipeline() {
 }
 
 #[test]
-fn messages_of_a_subscription() {
-    let Some(port) = port("messages_of_a_subscription") else {
+fn pubsub_messages_decode_in_both_protocols() {
+    let Some(port) = port("pubsub_messages_decode_in_both_protocols") else {
         return;
     };
     let channel = key("channel");

@@ -56,8 +56,8 @@ fn token(output: Output) -> i64 {
 
 /// A request whose answer is lost is sent again, and must not find its own key in its way (`concurrency/mutex.go` takes it for its own too).
 #[test]
-fn one_at_a_time_holds_a_lock_though_connections_break() {
-    let Some(etcd) = Etcd::start("one_at_a_time_holds_a_lock_though_connections_break") else {
+fn a_lock_stays_exclusive_while_connections_break() {
+    let Some(etcd) = Etcd::start("a_lock_stays_exclusive_while_connections_break") else {
         return;
     };
     let (inside, tokens, broken) = (AtomicBool::new(false), Shared::new(Vec::new()), Shared::new(0));
@@ -142,8 +142,8 @@ fn etcds_own_client_waits_in_the_same_queue() {
 }
 
 #[test]
-fn an_election_is_seen_by_those_who_observe() {
-    let Some(etcd) = Etcd::start("an_election_is_seen_by_those_who_observe") else {
+fn an_observer_sees_each_leader_of_an_election() {
+    let Some(etcd) = Etcd::start("an_observer_sees_each_leader_of_an_election") else {
         return;
     };
     let mut observer = Driver::new(etcd.port, Observer::new(b"e"));
@@ -352,8 +352,8 @@ const BROKEN: usize = 30;
 
 /// The guarantees of watches that etcd names `Ordered`, `Unique`, `Atomic` and `Reliable`, for a watch that outlives its connections.
 #[test]
-fn a_watch_over_connections_that_break_tells_the_history() {
-    let Some(etcd) = Etcd::start("a_watch_over_connections_that_break_tells_the_history") else {
+fn a_watch_delivers_every_event_while_connections_break() {
+    let Some(etcd) = Etcd::start("a_watch_delivers_every_event_while_connections_break") else {
         return;
     };
     etcd.put("k/0", "before");
@@ -473,8 +473,8 @@ fn strings(words: &[&str]) -> Vec<String> {
 }
 
 #[test]
-fn who_sleeps_through_a_compaction_is_told_the_difference() {
-    let Some(etcd) = Etcd::start("who_sleeps_through_a_compaction_is_told_the_difference") else {
+fn a_watcher_behind_a_compaction_relists_and_gets_the_difference() {
+    let Some(etcd) = Etcd::start("a_watcher_behind_a_compaction_relists_and_gets_the_difference") else {
         return;
     };
     for key in ["k/1", "k/2", "k/3"] {
@@ -513,8 +513,8 @@ fn who_sleeps_through_a_compaction_is_told_the_difference() {
 
 /// A member that was cut off answers watches, and is behind. That is no reason to give the history up, of which it knows nothing yet.
 #[test]
-fn a_member_that_is_late_costs_no_history() {
-    let Some(members) = Etcd::cluster("a_member_that_is_late_costs_no_history", 3) else {
+fn a_watch_on_a_lagging_member_loses_no_events() {
+    let Some(members) = Etcd::cluster("a_watch_on_a_lagging_member_loses_no_events", 3) else {
         return;
     };
     let [first, second, late] = &members[..] else {
@@ -563,8 +563,8 @@ fn a_member_that_is_late_costs_no_history() {
 
 /// A watch that begins beyond a server's revision is silent until that is reached (`mvcc/watchable_store.go`), and then tells another history.
 #[test]
-fn a_server_that_lost_its_memory_is_noticed() {
-    let Some(mut etcd) = Etcd::start("a_server_that_lost_its_memory_is_noticed") else {
+fn a_watcher_detects_a_restored_wiped_or_replaced_server() {
+    let Some(mut etcd) = Etcd::start("a_watcher_detects_a_restored_wiped_or_replaced_server") else {
         return;
     };
     etcd.put("k/1", "a");
@@ -689,8 +689,8 @@ fn successor(storage: &SharedStorage, of: &str) -> String {
 
 /// Five nodes, of which one consumes: none of them works beside another, whoever dies, and the work goes on.
 #[test]
-fn of_five_processes_one_consumes_whoever_is_killed() {
-    let Some(etcd) = Etcd::start("of_five_processes_one_consumes_whoever_is_killed") else {
+fn one_of_five_processes_holds_the_lock_as_holders_are_paused_or_killed() {
+    let Some(etcd) = Etcd::start("one_of_five_processes_holds_the_lock_as_holders_are_paused_or_killed") else {
         return;
     };
     let storage = SharedStorage::default();

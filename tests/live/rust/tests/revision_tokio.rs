@@ -23,7 +23,7 @@ fn client(server: &Server) -> Etcd {
 }
 
 #[tokio::test]
-async fn keys_leases_and_watches() -> Result<(), Error> {
+async fn keys_leases_and_watches_work_over_json_and_grpc() -> Result<(), Error> {
     let Some(server) = Server::start("tokio keys") else {
         return Ok(());
     };
@@ -61,7 +61,7 @@ async fn use_keys_leases_and_watches(etcd: Etcd) -> Result<(), Error> {
 }
 
 #[tokio::test]
-async fn locks_elections_and_workers() -> Result<(), Error> {
+async fn locks_elections_and_id_workers_work_against_etcd() -> Result<(), Error> {
     let Some(server) = Server::start("tokio locks") else {
         return Ok(());
     };
@@ -233,7 +233,7 @@ async fn grpc_replaces_a_connection_that_the_network_has_dropped_silently() -> R
 }
 
 #[tokio::test]
-async fn tried_locks_ttls_pages_and_watches_from_a_revision() -> Result<(), Error> {
+async fn try_lock_put_with_ttl_pages_and_watch_from_work_against_etcd() -> Result<(), Error> {
     let Some(server) = Server::start("tokio options") else {
         return Ok(());
     };

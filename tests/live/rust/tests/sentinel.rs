@@ -112,7 +112,7 @@ fn ask_vote(sentinel: &Process, master: u16, epoch: u64, candidate: &str) -> Str
 }
 
 #[test]
-fn ours_is_counted_votes_follows_is_outvoted_and_leads() {
+fn our_sentinel_votes_follows_and_leads_among_real_sentinels() {
     if port("sentinel").is_none() {
         return;
     }

@@ -44,8 +44,8 @@ fn random_keys(count: usize) -> Vec<Vec<u8>> {
 }
 
 #[test]
-fn every_slot_is_the_servers() {
-    if port("every_slot_is_the_servers").is_none() {
+fn key_slots_match_a_real_server() {
+    if port("key_slots_match_a_real_server").is_none() {
         return;
     }
     let server = Server::start(&["--cluster-enabled", "yes"]);

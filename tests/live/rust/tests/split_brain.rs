@@ -351,7 +351,7 @@ fn split(how: Split, options: &[&str]) -> Outcome {
 }
 
 #[test]
-fn a_primary_that_is_cut_off_loses_what_it_takes_until_it_is_found() {
+fn a_partitioned_primary_loses_the_writes_that_it_accepts() {
     if port("split_brain").is_none() {
         return;
     }
@@ -361,7 +361,7 @@ fn a_primary_that_is_cut_off_loses_what_it_takes_until_it_is_found() {
 }
 
 #[test]
-fn with_min_replicas_it_loses_what_it_takes_until_it_counts_them() {
+fn with_min_replicas_a_partitioned_primary_loses_some_writes_and_refuses_others() {
     if port("split_brain").is_none() {
         return;
     }
@@ -371,7 +371,7 @@ fn with_min_replicas_it_loses_what_it_takes_until_it_counts_them() {
 }
 
 #[test]
-fn a_primary_that_stood_still_wakes_up_as_one() {
+fn a_paused_primary_resumes_and_accepts_writes_that_are_lost() {
     if port("split_brain").is_none() {
         return;
     }

@@ -40,38 +40,38 @@ fn storm_of_changes(seeds: std::ops::Range<u64>, is_ours: &[bool], voters: usize
 }
 
 #[test]
-fn one_of_ours_among_two_of_theirs() {
+fn one_quorate_and_two_raft_rs_nodes_survive_storms() {
     storm(0..50, &[true, false, false]);
 }
 
 #[test]
-fn one_of_theirs_among_two_of_ours() {
+fn two_quorate_nodes_and_one_raft_rs_node_survive_storms() {
     storm(100..150, &[true, false, true]);
 }
 
 #[test]
-fn three_of_ours_and_two_of_theirs() {
+fn three_quorate_and_two_raft_rs_nodes_survive_storms() {
     storm(200..250, &[false, true, true, false, true]);
 }
 
 #[test]
-fn two_of_ours_and_three_of_theirs() {
+fn two_quorate_and_three_raft_rs_nodes_survive_storms() {
     storm(300..350, &[true, false, true, false, false]);
 }
 
 #[test]
-fn members_come_and_go_among_ours() {
+fn a_mostly_quorate_group_survives_membership_changes() {
     storm_of_changes(400..460, &[true, false, true, false, true], 3);
 }
 
 #[test]
-fn members_come_and_go_among_theirs() {
+fn a_mostly_raft_rs_group_survives_membership_changes() {
     storm_of_changes(500..560, &[false, true, false, true, false, false], 4);
 }
 
 /// Each kind of member asks for each kind of change under each kind of leader.
 #[test]
-fn all_make_the_same_change_whoever_asked_and_whoever_leads() {
+fn membership_changes_agree_for_any_proposer_and_leader() {
     use ConfChangeKind::{AddLearnerNode, AddNode, RemoveNode, UpdateNode};
 
     // 1 and 3 are ours, 2 and 4 theirs; 5 is ours and 6 theirs, and they are no members yet.
@@ -125,7 +125,7 @@ fn change(changes: &[(ConfChangeKind, u64)]) -> ConfChangeV2 {
 }
 
 #[test]
-fn the_same_seed_goes_the_same_way() {
+fn the_same_seed_gives_the_same_run() {
     for voters in [2, 3] {
         let group = Group::of(&[true, false, true], voters);
         let texts = [(); 2].map(|()| format!("{:?}", run(7, group)));
@@ -135,7 +135,7 @@ fn the_same_seed_goes_the_same_way() {
 
 /// The world sees what it is there to see.
 #[test]
-fn members_that_forget_their_votes_are_found_out() {
+fn forgotten_votes_are_detected() {
     let is_ours = [true, false, true, false, true];
     let group = Group {
         forgets_votes: true,

@@ -10,7 +10,7 @@ fn three_members_of_raft_rs_raise_no_alarm() {
 }
 
 #[test]
-fn raft_rs_raises_no_alarm_while_members_come_and_go() {
+fn raft_rs_raises_no_alarm_during_membership_changes() {
     check_runs(Group::of(&[false; 5], 3));
 }
 
