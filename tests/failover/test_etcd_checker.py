@@ -12,7 +12,7 @@ def judge(report=REPORT, history=HISTORY):
     return "; ".join(violations({"one": lines}, [Write(*write) for write in history], ["0", "1"]))
 
 
-def test_a_right_history_passes():
+def test_a_valid_history_passes():
     assert judge() == ""
     assert judge(REPORT + "; saw 6", [*HISTORY, ("register", "c", 6)]) == ""
 
@@ -33,7 +33,7 @@ def test_a_right_history_passes():
         (REPORT + "; saw 3", HISTORY, "gap or a repeat"),
     ],
 )
-def test_a_wrong_history_is_rejected(report, history, violation):
+def test_an_invalid_history_is_rejected(report, history, violation):
     assert violation in judge(report, history)
 
 

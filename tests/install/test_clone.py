@@ -26,7 +26,7 @@ def test_pip_install_has_the_library_the_servers_and_the_lab(tmp_path, monkeypat
     check_lab(quorate, env={"PATH": "", "XDG_CACHE_HOME": str(tmp_path / "my cache")})
 
 
-def test_npm_install_runs_the_example_and_keeps_all_rules(tmp_path):
+def test_npm_install_runs_the_example_and_excludes_the_broken_rules_feature(tmp_path):
     (tmp_path / "package.json").write_text("{}")
     run("npm", "install", f"git+{ROOT.as_uri()}", cwd=tmp_path)
     assert run("node", "--input-type=module", "-e", readme_example("js"), cwd=tmp_path) == "still here\n"

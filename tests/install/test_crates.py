@@ -64,7 +64,7 @@ def test_tokio_client_reaches_the_command(project):
         assert run(project / "target/debug/app", url) == "1\n"
 
 
-def test_lab_without_a_source_names_the_command_that_helps(project, tmp_path):
+def test_lab_without_a_source_suggests_the_source_option(project, tmp_path):
     command = [project / "target/debug/quorate", "lab", "--port", "0"]
     ran = subprocess.run(command, env={"HOME": str(tmp_path)}, capture_output=True, text=True, check=False, timeout=60)
     assert (ran.returncode, "quorate lab --source ." in ran.stderr) == (2, True)

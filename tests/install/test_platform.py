@@ -51,7 +51,7 @@ def quorate(tmp_path_factory):
     return program
 
 
-def test_no_library_can_break_rules(c, quorate):
+def test_shipped_libraries_exclude_the_broken_rules_feature(c, quorate):
     run(sys.executable, ROOT / "tests/packaging/shipped.py", WHEEL, c / SHARED, c / "lib/libquorate.a", quorate)
 
 

@@ -22,7 +22,7 @@ def test_connect_keeps_its_positional_fields_and_equality() -> None:
     assert connect.options == ConnectOptions(tls_name="db.example", keepalive_ms=2000)
 
 
-def test_only_drain_all_has_the_new_outputs() -> None:
+def test_events_require_drain_all() -> None:
     client = Client("redis://10.0.0.1")
     client.submit(["PING"], 0)
     client.drain()

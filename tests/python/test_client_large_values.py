@@ -44,7 +44,7 @@ def feed(client, data, *, in_place=True):
 
 @pytest.mark.parametrize("in_place", [False, True])
 @pytest.mark.parametrize("encoding", [None, "latin-1"])
-def test_every_split_near_the_ends_of_a_reply(encoding, in_place):
+def test_large_reply_is_decoded_when_split_near_either_end(encoding, in_place):
     stream = PUSH + REPLY + PUSH + b":7\r\n"
     end = len(PUSH + REPLY)
     cuts = [*range(len(PUSH) - 1, len(PUSH) + 12), 50_000, *range(end - 4, end + 3)]
@@ -61,7 +61,7 @@ def test_a_reply_is_read_in_place():
     assert len(client._unfilled(1)) == len(REPLY) - 102
 
 
-def test_texts_of_different_sizes_do_not_mix():
+def test_consecutive_large_strings_are_decoded_independently():
     values = ["a" * 80_000, "b" * 50_000, "c" * 90_000]
     client, _ = waiting_client(*[["GET", "a"]] * 3, encoding="utf-8")
     for request, value in enumerate(values, 1):
@@ -92,7 +92,7 @@ def test_a_cancelled_reply_is_skipped():
 
 
 @pytest.mark.parametrize("cause", ["close", "timeout"])
-def test_the_end_of_a_connection_drops_its_string(cause):
+def test_closed_connection_discards_a_partial_bulk_string(cause):
     client, _ = waiting_client(["GET", "a"])
     feed(client, REPLY[:100])
     if cause == "close":

@@ -21,7 +21,7 @@ def naive(key: bytes) -> int:
     return binascii.crc_hqx(key, 0) % 16384
 
 
-def test_many_keys() -> None:
+def test_slots_of_random_keys_match_the_reference() -> None:
     source = random.Random(7)
     keys = [source.randbytes(source.randrange(200)) for _ in range(5_000)]
     keys += [bytes(source.choices(b"{}a", k=source.randrange(12))) for _ in range(5_000)]
@@ -34,7 +34,7 @@ def test_many_keys() -> None:
     assert {slot: [i for i, s in enumerate(expected) if s == slot] for slot in groups} == groups
 
 
-def test_any_key() -> None:
+def test_keys_may_be_str_or_bytes_like() -> None:
     for key in ("\u20ac", "\u20ac".encode(), bytearray("\u20ac".encode()), memoryview("\u20ac".encode())):
         assert key_slot(key) == naive(b"\xe2\x82\xac")
         assert hash_tag(key) == b"\xe2\x82\xac"
@@ -44,7 +44,7 @@ def test_any_key() -> None:
     assert group_by_slot(iter(["a"])) == {15495: [0]}
 
 
-def test_names_that_are_no_text_hash_as_the_bytes_that_they_came_from() -> None:
+def test_surrogate_escaped_keys_hash_as_their_original_bytes() -> None:
     for raw in (b"caf\xe9.txt", b"{\xff}x", b"\x80" * 200):
         name = os.fsdecode(raw)
         assert key_slot(name) == naive(raw)
@@ -55,13 +55,13 @@ def test_names_that_are_no_text_hash_as_the_bytes_that_they_came_from() -> None:
 
 @pytest.mark.parametrize("call", [key_slot, hash_tag, lambda key: key_slots([key]), lambda key: group_by_slot([key])])
 @pytest.mark.parametrize("key", [None, 5, 1.5, ["a"]])
-def test_no_key(call: Callable[[Any], Any], key: Any) -> None:
+def test_key_of_a_wrong_type_is_refused(call: Callable[[Any], Any], key: Any) -> None:
     with pytest.raises(TypeError, match="expected bytes-like or str, found"):
         call(key)
 
 
 @pytest.mark.parametrize("call", [key_slots, group_by_slot])
-def test_one_key_is_no_batch(call: Callable[[Any], Any]) -> None:
+def test_batch_functions_refuse_a_single_key(call: Callable[[Any], Any]) -> None:
     for one in ("key", b"key", bytearray(b"key")):
         with pytest.raises(TypeError, match="found one key"):
             call(one)
@@ -71,7 +71,7 @@ def test_one_key_is_no_batch(call: Callable[[Any], Any]) -> None:
         call(["\ud800"])
 
 
-def test_an_iterable_that_fails() -> None:
+def test_exception_from_a_key_iterable_propagates() -> None:
     def keys() -> Any:
         yield "a"
         raise LookupError("mine")
@@ -80,7 +80,7 @@ def test_an_iterable_that_fails() -> None:
         key_slots(keys())
 
 
-def test_tags() -> None:
+def test_tag_for_slot_hashes_to_its_slot() -> None:
     assert SLOTS == 16384
     for slot in range(SLOTS):
         assert key_slot("{" + tag_for_slot(slot) + "}x") == slot

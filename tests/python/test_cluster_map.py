@@ -54,7 +54,7 @@ def nodes(text: bytes = NODES) -> SlotMap:
     return SlotMap.from_nodes(text, ASKED)
 
 
-def test_what_nodes_tell() -> None:
+def test_from_nodes_parses_nodes_shards_and_open_slots() -> None:
     map = nodes()
     first, second, third, fourth = map.nodes
     assert first == ClusterNode(
@@ -87,12 +87,12 @@ def test_what_nodes_tell() -> None:
     assert map.find_address(("10.0.0.3", 7001)) is None
 
 
-def test_a_text_of_any_kind_is_read() -> None:
+def test_from_nodes_accepts_str_and_bytes_like() -> None:
     for text in (NODES.decode(), bytearray(NODES), memoryview(NODES), Verbatim(NODES, "txt")):
         assert SlotMap.from_nodes(text, ASKED) == nodes()
 
 
-def test_objects_are_given_out_again() -> None:
+def test_lookups_reuse_node_objects_and_follow_moved() -> None:
     map = nodes()
     node = map.node_for_key("foo")
     assert node is not None
@@ -116,7 +116,7 @@ def fields(node: ClusterNode) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize("protocol", [2, 3])
-def test_shards_in_either_protocol(protocol: int) -> None:
+def test_from_shards_parses_resp2_and_resp3(protocol: int) -> None:
     def node(id: str, port: int, role: str, health: str) -> dict[str, Any]:
         return {
             "id": id,
@@ -146,13 +146,13 @@ def test_shards_in_either_protocol(protocol: int) -> None:
         assert len(map.shards) == 2
 
 
-def test_slots_with_metadata_of_resp3() -> None:
+def test_from_slots_reads_hostname_and_zone() -> None:
     node = [None, 6379, "a" * 40, {"hostname": "h", "availability-zone": "eu-1"}]
     [found] = SlotMap.from_slots(((0, 16383, node),), asked=("10.0.0.7", 1)).nodes
     assert (found.address, found.hostname, found.zone) == (("10.0.0.7", 6379), "h", "eu-1")
 
 
-def test_slots_as_they_came() -> None:
+def test_from_slots_accepts_undecoded_replies() -> None:
     reply = [[0, 99, [b"", 7001, b"a" * 40], [None, 7002, b"b" * 40]], [100, 16383, [b"10.0.0.3", 7003]]]
     for protocol in (2, 3):
         assert SlotMap.from_slots(encode(reply, protocol=protocol), ASKED) == SlotMap.from_slots(reply, ASKED)
@@ -164,7 +164,7 @@ def test_slots_as_they_came() -> None:
         SlotMap.from_slots(b"nonsense", ASKED)
 
 
-def test_a_table_for_those_who_look_up_themselves() -> None:
+def test_table_is_a_read_only_array_indexed_by_slot() -> None:
     table = nodes().table()
     assert (table.format, len(table), table.readonly) == ("H", 16384, True)
     assert (table[0], table[8192], table[16383]) == (0, 1, 65535)
@@ -183,7 +183,7 @@ def test_a_table_for_those_who_look_up_themselves() -> None:
         (SlotMap.from_nodes, ReplyError("ERR no"), "refused", "ERR no"),
     ],
 )
-def test_what_is_no_map(read: Any, reply: Any, code: str, text: str) -> None:
+def test_invalid_reply_raises_topology_error(read: Any, reply: Any, code: str, text: str) -> None:
     with pytest.raises(TopologyError, match=text) as caught:
         read(reply, ASKED)
     assert caught.value.code == code
@@ -215,14 +215,14 @@ def test_wrong_types() -> None:
         SlotMap.from_slots([], ("10.0.0.1", 70000))
 
 
-def test_a_list_in_itself_is_refused() -> None:
+def test_circular_reply_is_refused() -> None:
     reply: list[Any] = [0]
     reply.append(reply)
     with pytest.raises(EncodeError, match="cannot contain itself"):
         SlotMap.from_slots(reply, ASKED)
 
 
-def test_a_map_is_a_value() -> None:
+def test_map_can_be_copied_compared_and_pickled() -> None:
     map = nodes()
     for other in (copy.copy(map), copy.deepcopy(map), pickle.loads(pickle.dumps(map))):
         assert other == map
@@ -242,7 +242,7 @@ def test_a_map_is_a_value() -> None:
         SlotMap._from_state(b"quorate")
 
 
-def test_what_changed() -> None:
+def test_diff_lists_slot_and_node_changes() -> None:
     new = nodes(
         b"cccc 10.0.0.3:7001@17000 master - 0 0 4 connected 0-8191\n"
         b"aaaa 10.0.0.1:7000@17000,a.example slave,fail cccc 0 0 4 connected\n"
@@ -263,7 +263,7 @@ def test_what_changed() -> None:
     assert new.diff(new) == []
 
 
-def test_several_views() -> None:
+def test_merge_and_plurality_resolve_conflicting_maps() -> None:
     old = nodes()
     new = nodes(NODES.replace(b"0-8191 ", b"0-7999 ").replace(b"2 connected 8192-16000", b"4 connected 8000-16000"))
     merged = SlotMap.merge([old, new])
@@ -280,7 +280,7 @@ def test_several_views() -> None:
     assert SlotMap.plurality(three, last_try=True) == 0
 
 
-def test_keys_by_node() -> None:
+def test_keys_are_grouped_by_node() -> None:
     map = SlotMap.from_slots([[0, 5000, ["a", 1]], [5001, 9000, ["b", 1]], [9001, 16383, ["c", 1]]], ASKED)
     source = random.Random(5)
     keys = [source.randbytes(source.randrange(40)) for _ in range(3_000)]
@@ -327,7 +327,7 @@ def test_redirects() -> None:
 # ---- commands
 
 
-def test_keys_of_commands() -> None:
+def test_keys_of_finds_the_key_arguments() -> None:
     assert [(key.index, sorted(key.access)) for key in keys_of(["SET", "k", 5])] == [(1, ["OW", "update"])]
     assert [key.index for key in keys_of(("XREAD", "COUNT", 1, "STREAMS", "a", "b", 0, 0))] == [4, 5]
     assert [(key.index, key.access >= {"not_key"}) for key in keys_of(["SSUBSCRIBE", b"channel"])] == [(1, True)]
@@ -343,7 +343,7 @@ def test_keys_of_commands() -> None:
         assert caught.value.code == code
 
 
-def test_commands() -> None:
+def test_command_info_gives_arity_flags_and_policies() -> None:
     info = command_info([b"XGROUP", "create"])
     assert info is not None
     assert (info.name, info.arity, info.request_policy, info.response_policy) == ("xgroup|create", -5, "default", "default")
@@ -354,7 +354,7 @@ def test_commands() -> None:
     assert command_info(["NOSUCH"]) is None
 
 
-def test_plans() -> None:
+def test_plan_splits_a_command_by_slot_or_shard() -> None:
     map = nodes()
     argv = ["MSET", "foo", 1, "bar", 2, "{foo}2", 3]
     found = plan(argv, map)
@@ -395,7 +395,7 @@ def test_plans() -> None:
     assert caught.value.code == "no_nodes"
 
 
-def test_replies_of_several_nodes() -> None:
+def test_merge_orders_replies_and_reports_failed_parts() -> None:
     found = plan(["MGET", "foo", "bar", "{foo}2"], nodes())
     assert merge(found, [[b"bar"], [b"foo", None]]) == [b"foo", b"bar", None]
     for replies, code, failed in [
@@ -413,7 +413,7 @@ def test_replies_of_several_nodes() -> None:
         merge(found, [[b"bar"], object()])
 
 
-def test_reads() -> None:
+def test_read_router_follows_its_policy() -> None:
     map = nodes()
     in_turn = ReadRouter(ReadPolicy.ROUND_ROBIN)
     assert [node and node.id for node in (in_turn.choose(map, 0) for _ in range(4))] == ["aaaa", "cccc", "aaaa", "cccc"]

@@ -119,7 +119,7 @@ def net(made: Net) -> Net:
     return copy.deepcopy(made)
 
 
-def test_a_cluster_that_is_well(net: Net) -> None:
+def test_nodes_of_a_healthy_cluster_agree_on_roles_and_slots(net: Net) -> None:
     for index, node in enumerate(net.nodes):
         assert node.id == name(index)
         assert node.known_nodes == [name(other) for other in range(6)]
@@ -163,7 +163,7 @@ def test_a_plan_moves_a_slot_unless_keys_are_left(net: Net) -> None:
     assert {node.owner(42) for node in net.nodes} == {name(1)}
 
 
-def test_a_replica_takes_over(net: Net) -> None:
+def test_replica_is_promoted_when_its_primary_fails(net: Net) -> None:
     net.events.clear()
     net.dead.add(1)
     net.run(10_000)
@@ -183,7 +183,7 @@ def test_a_replica_takes_over(net: Net) -> None:
     assert answer == ReplyError("ERR You should send CLUSTER FAILOVER to a replica")
 
 
-def test_what_is_durable_leaves_first() -> None:
+def test_outputs_wait_until_the_config_is_persisted() -> None:
     node = Node(Config(id=name(0), port=7000, seed=1), now=0)
     node.command(["CLUSTER", "MEET", "127.0.0.1", 7001], now=0)
     node.tick(100)
@@ -200,7 +200,7 @@ def test_what_is_durable_leaves_first() -> None:
     assert again.id == node.id
 
 
-def test_messages(net: Net) -> None:
+def test_bus_messages_round_trip_and_invalid_bytes_close_the_link(net: Net) -> None:
     net.nodes[0].publish("news", b"\xff", sharded=False, now=net.now)
     sends = [output for output in net.nodes[0].drain() if isinstance(output, Send)]
     assert len(sends) == 5
@@ -244,7 +244,7 @@ def test_messages(net: Net) -> None:
     assert closed.value.code == "unknown_link"
 
 
-def test_a_node_is_a_value(net: Net) -> None:
+def test_node_can_be_copied_and_pickled(net: Net) -> None:
     node = net.nodes[0]
     others = [copy.copy(node), pickle.loads(pickle.dumps(node)), Node.from_state(node.state())]
     for other in others:

@@ -42,7 +42,7 @@ def words(step: planning.Step) -> str:
             return f"{from_} -> {to} {slot} in {databases}"
 
 
-def test_a_new_cluster() -> None:
+def test_create_divides_slots_like_redis_cli() -> None:
     nodes = [("10.0.0.1", port) for port in (1, 2, 3)]
     creation = planning.create(nodes, replicas=0)
     # What `redis-cli --cluster create` deals out to three.
@@ -64,7 +64,7 @@ def test_a_new_cluster() -> None:
     ]
 
 
-def test_slots_that_move() -> None:
+def test_reshard_and_rebalance_choose_the_slots_to_move() -> None:
     assert planning.reshard(MAP, 3, "cc") == [SlotMove(0, "aa", "cc"), SlotMove(1, "aa", "cc"), SlotMove(10000, "bb", "cc")]
     assert planning.reshard(MAP, 1, "cc", ["bb"]) == [SlotMove(10000, "bb", "cc")]
     # 8192 each, of which b has 6384.
@@ -76,7 +76,7 @@ def test_slots_that_move() -> None:
     assert {move.to for move in emptied} == {"bb", "cc"}
 
 
-def test_one_slot_moves() -> None:
+def test_move_slot_lists_its_steps_in_order() -> None:
     steps = planning.move_slot(5, (A, "aa"), (C, "cc"), [B])
     assert [words(step) for step in steps] == [
         "c:1 CLUSTER SETSLOT 5 IMPORTING aa",
@@ -88,7 +88,7 @@ def test_one_slot_moves() -> None:
     ]
 
 
-def test_slots_of_several_databases() -> None:
+def test_plans_migrate_keys_in_all_databases() -> None:
     untold = planning.move_slot(5, (A, "aa"), (C, "cc"), [])
     # With one database no key can be left behind, so the new owner is told first.
     assert planning.move_slot(5, (A, "aa"), (C, "cc"), [], 1) == [*untold[:3], untold[4], untold[3]]
@@ -103,7 +103,7 @@ def test_slots_of_several_databases() -> None:
         planning.fix(half, databases=-1)
 
 
-def test_what_is_broken() -> None:
+def test_fix_closes_open_slots_and_assigns_uncovered_ones() -> None:
     whole = [NodeSlots(A, "aa", range(16383)), NodeSlots(("b", 1), "bb", [16383])]
     assert planning.fix(whole) == []
     half = [
@@ -142,7 +142,7 @@ def test_what_is_broken() -> None:
         (lambda: planning.fix([NodeSlots(A, "aa", range(10000))], maps=[MAP]), "primary_unreachable"),
     ],
 )
-def test_no_plan(call: Any, code: str) -> None:
+def test_impossible_plan_raises_planning_error(call: Any, code: str) -> None:
     with pytest.raises(PlanningError) as caught:
         call()
     assert caught.value.code == code
@@ -170,7 +170,7 @@ def test_wrong_types() -> None:
             call()
 
 
-def test_slots_move_as_a_whole() -> None:
+def test_migrate_plans_atomic_migrations_of_slot_ranges() -> None:
     text = "a 10.0.0.1:1@2 master - 0 0 1 connected 0-9999\nb 10.0.0.2:1@2 master - 0 0 2 connected 10000-16383"
     cluster = SlotMap.from_nodes(text, ("10.0.0.1", 1))
     moves = [planning.SlotMove(slot, "a", "b") for slot in (7, 5, 6, 9)] + [planning.SlotMove(10_000, "b", "a")]
@@ -189,7 +189,7 @@ def test_slots_move_as_a_whole() -> None:
         planning.migrate(cluster, moves, "keydb")  # type: ignore[arg-type]
 
 
-def test_it_is_known_when_slots_have_moved() -> None:
+def test_migration_over_checks_the_latest_migration() -> None:
     def said(state: str, time: int, reason: str = "") -> list[object]:
         # As Valkey 9.1.2 answers in RESP2.
         return [

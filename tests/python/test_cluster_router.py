@@ -81,7 +81,7 @@ def commands(send: RouterOutput | None) -> list[list[bytes]]:
     return found
 
 
-def test_a_command_of_any_types() -> None:
+def test_command_with_mixed_argument_types_is_sent_and_completed() -> None:
     router = ready()
     request = router.submit(("SET", b"foo", 1.5, "EX", 10), now=5)
     send = router.poll()
@@ -113,7 +113,7 @@ def test_a_command_of_any_types() -> None:
         [[[[[[[[[[[[[[[[[[[[1]]]]]]]]]]]]]]]]]]]],
     ],
 )
-def test_a_reply_comes_back_as_it_was(reply: Any) -> None:
+def test_reply_keeps_its_value_and_type(reply: Any) -> None:
     router = ready()
     router.submit(["GET", "foo"], now=0)
     [send] = router.drain()
@@ -145,7 +145,7 @@ def test_redirects_are_followed() -> None:
     assert commands(ask) == [[b"ASKING"], [b"GET", b"foo"]]
 
 
-def test_why_there_is_no_reply() -> None:
+def test_routing_failures_have_specific_errors() -> None:
     with pytest.raises(RouteError) as none:
         Router(RouterConfig([]))
     assert none.value.code == "no_seeds"
@@ -193,7 +193,7 @@ def test_why_there_is_no_reply() -> None:
     assert failed.error.failed == [PartFailure(1, ReplyError("NOPERM no"))]
 
 
-def test_transactions_and_commands_of_modules() -> None:
+def test_transactions_and_module_commands_are_sent() -> None:
     router = ready()
     router.submit_transaction([["SET", "foo", 1], ("INCR", "foo")], now=0)
     [send] = router.drain()
@@ -218,7 +218,7 @@ def test_arguments_are_those_of_encode_command() -> None:
     ]
 
 
-def test_replies_are_given_as_a_decoder_gives_them() -> None:
+def test_replies_follow_the_decoder_options() -> None:
     wire = b"%2\r\n+name\r\n$4\r\nKurt\r\n+set\r\n~2\r\n:1\r\n+a\r\n"
     choices: list[dict[str, Any]] = [{}, {"encoding": "utf-8"}, {"encoding": "utf-8", "maps": "pairs", "sets": "set"}]
     for options in choices:
@@ -246,7 +246,7 @@ def test_replies_are_given_as_a_decoder_gives_them() -> None:
     assert isinstance(done.reply, Attributed)
 
 
-def test_text_that_cannot_be_decoded_fails_its_command_alone() -> None:
+def test_undecodable_reply_fails_only_its_request() -> None:
     router = Router.from_state(ready().state(), encoding="utf-8")
     router.submit(["GET", "foo"], now=0)
     router.submit(["GET", "foo"], now=0)
@@ -287,7 +287,7 @@ def test_connections_are_shared() -> None:
     assert router.drain() == [Reconnect(B)]
 
 
-def test_who_does_not_answer_is_given_up() -> None:
+def test_unanswered_requests_time_out_and_close_the_connection() -> None:
     router = ready(answer_timeout_ms=100)
     late = router.submit(["INCR", "foo"], now=0)
     router.deadline(late, 50)
@@ -336,7 +336,7 @@ def test_a_driver_may_ignore_reconnect_and_close(trouble: str) -> None:
     assert (ended, router.pending) == ([Done(request, b"bar")], 0)
 
 
-def test_what_an_earlier_release_pickled_has_defaults_for_the_rest() -> None:
+def test_older_pickles_get_defaults_for_new_fields() -> None:
     config, send = RouterConfig([A], max_retries=3), Send(1, A, b"x", 1, True)
     for value, fields in ((config, 11), (send, 5)):
         function, arguments, state = value.__reduce_ex__(4)[:3]
@@ -346,7 +346,7 @@ def test_what_an_earlier_release_pickled_has_defaults_for_the_rest() -> None:
         assert again == value
 
 
-def test_reads_of_replicas() -> None:
+def test_read_policy_routes_reads_to_replicas() -> None:
     router = ready(reads="round_robin_replicas")
     router.submit(["GET", "bar"], now=0)
     [send] = router.drain()
@@ -366,7 +366,7 @@ def test_reads_of_replicas() -> None:
     Router(RouterConfig([A], reads=ReadPolicy.ZONE, zone="eu-1"))
 
 
-def test_a_router_is_a_value() -> None:
+def test_router_can_be_copied_and_pickled() -> None:
     router = ready()
     router.submit(["MGET", "foo", "bar"], now=5)
     before = router.state_hash()
@@ -409,7 +409,7 @@ def test_wrong_types() -> None:
     assert router.state_hash() == before
 
 
-def test_many_threads() -> None:
+def test_router_shared_by_threads_completes_each_request_once() -> None:
     router = ready()
     each, answers = 300, []
 

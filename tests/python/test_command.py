@@ -126,7 +126,7 @@ def test_help_version_and_completions():
         ("lab --site .", "does not contain Quorum Lab"),
     ],
 )
-def test_mistakes_are_named(arguments, cause):
+def test_invalid_arguments_exit_with_2_and_the_cause(arguments, cause):
     ran = quorate(*arguments.split())
     assert (ran.returncode, ran.stdout) == (2, "")
     assert cause in ran.stderr
@@ -210,7 +210,7 @@ def test_the_reports_of_a_world_share_one_file():
 
 
 @pytest.mark.parametrize(("system", "kind"), [("etcd", "revision"), ("redis", "sentinel")])
-def test_a_script_that_begins_with_a_system_is_told_its_kind(system, kind):
+def test_script_with_a_system_name_as_its_kind_gets_a_hint(system, kind):
     assert f"{system} is simulated by {kind}" in quorate("run", "-", input=f"{system}\nrun 1s\n").stderr
 
 
@@ -229,7 +229,7 @@ def with_open_files(option, *arguments, **options):
     return subprocess.Popen(["sh", "-c", f'ulimit {option}; exec "$@"', "sh", QUORATE, *arguments], text=True, **options)
 
 
-def test_the_soft_limit_on_open_files_binds_only_a_storms_command():
+def test_soft_limit_on_open_files_applies_only_to_the_child_of_a_storm():
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
     with with_open_files("-Sn 64", "serve", "sentinel", "--json", "--exit-with-stdin", **pipes) as process:
         worlds = json.loads(process.stdout.readline())["control"].removesuffix("/1")
@@ -343,7 +343,7 @@ def test_a_storm_that_passes_shows_its_progress_on_a_terminal():
     os.close(terminal)
 
 
-def test_a_storm_that_proves_nothing_does_not_pass():
+def test_storm_fails_if_its_command_sends_nothing_or_fails_without_faults():
     ran = quorate("storm", "etcd", "--seeds", "2", "--", "true")
     assert (ran.returncode, "none of the scenario's commands succeeded" in ran.stderr) == (3, True)
     ran = quorate("storm", "etcd", "--", "sh", "-c", "seq 100000; exit 4")
@@ -370,14 +370,14 @@ def test_a_storm_leaves_no_process_behind(end, code, tmp_path):
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="only Linux signals the end of a parent")
-def test_a_storm_that_is_killed_takes_its_command_along(tmp_path):
+def test_killing_a_storm_ends_its_child_process(tmp_path):
     with started("storm", "redis", "--", "sh", "-c", "echo $$ > pid.new; mv pid.new pid; exec sleep 600", cwd=tmp_path):
         eventually((tmp_path / "pid").exists)
     eventually(lambda: not is_running((tmp_path / "pid").read_text().strip()))
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
-def test_run_tells_what_happened(encoding, tmp_path):
+def test_run_prints_the_events_of_a_script(encoding, tmp_path):
     (tmp_path / "script").write_text(SCRIPT.format("no"), encoding, newline="\r\n")
     ran = quorate("run", tmp_path / "script")
     assert ran.returncode == 0, ran.stderr
@@ -392,7 +392,7 @@ def test_run_names_the_line_that_fails():
     assert (ran.returncode, "line 2" in ran.stderr) == (2, True)
 
 
-def test_run_breaks_a_rule_or_refers_to_the_lab():
+def test_script_with_a_broken_rule_runs_or_suggests_the_lab():
     ran = quorate("run", "-", input="raft\nbroken forget-vote\n")
     assert (ran.returncode, "quorate lab" in ran.stderr) in [(0, False), (2, True)]
 

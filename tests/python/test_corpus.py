@@ -29,7 +29,7 @@ SIZES = [0, 1, 7]
 """How many bytes are fed at once; 0 for all."""
 
 
-def test_every_kind_of_case_is_there() -> None:
+def test_corpus_has_cases_for_every_runner() -> None:
     counts = Counter(case.command for case in CASES)
     assert set(counts) == set(RUNNERS)
     assert sum(counts.values()) > 300

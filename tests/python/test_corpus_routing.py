@@ -33,7 +33,7 @@ CASES = list(cases("routing"))
 ASKED = ("asked", 7000)
 
 
-def test_every_kind_of_case_is_there() -> None:
+def test_corpus_has_cases_for_every_runner() -> None:
     counts = Counter(case.command for case in CASES)
     assert set(counts) == set(RUNNERS)
     assert sum(counts.values()) >= 45

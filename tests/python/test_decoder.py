@@ -107,7 +107,7 @@ def test_big_numbers_of_any_size(digits: int) -> None:
     assert value == -expected
 
 
-def test_pairs_where_a_dict_would_lose_something() -> None:
+def test_map_with_duplicate_or_unhashable_keys_becomes_pairs() -> None:
     doubled = decode_one(b"%3\r\n+a\r\n:1\r\n+b\r\n:2\r\n+a\r\n:3\r\n")
     assert type(doubled) is Pairs
     assert doubled == [(b"a", 1), (b"b", 2), (b"a", 3)]
@@ -169,7 +169,7 @@ def test_attributes_in_maps() -> None:
     assert decode_one(data, attributes=True) == Pairs([(Attributed(b"key", {b"a": 1}), Attributed(3, {b"b": 2}))])
 
 
-def test_pushes_stand_between_replies() -> None:
+def test_pushes_keep_their_order_among_replies() -> None:
     assert decode(b"+a\r\n>1\r\n+p\r\n+b\r\n") == [b"a", Push([b"p"]), b"b"]
     assert [type(reply) for reply in decode(b"+a\r\n>1\r\n+p\r\n+b\r\n")] == [bytes, Push, bytes]
 
@@ -188,7 +188,7 @@ def test_pushes_that_answer_a_command() -> None:
         assert not push.is_confirmation
 
 
-def test_texts_are_as_long_as_servers_write_them() -> None:
+def test_long_simple_strings_are_accepted_unless_max_line_is_set() -> None:
     text = b"x" * 100_000
     assert decode(b"+" + text + b"\r\n") == [text]
     decoder = Decoder(limits=Limits(max_line=10))
@@ -198,7 +198,7 @@ def test_texts_are_as_long_as_servers_write_them() -> None:
 
 
 class TestEncoding:
-    def test_every_string_is_text(self) -> None:
+    def test_all_string_types_decode_to_str(self) -> None:
         data = "*3\r\n+ä\r\n$3\r\n€\r\n=7\r\ntxt:€\r\n".encode()
         assert decode_one(data, encoding="utf-8") == ["ä", "€", "€"]
         assert type(decode_one(data, encoding="utf-8")[2]) is VerbatimStr
@@ -216,7 +216,7 @@ class TestEncoding:
         assert decode_one(data, encoding="utf-8", errors="surrogateescape") == "a\udcffb"
         assert decode_one(data, encoding="ascii", errors="ignore") == "ab"
 
-    def test_a_refused_reply_is_passed_over_whole(self) -> None:
+    def test_undecodable_reply_raises_and_is_skipped(self) -> None:
         decoder = Decoder(encoding="utf-8")
         decoder.feed(b"+a\r\n*3\r\n+b\r\n%1\r\n+k\r\n+\xff\r\n+c\r\n+d\r\n+\xfe\r\n+e\r\n")
         assert decoder.poll() == "a"
@@ -228,7 +228,7 @@ class TestEncoding:
         assert decoder.poll() == "e"
         assert decoder.poll() is NEED_MORE
 
-    def test_poll_all_gives_the_good_ones_first(self) -> None:
+    def test_poll_all_returns_earlier_replies_before_raising(self) -> None:
         decoder = Decoder(encoding="utf-8")
         decoder.feed(b"+a\r\n+b\r\n+\xff\r\n+c\r\n+\xfe\r\n+\xfd\r\n+d\r\n+e\r\n+f\r\n:")
         assert decoder.poll_all() == ["a", "b"]
@@ -244,21 +244,21 @@ class TestEncoding:
         assert decoder.poll_all() == ["f", 1]
         assert decoder.poll_all() == []
 
-    def test_what_follows_a_refused_reply_can_be_had_as_bytes(self) -> None:
+    def test_replies_after_an_undecodable_one_can_be_polled_as_bytes(self) -> None:
         decoder = Decoder(encoding="utf-8")
         decoder.feed(b"+\xff\r\n+\xfe\r\n+b\r\n")
         with pytest.raises(UnicodeDecodeError):
             decoder.poll_all()
         assert decoder.poll_all(decode=False) == [b"\xfe", b"b"]
 
-    def test_reset_forgets_what_follows_a_refused_reply(self) -> None:
+    def test_reset_discards_replies_after_an_undecodable_one(self) -> None:
         decoder = Decoder(encoding="utf-8")
         decoder.feed(b"+a\r\n+\xff\r\n+b\r\n")
         assert decoder.poll_all() == ["a"]
         decoder.reset()
         assert decoder.poll_all() == []
 
-    def test_bytes_on_demand(self) -> None:
+    def test_decode_false_returns_bytes(self) -> None:
         decoder = Decoder(encoding="utf-8")
         decoder.feed(b"+OK\r\n" * 3 + b"%1\r\n+key\r\n=5\r\ntxt:v\r\n" * 2)
         assert decoder.poll() == "OK"
@@ -269,7 +269,7 @@ class TestEncoding:
         assert type(reply[b"key"]) is Verbatim
         assert decoder.poll() == {"key": "v"}
 
-    def test_unknown_names(self) -> None:
+    def test_unknown_codec_or_error_handler_is_refused(self) -> None:
         with pytest.raises(LookupError):
             Decoder(encoding="no-such-codec")
         with pytest.raises(LookupError):
@@ -285,14 +285,14 @@ class TestEncoding:
 class TestReplyErrors:
     DATA = b"-ERR a\r\n*2\r\n:1\r\n-NO b\r\n+OK\r\n"
 
-    def test_they_are_made_by_what_was_given(self) -> None:
+    def test_factory_builds_error_replies(self) -> None:
         assert decode(self.DATA, reply_error=str.lower) == ["err a", [1, "no b"], b"OK"]
         (error, *_) = decode(self.DATA, reply_error=KeyError)
         assert isinstance(error, KeyError)
         assert error.args == ("ERR a",)
         assert decode_one(b"-\xff\r\n", reply_error=lambda text: text) == "\udcff"
 
-    def test_what_it_raises_is_raised(self) -> None:
+    def test_exception_from_the_factory_propagates(self) -> None:
         def refuse(text: str) -> None:
             raise LookupError(text)
 
@@ -305,11 +305,11 @@ class TestReplyErrors:
             decoder.poll()
         assert decoder.poll() == b"OK"
 
-    def test_it_must_be_callable(self) -> None:
+    def test_factory_must_be_callable(self) -> None:
         with pytest.raises(TypeError, match="expected a callable, found str"):
             Decoder(reply_error="ReplyError")  # type: ignore[arg-type]
 
-    def test_a_cycle_through_it_is_collected(self) -> None:
+    def test_reference_cycle_through_the_factory_is_collected(self) -> None:
         class Client:
             def __init__(self) -> None:
                 self.decoder = Decoder(reply_error=self.error)
@@ -324,7 +324,7 @@ class TestReplyErrors:
 
 class TestInput:
     @pytest.mark.parametrize("size", [1, 2, 3, 5, 7, 64])
-    def test_any_pieces(self, size: int) -> None:
+    def test_chunk_size_does_not_change_the_replies(self, size: int) -> None:
         data = b"*2\r\n$5\r\nhello\r\n%1\r\n+a\r\n(12\r\n>1\r\n+p\r\n$?\r\n;2\r\nab\r\n;0\r\n=5\r\ntxt:x\r\n-ERR\r\n" * 4
         whole = decode(data)
         decoder = Decoder()
@@ -335,7 +335,7 @@ class TestInput:
         assert one_by_one == whole
         assert len(whole) == 20
 
-    def test_any_buffer(self) -> None:
+    def test_feed_accepts_str_and_bytes_like(self) -> None:
         data = b"$5\r\nhello\r\n"
         with mmap.mmap(-1, len(data)) as mapped:
             mapped[:] = data
@@ -359,15 +359,15 @@ class TestInput:
         assert decoder.poll() == b"abc"
 
     @pytest.mark.parametrize("given", [None, 1, 1.5, ["+OK\r\n"], object(), Decoder()])
-    def test_anything_else_is_refused(self, given: Any) -> None:
+    def test_feed_refuses_other_types(self, given: Any) -> None:
         with pytest.raises(TypeError, match="expected bytes-like or str, found"):
             Decoder().feed(given)
 
-    def test_a_view_with_gaps_is_refused(self) -> None:
+    def test_non_contiguous_view_is_refused(self) -> None:
         with pytest.raises(BufferError):
             Decoder().feed(memoryview(b"abcdef")[::2])
 
-    def test_text_that_has_no_utf8_is_refused(self) -> None:
+    def test_lone_surrogate_is_refused(self) -> None:
         with pytest.raises(UnicodeEncodeError):
             Decoder().feed("\ud800")
 
@@ -390,7 +390,7 @@ class TestPolling:
         with pytest.raises((OverflowError, ValueError)):
             decoder.poll_up_to(-1)
 
-    def test_iterating_ends_and_goes_on(self) -> None:
+    def test_iteration_resumes_after_more_input(self) -> None:
         decoder = Decoder()
         assert iter(decoder) is decoder
         decoder.feed(b":1\r\n:2\r\n:")
@@ -423,7 +423,7 @@ class TestPolling:
         assert [token.offset for token in decoder.last_tokens()] == [0, 4, 8, 17]
         assert decoder.tokens() == []
 
-    def test_last_tokens_of_single_polls(self) -> None:
+    def test_last_tokens_is_the_same_after_poll_and_poll_up_to(self) -> None:
         data = b"+OK\r\n:-12\r\n$10\r\n0123456789\r\n*1\r\n:1\r\n$0\r\n\r\n_\r\n$-1\r\n+\r\n"
         single, batched = Decoder(), Decoder()
         single.feed(data)
@@ -450,7 +450,7 @@ class TestPolling:
 
 
 class TestErrors:
-    def test_what_an_error_says(self) -> None:
+    def test_protocol_error_has_code_offset_expected_and_found(self) -> None:
         decoder = Decoder()
         decoder.feed(b"+OK\r\n:12a\r\n")
         assert decoder.poll() == b"OK"
@@ -504,7 +504,7 @@ class TestErrors:
         assert caught.value.code == code
         assert decoder.limits is limits
 
-    def test_announced_numbers_reserve_nothing(self) -> None:
+    def test_huge_declared_lengths_are_not_preallocated(self) -> None:
         unlimited = Limits(max_depth=None, max_bulk=None, max_line=None, max_elements=None, max_reply=None)
         for header in (b"*1000000000\r\n", b"%500000000\r\n", b"$1000000000000\r\n", b"*60000000\r\n" * 16):
             decoder = Decoder(limits=unlimited)

@@ -170,7 +170,7 @@ def error(outcome: Resolved | Failed) -> DiscoveryFailed:
 # ---- the primary
 
 
-def test_the_primary_is_found_and_says_so_itself() -> None:
+def test_primary_is_resolved_and_verified_with_role() -> None:
     it = net()
     match it.ask():
         case Resolved(1, link, address, "primary"):
@@ -185,7 +185,7 @@ def test_the_primary_is_found_and_says_so_itself() -> None:
     assert asked == [b"ROLE"]
 
 
-def test_who_answers_is_asked_first_the_next_time() -> None:
+def test_last_responsive_sentinel_is_asked_first() -> None:
     it = net({S2: Sentinel(), S3: Sentinel()})
     assert isinstance(it.ask(), Resolved)
     assert it.opened == [S1, S2, A]
@@ -195,19 +195,19 @@ def test_who_answers_is_asked_first_the_next_time() -> None:
     assert it.opened[0] == S2, "an address is asked for each time, and not remembered"
 
 
-def test_a_silent_sentinel_costs_its_timeout() -> None:
+def test_unresponsive_sentinel_is_skipped_after_its_timeout() -> None:
     it = net({S1: None, S2: Sentinel()}, sentinel_timeout_ms=300)
     assert isinstance(it.ask(), Resolved)
     assert it.now == 300
 
 
-def test_one_that_does_not_know_the_name_is_passed_over() -> None:
+def test_sentinel_that_does_not_know_the_master_is_skipped() -> None:
     it = net({S1: Sentinel(primary=None), S2: Sentinel()})
     assert isinstance(it.ask(), Resolved)
     assert S2 in it.opened
 
 
-def test_one_that_is_out_of_date_is_not_believed() -> None:
+def test_lookup_is_retried_while_sentinels_name_a_demoted_primary() -> None:
     """The server says that it is a replica: everything begins anew after a while, until the sentinels know."""
     it = net(nodes={A: ROLE["replica"], B: ROLE["primary"]}, backoff_ms=100)
     request = it.discovery.request("primary", 0)
@@ -223,7 +223,7 @@ def test_one_that_is_out_of_date_is_not_believed() -> None:
     assert outcome.address == B
 
 
-def test_waiting_grows() -> None:
+def test_backoff_is_exponential_with_jitter() -> None:
     it = net({}, give_up_after_ms=None, backoff_ms=100, max_backoff_ms=1_000, trace=True)
     it.discovery.request("primary", 0)
     it.run(20_000)
@@ -250,7 +250,9 @@ def test_waiting_grows() -> None:
         (lambda: net(nodes={A: ROLE["replica"]}, give_up_after_ms=0), WrongRole, "wrong_role"),
     ],
 )
-def test_why_it_failed(made: Callable[[], Net], kind: type[DiscoveryFailed], code: str) -> None:
+def test_lookup_failures_have_specific_picklable_errors(
+    made: Callable[[], Net], kind: type[DiscoveryFailed], code: str
+) -> None:
     failure = error(made().ask())
     assert type(failure) is kind
     assert failure.code == code
@@ -260,14 +262,14 @@ def test_why_it_failed(made: Callable[[], Net], kind: type[DiscoveryFailed], cod
     assert (type(again), str(again), again.code, again.details) == (kind, str(failure), code, failure.details)
 
 
-def test_silence_and_ignorance_are_told_apart() -> None:
+def test_error_details_distinguish_an_unknown_master_from_no_answer() -> None:
     unknown = error(net({S1: Sentinel(primary=None), S2: None}, give_up_after_ms=0).ask())
     assert unknown.details == {"name": "mymaster", "answered": 1, "tried": 3}
     silent = error(net({}, give_up_after_ms=0).ask())
     assert silent.details == {"tried": 3}
 
 
-def test_a_request_has_its_time() -> None:
+def test_request_fails_at_its_deadline() -> None:
     it = net({}, give_up_after_ms=5_000)
     assert isinstance(error(it.ask()), NoSentinelAnswers)
     assert it.now == 5_000
@@ -276,7 +278,7 @@ def test_a_request_has_its_time() -> None:
     assert isinstance(error(early.ask()), TimedOut | NoSentinelAnswers)
 
 
-def test_how_many_others_a_sentinel_reaches_counts_those_that_are_up() -> None:
+def test_min_other_sentinels_counts_only_reachable_ones() -> None:
     """``num-other-sentinels`` is of all that were ever known, and says nothing of who is there."""
     down = Sentinel(others=[(S2, "s_down,sentinel,disconnected"), (S3, "sentinel")])
     assert isinstance(error(net({S1: down}, min_other_sentinels=2, give_up_after_ms=0).ask()), TooFewSentinels)
@@ -284,7 +286,7 @@ def test_how_many_others_a_sentinel_reaches_counts_those_that_are_up() -> None:
     assert isinstance(net({S1: well}, min_other_sentinels=2).ask(), Resolved)
 
 
-def test_others_are_learned() -> None:
+def test_other_sentinels_are_discovered_unless_disabled() -> None:
     it = net({S1: Sentinel(others=[(S2, "sentinel")]), S2: Sentinel()}, addresses=(S1,))
     it.ask()
     assert it.discovery.sentinels == [S1, S2]
@@ -333,7 +335,7 @@ def test_a_replica_that_is_down_is_not_tried(flags: str) -> None:
     assert B not in it.opened
 
 
-def test_a_replica_without_its_primary_is_the_last_resort() -> None:
+def test_stale_replica_is_the_last_resort() -> None:
     it = replicated()
     sentinel = it.sentinels[S1]
     assert sentinel is not None
@@ -348,7 +350,7 @@ def test_a_replica_without_its_primary_is_the_last_resort() -> None:
     assert whom(never, "replica_or_primary", 1) == {A: 1}
 
 
-def test_what_is_called_a_replica_must_be_one() -> None:
+def test_listed_replica_with_the_master_role_is_skipped() -> None:
     it = replicated()
     it.nodes[B] = ROLE["primary"]
     assert whom(it, "replica", 4) == {C: 4}
@@ -366,7 +368,7 @@ def moved(it: Net) -> None:
     it.nodes.update({A: ROLE["replica"], B: ROLE["primary"]})
 
 
-def test_a_connection_that_does_not_break_is_looked_after() -> None:
+def test_periodic_check_invalidates_open_connections_after_a_failover() -> None:
     """A master that a partition left behind goes on answering; whoever waits for its socket to break writes for nothing."""
     it = replicated(check_every_ms=5_000)
     primary, replica, other = it.ask(), it.ask("replica"), it.ask("replica")
@@ -383,7 +385,7 @@ def test_a_connection_that_does_not_break_is_looked_after() -> None:
     assert [one.address for one in it.discovery.handed_out] == [C], "what is still good is kept"
 
 
-def test_a_change_is_heard() -> None:
+def test_switch_master_event_is_verified_before_invalidating_connections() -> None:
     it = replicated(listeners=1, check_every_ms=None)
     primary = it.ask()
     assert isinstance(primary, Resolved)
@@ -411,7 +413,7 @@ def test_a_change_is_heard() -> None:
     assert it.of(Invalidate) == [Invalidate(primary.link, "primary_moved")]
 
 
-def test_the_channel_is_the_one_that_sentinels_have() -> None:
+def test_listener_subscribes_to_real_sentinel_channel_names() -> None:
     """Its name begins with a plus; what the documentation of Redis once called it, nobody publishes."""
     it = replicated(listeners=1)
     it.ask()
@@ -422,7 +424,7 @@ def test_the_channel_is_the_one_that_sentinels_have() -> None:
     assert b"+replica-reconf-done" not in channels
 
 
-def test_a_server_that_refuses() -> None:
+def test_readonly_and_masterdown_errors_invalidate_connections() -> None:
     it = replicated()
     first, second, replica = it.ask(), it.ask(), it.ask("replica")
     assert isinstance(first, Resolved)
@@ -440,7 +442,7 @@ def test_a_server_that_refuses() -> None:
         refused(first.link, "READONLY", it.now)
 
 
-def test_addresses_behind_a_translation() -> None:
+def test_nat_map_translates_announced_addresses() -> None:
     outside = ("203.0.113.1", 7000)
     inside = Sentinel()
     it = net({S1: inside}, {Address(*outside): ROLE["primary"]}, addresses=(S1,), nat={(A.host, A.port): outside})
@@ -453,7 +455,7 @@ def test_addresses_behind_a_translation() -> None:
 # ---- the class
 
 
-def test_what_is_refused() -> None:
+def test_invalid_configs_requests_and_links_are_refused() -> None:
     for wrong in (
         Config("", [S1]),
         Config("m", []),
@@ -483,7 +485,7 @@ def test_what_is_refused() -> None:
     assert Config("m", [("h", 1)]).sentinels == (Address("h", 1),)
 
 
-def test_replies_that_were_decoded() -> None:
+def test_decoded_replies_are_accepted() -> None:
     it = Discovery(Config("mymaster", [S1], listeners=0))
     it.request("primary", 0)
     (connect,) = it.drain()
@@ -509,7 +511,7 @@ def test_replies_that_were_decoded() -> None:
         it.reply(1, object(), 0)
 
 
-def test_pushes_of_resp3() -> None:
+def test_switch_master_is_accepted_as_a_resp3_push() -> None:
     it = replicated(listeners=1)
     it.ask()
     it.run(10)
@@ -521,7 +523,7 @@ def test_pushes_of_resp3() -> None:
     assert it.of(PrimaryChanged)[-1].new == B
 
 
-def test_it_is_a_value() -> None:
+def test_discovery_can_be_copied_and_pickled() -> None:
     it = replicated(check_every_ms=1_000)
     it.ask()
     it.discovery.request("replica", it.now)

@@ -66,7 +66,7 @@ def things() -> Iterator[tuple[str, Any]]:
 THINGS = dict(things())
 
 
-def test_the_list_is_long() -> None:
+def test_public_items_are_found() -> None:
     assert {"quorate.resp.Decoder.poll", "quorate.resp.Decoder.needed", "quorate.cluster.key_slots"} <= set(THINGS)
     assert len(THINGS) > 100
 

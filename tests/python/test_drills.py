@@ -86,7 +86,7 @@ def test_drill_raises_unless_an_incident_passed_and_none_failed():
 
 
 @pytest.mark.parametrize(("selection", "summary"), [("test", "2 failed, 2 passed"), ("half-open", "1 passed, 3 deselected")])
-def test_the_marker_makes_a_test_of_each_incident_that_also_runs_alone(tmp_path, selection, summary):
+def test_drill_marker_creates_one_selectable_test_per_incident(tmp_path, selection, summary):
     (tmp_path / "test_it.py").write_text(f"""{PROGRAM}
 import pytest
 @pytest.mark.drill("restart", "half-open")
@@ -109,7 +109,7 @@ def push(servers):
         return link.recv(9)
 
 
-def test_a_storm_reports_a_hang_with_its_faults_and_its_place():
+def test_storm_reports_a_hang_with_its_faults_and_stack_trace():
     released = threading.Event()
 
     def scenario(servers):
@@ -138,7 +138,7 @@ def test_a_storm_counts_lost_writes_and_fails_for_them_if_strict(capsys):
     assert "writes: " in storm("redis", scenario, seeds=12, strict=True).cause
 
 
-def test_a_refused_plan_fails_its_block():
+def test_refused_scheduled_action_fails_the_with_block():
     servers = Servers("redis")
     servers.after("1s", "command 1 explode")
     with pytest.raises(AssertionError, match="command 1 explode"), servers:

@@ -77,7 +77,7 @@ def test_values_of_other_types(value: Any) -> None:
 
 
 @pytest.mark.parametrize("broken", [Pairs([(1, 2, 3)]), Pairs([1]), Attributed(1, [1])])  # type: ignore[list-item,arg-type]
-def test_broken_values(broken: Any) -> None:
+def test_malformed_values_are_refused(broken: Any) -> None:
     with pytest.raises((TypeError, ValueError)):
         encode(broken)
 
@@ -88,7 +88,7 @@ def test_a_push_inside_a_value() -> None:
     assert caught.value.code == "nested_push"
 
 
-def test_containers_in_themselves() -> None:
+def test_circular_references_are_refused() -> None:
     loop: list[Any] = [1]
     loop.append({"a": (loop,)})
     with pytest.raises(EncodeError) as caught:
@@ -124,7 +124,7 @@ def test_integers_of_any_size(digits: int) -> None:
 
 
 @pytest.mark.parametrize("protocol", [0, 1, 4])
-def test_other_protocols(protocol: int) -> None:
+def test_protocol_must_be_2_or_3(protocol: int) -> None:
     with pytest.raises(ValueError, match="2 or 3"):
         encode(1, protocol)
     with pytest.raises(ValueError, match="2 or 3"):
@@ -135,7 +135,7 @@ def test_other_protocols(protocol: int) -> None:
 
 
 class TestEncoder:
-    def test_everything(self) -> None:
+    def test_every_type_round_trips(self) -> None:
         encoder = Encoder()
         encoder.attributes(1)
         encoder.simple_string("k")
@@ -177,7 +177,7 @@ class TestEncoder:
         ]
         assert encoder.take() == b""
 
-    def test_only_complete_values_are_taken(self) -> None:
+    def test_take_returns_only_complete_values(self) -> None:
         encoder = Encoder()
         encoder.integer(1)
         encoder.array(2)

@@ -126,12 +126,12 @@ def test_actions_raise_and_disarm_the_alarm_and_replay() -> None:
     assert (replay.state_hash(), replay.ask("setting profile")) == (etcd.machine.state_hash(), "v3_5")
 
 
-def test_a_worlds_own_clients_run_under_a_profile() -> None:
+def test_simulated_clients_run_under_old_and_new_profiles() -> None:
     revisions = [simulated(f"profile {name}\nconsumers 1")("kv/range", **KEY)["header"] for name in ("v3_4", "latest")]
     assert revisions[0] == revisions[1]
 
 
-def test_old_rules_refuse_what_saved_runs_saw_refused() -> None:
+def test_older_rules_version_keeps_its_errors() -> None:
     etcd = simulated("rules 3")
     assert etcd("maintenance/alarm", action="ACTIVATE", **ALARM)["code"] == 12
     assert etcd("kv/range", **KEY, sort_order="UP")["code"] == 3
@@ -182,5 +182,5 @@ def test_the_proxy_waits_for_a_slow_request_while_its_member_is_healthy(path: st
         (response(404, "404 page not found\n"), b"--enable-grpc-gateway"),
     ],
 )
-def test_the_proxy_explains_a_member_without_a_gateway(path: str, answer: bytes, remedy: bytes) -> None:
+def test_proxy_error_gives_a_remedy_if_a_member_has_no_json_gateway(path: str, answer: bytes, remedy: bytes) -> None:
     assert remedy in proxied(path, {**KEY, "create_request": KEY}, b"", answer, 0)[1]

@@ -90,7 +90,7 @@ def test_replies_name_the_announced_ports(sentinel):
     assert " addr=127.0.0.1:7001 " in sentinel.once(3, "CLIENT LIST TYPE master")
 
 
-def test_the_times_of_cluster_nodes_follow_the_date(cluster):
+def test_cluster_nodes_timestamps_use_the_simulated_date(cluster):
     date = 1_900_000_000_000
     cluster.world.act(f"guest 0 set date {date}")
     cluster.wait(30 * SECOND)
@@ -106,7 +106,7 @@ def test_the_times_of_cluster_nodes_follow_the_date(cluster):
     assert all(abs(int(time) - date) < 60_000 for time in created)
 
 
-def test_a_transaction_s_info_names_the_port_and_its_data_stays(single):
+def test_exec_rewrites_the_port_in_info_but_not_in_user_data(single):
     link = single.connect(1)
     for command in ["MULTI", "ECHO 10.0.0.1:6379", "INFO server"]:
         single.send(link, command)
@@ -133,7 +133,7 @@ def test_a_run_does_not_depend_on_the_ports_or_on_how_a_command_is_split():
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "10.0.0.0", "10.0.0.99", "node-18446744073709551615", "10.0.0.1", "10.0.0.2"])
-def test_a_replica_of_something_that_is_no_master_refuses_writes(single, host):
+def test_replica_of_an_unreachable_master_refuses_writes(single, host):
     link = single.connect(1)
     assert single.send(link, f"REPLICAOF {host} 1") == "+OK"
     single.wait(3 * SECOND)
@@ -198,7 +198,7 @@ def test_debug_sleep_stalls_every_connection(single):
     assert ":1500000 *3 $5 DEBUG $5 SLEEP" in single.send(other, "SLOWLOG GET")
 
 
-def test_a_crash_ends_a_sleep(single):
+def test_crash_ends_debug_sleep(single):
     single.once(1, "DEBUG SLEEP 1e30")
     waiting = single.connect(1)
     single.world.act("crash 1")
@@ -208,7 +208,7 @@ def test_a_crash_ends_a_sleep(single):
 
 
 @pytest.mark.parametrize("command", ["DEBUG SLEEP 60", "CLIENT PAUSE 60000", "SHUTDOWN"])
-def test_sentinels_replace_a_silent_master_and_disconnect_the_new_one_s_guests(sentinel, command):
+def test_sentinels_replace_an_unresponsive_master_and_disconnect_clients_of_its_replicas(sentinel, command):
     guests = [sentinel.connect(machine) for machine in (2, 2, 3, 3)]
     for link in guests[::2]:
         sentinel.send(link, "SSUBSCRIBE channel")
@@ -230,7 +230,7 @@ def test_a_write_pause_holds_only_writes(sentinel):
 # ---- clients
 
 
-def test_kill_by_type_tells_subscribers_from_other_guests(single):
+def test_client_kill_by_type_distinguishes_pubsub_from_normal_clients(single):
     subscriber, plain, admin = (single.connect(1) for _ in range(3))
     single.send(subscriber, "SUBSCRIBE channel")
     single.world.act("command 1 CLIENT KILL TYPE pubsub")
@@ -277,7 +277,7 @@ def test_timeout_and_maxclients_close_connections(single):
 
 
 @pytest.mark.parametrize("commands", [b"RPUSH list a b", b"MULTI\r\nRPUSH list a b\r\nEXEC", b"RPUSH x a b\r\nRENAME x list"])
-def test_a_push_serves_the_longest_waiters_before_the_next_command(single, commands):
+def test_list_push_serves_blocked_clients_in_order_before_the_next_command(single, commands):
     links = [single.connect(1) for _ in range(4)]
     for link in reversed(links[1:]):
         single.send(link, "BLPOP other list 0")
@@ -289,7 +289,7 @@ def test_a_push_serves_the_longest_waiters_before_the_next_command(single, comma
 # ---- options, passwords and the disk
 
 
-def test_only_rewritten_options_outlast_a_restart(single):
+def test_config_changes_survive_a_restart_only_after_config_rewrite(single):
     single.world.act("guest 0 set password first")
     link = single.connect(1)
     assert single.send(link, "PING") == "-NOAUTH Authentication required."
@@ -302,7 +302,7 @@ def test_only_rewritten_options_outlast_a_restart(single):
     assert single.send(link, "AUTH second") + single.send(link, "SET k v") == "+OK+OK"
 
 
-def test_without_a_password_any_is_accepted(single):
+def test_auth_accepts_any_password_if_none_is_set(single):
     assert single.once(1, "AUTH someone anything") + single.once(1, "CLIENT SETINFO lib-name x") == "+OK+OK"
 
 
@@ -316,7 +316,7 @@ def test_without_a_password_any_is_accepted(single):
         "MONITOR",
     ],
 )
-def test_what_is_not_simulated_is_refused(single, command):
+def test_unsupported_commands_are_refused(single, command):
     assert "a simulated server does not have it" in single.once(1, command)
     assert single.once(1, "CONFIG GET timeout").endswith(" 0")
 
@@ -351,7 +351,7 @@ def test_a_replica_answers_loading_during_a_full_sync(sentinel):
 # ---- shard channels and slots
 
 
-def test_a_replica_gets_its_master_s_shard_messages(sentinel):
+def test_replica_gets_the_shard_messages_of_its_master(sentinel):
     shard, plain = sentinel.connect(2), sentinel.connect(2)
     sentinel.send(shard, "SSUBSCRIBE c")
     sentinel.send(plain, "SUBSCRIBE c")
@@ -375,7 +375,7 @@ def test_shard_channels_follow_their_slot(cluster):
     assert cluster.once(1, "PUBSUB SHARDCHANNELS") == "*1 $1 f"
 
 
-def test_a_failover_ends_the_old_master_s_shard_subscriptions(cluster):
+def test_failover_ends_shard_subscriptions_on_the_old_master(cluster):
     links = [cluster.connect(machine) for machine in (1, 4)]
     for link in links:
         cluster.send(link, "SSUBSCRIBE b")
@@ -385,7 +385,7 @@ def test_a_failover_ends_the_old_master_s_shard_subscriptions(cluster):
 
 
 @pytest.mark.parametrize("prefix", [b"\xff", b"10.0.0.1:6379", b"KEYS"])
-def test_a_slot_moves_with_keys_of_any_bytes(cluster, prefix):
+def test_slot_migration_moves_empty_and_binary_keys(cluster, prefix):
     candidates = (b"%s%d" % (prefix, number) for number in itertools.count())
     keys = [b"", next(key for key in candidates if key_slot(key) == 0)]
     for key in keys:

@@ -129,7 +129,7 @@ def test_expired_keys_are_not_listed_before_or_after_a_full_resync(guests):
 
 
 @pytest.mark.parametrize("third", ["INCR n", "EVAL \"return redis.call('incr', 'n')\" 0"])
-def test_a_replica_never_has_half_of_a_transaction(third):
+def test_transactions_replicate_atomically(third):
     seen = set()
     for seed in range(10):
         guests = Guests(seed=seed, jitter="20ms")

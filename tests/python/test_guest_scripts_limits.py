@@ -103,7 +103,7 @@ def guest():
     ],
     ids=lambda text: text[:70],
 )
-def test_endless_work_gets_an_error(guest, script, error):
+def test_runaway_script_gets_an_error(guest, script, error):
     reply = guest.eval(script)
     assert reply.startswith("-ERR")
     assert error in reply
@@ -171,7 +171,7 @@ def test_values_in_use_survive_a_collection(guest, script):
 
 
 @pytest.mark.parametrize("name", ["io", "os", "require", "package", "debug", "loadfile", "dofile", "print", "setfenv"])
-def test_the_host_is_out_of_reach(guest, name):
+def test_globals_that_access_the_host_are_undefined(guest, name):
     assert f"nonexistent global variable '{name}'" in guest.eval(f"return {name}")
     assert guest.eval(f"return type(rawget(_G, '{name}') or rawget(loadstring('return _G')(), '{name}'))") == "$3\r\nnil"
 
@@ -182,14 +182,14 @@ def test_bytecode_is_neither_made_nor_loaded(guest):
     assert "unexpected symbol" in guest.eval("return select(2, loadstring('\\27LuaQ'))")
 
 
-def test_a_script_leaves_nothing_for_the_next(guest):
+def test_scripts_share_no_lua_state(guest):
     probe = "return {tostring({}), ('x'):upper(), collectgarbage('count')}"
     before = guest.eval(probe)
     assert "readonly table" in guest.eval("tostring({}) getmetatable('').__index = {}")
     assert guest.eval(probe) == before
 
 
-def test_time_stands_still_in_a_script(guest):
+def test_clock_is_frozen_during_a_script(guest):
     script = """
         local function now() return table.concat(redis.call('time'), ' ') end
         local began = now()
@@ -199,14 +199,14 @@ def test_time_stands_still_in_a_script(guest):
     assert guest.eval(script) == "*2\r\n:1\r\n:1"
 
 
-def test_what_is_missing_is_named(guest):
+def test_unsupported_features_get_an_explicit_error(guest):
     assert "a simulated server does not have it" in guest("FCALL", "f", 0)
     assert "'redis.set_repl': a simulated server" in guest.eval("redis.set_repl(redis.REPL_NONE) " + WRITE, "n")
     assert guest("EXISTS", "n") == ":0"
 
 
 @pytest.mark.parametrize("seed", range(5))
-def test_a_replica_never_has_half_a_script(seed):
+def test_script_writes_replicate_atomically(seed):
     world = running(seed=seed)
     Guest(world).send("EVAL", "for i = 1, 20 do redis.call('incr', 'n') end", 0)
     seen, end = set(), world.now + SECOND // 10
@@ -295,7 +295,7 @@ def test_a_cluster_node_checks_declared_and_undeclared_keys():
     assert "'no-cluster' flag is set" in node.eval("#!lua flags=no-cluster\nreturn 1")
 
 
-def test_a_run_its_replay_and_its_copy_agree(guest):
+def test_scripts_are_deterministic_in_replays_and_branches(guest):
     script = "local t = {} for i = 1, 30 do t[{}] = i end redis.call('rpush', 'l', math.random(), (select(2, next(t))))"
     assert guest.eval(script) == "$-1"
     world, copy = guest.world, guest.world.branch()

@@ -35,7 +35,7 @@ def entry(identifier):
 
 @pytest.mark.parametrize("protocol", [2, 3])
 @pytest.mark.parametrize("machine", [1, 2], ids=["master", "replica"])
-def test_a_blocked_read_gets_what_was_added_after_it_blocked(guests, protocol, machine):
+def test_blocked_xread_gets_only_new_entries(guests, protocol, machine):
     guests.once(1, "XADD s 1-1 f v")
     reader = guests.connect(machine)
     guests.call(reader, f"HELLO {protocol}")
@@ -89,7 +89,7 @@ def test_each_entry_goes_to_the_consumer_that_has_waited_longest(guests):
         ("XGROUP DESTROY s g", "NOGROUP the consumer group this client was blocked on no longer exists"),
     ],
 )
-def test_a_blocked_consumer_is_told_that_its_group_is_gone(guests, command, error):
+def test_blocked_consumer_gets_an_error_when_its_group_is_deleted(guests, command, error):
     reader = guests.connect()
     guests.call(reader, "XGROUP CREATE s g $ MKSTREAM", "XREADGROUP GROUP g c BLOCK 0 STREAMS s >")
     guests.once(1, command)
@@ -151,7 +151,7 @@ def test_a_cluster_refuses_other_databases_and_sort_patterns():
     assert guests.once(1, "RPUSH b 2 1", "COPY b {b}2 DB 0", "SORT {b}2") == [b"1", b"2"]
 
 
-def test_deliveries_and_acknowledgements_can_be_lost_but_empty_reads_cannot(guests):
+def test_lost_writes_include_deliveries_and_xack_but_not_empty_reads(guests):
     client = guests.connect()
     guests.call(client, "XADD s 1-1 f v", "XGROUP CREATE s g 0")
     guests.act("partition 1 | 2 3 4 5 6")

@@ -90,7 +90,7 @@ def test_errors_of_the_server_are_replies(hiredis: ModuleType) -> None:
     assert reader.gets() == b"OK"
 
 
-def test_what_is_no_resp_ends_the_reader(hiredis: ModuleType) -> None:
+def test_protocol_error_is_permanent(hiredis: ModuleType) -> None:
     for made, error in (({}, hiredis.ProtocolError), ({"protocolError": RuntimeError}, RuntimeError)):
         reader = hiredis.Reader(**made)
         reader.feed(b"x")
@@ -148,7 +148,7 @@ def test_arguments(hiredis: ModuleType) -> None:
     assert not reader.has_data()
 
 
-def test_replies_wait_while_more_is_fed(hiredis: ModuleType) -> None:
+def test_feed_keeps_unread_replies_in_order(hiredis: ModuleType) -> None:
     reader = hiredis.Reader()
     reader.feed(b"+a\r\n*1\r\n:1\r\n+b\r\n$1")
     replies = [reader.gets()]
@@ -163,7 +163,7 @@ def test_replies_wait_while_more_is_fed(hiredis: ModuleType) -> None:
     assert reader.has_data()
 
 
-def test_the_largest_idle_buffer(hiredis: ModuleType) -> None:
+def test_maxbuf_can_be_set_and_reset(hiredis: ModuleType) -> None:
     reader = hiredis.Reader()
     assert reader.getmaxbuf() == 16 << 10
     reader.setmaxbuf(100)
@@ -174,7 +174,7 @@ def test_the_largest_idle_buffer(hiredis: ModuleType) -> None:
         reader.setmaxbuf(-4)
 
 
-def test_a_class_made_from_it_takes_arguments_of_its_own(hiredis: ModuleType) -> None:
+def test_reader_subclass_can_take_its_own_arguments(hiredis: ModuleType) -> None:
     class Named(hiredis.Reader):  # type: ignore[misc, name-defined]
         def __init__(self, name: str) -> None:
             super().__init__(encoding="utf-8")
@@ -207,7 +207,7 @@ def test_a_reader_that_refers_to_itself_is_collected() -> None:
     assert gone() is None
 
 
-def test_what_hiredis_loses_is_not_lost() -> None:
+def test_unhashable_map_keys_and_attributed_values_are_decoded() -> None:
     key, attribute = read(ours.Reader(), b"%1\r\n*0\r\n:1\r\n*1\r\n|1\r\n+ttl\r\n:9\r\n:3\r\n")
     assert (key, attribute) == ([([], 1)], [3])
 
@@ -242,7 +242,7 @@ def test_installing() -> None:
         pytest.param(b"*100000000\r\n:1\r\n", None, id="an array that never comes"),
     ],
 )
-def test_an_announced_size_makes_no_objects(data: bytes, refusal: str | None) -> None:
+def test_huge_declared_lengths_are_not_preallocated(data: bytes, refusal: str | None) -> None:
     reader = ours.Reader()
     tracemalloc.start()
     try:

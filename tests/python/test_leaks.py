@@ -340,7 +340,7 @@ LONG = (
 
 
 @pytest.mark.parametrize("name", WORKS)
-def test_memory_stays(name: str) -> None:
+def test_allocated_blocks_do_not_grow(name: str) -> None:
     work = WORKS[name]
     rounds = TIMES // PER // (4 if name in LONG else 1)
     for _ in range(20):  # Caches fill, buffers grow.
@@ -360,7 +360,7 @@ def blocks() -> int:
     return sys.getallocatedblocks()
 
 
-def test_traced_memory_stays() -> None:
+def test_traced_memory_does_not_grow() -> None:
     work = WORKS["maps"]
     for _ in range(20):
         work()
@@ -383,7 +383,7 @@ def resident() -> int:
 
 
 @pytest.mark.skipif(not sys.platform.startswith("linux"), reason="reads /proc/self/statm")
-def test_memory_of_the_machine_itself_stays() -> None:
+def test_dropped_codecs_free_their_native_memory() -> None:
     def work() -> None:
         for _ in range(200):
             decoder = Decoder()
@@ -403,7 +403,7 @@ def test_memory_of_the_machine_itself_stays() -> None:
 
 @pytest.mark.skipif(not sys.platform.startswith("linux"), reason="reads /proc/self/statm")
 @pytest.mark.parametrize("name", ["a group", "a store and its clients"])
-def test_memory_of_a_machine_stays(name: str) -> None:
+def test_state_machines_leak_no_native_memory(name: str) -> None:
     work = WORKS[name]
     for _ in range(200):
         work()
@@ -415,7 +415,7 @@ def test_memory_of_a_machine_stays(name: str) -> None:
 
 
 @pytest.mark.skipif(not sys.platform.startswith("linux"), reason="reads /proc/self/statm")
-def test_memory_of_a_sentinel_stays() -> None:
+def test_sentinel_leaks_no_memory_on_closed_connections() -> None:
     """Links that are opened, fed half a reply and lost; clients that come and go."""
     config = sentinel.Config(id="0" * 40, seed=1, masters=[sentinel.MasterConfig("m", "127.0.0.1", 6379, 1)], trace=True)
     one = sentinel.Sentinel(config)
@@ -467,7 +467,7 @@ def test_references_are_counted_right() -> None:
     assert all(abs(now - then) < 50 for now, then in zip(after, before, strict=True))
 
 
-def test_repeated_strings_are_kept_once_and_let_go() -> None:
+def test_repeated_strings_are_shared_and_released_with_the_decoder() -> None:
     decoder = Decoder()
     decoder.feed(b"+repeated\r\n+repeated\r\n")
     one, two = decoder.poll_all()

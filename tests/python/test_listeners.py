@@ -94,7 +94,7 @@ def wait_until(holds):
         time.sleep(0.02)
 
 
-def test_a_machine_whose_port_was_taken_says_so_and_recovers(serve):
+def test_restart_on_a_port_in_use_logs_once_and_recovers(serve):
     servers = serve("sentinel")
     servers.call("act", action="crash 1")
     assert servers.send(1) is None
@@ -115,7 +115,7 @@ def test_servers_recover_after_running_out_of_descriptors(serve):
     wait_until(lambda: servers.send(1) == "+PONG")
 
 
-def test_urls_and_durations_have_one_form(serve):
+def test_urls_are_escaped_and_durations_may_be_fractional(serve):
     servers = serve("redis")
     assert servers.url == f"redis://default:p%40ss-w.rd%20%21%C3%A9@127.0.0.1:{servers.ports[0]}"
     assert servers.send(1, "SET k v PX 90400") == "+OK"

@@ -99,7 +99,7 @@ def test_a_group_elects_replicates_and_elects_again(by_one: bool) -> None:
     assert last == RoleChanged(Role.FOLLOWER, second.id, second.hard_state.term)
 
 
-def test_a_follower_forwards() -> None:
+def test_follower_forwards_proposals_to_the_leader() -> None:
     group = Group()
     group.elect(1)
     assert group[2].node.propose("from 2") == Forwarded(1)
@@ -107,7 +107,7 @@ def test_a_follower_forwards() -> None:
     assert group[3].state == [b"from 2"]
 
 
-def test_proposals_are_dropped() -> None:
+def test_dropped_proposals_give_their_reason() -> None:
     node = Node(Config(id=1, seed=1), Stored.group([1, 2]))
     with pytest.raises(ProposalDropped) as caught:
         node.propose("a")
@@ -137,7 +137,7 @@ def test_proposals_are_dropped() -> None:
 
 
 @pytest.mark.parametrize("mode", ["safe", ReadOnly.LEASE_BASED])
-def test_reads(mode: ReadOnly) -> None:
+def test_read_index_works_on_leader_and_follower(mode: ReadOnly) -> None:
     group = Group(read_only=mode, check_quorum=True)
     leader = group.elect(1)
     leader.propose("a")
@@ -163,7 +163,7 @@ def test_a_read_is_lost_with_leadership() -> None:
     assert group[1].reads == [ReadLost(b"r")]
 
 
-def test_restart_of_what_was_persisted() -> None:
+def test_group_restarts_from_its_persisted_state() -> None:
     group = Group()
     leader = group.elect(1)
     for number in range(10):
@@ -212,7 +212,7 @@ def test_members_change_through_a_joint_configuration() -> None:
     group.elect(4)
 
 
-def test_a_change_that_is_left_by_itself() -> None:
+def test_joint_configuration_is_left_automatically() -> None:
     group = Group()
     leader = group.elect(1)
     leader.propose_conf_change(ConfChange().remove_node(2).remove_node(3))
@@ -221,7 +221,7 @@ def test_a_change_that_is_left_by_itself() -> None:
 
 
 @pytest.mark.parametrize("dialect", list(Dialect))
-def test_changes_and_contexts_pass_in_each_dialect(dialect: Dialect) -> None:
+def test_conf_changes_and_entry_contexts_replicate_in_each_dialect(dialect: Dialect) -> None:
     group = Group(dialect=dialect)
     group.elect(1)
     learner = Entry(0, 0, "conf_change_v2", ConfChange().add_learner_node(4).encode(), b"who")
@@ -260,7 +260,7 @@ def test_a_new_member_starts_from_a_snapshot(compacted: bool) -> None:
     assert group[4].node.conf_state == ConfState([1, 2, 3], [4])
 
 
-def test_a_snapshot_for_a_member_that_lags() -> None:
+def test_lagging_follower_catches_up_from_a_snapshot() -> None:
     group = Group()
     leader = group.elect(1)
     group.cut.add(3)
@@ -291,7 +291,7 @@ def test_a_snapshot_for_a_member_that_lags() -> None:
         leader.compact(1000)
 
 
-def test_entries_are_fetched_from_outside_the_window() -> None:
+def test_compacted_entries_are_fetched_from_storage() -> None:
     group = Group()
     leader = group.elect(1)
     group.cut.add(3)
@@ -311,7 +311,7 @@ def test_entries_are_fetched_from_outside_the_window() -> None:
     assert group[3].state == group[1].state
 
 
-def test_requests_reports_and_hints() -> None:
+def test_control_methods_update_the_status_or_request_a_snapshot() -> None:
     group = Group(group_commit=True)
     leader = group.elect(1)
     leader.propose("a")
@@ -375,7 +375,7 @@ def test_traces() -> None:
 # ---- misuse
 
 
-def test_tickets_and_applied() -> None:
+def test_unknown_tickets_and_invalid_applied_indexes_are_refused() -> None:
     node = Node(Config(id=1, seed=1), Stored.group([1]))
     node.campaign()
     (persist,) = [output for output in node.drain() if isinstance(output, Persist)]
@@ -394,7 +394,7 @@ def test_tickets_and_applied() -> None:
         node.persisted(persist.ticket)
 
 
-def test_messages_that_no_member_sends() -> None:
+def test_step_refuses_local_messages_and_unknown_peers() -> None:
     node = alone()
     before = node.state_hash()
     with pytest.raises(raft.LocalMessage) as local:
@@ -406,7 +406,7 @@ def test_messages_that_no_member_sends() -> None:
     assert node.state_hash() == before
 
 
-def test_the_first_error_of_many_is_raised_and_all_are_taken_in() -> None:
+def test_step_many_processes_all_messages_and_raises_the_first_error() -> None:
     node = Node(Config(id=1, seed=1), Stored.group([1, 2, 3]))
     good = Message("heartbeat", to=1, from_=2, term=4)
     with pytest.raises(raft.LocalMessage):
@@ -415,7 +415,7 @@ def test_the_first_error_of_many_is_raised_and_all_are_taken_in() -> None:
     node.step_many([])
 
 
-def test_a_fenced_node() -> None:
+def test_commit_index_beyond_the_log_fences_the_node() -> None:
     node = Node(Config(id=1, seed=1), Stored.group([1, 2]))
     lie = Message("heartbeat", to=1, from_=2, term=9, commit=100)
     for _ in range(2):
@@ -453,7 +453,7 @@ def test_bad_config(settings: dict[str, object], error: type[Exception]) -> None
         Node(Config(**{"id": 1, "seed": 1, **settings}), Stored.group([1]))  # type: ignore[arg-type]
 
 
-def test_bad_stored() -> None:
+def test_inconsistent_stored_state_is_refused() -> None:
     config = Config(id=1, seed=1)
     entries = [Entry(1, 1), Entry(1, 3)]
     with pytest.raises(raft.StoredError) as caught:
@@ -553,7 +553,7 @@ VALUES = [
 
 
 @pytest.mark.parametrize("value", VALUES, ids=lambda value: type(value).__name__)
-def test_values(value: object) -> None:
+def test_value_types_are_immutable_hashable_and_picklable(value: object) -> None:
     for protocol in range(2, pickle.HIGHEST_PROTOCOL + 1):
         assert pickle.loads(pickle.dumps(value, protocol)) == value
     assert copy.copy(value) == copy.deepcopy(value) == value
@@ -568,7 +568,7 @@ def test_values(value: object) -> None:
             value.index = 5  # type: ignore[attr-defined]
 
 
-def test_errors_are_values_too() -> None:
+def test_errors_can_be_pickled() -> None:
     names = [name for name in raft.__all__ if isinstance(getattr(raft, name), type) and issubclass(getattr(raft, name), Error)]
     assert len(names) == 17
     for name in names:
@@ -580,7 +580,7 @@ def test_errors_are_values_too() -> None:
         assert issubclass(class_, raft.RaftError)
 
 
-def test_wire() -> None:
+def test_messages_round_trip_in_both_wire_dialects() -> None:
     etcd, other = Message.decode(FULL.encode()), Message.decode(FULL.encode("raft_rs"), raft.Dialect.RAFT_RS)
     assert etcd == other
     assert (etcd.vote, etcd.priority, etcd.request_snapshot, etcd.commit_term) == (8, -10, 2**64 - 1, 7)
@@ -604,7 +604,7 @@ def test_wire() -> None:
 
 # ``eraftpb.proto`` has ``AddLearnerNode = 2`` and ``bytes context = 6``, ``raftpb/raft.proto`` has ``AddLearnerNode = 3``.
 @pytest.mark.parametrize(("dialect", "number"), [("etcd", "03"), ("raft_rs", "02")])
-def test_a_learner_has_a_number_of_its_own_in_each_dialect(dialect: str, number: str) -> None:
+def test_add_learner_uses_the_enum_value_of_each_dialect(dialect: str, number: str) -> None:
     entry = Entry(2, 7, "conf_change", ConfChangeV1("add_learner_node", 5).encode(), b"why")
     data = bytes.fromhex(f"0801 1002 1807 2206 0800 10{number} 1805 3203 776879")
     assert entry.encode(dialect) == data  # type: ignore[arg-type]
@@ -614,7 +614,7 @@ def test_a_learner_has_a_number_of_its_own_in_each_dialect(dialect: str, number:
     assert repr(entry) == "Entry(2, 7, 'conf_change', b'\\x08\\x00\\x10\\x03\\x18\\x05', b'why')"
 
 
-def test_bytes_that_are_no_message() -> None:
+def test_malformed_messages_raise_wire_error() -> None:
     with pytest.raises(raft.WireError) as caught:
         Message.decode(b"\x08")
     assert (caught.value.code, caught.value.offset) == ("invalid_wire", 1)
@@ -635,7 +635,7 @@ def test_bytes_that_are_no_message() -> None:
     assert 0 < refused < 2000
 
 
-def test_names_of_groups_may_be_given_as_words() -> None:
+def test_enum_values_may_be_given_as_strings() -> None:
     assert Message("app") == Message(MessageKind.APP)
     assert ConfChangeSingle("add_node", 1).kind is ConfChangeKind.ADD_NODE  # type: ignore[arg-type]
 
@@ -680,7 +680,7 @@ def test_equal_inputs_make_equal_states(seed: int) -> None:
     assert script(one, seed + 1000) == after
 
 
-def test_the_seed_counts() -> None:
+def test_seed_determines_the_election_timeout() -> None:
     def timeout(seed: int) -> int:
         return Node(Config(id=1, seed=seed), Stored.group([1, 2])).status().election_timeout
 
@@ -692,7 +692,7 @@ def test_the_seed_counts() -> None:
 # ---- the whole of it
 
 
-def test_the_state_of_a_node_is_all_of_it() -> None:
+def test_saved_state_restores_a_node_with_its_pending_outputs() -> None:
     group = Group(trace=True)
     group.elect(1)
     node = group[1].node
@@ -714,7 +714,7 @@ def test_the_state_of_a_node_is_all_of_it() -> None:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_a_group_that_is_pickled_at_every_step_goes_on_alike(seed: int) -> None:
+def test_unpickled_group_behaves_like_the_original(seed: int) -> None:
     one, other = Group(), Group()
     script(one, seed, steps=20)
     script(other, seed, steps=20)
@@ -723,7 +723,7 @@ def test_a_group_that_is_pickled_at_every_step_goes_on_alike(seed: int) -> None:
     assert script(one, seed + 50) == script(other, seed + 50)
 
 
-def test_bytes_that_are_no_state() -> None:
+def test_corrupt_state_raises_state_error() -> None:
     whole = alone().state()
     generator = random.Random(6)
     for wrong in (b"", whole[:-1], whole + b"x", bytes(len(whole)), ReadyNode(Config(id=1, seed=1), Stored()).state()):

@@ -25,7 +25,7 @@ def leader(disk, **options):
     return node
 
 
-def test_a_node_restarts_from_what_it_persisted_in_its_own_group_only():
+def test_persisted_state_restores_only_with_the_same_group_id():
     disk = {}
     leader(disk, group_id=7)
     again = raft.Node(raft.Config(id=1, seed=1), raft.Stored(**disk), group_id=7)

@@ -97,7 +97,7 @@ class Group:
 
 
 @pytest.mark.parametrize("async_storage", [False, True], ids=["waits", "on its own"])
-def test_a_group(async_storage: bool) -> None:
+def test_group_replicates_reads_changes_members_and_transfers_leadership(async_storage: bool) -> None:
     group = Group(async_storage)
     leader = group.nodes[1]
     assert not leader.has_ready
@@ -122,7 +122,7 @@ def test_a_group(async_storage: bool) -> None:
     assert repr(group.nodes[2]) == "<ReadyNode id=2 role=leader term=3 lead=2 commit=9 last=9>"
 
 
-def test_what_a_ready_holds() -> None:
+def test_ready_holds_state_entries_and_messages() -> None:
     node = ReadyNode(Config(id=1, seed=1, trace=True), Stored.group([1, 2]))
     node.campaign()
     ready = node.ready()
@@ -141,7 +141,7 @@ def test_what_a_ready_holds() -> None:
     assert ready.committed_entries == []
 
 
-def test_a_message_to_the_storage() -> None:
+def test_async_storage_sends_writes_to_the_append_thread() -> None:
     node = ReadyNode(Config(id=1, seed=1), Stored.group([1]), async_storage=True)
     node.campaign()
     (write,) = node.ready().messages
@@ -157,7 +157,7 @@ def test_a_message_to_the_storage() -> None:
         other.step(Message("storage_append_resp", to=1, from_=APPEND_THREAD))
 
 
-def test_a_snapshot_and_what_is_refused() -> None:
+def test_invalid_calls_are_refused_before_and_after_a_snapshot() -> None:
     group = Group()
     leader = group.nodes[1]
     with pytest.raises(raft.ProposalDropped):
@@ -189,7 +189,7 @@ def test_a_snapshot_and_what_is_refused() -> None:
     assert group.nodes[2].status().role is Role.CANDIDATE
 
 
-def test_a_change_as_older_members_write_it() -> None:
+def test_v1_conf_change_is_encoded_and_applied() -> None:
     node = ReadyNode(Config(id=1, seed=1), Stored.group([1]))
     node.campaign()
     old = ConfChangeV1("add_learner_node", 7, b"where", 5)  # type: ignore[arg-type]
@@ -211,7 +211,7 @@ def test_a_change_as_older_members_write_it() -> None:
         ConfChangeV1.decode(b"\x10\x09")
 
 
-def test_a_copy_goes_its_own_way() -> None:
+def test_copied_node_is_independent() -> None:
     node = ReadyNode(Config(id=1, seed=1), Stored.group([1]))
     other = copy.copy(node)
     node.campaign()
@@ -227,7 +227,7 @@ def test_a_copy_goes_its_own_way() -> None:
 # ---- members
 
 
-def test_members() -> None:
+def test_members_apply_simple_and_joint_changes() -> None:
     nobody = Members()
     assert (nobody.voters, nobody.is_joint, str(nobody)) == ([], False, "voters=()")
     assert nobody.committed({}) == 2**64 - 1
@@ -261,13 +261,13 @@ def test_members() -> None:
     ],
     ids=lambda value: value if isinstance(value, str) else "",
 )
-def test_changes_that_cannot_be(members: Members, change: ConfChange, code: str) -> None:
+def test_invalid_conf_changes_are_refused(members: Members, change: ConfChange, code: str) -> None:
     with pytest.raises(raft.MembershipError) as caught:
         members.changed(change)
     assert caught.value.code == code
 
 
-def test_members_of_whom_nobody_votes() -> None:
+def test_configuration_without_voters_is_refused() -> None:
     with pytest.raises(raft.MembershipError) as caught:
         Members(ConfState([], [1]))
     assert caught.value.code == "removed_all_voters"
@@ -289,7 +289,7 @@ def quorums(voters: list[int]) -> Iterator[set[int]]:
             yield from map(set, itertools.combinations(voters, count))
 
 
-def test_what_is_committed_is_what_a_quorum_has() -> None:
+def test_committed_index_is_the_highest_on_a_quorum() -> None:
     generator = random.Random(4)
     for incoming, outgoing in halves():
         members = Members(ConfState(incoming, (), outgoing))
@@ -301,7 +301,7 @@ def test_what_is_committed_is_what_a_quorum_has() -> None:
         assert members.committed(matched) == min(has(half) for half in (incoming, outgoing) if half)
 
 
-def test_a_vote_is_won_by_a_quorum_of_each_half() -> None:
+def test_joint_vote_needs_a_quorum_of_both_configurations() -> None:
     generator = random.Random(5)
     seen = set()
     for incoming, outgoing in halves():

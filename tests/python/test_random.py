@@ -93,7 +93,7 @@ def test_resp3_round_trip(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(10))
-def test_resp2_reads_back(seed: int) -> None:
+def test_resp2_round_trip(seed: int) -> None:
     source = Source(seed)
     replies = [source.value() for _ in range(20)]
     decoder = Decoder()
@@ -108,7 +108,7 @@ def test_resp2_reads_back(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(20))
-def test_broken_bytes(seed: int) -> None:
+def test_corrupt_input_has_the_same_outcome_however_it_is_split(seed: int) -> None:
     source = Source(seed)
     for _ in range(60):
         data = bytearray(b"".join(encode(source.reply()) for _ in range(3)))
@@ -130,7 +130,7 @@ def test_broken_bytes(seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(10))
-def test_commands_read_back(seed: int) -> None:
+def test_commands_round_trip(seed: int) -> None:
     source = Source(seed)
     commands = [[source.data() for _ in range(source.randrange(1, 12))] for _ in range(50)]
     data = encode_pipeline(commands)

@@ -28,7 +28,7 @@ def answers(protocol: int, size: int = 1 << 30) -> list[Any]:
 
 
 @pytest.mark.parametrize("protocol", [2, 3])
-def test_the_ith_message_answers_the_ith_command(protocol: int) -> None:
+def test_recorded_replies_match_their_commands_in_order(protocol: int) -> None:
     whole = answers(protocol)
     assert len(whole) == len(COMMANDS) > 100
     for size in (1, 7, 1460):

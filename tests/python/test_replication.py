@@ -187,7 +187,7 @@ def pair(**settings: Any) -> tuple[World, Node, Node]:
 # ---- up to date
 
 
-def test_a_replica_gets_everything_and_then_what_is_new() -> None:
+def test_replica_gets_a_full_sync_and_then_new_writes() -> None:
     world, primary, replica = pair()
     assert replica.server.link_is_up
     assert replica.server.link_state == "connected"
@@ -207,7 +207,7 @@ def test_a_replica_gets_everything_and_then_what_is_new() -> None:
     assert first <= offset < end
 
 
-def test_what_servers_say_of_themselves() -> None:
+def test_info_and_role_report_the_replication_state() -> None:
     _, primary, replica = pair()
     lines = dict(line.split(":", 1) for line in primary.server.info().split("\r\n") if line)
     assert (lines["role"], lines["connected_slaves"]) == ("master", "1")
@@ -223,7 +223,7 @@ def test_what_servers_say_of_themselves() -> None:
     assert primary_role[2][0][:2] == [b"10.0.0.9", b"2"]
 
 
-def test_who_comes_back_soon_goes_on() -> None:
+def test_short_disconnect_ends_in_a_partial_resync() -> None:
     world, primary, replica = pair()
     world.cut.add(frozenset((1, 2)))
     _, attempt, number = replica.up_link  # type: ignore[misc]
@@ -242,7 +242,7 @@ def test_who_comes_back_soon_goes_on() -> None:
     assert replica.of(LoadSnapshot) == [], "it was sent what it lacked, and nothing else"
 
 
-def test_a_promotion_is_a_fork() -> None:
+def test_promotion_changes_the_replication_id_and_allows_a_partial_resync() -> None:
     world, primary, replica = pair()
     sibling = world.add(3)
     world.follow(sibling, primary)
@@ -263,7 +263,7 @@ def test_a_promotion_is_a_fork() -> None:
     assert sibling.server.history.id == after.id
 
 
-def test_a_split_brain_loses_what_the_old_primary_wrote() -> None:
+def test_split_brain_loses_the_writes_of_the_old_primary() -> None:
     world, primary, replica = pair()
 
     def write(node: Node, name: int) -> None:
@@ -310,7 +310,7 @@ def test_a_split_brain_loses_what_the_old_primary_wrote() -> None:
 # ---- clients
 
 
-def test_too_few_good_replicas() -> None:
+def test_writes_are_refused_below_min_replicas_to_write() -> None:
     world, primary, replica = pair(min_replicas_to_write=0)
     primary.server.configure(
         Config(port=1, seed=1, diskless_delay_s=0, min_replicas_to_write=1, min_replicas_max_lag_s=2), world.now
@@ -338,7 +338,7 @@ def test_too_few_good_replicas() -> None:
     assert replica.server.history.offset == primary.server.history.offset
 
 
-def test_a_replica_is_not_written_to() -> None:
+def test_replica_refuses_writes() -> None:
     world, _, replica = pair()
     with pytest.raises(Refused) as refused:
         replica.server.write(0, ["SET", "x", "1"], world.now)
@@ -348,7 +348,7 @@ def test_a_replica_is_not_written_to() -> None:
         replica.server.check("append")
 
 
-def test_waiting() -> None:
+def test_wait_ends_on_acknowledgement_timeout_or_demotion() -> None:
     world, primary, _ = pair()
     offset = primary.write("SET", "x", "1")
     primary.server.wait(8, offset, 1, 500, world.now)
@@ -378,7 +378,7 @@ def test_waiting() -> None:
 # ---- the classes
 
 
-def test_what_is_refused() -> None:
+def test_invalid_calls_have_specific_error_codes() -> None:
     world, primary, replica = pair()
     server = primary.server
     for call, code in (
@@ -408,7 +408,7 @@ def test_what_is_refused() -> None:
         ledger.changed(1, History(OLD, 5), "because", 0)
 
 
-def test_starting_again() -> None:
+def test_restored_server_keeps_its_replication_history() -> None:
     world, primary, _ = pair()
     stored = primary.server.stored
     assert stored == Stored(primary.server.history.id, primary.server.history.offset)
@@ -422,7 +422,7 @@ def test_starting_again() -> None:
     assert (connect.host, connect.port) == ("10.0.0.2", 2)
 
 
-def test_the_first_bytes_to_a_primary() -> None:
+def test_handshake_starts_with_ping_and_replconf() -> None:
     server = Server(Config(port=6380, seed=1), 0)
     server.replicate_from("10.0.0.1", 6379, 0)
     (connect,) = [one for one in server.drain() if isinstance(one, Connect)]
@@ -436,7 +436,7 @@ def test_the_first_bytes_to_a_primary() -> None:
     assert sent.startswith(encode_command("REPLCONF", "listening-port", 6380))
 
 
-def test_reasons() -> None:
+def test_demotion_and_link_changes_are_traced() -> None:
     server = Server(Config(seed=1, trace=True), 0)
     server.replicate_from("10.0.0.1", 6379, 0)
     traces = {one.kind: one.fields for one in server.drain() if isinstance(one, Trace)}
@@ -444,7 +444,7 @@ def test_reasons() -> None:
     assert set(traces["link_changed"]) == {"from", "to"}
 
 
-def test_they_are_values() -> None:
+def test_server_and_ledger_can_be_copied_and_pickled() -> None:
     world, primary, replica = pair()
     primary.write("SET", "z", "1")
     world.ledger.acknowledged(5, server=1, id=primary.server.history.id, offset=10, now_ms=world.now)
@@ -465,6 +465,6 @@ def test_they_are_values() -> None:
     assert pickle.loads(pickle.dumps(History(OLD, 3).fork(NEW))) == History(NEW, 3, SecondId(OLD, 4))
 
 
-def test_failover_is_refused_in_the_words_of_the_server() -> None:
+def test_failover_without_replicas_gets_the_redis_error() -> None:
     with pytest.raises(Error, match="requires connected replicas"):
         Server(Config(port=6379, seed=1), 0).failover(["FAILOVER"], 0)

@@ -41,7 +41,7 @@ def test_reading_from_a_socket(decoder: Any) -> None:
     assert replies == [[b"PING"]] * 1000
 
 
-def test_the_way_of_asyncio(decoder: Any) -> None:
+def test_commit_releases_a_buffer_that_the_caller_still_references(decoder: Any) -> None:
     # Its transports keep the buffer in a variable while they call `buffer_updated`.
     for _ in range(3):
         buffer = decoder.reserve(64)
@@ -52,7 +52,7 @@ def test_the_way_of_asyncio(decoder: Any) -> None:
         assert decoder.poll() == [b"PING"]
 
 
-def test_it_is_writable_and_long_enough(decoder: Any) -> None:
+def test_reserved_buffer_is_writable_and_long_enough(decoder: Any) -> None:
     for size in (0, 1, 100, 1 << 20):
         view = decoder.reserve(size)
         assert not view.readonly
@@ -60,7 +60,7 @@ def test_it_is_writable_and_long_enough(decoder: Any) -> None:
         assert view.format == "B"
 
 
-def test_nothing_moves_while_it_is_in_use(decoder: Any) -> None:
+def test_mutating_calls_fail_while_a_buffer_is_reserved(decoder: Any) -> None:
     view = decoder.reserve(100)
     for call in moves(decoder):
         with pytest.raises(BufferError):
@@ -76,7 +76,7 @@ def test_nothing_moves_while_it_is_in_use(decoder: Any) -> None:
     assert decoder.poll() is NEED_MORE
 
 
-def test_releasing_it_gives_it_up(decoder: Any) -> None:
+def test_releasing_the_view_cancels_the_reservation(decoder: Any) -> None:
     with decoder.reserve(100) as view:
         view[:5] = b"+OK\r\n"
     for call in moves(decoder)[1:]:
@@ -85,13 +85,13 @@ def test_releasing_it_gives_it_up(decoder: Any) -> None:
     assert decoder.buffered == 0
 
 
-def test_letting_go_of_it_gives_it_up(decoder: Any) -> None:
+def test_dropping_the_view_cancels_the_reservation(decoder: Any) -> None:
     decoder.reserve(100)
     decoder.feed(b"*1\r\n$4\r\nPING\r\n")
     assert decoder.poll() == [b"PING"]
 
 
-def test_a_second_one_ends_the_first(decoder: Any) -> None:
+def test_second_reserve_releases_the_first_view(decoder: Any) -> None:
     first = decoder.reserve(10)
     second = decoder.reserve(100_000)
     with pytest.raises(ValueError, match="released"):
@@ -101,7 +101,7 @@ def test_a_second_one_ends_the_first(decoder: Any) -> None:
     assert decoder.poll() == [b"PING"]
 
 
-def test_other_views_of_it_count(decoder: Any) -> None:
+def test_live_slice_of_the_buffer_blocks_mutating_calls(decoder: Any) -> None:
     view = decoder.reserve(100)
     part = view[10:20]
     for call in (lambda: decoder.commit(1), lambda: decoder.reserve(1), *moves(decoder)):
@@ -113,7 +113,7 @@ def test_other_views_of_it_count(decoder: Any) -> None:
     assert decoder.poll() is NEED_MORE
 
 
-def test_a_view_of_a_view_cannot_outlive_the_loan(decoder: Any) -> None:
+def test_derived_view_cannot_outlive_the_reservation(decoder: Any) -> None:
     view = decoder.reserve(100)
     owner = view.obj
     decoder.commit(0)
@@ -130,7 +130,7 @@ def test_a_view_of_a_view_cannot_outlive_the_loan(decoder: Any) -> None:
     assert decoder.poll() is NEED_MORE
 
 
-def test_committing_too_much(decoder: Any) -> None:
+def test_commit_beyond_the_reservation_is_refused(decoder: Any) -> None:
     with pytest.raises(CommitError) as caught:
         decoder.commit(1)
     assert caught.value.code == "commit_too_long"
@@ -148,7 +148,7 @@ def test_committing_too_much(decoder: Any) -> None:
         decoder.commit(1.5)
 
 
-def test_sizes_that_cannot_be_had(decoder: Any) -> None:
+def test_huge_or_negative_reservations_are_refused(decoder: Any) -> None:
     for size in (1 << 62, (1 << 63) - 1, (1 << 64) - 1):
         with pytest.raises(MemoryError):
             decoder.reserve(size)

@@ -73,7 +73,7 @@ def header(revision: int) -> ResponseHeader:
     return ResponseHeader(0, 0, revision, 0)
 
 
-def test_a_store_answers_with_etcds_messages() -> None:
+def test_store_returns_etcd_response_types() -> None:
     store = Store()
     assert store.put("a", b"1") == PutResponse(header(2), None)
     before = KeyValue(b"a", 2, 2, 1, b"1", 0)
@@ -91,7 +91,7 @@ def test_a_store_answers_with_etcds_messages() -> None:
     assert "revision=4" in repr(store)
 
 
-def test_what_is_refused_says_why() -> None:
+def test_invalid_requests_raise_etcd_errors_with_grpc_codes() -> None:
     store = Store()
     refusals: list[tuple[Callable[[], Any], str, int]] = [
         (lambda: store.put(""), "empty_key", 3),
@@ -113,7 +113,7 @@ def test_what_is_refused_says_why() -> None:
         store.range("a", revision=1 << 63)
 
 
-def test_transactions_take_requests_as_they_are() -> None:
+def test_transactions_accept_request_objects() -> None:
     store = Store()
     absent = Compare("a", "CREATE")
     put = PutRequest("a", "1")
@@ -131,7 +131,7 @@ def test_transactions_take_requests_as_they_are() -> None:
         store.txn([put], [])  # type: ignore[list-item]
 
 
-def test_any_request_is_applied() -> None:
+def test_apply_dispatches_on_the_request_type() -> None:
     store = Store()
     assert store.apply(LeaseGrantRequest(60, 7), now=5) == store.apply(LeaseGrantRequest(60, 8)).__class__(header(1), 7, 60)
     assert [lease.ID for lease in store.apply(LeaseLeasesRequest()).leases] == [7, 8]  # type: ignore[union-attr]
@@ -146,7 +146,7 @@ def told(store: Store) -> list[tuple[int, list[Event]]]:
     return [(output.stream, list(output.response.events)) for output in news if output.response.events]
 
 
-def test_watches_begin_in_the_past_and_go_on() -> None:
+def test_watch_replays_history_and_then_streams_new_events() -> None:
     store = Store()
     store.put("k/1", "a")
     store.watch(5, "k/", prefix_end("k/"), start_revision=1, prev_kv=True)
@@ -168,7 +168,7 @@ def test_watches_begin_in_the_past_and_go_on() -> None:
     assert not store.cancel_watch(5, 0)
 
 
-def test_a_lease_ends_when_the_clock_says_so() -> None:
+def test_lease_expires_after_its_ttl() -> None:
     store = Store()
     store.set_primary(True, now=0)
     store.lease_grant(5, 1, now=0)
@@ -180,7 +180,7 @@ def test_a_lease_ends_when_the_clock_says_so() -> None:
     assert store.get("a") is None
 
 
-def test_a_store_that_stands_alone_ends_its_leases_without_being_told() -> None:
+def test_standalone_store_expires_leases_without_set_primary() -> None:
     store = Store()
     store.lease_grant(5, 7, now=0)
     store.put("lock", lease=7)
@@ -193,7 +193,7 @@ def test_a_store_that_stands_alone_ends_its_leases_without_being_told() -> None:
     assert (member.drain(), member.next_tick_ms) == ([], None)
 
 
-def test_the_gateway_reads_both_names_of_a_field() -> None:
+def test_gateway_accepts_camel_case_and_snake_case_fields() -> None:
     store = Store()
     for key in "abc":
         store.put(key)
@@ -209,7 +209,7 @@ def test_the_gateway_reads_both_names_of_a_field() -> None:
     assert (status, json.loads(body)["message"]) == (400, "etcdserver: request is too large")
 
 
-def test_a_store_is_a_value() -> None:
+def test_store_can_be_copied_pickled_and_restored() -> None:
     store = Store(Config(cluster_id=2**64 - 1, profile="v3_4"))
     store.put("a", "1")
     store.lease_grant(60, 3, now=0)
@@ -271,7 +271,7 @@ class Etcd:
         return [output for output in said if type(output).__name__ != "EndWatch"]
 
 
-def test_of_five_consumers_one_consumes() -> None:
+def test_lock_has_one_holder_and_fences_it_after_its_session_expires() -> None:
     etcd = Etcd()
     sessions = [Session(10, lease=lease) for lease in range(1, 6)]
     for session in sessions:
@@ -309,7 +309,7 @@ def test_of_five_consumers_one_consumes() -> None:
     assert failed.error.code == "session_expired"
 
 
-def test_a_lock_takes_a_session_along() -> None:
+def test_lock_owns_its_session_and_fails_when_it_expires() -> None:
     etcd = Etcd()
     session = Session(10)
     first, second = Mutex("queue", session), Mutex("queue", Session(10), patience_ms=5_000)
@@ -339,7 +339,7 @@ def test_a_lock_needs_a_lease() -> None:
         assert caught.value.code == "no_lease"
 
 
-def test_a_watch_asks_for_a_leader() -> None:
+def test_watch_sends_the_require_leader_header() -> None:
     tracker, etcd = WatchTracker("k"), Etcd()
     call = tracker.drain()[-1]
     assert isinstance(call, Call)
@@ -350,7 +350,7 @@ def test_a_watch_asks_for_a_leader() -> None:
     assert watch == Watch(watch.body)
 
 
-def test_a_token_is_asked_for() -> None:
+def test_invalid_auth_token_sets_needs_token() -> None:
     session = Session()
     session.start(now=0)
     call = session.poll()
@@ -365,7 +365,7 @@ def test_a_token_is_asked_for() -> None:
     assert isinstance(session.poll(), Started)
 
 
-def test_an_election_is_seen_by_all() -> None:
+def test_observer_sees_an_election_and_a_resignation() -> None:
     etcd = Etcd()
     for lease in (1, 2):
         etcd.store.lease_grant(60, lease, now=0)
@@ -384,7 +384,7 @@ def test_an_election_is_seen_by_all() -> None:
     assert sorted(type(output).__name__ for output in etcd.run(resumed)) == ["Elected", "Leader", "Resigned"]
 
 
-def test_transactions_that_collide_are_run_again() -> None:
+def test_conflicting_transactions_are_retried() -> None:
     etcd = Etcd()
     etcd.store.put("stock", "10")
     both = [Stm(), Stm("repeatable_reads")]
@@ -414,7 +414,7 @@ def test_transactions_that_collide_are_run_again() -> None:
         Stm("none")
 
 
-def test_a_watch_misses_nothing() -> None:
+def test_tracker_and_cache_relist_after_a_compaction() -> None:
     etcd = Etcd()
     etcd.store.put("k/1", "a")
     tracker, cache = WatchTracker("k/", prefix_end("k/")), WatchCache("k/", prefix_end("k/"))
@@ -448,7 +448,7 @@ def test_a_watch_misses_nothing() -> None:
     assert [len(output.response.events) for output in cache.drain_watches() if isinstance(output, News)] == [0, 1]
 
 
-def test_clients_are_values() -> None:
+def test_client_can_be_copied_and_pickled_during_a_call() -> None:
     etcd = Etcd()
     etcd.store.lease_grant(60, 1, now=0)
     mutex = Mutex("l", 1)
@@ -475,7 +475,7 @@ def test_clients_are_values() -> None:
         mutex.watched('{"error": {"grpc_code": 14}}', now=0)
 
 
-def test_progress_is_told() -> None:
+def test_idle_watch_requests_and_reports_progress() -> None:
     etcd = Etcd()
     tracker = WatchTracker("k", progress_ms=1_000)
     etcd.run(tracker)

@@ -53,7 +53,7 @@ def test_roles_allow_their_ranges_and_are_saved() -> None:
         auth.check("ada", "/v3/watch", '{"create_request": {"key": "Yg=="}}', Store())
 
 
-def test_a_guard_can_be_sent_and_a_fence_kept() -> None:
+def test_lock_guard_and_restored_fence_reject_stale_holders() -> None:
     store, mutex, fence, again = Store(), etcd.Mutex("m", etcd.Session()), etcd.Fence(), etcd.Fence()
     mutex.lock()
     run(store, mutex)
@@ -68,7 +68,7 @@ def test_a_guard_can_be_sent_and_a_fence_kept() -> None:
 
 
 @pytest.mark.parametrize(("put", "delete"), [("z", "y"), ("c", "y"), ("b", "y"), ("z", "b")])
-def test_a_range_that_was_read_must_not_change(put: str, delete: str) -> None:
+def test_stm_conflicts_if_a_range_that_it_read_changes(put: str, delete: str) -> None:
     store, stm = Store(), etcd.Stm("serializable")
     for key in "abd":
         store.put(key, key)
@@ -88,7 +88,7 @@ def test_a_range_that_was_read_must_not_change(put: str, delete: str) -> None:
         assert run(store, stm) == [etcd.Conflict]
 
 
-def test_a_cache_of_a_quiet_range_is_fresh_on_demand() -> None:
+def test_refresh_advances_the_revision_of_an_idle_cache() -> None:
     store, cache = Store(), etcd.WatchCache("quiet")
     run(store, cache)
     store.put("elsewhere", "")
@@ -97,7 +97,7 @@ def test_a_cache_of_a_quiet_range_is_fresh_on_demand() -> None:
     assert cache.as_of[0] == 2
 
 
-def test_a_checkpoint_is_a_part_of_the_snapshot() -> None:
+def test_lease_checkpoint_selects_snapshot_format_2() -> None:
     store = Store()
     store.serve("/v3/lease/grant", '{"ID": 1, "TTL": 3600}')
     assert store.next_lease_checkpoint(now=300_000) == (1, 3_300)
@@ -105,7 +105,7 @@ def test_a_checkpoint_is_a_part_of_the_snapshot() -> None:
     assert store.snapshot().startswith(b"quorate revision 2\n")
 
 
-def test_a_worker_makes_the_ids_of_its_number() -> None:
+def test_snowflake_ids_contain_the_claimed_worker_number() -> None:
     store, config = Store(), etcd.SnowflakeConfig(sequence_bits=0)
     for number in range(2):
         worker, ids = etcd.Worker("w", config), etcd.Snowflake(number, config)

@@ -37,7 +37,7 @@ def test_every_sample_has_a_class():
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_a_state_is_saved_as_it_was_read(kind):
+def test_saved_state_round_trips_and_a_bad_checksum_is_refused(kind):
     state = sample(f"checksummed/{kind}")
     assert KINDS[kind].from_state(state).state() == state
     assert pickle.loads(pickle.dumps(KINDS[kind].from_state(state))).state() == state

@@ -44,7 +44,7 @@ def leader_of(seats: list[Seat]) -> Seat:
 # ---- finding each other
 
 
-def test_they_find_each_other_and_the_replicas() -> None:
+def test_sentinels_discover_each_other_and_the_replicas() -> None:
     net, _, seats = group()
     for seat in seats:
         (master,) = seat.sentinel.status()["masters"]
@@ -64,7 +64,7 @@ def test_they_find_each_other_and_the_replicas() -> None:
         assert len(seat.said("+sentinel")) == 2
 
 
-def test_what_is_sent_at_first() -> None:
+def test_first_tick_connects_pings_and_subscribes_to_hello() -> None:
     sentinel = lone()
     sentinel.tick(0)
     (first,) = sentinel.drain()
@@ -156,7 +156,7 @@ def test_the_old_master_comes_back_as_a_replica() -> None:
         ([{"link_up": False, "link_down_since": 600}, {"offset": 1}], 3),  # without its master for too long
     ],
 )
-def test_which_replica_is_promoted(settings: list[dict[str, int]], chosen: int) -> None:
+def test_best_eligible_replica_is_promoted(settings: list[dict[str, int]], chosen: int) -> None:
     net, servers, seats = group(warm_up=0, trace=True)
     for server, setting in zip(servers[1:], settings, strict=True):
         for name, value in setting.items():
@@ -170,7 +170,7 @@ def test_which_replica_is_promoted(settings: list[dict[str, int]], chosen: int) 
     assert refused == expected
 
 
-def test_no_replica_is_good() -> None:
+def test_failover_aborts_without_an_eligible_replica() -> None:
     net, servers, seats = group(replicas=1)
     servers[1].priority = 0
     net.run(12_000)
@@ -180,7 +180,7 @@ def test_no_replica_is_good() -> None:
     assert not any(seat.said("+switch-master") for seat in seats)
 
 
-def test_two_thresholds() -> None:
+def test_odown_needs_the_quorum_but_an_election_needs_a_majority() -> None:
     """A quorum of one says that the master is down; a majority of all that were ever known must elect."""
     net, servers, seats = group(quorum=1, failover_timeout=4_000)
     net.kill(seats[1])
@@ -204,7 +204,7 @@ def test_two_thresholds() -> None:
     net.until(lambda: any(seat.said("+switch-master") for seat in seats), 120_000)
 
 
-def test_without_a_quorum_nobody_tries() -> None:
+def test_no_failover_starts_without_a_quorum() -> None:
     net, servers, seats = group(quorum=3)
     net.kill(seats[2])
     net.kill(servers[0])
@@ -229,7 +229,7 @@ def test_without_a_quorum_nobody_tries() -> None:
         (b"$4\r\nPONG\r\n", False),
     ],
 )
-def test_what_says_that_a_master_is_there(answer: bytes, available: bool) -> None:
+def test_only_valid_ping_replies_prevent_sdown(answer: bytes, available: bool) -> None:
     net, servers, (seat,) = group(sentinels=1)
     servers[0].ping = answer
     net.run(6_000)
@@ -260,7 +260,7 @@ def test_tilt() -> None:
     assert 30_000 <= first.when("-tilt") - began <= 30_200
 
 
-def test_a_clock_that_goes_back() -> None:
+def test_backward_clock_jump_restarts_tilt() -> None:
     sentinel = lone(trace=True)
     for output in sentinel.drain():
         assert isinstance(output, Persist)
@@ -303,7 +303,7 @@ def test_one_vote_for_each_epoch() -> None:
     assert (master["leader"], master["leader_epoch"]) == (other, 6)
 
 
-def test_a_vote_leaves_when_it_is_durable() -> None:
+def test_vote_is_sent_only_after_it_is_persisted() -> None:
     sentinel = lone()
     for output in sentinel.drain():
         assert isinstance(output, Persist)
@@ -327,7 +327,7 @@ def test_a_vote_leaves_when_it_is_durable() -> None:
     assert any(isinstance(one, Reply) and one.value == [0, b"c" * 40, 3] for one in sentinel.drain())
 
 
-def test_a_restart_forgets_no_vote() -> None:
+def test_restarted_sentinel_does_not_vote_twice_in_an_epoch() -> None:
     before = lone()
     assert ask(before, 9, "a" * 40) == [0, b"a" * 40, 9]
     after = Sentinel(Config(id="f" * 40, seed=2), before.lines())
@@ -338,7 +338,7 @@ def test_a_restart_forgets_no_vote() -> None:
     assert after.lines()[0] == f"sentinel myid {ID}"
 
 
-def test_an_address_that_is_not_known() -> None:
+def test_unknown_master_address_is_reported_as_not_down() -> None:
     sentinel = lone()
     sentinel.command(1, [b"SENTINEL", b"is-master-down-by-addr", b"10.9.9.9", b"6379", b"0", b"*"], 0)
     replies = []
@@ -352,7 +352,7 @@ def test_an_address_that_is_not_known() -> None:
 
 
 @pytest.mark.parametrize("profile", Profile)
-def test_many_masters_die_at_once(profile: Profile) -> None:
+def test_simultaneously_failed_masters_are_all_replaced(profile: Profile) -> None:
     net = Net()
     masters = [net.server(number) for number in (10, 20, 30, 40)]
     for master in masters:
@@ -380,7 +380,7 @@ def test_many_masters_die_at_once(profile: Profile) -> None:
 # ---- what clients ask
 
 
-def test_a_client_of_either_protocol() -> None:
+def test_replies_use_the_protocol_of_each_client() -> None:
     net, _, seats = group(sentinels=1)
     (seat,) = seats
     flat = net.ask(seat, "SENTINEL", "MASTER", "mymaster")
@@ -403,7 +403,7 @@ def test_a_client_of_either_protocol() -> None:
     assert str(refusal) == "ERR No such master with that name"
 
 
-def test_subscribers_are_told() -> None:
+def test_subscribers_receive_failover_events() -> None:
     net, servers, seats = group()
     seat = seats[0]
     assert net.ask(seat, "SUBSCRIBE", "+switch-master", client=5) == [b"subscribe", b"+switch-master", 1]
@@ -416,7 +416,7 @@ def test_subscribers_are_told() -> None:
     assert first == [b"pmessage", b"*sdown", b"+sdown", b"master mymaster 10.0.0.1 6379"]
 
 
-def test_a_failover_by_hand() -> None:
+def test_manual_failover_needs_no_odown() -> None:
     net, servers, seats = group()
     asked = seats[0]
     assert net.ask(asked, "SENTINEL", "FAILOVER", "mymaster") == b"OK"
@@ -439,7 +439,7 @@ def test_a_failover_by_hand() -> None:
 @pytest.mark.parametrize(
     ("flag", "last"), [("crash-after-election", "+elected-leader"), ("crash-after-promotion", "+promoted-slave")]
 )
-def test_a_leader_that_crashes(flag: str, last: str) -> None:
+def test_simulate_failure_crashes_the_leader(flag: str, last: str) -> None:
     net, servers, seats = group()
     for seat in seats:
         assert net.ask(seat, "SENTINEL", "SIMULATE-FAILURE", flag) == b"OK"
@@ -480,7 +480,7 @@ def again(seat: Seat, runs: list[RunScript], first: RunScript) -> list[RunScript
     return [one for one in seat.others if isinstance(one, RunScript) and one not in runs and one.args == first.args]
 
 
-def test_names_are_resolved() -> None:
+def test_hostnames_are_resolved_before_connecting() -> None:
     config = Config(id=ID, seed=1, resolve_hostnames=True, masters=[MasterConfig("mymaster", "redis.example", 6379, quorum=1)])
     sentinel = Sentinel(config)
     asked = []
@@ -503,7 +503,7 @@ def test_names_are_resolved() -> None:
 # ---- the class
 
 
-def test_what_is_refused() -> None:
+def test_invalid_configs_links_and_arguments_are_refused() -> None:
     for wrong in (
         {"id": "xyz"},
         {"masters": [MasterConfig("a b", "10.0.0.1", 1, 1)]},
@@ -558,7 +558,7 @@ INFO = "run_id:" + "1" * 40 + "\r\nrole:master\r\nslave0:ip=10.0.0.2,port=6379,s
 REPLIES = b"+OK\r\n+PONG\r\n" + encode(INFO, protocol=2)
 
 
-def test_bytes_may_come_in_pieces() -> None:
+def test_chunk_size_of_replies_does_not_change_the_state() -> None:
     found = []
     for size in (1, 7, len(REPLIES)):
         sentinel = started()
@@ -575,7 +575,7 @@ def test_bytes_may_come_in_pieces() -> None:
     assert decoded.state_hash() == found[0]
 
 
-def test_bytes_that_are_no_replies() -> None:
+def test_malformed_and_unexpected_replies_raise() -> None:
     sentinel = started()
     with pytest.raises(ProtocolError):
         sentinel.received(1, b"?what\r\n", 50)
@@ -588,7 +588,7 @@ def test_bytes_that_are_no_replies() -> None:
         sentinel.received(1, b"+OK\r\n", 51)
 
 
-def test_it_is_a_value() -> None:
+def test_sentinel_can_be_copied_and_pickled() -> None:
     net, servers, seats = group()
     net.kill(servers[0])
     net.run(3_500)
@@ -612,7 +612,7 @@ def test_it_is_a_value() -> None:
     assert sentinel.id[:8] in repr(sentinel)
 
 
-def test_half_a_reply_travels_with_the_state() -> None:
+def test_pickle_keeps_a_partial_reply() -> None:
     sentinel = started()
     sentinel.received(1, REPLIES[:-5], 50)
     other = pickle.loads(pickle.dumps(sentinel))
@@ -622,7 +622,7 @@ def test_half_a_reply_travels_with_the_state() -> None:
     assert len(other.status()["masters"][0]["replicas"]) == 1
 
 
-def test_a_state_that_is_none() -> None:
+def test_corrupt_state_is_refused() -> None:
     state = lone().state()
     for wrong in (b"", b"x", state[:-1], state.replace(b"10.0.0.1", b"10.0.0.9"), state[:40] + b"0" + state[41:]):
         with pytest.raises(SentinelError) as caught:
@@ -630,7 +630,7 @@ def test_a_state_that_is_none() -> None:
         assert caught.value.code == "invalid_state"
 
 
-def test_the_same_inputs_give_the_same() -> None:
+def test_equal_inputs_make_equal_states() -> None:
     def played() -> list[int]:
         net, servers, seats = group()
         net.kill(servers[0])
@@ -640,7 +640,7 @@ def test_the_same_inputs_give_the_same() -> None:
     assert played() == played()
 
 
-def test_settings_are_values() -> None:
+def test_config_can_be_pickled_and_its_repr_hides_passwords() -> None:
     config = Config(id=ID, seed=1, profile="strict", masters=[MasterConfig("m", "10.0.0.1", 1, 1, auth_pass="secret")])
     assert config.profile is Profile.STRICT
     assert pickle.loads(pickle.dumps(config)) == config == copy.deepcopy(config)

@@ -29,7 +29,7 @@ def test_a_killed_client_gets_an_empty_reply_that_closes_it():
     assert (closed, closed.data, answer) == (sentinel.CloseClient(2), b"", sentinel.Reply(1, b"+OK\r\n"))
 
 
-def test_a_missing_script_a_failed_write_and_the_cpu_time_reach_the_client():
+def test_driver_reported_errors_and_cpu_time_appear_in_replies():
     machine = make("sentinel deny-scripts-reconfig no")
     command = ["SENTINEL", "SET", "m", "notification-script", "/notify"]
     machine.script_missing(*sentinel.script_paths(command))
@@ -42,7 +42,7 @@ def test_a_missing_script_a_failed_write_and_the_cpu_time_reach_the_client():
     assert b"Failed to save" in unsaved
 
 
-def test_files_are_split_and_rewritten():
+def test_config_files_yield_driver_directives_and_are_rewritten():
     assert sentinel.driver_directives(["PORT 7", "requirepass a"]) == [["port", "7"]]
     assert sentinel.rewrite_config(["# a", "SENTINEL myid 1"], ["sentinel myid 2"]) == ["# a", "sentinel myid 2"]
     with pytest.raises(sentinel.SettingError, match="ACL file"):

@@ -28,7 +28,7 @@ PARTED = "raft\nnodes 5\nseed 3\nclients 2\nuntil leader != none\nrun 300ms\npar
 # ---- the corpus
 
 
-def test_there_are_scenarios() -> None:
+def test_scenario_files_are_found() -> None:
     assert len(FILES) >= 25
     assert len(BROKEN) >= 5
     assert {path.relative_to(CORPUS).parts[0] for path in FILES} >= {"raft"}
@@ -48,7 +48,7 @@ def test_scenario(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", BROKEN, ids=lambda path: path.stem)
-def test_a_script_about_broken_rules_is_refused_or_runs(path: Path) -> None:
+def test_broken_rule_scenarios_run_only_in_builds_with_that_feature(path: Path) -> None:
     """What is shipped refuses it, and holds nothing that could break a rule. What is built for tests alone can run it."""
     try:
         world = World.from_script(path.read_text("utf-8"))
@@ -58,7 +58,7 @@ def test_a_script_about_broken_rules_is_refused_or_runs(path: Path) -> None:
         assert world.run().ok
 
 
-def test_a_script_that_expects_what_is_not() -> None:
+def test_failed_expectations_are_reported_with_their_lines() -> None:
     world = World.from_script("raft\nseed 7\nrun 1s\nexpect leader == none\nexpect events == 0\nhash 0123456789abcdef")
     assert world.report().expectations == 0
     report = world.run()
@@ -74,7 +74,7 @@ def test_a_script_that_expects_what_is_not() -> None:
 # ---- settings and errors
 
 
-def test_a_script_line_by_line() -> None:
+def test_run_line_steps_through_a_script() -> None:
     world = World.from_script("raft\nnodes 3\n# prose\nat 100ms crash 1\nexpect up 1 == yes\nrun 1s")
     assert [world.run_line() for _ in range(4)] == [4, 5, 6, None]
     assert world.now == 1_100 * MILLISECOND
@@ -117,7 +117,7 @@ def test_settings() -> None:
 
 
 @pytest.mark.parametrize(("name", "type_"), get_type_hints(Settings).items(), ids=str)
-def test_every_setting_is_known(name: str, type_: Any) -> None:
+def test_every_typed_setting_reaches_the_script(name: str, type_: Any) -> None:
     def line(value: Any) -> list[str]:
         world = World("raft", **{name: value, "check_quorum": True} if name == "reads" else {name: value})
         return [line for line in world.to_script().splitlines() if line.startswith(name.replace("_", "-") + " ")]
@@ -205,7 +205,7 @@ def test_wrong_kinds_and_types() -> None:
         ("ask c99 x=1", "unknown_client"),
     ],
 )
-def test_actions_that_cannot_be(action: str, code: str) -> None:
+def test_invalid_actions_raise_sim_error(action: str, code: str) -> None:
     world = World("raft", nodes=3, timers=False, forwarding=False)
     before = world.state_hash()
     with pytest.raises(SimError) as caught:
@@ -215,7 +215,7 @@ def test_actions_that_cannot_be(action: str, code: str) -> None:
         assert world.state_hash() == before
 
 
-def test_errors_are_values() -> None:
+def test_errors_have_a_code_and_a_line_and_can_be_pickled() -> None:
     with pytest.raises(SimError) as caught:
         World.from_script("raft\nnodes 3\n\nfly 3")
     error = caught.value
@@ -234,7 +234,7 @@ def test_errors_are_values() -> None:
 # ---- time
 
 
-def test_time_goes_on() -> None:
+def test_step_size_does_not_change_a_run() -> None:
     world = World("raft", nodes=3, seed=7)
     assert world.step()
     assert world.event_count == 1
@@ -259,7 +259,7 @@ def test_time_goes_on() -> None:
     assert world.events() == other.events() == third.events()
 
 
-def test_the_end_of_time() -> None:
+def test_clock_saturates_at_its_maximum() -> None:
     world = World("raft", nodes=1, timers=False)
     for machine in (1,):
         world.act(f"crash {machine}")
@@ -272,7 +272,7 @@ def test_the_end_of_time() -> None:
     assert world.now == 2**64 - 1
 
 
-def test_seek_goes_back_and_on() -> None:
+def test_seek_restores_earlier_and_later_states() -> None:
     world = World("raft", seed=4, clients=1)
     hashes = []
     for at in range(0, 3 * SECOND, 100 * MILLISECOND):
@@ -290,7 +290,7 @@ def test_seek_goes_back_and_on() -> None:
     assert world.event_count == hashes[5][1]
 
 
-def test_moments_and_branches() -> None:
+def test_copy_keeps_later_actions_but_a_branch_drops_them() -> None:
     world = World("raft", nodes=3, seed=9)
     world.until("leader != none")
     then = world.moment()
@@ -324,7 +324,7 @@ def test_moments_and_branches() -> None:
 # ---- questions
 
 
-def test_questions() -> None:
+def test_ask_answers_valid_queries_and_refuses_incomplete_ones() -> None:
     world = World.from_script(PARTED)
     assert world.run().ok
     assert world.until("converged == yes")
@@ -335,7 +335,7 @@ def test_questions() -> None:
         world.ask("commit")
 
 
-def test_a_diagram() -> None:
+def test_diagram_shows_the_messages_of_a_time_range() -> None:
     world = World("raft", nodes=3, seed=7)
     world.until("leader != none")
     text = world.diagram()
@@ -375,7 +375,7 @@ def variants(value: Any, types_: tuple[Any, ...]) -> list[Any]:
     return [type_ for type_ in types_ if value["kind"] in get_args(hints(type_)["kind"])]
 
 
-def test_what_is_shown_is_of_the_types_that_say_so() -> None:
+def test_views_match_their_type_annotations() -> None:
     """Every part of every type was seen, so none of them says what there is not."""
     seen: set[tuple[str, str]] = set()
 
@@ -448,7 +448,7 @@ def test_what_is_shown_is_of_the_types_that_say_so() -> None:
     assert {name for name, _ in all_ - seen} == {"Settings"}, all_ - seen
 
 
-def test_events_are_those_from_there_on() -> None:
+def test_events_are_listed_from_a_given_index() -> None:
     world = World("raft", nodes=3)
     world.run_for(SECOND)
     events = world.events()
@@ -460,7 +460,7 @@ def test_events_are_those_from_there_on() -> None:
     assert events == sorted(events, key=lambda event: event["at"])
 
 
-def test_what_is_shown_is_a_copy() -> None:
+def test_views_are_copies() -> None:
     world = World("raft", nodes=3)
     view = world.view()
     view["machines"].clear()
@@ -470,7 +470,7 @@ def test_what_is_shown_is_a_copy() -> None:
 # ---- worlds as values
 
 
-def test_a_pickled_world_is_its_script() -> None:
+def test_unpickled_world_behaves_like_the_original() -> None:
     world = World.from_script(PARTED)
     world.run()
     world.act("crash 2")
@@ -501,7 +501,7 @@ def test_a_pickle_keeps_the_lines_that_have_not_run(lines: int) -> None:
     assert again.run().hash == world.run().hash
 
 
-def test_a_script_of_it_leads_to_it() -> None:
+def test_to_script_replays_to_the_same_state() -> None:
     world = World("raft", seed=5, clients=2, loss=0.1)
     world.run_for(SECOND)
     world.act("partition 1 2 | 3 4 5")
@@ -517,7 +517,7 @@ def test_a_script_of_it_leads_to_it() -> None:
 # ---- threads and signals
 
 
-def test_worlds_go_on_side_by_side() -> None:
+def test_worlds_in_separate_threads_are_independent() -> None:
     alone = World("raft", seed=6, clients=3)
     alone.run_for(5 * SECOND)
     hashes = []
@@ -535,7 +535,7 @@ def test_worlds_go_on_side_by_side() -> None:
     assert hashes == [alone.state_hash()] * 4
 
 
-def test_one_world_is_used_by_one_thread_at_a_time() -> None:
+def test_calls_from_two_threads_on_one_world_are_serialized() -> None:
     world = World("raft", seed=6, clients=3)
     seen: list[int] = []
 

@@ -73,7 +73,7 @@ def test_a_cluster_fails_over_and_moves_a_slot(redis_cluster, protocol):
     assert redis_cluster.lost() == []
 
 
-def test_a_master_that_is_cut_off_loses_what_it_promised_and_the_script_repeats_that(redis_sentinel):
+def test_partitioned_master_loses_an_acknowledged_write_also_in_the_replay(redis_sentinel):
     client = master_of(redis_sentinel, retry=PATIENT)
     client.set("kept", 1)
     assert client.wait(2, 0) == 2
@@ -89,14 +89,14 @@ def test_a_master_that_is_cut_off_loses_what_it_promised_and_the_script_repeats_
     assert (again.run().hash, again.findings()["lost"]) == (world.state_hash(), [lost])
 
 
-def test_a_pipeline_of_our_own_client_waits_out_a_failover_in_its_order(redis_cluster):
+def test_pipeline_keeps_its_order_across_a_failover(redis_cluster):
     with blocking.connect(f"redis-cluster://127.0.0.1:{redis_cluster.ports[2]}") as client:
         client.get("a")
         redis_cluster.act("crash 1")
         assert client.pipeline([["RPUSH", "b", nth] for nth in range(20)]) == list(range(1, 21))
 
 
-def test_a_retry_after_a_lost_reply_is_told(redis_server):
+def test_retry_after_a_lost_reply_is_reported_as_repeated(redis_server):
     client = redis.Redis(port=redis_server.port, retry=Retry(NoBackoff(), 0), socket_timeout=0.5)
     client.ping()
     redis_server.act("cut 1 c200")
@@ -167,7 +167,7 @@ def test_a_storm_finds_a_known_bug_and_its_cause(system, scenario, error, settin
     assert trouble.faults[0][0][1] in trouble.script
 
 
-def test_a_storm_runs_on_processes(tmp_path):
+def test_storm_gives_the_same_result_on_a_process_pool(tmp_path):
     (tmp_path / "search.py").write_text("""
 from concurrent.futures import ProcessPoolExecutor
 from quorate.testing import storm
@@ -203,7 +203,7 @@ def test_in_real_time_the_clock_does_not_run_ahead():
         assert 0.08 <= (servers.world.now - then) / SECOND <= time.monotonic() - began + 0.001
 
 
-def test_mistakes_are_refused_at_once(redis_cluster):
+def test_invalid_actions_durations_and_kinds_are_refused_immediately(redis_cluster):
     for action in ("crash 7", "explode 1"):
         with pytest.raises(SimError):
             redis_cluster.after("1s", action)
@@ -213,7 +213,7 @@ def test_mistakes_are_refused_at_once(redis_cluster):
         Servers("raft")
 
 
-def test_a_failed_test_tells_what_happened(tmp_path, monkeypatch):
+def test_failed_test_reports_lost_writes_and_saves_a_replay_script(tmp_path, monkeypatch):
     monkeypatch.setenv("TMPDIR", str(tmp_path))
     (tmp_path / "test_it.py").write_text("""
 import pytest, redis

@@ -99,7 +99,7 @@ def test_a_thread_waits_for_a_call_that_runs_python_code() -> None:
     assert sorted(order) == ["?", "next"]
 
 
-def test_an_encoder_is_never_torn() -> None:
+def test_shared_encoder_does_not_interleave_values() -> None:
     encoder = Encoder()
     each = 3_000
 
@@ -115,7 +115,7 @@ def test_an_encoder_is_never_torn() -> None:
     assert all(reply == [reply[0], {b"key": reply[0]}] for reply in replies)
 
 
-def test_requests() -> None:
+def test_shared_request_decoder_loses_no_request() -> None:
     decoder = RequestDecoder()
     request = encode_command("SET", "key", "x" * 100)
     each = 3_000
@@ -130,7 +130,7 @@ def test_requests() -> None:
     assert sum(counts) == 2 * each
 
 
-def test_a_buffer_that_another_thread_holds() -> None:
+def test_poll_fails_while_another_thread_holds_the_buffer() -> None:
     decoder = Decoder()
     held, release = threading.Event(), threading.Event()
 
@@ -160,7 +160,7 @@ def test_a_buffer_that_another_thread_holds() -> None:
     run(hold, other)
 
 
-def test_a_node() -> None:
+def test_shared_raft_node_applies_every_proposal_in_order() -> None:
     node = raft.Node(raft.Config(id=1, seed=1), raft.Stored.group([1]))
     each = 2_000
     proposed: list[list[int]] = [[], []]
@@ -203,7 +203,7 @@ def test_a_node() -> None:
     assert len(expected) == 2 * each
 
 
-def test_a_store() -> None:
+def test_shared_store_delivers_every_revision_in_order() -> None:
     store = revision.Store()
     store.watch(1, "k/", revision.prefix_end("k/"))
     each = 2_000

@@ -70,7 +70,7 @@ def test_a_bug_is_found_and_explained_in_one_file_or_several(name: str) -> None:
             assert f"{event.file}:{event.line}: {event.text}" in str(report)
 
 
-def test_no_part_of_a_correct_run_raises_an_alarm_in_any_order(scenarios: ModuleType) -> None:
+def test_correct_trace_passes_when_split_truncated_or_reordered(scenarios: ModuleType) -> None:
     checks = 0
     for seed in range(60):
         rng = random.Random(seed)
@@ -102,7 +102,7 @@ def test_a_bad_line_is_named() -> None:
     assert (error.code, error.file, error.line) == ("invalid_trace", "b", 2)
 
 
-def test_a_path_is_not_a_trace() -> None:
+def test_check_refuses_a_path_instead_of_content() -> None:
     with pytest.raises(TraceError) as raised:
         check("trace.jsonl")
     assert (raised.value.code, raised.value.file, raised.value.line) == ("empty_trace", None, None)

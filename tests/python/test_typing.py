@@ -17,18 +17,18 @@ def mypy(name: str, *options: str) -> tuple[int, str]:
     return ran.returncode, ran.stdout + ran.stderr
 
 
-def test_a_typed_program() -> None:
+def test_mypy_accepts_a_correctly_typed_program() -> None:
     status, output = mypy("typed.py")
     assert status == 0, output
     assert typed.main() == ["OK", "ERR", "push b'x'", "b'k'", "b'x'"]
 
 
-def test_a_typed_client() -> None:
+def test_mypy_accepts_correct_use_of_the_client() -> None:
     status, output = mypy("typed_client.py")
     assert status == 0, output
 
 
-def test_a_wrongly_typed_program() -> None:
+def test_mypy_reports_every_wrongly_typed_line() -> None:
     status, output = mypy("wrongly_typed.py")
     assert status == 1
     text = (FOLDER / "wrongly_typed.py").read_text()

@@ -83,7 +83,7 @@ def test_repr_can_be_read_back(value: Any) -> None:
 
 
 @pytest.mark.parametrize("live", [Decoder(), Encoder(), RequestDecoder()])
-def test_live_objects_are_not_pickled(live: Any) -> None:
+def test_stateful_codecs_cannot_be_pickled_or_copied(live: Any) -> None:
     for protocol in range(pickle.HIGHEST_PROTOCOL + 1):
         with pytest.raises(TypeError, match="cannot pickle"):
             pickle.dumps(live, protocol)
@@ -111,7 +111,7 @@ def test_errors(error: Any) -> None:
     assert type(error).__module__ in ("quorate.resp", "quorate.cluster")
 
 
-def test_names_are_those_of_the_public_modules() -> None:
+def test_classes_report_their_public_module() -> None:
     for module in (quorate.resp, quorate.cluster, quorate.revision, quorate.revision.client):
         for name in module.__all__:
             thing = getattr(module, name)
@@ -130,7 +130,7 @@ def test_need_more() -> None:
     assert isinstance(NEED_MORE, NeedMore)
 
 
-def test_match() -> None:
+def test_values_support_pattern_matching() -> None:
     def kind(value: Any) -> Any:
         match value:
             case Push([b"invalidate", keys]):
@@ -170,13 +170,13 @@ def test_match() -> None:
 
 
 class TestReplyError:
-    def test_code(self) -> None:
+    def test_code_is_the_first_word(self) -> None:
         assert ReplyError("WRONGTYPE Operation against").code == "WRONGTYPE"
         assert ReplyError("").code == ""
         assert ReplyError("ERR").code == "ERR"
         assert issubclass(ReplyError, quorate.Error)
 
-    def test_bytes_that_are_no_text_survive(self) -> None:
+    def test_non_utf8_bytes_are_preserved(self) -> None:
         decoder = Decoder()
         decoder.feed(b"-ERR \xff\xc3\xa4\r\n")
         error = decoder.poll()
@@ -191,7 +191,7 @@ class TestReplyError:
         assert ReplyError("a") != "a"
         assert {ReplyError("a"), ReplyError("a")} == {ReplyError("a")}
 
-    def test_it_is_returned_and_can_be_raised(self) -> None:
+    def test_error_is_returned_and_can_be_raised(self) -> None:
         decoder = Decoder()
         decoder.feed(b"*1\r\n-ERR in\r\n-ERR top\r\n")
         assert decoder.poll() == [ReplyError("ERR in")]
@@ -207,7 +207,7 @@ def test_pairs() -> None:
     assert dict(pairs) == {b"a": 3, b"b": 2}
 
 
-def test_formats() -> None:
+def test_verbatim_format_has_three_characters() -> None:
     assert Verbatim(b"x").format == "txt"
     assert Verbatim(b"x") == b"x"
     assert VerbatimStr("x") == "x"
@@ -274,7 +274,7 @@ def test_limits_pickled_by_position_keep_their_meaning() -> None:
     assert not takes_a_long_line(given)
 
 
-def test_the_largest_limits() -> None:
+def test_limits_accept_the_largest_u64() -> None:
     most = (1 << 64) - 1
     limits = Limits(max_depth=most, max_bulk=most, max_line=most, max_elements=most, max_reply=most)
     decoder = Decoder(limits=limits)

@@ -84,7 +84,7 @@ def test_the_servers_clock_is_the_real_one(redis_sentinel, program):
     assert later_least < most + 0.005
 
 
-def test_the_date_is_in_the_script(redis_server):
+def test_run_with_an_absolute_expiry_replays_exactly(redis_server):
     client = connect(redis_server)
     client.set("token", "x", exat=int(time.time()) + 100)
     assert 0 < client.ttl("token") <= 100
@@ -132,7 +132,7 @@ def test_a_forked_worker_does_not_keep_a_crashed_port_open(redis_server):
 # ---- settings
 
 
-def test_a_program_keeps_its_master_name_and_port():
+def test_master_name_and_ports_can_be_configured():
     with socket.create_server(("127.0.0.1", 0)) as free:
         port = free.getsockname()[1]
     with Servers("sentinel", master_name="mymaster", ports=[0, 0, 0, port]) as servers:
@@ -172,7 +172,7 @@ def test_invalid_settings_are_refused(system, settings, error, message):
 
 
 @pytest.mark.parametrize("command", ["LPOP jobs", "SET lock mine NX"])
-def test_a_retry_that_changes_nothing_is_a_repeat(redis_server, command):
+def test_retry_without_effect_is_reported_as_repeated(redis_server, command):
     client = connect(redis_server, socket_timeout=0.3)
     client.rpush("jobs", "one")
     with reply_is_lost(redis_server):
@@ -193,7 +193,7 @@ def test_a_script_that_is_retried_by_its_hash_is_a_repeat(redis_server):
 
 
 @pytest.mark.parametrize(("name", "later", "repeats"), [("one", "1s", 1), ("other", "1s", 0), ("one", "600s", 0)])
-def test_another_clients_write_is_no_repeat(redis_server, name, later, repeats):
+def test_same_write_from_another_client_is_not_reported_as_repeated(redis_server, name, later, repeats):
     client = connect(redis_server, socket_timeout=0.3, client_name="one")
     client.ping()
     with reply_is_lost(redis_server):
@@ -283,7 +283,7 @@ def fragile(servers):
         assert client.incr("n") == expected
 
 
-def test_a_storm_hits_a_program_that_ends_at_once_and_repeats_one_seed():
+def test_storm_injects_faults_into_a_short_program_and_reruns_a_given_seed():
     trouble = storm("redis", fragile, seeds=20)
     [[(_, action), _]] = trouble.faults
     first, second, third = trouble.report.splitlines()[:3]
@@ -296,7 +296,7 @@ def test_a_storm_hits_a_program_that_ends_at_once_and_repeats_one_seed():
     assert pickle.loads(pickle.dumps(trouble)) == trouble
 
 
-def test_a_storm_finds_a_count_that_a_retry_doubles():
+def test_storm_finds_an_increment_duplicated_by_a_retry():
     def counts(servers):
         client = connect(servers, socket_timeout=0.2)
         for expected in range(1, 6):
@@ -324,7 +324,7 @@ def test_a_storm_survives_pytest_fail_but_not_a_skip():
         storm("redis", lambda _: pytest.skip(), seeds=2)
 
 
-def test_a_failure_without_faults_is_called_one():
+def test_storm_reports_that_a_failure_needs_no_fault():
     trouble = storm("redis", lambda _: 1 / 0)
     assert trouble.faults == []
     assert "fails without any fault" in trouble.report
@@ -364,7 +364,7 @@ def test_a_storm_that_passes_warns_of_missing_commands():
         assert storm("redis", tolerant, seeds=2) is None
 
 
-def test_a_failure_that_does_not_recur_is_called_one():
+def test_storm_reports_that_a_failure_did_not_recur():
     runs = itertools.count()
 
     def fails_once(servers):
@@ -377,7 +377,7 @@ def test_a_failure_that_does_not_recur_is_called_one():
     assert "did not recur" in trouble.report
 
 
-def test_a_scenario_that_would_not_run_is_refused():
+def test_coroutine_and_generator_scenarios_are_refused():
     async def coroutine(_):
         pytest.fail("it ran")
 
@@ -414,7 +414,7 @@ def test_faults_aim_at_the_machine_and_the_slot_that_a_program_uses():
     assert 0.7 < machines.count("3") / len(machines) < 0.9
 
 
-def test_the_sentinel_of_a_single_server_takes_no_fault(redis_server):
+def test_generated_faults_skip_the_sentinel_of_a_single_server(redis_server):
     world = redis_server.world
     faults = [fault for seed in range(200) for fault in world.faults(seed) + world.aimed_faults(seed)]
     assert not [action for fault in faults for _, action in fault if "2" in action.split()]
@@ -430,7 +430,7 @@ def test_an_action_can_wait_for_a_request(redis_server):
         redis_server.after(0, "request 0: crash 1")
 
 
-def test_the_worlds_own_clients_are_a_storms_workload():
+def test_storm_accepts_simulated_clients_as_its_workload():
     assert storm("sentinel", lambda servers: servers.advance("40s"), seeds=3, clients=2) is None
 
 

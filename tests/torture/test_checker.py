@@ -51,7 +51,7 @@ class Story(History):
         return bool(list(rule(self, checker.Index(self))))
 
 
-def test_only_a_call_without_a_deadline_may_end_unsent_after_the_timeout():
+def test_only_an_indefinitely_blocking_call_may_fail_as_unsent_at_the_client_timeout():
     for wait, seconds, failure, is_early in [
         ("0", 2.1, NOT_SENT, False),
         ("0", 1.5, NOT_SENT, True),
@@ -113,7 +113,7 @@ def test_a_round_needs_successes_faults_and_no_crash():
     ("kind", "good", "bad"),
     [("call", 1, ["#0", None]), ("pipeline", [1, ["#0", None]], [["#0", None], 1]), ("transaction", [1, ["#0", None]], "OK")],
 )
-def test_a_reply_belongs_to_its_command(kind, good, bad):
+def test_caller_must_get_the_reply_that_the_server_sent(kind, good, bad):
     story = Story()
     story.wire(WRITE, 1)
     story.wire(READ, ["#0", None])
@@ -156,7 +156,7 @@ def test_a_write_is_repeated_only_after_a_rejection(first, is_wrong):
         ({"reply": {"error": "EXECABORT"}}, True),
     ],
 )
-def test_an_error_admits_that_a_write_may_have_run(outcome, is_wrong):
+def test_failed_write_that_ran_must_report_an_unknown_outcome(outcome, is_wrong):
     story = Story()
     story.call(WRITE, kind="transaction", **outcome)
     assert not story.breaks(checker.writes_run_at_most_once)
@@ -185,7 +185,7 @@ def test_a_cluster_orders_only_the_commands_of_one_key(topology, is_wrong):
     assert story.breaks(checker.pipelines_keep_their_order) == is_wrong
 
 
-def test_a_call_is_late_unless_it_blocks_or_the_machine_stalled():
+def test_call_must_end_by_its_deadline_allowing_for_blocking_and_stalls():
     story = Story()
     operation = story.call(["BLPOP", "queue", "#1", "8"], end=11)
     assert not story.breaks(checker.calls_end_by_their_deadlines)
@@ -209,7 +209,7 @@ def test_a_client_that_has_connected_does_not_give_up_early():
 
 
 @pytest.mark.parametrize(("closed_by", "is_wrong"), [("fault", False), ("server", False), ("client", True)])
-def test_silence_does_not_end_a_write(closed_by, is_wrong):
+def test_client_must_not_abandon_a_write_on_a_silent_connection(closed_by, is_wrong):
     story = Story()
     story.call(READ, start=0, end=0.5)
     story.call(WRITE, failure=UNKNOWN)
@@ -239,7 +239,7 @@ def test_a_call_without_a_deadline_notices_a_stopped_server():
     assert not story.breaks(checker.blocked_calls_notice_dead_servers)
 
 
-def test_the_last_write_succeeds():
+def test_client_counts_as_recovered_only_if_its_last_write_succeeds():
     story = Story()
     story.call(["RPUSH", "log", "#1"], failure=NOT_SENT)
     assert story.breaks(checker.clients_recover)
@@ -270,7 +270,7 @@ def test_a_cached_reply_is_stale_for_a_bounded_time(writer, start, is_wrong):
     assert story.breaks(checker.cached_replies_are_fresh) == is_wrong
 
 
-def test_a_write_on_another_server_counts_after_a_slot_move_but_not_after_a_failover():
+def test_write_on_another_server_makes_the_cache_stale_only_after_a_slot_move():
     story = cached(topology="cluster")
     overwrite(story, "other", 1)
     story.call(["GET", "{a}key"], start=8, end=9, reply="#1")
@@ -280,7 +280,7 @@ def test_a_write_on_another_server_counts_after_a_slot_move_but_not_after_a_fail
 
 
 @pytest.mark.parametrize(("start", "is_wrong"), [(1.2, False), (1.4, True)])
-def test_a_cached_reply_ends_with_its_key(start, is_wrong):
+def test_cached_reply_must_expire_with_its_key(start, is_wrong):
     story = cached("PX", "300")
     story.call(["GET", "{a}key"], start=start, reply="#1")
     assert story.breaks(checker.cached_replies_are_fresh) == is_wrong
@@ -335,7 +335,7 @@ def test_a_scan_finds_every_element():
         ([], 9, True),
     ],
 )
-def test_a_connection_logs_in_as_given(login, opened, is_wrong):
+def test_connection_must_use_the_configured_credentials(login, opened, is_wrong):
     story = Story()
     story.call(["secret1"], kind="login")
     story.connections[0].opened = opened
@@ -417,7 +417,7 @@ def test_a_command_goes_only_to_its_chosen_node():
     assert story.breaks(checker.chosen_nodes_get_their_commands)
 
 
-def test_a_confirmation_needs_a_wait_that_covers_the_write_and_a_running_replica():
+def test_successful_wait_must_cover_the_write_and_have_a_running_replica():
     story, wait, rule = Story(), ["WAIT", "1", "200"], checker.confirmed_writes_are_on_replicas
     story.call(wait, reply=1, follows=story.call(WRITE, reply=1).id)
     story.wire(WRITE, 1)
@@ -435,7 +435,7 @@ def test_a_confirmation_needs_a_wait_that_covers_the_write_and_a_running_replica
 
 
 @pytest.mark.parametrize(("reply", "has_started"), [({"error": "MOVED"}, False), ({"error": "UNBLOCKED"}, True), (None, True)])
-def test_a_read_from_a_streams_end_is_repeated_only_if_it_never_blocked(reply, has_started):
+def test_xread_of_new_entries_may_be_retried_only_if_it_never_blocked(reply, has_started):
     story, read = Story(), ["XREAD", "BLOCK", "9", "STREAMS", "#1", "$"]
     story.call(read)
     story.wire(read, reply)
@@ -443,7 +443,7 @@ def test_a_read_from_a_streams_end_is_repeated_only_if_it_never_blocked(reply, h
     assert story.breaks(checker.reads_from_a_streams_end_start_once) == has_started
 
 
-def test_a_burst_on_an_open_connection_must_arrive():
+def test_message_burst_on_an_open_connection_must_be_delivered():
     story = Story()
     story.connections[0].messages.append(("news", "burst1"))
     assert story.breaks(checker.bursts_are_delivered_whole)
@@ -451,7 +451,7 @@ def test_a_burst_on_an_open_connection_must_arrive():
     assert not story.breaks(checker.bursts_are_delivered_whole)
 
 
-def test_a_missing_keyspace_event_needs_a_gap_and_every_shard_is_heard_in_the_end():
+def test_keyspace_events_must_come_from_every_shard_with_gaps_reported():
     story, rule = Story("cluster"), checker.keyspace_events_come_from_every_primary
     story.call(["SUBSCRIBE", KEY_EVENTS], kind="subscribe")
     story.healed, story.messages = 0, [Message(WORKER, KEY_EVENTS, 1 + 20 * at, tag) for at, tag in enumerate(HASH_TAGS)]

@@ -35,7 +35,7 @@ def test_exec_decides_the_outcomes_of_a_transaction(commands, replies, outcomes)
     assert [exchange.outcome for exchange in record(commands, replies)[1:3]] == outcomes
 
 
-def test_only_a_confirmation_among_pushes_answers_a_command():
+def test_subscribe_confirmations_count_as_replies_but_other_pushes_do_not():
     invalidation, message = b">2\r\n+invalidate\r\n_\r\n", b">3\r\n+message\r\n+a\r\n+b\r\n"
     replies = invalidation + b"$4\r\n1\r\n2\r\n" + message + b">3\r\n+subscribe\r\n+c\r\n:2\r\n"
     assert [exchange.reply for exchange in record(("GET a", "SUBSCRIBE c"), replies)] == ["1\r\n2", ["subscribe", "c", 2]]

@@ -35,7 +35,7 @@ def url(port: int) -> Iterator[str]:
     run(url, clean)
 
 
-def test_first_lines(url: str) -> None:
+def test_basic_commands_pipelines_and_transactions(url: str) -> None:
     async def program(redis: aio.Redis) -> None:
         await redis.set(KEY, "caf\u00e9")
         assert await redis.get(KEY) == "caf\u00e9"
@@ -57,7 +57,7 @@ def test_first_lines(url: str) -> None:
     run(url, program)
 
 
-def test_bytes_that_are_no_text_come_back_as_they_went(url: str) -> None:
+def test_non_utf8_values_round_trip(url: str) -> None:
     async def program(redis: aio.Redis) -> None:
         await redis.set(KEY, b"\xff\x00caf\xe9")
         text = await redis.get(KEY)
@@ -67,7 +67,7 @@ def test_bytes_that_are_no_text_come_back_as_they_went(url: str) -> None:
     run(url, program)
 
 
-def test_many_tasks_have_each_their_own_replies(url: str) -> None:
+def test_tasks_share_a_connection_and_get_their_own_replies(url: str) -> None:
     async def program(redis: aio.Redis) -> None:
         async def task(number: int) -> None:
             for turn in range(50):
@@ -80,7 +80,7 @@ def test_many_tasks_have_each_their_own_replies(url: str) -> None:
     run(url, program)
 
 
-def test_who_waits_for_others_holds_nobody_up_and_takes_nothing_when_gone(url: str) -> None:
+def test_blpop_blocks_no_other_call_and_pops_nothing_once_cancelled(url: str) -> None:
     async def program(redis: aio.Redis) -> None:
         waiting = asyncio.ensure_future(redis.call("BLPOP", KEY, 0))
         gone = asyncio.ensure_future(redis.call("BLPOP", KEY, 0))
@@ -96,7 +96,7 @@ def test_who_waits_for_others_holds_nobody_up_and_takes_nothing_when_gone(url: s
     run(url, program)
 
 
-def test_what_is_published_comes_to_all_who_listen(url: str) -> None:
+def test_all_subscribers_get_messages_and_resubscribe_after_a_disconnect(url: str) -> None:
     async def program(redis: aio.Redis) -> None:
         async with redis.subscribe(KEY) as named, redis.subscribe(patterns=[KEY[:-1] + "*"], limit=2) as matching:
             for number in range(5):
@@ -116,7 +116,7 @@ def test_what_is_published_comes_to_all_who_listen(url: str) -> None:
     run(url, program)
 
 
-def test_what_is_watched_is_of_one_session(url: str) -> None:
+def test_concurrent_sessions_with_watch_lose_no_increment(url: str) -> None:
     async def program(redis: aio.Redis) -> None:
         async def add(session: aio.Session) -> bool:
             await session.call("WATCH", KEY)
@@ -138,7 +138,7 @@ def test_what_is_watched_is_of_one_session(url: str) -> None:
     run(url, program)
 
 
-def test_what_is_wrong_is_told(url: str) -> None:
+def test_select_a_bad_database_and_a_bad_url_raise_client_errors(url: str) -> None:
     async def program(redis: aio.Redis) -> None:
         with pytest.raises(ClientError) as caught:
             await redis.call("SELECT", 1)
@@ -153,7 +153,7 @@ def test_what_is_wrong_is_told(url: str) -> None:
     assert caught.value.code == "invalid_url"
 
 
-def test_who_asks_as_the_client_closes_is_told_and_opens_nothing(url: str) -> None:
+def test_close_fails_a_pending_call_and_leaks_no_connection_or_task(url: str) -> None:
     async def main() -> None:
         faults: list[object] = []
         asyncio.get_running_loop().set_exception_handler(lambda _, context: faults.append(context))
@@ -182,7 +182,7 @@ def free_port() -> int:
         return port
 
 
-def test_a_server_that_comes_back_is_gone_on_with(tmp_path: Path) -> None:
+def test_client_reconnects_after_a_server_restart(tmp_path: Path) -> None:
     port = free_port()
     line = ["redis-server", "--port", str(port), "--bind", "127.0.0.1", "--save", "", "--dir", str(tmp_path)]
     servers = []

@@ -65,7 +65,7 @@ def test_a_wrong_password_fails_at_once_with_its_cause(tmp_path: Path) -> None:
         run(server, story)
 
 
-def test_first_lines(etcd: Server) -> None:
+def test_basic_calls_locks_and_connection_errors(etcd: Server) -> None:
     async def story(client: aio.Etcd) -> None:
         await client.put("a", "caf\u00e9")
         assert await client.get("a") == "caf\u00e9".encode()
@@ -84,7 +84,7 @@ def test_first_lines(etcd: Server) -> None:
         aio.Etcd("etcd://localhost")
 
 
-def test_one_at_a_time_holds_a_lock_beside_etcds_own_client(etcd: Server) -> None:
+def test_lock_is_exclusive_among_tasks_and_etcdctl(etcd: Server) -> None:
     async def story(client: aio.Etcd) -> None:
         inside, tokens = 0, []
 
@@ -115,7 +115,7 @@ def test_one_at_a_time_holds_a_lock_beside_etcds_own_client(etcd: Server) -> Non
     run(etcd, story)
 
 
-def test_a_lock_that_was_lost_is_told(etcd: Server) -> None:
+def test_lock_with_a_revoked_lease_raises_session_expired(etcd: Server) -> None:
     async def story(client: aio.Etcd) -> None:
         async def lose() -> None:
             async with client.lock("lost", ttl=6) as lock:
@@ -130,7 +130,7 @@ def test_a_lock_that_was_lost_is_told(etcd: Server) -> None:
     run(etcd, story)
 
 
-def test_leaders_and_watches(etcd: Server) -> None:
+def test_watch_sees_each_change_of_an_election(etcd: Server) -> None:
     async def story(client: aio.Etcd) -> None:
         seen = []
 
@@ -192,7 +192,7 @@ def test_transactions_observers_and_workers(etcd: Server) -> None:
     run(etcd, story)
 
 
-def test_a_blocked_holder_knows_that_its_lock_is_gone(etcd: Server) -> None:
+def test_lock_expires_while_the_event_loop_is_blocked(etcd: Server) -> None:
     async def story(client: aio.Etcd) -> None:
         async with client.lock("blocked", ttl=4) as lock:
             time.sleep(3)

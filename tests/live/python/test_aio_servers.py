@@ -80,7 +80,7 @@ class Counter:
         return seen
 
 
-def test_sentinels_name_the_master_and_the_next(tmp_path: Path) -> None:
+def test_client_follows_a_sentinel_failover(tmp_path: Path) -> None:
     with group(tmp_path) as seats:
         servers = seats.servers()
         sentinels = seats.sentinels(real={"down_after": 2_000}, ours={"down_after": 2_000})
@@ -112,7 +112,7 @@ def test_sentinels_name_the_master_and_the_next(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("how", ["kill", "stand_still"])
-def test_a_cluster_is_gone_on_with_while_slots_move_and_a_primary_dies(tmp_path: Path, how: str) -> None:
+def test_client_survives_a_slot_migration_and_a_primary_failure(tmp_path: Path, how: str) -> None:
     with cluster(tmp_path, 2_000) as members:
 
         async def program(redis: aio.Redis) -> None:
@@ -142,7 +142,7 @@ def test_a_cluster_is_gone_on_with_while_slots_move_and_a_primary_dies(tmp_path:
         run(f"redis-cluster://127.0.0.1:{members.members[0].port}", program, 180)
 
 
-def test_who_is_no_cluster_says_so(port: int) -> None:
+def test_cluster_url_for_a_standalone_server_is_refused(port: int) -> None:
     async def program(redis: aio.Redis) -> None:
         with pytest.raises(ClientError, match="cluster support disabled") as told:
             await redis.get("k")

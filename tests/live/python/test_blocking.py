@@ -28,7 +28,7 @@ def redis(port: int) -> Iterator[blocking.Redis]:
         redis.delete(KEY)
 
 
-def test_first_lines(redis: blocking.Redis) -> None:
+def test_basic_commands_pipelines_and_transactions(redis: blocking.Redis) -> None:
     redis.set(KEY, "caf\u00e9")
     assert redis.get(KEY) == "caf\u00e9"
     assert "db=3" in redis.call("CLIENT", "INFO")
@@ -52,7 +52,7 @@ def test_first_lines(redis: blocking.Redis) -> None:
     assert redis.get(KEY) == before, "of a pipeline that is refused nothing is done"
 
 
-def test_threads_share_a_connection_and_have_each_their_own_replies(redis: blocking.Redis) -> None:
+def test_threads_share_a_connection_and_get_their_own_replies(redis: blocking.Redis) -> None:
     def ask(number: int) -> None:
         for turn in range(100):
             assert redis.call("ECHO", f"{number}:{turn}") == f"{number}:{turn}"
@@ -62,7 +62,7 @@ def test_threads_share_a_connection_and_have_each_their_own_replies(redis: block
     assert redis.call("CLIENT", "LIST").count("name=quorate-live") == 1
 
 
-def test_who_waits_for_others_holds_nobody_up(redis: blocking.Redis) -> None:
+def test_blpop_does_not_block_other_threads(redis: blocking.Redis) -> None:
     with ThreadPoolExecutor(3) as pool:
         # The first thread moves the bytes, and waits the longest.
         popped = pool.submit(redis.call, "BLPOP", KEY, 0)
@@ -74,7 +74,7 @@ def test_who_waits_for_others_holds_nobody_up(redis: blocking.Redis) -> None:
         assert redis.call("ECHO", "b") == "b"
 
 
-def test_what_is_published_comes_to_all_who_listen(redis: blocking.Redis) -> None:
+def test_all_subscribers_get_a_published_message(redis: blocking.Redis) -> None:
     with redis.subscribe("quorate:a", patterns=["quorate:*"]) as both, redis.subscribe("quorate:a") as one:
         with ThreadPoolExecutor(1) as pool:
             first = pool.submit(next, one)
@@ -84,7 +84,7 @@ def test_what_is_published_comes_to_all_who_listen(redis: blocking.Redis) -> Non
         assert {(next(both).pattern, next(both).pattern)} <= {(None, "quorate:*"), ("quorate:*", None)}
 
 
-def test_who_waits_as_the_client_closes_is_told(port: int) -> None:
+def test_close_fails_blocked_and_later_calls(port: int) -> None:
     redis = blocking.connect(f"redis://127.0.0.1:{port}")
     with ThreadPoolExecutor(2) as pool:
         waiting = [pool.submit(redis.call, "BLPOP", KEY + ":none", 0) for _ in range(2)]
@@ -97,7 +97,7 @@ def test_who_waits_as_the_client_closes_is_told(port: int) -> None:
         redis.get(KEY)
 
 
-def test_a_fork_begins_with_connections_of_its_own(redis: blocking.Redis) -> None:
+def test_forked_child_opens_its_own_connection(redis: blocking.Redis) -> None:
     mine = redis.call("CLIENT", "ID")
     context = multiprocessing.get_context("fork")
     queue = context.SimpleQueue()
@@ -108,7 +108,7 @@ def test_a_fork_begins_with_connections_of_its_own(redis: blocking.Redis) -> Non
     assert redis.call("CLIENT", "ID") == mine
 
 
-def test_nobody_there_is_told_with_the_reason() -> None:
+def test_refused_connection_raises_unreachable_with_its_cause() -> None:
     with socket.create_server(("127.0.0.1", 0)) as one:
         port = one.getsockname()[1]
     with blocking.connect(f"redis://127.0.0.1:{port}") as redis, pytest.raises(ClientError) as told:
@@ -129,7 +129,7 @@ def count(redis: blocking.Redis, key: str, until: Callable[[], bool]) -> tuple[i
     return done, unknown
 
 
-def test_a_server_that_comes_back_is_gone_on_with(tmp_path: Path) -> None:
+def test_client_reconnects_after_a_restart_or_an_idle_timeout(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as one:
         port = one.getsockname()[1]
     server = Server(tmp_path, port)
@@ -154,7 +154,7 @@ def test_a_server_that_comes_back_is_gone_on_with(tmp_path: Path) -> None:
         server.kill()
 
 
-def test_sentinels_and_clusters_are_gone_on_with(tmp_path: Path) -> None:
+def test_client_survives_sentinel_and_cluster_failovers(tmp_path: Path) -> None:
     (tmp_path / "a").mkdir()
     (tmp_path / "b").mkdir()
     with group(tmp_path / "a") as seats:

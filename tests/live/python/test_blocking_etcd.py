@@ -41,7 +41,7 @@ def fails_with(code):
     assert caught.value.code == code
 
 
-def test_it_has_the_methods_and_defaults_of_the_asyncio_client():
+def test_methods_and_defaults_match_the_asyncio_client():
     def methods(client):
         public = [name for name in vars(client) if not name.startswith("_") or name == "__init__"]
         return {
@@ -52,7 +52,7 @@ def test_it_has_the_methods_and_defaults_of_the_asyncio_client():
     assert methods(Etcd) == methods(aio.Etcd)
 
 
-def test_a_lock_outlasts_a_sleep_and_a_key_with_a_ttl_does_not(etcd):
+def test_held_lock_is_renewed_while_a_key_with_a_ttl_expires(etcd):
     etcd.put("brief", "1", ttl=2)
     with etcd.try_lock("jobs", ttl=6) as lock:
         for timeout in [0, 6.5]:
@@ -150,7 +150,7 @@ def serving(command, url, prefix, broker="memory://", **options):
             process.terminate()
 
 
-def test_gunicorns_workers_take_turns(etcd, url, request):
+def test_lock_serializes_gunicorn_workers(etcd, url, request):
     def visit(_):
         with closing(HTTPConnection(*listener.getsockname(), timeout=60)) as connection:
             connection.request("GET", "/")
@@ -163,7 +163,7 @@ def test_gunicorns_workers_take_turns(etcd, url, request):
     assert etcd.get("count") == b"x" * 24
 
 
-def test_celerys_workers_take_turns(etcd, url, request):
+def test_lock_serializes_celery_workers(etcd, url, request):
     command = "celery -A etcd_worker worker --concurrency 3 --without-mingle --without-gossip"
     send = "import sys, celery; app = celery.Celery(broker=sys.argv[1])\n"
     send += "for _ in range(18): app.send_task('count', queue=sys.argv[2])"
@@ -193,7 +193,7 @@ with Etcd(url.replace("127.0.0.1", "localhost")) as other, other.watch("green") 
 
 
 @pytest.mark.parametrize("name", ENDINGS)
-def test_a_program_ends_quietly(url, name):
+def test_interpreter_exits_without_errors_or_warnings(url, name):
     program = "import gevent.monkey; gevent.monkey.patch_all()" if name == "gevent" else ""
     program += f"""
 import asyncio

@@ -90,7 +90,7 @@ class Traffic:
         return sum(counter.unknown for counter in self.counters)
 
 
-def test_requests_go_on_while_slots_move_and_primaries_hand_over(tmp_path: Path) -> None:
+def test_requests_succeed_during_slot_migrations_and_a_manual_failover(tmp_path: Path) -> None:
     async def ride(group: Group) -> None:
         async with client(group) as calls:
             thirds = [100, 6_000, 12_000]
@@ -115,7 +115,7 @@ def test_requests_go_on_while_slots_move_and_primaries_hand_over(tmp_path: Path)
         asyncio.run(ride(group))
 
 
-def test_keys_are_found_on_either_side_of_a_slot_on_its_way(tmp_path: Path) -> None:
+def test_keys_of_a_migrating_slot_are_found_on_source_and_target(tmp_path: Path) -> None:
     async def ride(group: Group) -> None:
         slot = 42
         keys = [f"{{{tag_for_slot(slot)}}}{name}" for name in "abcd"]
@@ -142,7 +142,7 @@ def test_keys_are_found_on_either_side_of_a_slot_on_its_way(tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize("how", ["kill", "stand_still"])
-def test_what_a_replica_has_survives_its_primary(tmp_path: Path, how: str) -> None:
+def test_replicated_writes_survive_a_primary_failure(tmp_path: Path, how: str) -> None:
     async def ride(group: Group) -> None:
         async with client(group) as calls:
             slots = [100, 101, 6_000, 12_000]
@@ -167,7 +167,7 @@ def test_what_a_replica_has_survives_its_primary(tmp_path: Path, how: str) -> No
         asyncio.run(ride(group))
 
 
-def test_callers_share_connections_and_are_in_nobodys_way(tmp_path: Path) -> None:
+def test_scan_blpop_and_watch_work_with_concurrent_callers(tmp_path: Path) -> None:
     async def ride(group: Group) -> None:
         async with client(group) as calls:
             keys = {f"key:{number}".encode() for number in range(300)}

@@ -40,7 +40,7 @@ def is_open(group: Group) -> bool:
     return any(member.view().open_slots for member in group.members)
 
 
-def test_a_slot_takes_the_keys_of_all_databases_along(group: Group) -> None:
+def test_slot_migration_moves_the_keys_of_all_databases(group: Group) -> None:
     from_ = group.owner(SLOT)
     to = next(member for member in group.members if member is not from_)
     group.run(group.steps_of(SLOT, to, DATABASES))
@@ -100,7 +100,7 @@ def test_fix_without_databases_loses_no_key_on_either_side(group: Group, keys_mo
     assert [[one.way for one in member.view().open_slots] for member in (from_, to)] == [["migrating"], ["importing"]]
 
 
-def test_who_passes_over_what_he_does_not_know_loses_nothing(group: Group) -> None:
+def test_driver_that_skips_an_unknown_step_loses_no_key(group: Group) -> None:
     from_ = group.owner(SLOT)
     to = next(member for member in group.members if member is not from_)
     steps = group.steps_of(SLOT, to, DATABASES)
@@ -112,7 +112,7 @@ def test_who_passes_over_what_he_does_not_know_loses_nothing(group: Group) -> No
     assert (held(from_), held(to)) == ({}, KEYS)
 
 
-def test_a_migration_that_was_interrupted_is_mended_in_all_databases(group: Group) -> None:
+def test_fix_completes_an_interrupted_migration_in_all_databases(group: Group) -> None:
     from_ = group.owner(SLOT)
     to = next(member for member in group.members if member is not from_)
     group.run(group.steps_of(SLOT, to, DATABASES)[:2])
@@ -123,7 +123,7 @@ def test_a_migration_that_was_interrupted_is_mended_in_all_databases(group: Grou
     assert (held(from_), held(to)) == ({}, KEYS)
 
 
-def test_servers_move_slots_as_a_whole(group: Group) -> None:
+def test_atomic_migration_moves_the_keys_of_all_databases(group: Group) -> None:
     from_ = group.owner(SLOT)
     to = next(member for member in group.members if member is not from_)
     moves = [planning.SlotMove(slot, from_.id, to.id) for slot in (SLOT - 2, SLOT, SLOT + 1)]

@@ -181,7 +181,7 @@ def test_a_source_that_is_replaced_after_its_last_key_keeps_later_writes(replica
 
 
 @pytest.mark.parametrize("filler", [0, 2_000])
-def test_fix_finds_stray_keys_and_saves_a_hidden_copy_that_differs(group, filler):
+def test_fix_moves_stray_keys_and_backs_up_a_conflicting_copy(group, filler):
     source, _, target = group.members
     ledger = Ledger(group, [7])
     ledger.write(10)
@@ -217,7 +217,7 @@ def test_a_primary_that_is_down_keeps_its_keys_unless_forced(group):
     assert (run(source.address, Check()).problems, ledger.call("SET", tag_for_slot(7), "")) == ([], b"OK")
 
 
-def test_slots_move_to_a_node_that_just_joined_beside_one_without_an_address(group):
+def test_slots_move_to_a_new_node_despite_a_noaddr_entry(group):
     seed, dead, ledger = group.members[0], group.add_primary(), Ledger(group, [0])
     ledger.write()
     dead.kill()
@@ -229,7 +229,7 @@ def test_slots_move_to_a_node_that_just_joined_beside_one_without_an_address(gro
     assert (dead.tell("EXISTS", *ledger.keys), report.problems) == (1, [f"node {dead.id} is down, and has no address"])
 
 
-def test_fix_introduces_nodes_whose_addresses_have_all_changed(group):
+def test_fix_reconnects_nodes_whose_addresses_have_all_changed(group):
     for member in group.members:
         member.kill()
     for member in group.members:
@@ -240,7 +240,7 @@ def test_fix_introduces_nodes_whose_addresses_have_all_changed(group):
     assert run(seeds, Fix()).problems == run(seeds[0], Check()).problems == []
 
 
-def test_a_full_target_ends_a_move_and_only_slots_with_moved_keys_stay_open(group):
+def test_oom_on_the_target_stops_a_move_and_leaves_only_partly_moved_slots_open(group):
     source, _, target = group.members
     ledger, fill = Ledger(group, range(4)), once("MIGRATE", lambda: target.tell("CONFIG", "SET", "maxmemory", 1), 2)
     ledger.write(4)
@@ -338,7 +338,7 @@ def test_a_slot_with_unusually_large_keys_is_refused_if_it_does_not_fit(group, s
     assert target.tell("DBSIZE") == 5_000
 
 
-def test_stray_keys_on_a_promoted_node_do_not_make_it_a_dead_targets_successor(replicated):
+def test_fix_does_not_replace_a_dead_target_with_a_node_that_has_stray_keys(replicated):
     source, other, ledger = replicated.owner(7), replicated.replica(12_000), Ledger(replicated, [7])
     other.tell("CLUSTER", "FAILOVER", "TAKEOVER")
     run(source.address, AddNode((new := replicated.start_member()).address))
@@ -392,7 +392,7 @@ def test_keys_of_all_databases_move(tmp_path, atomic):
         assert small.tell("DBSIZE") == 0
 
 
-def test_a_login_tls_and_own_bus_ports(tmp_path, capsys):
+def test_operations_work_with_an_acl_user_tls_and_custom_bus_ports(tmp_path, capsys):
     request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout key -out pem -subj /CN=test"
     subprocess.run([*request.split(), "-addext", "subjectAltName=DNS:data.test"], check=True, capture_output=True, cwd=tmp_path)
     files = f"--tls-cert-file {tmp_path}/pem --tls-ca-cert-file {tmp_path}/pem --tls-key-file {tmp_path}/key"

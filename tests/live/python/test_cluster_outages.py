@@ -114,7 +114,7 @@ def test_a_cluster_is_created_by_host_names_and_with_its_own_bus_ports(tmp_path,
         assert [(len(member.view().nodes), len(member.view().ranges())) for member in members] == [(3, 3)] * 3
 
 
-def test_fix_finds_the_keys_of_a_move_that_both_sides_forgot(group):
+def test_fix_finds_migrated_keys_after_both_nodes_lose_the_migration_state(group):
     """Redis forgets a move in a failover. The cluster has a password, which MIGRATE needs too."""
     source, target = group.owner(5), group.owner(12_000)
     keys = fill(source, 5)
@@ -166,7 +166,7 @@ def begin_a_slow_migration(group, dialect):
 
 
 @pytest.mark.parametrize("dialect", DIALECTS)
-def test_a_migration_whose_node_restarts_is_no_success(group, dialect):
+def test_migration_fails_if_its_node_restarts(group, dialect):
     *_, steps = begin_a_slow_migration(group, dialect)
     asked = group.at(steps[0].node)
     asked.kill()
@@ -203,7 +203,7 @@ def test_a_primary_leaves_by_an_atomic_migration(group, dialect):
     assert target.tell("MGET", *keys) == [b"kept"] * len(keys)
 
 
-def test_fix_drains_nodes_that_were_counted_empty(group, driver):
+def test_fix_loses_no_key_when_key_counts_are_stale(group, driver):
     source, target = group.owner(5), group.owner(12_000)
     keys = {slot: fill(source, slot) for slot in (5, 6, 7)}
     for slot, moved in ((5, 10), (6, 4), (7, 4)):

@@ -36,7 +36,7 @@ def assert_moved(group, target):
         assert (view.node_for_slot(SLOT).id, list(view.open_slots)) == (target.id, [])
 
 
-def test_a_slot_moves(group):
+def test_slot_moves_without_permission_to_run_scripts(group):
     target = group.owner(12_000)
     refused = target.call("EVAL", "return 1", 0)
     assert isinstance(refused, ReplyError)
@@ -116,7 +116,7 @@ def test_a_primary_gives_away_its_last_slot(group):
     assert_moved(group, target)
 
 
-def test_a_driver_goes_on_when_the_old_owner_has_become_a_replica(group, driver):
+def test_driver_continues_when_the_old_owner_has_become_a_replica(group, driver):
     source, target = leave_the_owner_one_slot(group)
     steps = group.steps_of(SLOT, target, databases=1)
     driver.run(steps[:4])

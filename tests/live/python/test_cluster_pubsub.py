@@ -74,7 +74,7 @@ class Subscriber:
             client.close()
 
 
-def test_messages_come_on_from_where_a_slot_goes(tmp_path: Path) -> None:
+def test_shard_subscriptions_follow_a_migrated_slot(tmp_path: Path) -> None:
     channels = [b"{news}.a", b"{news}.b", b"other"]
     slot = key_slot("news")
     with cluster(tmp_path, 5_000) as group:

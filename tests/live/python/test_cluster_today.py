@@ -13,7 +13,7 @@ from quorate import blocking
 from quorate.cluster import key_slot, planning
 
 
-def test_a_modules_command_goes_straight_to_the_node_of_its_key(tmp_path: Path) -> None:
+def test_module_command_is_routed_by_its_key_without_a_redirect(tmp_path: Path) -> None:
     module = tmp_path / "second_key.so"
     subprocess.run(["cc", "-shared", "-fPIC", "-o", module, Path(__file__).with_name("second_key.c")], check=True)
     with cluster(tmp_path, 15_000, replicas=0) as group:
@@ -33,7 +33,7 @@ def test_a_modules_command_goes_straight_to_the_node_of_its_key(tmp_path: Path) 
         pytest.param("valkey", marks=pytest.mark.server("Valkey")),
     ],
 )
-def test_a_client_counts_on_while_its_slot_moves_as_a_whole(tmp_path: Path, dialect: Literal["redis", "valkey"]) -> None:
+def test_no_increment_is_lost_during_an_atomic_migration(tmp_path: Path, dialect: Literal["redis", "valkey"]) -> None:
     slot = key_slot("count")
     with cluster(tmp_path, 15_000, replicas=0) as group, ThreadPoolExecutor() as pool:
         from_ = group.owner(slot)

@@ -161,7 +161,7 @@ def test_parameters_are_those_of_redis_py(name: str) -> None:
         assert (released.get(parameter.name, parameter.name), parameter.default) == (other.name, other.default)
 
 
-def test_the_released_forms_keep_their_results(redis: Any) -> None:
+def test_released_signatures_keep_their_results(redis: Any) -> None:
     assert redis.set(key="lease", value=1, ex=1000.5) is None
     assert 900_000 < redis.pttl("lease") <= 1_000_500
     assert redis.get(key="lease") == "1"

@@ -39,7 +39,7 @@ def addresses(sentinels: list[Sentinel]) -> list[tuple[str, int]]:
     return [("127.0.0.1", one.port) for one in sentinels]
 
 
-def test_it_rides_through_a_failover(seats: Group) -> None:
+def test_discovery_follows_a_failover(seats: Group) -> None:
     servers = seats.servers()
     sentinels = seats.sentinels(real={"down_after": 2_000}, ours={"down_after": 2_000})
     old, replicas = servers[0], servers[1:]
@@ -120,7 +120,7 @@ def settle(sentinels: list[Sentinel], servers: list[Server]) -> Server:
     return eventually("all still agree", agreed)
 
 
-def test_a_connection_that_stays_good_is_kept(seats: Group) -> None:
+def test_healthy_connection_is_kept(seats: Group) -> None:
     servers = seats.servers()
     sentinels = seats.sentinels(real={"down_after": 30_000}, ours={"down_after": 30_000})
     asyncio.run(keep(servers, sentinels))
@@ -156,7 +156,7 @@ async def keep(servers: list[Server], sentinels: list[Sentinel]) -> None:
         await finder.close()
 
 
-def test_what_cannot_be_found(seats: Group) -> None:
+def test_unknown_master_and_unreachable_sentinels_raise_distinct_errors(seats: Group) -> None:
     servers = seats.servers()
     (sentinel,) = [Sentinel(seats.folder, seats.ports[3], servers[0].port)]
     seats.started.append(sentinel)

@@ -25,7 +25,7 @@ def group(tmp_path_factory):
         yield group
 
 
-def test_a_scripts_own_error_never_repeats_it(server, group):
+def test_error_returned_by_a_script_causes_no_retry(server, group):
     words = "TRYAGAIN,LOADING,READONLY,CLUSTERDOWN,MASTERDOWN,UNBLOCKED force,MOVED 1 127.0.0.1:1,REDIRECT 127.0.0.1:1"
     for url in server.url, group.url:
         with blocking.connect(f"{url}?timeout_ms=2000") as redis:
@@ -36,7 +36,7 @@ def test_a_scripts_own_error_never_repeats_it(server, group):
                 assert redis.call("GETDEL", "runs") == "1"
 
 
-def test_a_script_waits_out_the_servers_own_rejection(server):
+def test_script_rejected_by_the_server_is_retried(server):
     server.call("CONFIG", "SET", "replica-serve-stale-data", "no")
     with blocking.connect(server.url) as redis:
         redis.call("REPLICAOF", "127.0.0.1", free_port())
@@ -58,13 +58,13 @@ def test_only_a_stream_read_from_a_fixed_id_is_repeated(server, group):
                 latest()
 
 
-def test_a_question_about_a_slot_goes_to_its_owner(group):
+def test_countkeysinslot_and_shardnumsub_go_to_the_slot_owner(group):
     with blocking.connect(group.url) as redis, redis.subscribe(sharded=["foo"]):
         redis.set("foo", 1)
         assert redis.call("CLUSTER", "COUNTKEYSINSLOT", 12_182) == redis.call("PUBSUB", "SHARDNUMSUB", "foo")[1] == 1
 
 
-def test_a_subscriber_hears_each_primary_once_and_finds_a_new_one(group):
+def test_keyspace_events_arrive_once_from_each_primary_including_a_new_one(group):
     def hear(count):
         keys = [f"{{{tag}}}{count}" for tag in "abcd"]
         redis.pipeline([*(["SET", key, 1] for key in keys), ["PUBLISH", "news", "once"]])
@@ -90,7 +90,7 @@ def test_a_subscriber_hears_each_primary_once_and_finds_a_new_one(group):
         eventually("all have ended", lambda: not any(member.tell("PUBSUB", "NUMPAT") for member in group.members))
 
 
-def test_a_burst_is_kept_and_a_loss_is_bounded_and_logged(server, connect, caplog):
+def test_subscription_buffers_a_burst_and_logs_overflow(server, connect, caplog):
     def publish(count, size):
         server.call("EVAL", f"for i = 1, {count} do redis.call('PUBLISH', 'news', string.rep('x', {size})) end", 0)
         # The confirmation follows the messages.
@@ -163,7 +163,7 @@ def test_many_sessions_wait_for_a_connection(server, option, maxclients):
     assert (info(server, "rejected_connections") == "0") == bool(option)
 
 
-def test_only_a_limit_that_was_set_keeps_nested_sessions_waiting(server):
+def test_nested_sessions_wait_only_if_max_connections_is_set(server):
     def nest(redis, depth):
         with redis.session() as session:
             return session.incr("n") if depth == 1 else session.incr("n") and nest(redis, depth - 1)
@@ -211,7 +211,7 @@ def test_a_scan_behind_twemproxy_ends_and_loses_no_connection(server, start, tmp
         scan_beside_writes(f"redis://127.0.0.1:{port}{options}")
 
 
-def test_a_user_with_a_minimal_acl_is_told_that_the_cache_is_off(server, caplog):
+def test_minimal_acl_disables_the_cache_and_logs_the_reason(server, caplog):
     server.call("ACL", "SETUSER", "app", "on", ">p", "~*", "+get", "+incrby", "+incr", "+hset", "+hscan")
     scan_beside_writes(server.url.replace("//", "//app:p@") + "?cache_mb=1&health_check_ms=1")
     [record] = caplog.records

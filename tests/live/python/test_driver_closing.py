@@ -45,7 +45,7 @@ def test_tasks_that_have_not_started_are_drained(server):
 
 
 @pytest.mark.parametrize("end", ["deadline", "second close"])
-def test_a_drain_ends_without_a_reply(connect, server, end):
+def test_deadline_or_second_close_ends_a_drain_and_fails_pending_calls(connect, server, end):
     redis = connect(server.url)
     popped = in_thread(redis.call, "BLPOP", "empty", 0)
     eventually("it is pending", lambda: redis.stats().in_flight)

@@ -113,7 +113,7 @@ assert "opentelemetry" not in sys.modules
 """
 
 
-def test_a_program_prints_only_with_logging_and_then_also_its_last_event():
+def test_events_are_printed_only_with_logging_and_flushed_at_exit():
     port = free_port()
     assert run_program(FAILING_PROGRAM, f"redis://127.0.0.1:{port}", "none") == ""
     line = f"WARNING:quorate:could not connect to 127.0.0.1:{port}: Connection refused\n"
@@ -185,7 +185,7 @@ def test_aio_receiver_that_calls_the_client_blocks_and_raises(server, listen):
     asyncio.run(main())
 
 
-def test_a_listener_that_fails_to_connect_does_not_feed_itself(monkeypatch):
+def test_failed_call_in_a_listener_does_not_cause_endless_events(monkeypatch):
     # The listener's own call must see the refusal, however slow the machine is.
     monkeypatch.setattr(dispatcher, "_DIRECT_MS", 60_000)
     events, is_idle = [], threading.Event()

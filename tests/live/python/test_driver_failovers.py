@@ -89,7 +89,7 @@ def test_sentinel_failover(connectors, start, tmp_path):
     assert info(replica, "errorstat_NOSCRIPT") == "count=3"
 
 
-def test_chosen_nodes(connect, group):
+def test_call_on_and_call_on_each_reach_the_chosen_nodes(connect, group):
     redis = connect(f"redis-cluster://{name(group.members[0])}", encoding=None)
     ids = {name(member): member.id.encode() for member in group.members}
     primaries = sorted(name(member) for member in group.members if member.call("ROLE")[0] == b"master")

@@ -94,7 +94,7 @@ def test_concurrent_callers_get_their_own_values(connect, address):
     assert all(result() for result in [in_thread(round_trip, size) for size in SIZES])
 
 
-def test_a_read_that_is_cut_is_repeated(connect, server, address):
+def test_read_is_retried_after_a_disconnect_mid_reply(connect, server, address):
     server.call("SET", "key", BINARY)
     with cutting_proxy(address[0], "replies") as port:
         redis = connect(f"redis://127.0.0.1:{port}", tls=address[1], encoding=None)
@@ -102,7 +102,7 @@ def test_a_read_that_is_cut_is_repeated(connect, server, address):
         assert redis.stats().retries == 1
 
 
-def test_a_write_that_is_cut_is_not_repeated(connect, address):
+def test_write_is_not_retried_after_a_disconnect_mid_command(connect, address):
     with cutting_proxy(address[0], "commands") as port:
         redis = connect(f"redis://127.0.0.1:{port}", tls=address[1])
         with pytest.raises(ClientError) as caught:

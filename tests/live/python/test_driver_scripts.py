@@ -32,7 +32,7 @@ def test_read_only(connect, server):
         redis.register_script(ADD).read_only(keys=["n"], args=[1])
 
 
-def test_other_clients(connect, server):
+def test_script_runs_on_a_given_batch_session_or_client(connect, server):
     redis = connect(server.url)
     add = redis.register_script(ADD)
     for batch, expected in [(redis.pipeline(), [1, "1"]), (redis.transaction(), [2, "2"])]:

@@ -84,7 +84,7 @@ def test_a_reconnect_fails_the_wait_for_an_unconfirmed_write_only(server, redis)
     assert (raised.value.code, redis.pipeline([["INCR", "n"], ["WAIT", 1, 0]])) == ("unknown_outcome", [3, 1])
 
 
-def test_blocked_and_cancelled_waits_hold_up_nobody(server, replica):
+def test_blocked_and_cancelled_waits_do_not_block_other_calls(server, replica):
     async def confirm(redis):
         for _ in range(20):
             await redis.incr("n")
@@ -123,7 +123,7 @@ def test_a_wait_after_a_write_of_its_transaction_is_refused(redis):
     assert redis.get("n") is None
 
 
-def test_a_cluster_asks_only_the_primaries_with_writes(tmp_path):
+def test_cluster_wait_goes_only_to_primaries_with_writes(tmp_path):
     with cluster(tmp_path, 15_000) as group, blocking.connect(f"redis-cluster://{group.owner(0).address}") as redis:
         assert redis.call("WAIT", 1, 10_000) == 1
         group.replica(12_182).kill()

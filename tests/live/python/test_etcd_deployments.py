@@ -90,7 +90,7 @@ def test_json_watches_that_run_out_of_files_fail(server):
     assert "Too many open files; without gRPC each watch takes a connection" in output
 
 
-def test_a_name_is_resolved_again_and_its_silent_address_is_left(server, relay, monkeypatch):
+def test_host_name_is_resolved_again_when_its_address_stops_responding(server, relay, monkeypatch):
     resolve, ports = socket.getaddrinfo, [relay.listener.getsockname()[1]]
 
     def lookup(host, port, *rest, **options):

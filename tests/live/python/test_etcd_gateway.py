@@ -128,7 +128,7 @@ def test_answers_and_statuses_are_those_of_etcd(tmp_path: Path) -> None:
     assert not different, "\n".join(map(json.dumps, different))
 
 
-def test_a_client_of_the_gateway_finds_a_store_in_place_of_a_cluster() -> None:
+def test_in_memory_gateway_serves_status_watches_and_leases() -> None:
     with gateway() as port:
         client = Etcd3Client("127.0.0.1", port, timeout=PATIENCE)
         assert client.status()["leader"] == client.members()[0]["ID"]
@@ -138,7 +138,7 @@ def test_a_client_of_the_gateway_finds_a_store_in_place_of_a_cluster() -> None:
         cancel()
 
 
-def test_who_gives_up_waiting_for_a_lock_leaves_the_queue() -> None:
+def test_timed_out_lock_request_leaves_the_queue() -> None:
     with gateway() as port:
         client, url = Etcd3Client("127.0.0.1", port), f"http://127.0.0.1:{port}/v3/lock/lock"
         requests.post(url, json={"name": "bA=="}, timeout=PATIENCE)
@@ -148,7 +148,7 @@ def test_who_gives_up_waiting_for_a_lock_leaves_the_queue() -> None:
         assert len(client.get_prefix("l/")) == 1
 
 
-def test_clients_of_the_proxy_outlive_each_member(tmp_path: Path) -> None:
+def test_proxy_clients_survive_the_failure_of_each_member(tmp_path: Path) -> None:
     urls, peers = ([f"http://127.0.0.1:{free_port()}" for _ in range(3)] for _ in range(2))
     with contextlib.ExitStack() as stack:
 

@@ -303,7 +303,7 @@ def test_compressed_requests_are_read_or_refused_as_by_etcd(real):
         assert_same(session, port, real)
 
 
-def test_current_versions_read_gzip_and_take_an_empty_range_end_for_none(in_memory):
+def test_current_versions_accept_gzip_and_treat_an_empty_range_end_as_unset(in_memory):
     with contextlib.closing(Connection(in_memory)) as connection:
         value = random.Random(1).randbytes(1000) * 1000
         for key in "ab":
@@ -345,7 +345,7 @@ def test_a_watch_at_the_proxy_that_is_not_read_misses_nothing_and_holds_up_no_ot
         assert read(slow, 2_450) == [*sorted([*range(2, 26)] * 100), *range(26, 76)]
 
 
-def test_a_watch_that_is_not_read_is_paused_and_then_misses_nothing_but_what_was_compacted(in_memory):
+def test_unread_watch_is_paused_and_misses_only_compacted_events(in_memory):
     with (
         contextlib.closing(Connection(in_memory, ("grpc.http2.bdp_probe", 0))) as reader,
         contextlib.closing(Connection(in_memory)) as writer,
@@ -595,7 +595,7 @@ def test_the_proxy_catches_up_in_fragments_and_passes_on_whole_revisions(real):
     assert {len(batch) % 3 for batch in batches} == {0}
 
 
-def test_fragments_are_those_of_etcd(ours, real):
+def test_watch_responses_are_fragmented_as_by_etcd(ours, real):
     def session(connection):
         for key in range(10):
             connection.call("KV/Put", {1: f"k{key}", 2: bytes(500_000)})

@@ -41,7 +41,7 @@ def check(port, protocol, seed, templates, **words):
     compare(port, protocol, commands, sort_replies_of(*UNORDERED))
 
 
-def test_the_bytes_of_the_answers_are_the_same(port, protocol, seed):
+def test_random_commands_get_the_same_bytes_as_from_a_real_server(port, protocol, seed):
     def commands():
         chance = random.Random(f"{protocol} {seed}")
         spare = random_commands(COMMANDS, WORDS, chance.random())

@@ -20,7 +20,7 @@ CAUSES = {
 
 
 @pytest.mark.parametrize("state", CAUSES)
-def test_a_state_refuses_the_same_commands(pair, state):
+def test_error_state_refuses_the_same_commands_as_a_real_server(pair, state):
     pair.check("SET a 1; MULTI; SET a 2", on="transaction")
     pair.servers.act(f"{state} 1 600s")
     pair.sockets("cause")[1].sendall("".join(f"{command}\r\n" for command in CAUSES[state]).encode())
@@ -36,7 +36,7 @@ def test_a_state_refuses_the_same_commands(pair, state):
 
 
 @pytest.mark.parametrize("state", CAUSES)
-def test_a_state_ends_in_time_or_with_a_crash(state):
+def test_error_state_ends_after_its_duration_or_a_restart(state):
     with Servers("cluster") as servers:
         servers.act(f"{state} 1 600s")
         assert once(servers.port, "SET b 1").startswith(f"-{state.upper()} ".encode())

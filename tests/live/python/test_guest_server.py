@@ -165,7 +165,7 @@ def test_random_commands_get_the_same_bytes(real_port, protocol, templates):
         ["0 SET k v", "0 SELECT 2", "0 MSET a b c d", "0 INFO keyspace"],
     ],
 )
-def test_sequences_get_the_same_bytes(real_port, steps):
+def test_command_sequences_get_the_same_bytes_as_from_a_real_server(real_port, steps):
     with contextlib.ExitStack() as stack:
         twins = Twins(real_port, stack)
         for step in steps:
@@ -187,7 +187,7 @@ def test_the_commands_and_their_categories_are_the_same(clients):
         assert sorted(ours.acl_cat(category)) == sorted(real.acl_cat(category)), category
 
 
-def test_the_options_are_the_same(clients):
+def test_config_get_matches_a_real_server(clients):
     ours, real = (client.config_get() for client in clients)
     assert ours.keys() == real.keys()
     assert {name for name in real if ours[name] != real[name]} == {"dir", "port", "save"}

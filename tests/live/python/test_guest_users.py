@@ -54,7 +54,7 @@ def test_rules_that_are_not_simulated_are_refused():
                 servers.act(f"guest 0 set user app%20{quote(rule)}")
 
 
-def test_login_settings_survive_restarts_and_bind_only_guests():
+def test_auth_settings_survive_restarts_and_apply_only_to_external_clients():
     with Servers("sentinel") as servers:
         settings = [f"user {quote('app on >pw ~app:* +@all')}", "user default%20off", "sentinel-password pw"]
         for action in [*(f"guest 0 set {it}" for it in settings), "crash 2", "restart 2", "crash 4", "restart 4"]:

@@ -127,7 +127,7 @@ def test_writes_that_arrive_together_share_a_sync(group):
         assert [connection.recv(2) for connection in sockets] == [b"ok"] * 30
 
 
-def test_snapshot_join_recovery_and_foreign_disk(group):
+def test_members_catch_up_join_recover_and_refuse_the_disk_of_another_group(group):
     group.until_ok("get", 3)
     group.kill(3)
     for _ in range(45):  # The leader compacts its log twice.

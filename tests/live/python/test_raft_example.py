@@ -71,7 +71,7 @@ def group(tmp_path: Path) -> Iterator[Group]:
         group.kill(id)
 
 
-def test_nothing_acknowledged_is_lost(group: Group) -> None:
+def test_acknowledged_writes_survive_crashes_and_a_torn_log(group: Group) -> None:
     expected: dict[str, str] = {}
 
     def put(count: int) -> None:
@@ -103,12 +103,12 @@ def test_nothing_acknowledged_is_lost(group: Group) -> None:
     check()
 
 
-def test_what_it_does_not_know(group: Group) -> None:
+def test_missing_key_is_empty_and_a_malformed_command_gets_an_error(group: Group) -> None:
     assert group.ask("get nothing") == ""
     assert group.ask("put only") == "expected put KEY VALUE or get KEY"
 
 
-def test_a_follower_answers_too(group: Group) -> None:
+def test_follower_redirects_writes_and_serves_no_stale_read(group: Group) -> None:
     for number in range(20):
         assert group.ask(f"put a {number}") == "ok"
         leader, follower = group.lead, group.lead % 3 + 1

@@ -182,7 +182,7 @@ def test_a_removal_survives_a_restart_without_the_removed_members(group):
     assert group.until_ok("incr") == 1
 
 
-def test_an_embedded_member_survives_its_machines_mistakes_and_stops_cleanly(tmp_path, monkeypatch):
+def test_embedded_member_survives_state_machine_errors_and_stops_cleanly(tmp_path, monkeypatch):
     monkeypatch.syspath_prepend(EXAMPLE)
     kv = importlib.import_module("kv")
     replica, group = kv.replica, Group(tmp_path)

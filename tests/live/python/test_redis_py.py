@@ -126,7 +126,7 @@ def test_results_are_those_of_redis_pys_own_parser(make: Any) -> None:
     assert len(ours) > 45
 
 
-def test_errors_are_redis_pys(make: Any) -> None:
+def test_errors_are_redis_py_exceptions(make: Any) -> None:
     client = make()
     client.set(KEY, "text")
     with pytest.raises(ResponseError, match="WRONGTYPE"):
@@ -207,7 +207,7 @@ def test_threads_share_a_pool(make: Any) -> None:
     assert failures == []
 
 
-def test_a_closed_connection_is_told(make: Any) -> None:
+def test_killed_connection_raises_connection_error(make: Any) -> None:
     client = make()
     connection = client.connection_pool.get_connection()
     connection.send_command("CLIENT", "ID")

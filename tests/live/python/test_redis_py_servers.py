@@ -55,7 +55,7 @@ def operations(client: Any) -> Iterator[Any]:
     yield [client.delete(key) for key in [*KEYS, f"{KEYS[0]}:h"]]
 
 
-def test_a_cluster(tmp_path: Path, protocol: int, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_drop_in_gives_the_same_results_on_a_cluster(tmp_path: Path, protocol: int, monkeypatch: pytest.MonkeyPatch) -> None:
     with cluster(tmp_path, replicas=0) as nodes:
         port = nodes.members[0].port
 
@@ -72,7 +72,7 @@ def test_a_cluster(tmp_path: Path, protocol: int, monkeypatch: pytest.MonkeyPatc
         both(monkeypatch, lambda: asyncio.run(talk()))
 
 
-def test_a_master_that_a_sentinel_knows(
+def test_drop_in_gives_the_same_results_through_sentinel(
     tmp_path: Path, free_ports: list[int], protocol: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     master = Server(tmp_path, free_ports[0])

@@ -33,7 +33,7 @@ def etcd(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Etcd]:
     etcd.close()
 
 
-def test_a_lock_is_handed_on_beside_etcds_own_client(etcd: Etcd) -> None:
+def test_lock_passes_in_order_between_mutexes_and_etcdctl(etcd: Etcd) -> None:
     first, last = (Mutex("lock", etcd.lease()) for _ in range(2))
     holder, waiter = Driver(etcd.port, first), Driver(etcd.port, last)
     first.lock()
@@ -64,7 +64,7 @@ def test_a_lock_is_handed_on_beside_etcds_own_client(etcd: Etcd) -> None:
     assert lost.error.code == "session_expired"
 
 
-def test_an_election_is_seen_by_those_who_observe(etcd: Etcd) -> None:
+def test_observer_sees_each_elected_leader(etcd: Etcd) -> None:
     observer = Driver(etcd.port, Observer("e"))
     assert observer.next() == Leader(None)
     candidates = [Election("e", etcd.lease()) for _ in range(2)]
@@ -86,7 +86,7 @@ def told(change: Any) -> tuple[int, list[tuple[str, bytes, bytes]], bool]:
     return change.revision, events, change.relisted
 
 
-def test_a_watch_misses_nothing_though_its_connection_breaks(etcd: Etcd) -> None:
+def test_watch_misses_no_event_across_disconnects(etcd: Etcd) -> None:
     watcher = Driver(etcd.port, WatchTracker("w/", prefix_end("w/"), progress_ms=None))
     assert watcher.next() == Relisting("start")
     assert told(watcher.next())[1:] == ([], True)
@@ -108,7 +108,7 @@ def test_a_watch_misses_nothing_though_its_connection_breaks(etcd: Etcd) -> None
     assert seen == written
 
 
-def test_who_sleeps_through_a_compaction_is_told_the_difference(etcd: Etcd) -> None:
+def test_watch_relists_after_a_compaction_and_reports_the_difference(etcd: Etcd) -> None:
     for key in ("s/1", "s/2"):
         etcd.put(key, "a")
     watcher = Driver(etcd.port, WatchTracker("s/", prefix_end("s/"), progress_ms=None))

@@ -48,7 +48,7 @@ def all_follow(servers: list[Server], new: int) -> None:
     eventually("all servers follow the new master", lambda: follow(servers, new))
 
 
-def test_it_is_counted_and_knows_the_others(seats: Group) -> None:
+def test_real_sentinels_count_ours_toward_the_quorum(seats: Group) -> None:
     seats.servers()
     first, second, ours = seats.sentinels(real={"down_after": 30_000}, ours={"down_after": 30_000})
     for one in (first, second, ours):
@@ -74,7 +74,7 @@ def test_it_is_counted_and_knows_the_others(seats: Group) -> None:
         assert len(one.others()) == 2, "under its own name"
 
 
-def test_it_votes_for_a_real_one_and_follows_it(seats: Group) -> None:
+def test_our_sentinel_votes_for_a_real_leader_and_adopts_its_config(seats: Group) -> None:
     servers = seats.servers()
     # Ours notices nothing, and one of the two real ones is gone: the other needs our vote for a majority of three.
     first, second, ours = seats.sentinels(real={"down_after": SOON, "quorum": 1}, ours={"down_after": NEVER, "quorum": 1})
@@ -91,7 +91,7 @@ def test_it_votes_for_a_real_one_and_follows_it(seats: Group) -> None:
     eventually("ours is connected to it", lambda: ours.master()["flags"] == "master")
 
 
-def test_it_leads_and_real_ones_follow(seats: Group) -> None:
+def test_real_sentinels_follow_a_failover_led_by_ours(seats: Group) -> None:
     servers = seats.servers()
     # The real ones notice nothing: who stands for election is ours, and they vote for it.
     first, second, ours = seats.sentinels(real={"down_after": NEVER, "quorum": 1}, ours={"down_after": SOON, "quorum": 1})
@@ -112,7 +112,7 @@ def test_it_leads_and_real_ones_follow(seats: Group) -> None:
     eventually("all servers follow whom ours names", lambda: follow(servers, ours.address()))
 
 
-def test_a_coordinated_failover_that_it_leads_loses_no_write(seats: Group) -> None:
+def test_coordinated_failover_led_by_our_sentinel_loses_no_write(seats: Group) -> None:
     servers = seats.servers()
     sentinels = seats.sentinels(real={"down_after": NEVER}, ours={"down_after": NEVER})
     ours = sentinels[2]
@@ -130,7 +130,7 @@ def test_a_coordinated_failover_that_it_leads_loses_no_write(seats: Group) -> No
     assert {int(server.call("GET", "count")) for server in servers} == {acknowledged}
 
 
-def test_whoever_leads_all_follow(seats: Group) -> None:
+def test_mixed_sentinels_agree_after_automatic_and_manual_failovers(seats: Group) -> None:
     servers = seats.servers()
     sentinels = seats.sentinels(real={"down_after": SOON}, ours={"down_after": SOON})
     servers[0].kill()
@@ -158,7 +158,7 @@ def moved(sentinels: list[Sentinel], before: int) -> bool:
     return len(ports) == 1 and before not in ports
 
 
-def test_a_restart_forgets_no_vote(seats: Group) -> None:
+def test_restarted_sentinel_does_not_vote_twice_in_an_epoch(seats: Group) -> None:
     servers = seats.servers()
     first, second, ours = seats.sentinels(real={"down_after": NEVER}, ours={"down_after": NEVER})
     port, one, other = servers[0].port, "a" * 40, "b" * 40

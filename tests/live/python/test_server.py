@@ -176,7 +176,7 @@ def test_pushes_inside_replies(connect: Connect) -> None:
     assert client.call("PING") == b"PONG"
 
 
-def test_lines_as_long_as_servers_write_them(connect: Connect) -> None:
+def test_long_status_and_monitor_lines_are_decoded(connect: Connect) -> None:
     client, other = connect(2), connect(2)
     text = "x" * 100_000
     assert client.call("EVAL", "return redis.status_reply(ARGV[1])", 0, text) == text.encode()
@@ -220,7 +220,7 @@ def test_inline_commands(connect: Connect) -> None:
     assert client.call("GET", KEY) == split_inline(line)[2] == b"abc d\n"
 
 
-def test_the_server_refuses_what_the_request_decoder_refuses(connect: Connect) -> None:
+def test_request_decoder_errors_match_the_server(connect: Connect) -> None:
     for broken in (
         b"*1\r\nxPING\r\n",
         b"*x\r\n",
@@ -271,7 +271,7 @@ def listens(server: subprocess.Popen[bytes], port: int) -> bool:
     return False
 
 
-def test_slots_are_the_servers(cluster_port: int) -> None:
+def test_key_slots_match_cluster_keyslot(cluster_port: int) -> None:
     source = random.Random(7)
     keys = [b"", b"{", b"{}", b"{}a", b"a{b}c", b"{{a}}", b"a{}{b}", b"\xff\x00", b"x" * 1000, b"{a}{b}", b"}{a}"]
     keys += [source.randbytes(source.randrange(100)) for _ in range(1_000)]

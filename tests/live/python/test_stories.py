@@ -192,7 +192,7 @@ def names(port: int) -> Iterator[dict[str, str]]:
 
 @pytest.mark.parametrize("driver", [Threads, Loop], ids=["blocking", "aio"])
 @pytest.mark.parametrize("story", STORIES, ids=lambda story: story.partition("\n")[0])
-def test_story(story: str, driver: type[Threads | Loop], names: dict[str, str]) -> None:
+def test_driver_passes_the_shared_scenario(story: str, driver: type[Threads | Loop], names: dict[str, str]) -> None:
     made = driver()
     with closing(Story(made, names)) as told:
         for line in story.split("\n")[1:]:

@@ -46,7 +46,7 @@ def server(tmp_path: Path) -> Iterator[tuple[int, ssl.SSLContext]]:
         process.wait()
 
 
-def test_who_is_known_is_spoken_to_and_nobody_else(server: tuple[int, ssl.SSLContext]) -> None:
+def test_tls_requires_a_trusted_certificate_with_a_matching_name(server: tuple[int, ssl.SSLContext]) -> None:
     port, trusting = server
     url = f"rediss://:secret@localhost:{port}"
     large = "x" * 3_000_000

@@ -15,7 +15,7 @@ const PURPOSE: Purpose = Purpose::Demo;
 const SLOW_RUST: &str = "client_cluster_scan:: client_direct_sends:: client_random:: deep:: differential:: limits:: \
     linear:: properties:: raft_fuzz:: revision_model:: revision_pages:: slots:: loses_its_last_slot \
     a_snapshot_may_overtake_entries a_cache_ends_up a_response_of_any_size";
-const SLOW_PYTHON: &str = "python/test_sim.py::test_what_is_shown";
+const SLOW_PYTHON: &str = "python/test_sim.py::test_views_";
 /// Makes the corpus runners feed long inputs in larger pieces.
 const QUICK: &str = "QUORATE_QUICK";
 /// The files of `tests/python` and `tests/js` that run the corpus or drive a machine.
