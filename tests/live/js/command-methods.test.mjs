@@ -281,7 +281,8 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
       ["scan", 2 ** 60],
     ]) {
       await assert.rejects(redis[method](...parameters), ArgumentError, method);
-      await assert.rejects(async () => redis.multi()[method](...parameters).exec(), ArgumentError, method);
+      const batch = redis.multi();
+      await assert.rejects(async () => batch[method](...parameters).exec(), ArgumentError, method);
     }
     await assert.rejects(redis.scanIterator({ match: "*" }).next(), ArgumentError);
     await assert.rejects(redis.multi().del("text").exec({ raise: false }), ArgumentError);
