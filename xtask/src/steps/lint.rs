@@ -1,4 +1,5 @@
-//! Linters for JavaScript, TypeScript and C. Their configuration and the list of exempt files are in `xtask/lint`.
+//! Linters for JavaScript, TypeScript and C, and the formatting check of the first two. Their configuration and the
+//! list of exempt files are in `xtask/lint`.
 
 use super::packages::npm_tools;
 use crate::cmd::cmd;
@@ -18,6 +19,7 @@ pub(crate) fn steps() -> Vec<Step> {
     vec![
         npm_tools(LINT_TOOLS, FOLDER),
         linter(Language::JavaScript, "eslint"),
+        linter(Language::JavaScript, "prettier"),
         linter(Language::C, "clang-tidy").needs(&[Tool::ClangTidy, Tool::Cc]),
         Step::new(Language::JavaScript, "linter tests", Count::Node)
             .needs(&[Tool::ClangTidy, Tool::Cc])
