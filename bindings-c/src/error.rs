@@ -820,7 +820,7 @@ mod tests {
     }
 
     #[test]
-    fn a_code_leads_back_to_its_status() {
+    fn error_codes_map_to_their_statuses() {
         for (status, name) in quorate_status::ALL {
             assert_eq!(quorate_status::of_code(name.to_str().unwrap()), *status);
         }

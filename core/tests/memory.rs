@@ -67,12 +67,12 @@ fn decode(limits: &Limits, input: &[u8]) -> usize {
 }
 
 #[test]
-fn the_counter_counts() {
+fn the_allocation_counter_measures_a_known_allocation() {
     assert!((1_000_000..1_100_000).contains(&peak(|| Vec::<u8>::with_capacity(1_000_000))));
 }
 
 #[test]
-fn announced_numbers_reserve_nothing() {
+fn declared_reply_lengths_do_not_preallocate() {
     let headers: [&[u8]; 14] = [
         b"*4294967295\r\n",
         b"*134217728\r\n",
@@ -102,7 +102,7 @@ fn announced_numbers_reserve_nothing() {
 }
 
 #[test]
-fn nested_announcements_do_not_multiply() {
+fn nested_array_headers_do_not_preallocate() {
     let wire = b"*10000000\r\n".repeat(16);
     for limits in [Limits::default(), Limits::off()] {
         let held = decode(&limits, &wire);
@@ -154,7 +154,7 @@ fn a_reply_costs_no_more_than_a_fixed_number_of_times_its_bytes() {
 }
 
 #[test]
-fn a_long_string_is_held_about_once() {
+fn a_long_string_is_buffered_without_a_second_copy() {
     let length = 4 << 20;
     let wire = [
         format!("${length}\r\n").into_bytes(),
@@ -183,7 +183,7 @@ fn a_long_string_is_held_about_once() {
 }
 
 #[test]
-fn replies_that_were_given_out_are_let_go() {
+fn polled_replies_are_freed() {
     let reply = [&b"$1000\r\n"[..], &[b'a'; 1000], b"\r\n"].concat();
     let held = peak(|| {
         let mut decoder = Decoder::default();
@@ -198,7 +198,7 @@ fn replies_that_were_given_out_are_let_go() {
 }
 
 #[test]
-fn requests_reserve_nothing_either() {
+fn declared_request_lengths_do_not_preallocate() {
     let headers: [&[u8]; 4] = [
         b"*2147483647\r\n",
         b"*1\r\n$536870912\r\n",

@@ -56,7 +56,7 @@ mod tests {
     use super::Message;
 
     #[test]
-    fn values_stay_text() {
+    fn placeholders_and_tabs_in_values_are_not_interpreted() {
         let message = Message::new("key", "{} has {}", &[&"a{}\tb", &2]);
         assert_eq!(message.text(), "a{}\tb has 2");
         assert_eq!(message.fields(), "key\ta{} b\t2");

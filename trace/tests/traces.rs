@@ -68,7 +68,7 @@ fn cause(events: &str) -> Option<(CauseKind, Vec<usize>)> {
 }
 
 #[test]
-fn election_safety() {
+fn two_leaders_in_a_term_violate_election_safety() {
     assert_eq!(first("1 leader 1; 1 leader 1; 2 leader 2"), None);
     assert_eq!(
         first("1 leader 1; 1 follower 2; 2 leader 1; 3 leader 1"),
@@ -83,7 +83,7 @@ fn election_safety() {
 }
 
 #[test]
-fn leader_append_only() {
+fn a_leader_that_removes_entries_violates_leader_append_only() {
     let leader = "1 leader 1; 1 append 1 1 x; 1 append 2 1 y";
     for removal in ["1 truncate 2", "1 append 1 1 x", "1 append 2 1 z"] {
         let found = first(&format!("{leader}; {removal}"));
@@ -103,7 +103,7 @@ fn leader_append_only() {
 }
 
 #[test]
-fn log_matching() {
+fn different_logs_up_to_the_same_index_and_term_violate_log_matching() {
     assert_eq!(first("1 append 1 1 x; 2 append 1 2 y; 3 append 1 1 x"), None);
     assert_eq!(
         first("1 append 1 1 x; 2 append 1 1 y"),
@@ -118,7 +118,7 @@ fn log_matching() {
 const COMMITTED: &str = "1 leader 1; 1 append 1 1 x; 1 append 2 1 y; 1 commit 2";
 
 #[test]
-fn leader_completeness() {
+fn a_leader_without_a_committed_entry_violates_leader_completeness() {
     let after = |rest: &str| first(&format!("{COMMITTED}; {rest}"));
     let violated = |line| Some((Property::LeaderCompleteness, vec![4, line]));
     assert_eq!(after("2 append 1 1 x; 2 leader 2"), violated(6));
@@ -142,7 +142,7 @@ fn the_first_commit_that_a_leader_misses_is_reported_in_either_order() {
 }
 
 #[test]
-fn causes_of_a_missing_entry() {
+fn a_missing_entry_is_traced_to_a_truncation_restart_or_old_term_commit() {
     let after = |rest: &str| cause(&format!("{COMMITTED}; 2 append 1 1 x; 2 append 2 1 y; {rest}"));
     assert_eq!(
         after("2 append 1 1 x; 2 leader 2"),
@@ -162,7 +162,7 @@ fn causes_of_a_missing_entry() {
 }
 
 #[test]
-fn state_machine_safety() {
+fn different_applies_at_one_index_violate_state_machine_safety() {
     assert_eq!(
         first("1 apply 1 x; 2 apply 1 x; 1 restart; 1 apply 1 x; 2 apply 2 y"),
         None
@@ -418,7 +418,7 @@ fn entries_are_applied_in_order() {
 }
 
 #[test]
-fn a_node_may_contradict_itself() {
+fn conflicting_entries_on_a_single_node_are_reported() {
     let replaced = "1 append 1 1 a; 1 commit 1; 1 append 1 2 b";
     assert_eq!(first(replaced), Some((Property::StateMachineSafety, vec![2, 3, 1])));
     assert!(explanation(replaced).starts_with("Node 1 committed"));
@@ -445,7 +445,7 @@ fn conflicting_commits_violate_completeness_in_either_order() {
 }
 
 #[test]
-fn only_an_append_entries_is_blamed_as_one() {
+fn losses_in_a_restart_or_snapshot_are_not_blamed_on_append_entries() {
     let after = |events: &str| {
         cause(&format!(
             "1 leader 1; 1 append 2 1 b; 1 commit 2; 2 follower 0; 2 append 1 1 a; 2 append 2 1 b; {events}"
@@ -718,7 +718,7 @@ fn an_incomplete_trace_says_what_it_lacks() {
 }
 
 #[test]
-fn a_cause_cites_the_breach_that_did_the_harm() {
+fn a_cause_cites_the_harmful_rule_violation_and_skips_a_harmless_one() {
     let harmless = "1 leader 2 1; 1 append 1 2 a; 2 candidate 3 2; 1 votes 3 2; 2 leader 3 2";
     let events = format!("{ELECTED}; {harmless}; 3 leader 4 3; 2 leader 4 2; 2 append 1 4 b");
     assert_eq!(cause(&events), Some((CauseKind::NoStepDown, vec![11, 13])));

@@ -35,7 +35,7 @@ mod tests {
     }
 
     #[test]
-    fn a_choice_is_removed() {
+    fn a_parsed_option_is_consumed() {
         let mut args = args("--only c");
         assert_eq!(choice(&mut args, "--only", &["js", "c"]), Ok(Some("c".into())));
         assert_eq!(end(args), Ok(()));

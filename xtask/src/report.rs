@@ -174,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn adds_the_binaries_of_a_cargo_test() {
+    fn cargo_test_counts_are_summed_over_all_binaries() {
         let output = "running 2 tests\ntest a ... ok\ntest b ... ignored\n\
                       test result: ok. 1 passed; 0 failed; 1 ignored; 0 measured; 0 filtered out; finished in 0.00s\n\
                       test result: FAILED. 4 passed; 2 failed; 0 ignored; 0 measured; 0 filtered out\n";
@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn counts_lines() {
+    fn pass_fail_and_skip_lines_are_counted() {
         let output = "PASS one\nFAIL two\n  expected 1, found 2\nSKIP three valgrind is missing\n";
         assert_eq!(Count::Lines.tally(output, false), Tally::new(1, 1, 1));
         assert_eq!(Count::Lines.skips(output), ["SKIP three valgrind is missing"]);

@@ -102,7 +102,7 @@ mod tests {
     use crate::client::context::fixture::{Fixture, request};
 
     #[test]
-    fn a_session_leaves_with_its_remaining_commands_at_its_deadline_or_once_there_is_room() {
+    fn a_backlogged_session_is_released_at_its_deadline_or_once_there_is_room() {
         let (mut fixture, mut backlog, (ping, argv)) =
             (Fixture::new("redis://a"), Backlog::default(), request(1, "PING"));
         while !backlog.takes(&fixture.connections, 9) {

@@ -358,7 +358,7 @@ mod tests {
     use crate::client::context::fixture::{Fixture, request};
 
     #[test]
-    fn a_lost_send_is_repeated_only_if_its_command_keeps_its_meaning() {
+    fn retry_writes_resends_a_lost_set_but_not_shutdown_or_a_tailing_xread() {
         for (command, is_repeated) in [
             ("SET a 1", true),
             ("XREAD BLOCK 0 STREAMS a $", false),

@@ -157,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_refusal_keeps_the_fetch_going_and_a_map_ends_it() {
+    fn a_topology_fetch_continues_after_an_error_and_ends_with_a_map() {
         let (mut topology, config, mut decoder) =
             (Topology::default(), Config::default(), crate::resp::Decoder::default());
         topology.begin(["a", "b", "c"].map(|host| Address::new(host, 1)).into());

@@ -435,7 +435,7 @@ mod tests {
     use crate::client::context::fixture::{Fixture, request};
 
     #[test]
-    fn equal_calls_share_a_send_and_another_gets_the_next_connection() {
+    fn identical_waits_share_a_send_and_a_different_one_uses_the_next_connection() {
         let (mut fixture, mut waits) = (Fixture::new("redis://a"), SharedWaits::default());
         for (id, command) in (1..).zip(["WAIT 2 0", "WAIT 1 0", "WAIT 2 0"]) {
             let (pending, argv) = request(id, command);

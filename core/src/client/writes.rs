@@ -212,7 +212,7 @@ mod tests {
     use crate::client::context::fixture::Fixture;
 
     #[test]
-    fn a_loss_fails_waits_until_it_is_reported_and_old_and_a_write_has_followed() {
+    fn wait_fails_after_a_write_loss_until_a_report_a_delay_and_a_new_write() {
         let (mut writes, mut socket) = (Writes::default(), SocketWrites::default());
         writes.record(&mut socket, 1, 0);
         writes.lose_up_to(1, Error::NoServers);

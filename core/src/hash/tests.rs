@@ -63,7 +63,7 @@ fn an_added_field_is_left_out_while_it_has_its_default() {
 }
 
 #[test]
-fn collections() {
+fn collections_hash_as_fixed_tokens() {
     assert_tokens(vec![(1u8, u64::MAX)], "[||(|1|, |18446744073709551615|)|]");
     assert_tokens(BTreeSet::from([1u8, 2]), "{|1|, |2|}");
     assert_tokens(
@@ -74,7 +74,7 @@ fn collections() {
 }
 
 #[test]
-fn doubles() {
+fn doubles_hash_as_fixed_tokens() {
     for (value, tokens) in [
         (-0.0, "-|0.|0"),
         (1.5, "1|.|5"),
@@ -104,7 +104,7 @@ fn strings_are_escaped_by_frozen_tables() {
 
 #[cfg(feature = "resp")]
 #[test]
-fn replies() {
+fn replies_hash_as_fixed_tokens() {
     let mut decoder = crate::resp::Decoder::default();
     decoder.feed(b"*5\r\n$5\r\na'\xff\0b\r\n%1\r\n+k\r\n,1.5\r\n=5\r\ntxt:v\r\n_\r\n(12\r\n");
     let value = decoder.poll().unwrap().unwrap().to_value();

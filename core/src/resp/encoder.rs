@@ -683,7 +683,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refused_value_leaves_no_trace() {
+    fn a_rejected_value_leaves_the_encoder_unchanged() {
         let mut encoder = Encoder::default();
         encoder.array(2).unwrap();
         let bad = Value::Array([Value::Integer(1), Value::SimpleString("a\nb".into())].into());

@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn words_and_quotes_are_those_of_the_server() {
+    fn inline_commands_are_split_and_unquoted_as_in_redis() {
         assert_eq!(split(b" \t").unwrap(), Vec::<Vec<u8>>::new());
         assert_eq!(split(b"\x0ba\x0bb \x0cc").unwrap(), [&b"a\x0bb"[..], b"c"]);
         assert_eq!(split(br#""" ''"#).unwrap(), [b"", b""]);

@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn parts_come_to_the_front_and_the_rest_keeps_its_order() {
+    fn bring_forward_moves_ranges_to_the_front_and_keeps_the_rest_in_order() {
         let mut input = Input::default();
         input.push(b"gone..a1bc23d456!!");
         input.consume(4);

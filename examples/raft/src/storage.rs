@@ -369,7 +369,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_has_one_process() {
+    fn a_storage_folder_is_locked_while_it_is_open() {
         let folder = Folder::new();
         let storage = folder.open();
         assert!(Storage::open(&folder.0, &VOTERS).is_err());

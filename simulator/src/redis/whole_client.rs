@@ -348,7 +348,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_client_equals_a_drivers_with_the_worlds_timeouts() {
+    fn the_simulated_client_equals_a_real_one_with_the_same_timeouts() {
         for url in ["redis-cluster://a?", "redis-sentinel://a?master=m&"] {
             let url = alloc::format!("{url}connect_timeout_ms=300&silence_ms=300&timeout_ms=2400");
             let mut config = client::Config::from_url(&url).unwrap();

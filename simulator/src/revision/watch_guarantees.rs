@@ -342,7 +342,7 @@ mod tests {
     }
 
     #[test]
-    fn each_guarantee_is_distinguished() {
+    fn each_watch_violation_is_reported_under_its_own_invariant() {
         for right in ["234", "23b4", "23l4", "2l3b4"] {
             assert_eq!(failures(right), [], "{right}");
         }

@@ -215,7 +215,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_commands_inputs_and_what_is_expected() {
+    fn parses_commands_inputs_and_expected_output() {
         let script = "# prose\n\nadd-nodes 3 voters=(1, 2,3) \\\n  index=10\n----\nok\nmore\n\n\npropose 1\nv1 l2\n\n----\n----\na\n\nb\n----\n----\n\nlast\n----\n";
         let cases = parse(script).unwrap();
         assert_eq!(cases.len(), 3);
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_arguments_as_they_are_nested() {
+    fn parses_nested_arguments() {
         let (command, arguments) = parse_line("c a=(x + (y, z), w) b=(_) d=e=f g=()").unwrap();
         assert_eq!(command, "c");
         let values: Vec<_> = arguments.iter().map(|argument| argument.values.join("|")).collect();
@@ -241,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_what_is_not_closed() {
+    fn rejects_an_unclosed_parenthesis_or_a_missing_command() {
         let error = parse("a\n----\nok\n\nb x=(1,2\n----\n").unwrap_err();
         assert_eq!(error.line, 5);
         assert_eq!(parse_line("=1"), None);

@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_what_it_does_not_know() {
+    fn rejects_invalid_arguments() {
         for line in [
             "",
             "gravity",

@@ -227,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn many_threads_come_to_the_same_as_one() {
+    fn results_do_not_depend_on_the_thread_count() {
         let none = |seed, fault: &Fault| panic!("seed {seed}: {}", fault.text);
         let one = soak(1).run(none).expect("a storm of ours");
         assert_eq!((one.seeds, one.failed), (12, 0));
@@ -290,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn times_can_be_read() {
+    fn durations_and_progress_are_formatted() {
         let texts = [0.25, 59.9, 61.0, 7_300.0].map(duration);
         assert_eq!(texts, ["0.2 s", "1 min 0 s", "1 min 1 s", "2 h 1 min"]);
         let sum = Sum {

@@ -311,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_becomes_a_row() {
+    fn a_json_result_line_becomes_a_table_row() {
         let line = r#"{"suite":"slots","workload":"8 B","language":"rust","peer":"crc 3.4","ours_ns":2.8,"peer_ns":50.7,"ratio":0.055,"unit":"key"}"#;
         let text = parse(line).map(|rows| table(&rows).text());
         let row = text.as_deref().ok().and_then(|text| text.lines().last());

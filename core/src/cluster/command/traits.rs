@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_blocking_read_from_the_end_of_a_stream_is_bound_to_its_moment() {
+    fn xread_is_idempotent_unless_it_blocks_at_the_end_of_a_stream() {
         let forms = [
             "BLOCK 0 STREAMS a b 1-1 $",
             "BLOCK 0 STREAMS a +",

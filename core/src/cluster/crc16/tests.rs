@@ -87,7 +87,7 @@ fn every_kernel_agrees_at_every_alignment() {
 }
 
 #[test]
-fn every_bit_counts() {
+fn every_kernel_agrees_on_single_bit_messages() {
     // The checksum is linear, so agreement on all one-bit messages of a length proves it for all messages of that
     // length.
     for len in if cfg!(miri) { 17..18 } else { 1..600usize } {
@@ -119,7 +119,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: if cfg!(miri) { 4 } else { 256 }, ..ProptestConfig::default() })]
 
     #[test]
-    fn any_bytes_give_the_same_in_every_kernel(bytes in prop::collection::vec(any::<u8>(), 0..3000), start in 0usize..64) {
+    fn every_kernel_agrees_on_arbitrary_bytes(bytes in prop::collection::vec(any::<u8>(), 0..3000), start in 0usize..64) {
         let bytes = &bytes[start.min(bytes.len())..];
         for kernel in Kernel::available() {
             prop_assert_eq!(kernel.checksum(bytes), oracle(bytes), "{}", kernel.name());

@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn levels_look_less_and_less_closely() {
+    fn each_comparison_level_ignores_more_differences() {
         let logs = outcome("campaign", "INFO 1 is starting\n", "ok\n");
         assert!(!logs.matches(Level::Verbatim));
         assert!(logs.matches(Level::LogBlind));
@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn a_script_is_written_anew_with_what_it_prints() {
+    fn rewriting_a_script_stores_its_actual_output() {
         let script = "# prose\nvote\n----\nVoteLost\n\n# more\ncommitted cfg=(1) idx=(_)\n----\n0\n";
         let report = run(script).unwrap();
         assert_eq!(report.kind, Kind::Quorum);

@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn three_languages_are_not_enough() {
+    fn missing_results_from_one_language_fail_the_demo() {
         for (output, reason) in [
             (None, "a step failed or was skipped; see above"),
             (Some(""), "expected 1 lines of JSON, found 0"),

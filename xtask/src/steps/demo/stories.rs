@@ -139,7 +139,7 @@ Redis Sentinel: a split brain loses writes
     }
 
     #[test]
-    fn every_number_in_a_story_is_an_answer() {
+    fn every_number_in_a_story_comes_from_its_run() {
         for story in &STORIES {
             let answers: Vec<String> = story
                 .questions()
