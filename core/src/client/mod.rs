@@ -77,6 +77,32 @@
 //! A standalone server skips `Resolving`. With Sentinel, discovery connects, performs the handshake, and hands over a
 //! ready socket. At [`Config::max_connections`], a connection is `Queued` until it can take over a socket or open one.
 
+// Design decisions:
+// - Events and credential requests are outputs that a driver must turn on. Released drivers never see an output that
+//   they do not know, and an event that is off is not built.
+// - `from_url` and `createClient` stand beside `connect`. Releases document that its plain `set` gives nothing and its
+//   `pipeline()` is not atomic.
+// - Connect options are a query, not fields of `Connect`. A released enum variant cannot gain fields.
+// - A cluster's plain command is registered with the router only when the router next changes (`routed.rs`).
+//   Registering costs more than all the rest of a command. A property test compares both ways.
+// - A large argument is an empty string in queues and the router, and the driver holds its bytes (`large_values.rs`).
+//   Retries and redirects need no second form of a command. If its request has ended before it is written, `PING` takes
+//   its place.
+// - The driver may read a large string reply itself, and the client then names its request. The client still decides
+//   whether it needs the bytes, as for the cache or a merge.
+// - A driver submits a script by its hash, and by its source if that is refused. The registry can be emptied when it is
+//   full, and a forked child needs no copy.
+// - A lone `WAIT` uses the shared connection, and the other callers leave if it is slow. The usual case then needs no
+//   further command or permission.
+// - An empty `FUNCTION RESTORE` joins the writes of several connections. The others may be blocked or closed. `PUBLISH`
+//   is not replicated in a cluster, and `ROLE` does not show `fsync`.
+// - Unread messages are limited by size; reading never pauses. Subscribers share a connection, so one that stops would
+//   stop all.
+// - The provider's answer is reused until it expires or is refused; the handshake is then repeated on the same socket.
+//   A reconnect storm costs one call, and a session does not lose its connection.
+// - Connections keep the announced address; `endpoint.rs` maps it when a socket is opened. Redirects, slot maps and
+//   sentinels' answers compare equal without being mapped back.
+
 mod addresses;
 mod backlog;
 mod cache;

@@ -58,6 +58,22 @@
 //! attributes, and the server's `networking.c` for requests. Where the two specifications differ, the decoder accepts
 //! everything that a real server sends: exponents in doubles, a leading plus sign, `-nan`.
 
+// Design decisions:
+// - A reply is parsed once into a flat tape of positions, in preorder. Views, owned values and all bindings read it
+//   without recursion. Tokens are adjacent, so only their ends are stored.
+// - A fast scanner gives up on anything unusual, and a careful one rereads the token. Errors cost the common case
+//   nothing, and do not depend on how input was split.
+// - Unfinished work is resumed, and the buffer is compacted only when little moves. Time stays linear.
+// - Copying, comparing, printing and encoding use one stream of events. Each is written once, for tapes and trees.
+// - A reply with a push inside is reordered and parsed again. Only that rare reply pays.
+// - The decoder has no protocol mode. Connections switch protocols, and proxies mix them.
+// - It is strict where servers are, but accepts `+1`, exponents and `-nan`. Real servers send these.
+// - `*-1` is distinct from `$-1` and `_`. A proxy must reproduce it.
+// - Strings of up to 38 bytes are stored inline. Arrays of 32-byte strings decode twice as fast as with 22 bytes and an
+//   arena.
+// - The corpus compares a canonical text. All languages can print it. Tokens distinguish the types that print alike.
+// - The core uses `memchr`. It finds the ends of long lines quickly.
+
 mod accessors;
 mod argument;
 mod bytes;

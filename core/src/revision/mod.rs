@@ -53,6 +53,17 @@
 //! Idle watches cost almost nothing. A watch that catches up visits only its own keys and changes if they number at
 //! most 4,096, and otherwise searches all changes since its revision.
 
+// Design decisions:
+// - Each version of a key has a fixed index, and a log lists the indices in order. Watches are cursors into that log. A
+//   key caches the fact that no watch covers it.
+// - A version points to its predecessor and to an older one (Myers' jump pointers), so any revision is found in few
+//   steps.
+// - The key index is a B+ tree that counts live keys per revision. A page's `count` needs no scan.
+// - Compaction visits each change once, and can stop anywhere.
+// - Answers share keys and values with the store. Arenas would make puts 10 to 30% faster and compaction twice as fast,
+//   but repeated range reads three times as slow.
+// - A client's cache is a store too. All clients share one `Output`, so one driver loop serves them.
+
 mod auth;
 pub mod client;
 pub mod cluster;

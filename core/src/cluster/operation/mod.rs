@@ -19,6 +19,17 @@
 //! # Ok::<(), quorate::cluster::operation::Error>(())
 //! ```
 
+// Design decisions:
+// - Only a survey opens connections. A task cannot reach a node that has restarted since.
+// - A half-moved slot is completed. A migrating owner refuses keys that return, and closing it hides them.
+// - Two claims to one slot are waited out. The servers settle them by epoch, faster than keys could be moved.
+// - `MIGRATE` is never pipelined, and times out after a third of the node timeout at first. A frozen receiver would
+//   otherwise get the sender failed over.
+// - A Redis receiver is checked before each atomic batch. Redis 8.8 drops the imported keys that it refuses, and
+//   reports success.
+// - `SAVECONFIG` follows `SETSLOT`. That is saved without `fsync`.
+// - Goals are states, so `Reshard` takes a total. A repeated run must not move more.
+
 mod atomic;
 mod census;
 mod config;

@@ -52,6 +52,16 @@
 //! - A keep-alive waits for no check, and a copy follows after 500 ms. A holder or waiter then reads its own key.
 //! - A watch that is silent for a minute reads its keys, and is reopened 30 s later if they have changed.
 
+// Design decisions:
+// - The cluster client's messages are typed. `gateway/client.rs` encodes them as JSON, which needs only HTTP/1, or for
+//   gRPC.
+// - That client starts with JSON, which passes every proxy, and changes to gRPC after a trial. A route (`route.rs`) is
+//   one connection to an endpoint, so the search among members also works behind one address.
+// - `retry.rs` decides what may be sent again, for the cluster client and the proxy. They choose members differently:
+//   the proxy rotates after a failure, and recorded runs depend on that.
+// - A recipe's events wait in the cluster client until they are asked for. So it can close a slow reader's watch, and
+//   withdraw a `Held` that is no longer true.
+
 mod calls;
 mod config;
 mod connections;

@@ -30,6 +30,12 @@
 //!   read continues from that key, and needs permission for that whole range.
 //! - A snapshot is the store's own, padded and with a SHA-256. A proxy passes on its member's.
 
+// Design decisions:
+// - A gRPC call reaches a server as a connection of its own, with frames. So a gateway, a world and their bindings have
+//   no further inputs, and scripts record calls like any other bytes.
+// - The messages are declared for prost's derive macros, so no build needs `protoc`. Those of Auth, Cluster,
+//   Maintenance, Lock and Election are converted to the gateway's JSON, which the proxy forwards.
+
 pub(super) mod client;
 mod empty_end;
 mod frame;
