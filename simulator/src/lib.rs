@@ -122,6 +122,7 @@ mod shorthand;
 mod sorted;
 mod stamp;
 mod storm;
+mod storm_faults;
 mod time;
 mod view;
 mod world;

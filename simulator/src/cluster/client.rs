@@ -142,38 +142,6 @@ impl Client {
 
     // ---- inputs
 
-    fn begin_op(
-        &mut self,
-        op: Op,
-        to: Option<u64>,
-        context: Context<'_>,
-        history: &mut Vec<Operation>,
-        effects: &mut Effects,
-    ) {
-        self.attempts = 0;
-        let slot = key_slot(op.key().as_bytes());
-        let argv = self.workload.start_operation(op, context, history, effects);
-        let now = context.now / MILLISECOND;
-        match (to, &mut self.router) {
-            (Some(node), _) => {
-                let connection = self.connection_to(node, effects);
-                self.send_command(connection, argv, Expected::Direct, context, effects);
-            }
-            (None, Some(router)) => {
-                let read = argv.len() == 2;
-                let taken = if read {
-                    router.submit(&argv, now)
-                } else {
-                    router.submit_to_slot(&argv, slot, now)
-                };
-                if taken.is_err() {
-                    self.workload.end(Fate::Refused, context, history, effects);
-                }
-            }
-            (None, None) => self.workload.end(Fate::Refused, context, history, effects),
-        }
-    }
-
     /// Emits an event if the reply redirects the client or asks it to retry: `3: MOVED 5798 to 1`, `3: TRYAGAIN`.
     fn show_redirect(&self, server: u64, reply: &Value, effects: &mut Effects) {
         let (Value::SimpleError(error) | Value::BulkError(error)) = reply else {
@@ -225,38 +193,6 @@ impl Client {
     }
 
     // ---- outputs
-
-    /// Processes the router's outputs and schedules the next wake-up.
-    fn drive(&mut self, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
-        while let Some(output) = self.router.as_mut().and_then(Router::poll) {
-            match output {
-                RouterOutput::Send {
-                    id,
-                    node,
-                    bytes,
-                    readonly,
-                    ..
-                } => self.send(id, &node, &bytes, readonly, context, effects),
-                RouterOutput::Refresh { nodes } => {
-                    self.maps = nodes.into();
-                    self.ask_for_map(context, effects);
-                }
-                RouterOutput::Done { reply, .. } => self.done(reply, context, history, effects),
-                _ => {}
-            }
-        }
-        let replies = self.outbound.values().filter_map(|outbound| outbound.expected.front());
-        let replies = replies.map(|(_, until)| *until).min();
-        let router = self.router.as_ref().and_then(Router::next_tick_ms);
-        let router = router.map(|at| at.saturating_mul(MILLISECOND));
-        let due = [replies, self.workload.next(), router].into_iter().flatten().min();
-        let due = due.map(|due| due.max(context.now + 1));
-        if due.is_some() && due != self.wake_at {
-            self.wake_at = due;
-            self.token += 1;
-            effects.wake = due.map(|due| (self.token, due - context.now));
-        }
-    }
 
     fn done(
         &mut self,
@@ -366,34 +302,81 @@ impl Client {
 }
 
 impl RedisClient for Client {
-    fn is_waiting(&self) -> bool {
-        self.workload.is_waiting()
+    fn workload(&self) -> &Workload {
+        &self.workload
     }
 
-    fn stop(&mut self) {
-        self.workload.stop();
+    fn workload_mut(&mut self) -> &mut Workload {
+        &mut self.workload
+    }
+
+    fn begin_op(
+        &mut self,
+        op: Op,
+        to: Option<u64>,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    ) {
+        self.attempts = 0;
+        let slot = key_slot(op.key().as_bytes());
+        let argv = self.workload.start_operation(op, context, history, effects);
+        let now = context.now / MILLISECOND;
+        match (to, &mut self.router) {
+            (Some(node), _) => {
+                let connection = self.connection_to(node, effects);
+                self.send_command(connection, argv, Expected::Direct, context, effects);
+            }
+            (None, Some(router)) => {
+                let read = argv.len() == 2;
+                let taken = if read {
+                    router.submit(&argv, now)
+                } else {
+                    router.submit_to_slot(&argv, slot, now)
+                };
+                if taken.is_err() {
+                    self.workload.end(Fate::Refused, context, history, effects);
+                }
+            }
+            (None, None) => self.workload.end(Fate::Refused, context, history, effects),
+        }
+    }
+
+    /// Processes the router's outputs and schedules the next wake-up.
+    fn drive(&mut self, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
+        while let Some(output) = self.router.as_mut().and_then(Router::poll) {
+            match output {
+                RouterOutput::Send {
+                    id,
+                    node,
+                    bytes,
+                    readonly,
+                    ..
+                } => self.send(id, &node, &bytes, readonly, context, effects),
+                RouterOutput::Refresh { nodes } => {
+                    self.maps = nodes.into();
+                    self.ask_for_map(context, effects);
+                }
+                RouterOutput::Done { reply, .. } => self.done(reply, context, history, effects),
+                _ => {}
+            }
+        }
+        let replies = self.outbound.values().filter_map(|outbound| outbound.expected.front());
+        let replies = replies.map(|(_, until)| *until).min();
+        let router = self.router.as_ref().and_then(Router::next_tick_ms);
+        let router = router.map(|at| at.saturating_mul(MILLISECOND));
+        let due = [replies, self.workload.next(), router].into_iter().flatten().min();
+        let due = due.map(|due| due.max(context.now + 1));
+        if due.is_some() && due != self.wake_at {
+            self.wake_at = due;
+            self.token += 1;
+            effects.wake = due.map(|due| (self.token, due - context.now));
+        }
     }
 
     fn view(&self, history: &[Operation]) -> Option<ClientView> {
         let attempts = if self.is_waiting() { self.attempts } else { 0 };
         self.workload.view(self.target, attempts, history)
-    }
-
-    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
-        self.workload.think(context);
-        self.drive(context, &mut [], effects);
-    }
-
-    fn start_operation(
-        &mut self,
-        op: &Op,
-        node: Option<u64>,
-        context: Context<'_>,
-        history: &mut Vec<Operation>,
-        effects: &mut Effects,
-    ) {
-        self.begin_op(op.clone(), node, context, history, effects);
-        self.drive(context, history, effects);
     }
 
     fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {

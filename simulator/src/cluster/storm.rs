@@ -12,9 +12,9 @@ use crate::action::Action;
 use crate::config::Config;
 use crate::kind::Setup;
 use crate::network::{Address, Rule};
-use crate::payload::MessageKind;
 use crate::sentinel::action::SentinelAction;
 use crate::storm::{Draw, Fault, FaultSchedule, Storm};
+use crate::storm_faults::{crash, cut, drift, intercept, pause, slow, slow_disk};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The time before the first fault. Masters wait two seconds after a start before they serve.
@@ -93,8 +93,8 @@ fn resharding(mut draw: Draw, mut config: Config) -> Storm {
         for _ in 0..draw.below(4) {
             let victim = draw.pick(&[source, to]);
             let (begin, end) = match draw.below(8) {
-                0..3 => (Vec::from([Action::Crash(victim)]), Some(Action::Restart(victim))),
-                3..5 => (Vec::from([Action::Pause(victim)]), Some(Action::Resume(victim))),
+                0..3 => crash(victim),
+                3..5 => pause(victim),
                 5..7 => (Vec::from([order(Order::Restart)]), Some(order(Order::Restart))),
                 _ => fault(&mut draw, &config),
             };
@@ -157,13 +157,10 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let (one, two) = (Address::Node(node), Address::Node(other));
     let time = draw.below(80 * MILLISECOND);
     match draw.below(30) {
-        0..4 => (Vec::from([Action::Crash(node)]), Some(Action::Restart(node))),
-        4..8 => (Vec::from([Action::Crash(master)]), Some(Action::Restart(master))),
+        0..4 => crash(node),
+        4..8 => crash(master),
         8..12 => (Vec::from([draw.partition(config)]), Some(Action::Heal)),
-        12..14 => (
-            Vec::from([Action::Cut { from: one, to: two }]),
-            Some(Action::Mend { from: one, to: two }),
-        ),
+        12..14 => cut(one, two),
         14 => {
             // Isolate one master, possibly with a client.
             let mut alone = Vec::from([Address::Node(master)]);
@@ -176,24 +173,11 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
                 Some(Action::Heal),
             )
         }
-        15..17 => (Vec::from([Action::Pause(node)]), Some(Action::Resume(node))),
-        17..19 => (Vec::from([Action::Pause(master)]), Some(Action::Resume(master))),
-        19 => {
-            let slow = |by| Action::Slow { address: one, by };
-            (Vec::from([slow(time)]), Some(slow(0)))
-        }
-        20 => {
-            let slow = |by| Action::SlowDisk { node, by };
-            (Vec::from([slow(4 * time)]), Some(slow(0)))
-        }
-        21 => {
-            let parts_per_million = draw.below(200_000) as i64 - 100_000;
-            let drift = Action::Drift {
-                node,
-                parts_per_million,
-            };
-            (Vec::from([drift]), None)
-        }
+        15..17 => pause(node),
+        17..19 => pause(master),
+        19 => slow(one, time),
+        20 => slow_disk(node, 4 * time),
+        21 => drift(draw, node, 100_000),
         22 => {
             let jump = SentinelAction::Clock {
                 node,
@@ -212,16 +196,8 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
         }
         24 => (Vec::from([draw.disturb_link(one, two)]), None),
         25 => {
-            let kind = MessageKind::named(draw.pick(&["Ping", "Pong", "Fail", "VoteRequest", "Vote", "Stream"]));
-            let (from, to) = (Vec::from([one]), Vec::from([two]));
-            let rule = draw.pick(&[Rule::Hold, Rule::Delay(time)]);
-            let rule = Action::Rule {
-                rule,
-                kind,
-                from: from.clone(),
-                to: to.clone(),
-            };
-            (Vec::from([rule]), Some(Action::Release { kind, from, to }))
+            let kinds = ["Ping", "Pong", "Fail", "VoteRequest", "Vote", "Stream"];
+            intercept(draw, &kinds, &[Rule::Hold, Rule::Delay(time)], one, &[two])
         }
         26 => {
             let words = ["cluster", "failover", draw.pick(&["force", "force", "takeover"])];
@@ -235,7 +211,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
         }
         // Redis saves `CLUSTER SETSLOT` without `fsync`, so no invariant about moved slots holds on a disk
         // that loses such writes.
-        27.. if has_worst_disk(config.seed) => (Vec::from([Action::Crash(master)]), Some(Action::Restart(master))),
+        27.. if has_worst_disk(config.seed) => crash(master),
         27..29 => {
             let slot = workload_slot(draw, config);
             let order = Order::MoveSlot { slot, to: master };

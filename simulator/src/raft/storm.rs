@@ -15,6 +15,7 @@ use crate::network::{Address, Rule};
 use crate::operation::Op;
 use crate::payload::MessageKind;
 use crate::storm::{Draw, Fault, FaultSchedule, Storm};
+use crate::storm_faults::{crash, cut, drift, intercept, pause, slow, slow_disk};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The duration of a storm.
@@ -167,7 +168,7 @@ fn reconfigurations(draw: &mut Draw, seed: u64) -> Storm {
     let mut actions = draw.faults(&config, schedule, |draw, config| {
         let node = draw.node(config);
         match draw.below(20) {
-            0 => (Vec::from([Action::Crash(node)]), Some(Action::Restart(node))),
+            0 => crash(node),
             1 => fault(draw, config),
             _ => (change(draw, config), None),
         }
@@ -276,7 +277,7 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let (one, two) = (Address::Node(node), Address::Node(other));
     let time = draw.below(80 * MILLISECOND);
     match draw.below(26) {
-        0..5 => (Vec::from([Action::Crash(node)]), Some(Action::Restart(node))),
+        0..5 => crash(node),
         // Crash right after a proposal, while writes are in flight.
         5 => {
             let op = put(draw);
@@ -284,44 +285,18 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
             (actions, Some(Action::Restart(node)))
         }
         6..9 => (Vec::from([draw.partition(config)]), Some(Action::Heal)),
-        9..11 => (
-            Vec::from([Action::Cut { from: one, to: two }]),
-            Some(Action::Mend { from: one, to: two }),
-        ),
-        11..13 => (Vec::from([Action::Pause(node)]), Some(Action::Resume(node))),
-        13 => {
-            let slow = |by| Action::Slow { address: one, by };
-            (Vec::from([slow(time)]), Some(slow(0)))
-        }
-        14 => {
-            let slow = |by| Action::SlowDisk { node, by };
-            (Vec::from([slow(time)]), Some(slow(0)))
-        }
-        15 => {
-            let parts_per_million = draw.below(400_000) as i64 - 200_000;
-            (
-                Vec::from([Action::Drift {
-                    node,
-                    parts_per_million,
-                }]),
-                None,
-            )
-        }
+        9..11 => cut(one, two),
+        11..13 => pause(node),
+        13 => slow(one, time),
+        14 => slow_disk(node, time),
+        15 => drift(draw, node, 200_000),
         16..18 => (Vec::from([RaftAction::Timeout(node).into()]), None),
         18 => (Vec::from([RaftAction::Transfer { node, to: other }.into()]), None),
         19 => (Vec::from([RaftAction::Snapshot(node).into()]), None),
         20 => (Vec::from([draw.disturb_link(one, two)]), None),
         21 => {
-            let kind = MessageKind::named(draw.pick(&["App", "AppResp", "VoteResp", "Heartbeat", "Snap"]));
-            let (from, to) = (Vec::from([one]), Vec::from([two]));
-            let rule = draw.pick(&[Rule::Drop, Rule::Hold, Rule::Delay(time)]);
-            let rule = Action::Rule {
-                rule,
-                kind,
-                from: from.clone(),
-                to: to.clone(),
-            };
-            (Vec::from([rule]), Some(Action::Release { kind, from, to }))
+            let kinds = ["App", "AppResp", "VoteResp", "Heartbeat", "Snap"];
+            intercept(draw, &kinds, &[Rule::Drop, Rule::Hold, Rule::Delay(time)], one, &[two])
         }
         22 => (Vec::from([RaftAction::ForgetLeader(node).into()]), None),
         23 if group.spares == 0 => {

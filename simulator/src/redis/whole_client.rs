@@ -20,13 +20,41 @@ use crate::view::ClientView;
 
 /// A simulated Redis client, whichever machines it is built from.
 pub(crate) trait RedisClient {
-    /// Returns whether an operation is pending.
-    fn is_waiting(&self) -> bool;
-    /// Stops generating operations.
-    fn stop(&mut self);
+    fn workload(&self) -> &Workload;
+    fn workload_mut(&mut self) -> &mut Workload;
     /// Returns `None` for a client that generates no operations and has never run one.
     fn view(&self, history: &[Operation]) -> Option<ClientView>;
-    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects);
+    /// Records and submits an operation.
+    fn begin_op(
+        &mut self,
+        op: Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    );
+    /// Carries out the machine's outputs, and sets the next timer.
+    fn drive(&mut self, context: Context<'_>, history: &mut [Operation], effects: &mut Effects);
+    /// Handles a timer. Returns false if `token` is stale.
+    fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool;
+    /// Handles an incoming message.
+    fn deliver(&mut self, payload: Payload, context: Context<'_>, history: &mut [Operation], effects: &mut Effects);
+
+    /// Returns whether an operation is pending.
+    fn is_waiting(&self) -> bool {
+        self.workload().is_waiting()
+    }
+
+    /// Stops generating operations.
+    fn stop(&mut self) {
+        self.workload_mut().stop();
+    }
+
+    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
+        self.workload_mut().think(context);
+        self.drive(context, &mut [], effects);
+    }
+
     /// Starts an operation, on `node` if one is given.
     fn start_operation(
         &mut self,
@@ -35,11 +63,10 @@ pub(crate) trait RedisClient {
         context: Context<'_>,
         history: &mut Vec<Operation>,
         effects: &mut Effects,
-    );
-    /// Handles a timer. Returns false if `token` is stale.
-    fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool;
-    /// Handles an incoming message.
-    fn deliver(&mut self, payload: Payload, context: Context<'_>, history: &mut [Operation], effects: &mut Effects);
+    ) {
+        self.begin_op(op.clone(), node, context, history, effects);
+        self.drive(context, history, effects);
+    }
 }
 
 /// A client built on a router or a discovery (`client parts`), or the real client (`client whole`).
@@ -59,31 +86,8 @@ macro_rules! delegate {
 }
 
 impl<P: RedisClient> RedisClient for AnyClient<P> {
-    fn is_waiting(&self) -> bool {
-        delegate!(self, one => one.is_waiting())
-    }
-
-    fn stop(&mut self) {
-        delegate!(self, one => one.stop());
-    }
-
     fn view(&self, history: &[Operation]) -> Option<ClientView> {
         delegate!(self, one => one.view(history))
-    }
-
-    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
-        delegate!(self, one => one.start_workload(context, effects));
-    }
-
-    fn start_operation(
-        &mut self,
-        op: &Op,
-        node: Option<u64>,
-        context: Context<'_>,
-        history: &mut Vec<Operation>,
-        effects: &mut Effects,
-    ) {
-        delegate!(self, one => one.start_operation(op, node, context, history, effects));
     }
 
     fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
@@ -150,6 +154,16 @@ impl WholeClient {
     /// Returns the number of times that the last operation was sent.
     pub(crate) fn attempts(&self) -> u64 {
         self.attempts
+    }
+}
+
+impl RedisClient for WholeClient {
+    fn workload(&self) -> &Workload {
+        &self.workload
+    }
+
+    fn workload_mut(&mut self) -> &mut Workload {
+        &mut self.workload
     }
 
     fn begin_op(
@@ -253,9 +267,7 @@ impl WholeClient {
             effects.wake = due.map(|due| (self.token, due - context.now));
         }
     }
-}
 
-impl RedisClient for WholeClient {
     fn is_waiting(&self) -> bool {
         self.workload.is_waiting()
     }

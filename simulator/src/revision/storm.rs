@@ -9,10 +9,10 @@ use super::config::{RevisionConfig, RevisionExtras};
 use crate::action::Action;
 use crate::config::Config;
 use crate::network::{Address, Rule};
-use crate::payload::MessageKind;
 use crate::raft::action::RaftAction;
 use crate::raft::config::RaftConfig;
 use crate::storm::{Draw, Fault, FaultSchedule, Storm};
+use crate::storm_faults::{crash, cut, intercept, pause, slow, slow_disk};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The duration of a storm: long enough for leases to expire.
@@ -109,28 +109,16 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let member = |action| Action::from(RevisionAction::Member(action));
     let order = |action| Action::from(RevisionAction::Client(client, action));
     match draw.below(30) {
-        0..5 => (Vec::from([Action::Crash(node)]), Some(Action::Restart(node))),
+        0..5 => crash(node),
         5..9 => (Vec::from([draw.partition(config)]), Some(Action::Heal)),
-        9..11 => (
-            Vec::from([Action::Cut { from: one, to: two }]),
-            Some(Action::Mend { from: one, to: two }),
-        ),
-        11 => {
-            // The client stops receiving from one member.
-            let (from, to) = (one, Address::Client(client));
-            (Vec::from([Action::Cut { from, to }]), Some(Action::Mend { from, to }))
-        }
-        12..14 => (Vec::from([Action::Pause(node)]), Some(Action::Resume(node))),
+        9..11 => cut(one, two),
+        // The client stops receiving from one member.
+        11 => cut(one, Address::Client(client)),
+        12..14 => pause(node),
         14..18 => (Vec::from([order(ClientAction::Sleep)]), Some(order(ClientAction::Wake))),
         18..20 => (Vec::from([order(ClientAction::Kill)]), Some(order(ClientAction::Start))),
-        20 => {
-            let slow = |by| Action::Slow { address: one, by };
-            (Vec::from([slow(time)]), Some(slow(0)))
-        }
-        21 => {
-            let slow = |by| Action::SlowDisk { node, by };
-            (Vec::from([slow(4 * time)]), Some(slow(0)))
-        }
+        20 => slow(one, time),
+        21 => slow_disk(node, 4 * time),
         22 => (Vec::from([member(RaftAction::Timeout(node))]), None),
         23 => (Vec::from([member(RaftAction::Transfer { node, to: other })]), None),
         24 => (Vec::from([member(RaftAction::Snapshot(node))]), None),
@@ -141,16 +129,8 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
         26 => (Vec::from([draw.disturb_link(one, two)]), None),
         27..29 => (Vec::from([order(multi_key_txn(draw))]), None),
         _ => {
-            let kind = MessageKind::named(draw.pick(&["App", "AppResp", "Heartbeat", "News", "Answer"]));
-            let (from, to) = (Vec::from([one]), Vec::new());
-            let rule = draw.pick(&[Rule::Hold, Rule::Delay(time)]);
-            let rule = Action::Rule {
-                rule,
-                kind,
-                from: from.clone(),
-                to: to.clone(),
-            };
-            (Vec::from([rule]), Some(Action::Release { kind, from, to }))
+            let kinds = ["App", "AppResp", "Heartbeat", "News", "Answer"];
+            intercept(draw, &kinds, &[Rule::Hold, Rule::Delay(time)], one, &[])
         }
     }
 }

@@ -104,22 +104,6 @@ impl Client {
         }
     }
 
-    fn begin_op(
-        &mut self,
-        op: Op,
-        to: Option<u64>,
-        context: Context<'_>,
-        history: &mut Vec<Operation>,
-        effects: &mut Effects,
-    ) {
-        self.pending = Some(Pending {
-            argv: self.workload.start_operation(op, context, history, effects),
-            to,
-            sent_on: None,
-            deadline: context.now + context.config.timeout.max(1),
-        });
-    }
-
     fn answered(
         &mut self,
         value: &Value,
@@ -172,24 +156,6 @@ impl Client {
     }
 
     // ---- outputs
-
-    /// Processes outputs, sends the pending command and schedules the next wake-up.
-    fn drive(&mut self, context: Context<'_>, effects: &mut Effects) {
-        self.drain(context, effects);
-        self.send_pending(context, effects);
-        self.drain(context, effects);
-        self.send_pending(context, effects);
-        let deadline = self.pending.as_ref().map(|pending| pending.deadline);
-        let discovery = self.discovery.as_ref().and_then(Discovery::next_tick_ms);
-        let discovery = discovery.map(|at| at.max(0).cast_unsigned() * 1_000);
-        let due = [deadline, self.workload.next(), discovery].into_iter().flatten().min();
-        let due = due.map(|due| due.max(context.now + 1));
-        if due.is_some() && due != self.wake_at {
-            self.wake_at = due;
-            self.token += 1;
-            effects.wake = due.map(|due| (self.token, due - context.now));
-        }
-    }
 
     fn send_pending(&mut self, context: Context<'_>, effects: &mut Effects) {
         let Some(pending) = self.pending.as_ref().filter(|pending| pending.sent_on.is_none()) else {
@@ -289,34 +255,51 @@ impl Client {
 }
 
 impl RedisClient for Client {
-    fn is_waiting(&self) -> bool {
-        self.workload.is_waiting()
+    fn workload(&self) -> &Workload {
+        &self.workload
     }
 
-    fn stop(&mut self) {
-        self.workload.stop();
+    fn workload_mut(&mut self) -> &mut Workload {
+        &mut self.workload
+    }
+
+    fn begin_op(
+        &mut self,
+        op: Op,
+        to: Option<u64>,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    ) {
+        self.pending = Some(Pending {
+            argv: self.workload.start_operation(op, context, history, effects),
+            to,
+            sent_on: None,
+            deadline: context.now + context.config.timeout.max(1),
+        });
+    }
+
+    /// Processes outputs, sends the pending command and schedules the next wake-up.
+    fn drive(&mut self, context: Context<'_>, _: &mut [Operation], effects: &mut Effects) {
+        self.drain(context, effects);
+        self.send_pending(context, effects);
+        self.drain(context, effects);
+        self.send_pending(context, effects);
+        let deadline = self.pending.as_ref().map(|pending| pending.deadline);
+        let discovery = self.discovery.as_ref().and_then(Discovery::next_tick_ms);
+        let discovery = discovery.map(|at| at.max(0).cast_unsigned() * 1_000);
+        let due = [deadline, self.workload.next(), discovery].into_iter().flatten().min();
+        let due = due.map(|due| due.max(context.now + 1));
+        if due.is_some() && due != self.wake_at {
+            self.wake_at = due;
+            self.token += 1;
+            effects.wake = due.map(|due| (self.token, due - context.now));
+        }
     }
 
     fn view(&self, history: &[Operation]) -> Option<ClientView> {
         let attempts = self.pending.iter().filter(|pending| pending.sent_on.is_some()).count() as u64;
         self.workload.view(self.target, attempts, history)
-    }
-
-    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
-        self.workload.think(context);
-        self.drive(context, effects);
-    }
-
-    fn start_operation(
-        &mut self,
-        op: &Op,
-        node: Option<u64>,
-        context: Context<'_>,
-        history: &mut Vec<Operation>,
-        effects: &mut Effects,
-    ) {
-        self.begin_op(op.clone(), node, context, history, effects);
-        self.drive(context, effects);
     }
 
     fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
@@ -343,7 +326,7 @@ impl RedisClient for Client {
         if let Some(discovery) = &mut self.discovery {
             discovery.tick(millis(context.now));
         }
-        self.drive(context, effects);
+        self.drive(context, history, effects);
         true
     }
 
@@ -384,7 +367,7 @@ impl RedisClient for Client {
             }
             _ => {}
         }
-        self.drive(context, effects);
+        self.drive(context, history, effects);
     }
 }
 

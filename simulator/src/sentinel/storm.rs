@@ -12,9 +12,9 @@ use crate::action::Action;
 use crate::config::Config;
 use crate::kind::Setup;
 use crate::network::{Address, Rule};
-use crate::payload::MessageKind;
 use crate::redis::host_name;
 use crate::storm::{Draw, Fault, FaultSchedule, Storm};
+use crate::storm_faults::{crash, cut, drift, intercept, pause, slow, slow_disk};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The time before the first fault, in which sentinels discover each other and all replicas. No invariant holds
@@ -147,32 +147,16 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
     let (one, two) = (Address::Node(node), Address::Node(other));
     let time = draw.below(80 * MILLISECOND);
     match draw.below(26) {
-        0..4 => (Vec::from([Action::Crash(node)]), Some(Action::Restart(node))),
-        4..6 => (Vec::from([Action::Crash(master)]), Some(Action::Restart(master))),
-        6..8 => (Vec::from([Action::Crash(sentinel)]), Some(Action::Restart(sentinel))),
+        0..4 => crash(node),
+        4..6 => crash(master),
+        6..8 => crash(sentinel),
         8..12 => (Vec::from([draw.partition(config)]), Some(Action::Heal)),
-        12..14 => (
-            Vec::from([Action::Cut { from: one, to: two }]),
-            Some(Action::Mend { from: one, to: two }),
-        ),
-        14..16 => (Vec::from([Action::Pause(node)]), Some(Action::Resume(node))),
-        16 => (Vec::from([Action::Pause(master)]), Some(Action::Resume(master))),
-        17 => {
-            let slow = |by| Action::Slow { address: one, by };
-            (Vec::from([slow(time)]), Some(slow(0)))
-        }
-        18 => {
-            let slow = |by| Action::SlowDisk { node: sentinel, by };
-            (Vec::from([slow(4 * time)]), Some(slow(0)))
-        }
-        19 => {
-            let parts_per_million = draw.below(200_000) as i64 - 100_000;
-            let drift = Action::Drift {
-                node: sentinel,
-                parts_per_million,
-            };
-            (Vec::from([drift]), None)
-        }
+        12..14 => cut(one, two),
+        14..16 => pause(node),
+        16 => pause(master),
+        17 => slow(one, time),
+        18 => slow_disk(sentinel, 4 * time),
+        19 => drift(draw, sentinel, 100_000),
         20 => {
             let jump = SentinelAction::Clock {
                 node: sentinel,
@@ -188,16 +172,8 @@ fn fault(draw: &mut Draw, config: &Config) -> Fault {
         }
         22 => (Vec::from([draw.disturb_link(one, two)]), None),
         23 => {
-            let kind = MessageKind::named(draw.pick(&["Ask", "AskReply", "Hello", "Stream", "Slaveof", "InfoReply"]));
-            let (from, to) = (Vec::from([one]), Vec::from([two]));
-            let rule = draw.pick(&[Rule::Hold, Rule::Delay(time)]);
-            let rule = Action::Rule {
-                rule,
-                kind,
-                from: from.clone(),
-                to: to.clone(),
-            };
-            (Vec::from([rule]), Some(Action::Release { kind, from, to }))
+            let kinds = ["Ask", "AskReply", "Hello", "Stream", "Slaveof", "InfoReply"];
+            intercept(draw, &kinds, &[Rule::Hold, Rule::Delay(time)], one, &[two])
         }
         24 => (
             Vec::from([Action::Crash(node), Action::Wipe(node)])
