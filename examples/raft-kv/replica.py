@@ -1,4 +1,4 @@
-"""Replicates a state machine with Raft, SQLite and TCP. Copy this file unchanged; docs/teaching/build-on-raft.md explains it."""
+"""Replicates a state machine with Raft, SQLite and TCP. Copy this file unchanged; see docs/teaching/build-on-raft.md."""
 
 import argparse
 import asyncio

@@ -1,4 +1,4 @@
-"""The drivers that users copy, against a real server: those of docs/clients/write-a-client.md, as printed, and those of examples/."""
+"""The drivers that users copy, against a real server: those of docs/clients/write-a-client.md and of examples/."""
 
 import contextlib
 import json

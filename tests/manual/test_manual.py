@@ -92,3 +92,8 @@ def test_every_page_is_listed_and_its_rust_is_a_doctest():
 def test_the_tour_for_teachers_runs():
     [script] = re.findall(r"(?s)```scenario\n(.*?)```", (ROOT / "docs/teaching/README.md").read_text("utf-8"))
     assert World.from_script(script).run().ok
+
+
+def test_the_testing_guide_shows_the_tested_drill_program():
+    program = re.findall(r"(?s)```py\n(.*?)```", (ROOT / "docs/testing/README.md").read_text("utf-8"))[0]
+    assert program in (ROOT / "examples/drill/orders.py").read_text("utf-8")

@@ -14,7 +14,7 @@ class Error(Exception):
 
     @property
     def code(self) -> str:
-        """A stable error code in snake case. It is the same in every language binding."""
+        """A stable error code in snake case. Those of the Rust core are the same in every language."""
         return "error"
 
 

@@ -54,7 +54,7 @@ def test_no_write_is_the_first_request_of_its_connection(relay, protocol):
     opened = []
     relay.cut(opened.append)
     asyncio.run(write())
-    assert opened and not [first for first in opened if b"/kv/put" in first]
+    assert {b"/kv/put" in first for first in opened} == {False}
 
 
 def test_json_on_a_grpc_port_names_the_remedy(relay):

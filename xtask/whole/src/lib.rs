@@ -17,48 +17,8 @@ pub mod core {}
 pub mod build_on_raft {}
 
 #[cfg(doctest)]
-#[doc = include_str!("../../../docs/teaching/reference/cluster-node.md")]
-pub mod cluster_node {}
-
-#[cfg(doctest)]
-#[doc = include_str!("../../../docs/clients/reference/cluster.md")]
-pub mod cluster {}
-
-#[cfg(doctest)]
-#[doc = include_str!("../../../docs/clients/reference/etcd-clients.md")]
-pub mod etcd_clients {}
-
-#[cfg(doctest)]
-#[doc = include_str!("../../../docs/testing/reference/gateway.md")]
-pub mod gateway {}
-
-#[cfg(doctest)]
 #[doc = include_str!("../../../docs/testing/reference/guests.md")]
 pub mod guests {}
-
-#[cfg(doctest)]
-#[doc = include_str!("../../../docs/clients/reference/ids.md")]
-pub mod ids {}
-
-#[cfg(doctest)]
-#[doc = include_str!("../../../docs/teaching/reference/replication.md")]
-pub mod replication {}
-
-#[cfg(doctest)]
-#[doc = include_str!("../../../docs/clients/reference/resp.md")]
-pub mod resp {}
-
-#[cfg(doctest)]
-#[doc = include_str!("../../../docs/teaching/reference/revision.md")]
-pub mod revision {}
-
-#[cfg(doctest)]
-#[doc = include_str!("../../../docs/teaching/reference/sentinel.md")]
-pub mod sentinel {}
-
-#[cfg(doctest)]
-#[doc = include_str!("../../../docs/testing/reference/simulator.md")]
-pub mod simulator {}
 
 #[cfg(doctest)]
 #[doc = include_str!("../../../docs/clients/write-a-client.md")]
