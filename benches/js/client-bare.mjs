@@ -27,7 +27,8 @@ export async function bareSocket({ port, ca, isBytes, copiesBytes }, key, size) 
   const onread = {
     buffer: () => (isBytes ? memory.subarray(received) : memory),
     callback(length) {
-      if (isGet && !isBytes && received < end) text += memory.latin1Slice(Math.max(start - received, 0), Math.min(end - received, length));
+      if (isGet && !isBytes && received < end)
+        text += memory.latin1Slice(Math.max(start - received, 0), Math.min(end - received, length));
       received += length;
       if (received < (isGet ? end + 2 : OK.length)) return true;
       received = 0;

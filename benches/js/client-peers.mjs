@@ -6,7 +6,10 @@ const HOST = "127.0.0.1";
 const BLOB_STRING = 36;
 
 export function quorate({ connect }, { port, ca, isCluster, isBytes }) {
-  const client = connect(`${isCluster ? "redis-cluster" : "redis"}://${HOST}:${port}`, { tls: ca && { ca }, strings: isBytes ? "bytes" : "utf8" });
+  const client = connect(`${isCluster ? "redis-cluster" : "redis"}://${HOST}:${port}`, {
+    tls: ca && { ca },
+    strings: isBytes ? "bytes" : "utf8",
+  });
   return {
     get: (key) => client.get(key),
     set: (key, value) => client.set(key, value),
@@ -34,7 +37,9 @@ export async function peers(require, target) {
 
 function ioredis(require, { port, ca, isCluster, isBytes }, enableAutoPipelining) {
   const { Cluster, Redis } = require("ioredis");
-  const client = isCluster ? new Cluster([{ host: HOST, port }], { enableAutoPipelining }) : new Redis({ host: HOST, port, tls: ca && { ca }, enableAutoPipelining });
+  const client = isCluster
+    ? new Cluster([{ host: HOST, port }], { enableAutoPipelining })
+    : new Redis({ host: HOST, port, tls: ca && { ca }, enableAutoPipelining });
   return {
     get: isBytes ? (key) => client.getBuffer(key) : (key) => client.get(key),
     set: (key, value) => client.set(key, value),
@@ -56,7 +61,9 @@ async function nodeRedis(require, { port, ca, isCluster, isBytes }) {
   // Its default timeout costs a timer and an abort signal for each command. Quorate's deadlines stay on.
   const commandOptions = { timeout: undefined, ...(isBytes && { typeMapping: { [BLOB_STRING]: Buffer } }) };
   const settings = { commandOptions, maintNotifications: "disabled" };
-  const client = isCluster ? createCluster({ rootNodes: [{ socket }], defaults: settings, commandOptions }) : createClient({ socket, ...settings });
+  const client = isCluster
+    ? createCluster({ rootNodes: [{ socket }], defaults: settings, commandOptions })
+    : createClient({ socket, ...settings });
   await client.connect();
   return {
     get: (key) => client.get(key),
@@ -82,7 +89,10 @@ async function glide(require, { port, ca, isCluster, isBytes }) {
     defaultDecoder: isBytes ? Decoder.Bytes : Decoder.String,
     requestTimeout: 60_000,
     inflightRequestsLimit: 10_000,
-    advancedConfiguration: { connectionTimeout: 10_000, ...(ca && { tlsAdvancedConfiguration: { rootCertificates: ca } }) },
+    advancedConfiguration: {
+      connectionTimeout: 10_000,
+      ...(ca && { tlsAdvancedConfiguration: { rootCertificates: ca } }),
+    },
   });
   return {
     get: (key) => client.get(key),
@@ -94,7 +104,8 @@ async function glide(require, { port, ca, isCluster, isBytes }) {
       for (const key of keys) pipeline.get(key);
       return client.exec(pipeline, true);
     },
-    plain: (result) => (result[0]?.field === undefined ? result : Object.fromEntries(result.map(({ field, value }) => [field, value]))),
+    plain: (result) =>
+      result[0]?.field === undefined ? result : Object.fromEntries(result.map(({ field, value }) => [field, value])),
     close: () => client.close(),
   };
 }

@@ -8,27 +8,38 @@ const [COUNT, MANY, CALLERS] = [100, 1_000, 50];
 const VALUE = "v".repeat(20);
 
 export async function etcd({ Etcd }, require, tools) {
-  const server = spawn("python3", [fileURLToPath(new URL("../python/etcd_server.py", import.meta.url))], { stdio: ["pipe", "pipe", "inherit"] });
+  const server = spawn("python3", [fileURLToPath(new URL("../python/etcd_server.py", import.meta.url))], {
+    stdio: ["pipe", "pipe", "inherit"],
+  });
   try {
     const url = String((await once(server.stdout, "data"))[0]).trim();
     const [ours, theirs] = [new Etcd(url), new (require("etcd3").Etcd3)({ hosts: url })];
-    const compare = (workload, count, our, their) => line(workload, count, "etcd3 1.1", our, their, { ...tools, suite: "etcd" });
-    const repeat = (call, count = COUNT) => async () => {
-      for (let i = 0; i < count; i++) await call();
-    };
+    const compare = (workload, count, our, their) =>
+      line(workload, count, "etcd3 1.1", our, their, { ...tools, suite: "etcd" });
+    const repeat =
+      (call, count = COUNT) =>
+      async () => {
+        for (let i = 0; i < count; i++) await call();
+      };
     const together = (call) => () => Promise.all(Array.from({ length: CALLERS }, repeat(call, MANY / CALLERS)));
     const reads = [() => ours.get("k"), () => theirs.get("k").string()];
-    await compare("put", COUNT, repeat(() => ours.put("k", VALUE)), repeat(() => theirs.put("k").value(VALUE)));
+    await compare(
+      "put",
+      COUNT,
+      repeat(() => ours.put("k", VALUE)),
+      repeat(() => theirs.put("k").value(VALUE)),
+    );
     await compare("get", COUNT, ...reads.map((read) => repeat(read)));
     await compare("get, 50 callers", MANY, ...reads.map(together));
 
     const watchers = [];
     let [missing, finish] = [0, undefined];
     const count = ({ events }) => (missing -= events.length) === 0 && finish();
-    const write = (key, events) => () => new Promise((resolve) => {
-      [missing, finish] = [events, resolve];
-      server.stdin.write(`${key} ${events}\n`);
-    });
+    const write = (key, events) => () =>
+      new Promise((resolve) => {
+        [missing, finish] = [events, resolve];
+        server.stdin.write(`${key} ${events}\n`);
+      });
     async function watch(key) {
       const prefix = key.endsWith("/");
       const our = ours.watch(`ours/${key}`, { prefix });
@@ -39,7 +50,11 @@ export async function etcd({ Etcd }, require, tools) {
       watchers.push((await theirs.watch()[prefix ? "prefix" : "key"](`theirs/${key}`).create()).on("data", count));
     }
     const many = Array.from({ length: MANY }, (_, number) => `many/${number}`);
-    for (const [workload, key, events, keys = [key]] of [["watch event", "k", COUNT], ["burst of events", "burst/", MANY], ["1,000 watches", "many/", MANY, many]]) {
+    for (const [workload, key, events, keys = [key]] of [
+      ["watch event", "k", COUNT],
+      ["burst of events", "burst/", MANY],
+      ["1,000 watches", "many/", MANY, many],
+    ]) {
       for (const one of keys) await watch(one);
       await compare(workload, events, write(`ours/${key}`, events), write(`theirs/${key}`, events));
     }

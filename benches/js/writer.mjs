@@ -13,7 +13,9 @@ const ignore = () => {};
 
 const clients = {
   async quorate() {
-    const { connect } = await import(pathToFileURL(createRequire(new URL("../../tests/", import.meta.url)).resolve("quorate/node")).href);
+    const { connect } = await import(
+      pathToFileURL(createRequire(new URL("../../tests/", import.meta.url)).resolve("quorate/node")).href
+    );
     const hosts = addresses.map(({ host, port }) => `${host}:${port}`);
     return connect(`redis-${kind}://${hosts}?timeout_ms=1000${kind === "sentinel" ? "&master=bench" : ""}`);
   },
@@ -32,20 +34,41 @@ const clients = {
     const defaults = { socket: { connectTimeout: 1000 } };
     const redis =
       kind === "sentinel"
-        ? createSentinel({ name: "bench", sentinelRootNodes: addresses, nodeClientOptions: defaults, scanInterval: 1000, commandOptions })
-        : createCluster({ rootNodes: addresses.map((socket) => ({ socket })), defaults, commandOptions, topologyRefreshOnReconnectionAttemptStrategy: 1 });
+        ? createSentinel({
+            name: "bench",
+            sentinelRootNodes: addresses,
+            nodeClientOptions: defaults,
+            scanInterval: 1000,
+            commandOptions,
+          })
+        : createCluster({
+            rootNodes: addresses.map((socket) => ({ socket })),
+            defaults,
+            commandOptions,
+            topologyRefreshOnReconnectionAttemptStrategy: 1,
+          });
     await redis.on("error", ignore).connect();
     return redis;
   },
   "valkey-glide"() {
     // By default it fetches the slot map once a minute.
     const periodicChecks = { duration_in_sec: 1 };
-    return require("@valkey/valkey-glide").GlideClusterClient.createClient({ addresses, requestTimeout: 1000, periodicChecks });
+    return require("@valkey/valkey-glide").GlideClusterClient.createClient({
+      addresses,
+      requestTimeout: 1000,
+      periodicChecks,
+    });
   },
 };
 
 async function writeInTurn(redis, number) {
-  for (;;) await sleep(await redis.incr(key + number).then(() => 510, () => 10));
+  for (;;)
+    await sleep(
+      await redis.incr(key + number).then(
+        () => 510,
+        () => 10,
+      ),
+    );
 }
 
 if (crowd) {

@@ -7,7 +7,8 @@ import { dirname, join, posix } from "node:path";
 import { transformSync } from "esbuild";
 
 /** Honours the export "module.exports", as Node does. Replaces esbuild's getters, on which `jest.spyOn` fails. */
-const ENTRY_FOOTER = 'module.exports = module.exports["module.exports"] ?? Object.defineProperty({ ...module.exports }, "__esModule", { value: true });';
+const ENTRY_FOOTER =
+  'module.exports = module.exports["module.exports"] ?? Object.defineProperty({ ...module.exports }, "__esModule", { value: true });';
 /** Jest's copy of `process` prints no warnings, and its `nextTick` stops under fake timers. */
 const REAL_PROCESS = 'require("node:vm").runInThisContext("process")';
 
@@ -27,12 +28,20 @@ export function addCommonJs(dist, entries, modules) {
   }
   for (const name of modules) {
     // Unlike `require`, this is not affected by `jest.mock("fs")`.
-    write(`embedded/${name}.js`, `module.exports = () => process.getBuiltinModule("node:fs").readFileSync(__dirname + "/../../${name}.wasm");\n`);
+    write(
+      `embedded/${name}.js`,
+      `module.exports = () => process.getBuiltinModule("node:fs").readFileSync(__dirname + "/../../${name}.wasm");\n`,
+    );
   }
   for (const entry of entries) {
     const from = posix.relative(dirname(`cjs/${entry}`), `${entry}.js`);
     const names = /^export default /m.test(read(`${entry}.d.ts`)) ? ["*", "{ default }"] : ["*"];
-    write(`${entry}.d.ts`, names.map((name) => `// @ts-ignore: only the types come from an ES module.\nexport ${name} from "${from}";\n`).join(""));
+    write(
+      `${entry}.d.ts`,
+      names
+        .map((name) => `// @ts-ignore: only the types come from an ES module.\nexport ${name} from "${from}";\n`)
+        .join(""),
+    );
   }
   // For bundlers: publint expects the main entry to have the format of its declarations.
   write("../index.cjs", 'module.exports = require("./index.js");\n');

@@ -27,13 +27,42 @@ import { ArgumentError } from "./error.js";
 import { Driver, Running } from "./etcd/driver.js";
 import { grpcPool } from "./etcd/grpc.js";
 import { IdWorker, Leader, Lease, Lock } from "./etcd/holders.js";
-import { type TlsOptions, type Transport, checkCredentials, fetchTransport, jsonPool, nodeModules } from "./etcd/http.js";
+import {
+  type TlsOptions,
+  type Transport,
+  checkCredentials,
+  fetchTransport,
+  jsonPool,
+  nodeModules,
+} from "./etcd/http.js";
 import { pooledTransport } from "./etcd/pools.js";
 import { textOf } from "./etcd/text.js";
 import { Transaction } from "./etcd/transaction.js";
 import { checkData } from "./instance.js";
-import { ClusterClient, Election, Mutex, Observer, Session, Stm, WatchTracker, Worker, prefixEnd } from "./revision/index.js";
-import type { Changed, Client, Data, Int, Isolation, KeyValue, Request, Response, SnowflakeConfig, TxnRequest, TxnResponse } from "./revision/index.js";
+import {
+  ClusterClient,
+  Election,
+  Mutex,
+  Observer,
+  Session,
+  Stm,
+  WatchTracker,
+  Worker,
+  prefixEnd,
+} from "./revision/index.js";
+import type {
+  Changed,
+  Client,
+  Data,
+  Int,
+  Isolation,
+  KeyValue,
+  Request,
+  Response,
+  SnowflakeConfig,
+  TxnRequest,
+  TxnResponse,
+} from "./revision/index.js";
 
 export { Holder, IdWorker, Leader, Lease, Lock } from "./etcd/holders.js";
 export type { TlsOptions } from "./etcd/http.js";
@@ -102,16 +131,30 @@ export class Etcd {
     const { protocol = "auto", user, password, timeoutMs, tls } = options;
     checkWord(protocol, ["auto", "json", "grpc"], "protocol");
     const load = options.fetch === undefined ? nodeModules() : undefined;
-    if (!load && protocol === "grpc") throw new ArgumentError('the protocol "grpc" works only in Node, and not together with fetch');
+    if (!load && protocol === "grpc")
+      throw new ArgumentError('the protocol "grpc" works only in Node, and not together with fetch');
     const texts = typeof endpoints === "string" ? [endpoints] : [...endpoints];
     const urls = texts.map(parseEndpoint);
     if (tls !== undefined) checkOptions(tls, ["ca", "cert", "key", "passphrase", "servername"], "tls");
-    if (tls !== undefined && !urls.some((url) => url.protocol === "https:")) throw new ArgumentError("tls requires an endpoint that begins with https://");
+    if (tls !== undefined && !urls.some((url) => url.protocol === "https:"))
+      throw new ArgumentError("tls requires an endpoint that begins with https://");
     const isBrowser = pageUrl() !== undefined;
     const maxInFlight = isBrowser ? MAX_IN_FLIGHT_IN_BROWSERS : undefined;
     const seed = Math.floor(Math.random() * 2 ** 53);
-    if (!load && tls !== undefined) throw new ArgumentError("tls works only in Node, and not together with fetch; pass a fetch that has these settings");
-    const machine = new ClusterClient({ endpoints: texts, user, password, timeoutMs, maxInFlight, seed, isBrowser, protocol: load && protocol });
+    if (!load && tls !== undefined)
+      throw new ArgumentError(
+        "tls works only in Node, and not together with fetch; pass a fetch that has these settings",
+      );
+    const machine = new ClusterClient({
+      endpoints: texts,
+      user,
+      password,
+      timeoutMs,
+      maxInFlight,
+      seed,
+      isBrowser,
+      protocol: load && protocol,
+    });
     this.#driver = new Driver(machine, load ? nodeTransport(urls, tls, load) : fetchTransport(urls, options.fetch));
     this.#namespace = new Uint8Array();
   }
@@ -150,7 +193,10 @@ export class Etcd {
   }
 
   /** Yields the keys that start with `prefix` in pages of up to `size` keys (default 1,000), all as of the first page's revision. */
-  async *pages(prefix: Data, options: CallOptions & { readonly size?: number } = {}): AsyncGenerator<readonly KeyValue[], void> {
+  async *pages(
+    prefix: Data,
+    options: CallOptions & { readonly size?: number } = {},
+  ): AsyncGenerator<readonly KeyValue[], void> {
     checkOptions(options, ["size", "signal"], "pages");
     const range = { key: prefix, range_end: prefixEnd(prefix), limit: options.size ?? 1_000, revision: 0 };
     checkPositive(range.limit, "size");
@@ -165,7 +211,11 @@ export class Etcd {
   }
 
   /** Writes a key, and returns the revision. It is deleted after `ttlS` seconds, or when the `lease` with that ID ends. */
-  async put(key: Data, value: Data, options: CallOptions & { readonly lease?: Int; readonly ttlS?: number } = {}): Promise<number> {
+  async put(
+    key: Data,
+    value: Data,
+    options: CallOptions & { readonly lease?: Int; readonly ttlS?: number } = {},
+  ): Promise<number> {
     checkOptions(options, ["lease", "ttlS", "signal"], "put");
     const { ttlS, signal } = options;
     const put = { key: dataOf(key), value: dataOf(value), lease: options.lease ?? 0 };
@@ -173,7 +223,10 @@ export class Etcd {
     if (ttlS === undefined) return (await this.#request({ put }, signal)).put!.header.revision;
     checkPositive(ttlS, "ttlS");
     if (put.lease) throw new ArgumentError("pass either ttlS or lease");
-    const response = await this.#driver.result((now) => this.#driver.machine.putWithTtl(put.key, put.value, ttlS, now, this.#namespace), signal);
+    const response = await this.#driver.result(
+      (now) => this.#driver.machine.putWithTtl(put.key, put.value, ttlS, now, this.#namespace),
+      signal,
+    );
     return (response as Response).put!.header.revision;
   }
 
@@ -199,14 +252,19 @@ export class Etcd {
   async call(path: string, body: object, options: CallOptions = {}): Promise<ReturnType<typeof JSON.parse>> {
     checkOptions(options, ["signal"], "call");
     const json = toJson(body ?? {});
-    return JSON.parse((await this.#driver.result((now) => this.#driver.machine.callRaw(path, json, now), options.signal)) as string);
+    return JSON.parse(
+      (await this.#driver.result((now) => this.#driver.machine.callRaw(path, json, now), options.signal)) as string,
+    );
   }
 
   /**
    * Calls `apply` with a {@link Transaction}, commits its writes, and returns its result. After a conflict with another writer, `apply` is called
    * again. If it throws, nothing is written.
    */
-  async stm<Result>(apply: (transaction: Transaction) => Result | Promise<Result>, options: { readonly isolation?: Isolation } = {}): Promise<Result> {
+  async stm<Result>(
+    apply: (transaction: Transaction) => Result | Promise<Result>,
+    options: { readonly isolation?: Isolation } = {},
+  ): Promise<Result> {
     checkOptions(options, ["isolation"], "stm");
     const running = this.#start(new Stm(options.isolation));
     try {
@@ -220,7 +278,10 @@ export class Etcd {
   async lease(options: HoldOptions = {}): Promise<Lease> {
     const session = sessionFor(options, "lease");
     session.start(this.#driver.now());
-    return this.#acquire(session, async (running) => new Lease(running, (await running.next(["started"], options.signal)).lease));
+    return this.#acquire(
+      session,
+      async (running) => new Lease(running, (await running.next(["started"], options.signal)).lease),
+    );
   }
 
   /**
@@ -247,7 +308,11 @@ export class Etcd {
     return this.#acquire(mutex, async (running) => {
       if (waitMs !== Infinity) running.limitWait(Math.ceil(waitMs));
       const { token } = await running.next(["held"], options.signal);
-      return new Lock(running, token, running.update((held) => held.guard()));
+      return new Lock(
+        running,
+        token,
+        running.update((held) => held.guard()),
+      );
     });
   }
 
@@ -257,7 +322,11 @@ export class Etcd {
     election.campaign(value);
     return this.#acquire(election, async (running) => {
       const { leader } = await running.next(["elected"], options.signal);
-      return new Leader(running, Number(leader.rev), running.update((elected) => elected.guard()));
+      return new Leader(
+        running,
+        Number(leader.rev),
+        running.update((elected) => elected.guard()),
+      );
     });
   }
 
@@ -267,7 +336,10 @@ export class Etcd {
     worker.claim(Date.now(), this.#driver.now());
     return this.#acquire(worker, async (running) => {
       await running.next(["held"], signal);
-      return new IdWorker(running, running.update((held) => held.number ?? 0));
+      return new IdWorker(
+        running,
+        running.update((held) => held.number ?? 0),
+      );
     });
   }
 
@@ -281,7 +353,15 @@ export class Etcd {
    * With `startRevision`, it yields the changes from that revision on, in place of the current state. To resume, pass the last item's revision plus one.
    * It then throws with the code `compacted` if that item's is gone.
    */
-  watch(key: Data, options: { readonly prefix?: boolean; readonly prevKv?: boolean; readonly startRevision?: number; readonly signal?: AbortSignal } = {}): Watch<Changed> {
+  watch(
+    key: Data,
+    options: {
+      readonly prefix?: boolean;
+      readonly prevKv?: boolean;
+      readonly startRevision?: number;
+      readonly signal?: AbortSignal;
+    } = {},
+  ): Watch<Changed> {
     checkOptions(options, ["prefix", "prevKv", "startRevision", "signal"], "watch");
     const { prefix, prevKv = false, startRevision, signal } = options;
     if (startRevision !== undefined) checkPositive(startRevision, "startRevision");
@@ -297,11 +377,18 @@ export class Etcd {
   observe(name: Data, options: { readonly signal?: AbortSignal } = {}): Watch<KeyValue | null> {
     checkOptions(options, ["signal"], "observe");
     const { signal } = options;
-    return this.#follow(() => new Observer(name), async (running) => (await running.next(["leader"], signal)).kv, signal);
+    return this.#follow(
+      () => new Observer(name),
+      async (running) => (await running.next(["leader"], signal)).kv,
+      signal,
+    );
   }
 
   #request(request: Request, signal: AbortSignal | undefined): Promise<Response> {
-    return this.#driver.result((now) => this.#driver.machine.call(request, now, this.#namespace), signal) as Promise<Response>;
+    return this.#driver.result(
+      (now) => this.#driver.machine.call(request, now, this.#namespace),
+      signal,
+    ) as Promise<Response>;
   }
 
   #start<Recipe extends Client>(recipe: Recipe): Running<Recipe> {
@@ -309,7 +396,10 @@ export class Etcd {
   }
 
   /** Runs a recipe, and stops it again if `wait` fails. */
-  async #acquire<Recipe extends Client, Held>(recipe: Recipe, wait: (running: Running<Recipe>) => Promise<Held>): Promise<Held> {
+  async #acquire<Recipe extends Client, Held>(
+    recipe: Recipe,
+    wait: (running: Running<Recipe>) => Promise<Held>,
+  ): Promise<Held> {
     const running = this.#start(recipe);
     try {
       return await wait(running);
@@ -320,7 +410,11 @@ export class Etcd {
   }
 
   /** Yields a recipe's items. A generator queues `return()` behind a pending `next()`, so this one first stops the recipe. */
-  #follow<Recipe extends Client, Item>(create: () => Recipe, next: (running: Running<Recipe>) => Promise<Item>, signal?: AbortSignal): Watch<Item> {
+  #follow<Recipe extends Client, Item>(
+    create: () => Recipe,
+    next: (running: Running<Recipe>) => Promise<Item>,
+    signal?: AbortSignal,
+  ): Watch<Item> {
     let running: Running<Recipe> | undefined;
     let isReturning = false;
     const stop = (): void => void running?.stop();
@@ -375,7 +469,8 @@ function endOf(key: Data, prefix: boolean | undefined): Data {
 }
 
 function checkPositive(value: number, name: string): void {
-  if (!Number.isSafeInteger(value) || value < 1) throw new ArgumentError(`${name} must be a whole number of at least 1`);
+  if (!Number.isSafeInteger(value) || value < 1)
+    throw new ArgumentError(`${name} must be a whole number of at least 1`);
 }
 
 /** Waits for a promise, but no longer than `milliseconds`. */
@@ -414,7 +509,9 @@ function parseEndpoint(text: string): URL {
     throw new ArgumentError("an endpoint must not contain a login; pass user and password instead");
   }
   if (url === undefined || !/^https?:$/u.test(url.protocol) || text.includes(",")) {
-    throw new ArgumentError(`an endpoint must be one URL that begins with http:// or https://, found ${JSON.stringify(text)}`);
+    throw new ArgumentError(
+      `an endpoint must be one URL that begins with http:// or https://, found ${JSON.stringify(text)}`,
+    );
   }
   return url;
 }
@@ -424,7 +521,8 @@ function toJson(body: object): string {
     return JSON.stringify(body);
   } catch (error) {
     // The runtime throws these for a body that is cyclic, too deep or has a bigint.
-    if (error instanceof TypeError || error instanceof RangeError) throw new ArgumentError(`body cannot be written as JSON: ${error.message}`);
+    if (error instanceof TypeError || error instanceof RangeError)
+      throw new ArgumentError(`body cannot be written as JSON: ${error.message}`);
     throw error;
   }
 }

@@ -119,7 +119,9 @@ export class Reader {
 
   text(): string {
     const start = this.#skipPrefixed();
-    return Buffer ? Buffer.prototype.utf8Slice.call(this.#bytes, start, this.#at) : lossy.decode(this.#bytes.subarray(start, this.#at));
+    return Buffer
+      ? Buffer.prototype.utf8Slice.call(this.#bytes, start, this.#at)
+      : lossy.decode(this.#bytes.subarray(start, this.#at));
   }
 
   /** Reads text, or bytes if it is not UTF-8. */
@@ -188,7 +190,10 @@ export class Reader {
       case Byte.BulkError:
         return this.#error(start, end);
       case Byte.Verbatim:
-        return new Verbatim(String.fromCharCode(...this.#bytes.subarray(start, start + 3)), this.#string(start + 4, end, false));
+        return new Verbatim(
+          String.fromCharCode(...this.#bytes.subarray(start, start + 3)),
+          this.#string(start + 4, end, false),
+        );
       default:
         // `_`, the null of RESP3.
         return null;
@@ -221,7 +226,8 @@ export class Reader {
     const count = this.#length();
     const hasTextKeys = this.#shape.maps !== "pairs";
     const flat: Reply[] = [];
-    for (let index = 0; this.#hasMore(index, count); index += 1) flat.push(this.#value(hasTextKeys), this.#value(false));
+    for (let index = 0; this.#hasMore(index, count); index += 1)
+      flat.push(this.#value(hasTextKeys), this.#value(false));
     return flat;
   }
 
@@ -284,7 +290,9 @@ export class Reader {
   }
 
   #singleBytes(start: number, end: number): string {
-    return Buffer ? Buffer.prototype.latin1Slice.call(this.#bytes, start, end) : singleByte.decode(this.#bytes.subarray(start, end));
+    return Buffer
+      ? Buffer.prototype.latin1Slice.call(this.#bytes, start, end)
+      : singleByte.decode(this.#bytes.subarray(start, end));
   }
 
   /** Reads the rest of a header line. */

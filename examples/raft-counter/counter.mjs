@@ -56,7 +56,7 @@ function schedule() {
 function work() {
   isScheduled = false;
   let fetch = false;
-  for (let output; (output = node.poll()); ) {
+  for (let output; (output = node.poll());) {
     if (output.kind === "send") send(output.message);
     if (output.kind === "persist") persist(output);
     if (output.kind === "apply") {

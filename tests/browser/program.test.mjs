@@ -4,7 +4,10 @@ import { findBrowser } from "./program.mjs";
 
 test("Chrome is found on the PATH and among the applications of macOS", () => {
   for (const installed of ["/opt/bin/google-chrome", "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome"]) {
-    assert.equal(findBrowser({ PATH: "/usr/bin:/opt/bin" }, (path) => path === installed), installed);
+    assert.equal(
+      findBrowser({ PATH: "/usr/bin:/opt/bin" }, (path) => path === installed),
+      installed,
+    );
   }
 });
 

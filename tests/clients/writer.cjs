@@ -10,7 +10,13 @@ async function main() {
   const watcher = await etcd.watch().key("k").create();
   watcher.on("put", (kv) => console.log("saw", kv.mod_revision));
   for (;;) {
-    await etcd.put("k").value("v").then(({ header }) => console.log("acked", header.revision), () => undefined);
+    await etcd
+      .put("k")
+      .value("v")
+      .then(
+        ({ header }) => console.log("acked", header.revision),
+        () => undefined,
+      );
     await sleep(50);
   }
 }

@@ -22,7 +22,8 @@ function generator(seed) {
   const content = () => `${below(100)}${pick("a", "\r\n", ...others)}`.repeat(below(pick(3, 3, 10, 100, 600)));
   const sized = (type, bytes) => `${type}${pick("", "", "0")}${bytes.length}\r\n${bytes}\r\n`;
   const counted = (type, make, count = below(4)) => `${type}${count}\r\n${many(count, make).join("")}`;
-  const aggregate = (type, make) => (below(4) ? counted(type, make) : `${type}?\r\n${many(below(4), make).join("")}.\r\n`);
+  const aggregate = (type, make) =>
+    below(4) ? counted(type, make) : `${type}?\r\n${many(below(4), make).join("")}.\r\n`;
 
   function reply(depth = 0) {
     const inner = () => reply(depth + 1);
@@ -34,12 +35,24 @@ function generator(seed) {
       () => pick(sized("=", `txt:${content()}`), sized("!", `ERR ${content()}`)),
       () => `$?\r\n${many(below(3), () => sized(";", `x${content()}`)).join("")};0\r\n`,
     ];
-    const nested = [() => aggregate("*", inner), () => aggregate("~", inner), () => aggregate("%", pair), () => counted("|", pair) + inner()];
+    const nested = [
+      () => aggregate("*", inner),
+      () => aggregate("~", inner),
+      () => aggregate("%", pair),
+      () => counted("|", pair) + inner(),
+    ];
     return pick(...leaves, ...(depth < 4 ? nested : []))();
   }
 
   const text = () => pick("a", "a", "é", "€", "😀", "\ud800").repeat(below(pick(4, 40, 40, 400, 20_000)));
-  const argument = () => pick(text, text, () => Buffer.from(text()), () => below(1_000) / 8, () => BigInt(below(9)))();
+  const argument = () =>
+    pick(
+      text,
+      text,
+      () => Buffer.from(text()),
+      () => below(1_000) / 8,
+      () => BigInt(below(9)),
+    )();
   return { replies: () => many(20, () => reply()), command: () => ["RPUSH", "key", ...many(below(12), argument)] };
 }
 
@@ -65,11 +78,18 @@ for (const shape of SHAPES) {
     for (let seed = 1; seed <= SEEDS; seed += 1) {
       const replies = generator(seed).replies();
       const bytes = Buffer.from(replies.join(""), "latin1");
-      client.submitAll(replies.map(() => ["GET", "key"]), 0);
+      client.submitAll(
+        replies.map(() => ["GET", "key"]),
+        0,
+      );
       client.drain();
       client.received(1, bytes, 0);
       decoder.feed(bytes);
-      assert.deepEqual(client.drain().map(({ reply }) => reply), decoder.pollAll(), `seed ${seed}`);
+      assert.deepEqual(
+        client.drain().map(({ reply }) => reply),
+        decoder.pollAll(),
+        `seed ${seed}`,
+      );
     }
   });
 }

@@ -10,19 +10,33 @@ test("only drainAll gives a connection's options", () => {
   for (const client of [plain, full]) client.submit(["PING"], 0);
   const connect = { kind: "connect", link: 1, host: "db", port: 6379, tls: true };
   assert.deepEqual(plain.drain(), [connect]);
-  assert.deepEqual(full.drainAll(), [{ ...connect, options: { isUnix: false, isSentinel: false, tlsName: "other", keepaliveMs: 7000 } }]);
+  assert.deepEqual(full.drainAll(), [
+    { ...connect, options: { isUnix: false, isSentinel: false, tlsName: "other", keepaliveMs: 7000 } },
+  ]);
 });
 
 test("events follow the level, and drain refuses to drop them", () => {
-  for (const [level, count] of [["warning", 1], [undefined, 0]]) {
+  for (const [level, count] of [
+    ["warning", 1],
+    [undefined, 0],
+  ]) {
     const client = new Client("redis://db");
     client.setEventLevel("debug");
     client.setEventLevel(level);
     client.submit(["PING"], 0);
     client.closed(client.drainAll()[0].link, 0, "refused");
     assert.throws(() => client.drain(), ArgumentError);
-    const event = { kind: "connect_failed", level: "warning", address: "db:6379", cause: "refused", message: "could not connect to db:6379: refused" };
-    assert.deepEqual(client.drainAll().filter(({ kind }) => kind === "event"), Array(count).fill({ kind: "event", event }));
+    const event = {
+      kind: "connect_failed",
+      level: "warning",
+      address: "db:6379",
+      cause: "refused",
+      message: "could not connect to db:6379: refused",
+    };
+    assert.deepEqual(
+      client.drainAll().filter(({ kind }) => kind === "event"),
+      Array(count).fill({ kind: "event", event }),
+    );
     assert.equal(client.stats().connectionFailures, 1);
   }
 });
@@ -32,15 +46,28 @@ test("a handshake waits for the credential provider", () => {
   client.submit(["PING"], 0);
   client.connected(client.drainAll()[0].link, 0);
   assert.deepEqual(client.drainAll(), [{ kind: "credentials_needed" }]);
-  for (const wrong of ["secret", { password: 1 }, { password: "secret", lifetimeMs: 0 }, { password: "secret", user: "app" }]) {
-    assert.throws(() => client.credentialsProvided(wrong, 0), (error) => error instanceof ArgumentError && !error.message.includes("secret"));
+  for (const wrong of [
+    "secret",
+    { password: 1 },
+    { password: "secret", lifetimeMs: 0 },
+    { password: "secret", user: "app" },
+  ]) {
+    assert.throws(
+      () => client.credentialsProvided(wrong, 0),
+      (error) => error instanceof ArgumentError && !error.message.includes("secret"),
+    );
   }
   client.credentialsProvided({ username: "app", password: "secret", lifetimeMs: Infinity }, 0);
   assert.match(text(client.drainAll()[0].bytes), /AUTH\r\n\$3\r\napp\r\n\$6\r\nsecret\r\n/);
 });
 
 test("command names and script hashes", () => {
-  assert.deepEqual([["config", "set", "a"], ["get", "key"], ["AUTH secret"], []].map(commandName), ["CONFIG SET", "GET", undefined, undefined]);
+  assert.deepEqual([["config", "set", "a"], ["get", "key"], ["AUTH secret"], []].map(commandName), [
+    "CONFIG SET",
+    "GET",
+    undefined,
+    undefined,
+  ]);
   assert.equal(scriptHash("return 1"), "e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
 });
 

@@ -31,7 +31,8 @@ function generator(seed) {
   const below = (limit) => (state = (state * 48_271) % 0x7fff_ffff) % limit;
   const pick = (...choices) => choices[below(choices.length)];
   // Each character stands for a byte: ASCII, UTF-8, or neither.
-  const content = () => `${below(100)}${pick("a", "a", "\xc3\xa9", "\xff", "\r\n")}`.repeat(below(pick(3, 3, 3, 3, 30, 600, 12_000)));
+  const content = () =>
+    `${below(100)}${pick("a", "a", "\xc3\xa9", "\xff", "\r\n")}`.repeat(below(pick(3, 3, 3, 3, 30, 600, 12_000)));
   const sized = (type, bytes) => `${type}${bytes.length}\r\n${bytes}\r\n`;
   const many = (count, make) => Array.from({ length: count }, make).join("");
   const aggregate = (type, make, count = below(4)) => `${type}${count}\r\n${many(count, make)}`;
@@ -39,15 +40,25 @@ function generator(seed) {
   function value(protocol, depth = 0) {
     const inner = () => value(protocol, depth + 1);
     const kinds = [bulk, bulk, () => `+ok${below(9)}\r\n`, () => `:${below(2e6) - 1e6}\r\n`, () => "$-1\r\n"];
-    if (protocol === 3) kinds.push(() => "_\r\n", () => `,${below(99)}.5\r\n`, () => `#${pick("t", "f")}\r\n`, () => sized("=", `txt:${content()}`));
+    if (protocol === 3)
+      kinds.push(
+        () => "_\r\n",
+        () => `,${below(99)}.5\r\n`,
+        () => `#${pick("t", "f")}\r\n`,
+        () => sized("=", `txt:${content()}`),
+      );
     if (depth < 2) kinds.push(() => aggregate("*", inner));
-    if (depth < 2 && protocol === 3) kinds.push(() => aggregate("~", inner), () => aggregate("%", () => `+k${below(3)}\r\n${inner()}`));
+    if (depth < 2 && protocol === 3)
+      kinds.push(
+        () => aggregate("~", inner),
+        () => aggregate("%", () => `+k${below(3)}\r\n${inner()}`),
+      );
     return pick(...kinds)();
   }
   function split(wire) {
     const [bytes, chunks] = [Buffer.from(wire, "latin1"), []];
     const sizes = pick([1e6], [3, 50, 20_000], [1460, 70_000]);
-    for (let at = 0; at < bytes.length; ) chunks.push(bytes.subarray(at, (at += 1 + below(pick(...sizes)))));
+    for (let at = 0; at < bytes.length;) chunks.push(bytes.subarray(at, (at += 1 + below(pick(...sizes)))));
     return chunks;
   }
   return { below, pick, bulk, aggregate, value, split };
@@ -65,7 +76,11 @@ function feedReusing(chunks, feed) {
 /** Compares without a diff, which takes minutes for long buffers. */
 function assertSame(ours, theirs, seed) {
   assert.equal(ours.length, theirs.length, `seed ${seed}: the number of replies`);
-  assert.equal(ours.findIndex((reply, at) => !isDeepStrictEqual(reply, theirs[at])), -1, `seed ${seed}: the first reply that differs`);
+  assert.equal(
+    ours.findIndex((reply, at) => !isDeepStrictEqual(reply, theirs[at])),
+    -1,
+    `seed ${seed}: the first reply that differs`,
+  );
 }
 
 test("the drop-in for redis-parser returns what redis-parser does", () => {
@@ -75,7 +90,10 @@ test("the drop-in for redis-parser returns what redis-parser does", () => {
     const options = replies.map((_, at) => [at < seed % 5 || below(2) === 0, below(2) === 0]);
     const read = (Class, feed) => {
       const got = [];
-      const configure = ([buffers, strings] = [true, true]) => (parser.setReturnBuffers(buffers), parser.setStringNumbers(strings));
+      const configure = ([buffers, strings] = [true, true]) => (
+        parser.setReturnBuffers(buffers),
+        parser.setStringNumbers(strings)
+      );
       const take = (reply) => configure(options[got.push(reply)]);
       const parser = new Class({ returnReply: take, returnError: ({ message }) => take({ message }) });
       configure(options[0]);
@@ -85,8 +103,16 @@ test("the drop-in for redis-parser returns what redis-parser does", () => {
     const wire = replies.join("");
     const theirs = read(ORIGINALS.parser, (execute) => execute(Buffer.from(wire, "latin1")));
     assert.equal(theirs.length, replies.length);
-    assertSame(read(Parser, (execute) => feedReusing(split(wire), execute)), theirs, seed);
-    assertSame(read(INSTALLED.parser, (execute) => split(wire).forEach(execute)), theirs, seed);
+    assertSame(
+      read(Parser, (execute) => feedReusing(split(wire), execute)),
+      theirs,
+      seed,
+    );
+    assertSame(
+      read(INSTALLED.parser, (execute) => split(wire).forEach(execute)),
+      theirs,
+      seed,
+    );
   }
 });
 
@@ -97,7 +123,9 @@ const MAPPINGS = [{}, BYTES, { [T.BLOB_STRING]: Buffer }, { [T.NUMBER]: String, 
 function plain(value) {
   if (Array.isArray(value)) return value.map(plain);
   if (value instanceof Map) return new Map(plain([...value]));
-  return value && [null, Object.prototype].includes(Object.getPrototypeOf(value)) ? Object.fromEntries(plain(Object.entries(value))) : value;
+  return value && [null, Object.prototype].includes(Object.getPrototypeOf(value))
+    ? Object.fromEntries(plain(Object.entries(value)))
+    : value;
 }
 
 for (const client of ["redis5", "redis"]) {
@@ -122,8 +150,16 @@ for (const client of ["redis5", "redis"]) {
       };
       const wire = replies.join("");
       const theirs = read(ORIGINALS[client], (write) => write(Buffer.from(wire, "latin1")));
-      assertSame(read(TypedDecoder, (write) => feedReusing(split(wire), write)), theirs, seed);
-      assertSame(read(INSTALLED.decoder, (write) => split(wire).forEach(write)), theirs, seed);
+      assertSame(
+        read(TypedDecoder, (write) => feedReusing(split(wire), write)),
+        theirs,
+        seed,
+      );
+      assertSame(
+        read(INSTALLED.decoder, (write) => split(wire).forEach(write)),
+        theirs,
+        seed,
+      );
     }
   });
 }
@@ -132,7 +168,9 @@ test("Decoder returns for split input and changing options what a new one return
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const { pick, value, split } = generator(seed);
     const replies = Array.from({ length: 12 }, () => value(3));
-    const options = replies.map((_, at) => ({ strings: at < seed % 7 ? "buffer" : pick("utf8", "bytes", "buffer", "lossy") }));
+    const options = replies.map((_, at) => ({
+      strings: at < seed % 7 ? "buffer" : pick("utf8", "bytes", "buffer", "lossy"),
+    }));
     const expected = replies.map((reply, at) => {
       const decoder = new Decoder(options[at]);
       decoder.feed(Buffer.from(reply, "latin1"));
@@ -141,7 +179,7 @@ test("Decoder returns for split input and changing options what a new one return
     const [decoder, got] = [new Decoder(options[0]), []];
     feedReusing(split(replies.join("")), (chunk) => {
       decoder.feed(chunk);
-      for (let reply; (reply = decoder.poll()) !== undefined; ) decoder.setOptions(options[got.push(reply)] ?? {});
+      for (let reply; (reply = decoder.poll()) !== undefined;) decoder.setOptions(options[got.push(reply)] ?? {});
     });
     assertSame(got, expected, seed);
   }
@@ -152,7 +190,12 @@ test("a push inside a reply leaves the views of an installed decoder right", () 
   for (let at = 0; at < wire.length; at += 1) {
     const got = [];
     const take = (reply) => got.push(String(reply));
-    const decoder = new INSTALLED.decoder({ onReply: take, onPush: take, onErrorReply: assert.fail, getTypeMapping: () => BYTES });
+    const decoder = new INSTALLED.decoder({
+      onReply: take,
+      onPush: take,
+      onErrorReply: assert.fail,
+      getTypeMapping: () => BYTES,
+    });
     for (const chunk of [wire.subarray(0, at), wire.subarray(at)]) decoder.write(chunk);
     assert.deepEqual(got, ["a", "pp", "b,c", "d"], `split at ${at}`);
   }
@@ -162,7 +205,12 @@ test("a push behind an attribute is recognized after a callback made the memory 
   const [got, other] = [[], new Decoder()];
   const grow = () => other.reserve(other.reserve(1).buffer.byteLength);
   const getTypeMapping = () => (got.length === 0 ? {} : assert.fail("no command waits"));
-  const decoder = new TypedDecoder({ onReply: (reply) => (got.push(reply), grow()), onPush: (push) => got.push(push), onErrorReply: assert.fail, getTypeMapping });
+  const decoder = new TypedDecoder({
+    onReply: (reply) => (got.push(reply), grow()),
+    onPush: (push) => got.push(push),
+    onErrorReply: assert.fail,
+    getTypeMapping,
+  });
   assert.equal(decoder.write(Buffer.from("+a\r\n|1\r\n+k\r\n+v\r\n>1\r\n+p\r\n")), undefined);
   assert.deepEqual(got, ["a", ["p"]]);
   other.free();

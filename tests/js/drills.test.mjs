@@ -9,7 +9,8 @@ import { DrillError, NoFaultsError, drill, storm, withDrill, withServers } from 
 const send = (port, command) =>
   new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1").setTimeout(300);
-    for (const event of ["data", "error", "close", "timeout"]) socket.on(event, (data) => (socket.destroy(), resolve(event === "data" ? String(data) : "")));
+    for (const event of ["data", "error", "close", "timeout"])
+      socket.on(event, (data) => (socket.destroy(), resolve(event === "data" ? String(data) : "")));
     socket.write(`${command}\r\n`);
   });
 
@@ -26,9 +27,15 @@ const incidents = ["half-open", "restart"];
 test("a drill throws unless an incident passed and none failed", async () => {
   const error = await drill("redis", work, { incidents }).catch((error) => error);
   assert.ok(error instanceof DrillError && error.cause instanceof RangeError, error);
-  assert.deepEqual(error.rows.map(({ incident, verdict }) => `${incident} ${verdict}`), ["restart failed", "half-open passed"]);
+  assert.deepEqual(
+    error.rows.map(({ incident, verdict }) => `${incident} ${verdict}`),
+    ["restart failed", "half-open passed"],
+  );
   assert.match(error.message, /after LOADING from machine 1[^]*#run=/);
-  await assert.rejects(drill("redis", () => {}), NoFaultsError);
+  await assert.rejects(
+    drill("redis", () => {}),
+    NoFaultsError,
+  );
   await assert.rejects(drill("redis", work, { incidents: ["fire"] }), /long-outage/);
 });
 
@@ -36,7 +43,16 @@ test("withDrill passes under node:test", withDrill("managed", work, { incidents:
 
 test("withDrill fails only the subtest of a failed incident", async () => {
   const results = [];
-  const context = { diagnostic() {}, test: (name, _, run) => Promise.resolve().then(run).then(() => results.push(name), (error) => results.push(error.cause.message)) };
+  const context = {
+    diagnostic() {},
+    test: (name, _, run) =>
+      Promise.resolve()
+        .then(run)
+        .then(
+          () => results.push(name),
+          (error) => results.push(error.cause.message),
+        ),
+  };
   await withDrill("redis", work, { incidents })(context);
   assert.deepEqual(results, ["gave up", "half-open"]);
 });
@@ -55,7 +71,14 @@ test("a refused plan fails its test", async () => {
   await assert.rejects(body(), /planned action "command 1 explode"/);
 });
 
-test("users and the sentinels' password are options", withServers("sentinel", async ({ port, sentinels }) => {
-  assert.match(await send(sentinels[0].port, "PING"), /^-NOAUTH/);
-  assert.match(await send(port, "AUTH app mistaken"), /^-WRONGPASS/);
-}, { users: ["app on >secret ~* +@all"], sentinelPassword: "watch" }));
+test(
+  "users and the sentinels' password are options",
+  withServers(
+    "sentinel",
+    async ({ port, sentinels }) => {
+      assert.match(await send(sentinels[0].port, "PING"), /^-NOAUTH/);
+      assert.match(await send(port, "AUTH app mistaken"), /^-WRONGPASS/);
+    },
+    { users: ["app on >secret ~* +@all"], sentinelPassword: "watch" },
+  ),
+);

@@ -22,13 +22,23 @@ const RECIPES = [...PAGE.matchAll(/^\$ npx (esbuild .*?)(?: +#.*)?$/gm)].map(([,
 // Its reply to GET shows which parser reads, whatever `isActive` says: only Quorate refuses this integer.
 const server = createServer((socket) => {
   const decoder = new RequestDecoder();
-  socket.on("error", () => {}).on("data", (chunk) => {
-    decoder.feed(chunk);
-    for (const { args: [name, argument] } of decoder.pollAll()) {
-      const replies = { HELLO: "%1\r\n+proto\r\n:3\r\n", INFO: encode("loading:0"), PING: encode(argument ?? "PONG"), INCR: "-ERR no\r\n", GET: ":12a\r\n" };
-      socket.write(replies[name.toUpperCase()] ?? "+OK\r\n");
-    }
-  });
+  socket
+    .on("error", () => {})
+    .on("data", (chunk) => {
+      decoder.feed(chunk);
+      for (const {
+        args: [name, argument],
+      } of decoder.pollAll()) {
+        const replies = {
+          HELLO: "%1\r\n+proto\r\n:3\r\n",
+          INFO: encode("loading:0"),
+          PING: encode(argument ?? "PONG"),
+          INCR: "-ERR no\r\n",
+          GET: ":12a\r\n",
+        };
+        socket.write(replies[name.toUpperCase()] ?? "+OK\r\n");
+      }
+    });
 }).listen(0, "127.0.0.1");
 await once(server, "listening");
 const scratch = mkdtempSync(join(tmpdir(), "quorate-drop-ins-"));
@@ -63,14 +73,16 @@ const REPORT = `
     process.exit();
   });`;
 
-const program = (name, entry) => `import { isActive } from "quorate/compat/${entry}"; import library from "${name}"; ${create(name)} ${REPORT}`;
+const program = (name, entry) =>
+  `import { isActive } from "quorate/compat/${entry}"; import library from "${name}"; ${create(name)} ${REPORT}`;
 
 /** Makes an application's folder, with links to packages. */
 function application(packages, files) {
   const folder = mkdtempSync(join(scratch, "app-"));
   mkdirSync(join(folder, "node_modules"));
   symlinkSync(path("../node_modules/quorate"), join(folder, "node_modules/quorate"));
-  for (const [name, target] of Object.entries(packages)) symlinkSync(join(TOOLS, target), join(folder, "node_modules", name));
+  for (const [name, target] of Object.entries(packages))
+    symlinkSync(join(TOOLS, target), join(folder, "node_modules", name));
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
@@ -115,13 +127,17 @@ for (const [name, target, entry] of CLIENTS) {
     });
 
     test("is in use in CommonJS, preloaded", async () => {
-      const folder = start({ "app.cjs": `const library = require("${name}"); const { isActive } = require("${module}"); ${create(name)} ${REPORT}` });
+      const folder = start({
+        "app.cjs": `const library = require("${name}"); const { isActive } = require("${module}"); ${create(name)} ${REPORT}`,
+      });
       await assertActive(run(`node --import quorate/compat/${entry} app.cjs`, folder));
     });
 
     test("install takes the application's folder, and may be repeated", async () => {
       const install = `install("${name}", __dirname); const library = require("${name}"); install("${name}", __filename);`;
-      const folder = start({ "app.cjs": `const { install, isActive } = require("${module}"); ${install} ${create(name)} ${REPORT}` });
+      const folder = start({
+        "app.cjs": `const { install, isActive } = require("${module}"); ${install} ${create(name)} ${REPORT}`,
+      });
       await assertActive(run(`node "${folder}/app.cjs"`, scratch));
     });
 
@@ -130,12 +146,18 @@ for (const [name, target, entry] of CLIENTS) {
       const folder = start({ "app.cjs": late });
       const running = run(`node "${folder}/app.cjs"`, scratch);
       // ioredis 6 creates its decoder when it connects.
-      await (target === "ioredis6" ? assertActive(running) : assertInactive(running, /quorate.*before.*keeps its own parser/));
-      if (name === "ioredis" && usesRedisParser) await assert.rejects(run("node app.cjs", folder), /ioredis was loaded already/);
+      await (target === "ioredis6"
+        ? assertActive(running)
+        : assertInactive(running, /quorate.*before.*keeps its own parser/));
+      if (name === "ioredis" && usesRedisParser)
+        await assert.rejects(run("node app.cjs", folder), /ioredis was loaded already/);
     });
 
     test("a bundled client is reported", async () => {
-      await assertInactive(run("esbuild app.mjs --bundle --platform=node --outfile=app.cjs --log-level=error && node app.cjs", start()), /quorate.* is not in use/);
+      await assertInactive(
+        run("esbuild app.mjs --bundle --platform=node --outfile=app.cjs --log-level=error && node app.cjs", start()),
+        /quorate.* is not in use/,
+      );
     });
 
     for (const recipe of RECIPES.filter((line) => usesRedisParser || !line.includes("--alias"))) {
@@ -145,7 +167,10 @@ for (const [name, target, entry] of CLIENTS) {
 
       if (entry !== "ioredis") continue;
       test(`the manual's example runs after ${recipe}`, async () => {
-        const example = EXAMPLE.replace("localhost:6379", `127.0.0.1:${server.address().port}`).replace('from "ioredis"', `from "${name}"`);
+        const example = EXAMPLE.replace("localhost:6379", `127.0.0.1:${server.address().port}`).replace(
+          'from "ioredis"',
+          `from "${name}"`,
+        );
         const { stdout, stderr } = await runBundled(recipe, start({ "app.mjs": example }));
         assert.deepEqual({ stdout, stderr }, { stdout: OUTPUT, stderr: "" });
       });
@@ -160,7 +185,10 @@ test("the manual has both recipes for bundlers, in both formats", () => {
 
 test("a dependency's own copy of a client is covered, beside other clients", async () => {
   for (const [name, target, entry] of CLIENTS) {
-    const others = { ioredis: target === "ioredis6" ? "ioredis" : "ioredis6", redis: target === "redis" ? "redis5" : "redis" };
+    const others = {
+      ioredis: target === "ioredis6" ? "ioredis" : "ioredis6",
+      redis: target === "redis" ? "redis5" : "redis",
+    };
     const folder = application(others, { "queue/app.mjs": program(name, entry), "queue/node_modules/.keep": "" });
     symlinkSync(join(TOOLS, target), join(folder, "queue/node_modules", name));
     await assertActive(run("node queue/app.mjs", folder));
@@ -174,18 +202,33 @@ test("a program that keeps running is warned before it exits", async () => {
 });
 
 test("an unsupported version is named by the import, and refused by install", async () => {
-  const folder = application({}, { "app.mjs": program("ioredis", "ioredis"), "install.cjs": 'require("quorate/compat/node-redis").install("ioredis");' });
+  const folder = application(
+    {},
+    {
+      "app.mjs": program("ioredis", "ioredis"),
+      "install.cjs": 'require("quorate/compat/node-redis").install("ioredis");',
+    },
+  );
   const copy = join(folder, "node_modules/ioredis");
   cpSync(join(TOOLS, "ioredis6"), copy, { recursive: true });
-  writeFileSync(join(copy, "package.json"), JSON.stringify({ ...JSON.parse(readFileSync(join(copy, "package.json"), "utf8")), version: "7.0.0" }));
+  writeFileSync(
+    join(copy, "package.json"),
+    JSON.stringify({ ...JSON.parse(readFileSync(join(copy, "package.json"), "utf8")), version: "7.0.0" }),
+  );
   const refusal = /ioredis 7\.0\.0 is not supported.*4, 5, 6/;
   await assertInactive(run("node app.mjs", folder, { NODE_PATH: TOOLS }), refusal);
   await assert.rejects(run("node install.cjs", folder, { NODE_PATH: TOOLS }), refusal);
 });
 
 test("install refuses a client that has the other parser", async () => {
-  for (const [module, target, other] of [["node-redis", "ioredis", "redis-parser"], ["redis-parser", "ioredis6", "node-redis"]]) {
-    const folder = application({ ioredis: target }, { "app.cjs": `require("quorate/compat/${module}").install("ioredis");` });
+  for (const [module, target, other] of [
+    ["node-redis", "ioredis", "redis-parser"],
+    ["redis-parser", "ioredis6", "node-redis"],
+  ]) {
+    const folder = application(
+      { ioredis: target },
+      { "app.cjs": `require("quorate/compat/${module}").install("ioredis");` },
+    );
     await assert.rejects(run("node app.cjs", folder), new RegExp(`call install\\(\\) of quorate/compat/${other}`));
   }
 });

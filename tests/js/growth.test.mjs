@@ -11,7 +11,8 @@ test("a deep or cyclic transaction is refused", () => {
   const cyclic = { success: [] };
   cyclic.success.push({ request_txn: cyclic });
   const store = new Store();
-  for (const request of [deep, cyclic]) assert.throws(() => store.txn(request), { code: "too_many_ops", message: /deeper than 50/u });
+  for (const request of [deep, cyclic])
+    assert.throws(() => store.txn(request), { code: "too_many_ops", message: /deeper than 50/u });
   const nested = (levels) => (levels === 1 ? {} : { success: [{ request_txn: nested(levels - 1) }] });
   assert.equal(store.txn(nested(50)).succeeded, true);
   assert.throws(() => store.txn(nested(51)), { code: "too_many_ops" });
@@ -20,7 +21,10 @@ test("a deep or cyclic transaction is refused", () => {
 test("a cyclic bus message or gateway body is refused", async () => {
   const cyclic = {};
   cyclic.next = cyclic;
-  assert.throws(() => Message.encode({ header: cyclic, body: { is: "ping" } }), { code: "invalid_argument", message: /more than 16 deep/u });
+  assert.throws(() => Message.encode({ header: cyclic, body: { is: "ping" } }), {
+    code: "invalid_argument",
+    message: /more than 16 deep/u,
+  });
   const etcd = new Etcd("http://127.0.0.1:1");
   await assert.rejects(etcd.call("/v3/kv/range", cyclic), { code: "invalid_argument" });
   await etcd.close();

@@ -29,7 +29,15 @@ const ENCODERS = {
 for (const [name, encode] of Object.entries(ENCODERS)) {
   test(`${name} writes numbers in full`, () => {
     const numbers = [2 ** 70, -1e21, 1e-7, -1.25e-8, 1e-6, 0.1, -0];
-    const texts = ["1180591620717411303424", "-1000000000000000000000", "0.0000001", "-0.0000000125", "0.000001", "0.1", "0"];
+    const texts = [
+      "1180591620717411303424",
+      "-1000000000000000000000",
+      "0.0000001",
+      "-0.0000000125",
+      "0.000001",
+      "0.1",
+      "0",
+    ];
     assert.deepEqual(numbers.map(encode).map(lastWord), texts);
   });
 }

@@ -9,7 +9,7 @@ const adding = (nodeId) => ({ changes: [{ kind: "add_node", nodeId }] });
 /** Handles a node's writes, and returns its other outputs. */
 function run(node, disk) {
   const others = [];
-  for (let output; (output = node.poll()); ) {
+  for (let output; (output = node.poll());) {
     if (output.kind === "persist") {
       disk.snapshot = output.snapshot ?? disk.snapshot;
       disk.entries = [...(disk.entries ?? []), ...output.entries];
@@ -65,9 +65,17 @@ test("dropped changes and wrong snapshots throw, and a skipped change is decline
   const disk = {};
   const node = leader(disk);
   node.applied(2);
-  assert.throws(() => node.snapshotTaken({ index: 2, term: 3, confState: node.confState }), { name: "UselessSnapshot", index: 2 });
+  assert.throws(() => node.snapshotTaken({ index: 2, term: 3, confState: node.confState }), {
+    name: "UselessSnapshot",
+    index: 2,
+  });
   node.proposeConfChange(adding(2));
-  assert.throws(() => node.proposeConfChange(adding(3)), { name: "ProposalDropped", refusal: "conf_change_pending", reason: "empty", confChange: "conf_change_pending" });
+  assert.throws(() => node.proposeConfChange(adding(3)), {
+    name: "ProposalDropped",
+    refusal: "conf_change_pending",
+    reason: "empty",
+    confChange: "conf_change_pending",
+  });
   run(node, disk);
   node.applied(3);
   assert.deepEqual(node.confState.voters, [1]);

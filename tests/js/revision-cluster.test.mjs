@@ -4,7 +4,10 @@ import { test } from "node:test";
 import { Gateway } from "quorate/gateway";
 import { ArgumentError, ClusterClient, Store } from "quorate/revision";
 
-for (const [isBrowser, headers] of [[false, { "Grpc-Metadata-hasleader": "true" }], [true, {}]]) {
+for (const [isBrowser, headers] of [
+  [false, { "Grpc-Metadata-hasleader": "true" }],
+  [true, {}],
+]) {
   test(`a write goes to the member that passes its check, ${isBrowser ? "from a page" : "with hasleader"}`, () => {
     const [client, store] = [new ClusterClient({ endpoints: ["dead", "alive"], isBrowser }), new Store()];
     const id = client.call({ put: { key: "a", value: "1" } }, 0, "team/");
@@ -19,8 +22,15 @@ for (const [isBrowser, headers] of [[false, { "Grpc-Metadata-hasleader": "true" 
         client.ended(output.stream, 200, 0);
       }
     }
-    assert.deepEqual(sent, [[0, "/v3/kv/range", headers], [1, "/v3/kv/range", headers], [1, "/v3/kv/put", headers]]);
-    assert.deepEqual([output.id, output.response.put.header.revision, client.member, client.nextTickMs], [id, 2, 1, undefined]);
+    assert.deepEqual(sent, [
+      [0, "/v3/kv/range", headers],
+      [1, "/v3/kv/range", headers],
+      [1, "/v3/kv/put", headers],
+    ]);
+    assert.deepEqual(
+      [output.id, output.response.put.header.revision, client.member, client.nextTickMs],
+      [id, 2, 1, undefined],
+    );
     assert.deepEqual(store.get("team/a"), Uint8Array.of(0x31));
   });
 }
@@ -35,5 +45,8 @@ test("a proxy sends its member's host and path prefix", () => {
   const proxy = Gateway.ofProxyAt("http://proxy", ["http://member:2379/etcd"]);
   proxy.received(proxy.accept(), "GET /version HTTP/1.1\r\n\r\n", 0);
   proxy.connected(proxy.drain()[0].link);
-  assert.match(new TextDecoder().decode(proxy.drain()[0].bytes), /^GET \/etcd\/version HTTP\/1.1\r\nHost: member:2379\r\n/u);
+  assert.match(
+    new TextDecoder().decode(proxy.drain()[0].bytes),
+    /^GET \/etcd\/version HTTP\/1.1\r\nHost: member:2379\r\n/u,
+  );
 });

@@ -9,7 +9,10 @@ const sample = (name) => readFileSync(new URL(`../../examples/trace/samples/${na
 test("the correct sample has evidence for every property", () => {
   const report = check(sample("correct"));
   assert.deepEqual([report.ok, report.violations, report.nodes, report.skippedLines], [true, [], ["1", "2", "3"], 0]);
-  assert.deepEqual(report.properties.map(({ checks }) => checks > 0), Array(5).fill(true));
+  assert.deepEqual(
+    report.properties.map(({ checks }) => checks > 0),
+    Array(5).fill(true),
+  );
 });
 
 for (const [name, property, cause] of [
@@ -19,10 +22,14 @@ for (const [name, property, cause] of [
 ]) {
   test(`${name} is found and explained`, () => {
     const text = String(sample(name));
-    const report = check([{ name: "空", text: "" }, { name, text }]);
+    const report = check([
+      { name: "空", text: "" },
+      { name, text },
+    ]);
     const [first] = report.violations;
     assert.deepEqual([report.ok, first.property, first.cause.kind], [false, property, cause]);
-    for (const event of first.events) assert.deepEqual([event.file, event.text], [name, text.split("\n")[event.line - 1]]);
+    for (const event of first.events)
+      assert.deepEqual([event.file, event.text], [name, text.split("\n")[event.line - 1]]);
     assert.ok(report.text.includes(first.explanation));
   });
 }
@@ -30,15 +37,30 @@ for (const [name, property, cause] of [
 test("a trace shows its events and its state", () => {
   const trace = new Trace(sample("forgotten-vote"));
   const { at } = trace.check().violations[0];
-  assert.deepEqual(trace.view(at).nodes.map(({ role, votedFor }) => [role, votedFor]), [["leader", "1"], ["leader", "2"], ["follower", "2"]]);
-  assert.deepEqual(trace.events(at, 2 ** 40).map(({ number, kind }) => [number, kind]), [[at, "state"]]);
-  assert.deepEqual(trace.milestones().map(({ term }) => term), [1, null, 1]);
+  assert.deepEqual(
+    trace.view(at).nodes.map(({ role, votedFor }) => [role, votedFor]),
+    [
+      ["leader", "1"],
+      ["leader", "2"],
+      ["follower", "2"],
+    ],
+  );
+  assert.deepEqual(
+    trace.events(at, 2 ** 40).map(({ number, kind }) => [number, kind]),
+    [[at, "state"]],
+  );
+  assert.deepEqual(
+    trace.milestones().map(({ term }) => term),
+    [1, null, 1],
+  );
   trace[Symbol.dispose]();
   assert.throws(() => trace.check(), FreedError);
 });
 
 test("a view shows the log around an index", () => {
-  const trace = new Trace(Array.from({ length: 100 }, (_, index) => JSON.stringify({ raft: "append", node: 1, index, term: 1 })).join("\n"));
+  const trace = new Trace(
+    Array.from({ length: 100 }, (_, index) => JSON.stringify({ raft: "append", node: 1, index, term: 1 })).join("\n"),
+  );
   const indexes = (index) => trace.view(99, index).nodes[0].log.map((entry) => entry.index);
   assert.deepEqual([indexes().length, indexes().at(-1), indexes(40).includes(40)], [24, 99, true]);
 });
@@ -48,13 +70,29 @@ test("a name that looks like a BigInt stays text", () => {
 });
 
 test("errors are typed, and name a bad line", () => {
-  assert.throws(() => check([{ name: "b", text: 'output\n{"raft":"commit","node":1}\n' }]), { name: "TraceError", code: "invalid_trace", file: "b", line: 2 });
-  assert.throws(() => check("trace.jsonl"), (error) => error instanceof TraceError && error.code === "empty_trace" && error.line === undefined);
-  assert.throws(() => check(Array(5_000).fill({ name: "a", text: new Uint8Array(2 ** 20) })), { code: "trace_too_large" });
-  for (const input of [undefined, 1, ["text"], [{ name: 1, text: "" }], [{ name: "a" }]]) assert.throws(() => check(input), ArgumentError);
+  assert.throws(() => check([{ name: "b", text: 'output\n{"raft":"commit","node":1}\n' }]), {
+    name: "TraceError",
+    code: "invalid_trace",
+    file: "b",
+    line: 2,
+  });
+  assert.throws(
+    () => check("trace.jsonl"),
+    (error) => error instanceof TraceError && error.code === "empty_trace" && error.line === undefined,
+  );
+  assert.throws(() => check(Array(5_000).fill({ name: "a", text: new Uint8Array(2 ** 20) })), {
+    code: "trace_too_large",
+  });
+  for (const input of [undefined, 1, ["text"], [{ name: 1, text: "" }], [{ name: "a" }]])
+    assert.throws(() => check(input), ArgumentError);
 });
 
 test("a broken rule without harm is a warning", () => {
-  const { ok, warnings, gaps } = check([2, 1].map((index) => JSON.stringify({ raft: "commit", node: 1, index })).join("\n"));
-  assert.deepEqual([ok, warnings[0].kind, warnings[0].events[1].line, gaps[0]], [true, "commit_went_back", 2, "no_leader"]);
+  const { ok, warnings, gaps } = check(
+    [2, 1].map((index) => JSON.stringify({ raft: "commit", node: 1, index })).join("\n"),
+  );
+  assert.deepEqual(
+    [ok, warnings[0].kind, warnings[0].events[1].line, gaps[0]],
+    [true, "commit_went_back", 2, "no_leader"],
+  );
 });

@@ -18,7 +18,10 @@ after(() => browser?.close());
 async function opened(t, ...files) {
   // A release wheel has its own Lab.
   const site = process.env.QUORATE_DIST ? ["--site", join(DIST, "visualizer/site")] : [];
-  const command = spawn(join(ROOT, "target/consumer/pytest/bin/quorate"), ["lab", "--port", "0", ...site, ...files], { cwd: ROOT, stdio: ["ignore", "pipe", "inherit"] });
+  const command = spawn(join(ROOT, "target/consumer/pytest/bin/quorate"), ["lab", "--port", "0", ...site, ...files], {
+    cwd: ROOT,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   t.after(() => command.kill());
   const [url] = await once(command.stdout, "data");
   return browser.open({ url: String(url).trim(), hash: "", still: true, ready: false });
@@ -31,7 +34,11 @@ test("a trace opens at its verdict", async (t) => {
 
 test("a script opens as its run", async (t) => {
   const page = await opened(t, "tests/corpus/revision/scenarios/e09-proxy.txt");
-  await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run?.view.kind === "revision", undefined, { timeout: 120_000 });
+  await page.waitForFunction(
+    () => globalThis.document.querySelector("quorum-lab").run?.view.kind === "revision",
+    undefined,
+    { timeout: 120_000 },
+  );
 });
 
 test("a test's run opens at its end, where the test has failed", async (t) => {
@@ -39,18 +46,28 @@ test("a test's run opens at its end, where the test has failed", async (t) => {
   t.after(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "run.txt"), "revision\nat 2s guest 1 connect 1\nat 3s crash 1\nat 4s\n");
   const page = await opened(t, join(folder, "run.txt"));
-  await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run?.view.kind === "revision", undefined, { timeout: 120_000 });
+  await page.waitForFunction(
+    () => globalThis.document.querySelector("quorum-lab").run?.view.kind === "revision",
+    undefined,
+    { timeout: 120_000 },
+  );
   assert.equal(await page.evaluate(() => globalThis.document.querySelector("quorum-lab").run.now), 4_000_000);
 });
 
 test("every lesson that breaks a rule runs", async (t) => {
   const page = await opened(t);
-  await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run, undefined, { timeout: 120_000 });
+  await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run, undefined, {
+    timeout: 120_000,
+  });
   const files = scenarioFiles(new URL("../corpus/", import.meta.url)).filter((file) => file.includes("/broken/"));
   assert.ok(files.length >= 7);
   for (const name of files.map((file) => file.replace(/scenarios\/|\.txt$/gu, ""))) {
-    await page.locator("quorum-lab").evaluate((lab, scenario) => void Object.assign(lab, { view: scenario.split("/")[0], scenario }), name);
-    await page.waitForFunction((name) => globalThis.document.querySelector("quorum-lab").tour?.name === name, name, { timeout: 120_000 });
+    await page
+      .locator("quorum-lab")
+      .evaluate((lab, scenario) => void Object.assign(lab, { view: scenario.split("/")[0], scenario }), name);
+    await page.waitForFunction((name) => globalThis.document.querySelector("quorum-lab").tour?.name === name, name, {
+      timeout: 120_000,
+    });
     assert.ok(await page.locator("quorum-lab").evaluate((lab) => lab.tour.ok), name);
   }
 });

@@ -13,9 +13,18 @@ afterEach(() => Promise.all(browser.chromium.contexts().map((context) => context
 after(() => browser?.close());
 
 async function host(body, hash = "") {
-  const page = await browser.chromium.newPage({ viewport: { width: 1600, height: 900 }, locale: "en", reducedMotion: "reduce" });
+  const page = await browser.chromium.newPage({
+    viewport: { width: 1600, height: 900 },
+    locale: "en",
+    reducedMotion: "reduce",
+  });
   page.on("pageerror", (error) => browser.complaints.push(String(error)));
-  await page.route("**/course.html", (route) => route.fulfill({ contentType: "text/html", body: `<!doctype html><html lang="de"><script type="module" src="quorum-lab.js"></script>${body}` }));
+  await page.route("**/course.html", (route) =>
+    route.fulfill({
+      contentType: "text/html",
+      body: `<!doctype html><html lang="de"><script type="module" src="quorum-lab.js"></script>${body}`,
+    }),
+  );
   await page.goto(`${browser.url}course.html${hash}`);
   return page;
 }
@@ -24,17 +33,24 @@ async function host(body, hash = "") {
 const overhangs = (lab) =>
   lab.evaluate((lab) => {
     const outer = lab.getBoundingClientRect();
-    const isOutside = ({ left, right, top, bottom }) => left < outer.left - 1 || right > outer.right + 1 || top < outer.top - 1 || bottom > outer.bottom + 1;
-    return [...lab.renderRoot.querySelectorAll(".lab, .stage, button")].filter((part) => part.checkVisibility() && isOutside(part.getBoundingClientRect())).map((part) => part.outerHTML.slice(0, 60));
+    const isOutside = ({ left, right, top, bottom }) =>
+      left < outer.left - 1 || right > outer.right + 1 || top < outer.top - 1 || bottom > outer.bottom + 1;
+    return [...lab.renderRoot.querySelectorAll(".lab, .stage, button")]
+      .filter((part) => part.checkVisibility() && isOutside(part.getBoundingClientRect()))
+      .map((part) => part.outerHTML.slice(0, 60));
   });
 
 async function openFile(page, bytes) {
-  await page.locator("quorum-lab").evaluate((lab, bytes) => lab.openFiles([new File([new Uint8Array(bytes)], "tour.txt")]), [...Buffer.from(bytes)]);
+  await page
+    .locator("quorum-lab")
+    .evaluate((lab, bytes) => lab.openFiles([new File([new Uint8Array(bytes)], "tour.txt")]), [...Buffer.from(bytes)]);
   return (await page.locator(".card, .wrong").allInnerTexts()).join("\n");
 }
 
 test("in reveal.js, a lesson fits its slide, and keys turn the slide only after its last step", async () => {
-  const page = await host(`<div class="reveal"><div class="slides"><section><quorum-lab ${LESSON} controls="min" style="height: 600px"></quorum-lab></section><section>End</section></div></div>`);
+  const page = await host(
+    `<div class="reveal"><div class="slides"><section><quorum-lab ${LESSON} controls="min" style="height: 600px"></quorum-lab></section><section>End</section></div></div>`,
+  );
   for (const file of ["reveal.css", "theme/black.css"]) await page.addStyleTag({ path: `${REVEAL}/${file}` });
   await page.addScriptTag({ path: `${REVEAL}/reveal.js` });
   await page.evaluate(async () => void (await globalThis.Reveal.initialize({ transition: "none" })));
@@ -49,11 +65,15 @@ test("in reveal.js, a lesson fits its slide, and keys turn the slide only after 
 });
 
 test("two elements in a narrow column are independent, and leave the page's focus, language and address alone", async () => {
-  const page = await host(`<input autofocus><div style="width: 340px"><quorum-lab></quorum-lab><quorum-lab ${LESSON}></quorum-lab></div>`, "#homework");
+  const page = await host(
+    `<input autofocus><div style="width: 340px"><quorum-lab></quorum-lab><quorum-lab ${LESSON}></quorum-lab></div>`,
+    "#homework",
+  );
   const [free, lesson] = await page.locator("quorum-lab").all();
   await Promise.all([free, lesson].map((lab) => lab.locator("main").waitFor()));
   assert.equal(await page.evaluate(() => document.activeElement.localName), "input");
-  const state = () => page.evaluate(() => [location.hash, history.length, document.documentElement.lang, localStorage.length]);
+  const state = () =>
+    page.evaluate(() => [location.hash, history.length, document.documentElement.lang, localStorage.length]);
   const [, entries] = await state();
   await free.getByRole("button", { name: "Sentinel" }).click();
   await free.getByText("S1 is the master").waitFor();
@@ -61,11 +81,20 @@ test("two elements in a narrow column are independent, and leave the page's focu
   assert.match(await lesson.locator(".card h2").innerText(), /2 of 7/);
   await lesson.getByLabel("Language").selectOption("zh-CN");
   assert.deepEqual(await state(), ["#homework", entries, "de", 0]);
-  assert.deepEqual([...(await overhangs(free)), ...(await overhangs(lesson)), ...(await page.locator(".said, .wrong").allInnerTexts())], []);
+  assert.deepEqual(
+    [
+      ...(await overhangs(free)),
+      ...(await overhangs(lesson)),
+      ...(await page.locator(".said, .wrong").allInnerTexts()),
+    ],
+    [],
+  );
 });
 
 test("a low element keeps its buttons in sight, and its workbench leaves a clicker to the page", async () => {
-  const page = await host(`<script>keys = []; addEventListener("keydown", ({ key }) => keys.push(key))</script><quorum-lab ${LESSON} style="width: 800px; height: 400px"></quorum-lab>`);
+  const page = await host(
+    `<script>keys = []; addEventListener("keydown", ({ key }) => keys.push(key))</script><quorum-lab ${LESSON} style="width: 800px; height: 400px"></quorum-lab>`,
+  );
   await page.locator(".card").waitFor();
   assert.deepEqual(await overhangs(page.locator("quorum-lab")), []);
   await page.locator("quorum-lab").evaluate((lab) => lab.focus());
@@ -76,7 +105,9 @@ test("a low element keeps its buttons in sight, and its workbench leaves a click
 });
 
 test("a frame shows its whole lesson, and does not take the focus", async () => {
-  const page = await host('<input autofocus><iframe src="index.html#tour=raft/r01-first-election&frame=en" width="720" height="760"></iframe>');
+  const page = await host(
+    '<input autofocus><iframe src="index.html#tour=raft/r01-first-election&frame=en" width="720" height="760"></iframe>',
+  );
   const frame = page.frameLocator("iframe");
   await frame.locator(".card").waitFor();
   assert.equal(await page.evaluate(() => document.activeElement.localName), "input");
@@ -96,13 +127,18 @@ test("a teacher's tour shows the text that it has, and each mistake with its lin
     ["say en Hi\ncrsh 1\nrun 1\nrestart 1", /line 4: cannot parse[^]*line 5[^]*line 6[^]*Hi/],
     [question, /line 3: .*answer-is/],
     ["say en Hi\noption en A", /line 4: option must follow a question/],
-  ]) assert.match(await openFile(page, `raft\nrules 4\n${steps}`), expected);
+  ])
+    assert.match(await openFile(page, `raft\nrules 4\n${steps}`), expected);
   assert.match(await openFile(page, "say en Hi"), /first line must be/);
 });
 
 test("a tour opens with any line end, in GBK and in Windows-1252", async () => {
   const page = await browser.open({ still: true });
-  for (const [bytes, text] of [["raft\rsay en One\r", "One"], ["raft\r\nsay zh \xc8\xfd\xcc\xa8\r\n", "三台"], ["raft\nsay de Gr\xf6\xdfe w\xe4hlen", "Größe wählen"]]) {
+  for (const [bytes, text] of [
+    ["raft\rsay en One\r", "One"],
+    ["raft\r\nsay zh \xc8\xfd\xcc\xa8\r\n", "三台"],
+    ["raft\nsay de Gr\xf6\xdfe w\xe4hlen", "Größe wählen"],
+  ]) {
     await openFile(page, Buffer.from(bytes, "latin1"));
     assert.equal(await page.locator(".sentence").innerText(), text);
   }
@@ -115,9 +151,16 @@ test("a student's link shows a goal that it reached for a while, and no other", 
     ["raft\nat 0s timeout 1\nat 100ms crash 1\nat 2s", 0],
     ["sentinel\nquorum 1\nat 12s crash 5\nat 12s crash 6\nat 12s crash 1\nat 17s", 1],
   ]) {
-    const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}&at=2000000`, still: true });
+    const page = await browser.open({
+      hash: `#run=${deflateRawSync(script).toString("base64url")}&at=2000000`,
+      still: true,
+    });
     await page.getByText(`Goals reached in this run: ${count}`).waitFor();
-    assert.deepEqual([await page.locator(".success").count(), await page.locator(".met").count()], [count, count], script);
+    assert.deepEqual(
+      [await page.locator(".success").count(), await page.locator(".met").count()],
+      [count, count],
+      script,
+    );
   }
 });
 

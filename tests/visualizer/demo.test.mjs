@@ -44,7 +44,9 @@ test("the demo's page shows an election", async () => {
 
 test("the demo's page checks a trace", async () => {
   const page = await browser.open({ url });
-  await page.locator(".logs-file input").setInputFiles(fileURLToPath(new URL("../../examples/trace/samples/forgotten-vote.jsonl", import.meta.url)));
+  await page
+    .locator(".logs-file input")
+    .setInputFiles(fileURLToPath(new URL("../../examples/trace/samples/forgotten-vote.jsonl", import.meta.url)));
   await shows(page, '.verdict h2:has-text("Election Safety is violated")');
 });
 
@@ -59,7 +61,11 @@ test("every module starts when it is over Chromium's limit for synchronous insta
   await shows(page, "main.resp");
 
   const load = (script) => page.locator("quorum-lab").evaluate((lab, script) => lab.load(script), script);
-  for (const [script, kind] of [["raft\nseed 1", "raft"], ["sentinel\nseed 1", "sentinel"], ["raft\nbroken commit-old-term", "raft"]]) {
+  for (const [script, kind] of [
+    ["raft\nseed 1", "raft"],
+    ["sentinel\nseed 1", "sentinel"],
+    ["raft\nbroken commit-old-term", "raft"],
+  ]) {
     await load(script);
     await shows(page, "main.world");
     assert.equal(await page.evaluate(() => document.querySelector("quorum-lab").run.view.kind), kind);

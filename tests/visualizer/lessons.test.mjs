@@ -22,54 +22,93 @@ const runLink = (script) => `#run=${deflateRawSync(script).toString("base64url")
 
 /** Opens a tour, pages through it, and returns what each step shows. `checkHeadline` must be defined in the page. */
 const walk = (page, name) =>
-  inLab(page, async (lab, name) => {
-    const ready = new Promise((resolve) => lab.addEventListener("ql-ready", resolve, { once: true }));
-    Object.assign(lab, { view: name.split("/")[0], scenario: name });
-    await ready;
-    const find = (selector) => lab.renderRoot.querySelector(selector);
-    const pageDown = () => find(".lab").dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true, composed: true }));
-    const steps = [];
-    for (const { question, text, panel } of lab.tour.chapters) {
-      while (!(await lab.updateComplete));
-      // A resized picture is drawn again after the next frame.
-      const floor = find(".floor");
-      const isStale = () => Math.abs(floor.firstElementChild.viewBox.baseVal.width / floor.firstElementChild.viewBox.baseVal.height - floor.clientWidth / floor.clientHeight) > 0.02;
-      while (floor && isStale()) await new Promise(requestAnimationFrame);
-      const all = (selector) => [...lab.renderRoot.querySelectorAll(selector)].filter((part) => part.checkVisibility());
-      const boxes = (selector) => all(selector).map((part) => [part.textContent.trim(), part.getBoundingClientRect()]);
-      const isOutside = (outer) => ([, box]) => box.height > 0 && (box.top < outer.top - 1 || box.bottom > outer.bottom + 1 || box.left < outer.left - 1 || box.right > outer.right + 1);
-      const headline = find(".headline h2")?.textContent;
-      const labels = boxes(".stage :is(.label, .role, .note, .badge)");
-      const overlap = (a, b) => Math.min(a.right, b.right) - Math.max(a.left, b.left) > 2 && Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 2;
-      const points = all(".stage :is(.link, .tie, .trace, .knife)").flatMap((line) => {
-        const matrix = line.getScreenCTM();
-        return Array.from({ length: line.getTotalLength() / 10 }, (_, at) => line.getPointAtLength(at * 10).matrixTransform(matrix));
-      });
-      const step = {
-        covered: [
-          ...labels.flatMap(([name, box], at) => labels.slice(0, at).filter(([, other]) => overlap(box, other)).map(([other]) => `${name} covers ${other}`)),
-          ...labels.filter(([, box]) => points.some(({ x, y }) => x > box.left + 2 && x < box.right - 2 && y > box.top + 2 && y < box.bottom - 2)).map(([name]) => `a line crosses ${name}`),
-        ],
-        number: steps.length + 1,
-        text: (question?.text ?? text).en,
-        isQuestion: Boolean(question),
-        headline,
-        wrong: headline && globalThis.checkHeadline(headline, lab.run),
-        panel,
-        controls: all("button, select, input, summary, a, [role=button]").length,
-        cutOff: [
-          ...boxes(".scene :is(tr, li, text, .counts, .meter)").filter(isOutside(find(".scene").getBoundingClientRect())),
-          ...boxes(".scene, .card :is(button, .sentence)").filter(isOutside(new DOMRect(0, 0, innerWidth, innerHeight))),
-        ].map(([text]) => text.slice(0, 20)).join(),
-        shown: find(".scene").innerText,
-        marked: lab.renderRoot.querySelectorAll(".options .right").length,
-      };
-      steps.push(step);
-      if (question) pageDown();
-      pageDown();
-    }
-    return steps;
-  }, name);
+  inLab(
+    page,
+    async (lab, name) => {
+      const ready = new Promise((resolve) => lab.addEventListener("ql-ready", resolve, { once: true }));
+      Object.assign(lab, { view: name.split("/")[0], scenario: name });
+      await ready;
+      const find = (selector) => lab.renderRoot.querySelector(selector);
+      const pageDown = () =>
+        find(".lab").dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", bubbles: true, composed: true }));
+      const steps = [];
+      for (const { question, text, panel } of lab.tour.chapters) {
+        while (!(await lab.updateComplete));
+        // A resized picture is drawn again after the next frame.
+        const floor = find(".floor");
+        const isStale = () =>
+          Math.abs(
+            floor.firstElementChild.viewBox.baseVal.width / floor.firstElementChild.viewBox.baseVal.height -
+              floor.clientWidth / floor.clientHeight,
+          ) > 0.02;
+        while (floor && isStale()) await new Promise(requestAnimationFrame);
+        const all = (selector) =>
+          [...lab.renderRoot.querySelectorAll(selector)].filter((part) => part.checkVisibility());
+        const boxes = (selector) =>
+          all(selector).map((part) => [part.textContent.trim(), part.getBoundingClientRect()]);
+        const isOutside =
+          (outer) =>
+          ([, box]) =>
+            box.height > 0 &&
+            (box.top < outer.top - 1 ||
+              box.bottom > outer.bottom + 1 ||
+              box.left < outer.left - 1 ||
+              box.right > outer.right + 1);
+        const headline = find(".headline h2")?.textContent;
+        const labels = boxes(".stage :is(.label, .role, .note, .badge)");
+        const overlap = (a, b) =>
+          Math.min(a.right, b.right) - Math.max(a.left, b.left) > 2 &&
+          Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 2;
+        const points = all(".stage :is(.link, .tie, .trace, .knife)").flatMap((line) => {
+          const matrix = line.getScreenCTM();
+          return Array.from({ length: line.getTotalLength() / 10 }, (_, at) =>
+            line.getPointAtLength(at * 10).matrixTransform(matrix),
+          );
+        });
+        const step = {
+          covered: [
+            ...labels.flatMap(([name, box], at) =>
+              labels
+                .slice(0, at)
+                .filter(([, other]) => overlap(box, other))
+                .map(([other]) => `${name} covers ${other}`),
+            ),
+            ...labels
+              .filter(([, box]) =>
+                points.some(
+                  ({ x, y }) => x > box.left + 2 && x < box.right - 2 && y > box.top + 2 && y < box.bottom - 2,
+                ),
+              )
+              .map(([name]) => `a line crosses ${name}`),
+          ],
+          number: steps.length + 1,
+          text: (question?.text ?? text).en,
+          isQuestion: Boolean(question),
+          headline,
+          wrong: headline && globalThis.checkHeadline(headline, lab.run),
+          panel,
+          controls: all("button, select, input, summary, a, [role=button]").length,
+          cutOff: [
+            ...boxes(".scene :is(tr, li, text, .counts, .meter)").filter(
+              isOutside(find(".scene").getBoundingClientRect()),
+            ),
+            ...boxes(".scene, .card :is(button, .sentence)").filter(
+              isOutside(new DOMRect(0, 0, innerWidth, innerHeight)),
+            ),
+          ]
+            .map(([text]) => text.slice(0, 20))
+            .join(),
+          shown: find(".scene").innerText,
+          marked: lab.renderRoot.querySelectorAll(".options .right").length,
+        };
+        steps.push(step);
+        if (question) pageDown();
+        pageDown();
+      }
+      return steps;
+    },
+    name,
+  );
 
 async function openForWalk(options) {
   const page = await browser.open({ still: true, ...options });
@@ -80,7 +119,10 @@ async function openForWalk(options) {
 /** Returns what a sentence states and its picture lacks: a leader, a server that is down, or the value of a key. */
 function missing(text, shown) {
   const picture = shown.replace(/\s+/g, " ");
-  const role = (name) => ([, server]) => new RegExp(`${server} (\\S+=\\S+ |– )?((term|epoch) \\d+ )?${name}`);
+  const role =
+    (name) =>
+    ([, server]) =>
+      new RegExp(`${server} (\\S+=\\S+ |– )?((term|epoch) \\d+ )?${name}`);
   const claims = [
     [/^(S\d) leads\b/g, role("leader")],
     [/^(S\d) (?:has crashed|crashed|is down)[.,]/g, role("down")],
@@ -90,7 +132,9 @@ function missing(text, shown) {
     [/\bslot (\d{4,})/g, ([slot]) => new RegExp(slot)],
     [/(\d+) (?:acknowledged )?writes (?:are|were)/g, ([, count]) => new RegExp(`\\b${count}\\b`)],
   ];
-  return claims.flatMap(([claim, proof]) => [...text.matchAll(claim)].filter((found) => !proof(found).test(picture)).map(([words]) => words));
+  return claims.flatMap(([claim, proof]) =>
+    [...text.matchAll(claim)].filter((found) => !proof(found).test(picture)).map(([words]) => words),
+  );
 }
 
 /** The words by which a step refers to each panel. */
@@ -102,10 +146,25 @@ const SUBJECTS = {
 };
 /** Steps that use such a word in passing. They introduce the servers, or are about members, roles or connections. */
 const IN_PASSING = {
-  c05: [1, 3], c07: [3],
-  r12: [3, 5], r13: [1, 2, 6], "broken/r12": [2], "broken/r17": [6],
-  e01: [1], e03: [1], e09: [4], "broken/e03": [1], "broken/e06": [2, 4],
-  s01: [1, 8], s02: [8], s03: [2], s05: [1], t02: [1], t03: [1, 3], t05: [4], t06: [1],
+  c05: [1, 3],
+  c07: [3],
+  r12: [3, 5],
+  r13: [1, 2, 6],
+  "broken/r12": [2],
+  "broken/r17": [6],
+  e01: [1],
+  e03: [1],
+  e09: [4],
+  "broken/e03": [1],
+  "broken/e06": [2, 4],
+  s01: [1, 8],
+  s02: [8],
+  s03: [2],
+  s05: [1],
+  t02: [1],
+  t03: [1, 3],
+  t05: [4],
+  t06: [1],
 };
 /** Steps that are about a panel without naming it. */
 const IMPLIED = {
@@ -129,7 +188,19 @@ test("every step of every tour agrees with the engine, shows its panel on a 720p
   for (const name of TOURS) {
     const steps = await walk(page, name);
     count += steps.length;
-    for (const { number, text, isQuestion, headline, wrong, panel, controls, cutOff, shown, marked, covered } of steps) {
+    for (const {
+      number,
+      text,
+      isQuestion,
+      headline,
+      wrong,
+      panel,
+      controls,
+      cutOff,
+      shown,
+      marked,
+      covered,
+    } of steps) {
       const fault = (what) => faults.push(`${name}, step ${number}: ${what}`);
       if (wrong) fault(`"${headline}": ${wrong}`);
       if (!panel) fault("names no subject");
@@ -138,8 +209,10 @@ test("every step of every tour agrees with the engine, shows its panel on a 720p
       const implied = Object.entries(IMPLIED[name] ?? {}).filter(([, numbers]) => numbers.includes(number));
       const named = Object.entries(SUBJECTS[name.split("/")[0]]).filter(([, words]) => words.test(text));
       const subjects = [...named, ...implied].map(([id]) => id);
-      const isShown = subjects.includes(panel) || (implied.length === 0 && named.some(([, words]) => words.test(shown)));
-      if (subjects.length > 0 && !isShown && !IN_PASSING[name.replace(/^\w+\/|-.*/g, "")]?.includes(number)) fault(`shows ${panel}, not ${subjects}: ${text}`);
+      const isShown =
+        subjects.includes(panel) || (implied.length === 0 && named.some(([, words]) => words.test(shown)));
+      if (subjects.length > 0 && !isShown && !IN_PASSING[name.replace(/^\w+\/|-.*/g, "")]?.includes(number))
+        fault(`shows ${panel}, not ${subjects}: ${text}`);
       covered.forEach(fault);
       if (cutOff) fault(`out of sight: ${cutOff}`);
       if (isQuestion && (marked || EXPLANATIONS.test(shown))) fault(`gives its answer away: ${shown.slice(0, 200)}`);
@@ -154,8 +227,15 @@ test("Figure 8 explains the old term's entry after the question, and fits a lapt
     const page = await openForWalk(screen);
     const steps = await walk(page, "raft/r07-old-term-commit");
     assert.equal(steps.find(({ shown }) => /though a majority/.test(shown)).number, 7);
-    assert.deepEqual(steps.flatMap(({ covered }) => covered), []);
-    assert.deepEqual(steps.filter(({ cutOff }) => cutOff).map(({ number }) => number), [], `${screen.width} px`);
+    assert.deepEqual(
+      steps.flatMap(({ covered }) => covered),
+      [],
+    );
+    assert.deepEqual(
+      steps.filter(({ cutOff }) => cutOff).map(({ number }) => number),
+      [],
+      `${screen.width} px`,
+    );
   }
 });
 
@@ -163,34 +243,48 @@ test("the first lesson of each system fits a phone, in both languages", async ()
   for (const locale of ["en", "zh-CN"]) {
     const page = await openForWalk({ ...PHONE, locale });
     for (const name of TOURS.filter((name) => /\/(r00|.01)-/.test(name))) {
-      assert.deepEqual((await walk(page, name)).flatMap(({ number, cutOff, covered }) => (cutOff || covered[0] ? [[number, cutOff, covered]] : [])), [], `${name}, ${locale}`);
+      assert.deepEqual(
+        (await walk(page, name)).flatMap(({ number, cutOff, covered }) =>
+          cutOff || covered[0] ? [[number, cutOff, covered]] : [],
+        ),
+        [],
+        `${name}, ${locale}`,
+      );
     }
   }
 });
 
 test("after every lesson, a crashed leader or master is replaced exactly if a majority is left", async () => {
   const page = await browser.open({ still: true });
-  const unreplaced = await inLab(page, async (lab, names) => {
-    const unreplaced = [];
-    for (const name of names) {
-      const ready = new Promise((resolve) => lab.addEventListener("ql-ready", resolve, { once: true }));
-      Object.assign(lab, { view: name.split("/")[0], scenario: name });
-      await ready;
-      while (!lab.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", cancelable: true })));
-      await lab.updateComplete;
-      lab.renderRoot.querySelector(".extras button").click();
-      const patience = { raft: 2e6, revision: 2e6, cluster: 12e6, sentinel: 30e6 }[lab.view];
-      const leaders = () => lab.run.view.machines.filter(({ role }) => role === "leader" || role === "master").sort((a, b) => (b.term ?? 0) - (a.term ?? 0)).map(({ node }) => node);
-      // A failover may still be running.
-      lab.seek(lab.time + patience / 2);
-      const before = leaders();
-      if (before[0]) lab.act(`crash ${before[0]}`);
-      const isReplaced = () => leaders().some((node) => !before.includes(node));
-      for (let turn = 0; turn < 20 && !isReplaced(); turn++) lab.seek(lab.time + patience / 10);
-      if (!isReplaced()) unreplaced.push(name.replace(/^\w+\/|-.*/g, ""));
-    }
-    return unreplaced;
-  }, TOURS);
+  const unreplaced = await inLab(
+    page,
+    async (lab, names) => {
+      const unreplaced = [];
+      for (const name of names) {
+        const ready = new Promise((resolve) => lab.addEventListener("ql-ready", resolve, { once: true }));
+        Object.assign(lab, { view: name.split("/")[0], scenario: name });
+        await ready;
+        while (!lab.dispatchEvent(new KeyboardEvent("keydown", { key: "PageDown", cancelable: true })));
+        await lab.updateComplete;
+        lab.renderRoot.querySelector(".extras button").click();
+        const patience = { raft: 2e6, revision: 2e6, cluster: 12e6, sentinel: 30e6 }[lab.view];
+        const leaders = () =>
+          lab.run.view.machines
+            .filter(({ role }) => role === "leader" || role === "master")
+            .sort((a, b) => (b.term ?? 0) - (a.term ?? 0))
+            .map(({ node }) => node);
+        // A failover may still be running.
+        lab.seek(lab.time + patience / 2);
+        const before = leaders();
+        if (before[0]) lab.act(`crash ${before[0]}`);
+        const isReplaced = () => leaders().some((node) => !before.includes(node));
+        for (let turn = 0; turn < 20 && !isReplaced(); turn++) lab.seek(lab.time + patience / 10);
+        if (!isReplaced()) unreplaced.push(name.replace(/^\w+\/|-.*/g, ""));
+      }
+      return unreplaced;
+    },
+    TOURS,
+  );
   const reasons = {
     "too few voters run and are connected": ["r04", "r13", "r16a", "r16c", "r20", "broken/r16", "s03"],
     "its term has a second leader": ["broken/r17"],
@@ -253,19 +347,28 @@ test("a reload keeps an experiment in the workbench", async () => {
 test("as many machines may fail as the headline says, and no more", async () => {
   const page = await browser.open({ still: true });
   const faults = ["", "crash 2", "crash 2\ncrash 3", "pause 2", "cut 2 1", "crash 2\npause 3"];
-  for (const [nodes, fault] of [...[2, 3, 4].map((nodes) => [nodes, ""]), ...faults.map((fault) => [5, fault]), [7, faults[2]]]) {
-    const commits = await inLab(page, async (lab, [nodes, fault]) => {
-      await lab.load(`raft\nnodes ${nodes}\ntimers off\ntimeout 1\nrun 200ms\n${fault}\nrun 10ms`, 210_000);
-      await lab.updateComplete;
-      const spare = Number(/so (\d+)/.exec(lab.renderRoot.querySelector(".headline h2").textContent)?.[1] ?? 0);
-      const commitsWithout = (count) => {
-        for (let node = nodes; node > nodes - count; node--) if (lab.run.ask(`up ${node}`) === "yes") lab.run.act(`crash ${node}`);
-        lab.run.act("propose 1 x=1");
-        lab.run.seek(lab.time + 200_000);
-        return lab.run.ask("commit 1") === lab.run.ask("last 1");
-      };
-      return [commitsWithout(spare), commitsWithout(spare + 1)];
-    }, [nodes, fault]);
+  for (const [nodes, fault] of [
+    ...[2, 3, 4].map((nodes) => [nodes, ""]),
+    ...faults.map((fault) => [5, fault]),
+    [7, faults[2]],
+  ]) {
+    const commits = await inLab(
+      page,
+      async (lab, [nodes, fault]) => {
+        await lab.load(`raft\nnodes ${nodes}\ntimers off\ntimeout 1\nrun 200ms\n${fault}\nrun 10ms`, 210_000);
+        await lab.updateComplete;
+        const spare = Number(/so (\d+)/.exec(lab.renderRoot.querySelector(".headline h2").textContent)?.[1] ?? 0);
+        const commitsWithout = (count) => {
+          for (let node = nodes; node > nodes - count; node--)
+            if (lab.run.ask(`up ${node}`) === "yes") lab.run.act(`crash ${node}`);
+          lab.run.act("propose 1 x=1");
+          lab.run.seek(lab.time + 200_000);
+          return lab.run.ask("commit 1") === lab.run.ask("last 1");
+        };
+        return [commitsWithout(spare), commitsWithout(spare + 1)];
+      },
+      [nodes, fault],
+    );
     assert.deepEqual(commits, [true, false], `${nodes} machines, ${fault}`);
   }
 });
@@ -278,7 +381,10 @@ test("headlines are true of unusual groups", async () => {
     [`${replaced};partition 1 | 2 | 3 4 5;timeout 3;until leader == 3;run 100ms`, "3 leaders. S3 has the latest term."],
     [`${replaced};crash 2;heal`, "S1 still leads, but too many others are in a later term."],
     [`nodes 3;${elected};change 1 -1;run 200ms`, "S1 was removed, but still leads."],
-    [`nodes 3;spares 2;${elected};change 1 explicit +4 +5 -2 -3;run 300ms;crash 4;crash 5`, "No majority: 2 new members must reach each other, and 1 can."],
+    [
+      `nodes 3;spares 2;${elected};change 1 explicit +4 +5 -2 -3;run 300ms;crash 4;crash 5`,
+      "No majority: 2 new members must reach each other, and 1 can.",
+    ],
   ]) {
     await inLab(page, (lab, script) => lab.load(script, 3_600_000_000), `raft;${script}`.replaceAll(";", "\n"));
     assert.equal(await page.locator(".headline h2").textContent(), headline);
@@ -310,7 +416,7 @@ test("while the world plays, the headline names the leader that the stage shows"
   const page = await browser.open();
   const frames = await inLab(page, async (lab) => {
     const frames = [];
-    for (let elections = 0; elections < 3; ) {
+    for (let elections = 0; elections < 3;) {
       await new Promise(requestAnimationFrame);
       await lab.updateComplete;
       const leader = lab.renderRoot.querySelector(".figure.leads:not(.down) .name")?.textContent;
@@ -322,7 +428,10 @@ test("while the world plays, the headline names the leader that the stage shows"
     }
     return frames;
   });
-  assert.deepEqual(frames.filter(([stage, headline]) => stage !== headline), []);
+  assert.deepEqual(
+    frames.filter(([stage, headline]) => stage !== headline),
+    [],
+  );
 });
 
 test("the events show the reply to a tour's command", async () => {
@@ -336,8 +445,13 @@ test("the events show the reply to a tour's command", async () => {
 test("a phone shows both masters of a split brain together with the text", async () => {
   const page = await browser.open({ hash: "#tour=sentinel/s04-split-brain-lost-writes", ...PHONE });
   for (let step = 0; step < 5; step++) await page.keyboard.press("PageDown");
-  const boxes = await page.locator(".card, .leads .body").evaluateAll((all) => all.map((element) => element.getBoundingClientRect().toJSON()));
-  assert.deepEqual(boxes.map(({ top, bottom }) => top >= 0 && bottom <= PHONE.height), [true, true, true]);
+  const boxes = await page
+    .locator(".card, .leads .body")
+    .evaluateAll((all) => all.map((element) => element.getBoundingClientRect().toJSON()));
+  assert.deepEqual(
+    boxes.map(({ top, bottom }) => top >= 0 && bottom <= PHONE.height),
+    [true, true, true],
+  );
 });
 
 test("a clicker pages through the tour that was picked from the list", async () => {
@@ -354,7 +468,12 @@ test("the slot map has a colour for each master when its panel opens", async () 
   await press(page, "Open the workbench");
   await press(page, "Events");
   await press(page, "16,384 slots");
-  const colours = await page.locator("canvas.slots").evaluate((map) => new Set(new Uint32Array(map.getContext("2d").getImageData(0, 0, map.width, map.height).data.buffer)).size);
+  const colours = await page
+    .locator("canvas.slots")
+    .evaluate(
+      (map) =>
+        new Set(new Uint32Array(map.getContext("2d").getImageData(0, 0, map.width, map.height).data.buffer)).size,
+    );
   assert.equal(colours, 3);
 });
 
@@ -366,7 +485,8 @@ test("sentinels call only the failed master down", async () => {
     for (let step = 0; step < 80; step++) {
       lab.seek(lab.time + 100_000);
       await lab.updateComplete;
-      for (const [, name] of lab.renderRoot.querySelector(".figures").textContent.matchAll(/(S\d) is down/g)) names.add(name);
+      for (const [, name] of lab.renderRoot.querySelector(".figures").textContent.matchAll(/(S\d) is down/g))
+        names.add(name);
     }
     return [...names];
   });
@@ -377,16 +497,22 @@ test("a client stands beside the machine that it talks to", async () => {
   const page = await browser.open({ still: true });
   for (const split of ["", "partition 1 2 | 3 4 5"]) {
     for (const target of [1, 2, 3, 4, 5]) {
-      const nearest = await inLab(page, async (lab, script) => {
-        await lab.load(script, 1_000);
-        await lab.updateComplete;
-        const middle = (id) => {
-          const { x, y, width, height } = lab.renderRoot.querySelector(`.figures [data-id="${id}"] .body`).getBoundingClientRect();
-          return [x + width / 2, y + height / 2];
-        };
-        const distance = (id) => Math.hypot(...middle(id).map((value, axis) => value - middle("c1")[axis]));
-        return [1, 2, 3, 4, 5].sort((a, b) => distance(a) - distance(b))[0];
-      }, `raft\n${split}\nask c1 x=1 ${target}\nrun 1ms`);
+      const nearest = await inLab(
+        page,
+        async (lab, script) => {
+          await lab.load(script, 1_000);
+          await lab.updateComplete;
+          const middle = (id) => {
+            const { x, y, width, height } = lab.renderRoot
+              .querySelector(`.figures [data-id="${id}"] .body`)
+              .getBoundingClientRect();
+            return [x + width / 2, y + height / 2];
+          };
+          const distance = (id) => Math.hypot(...middle(id).map((value, axis) => value - middle("c1")[axis]));
+          return [1, 2, 3, 4, 5].sort((a, b) => distance(a) - distance(b))[0];
+        },
+        `raft\n${split}\nask c1 x=1 ${target}\nrun 1ms`,
+      );
       assert.equal(nearest, target, split);
     }
   }
@@ -416,8 +542,23 @@ test("Figure 2 highlights a rule exactly when the engine's state changes as that
     all("[data-tab=rules]")[0].click();
     while (!all(".applied").length) await new Promise(requestAnimationFrame);
     const { run } = lab;
-    const state = () => [1, 2, 3].map((node) => Object.fromEntries(["role", "term", "vote", "commit", "applied", "log"].map((name) => [name, run.ask(`${name} ${node}`)])));
-    const actions = ["timeout 1", "propose 1 a=1", "partition 1 | 2 3", "propose 1 b=1", "timeout 2", "propose 2 c=1", "heal", "timeout 1", "timeout 3"];
+    const state = () =>
+      [1, 2, 3].map((node) =>
+        Object.fromEntries(
+          ["role", "term", "vote", "commit", "applied", "log"].map((name) => [name, run.ask(`${name} ${node}`)]),
+        ),
+      );
+    const actions = [
+      "timeout 1",
+      "propose 1 a=1",
+      "partition 1 | 2 3",
+      "propose 1 b=1",
+      "timeout 2",
+      "propose 2 c=1",
+      "heal",
+      "timeout 1",
+      "timeout 3",
+    ];
     for (const action of actions) {
       for (let step = 0; step < 45; step++) {
         const old = state();
@@ -425,7 +566,9 @@ test("Figure 2 highlights a rule exactly when the engine's state changes as that
         else run.step();
         lab.pause();
         await lab.updateComplete;
-        const shown = Object.fromEntries(all("[data-rule]").map((rule) => [rule.dataset.rule, rule.querySelector("code").textContent]));
+        const shown = Object.fromEntries(
+          all("[data-rule]").map((rule) => [rule.dataset.rule, rule.querySelector("code").textContent]),
+        );
         for (const [index, now] of state().entries()) {
           const was = old[index];
           const moved = (name) => `${was[name]} → ${now[name]}`;
@@ -433,7 +576,11 @@ test("Figure 2 highlights a rule exactly when the engine's state changes as that
             campaign: now.term !== was.term && now.role === "candidate" && moved("term"),
             higherTerm: now.term !== was.term && now.role === "follower" && moved("term"),
             elected: now.role === "leader" && was.role !== "leader" && `currentTerm ${now.term}`,
-            grant: now.role === "follower" && now.vote !== "0" && `${now.vote} ${now.term}` !== `${was.vote} ${was.term}` && `votedFor S${now.vote}`,
+            grant:
+              now.role === "follower" &&
+              now.vote !== "0" &&
+              `${now.vote} ${now.term}` !== `${was.vote} ${was.term}` &&
+              `votedFor S${now.vote}`,
             commit: now.role === "leader" && now.commit !== was.commit && moved("commit"),
             followCommit: now.role === "follower" && now.commit !== was.commit && moved("commit"),
             command: was.role === "leader" && now.role === "leader" && now.log !== was.log && "log[",
@@ -442,10 +589,15 @@ test("Figure 2 highlights a rule exactly when the engine's state changes as that
             apply: now.applied !== was.applied && moved("applied"),
           };
           if (!Object.values(expected).some(Boolean)) continue;
-          if (all(".applied")[0].dataset.node !== String(index + 1) || all(".rules [aria-current=true]").length !== Object.keys(shown).length) faults.push(`${action}, ${step}: wrong node or highlight`);
+          if (
+            all(".applied")[0].dataset.node !== String(index + 1) ||
+            all(".rules [aria-current=true]").length !== Object.keys(shown).length
+          )
+            faults.push(`${action}, ${step}: wrong node or highlight`);
           for (const [rule, values] of Object.entries(expected)) {
             if (values) seen.add(rule);
-            if (values ? !shown[rule]?.includes(values) : rule in shown) faults.push(`${action}, ${step}: ${rule} shows ${shown[rule]}, not ${values}`);
+            if (values ? !shown[rule]?.includes(values) : rule in shown)
+              faults.push(`${action}, ${step}: ${rule} shows ${shown[rule]}, not ${values}`);
           }
         }
       }
@@ -453,7 +605,18 @@ test("Figure 2 highlights a rule exactly when the engine's state changes as that
     return [faults, [...seen].sort()];
   });
   assert.deepEqual(faults, []);
-  assert.deepEqual(seen, ["append", "apply", "campaign", "command", "commit", "conflict", "elected", "followCommit", "grant", "higherTerm"]);
+  assert.deepEqual(seen, [
+    "append",
+    "apply",
+    "campaign",
+    "command",
+    "commit",
+    "conflict",
+    "elected",
+    "followCommit",
+    "grant",
+    "higherTerm",
+  ]);
 });
 
 test("Figure 2 shows the rules that answer a message, with the message's values", async () => {
@@ -473,20 +636,28 @@ test("Figure 2 shows the rules that answer a message, with the message's values"
     ["failure", `${behind};timeout 2`, /^nextIndex\[S3\] 4 → 3$/],
     ["heartbeat", `${elected};propose 1 x=1`, /^currentTerm 2$/],
     ["success", `${elected};propose 1 x=1`, /^matchIndex\[(S\d)\] 2 → 3, nextIndex\[\1\] 4$/],
-    ["concede", "nodes 3;timers off;rule drop Vote 2 *;rule drop VoteResp 2 *;timeout 1;timeout 2", /^leaderId S1, term 2$/],
+    [
+      "concede",
+      "nodes 3;timers off;rule drop Vote 2 *;rule drop VoteResp 2 *;timeout 1;timeout 2",
+      /^leaderId S1, term 2$/,
+    ],
   ]) {
-    const shown = await inLab(page, async (lab, [rule, script]) => {
-      await lab.load(script, 3_600_000_000);
-      await lab.updateComplete;
-      lab.renderRoot.querySelector("[data-tab=rules]").click();
-      for (let step = 0; step < 120; step++) {
-        lab.step(1, "event");
+    const shown = await inLab(
+      page,
+      async (lab, [rule, script]) => {
+        await lab.load(script, 3_600_000_000);
         await lab.updateComplete;
-        const found = lab.renderRoot.querySelector(`[data-rule=${rule}] code`);
-        if (found) return found.textContent;
-      }
-      return "never shown";
-    }, [rule, `raft;${script}`.replaceAll(";", "\n")]);
+        lab.renderRoot.querySelector("[data-tab=rules]").click();
+        for (let step = 0; step < 120; step++) {
+          lab.step(1, "event");
+          await lab.updateComplete;
+          const found = lab.renderRoot.querySelector(`[data-rule=${rule}] code`);
+          if (found) return found.textContent;
+        }
+        return "never shown";
+      },
+      [rule, `raft;${script}`.replaceAll(";", "\n")],
+    );
     assert.match(shown, values, rule);
   }
 });
@@ -504,9 +675,19 @@ test("a teacher's own tour travels in a link, with its texts, questions, panels 
     inLab(page, async (lab) => {
       const { title, chapters, run } = lab.tour;
       const card = lab.renderRoot.querySelector(".card h2").innerText;
-      return { title, chapters, card, hashes: chapters.map(({ branch, moment }) => (run.switchTo(branch), run.seekMoment(moment), run.hash())) };
+      return {
+        title,
+        chapters,
+        card,
+        hashes: chapters.map(({ branch, moment }) => (run.switchTo(branch), run.seekMoment(moment), run.hash())),
+      };
     });
-  for (const file of ["raft/scenarios/r12-joint-consensus", "raft/scenarios/r07-old-term-commit", "raft/scenarios/r19-leadership-transfer", "cluster/scenarios/c01-key-to-slot"]) {
+  for (const file of [
+    "raft/scenarios/r12-joint-consensus",
+    "raft/scenarios/r07-old-term-commit",
+    "raft/scenarios/r19-leadership-transfer",
+    "cluster/scenarios/c01-key-to-slot",
+  ]) {
     const page = await browser.open({ still: true });
     await inLab(page, (lab, script) => lab.load(script), readFileSync(new URL(`${file}.txt`, corpus), "utf8"));
     for (let step = 0; step < 7; step++) await page.keyboard.press("PageDown");
@@ -517,7 +698,9 @@ test("a teacher's own tour travels in a link, with its texts, questions, panels 
 
 test("a link to a tour's first step opens before the action that follows it", async () => {
   const page = await browser.open({ still: true });
-  await inLab(page, (lab) => lab.load("raft\nnodes 3\ntimeout 1\nuntil leader == 1\nsay en S1 will crash\ncrash 1\nsay en It has"));
+  await inLab(page, (lab) =>
+    lab.load("raft\nnodes 3\ntimeout 1\nuntil leader == 1\nsay en S1 will crash\ncrash 1\nsay en It has"),
+  );
   assert.equal(await inLab(await follow(page), (lab) => lab.run.ask("up 1")), "yes");
 });
 
@@ -529,7 +712,13 @@ test("a link to a question opens the question, not the answer at the same moment
 
 test("a tour in a link cannot hang the page", async () => {
   const busy = "raft\nnodes 9\nclients 64\nthink 1us\ntitle en Busy";
-  const refused = ["run 3600s", "until leader == 0 within 3600s", "say en a\rrun 3600s", "at 0s never leader == 0 for 3600s", `mark a\n${"back a\n".repeat(5_000)}`];
+  const refused = [
+    "run 3600s",
+    "until leader == 0 within 3600s",
+    "say en a\rrun 3600s",
+    "at 0s never leader == 0 for 3600s",
+    `mark a\n${"back a\n".repeat(5_000)}`,
+  ];
   const page = await browser.open({ still: true });
   for (const line of refused) {
     const other = await browser.open({ hash: runLink(`${busy}\n${line}`), ready: false });

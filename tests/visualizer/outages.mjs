@@ -40,7 +40,10 @@ class Deployment {
 
   async redis(settings, flag = "") {
     const port = await freePort();
-    writeFileSync(join(this.folder, `${port}.conf`), `port ${port}\nbind 127.0.0.1\nsave ""\ndbfilename ${port}.rdb\nrepl-diskless-sync-delay 0\n${settings}\n`);
+    writeFileSync(
+      join(this.folder, `${port}.conf`),
+      `port ${port}\nbind 127.0.0.1\nsave ""\ndbfilename ${port}.rdb\nrepl-diskless-sync-delay 0\n${settings}\n`,
+    );
     const server = this.start(port, "redis-server", `${port}.conf${flag}`);
     server.address = `127.0.0.1:${port}`;
     server.command = (words) => this.run("redis-cli", `-p ${port} ${words}`);
@@ -64,13 +67,21 @@ async function allLogged(servers, pattern) {
 async function withSentinels(context, { both = "", replica: own = "", sentinel = () => "" } = {}) {
   const deployment = new Deployment(context);
   const master = await deployment.redis(both);
-  const replica = await logged([await deployment.redis(`replicaof 127.0.0.1 ${master.name}\n${both}\n${own}`)], /Finished with success/);
+  const replica = await logged(
+    [await deployment.redis(`replicaof 127.0.0.1 ${master.name}\n${both}\n${own}`)],
+    /Finished with success/,
+  );
   const sentinels = [];
   for (let index = 0; index < 3; index++) {
     const settings = `sentinel monitor m 127.0.0.1 ${master.name} 2\nsentinel down-after-milliseconds m 4000\nsentinel failover-timeout m 4000\n${sentinel(index)}`;
     sentinels.push(await deployment.redis(settings, " --sentinel"));
   }
-  const result = () => ({ logs: deployment.logs, old: master.address, next: replica.address, sentinels: sentinels.map(({ name }) => name) });
+  const result = () => ({
+    logs: deployment.logs,
+    old: master.address,
+    next: replica.address,
+    sentinels: sentinels.map(({ name }) => name),
+  });
   return { master, replica, sentinels, result };
 }
 
@@ -87,12 +98,15 @@ export const sentinel = {
   failover: (context) => killMaster(context, /\+switch-master/),
   noMajority: (context) => killMaster(context, /(\+sdown[^]*){3}/, {}, 2),
   noFitReplica: (context) => killMaster(context, /no-good-slave/, { replica: "replica-priority 0" }),
-  promotionTimesOut: (context) => killMaster(context, /abort-slave-timeout/, { replica: "rename-command CONFIG hidden" }),
+  promotionTimesOut: (context) =>
+    killMaster(context, /abort-slave-timeout/, { replica: "rename-command CONFIG hidden" }),
 
   async planned(context) {
     const { sentinels, result } = await withSentinels(context);
     await allLogged(sentinels, /\+sentinel[^]*\+sentinel/);
-    await until("the failover to start", async () => (await sentinels[0].command("sentinel failover m")).stdout.startsWith("OK"));
+    await until("the failover to start", async () =>
+      (await sentinels[0].command("sentinel failover m")).stdout.startsWith("OK"),
+    );
     await allLogged(sentinels, /\+switch-master/);
     return result();
   },
@@ -109,7 +123,10 @@ export const sentinel = {
   },
 
   async oneLacksThePassword(context) {
-    const settings = { both: "requirepass secret\nmasterauth secret", sentinel: (index) => (index ? "sentinel auth-pass m secret" : "") };
+    const settings = {
+      both: "requirepass secret\nmasterauth secret",
+      sentinel: (index) => (index ? "sentinel auth-pass m secret" : ""),
+    };
     const { sentinels, result } = await withSentinels(context, settings);
     await logged([sentinels[0]], /\+sdown master/);
     await allLogged(sentinels.slice(1), /\+sentinel/);
@@ -123,14 +140,24 @@ export const sentinel = {
 async function withCluster(context, replicas) {
   const deployment = new Deployment(context);
   for (let index = 0; index < 3 + 3 * replicas; index++) {
-    await deployment.redis(`cluster-enabled yes\ncluster-config-file nodes-${index}\ncluster-node-timeout 3000\ncluster-replica-validity-factor 0`);
+    await deployment.redis(
+      `cluster-enabled yes\ncluster-config-file nodes-${index}\ncluster-node-timeout 3000\ncluster-replica-validity-factor 0`,
+    );
   }
   const { servers } = deployment;
-  await deployment.run("redis-cli", `--cluster create ${servers.map(({ address }) => address).join(" ")} --cluster-replicas ${replicas} --cluster-yes`);
+  await deployment.run(
+    "redis-cli",
+    `--cluster create ${servers.map(({ address }) => address).join(" ")} --cluster-replicas ${replicas} --cluster-yes`,
+  );
   await allLogged(servers.slice(3), /Finished with success/);
   await allLogged(servers, /changed: ok/);
-  for (const server of servers) await until("all roles to be known", async () => (await server.command("cluster nodes")).stdout.split("slave").length === 3 * replicas + 1);
-  const replicaOf = (master) => servers.find(({ log }) => new RegExp(`Connecting to (MASTER|PRIMARY) ${master.address}`).test(log));
+  for (const server of servers)
+    await until(
+      "all roles to be known",
+      async () => (await server.command("cluster nodes")).stdout.split("slave").length === 3 * replicas + 1,
+    );
+  const replicaOf = (master) =>
+    servers.find(({ log }) => new RegExp(`Connecting to (MASTER|PRIMARY) ${master.address}`).test(log));
   return { deployment, servers, replicaOf };
 }
 
@@ -186,8 +213,13 @@ async function startEtcd(deployment, flags, scheme = "http") {
   for (const [index, peer] of peers.entries()) {
     const client = `http://127.0.0.1:${await freePort()}`;
     const urls = `--listen-peer-urls ${peer} --initial-advertise-peer-urls ${peer} --listen-client-urls ${client} --advertise-client-urls ${client}`;
-    const member = deployment.start(`e${index}`, "etcd", `--name e${index} ${urls} --initial-cluster ${peers.map((url, at) => `e${at}=${url}`)} ${flags}`.trim());
-    member.call = async (path, body) => (await fetch(`${client}/v3/${path}`, { method: "POST", body: JSON.stringify(body) })).json();
+    const member = deployment.start(
+      `e${index}`,
+      "etcd",
+      `--name e${index} ${urls} --initial-cluster ${peers.map((url, at) => `e${at}=${url}`)} ${flags}`.trim(),
+    );
+    member.call = async (path, body) =>
+      (await fetch(`${client}/v3/${path}`, { method: "POST", body: JSON.stringify(body) })).json();
   }
   return deployment.servers;
 }
@@ -241,15 +273,24 @@ export const etcd = {
 
   async noSpace(context, flags) {
     const { deployment, leader } = await withEtcd(context, `${flags} --quota-backend-bytes 200000`.trim());
-    await until("a put to be refused", async () => /space exceeded/.test((await leader.call("kv/put", { key: "aw==", value: "AAAA".repeat(20_000) })).message));
+    await until("a put to be refused", async () =>
+      /space exceeded/.test((await leader.call("kv/put", { key: "aw==", value: "AAAA".repeat(20_000) })).message),
+    );
     await logged([leader], /alarm/);
     return { logs: deployment.logs };
   },
 
   async badCertificates(context, flags) {
     const deployment = new Deployment(context);
-    await deployment.run("openssl", "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out cert -subj /CN=etcd -addext subjectAltName=IP:192.0.2.1");
-    const members = await startEtcd(deployment, `${flags} --peer-cert-file cert --peer-key-file key --peer-trusted-ca-file cert`.trim(), "https");
+    await deployment.run(
+      "openssl",
+      "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -out cert -subj /CN=etcd -addext subjectAltName=IP:192.0.2.1",
+    );
+    const members = await startEtcd(
+      deployment,
+      `${flags} --peer-cert-file cert --peer-key-file key --peer-trusted-ca-file cert`.trim(),
+      "https",
+    );
     await allLogged(members, /x509/);
     return { logs: deployment.logs };
   },

@@ -20,7 +20,10 @@ export const PROOFS = [
   [/no longer the leader$/, /higher term|stepped down|removed member/, WAS_LEADER],
   [/and came back$/, /-sdown|Clear FAIL/],
   [/no quorum for that$|^Only one sentinel/, /\+sdown master/],
-  [/has no outcome in these logs$|^A failover began/, /\+odown|\+try-failover|vote-for-leader|elected-leader|selected-slave|FAILOVER/],
+  [
+    /has no outcome in these logs$|^A failover began/,
+    /\+odown|\+try-failover|vote-for-leader|elected-leader|selected-slave|FAILOVER/,
+  ],
   [/stopped serving and recovered$/, MARKED, /changed: fail/, /changed: ok/],
   [/failed and the cluster stopped serving/, MARKED, /changed: fail/],
   [/^The cluster state was fail on/, /changed: fail|currently down/],
@@ -49,7 +52,10 @@ export const PROOFS = [
   // Warnings, and their consequences.
   [/share the replication history|full copy, which replaces/, /ID mismatch/],
   [/could not announce itself/, /failed to publish|publish error/],
-  [/was shut down|serves nothing until/, /Received SIG(TERM|INT)|requested shutdown|ready to exit|received (\w+ )?signal/],
+  [
+    /was shut down|serves nothing until/,
+    /Received SIG(TERM|INT)|requested shutdown|ready to exit|received (\w+ )?signal/,
+  ],
   [/dropped a replica|starts its copy again/, /flags=S.*output buffer limits/],
   [/could not save|MISCONF/, /saving error|Error moving temp DB/],
   [/rejected its configuration|with these settings/, /FATAL CONFIG/],

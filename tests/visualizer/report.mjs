@@ -6,7 +6,11 @@ export async function report(page, files) {
   await page.getByRole("button", { name: "Paste", exact: true }).click();
   await page.locator("main.paste").waitFor();
   await page.locator(".wrong").waitFor({ state: "detached" });
-  await page.getByLabel("Open logs").setInputFiles(Object.entries(files).map(([name, content]) => ({ name, mimeType: "text/plain", buffer: Buffer.from(content) })));
+  await page
+    .getByLabel("Open logs")
+    .setInputFiles(
+      Object.entries(files).map(([name, content]) => ({ name, mimeType: "text/plain", buffer: Buffer.from(content) })),
+    );
   return reportText(page);
 }
 
@@ -18,7 +22,8 @@ export function reportText(page) {
 export const headlines = (page) => page.locator(".incident hgroup > :last-child").allInnerTexts();
 
 /** Returns the statements of the last incident under one heading: `shown`, `inferred`, `unknown` or `checks`. */
-export const under = (page, heading) => page.locator(".incident").last().locator(`.${heading}`).allInnerTexts().then(String);
+export const under = (page, heading) =>
+  page.locator(".incident").last().locator(`.${heading}`).allInnerTexts().then(String);
 
 /** Returns the headline at the end of the last incident's simulation, or undefined if the report offers none. */
 export async function simulated(page) {

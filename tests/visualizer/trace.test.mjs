@@ -29,7 +29,11 @@ async function showForm(on = page) {
 /** Picks files, given as `{name: content}`, and returns the text of the verdict. */
 async function open(files, on = page) {
   await showForm(on);
-  await on.locator(".logs-file input").setInputFiles(Object.entries(files).map(([name, content]) => ({ name, mimeType: "text/plain", buffer: Buffer.from(content) })));
+  await on
+    .locator(".logs-file input")
+    .setInputFiles(
+      Object.entries(files).map(([name, content]) => ({ name, mimeType: "text/plain", buffer: Buffer.from(content) })),
+    );
   return verdict(on);
 }
 
@@ -43,15 +47,29 @@ test("the checker loads with the first trace", async () => {
 
 for (const [title, expected, leaders] of [
   ["a correct run", /^No violation found/, 1],
-  ["a forgotten vote", /^Election Safety is violated[^]*both became leader in term 1[^]*Node 3 voted for two candidates/, 2],
-  ["a commit of an old term's entry", /^Leader Completeness is violated[^]*Node 5 is the leader of term 4 without entry 1[^]*§5\.4\.2/, 1],
+  [
+    "a forgotten vote",
+    /^Election Safety is violated[^]*both became leader in term 1[^]*Node 3 voted for two candidates/,
+    2,
+  ],
+  [
+    "a commit of an old term's entry",
+    /^Leader Completeness is violated[^]*Node 5 is the leader of term 4 without entry 1[^]*§5\.4\.2/,
+    1,
+  ],
   ["a truncation by a stale AppendEntries", /^Leader Completeness is violated[^]*Node 2 removed entry 2/, 1],
 ]) {
   test(`the sample of ${title} opens at its verdict`, async () => {
     await showForm();
     await click(`Raft trace: ${title}`);
     assert.match(await verdict(), expected);
-    assert.deepEqual(await page.locator(".properties li > :first-child").allInnerTexts(), ["Election Safety", "Leader Append-Only", "Log Matching", "Leader Completeness", "State Machine Safety"]);
+    assert.deepEqual(await page.locator(".properties li > :first-child").allInnerTexts(), [
+      "Election Safety",
+      "Leader Append-Only",
+      "Log Matching",
+      "Leader Completeness",
+      "State Machine Safety",
+    ]);
     assert.equal(await page.locator(".stage .figure.leads:not(.down)").count(), leaders);
   });
 }
@@ -59,22 +77,34 @@ for (const [title, expected, leaders] of [
 test("applies out of order are explained, messages are labelled, and nothing offers to save a world", async () => {
   const apply = (node, index) => ({ raft: "apply", node, index });
   const send = { raft: "send", node: 1, to: 2, type: "AppendEntries" };
-  assert.match(await open({ run: jsonLines([apply(2, 2), apply(1, 1), apply(1, 3), send]) }), /Node 1 skipped entry 2 when it applied entry 3/);
+  assert.match(
+    await open({ run: jsonLines([apply(2, 2), apply(1, 1), apply(1, 3), send]) }),
+    /Node 1 skipped entry 2 when it applied entry 3/,
+  );
   await click("Next event");
   assert.equal(await page.locator(".message .label").textContent(), "AppendEntries");
   await click("Open and Save");
-  assert.deepEqual([await page.locator("header .sheet button").count(), await page.locator("header .sheet input[type=file]").count()], [0, 1]);
+  assert.deepEqual(
+    [await page.locator("header .sheet button").count(), await page.locator("header .sheet input[type=file]").count()],
+    [0, 1],
+  );
   await click("Open and Save");
 });
 
 test("a broken rule without harm opens at its line, and an incomplete trace says so", async () => {
   const text = await open({ run: jsonLines([2, 1, 3].map((index) => ({ raft: "commit", node: 1, index }))) });
-  assert.match(text, /^A rule is broken[^]*Warning: Node 1 lowered its commitIndex[^]*too incomplete[^]*no node becomes leader/);
+  assert.match(
+    text,
+    /^A rule is broken[^]*Warning: Node 1 lowered its commitIndex[^]*too incomplete[^]*no node becomes leader/,
+  );
   assert.equal(await position(), "2 / 3");
 });
 
 test("events in another letter case, or inside a JSON string, are refused with that cause", async () => {
-  for (const line of [{ Raft: "commit", Node: 1, Index: 1 }, { Output: jsonLines([{ raft: "commit", node: 1, index: 1 }]) }]) {
+  for (const line of [
+    { Raft: "commit", Node: 1, Index: 1 },
+    { Output: jsonLines([{ raft: "commit", node: 1, index: 1 }]) },
+  ]) {
     assert.match(await open({ run: jsonLines([line]) }), /in lower case and not inside a JSON string/);
   }
 });
@@ -99,7 +129,10 @@ test("evidence, properties and the timeline lead to their events", async () => {
   await click("First event");
   assert.equal(await position(), at(1));
   await click("Play");
-  await page.locator("footer output").filter({ hasNotText: at(1) }).waitFor();
+  await page
+    .locator("footer output")
+    .filter({ hasNotText: at(1) })
+    .waitFor();
   await click("Pause");
   await page.getByRole("slider").fill(String(lines.length - 1));
   assert.equal(await position(), at(lines.length));
@@ -111,7 +144,12 @@ test("a trace may be pasted, dropped, compressed, in UTF-16, or mixed with other
   const text = sample("forgotten-vote");
   const expected = await open({ pasted: text });
   assert.match(expected, /pasted\s*:23/);
-  for (const content of [gzipSync(text), `\ufeff${text}`, Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le"), `${text.replace(/^(?=.)/gm, "12:00:01 raft.go:7: ")}PASS\n`]) {
+  for (const content of [
+    gzipSync(text),
+    `\ufeff${text}`,
+    Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le"),
+    `${text.replace(/^(?=.)/gm, "12:00:01 raft.go:7: ")}PASS\n`,
+  ]) {
     assert.equal(await open({ pasted: content }), expected);
   }
 
@@ -132,24 +170,42 @@ test("a trace may be pasted, dropped, compressed, in UTF-16, or mixed with other
 
 test("each node may have its own file", async () => {
   const lines = sample("old-term-commit").split(/(?<=\n)/);
-  const files = [5, 3, 1, 2, 4].map((node) => [`${node}.log`, lines.filter((line) => JSON.parse(line).node === node).join("")]);
+  const files = [5, 3, 1, 2, 4].map((node) => [
+    `${node}.log`,
+    lines.filter((line) => JSON.parse(line).node === node).join(""),
+  ]);
   assert.match(await open(Object.fromEntries(files)), /^Leader Completeness is violated[^]*1\.log[^]*5\.log/);
   assert.match(await page.locator(".details").innerText(), /order across files is estimated/);
 });
 
 test("a property without evidence is not called passed", async () => {
-  assert.match(await open({ a: jsonLines([{ raft: "state", node: 1, term: 1, role: "leader" }]) }), /^No violation found/);
-  assert.deepEqual(await page.locator(".properties li > :last-child").allInnerTexts(), ["✓ passed 1 check", ...Array(4).fill("nothing to check")]);
+  assert.match(
+    await open({ a: jsonLines([{ raft: "state", node: 1, term: 1, role: "leader" }]) }),
+    /^No violation found/,
+  );
+  assert.deepEqual(await page.locator(".properties li > :last-child").allInnerTexts(), [
+    "✓ passed 1 check",
+    ...Array(4).fill("nothing to check"),
+  ]);
 });
 
 test("a bad line is named, and so is a limit", async () => {
-  assert.match(await open({ a: sample("correct"), b: 'output\n{"raft":"commit","node":1}\n' }), /^Line 2 of b is not a valid event[^]*"index" must be/);
+  assert.match(
+    await open({ a: sample("correct"), b: 'output\n{"raft":"commit","node":1}\n' }),
+    /^Line 2 of b is not a valid event[^]*"index" must be/,
+  );
   assert.match(await open({ a: '{"raft":"State","node":1}\n' }), /^Line 1 of a is not a valid event[^]*found "State"/);
   assert.match(await open({ a: '{"raft":"crash","node":1}\n'.repeat(1_000_001) }), /more than 1000000 events/);
 });
 
 test("100,000 events open at their violation", async () => {
-  const events = Array.from({ length: 100_000 }, (_, at) => ({ raft: "append", node: at % 5, index: Math.floor(at / 5), term: 1, command: at === 77_777 }));
+  const events = Array.from({ length: 100_000 }, (_, at) => ({
+    raft: "append",
+    node: at % 5,
+    index: Math.floor(at / 5),
+    term: 1,
+    command: at === 77_777,
+  }));
   assert.match(await open({ long: jsonLines(events) }), /^Log Matching is violated/);
   assert.equal(await position(), "77778 / 100000");
   assert.equal(await page.locator(".logs th.marked").innerText(), "15555");
@@ -168,17 +224,25 @@ test("markup in a trace stays text", async () => {
   await page.getByRole("slider").fill("1");
   assert.equal(await page.locator(".stage .message").count(), 1);
   assert.equal(await page.locator("#injected").count(), 0);
-  assert.ok((await open({ [markup]: jsonLines([...events, { raft: markup, node: 1 }]) })).includes(`of ${markup} is not`));
+  assert.ok(
+    (await open({ [markup]: jsonLines([...events, { raft: markup, node: 1 }]) })).includes(`of ${markup} is not`),
+  );
   assert.equal(await page.locator("#injected").count(), 0);
 });
 
 test("the screens are accessible and fit, in both themes and languages", async () => {
-  for (const [colorScheme, locale, width, headline] of [["light", "en", 1280, /is violated/], ["dark", "zh-CN", 390, /违反了领导者完整性/]]) {
+  for (const [colorScheme, locale, width, headline] of [
+    ["light", "en", 1280, /is violated/],
+    ["dark", "zh-CN", 390, /违反了领导者完整性/],
+  ]) {
     const own = await browser.open({ still: true, colorScheme, locale, width });
     await own.evaluate(read("../../visualizer/node_modules/axe-core/axe.min.js"));
     for (const text of [sample("correct"), '{"raft":"crash"}\n', sample("old-term-commit")]) {
       await open({ "run.jsonl": text }, own);
-      assert.deepEqual((await own.evaluate(() => globalThis.axe.run())).violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`), []);
+      assert.deepEqual(
+        (await own.evaluate(() => globalThis.axe.run())).violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`),
+        [],
+      );
       assert.equal(await own.evaluate(() => document.documentElement.scrollWidth), width);
     }
     assert.match(await verdict(own), headline);

@@ -47,7 +47,10 @@ declare global {
 declare module "react" {
   namespace JSX {
     interface IntrinsicElements {
-      "quorum-lab": Partial<Pick<QuorumLabElement, "view" | "scenario" | "theme" | "controls" | "seed" | "nodes" | "paused" | "watch">> & Record<string, unknown>;
+      "quorum-lab": Partial<
+        Pick<QuorumLabElement, "view" | "scenario" | "theme" | "controls" | "seed" | "nodes" | "paused" | "watch">
+      > &
+        Record<string, unknown>;
     }
   }
 }

@@ -45,7 +45,8 @@ export class Address {
   }
 
   replace(link: string): void {
-    if (this.isOwn && location.protocol !== "about:") history.replaceState(null, "", link + (FRAME_FIELD.exec(location.hash)?.[0] ?? ""));
+    if (this.isOwn && location.protocol !== "about:")
+      history.replaceState(null, "", link + (FRAME_FIELD.exec(location.hash)?.[0] ?? ""));
   }
 
   #withStorage<T>(use: (storage: Storage) => T): T | undefined {

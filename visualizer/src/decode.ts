@@ -2,7 +2,10 @@
 import { texts } from "./texts.js";
 
 export const guessed = texts(
-  { notice: (encoding: string) => `This file is not in UTF-8, and was read as ${encoding}. If its text looks wrong, save it as UTF-8.` },
+  {
+    notice: (encoding: string) =>
+      `This file is not in UTF-8, and was read as ${encoding}. If its text looks wrong, save it as UTF-8.`,
+  },
   { notice: (encoding) => `这个文件不是 UTF-8 编码，已按 ${encoding} 读取。如果文字不对，请另存为 UTF-8。` },
 );
 
@@ -17,7 +20,8 @@ export function decode(bytes: Uint8Array, onGuess: (encoding: string) => void): 
 function encodingOf(bytes: Uint8Array): string {
   if (bytes[0] === 0xff || bytes[0] === 0xfe) return bytes[0] === 0xff ? "utf-16le" : "utf-16be";
   const sample = bytes.subarray(0, 1 << 20);
-  const count = (encoding: string, letters: RegExp) => new TextDecoder(encoding).decode(sample).match(letters)?.length ?? 0;
+  const count = (encoding: string, letters: RegExp) =>
+    new TextDecoder(encoding).decode(sample).match(letters)?.length ?? 0;
   // A log may have a few bad bytes. GBK forms valid sequences by chance, but seldom one of three bytes.
   if (count("utf-8", /\ufffd/g) <= count("utf-8", /[\u0800-\ufffc]/g)) return "utf-8";
   // Chinese characters come in runs, and accented letters alone.

@@ -9,6 +9,9 @@ export async function loadLanguage(language: Language): Promise<void> {
 }
 
 /** Like `texts`, for the first screen: the translation is the export `name` of `zh-CN.ts`. Gives English until that has loaded. */
-export function deferredTexts<const T extends object>(english: T, name: "words" | "situation" | "raft" | "titles"): (language: Language) => Same<T> {
+export function deferredTexts<const T extends object>(
+  english: T,
+  name: "words" | "situation" | "raft" | "titles",
+): (language: Language) => Same<T> {
   return (language) => ((language === "zh-CN" && chinese?.[name]) || english) as Same<T>;
 }

@@ -13,28 +13,52 @@ const SHOWS = /^(ask|crash|restart|pause|resume) /;
 const LINES = 60;
 
 /** An event in words, whatever the kind of world. */
-function tell(events: readonly Event[], place: number, kind: KindOfWorld, w: Words, { run, language, refresh }: Scene): string | undefined {
+function tell(
+  events: readonly Event[],
+  place: number,
+  kind: KindOfWorld,
+  w: Words,
+  { run, language, refresh }: Scene,
+): string | undefined {
   const event = events[place]!;
   const own = kind.tell(event, language);
   if (own !== undefined) return own;
   switch (event.what) {
     case "asked": {
-      const last = before(events, place, (other) => (other.what === "asked" || other.what === "answered") && other.client === event.client);
-      return last?.what === "asked" && last.serial === event.serial ? w.askedAgain(event.client, event.text) : w.asked(event.client, event.text);
+      const last = before(
+        events,
+        place,
+        (other) => (other.what === "asked" || other.what === "answered") && other.client === event.client,
+      );
+      return last?.what === "asked" && last.serial === event.serial
+        ? w.askedAgain(event.client, event.text)
+        : w.asked(event.client, event.text);
     }
     case "role": {
       // Who only learns of a leader or of a later term is no news.
       const last = before(events, place, (other) => other.what === "role" && other.node === event.node);
       return last?.what === "role" && last.role === "leader" ? w.leadsNoMore(event.node, event.term) : undefined;
     }
-    case "answered": return w.answered(event.client, event.text);
-    case "crashed": return w.crashed(event.node);
-    case "started": return event.at > 0 ? w.started(event.node) : undefined;
-    case "paused": return (event.paused ? w.pausedAt : w.resumedAt)(event.node);
-    case "lost": return kind.isQuiet(event.kind) ? undefined : w.lost(kind.name(event.kind), addressName(event.from), addressName(event.to));
-    case "acted": return SHOWS.test(event.text) ? undefined : w.acted(loadedPhrases(refresh)?.action(event.text, language) ?? event.text);
-    case "violated": return w.violated(loadedPhrases(refresh)?.violation(event, run, language) ?? event.text);
-    default: return undefined;
+    case "answered":
+      return w.answered(event.client, event.text);
+    case "crashed":
+      return w.crashed(event.node);
+    case "started":
+      return event.at > 0 ? w.started(event.node) : undefined;
+    case "paused":
+      return (event.paused ? w.pausedAt : w.resumedAt)(event.node);
+    case "lost":
+      return kind.isQuiet(event.kind)
+        ? undefined
+        : w.lost(kind.name(event.kind), addressName(event.from), addressName(event.to));
+    case "acted":
+      return SHOWS.test(event.text)
+        ? undefined
+        : w.acted(loadedPhrases(refresh)?.action(event.text, language) ?? event.text);
+    case "violated":
+      return w.violated(loadedPhrases(refresh)?.violation(event, run, language) ?? event.text);
+    default:
+      return undefined;
   }
 }
 
@@ -70,7 +94,8 @@ export function drawFeed(w: Words, scene: Scene, kind: KindOfWorld, isPlaying: b
     if (event.what === "committed" && hasCommitted(events, at, event.index)) continue;
     const text = tell(events, at, kind, w, scene);
     // A cluster's node remembers only its reply to the last command.
-    const node = run.kind === "cluster" && event.what === "acted" ? /^(?:try )?command (\d+) /.exec(event.text)?.[1] : undefined;
+    const node =
+      run.kind === "cluster" && event.what === "acted" ? /^(?:try )?command (\d+) /.exec(event.text)?.[1] : undefined;
     const reply = node && !commanded.has(node) && commanded.add(node) && run.ask(`reply ${node}`);
     if (text) lines.push({ event, text: reply ? `${text} → ${reply}` : text });
   }

@@ -22,16 +22,20 @@ const TOPICS: readonly (readonly [english: string, chinese: string, files: RegEx
 ];
 
 const citations = texts(
-  { note: "In the Raft tours, § is a section of the extended Raft paper, and “thesis” is Diego Ongaro's dissertation." },
+  {
+    note: "In the Raft tours, § is a section of the extended Raft paper, and “thesis” is Diego Ongaro's dissertation.",
+  },
   { note: "Raft 导览中的 § 指 Raft 论文（扩展版）的章节，“博士论文”指 Diego Ongaro 的博士论文。" },
 );
 
 export function drawLessons(language: Language, show: (view: ViewName, tour: string) => void): TemplateResult {
   const tours = VIEWS.flatMap((view) => toursOf(view).map((tour) => ({ ...tour, view })));
   return html`<main class="lessons">
-    ${TOPICS.map(([english, chinese, files]) => html`<section class="panel"><h2>${language === "en" ? english : chinese}</h2>
+    ${TOPICS.map(
+      ([english, chinese, files]) => html`<section class="panel"><h2>${language === "en" ? english : chinese}</h2>
       <ul>${tours.filter(({ name }) => files.test(name.split("/").at(-1)!)).map(({ name, title, view }) => html`<li><button class="plain" data-tour=${name} @click=${() => show(view, name)}>${inLanguage(title, language)}</button></li>`)}</ul>
-    </section>`)}
+    </section>`,
+    )}
     <p class="hint">${citations(language).note}</p>
   </main>`;
 }

@@ -50,12 +50,22 @@ export function narrationsOf(lines: readonly string[], first = 1, mistakes: Mist
   const groups: Line[][] = [];
   for (const line of parse(lines, first)) {
     const group = groups.at(-1);
-    if (!line.language || !line.text) mistakes.push({ ...line, code: "no_language", message: `expected a language and a text, as in "${line.verb} en …"` });
+    if (!line.language || !line.text)
+      mistakes.push({
+        ...line,
+        code: "no_language",
+        message: `expected a language and a text, as in "${line.verb} en …"`,
+      });
     if (line.verb === "title" || !line.text) continue;
     if (line.verb === "option" || line.verb === "answer-is") {
       if (group?.[0]!.verb === "question") group.push(line);
       else mistakes.push({ ...line, code: "no_question", message: `${line.verb} must follow a question` });
-    } else if (line.language && group?.[0]!.verb === line.verb && group.every(({ language }) => language && language !== line.language)) group.push(line);
+    } else if (
+      line.language &&
+      group?.[0]!.verb === line.verb &&
+      group.every(({ language }) => language && language !== line.language)
+    )
+      group.push(line);
     else groups.push([line]);
   }
   return groups.map((group) => narration(group, mistakes));
@@ -68,16 +78,27 @@ function narration(lines: readonly Line[], mistakes: Mistake[]): Narration {
   const options = translations(lines, "option");
   const answers = lines.filter(({ verb }) => verb === "answer-is");
   const answer = Number.parseInt(answers[0]?.text ?? "") - 1;
-  const wrong = options[answer] ? answers.find(({ text }) => Number.parseInt(text) - 1 !== answer) : (answers[0] ?? first);
+  const wrong = options[answer]
+    ? answers.find(({ text }) => Number.parseInt(text) - 1 !== answer)
+    : (answers[0] ?? first);
   if (!wrong) return { text: {}, question: { text, options, answer } };
-  mistakes.push({ ...wrong, code: "no_answer", message: options.length > 0 ? `the question needs one answer-is, from 1 to ${options.length}` : "the question has no options" });
+  mistakes.push({
+    ...wrong,
+    code: "no_answer",
+    message:
+      options.length > 0
+        ? `the question needs one answer-is, from 1 to ${options.length}`
+        : "the question has no options",
+  });
   return { text };
 }
 
 function parse(lines: readonly string[], first: number): Line[] {
   return lines.flatMap((line, index) => {
     const [, verb, tag = "", text = ""] = NARRATES.exec(line) ?? [];
-    return verb ? { line: first + index, verb, language: tag.toLowerCase().replace("zh", "zh-CN"), text: text.trim() } : [];
+    return verb
+      ? { line: first + index, verb, language: tag.toLowerCase().replace("zh", "zh-CN"), text: text.trim() }
+      : [];
   });
 }
 

@@ -33,7 +33,11 @@ export async function copyEmbedCode(session: Session, title: string, language: L
   return (await isCopied(element)) ? w.frameCopied : element;
 }
 
-export async function copyLink(opened: Session | RespView | undefined, language: Language, address: Address): Promise<string> {
+export async function copyLink(
+  opened: Session | RespView | undefined,
+  language: Language,
+  address: Address,
+): Promise<string> {
   const w = say(language);
   if (!opened) return w.noLink;
   const link = await ("run" in opened ? linkOf(opened) : opened.link());
@@ -52,9 +56,16 @@ export async function linkOf({ run, tour, chapter, place, isTold }: Session): Pr
   // A time alone is one on the tour's first branch.
   if (!isTold || (!step && run.branch !== tour.chapters[0]!.branch)) return toLink({ script: run.toScript(), at });
   if (tour.name) return toLink({ tour: tour.name, at, step });
-  return isRun(tour.timed) && new Blob([tour.timed]).size <= LARGEST ? toLink({ script: tour.timed, at, step }) : undefined;
+  return isRun(tour.timed) && new Blob([tour.timed]).size <= LARGEST
+    ? toLink({ script: tour.timed, at, step })
+    : undefined;
 }
 
 async function isCopied(text: string): Promise<boolean> {
-  return (await navigator.clipboard?.writeText(text).then(() => true, () => false)) ?? false;
+  return (
+    (await navigator.clipboard?.writeText(text).then(
+      () => true,
+      () => false,
+    )) ?? false
+  );
 }

@@ -30,7 +30,15 @@ export const words: Words = {
   loss: "丢包",
   latency: "延迟",
   panels: "面板",
-  tabs: { space: "时空图", feed: "事件", goals: "弄坏它", comparison: "对比", sweeps: "千次运行", lamps: "不变式", inspector: "详情" },
+  tabs: {
+    space: "时空图",
+    feed: "事件",
+    goals: "弄坏它",
+    comparison: "对比",
+    sweeps: "千次运行",
+    lamps: "不变式",
+    inspector: "详情",
+  },
   gestures: "点击机器或消息打开菜单。画一条线分割网络。把客户端拖到机器上，向它写入。",
   saveScript: "运行过程（脚本）",
   saveEvents: "发生的事件（每行一条 JSON）",
@@ -67,7 +75,8 @@ export const words: Words = {
   thisOne: "当前分支",
   stage: "机器与消息",
   diagram: "时空图",
-  diagramHint: "每条竖线一台机器，时间向下，箭头是消息，粗条是客户端的一次请求（直到得到回复），或它持有的锁。点击可跳到那个时刻。",
+  diagramHint:
+    "每条竖线一台机器，时间向下，箭头是消息，粗条是客户端的一次请求（直到得到回复），或它持有的锁。点击可跳到那个时刻。",
   machines: "以表格查看状态",
   invariants: "必须成立的性质",
   holds: "成立",
@@ -160,14 +169,16 @@ const SIDES = { new: "新成员", old: "旧成员" };
 
 export const situation: ReturnType<typeof situationTexts> = {
   leader: (node) => `S${node} 是领导者。`,
-  spare: ({ have, need, of }) => `${of} 台中需要 ${need} 台，${have === of ? "" : `现有 ${have} 台，还`}可容忍 ${have - need} 台故障。`,
+  spare: ({ have, need, of }) =>
+    `${of} 台中需要 ${need} 台，${have === of ? "" : `现有 ${have} 台，还`}可容忍 ${have - need} 台故障。`,
   joint: (next, old) => `需要 ${old.of} 个旧成员中的 ${old.need} 个，以及 ${next.of} 个新成员中的 ${next.need} 个。`,
   candidate: (node) => `S${node} 正在竞选。`,
   votes: ({ have, need }) => `需要 ${need} 票，已有 ${have} 票。`,
   candidates: (count, term) => `${count} 个候选者在任期 ${term} 竞选。`,
   noLeader: "没有领导者。",
   timers: "谁的定时器先到期，谁就发起选举。",
-  tooFew: ({ have, need, side }) => `${side ? `${SIDES[side]}中` : ""}没有多数派：需要 ${need} 台互通，现在只有 ${have} 台。`,
+  tooFew: ({ have, need, side }) =>
+    `${side ? `${SIDES[side]}中` : ""}没有多数派：需要 ${need} 台互通，现在只有 ${have} 台。`,
   allDown: "集群中没有正在运行的机器。",
   leaders: (old, latest) => `两个领导者。S${old} 不知道自己已被 S${latest} 取代。`,
   manyLeaders: (count, latest) => `${count} 个领导者。S${latest} 的任期最新。`,
@@ -215,7 +226,8 @@ export const raft: ReturnType<typeof raftTexts> = {
   spare: "尚未加入",
   paused: "暂停",
   machine: (name, role, term, last, commit) => `${name}：${role}，任期 ${term}；日志到 ${last}，已提交到 ${commit}`,
-  role: (node, role, term) => `S${node} 成为任期 ${term} 的${role === "leader" ? "领导者" : role === "follower" ? "跟随者" : "候选者"}`,
+  role: (node, role, term) =>
+    `S${node} 成为任期 ${term} 的${role === "leader" ? "领导者" : role === "follower" ? "跟随者" : "候选者"}`,
   preCandidate: (node, term) => `S${node} 询问：任期 ${term} 之后能否当选`,
   committed: (node, index) => `S${node} 得知日志已提交到 ${index}`,
   snapshot: (node, index) => `S${node} 有了到 ${index} 为止的快照`,
@@ -225,8 +237,10 @@ export const raft: ReturnType<typeof raftTexts> = {
     "would vote": (node, who) => `S${node} 愿意投票给 S${who}`,
     refuses: (node, who, why) => `S${node} 拒绝投票给 S${who}：${REFUSALS[why] ?? why}`,
     ignores: (node, who) => `S${node} 不理会 S${who} 的拉票：它仍能收到领导者的消息`,
-    rejects: (node, who, why) => `S${node} 拒绝 S${who} 的条目：与自己的日志接不上（${why.replace(/^term (\d+) at (\d+), has nothing/, "$2 处应为任期 $1，这里没有条目").replace(/^term (\d+) at (\d+), has term (\d+)/, "$2 处应为任期 $1，这里是任期 $3")}）`,
-    drops: (node, index, terms) => `S${node} 丢弃条目 ${index} 及其后的日志：${terms.replace(/term (\d+), not (\d+)/, "那里是任期 $1 的条目，领导者的却属于任期 $2")}`,
+    rejects: (node, who, why) =>
+      `S${node} 拒绝 S${who} 的条目：与自己的日志接不上（${why.replace(/^term (\d+) at (\d+), has nothing/, "$2 处应为任期 $1，这里没有条目").replace(/^term (\d+) at (\d+), has term (\d+)/, "$2 处应为任期 $1，这里是任期 $3")}）`,
+    drops: (node, index, terms) =>
+      `S${node} 丢弃条目 ${index} 及其后的日志：${terms.replace(/term (\d+), not (\d+)/, "那里是任期 $1 的条目，领导者的却属于任期 $2")}`,
     "steps down": (node) => `S${node} 不再领导：得不到多数派的回应`,
     "refuses members": (node) => `S${node} 暂不接受新的成员变更：一次只能进行一项`,
   },
@@ -248,9 +262,11 @@ export const raft: ReturnType<typeof raftTexts> = {
   held: "被扣住",
   fenced: "已自我隔离",
   unsaved: "尚未写入磁盘",
-  tooFew: (index, { have, of, side }) => `条目 ${index} 未提交：已知 ${of} 台${side ? SIDES[side] : ""}中有 ${have} 台拥有它。`,
+  tooFew: (index, { have, of, side }) =>
+    `条目 ${index} 未提交：已知 ${of} 台${side ? SIDES[side] : ""}中有 ${have} 台拥有它。`,
   notOnDisk: (node) => `S${node} 自己的磁盘上也还没有它。`,
-  oldTerm: (index, term, now) => `条目 ${index} 虽被多数派拥有，仍未提交：它属于任期 ${term}，而领导者只为自己任期（${now}）的条目清点副本（§5.4.2）。`,
+  oldTerm: (index, term, now) =>
+    `条目 ${index} 虽被多数派拥有，仍未提交：它属于任期 ${term}，而领导者只为自己任期（${now}）的条目清点副本（§5.4.2）。`,
   term: "currentTerm",
   vote: "votedFor",
   lead: "跟随",
@@ -274,12 +290,29 @@ export const raft: ReturnType<typeof raftTexts> = {
   snapshotEvery: "每多少条目生成一次快照",
   snapshotTo: (index) => `快照，到 ${index} 为止`,
   goals: {
-    twoLeaders: { text: "让两台机器同时认为自己是领导者。", why: "它们属于不同的任期。旧的那台得不到多数派的回应，什么也提交不了。" },
-    unknownWrite: { text: "让一个客户端不知道自己的写入是否完成。", why: "没有得到回复，就什么都不知道。只有在重复请求无害时，才可以再试一次。" },
-    sameTerm: { text: "让同一个任期出现两个领导者。", why: "每台机器每个任期只投一票，并写入磁盘；而任意两个多数派总有一台共同的机器。" },
-    lostWrite: { text: "丢掉一次客户端已得到确认的写入。", why: "多数派已拥有它，没有其中一票谁也不能当选；而投票者会比较日志。" },
+    twoLeaders: {
+      text: "让两台机器同时认为自己是领导者。",
+      why: "它们属于不同的任期。旧的那台得不到多数派的回应，什么也提交不了。",
+    },
+    unknownWrite: {
+      text: "让一个客户端不知道自己的写入是否完成。",
+      why: "没有得到回复，就什么都不知道。只有在重复请求无害时，才可以再试一次。",
+    },
+    sameTerm: {
+      text: "让同一个任期出现两个领导者。",
+      why: "每台机器每个任期只投一票，并写入磁盘；而任意两个多数派总有一台共同的机器。",
+    },
+    lostWrite: {
+      text: "丢掉一次客户端已得到确认的写入。",
+      why: "多数派已拥有它，没有其中一票谁也不能当选；而投票者会比较日志。",
+    },
   },
-  legend: ["颜色代表任期。点状边框的日志条目尚未写入磁盘。", "机器外圈是离参选还剩的时间。✓ ✗：谁投了票，谁拒绝了。", "◆ RequestVote，■ AppendEntries（□ 不带条目），● 是回复：+ 同意，− 拒绝。⬢ 是快照，▲ 属于客户端。", "客户端显示它得到的回复：✓ 完成，✗ 被拒绝，… 等待中，? 不知道结果。"],
+  legend: [
+    "颜色代表任期。点状边框的日志条目尚未写入磁盘。",
+    "机器外圈是离参选还剩的时间。✓ ✗：谁投了票，谁拒绝了。",
+    "◆ RequestVote，■ AppendEntries（□ 不带条目），● 是回复：+ 同意，− 拒绝。⬢ 是快照，▲ 属于客户端。",
+    "客户端显示它得到的回复：✓ 完成，✗ 被拒绝，… 等待中，? 不知道结果。",
+  ],
   invariants: {
     "election-safety": "每个任期只有一个领导者",
     "leader-append-only": "领导者只追加",

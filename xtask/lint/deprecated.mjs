@@ -6,7 +6,13 @@ import ts from "typescript";
 
 const files = process.argv.slice(2).map((file) => resolve(file));
 /** @type {ts.CompilerOptions} */
-const options = { allowJs: true, checkJs: true, module: ts.ModuleKind.Preserve, target: ts.ScriptTarget.ESNext, customConditions: ["node"] };
+const options = {
+  allowJs: true,
+  checkJs: true,
+  module: ts.ModuleKind.Preserve,
+  target: ts.ScriptTarget.ESNext,
+  customConditions: ["node"],
+};
 const service = ts.createLanguageService({
   getCompilationSettings: () => options,
   getScriptFileNames: () => files,
@@ -17,9 +23,14 @@ const service = ts.createLanguageService({
   readFile: ts.sys.readFile,
   fileExists: ts.sys.fileExists,
   resolveModuleNameLiterals: (names, importer) =>
-    names.map(({ text }) => ts.resolveModuleName(text, text.startsWith("quorate") ? resolve("main.mjs") : importer, options, ts.sys)),
+    names.map(({ text }) =>
+      ts.resolveModuleName(text, text.startsWith("quorate") ? resolve("main.mjs") : importer, options, ts.sys),
+    ),
 });
-for (const { file, start, length, reportsDeprecated } of files.flatMap((name) => service.getSuggestionDiagnostics(name))) {
+for (const { file, start, length, reportsDeprecated } of files.flatMap((name) =>
+  service.getSuggestionDiagnostics(name),
+)) {
   const { line } = file.getLineAndCharacterOfPosition(start);
-  if (reportsDeprecated) console.log(`${file.fileName}:${line + 1}: ${file.text.slice(start, start + length)} is deprecated`);
+  if (reportsDeprecated)
+    console.log(`${file.fileName}:${line + 1}: ${file.text.slice(start, start + length)} is deprecated`);
 }

@@ -39,7 +39,12 @@ for (const [linter, path, text, finding] of [
   ["eslint", "tests/js/new.test.mjs", BAD_JS, /no-undef/],
   ["eslint", "bindings-js/ts/commands/generated.ts", BAD_TS, /@typescript-eslint\/no-explicit-any/],
   ["eslint", ".new/folder/new.ts", BAD_TS, /@typescript-eslint\/no-explicit-any/],
-  ["eslint", "only-a-warning.js", "// eslint-disable-next-line no-undef\nexport const answer = 42;\n", /warning +Unused/],
+  [
+    "eslint",
+    "only-a-warning.js",
+    "// eslint-disable-next-line no-undef\nexport const answer = 42;\n",
+    /warning +Unused/,
+  ],
   ["prettier", "tests/js/new.test.mjs", UNFORMATTED, /new\.test\.mjs[^]*run\.mjs format/],
   ["prettier", ".new/folder/new.ts", UNFORMATTED, /new\.ts[^]*run\.mjs format/],
   ["prettier", "too-wide.js", lineOf(121), /too-wide\.js[^]*run\.mjs format/],
@@ -88,7 +93,8 @@ test("format rewrites a new file and leaves an exempt one unchanged", () => {
 
 test("clang-tidy accepts good files, and skips exempt and generated ones", () => {
   const { status, output } = lint("clang-tidy", {
-    "tests/c/good.c": '#include <quorate.h>\n#include <quorate/hiredis.h>\n#include "check.h"\nint main(void) { return TWICE(0); }\n',
+    "tests/c/good.c":
+      '#include <quorate.h>\n#include <quorate/hiredis.h>\n#include "check.h"\nint main(void) { return TWICE(0); }\n',
     "tests/c/good.h": "#include <quorate.h>\nstatic inline int answer(void) { return QUORATE_OK; }\n",
     "tests/c/check.h": "#define TWICE(x) x * 2\n",
     "tests/c/api.c": BAD_C,
@@ -99,5 +105,8 @@ test("clang-tidy accepts good files, and skips exempt and generated ones", () =>
 });
 
 test("exempt.txt lists no deleted file, whose name a new file could take", () => {
-  assert.deepEqual(exemptPaths().filter((path) => !existsSync(new URL(`../../${path}`, import.meta.url))), []);
+  assert.deepEqual(
+    exemptPaths().filter((path) => !existsSync(new URL(`../../${path}`, import.meta.url))),
+    [],
+  );
 });

@@ -76,9 +76,26 @@ function clangTidy(root, files) {
   try {
     symlinkSync(join(PROJECT, "bindings-c/compat"), join(compat, "quorate"));
     const include = join(PROJECT, "bindings-c/include");
-    const flags = ["-Wall", "-Wextra", "-pedantic", "-isystem", include, "-isystem", compat, "-idirafter", join(include, "quorate")];
+    const flags = [
+      "-Wall",
+      "-Wextra",
+      "-pedantic",
+      "-isystem",
+      include,
+      "-isystem",
+      compat,
+      "-idirafter",
+      join(include, "quorate"),
+    ];
     const failed = files.filter((file) => {
-      const args = ["--quiet", `--config-file=${join(HERE, "clang-tidy.yml")}`, file, "--", ...flags, ...languageFlags(file)];
+      const args = [
+        "--quiet",
+        `--config-file=${join(HERE, "clang-tidy.yml")}`,
+        file,
+        "--",
+        ...flags,
+        ...languageFlags(file),
+      ];
       const { status, error } = spawnSync("clang-tidy", args, { cwd: root, stdio: "inherit" });
       if (error) throw error;
       return status !== 0;
@@ -96,6 +113,11 @@ function clangTidy(root, files) {
 function languageFlags(file) {
   const language = /\.[ch]$/.test(file) ? ["-xc", "-std=gnu99"] : ["-xc++", "-std=c++17"];
   // A header's definitions are used by the files that include it.
-  const header = ["-Wno-unused-function", "-Wno-unused-variable", "-Wno-empty-translation-unit", "-Wno-pragma-once-outside-header"];
+  const header = [
+    "-Wno-unused-function",
+    "-Wno-unused-variable",
+    "-Wno-empty-translation-unit",
+    "-Wno-pragma-once-outside-header",
+  ];
   return /\.h(pp)?$/.test(file) ? [...language, ...header] : language;
 }

@@ -10,7 +10,8 @@ const watchers = new WeakMap<AbortSignal, Set<OnAbort>>();
 /** Throws unless a value works as an `AbortSignal`. It may come from another realm. */
 export function checkSignal(value: unknown): void {
   const { aborted, addEventListener } = Object(value) as Partial<AbortSignal>;
-  if (typeof aborted !== "boolean" || typeof addEventListener !== "function") throw new ArgumentError("signal must be an AbortSignal");
+  if (typeof aborted !== "boolean" || typeof addEventListener !== "function")
+    throw new ArgumentError("signal must be an AbortSignal");
 }
 
 export function abortError(signal: AbortSignal, mayBeDone: boolean): ClientError {

@@ -2,7 +2,11 @@
 import { Buffer } from "node:buffer";
 
 /** Node's `Buffer`, or `Uint8Array` in a program without Node's types. */
-export type NodeBuffer = typeof globalThis extends { Buffer: { isBuffer(value: unknown): value is infer Bytes extends Uint8Array } } ? Bytes : Uint8Array;
+export type NodeBuffer = typeof globalThis extends {
+  Buffer: { isBuffer(value: unknown): value is infer Bytes extends Uint8Array };
+}
+  ? Bytes
+  : Uint8Array;
 
 /**
  * Replaces each `Uint8Array` in a new reply with a `Buffer` over the same memory.

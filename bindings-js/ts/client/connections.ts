@@ -62,7 +62,10 @@ export class Connections {
       checkFunction(addressMap, "addressMap, unlike the URL's address_map,");
       if (settings.port === 0) throw new ArgumentError("addressMap does not apply to a Unix socket");
     }
-    if (settings.keepaliveMs !== undefined && [tls, sentinelTls].some((given) => (given?.keepAlive ?? given?.keepAliveInitialDelay) !== undefined)) {
+    if (
+      settings.keepaliveMs !== undefined &&
+      [tls, sentinelTls].some((given) => (given?.keepAlive ?? given?.keepAliveInitialDelay) !== undefined)
+    ) {
       throw new ArgumentError("keepalive is set both in the URL and in the TLS options");
     }
     this.#events = events;
@@ -89,7 +92,9 @@ export class Connections {
   /** Writes bytes, or a string with one character for each. The bytes must stay unchanged while {@link isWriting}. */
   write(link: number, data: Uint8Array | string): void {
     // Deno's TLS sometimes writes a string as UTF-8, whatever encoding is asked for. Only ASCII is the same in both.
-    this.#sockets.get(link)?.write(typeof data === "string" && NOT_ASCII.test(data) ? Buffer.from(data, "latin1") : data, "latin1");
+    this.#sockets
+      .get(link)
+      ?.write(typeof data === "string" && NOT_ASCII.test(data) ? Buffer.from(data, "latin1") : data, "latin1");
   }
 
   /** Collects the writes of `run`, so that each socket needs one system call. */
@@ -129,7 +134,8 @@ export class Connections {
     const mapped = await addressMap(`${target.host.includes(":") ? `[${target.host}]` : target.host}:${target.port}`);
     if (mapped === undefined || mapped === null) return target;
     const { host, port } = mapped;
-    if (typeof host !== "string" || host === "" || !Number.isInteger(port)) throw new ArgumentError("it must return { host, port }, null or undefined");
+    if (typeof host !== "string" || host === "" || !Number.isInteger(port))
+      throw new ArgumentError("it must return { host, port }, null or undefined");
     checkOptions(mapped, ["host", "port"], "its result");
     return { ...target, host, port, options: { ...target.options, tlsName: this.#tlsOf(target).requiredName ?? host } };
   }

@@ -16,7 +16,11 @@ const INVALID = "it must return a password or { password, username, lifetimeMs }
  *
  * @internal
  */
-export function providerOf(provider: CredentialProvider, causes: Causes, input: (give: (client: Client, now: number) => void) => void): () => void {
+export function providerOf(
+  provider: CredentialProvider,
+  causes: Causes,
+  input: (give: (client: Client, now: number) => void) => void,
+): () => void {
   checkFunction(provider, "credentials");
   // A slow call can overlap with the next one. Its late result must not replace a newer one, or fail the newer attempt.
   let asked = 0;
@@ -31,7 +35,9 @@ export function providerOf(provider: CredentialProvider, causes: Causes, input: 
   function accept(call: number, answer: unknown): void {
     if (call < answered) return;
     // Copying runs the answer's getters here, where their exceptions count as the provider's.
-    const credentials = isRecord(answer) ? { ...answer, password: answer.password, username: answer.username, lifetimeMs: answer.lifetimeMs } : { password: answer };
+    const credentials = isRecord(answer)
+      ? { ...answer, password: answer.password, username: answer.username, lifetimeMs: answer.lifetimeMs }
+      : { password: answer };
     let refusal: ArgumentError | undefined;
     input((client, now) => {
       try {

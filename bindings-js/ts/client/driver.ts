@@ -64,12 +64,18 @@ export class Driver {
   #firstSubmitted = 0;
   #countSubmitted = 0;
 
-  constructor(client: Client, listeners: Listeners, options: ConnectionOptions, credentials: CredentialProvider | undefined) {
+  constructor(
+    client: Client,
+    listeners: Listeners,
+    options: ConnectionOptions,
+    credentials: CredentialProvider | undefined,
+  ) {
     this.#client = client;
     this.listeners = listeners;
     this.#receiver = new Receiver(client, (request, reply) => this.#take(request)?.answered(reply, request));
     const settings = client.settings();
-    if (credentials !== undefined) this.#askProvider = providerOf(credentials, this.#causes, (input) => this.#handle(input, this.#timer.now()));
+    if (credentials !== undefined)
+      this.#askProvider = providerOf(credentials, this.#causes, (input) => this.#handle(input, this.#timer.now()));
     this.#connections = new Connections(
       {
         connected: (link) => this.#handle((client, now) => client.connected(link, now), this.#timer.now()),
@@ -90,7 +96,8 @@ export class Driver {
 
   /** Throws unless a new call is accepted. */
   check(signals: Signals): void {
-    if (this.#state !== "open") throw new ClientError("closed", this.#state === "closed" ? "the client was closed" : "the client is closing");
+    if (this.#state !== "open")
+      throw new ClientError("closed", this.#state === "closed" ? "the client was closed" : "the client is closing");
     checkNotAborted(signals);
   }
 
@@ -183,7 +190,13 @@ export class Driver {
     return this.#waiting.take(request);
   }
 
-  #start(submit: Input<number>, signals: Signals, resolve: (reply: never) => void, reject: (error: Error) => void, flattensMap = false): void {
+  #start(
+    submit: Input<number>,
+    signals: Signals,
+    resolve: (reply: never) => void,
+    reject: (error: Error) => void,
+    flattensMap = false,
+  ): void {
     const request = submit(this.#client, this.#beforeInput());
     this.#firstSubmitted = request;
     this.#countSubmitted = 1;
@@ -195,7 +208,12 @@ export class Driver {
   }
 
   /** Cancels the requests when a signal aborts. Returns `resolve` and `reject`, changed to stop watching. */
-  #abortable<T>(requests: readonly number[], signals: Signals, resolve: (value: T) => void, reject: (error: Error) => void): [typeof resolve, typeof reject] {
+  #abortable<T>(
+    requests: readonly number[],
+    signals: Signals,
+    resolve: (value: T) => void,
+    reject: (error: Error) => void,
+  ): [typeof resolve, typeof reject] {
     const writes = this.#writes;
     // The client does not say whether a cancelled command was sent, so any write since its submission counts.
     const stop = watch(signals, (signal) => this.cancel(requests, abortError(signal, this.#writes > writes)));
@@ -229,12 +247,15 @@ export class Driver {
     this.#connections.closeAll();
     this.#largeArguments.clear();
     this.#receiver.clear();
-    const message = failure ? `the client was closed by an internal error: ${String(failure.cause)}` : "the client was closed";
+    const message = failure
+      ? `the client was closed by an internal error: ${String(failure.cause)}`
+      : "the client was closed";
     for (const messages of [...this.subscribers.all(), ...this.monitors.values()]) {
       if (failure) messages.putError(new ClientError("closed", message, false, failure));
       messages.close();
     }
-    for (const { reject } of new Set(this.#waiting.takeAll())) reject(new ClientError("closed", message, true, failure));
+    for (const { reject } of new Set(this.#waiting.takeAll()))
+      reject(new ClientError("closed", message, true, failure));
     try {
       this.#finalStats = { ...this.#client.stats(), ...CLOSED_GAUGES };
     } catch {

@@ -25,7 +25,9 @@ export function checkedCommand(argv: Iterable<CommandArgument>, what: string): C
 
 /** Checks the commands of a pipeline or a transaction. */
 export function checkedCommands(commands: Iterable<Iterable<CommandArgument>>): Checked[] {
-  const all = checkList(commands, "commands", "commands").map((argv, index) => withTextEncoded(sentForAll(argv, "commands", index), LONG));
+  const all = checkList(commands, "commands", "commands").map((argv, index) =>
+    withTextEncoded(sentForAll(argv, "commands", index), LONG),
+  );
   if (totalMaxSize(all) > MAX_CALL) checkSize(all);
   return all;
 }
@@ -33,7 +35,8 @@ export function checkedCommands(commands: Iterable<Iterable<CommandArgument>>): 
 /** Encodes all text, which makes the size exact, and refuses a call that is too large. */
 function checkSize(commands: Data[][]): void {
   const size = totalMaxSize(commands.map((argv) => withTextEncoded(argv, 0)));
-  if (size > MAX_CALL) throw new ClientError("full", `a call of ${size} bytes exceeds the limit of ${MAX_CALL}; split it`);
+  if (size > MAX_CALL)
+    throw new ClientError("full", `a call of ${size} bytes exceeds the limit of ${MAX_CALL}; split it`);
 }
 
 /** Writes `numbers`, then each argument after its length. Returns the number of bytes. */

@@ -51,7 +51,9 @@ export class LargeString {
   value(): string | Uint8Array {
     const content = this.#content;
     if (typeof content === "string") return content;
-    return this.#wantsText && isUtf8(content) ? content.toString() : new Uint8Array(content.buffer, content.byteOffset, content.length);
+    return this.#wantsText && isUtf8(content)
+      ? content.toString()
+      : new Uint8Array(content.buffer, content.byteOffset, content.length);
   }
 
   /** Returns the content that the client has not seen. */
@@ -60,7 +62,8 @@ export class LargeString {
   }
 
   #append(bytes: Uint8Array): void {
-    if (typeof this.#content === "string" && isAscii(bytes)) this.#content += Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
+    if (typeof this.#content === "string" && isAscii(bytes))
+      this.#content += Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
     else this.#reserve(bytes.length).set(bytes, this.#received);
     this.#received += bytes.length;
   }

@@ -66,7 +66,9 @@ export class RedisLock {
 
   /** @internal */
   async take(abortable: Caller): Promise<boolean> {
-    return (await this.#releasingOnFailure(abortable.call("SET", this.#key, this.token, "NX", "PX", this.#ttlMs))) !== null;
+    return (
+      (await this.#releasingOnFailure(abortable.call("SET", this.#key, this.token, "NX", "PX", this.#ttlMs))) !== null
+    );
   }
 
   #run(script: string, ...rest: CommandArgument[]): Promise<unknown> {
@@ -89,7 +91,12 @@ export class RedisLock {
  *
  * @internal
  */
-export async function acquire(key: CommandArgument, options: LockOptions, abortable: Caller, redis: Caller): Promise<RedisLock> {
+export async function acquire(
+  key: CommandArgument,
+  options: LockOptions,
+  abortable: Caller,
+  redis: Caller,
+): Promise<RedisLock> {
   checkOptions(options, ["ttlMs", "waitMs"], "lock");
   const deadline = performance.now() + nonNegative(options.waitMs ?? Infinity, "waitMs");
   const lock = new RedisLock(key, options.ttlMs, redis);
@@ -108,5 +115,6 @@ function timeToLive(ttlMs: number): number {
 }
 
 function checkOwned(reply: unknown): void {
-  if (reply !== 1) throw new ClientError("lock_not_owned", "the lock is released, has expired, or was lost in a failover");
+  if (reply !== 1)
+    throw new ClientError("lock_not_owned", "the lock is released, has expired, or was lost in a failover");
 }

@@ -22,7 +22,8 @@ export class MessageListeners {
   async add(names: string | readonly string[], listener: MessageListener): Promise<void> {
     checkFunction(listener, "listener");
     const added = oneOrMany(names).filter((name) => !this.#byName.get(name)?.has(listener));
-    for (const name of added) this.#byName.set(name, (this.#byName.get(name) ?? new Set<MessageListener>()).add(listener));
+    for (const name of added)
+      this.#byName.set(name, (this.#byName.get(name) ?? new Set<MessageListener>()).add(listener));
     this.#source ??= this.open().then((source) => {
       void this.#dispatch(source);
       return source;
@@ -35,7 +36,10 @@ export class MessageListeners {
     }
   }
 
-  async remove(names: string | readonly string[] = [...this.#byName.keys()], listener?: MessageListener): Promise<void> {
+  async remove(
+    names: string | readonly string[] = [...this.#byName.keys()],
+    listener?: MessageListener,
+  ): Promise<void> {
     const unused = this.#forget(oneOrMany(names), listener);
     await (await this.#source)?.unsubscribe(...this.#topics(unused));
   }
@@ -61,7 +65,8 @@ export class MessageListeners {
         if (next.done) return;
         const { channel, pattern, payload } = next.value;
         // A listener's exception is an unhandled rejection, and does not end the subscription.
-        for (const listener of this.#byName.get(pattern ?? channel) ?? []) void Promise.resolve().then(() => listener(payload, channel));
+        for (const listener of this.#byName.get(pattern ?? channel) ?? [])
+          void Promise.resolve().then(() => listener(payload, channel));
       } catch (error) {
         this.report(error as Error);
       }

@@ -58,7 +58,8 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
     if (reader) return 0;
     this.#queuedTotal += 1;
     const dropped = this.#queue.push(message, size);
-    if (dropped > 0 && this.missed === 0 && !this.#hasOwnLimit) void Promise.resolve().then(() => emitWarning("a subscriber is too far behind, and loses its oldest messages"));
+    if (dropped > 0 && this.missed === 0 && !this.#hasOwnLimit)
+      void Promise.resolve().then(() => emitWarning("a subscriber is too far behind, and loses its oldest messages"));
     this.missed += dropped;
     return dropped;
   }
@@ -68,7 +69,8 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
     const reader = this.#readers.shift();
     if (reader) return reader.reject(error);
     // Dropping repeats bounds the list if the iterator is never read.
-    if (!this.#errors.some((queued) => queued.error.message === error.message)) this.#errors.push({ error, position: this.#queuedTotal });
+    if (!this.#errors.some((queued) => queued.error.message === error.message))
+      this.#errors.push({ error, position: this.#queuedTotal });
   }
 
   /** Returns the next message. */
@@ -97,7 +99,10 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
 
   /** Waits for the next message, and returns `undefined` if none comes within `timeoutMs`. It fails as {@link poll} does. */
   receive(options?: { readonly timeoutMs?: number | undefined }): Promise<Item | undefined>;
-  async receive(options: { readonly timeoutMs?: number | undefined } = {}, ...extra: unknown[]): Promise<Item | undefined> {
+  async receive(
+    options: { readonly timeoutMs?: number | undefined } = {},
+    ...extra: unknown[]
+  ): Promise<Item | undefined> {
     checkNoExtra(extra, "receive({ timeoutMs })");
     checkOptions(options, ["timeoutMs"], "receive");
     const limit = timeLimit(options.timeoutMs ?? Infinity, "timeoutMs");
@@ -137,7 +142,9 @@ export class Messages<Item = Message> implements AsyncIterableIterator<Item> {
   /** Removes the next error, if all earlier messages have been read. */
   #takeError(): Error | undefined {
     const failure = this.#errors[0];
-    return failure && failure.position <= this.#queuedTotal - this.#queue.length ? this.#errors.shift()?.error : undefined;
+    return failure && failure.position <= this.#queuedTotal - this.#queue.length
+      ? this.#errors.shift()?.error
+      : undefined;
   }
 
   /** @internal */

@@ -3,7 +3,8 @@ import { ArgumentError } from "../error.js";
 
 /** Throws unless `options` is an object that sets only `known` options. */
 export function checkOptions(options: unknown, known: readonly string[], method: string): void {
-  if (!isRecord(options)) throw new ArgumentError(`the options of ${method} must be an object with any of: ${known.join(", ")}`);
+  if (!isRecord(options))
+    throw new ArgumentError(`the options of ${method} must be an object with any of: ${known.join(", ")}`);
   for (const name in options) {
     if (options[name] !== undefined && !known.includes(name)) {
       throw new ArgumentError(`${method} has no option ${name}; its options are: ${known.join(", ")}`);
@@ -24,7 +25,8 @@ export function isFromMap(index: unknown, array: unknown): boolean {
 
 /** Throws unless a username or password is a string without NUL. */
 export function checkCredential(value: unknown, what: string): void {
-  if (typeof value !== "string" || value.includes("\0")) throw new ArgumentError(`${what} must be a string without NUL`);
+  if (typeof value !== "string" || value.includes("\0"))
+    throw new ArgumentError(`${what} must be a string without NUL`);
 }
 
 /** Returns a numeric option. Accepts a numeric string too, as environment variables give. */

@@ -9,7 +9,14 @@ import type { RedisOptions } from "./setup.js";
 export interface RedisClientOptions extends Omit<RedisOptions, "strings"> {
   url?: string | undefined;
   /** The server, in place of `url`. Certificates go in the option `tls`. */
-  socket?: { host?: string | undefined; port?: number | undefined; tls?: boolean | undefined; connectTimeout?: number | undefined } | undefined;
+  socket?:
+    | {
+        host?: string | undefined;
+        port?: number | undefined;
+        tls?: boolean | undefined;
+        connectTimeout?: number | undefined;
+      }
+    | undefined;
   username?: string | undefined;
   password?: string | undefined;
   database?: number | undefined;
@@ -42,7 +49,8 @@ export function connectArguments(options: RedisClientOptions): [string, RedisOpt
   const { socket = {} } = options;
   checkOptions(socket, ["host", "port", "tls", "connectTimeout"], "socket");
   let url = withOption(baseUrl(options), "connect_timeout_ms", socket.connectTimeout);
-  for (const [name, inUrl] of Object.entries(URL_NAMES)) url = withOption(url, inUrl, options[name as keyof typeof URL_NAMES]);
+  for (const [name, inUrl] of Object.entries(URL_NAMES))
+    url = withOption(url, inUrl, options[name as keyof typeof URL_NAMES]);
   const own: Record<string, unknown> = Object.fromEntries(DRIVER_NAMES.map((name) => [name, options[name]]));
   if (socket.tls !== undefined) own.tls ??= flag(socket.tls, "socket.tls") && {};
   return [url, own];
@@ -51,7 +59,8 @@ export function connectArguments(options: RedisClientOptions): [string, RedisOpt
 function baseUrl({ url, socket = {} }: RedisClientOptions): string {
   if (url !== undefined) {
     checkText(url, "url");
-    if (socket.host !== undefined || socket.port !== undefined) throw new ArgumentError("give the server as url or in socket, not both");
+    if (socket.host !== undefined || socket.port !== undefined)
+      throw new ArgumentError("give the server as url or in socket, not both");
     return url;
   }
   const { host = "localhost", port = 6379 } = socket;

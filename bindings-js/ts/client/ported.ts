@@ -97,15 +97,26 @@ export class RedisClientType extends Redis<string, "OK", TypedMessage<string>> {
   /** Calls `listener` with each message of the channels. */
   override subscribe(channels: string | readonly string[], listener: MessageListener): Promise<void>;
   /** Returns the messages as an iterator, like a client of `connect`. */
-  override subscribe(channels: string | readonly string[], options?: SubscribeOptions): Promise<Subscription<TypedMessage<string>>>;
-  override async subscribe(channels: string | readonly string[], given?: MessageListener | SubscribeOptions, ...extra: unknown[]): Promise<unknown> {
+  override subscribe(
+    channels: string | readonly string[],
+    options?: SubscribeOptions,
+  ): Promise<Subscription<TypedMessage<string>>>;
+  override async subscribe(
+    channels: string | readonly string[],
+    given?: MessageListener | SubscribeOptions,
+    ...extra: unknown[]
+  ): Promise<unknown> {
     checkNoExtra(extra, "subscribe(channels, listener)");
     return typeof given === "function" ? this.#channels.add(channels, given) : super.subscribe(channels, given);
   }
 
   /** Calls `listener` with each message of the channels that the patterns match. */
   pSubscribe(patterns: string | readonly string[], listener: MessageListener): Promise<void>;
-  async pSubscribe(patterns: string | readonly string[], listener: MessageListener, ...extra: unknown[]): Promise<void> {
+  async pSubscribe(
+    patterns: string | readonly string[],
+    listener: MessageListener,
+    ...extra: unknown[]
+  ): Promise<void> {
     checkNoExtra(extra, "pSubscribe(patterns, listener)");
     return this.#patterns.add(patterns, listener);
   }
@@ -175,7 +186,11 @@ export class RedisClientType extends Redis<string, "OK", TypedMessage<string>> {
   }
 
   #listeners(kind: "channels" | "patterns"): MessageListeners {
-    return new MessageListeners(kind, () => this.subscribe([]), (error) => this.emit("error", error) || emitWarning(error.message));
+    return new MessageListeners(
+      kind,
+      () => this.subscribe([]),
+      (error) => this.emit("error", error) || emitWarning(error.message),
+    );
   }
 
   #translate({ kind, message }: ClientEvent): void {

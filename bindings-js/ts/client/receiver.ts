@@ -27,7 +27,11 @@ export class Receiver {
 
   /** Returns how much of a read to pass on first. If it seems to begin a large string, the client needs only the start. A wrong guess is harmless. */
   firstPortion(link: number, buffer: Uint8Array, length: number): number {
-    const seemsLarge = length > 2 * LONG_READ && buffer[0] === DOLLAR && !this.#strings.has(link) && !buffer.subarray(0, LONG_HEADER).includes(CR);
+    const seemsLarge =
+      length > 2 * LONG_READ &&
+      buffer[0] === DOLLAR &&
+      !this.#strings.has(link) &&
+      !buffer.subarray(0, LONG_HEADER).includes(CR);
     return seemsLarge ? LONG_READ : length;
   }
 
@@ -44,7 +48,8 @@ export class Receiver {
   takeOver(link: number, length: number): void {
     if (length < LONG_READ || this.#strings.has(link)) return;
     const partial = this.#client.partialString(link);
-    if (partial !== undefined) this.#strings.set(link, new LargeString(partial.length, partial.start, partial.wantsText));
+    if (partial !== undefined)
+      this.#strings.set(link, new LargeString(partial.length, partial.start, partial.wantsText));
   }
 
   /** Call this when a connection is closed. */

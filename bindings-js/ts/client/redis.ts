@@ -45,7 +45,11 @@ class Shared {
  *
  * `Text` is the type of its data, `Stored` the result of a plain `set`, and `Received` the type of its messages.
  */
-export class Redis<Text extends string | Uint8Array = string, Stored = void, Received extends Message = Message> extends Sender<Text, Stored> {
+export class Redis<
+  Text extends string | Uint8Array = string,
+  Stored = void,
+  Received extends Message = Message,
+> extends Sender<Text, Stored> {
   /** @internal */
   [CONFIRMS_SET] = false;
   readonly #parts: Parts;
@@ -83,7 +87,9 @@ export class Redis<Text extends string | Uint8Array = string, Stored = void, Rec
   /** Sends commands in one write, and gives their replies, and errors of the server's, in their order. */
   pipeline(commands: Iterable<Iterable<CommandArgument>>): Promise<Reply[]>;
   pipeline(...given: [] | [Iterable<Iterable<CommandArgument>>]): Batch<never, Text, Stored> | Promise<Reply[]> {
-    return given.length === 0 ? new Batch<never, Text, Stored>((commands) => this.#pipeline(commands), this[CONFIRMS_SET]) : this.#pipeline(...given);
+    return given.length === 0
+      ? new Batch<never, Text, Stored>((commands) => this.#pipeline(commands), this[CONFIRMS_SET])
+      : this.#pipeline(...given);
   }
 
   async #pipeline(commands: Iterable<Iterable<CommandArgument>>, ...extra: unknown[]): Promise<Reply[]> {
@@ -101,7 +107,9 @@ export class Redis<Text extends string | Uint8Array = string, Stored = void, Rec
 
   async #transaction(commands: Iterable<Iterable<CommandArgument>>, ...extra: unknown[]): Promise<Reply[]> {
     checkNoExtra(extra, "transaction(commands)");
-    return this.#batch("MULTI", commands, (all) => this.#driver.ask((client, now) => client.submitTransaction(all, now), this.#signals));
+    return this.#batch("MULTI", commands, (all) =>
+      this.#driver.ask((client, now) => client.submitTransaction(all, now), this.#signals),
+    );
   }
 
   /** Returns a builder of a transaction, like `transaction()`. */
@@ -127,7 +135,8 @@ export class Redis<Text extends string | Uint8Array = string, Stored = void, Rec
   runScript<T = Reply>(script: Script, input?: ScriptInput): Promise<T>;
   async runScript<T>(script: Script, input?: ScriptInput, ...extra: unknown[]): Promise<T> {
     const argv = scriptCommand(script, input, extra);
-    const run = (): Promise<T> => this.#driver.ask((client, now) => submitScript(client, script, argv, now), this.#signals);
+    const run = (): Promise<T> =>
+      this.#driver.ask((client, now) => submitScript(client, script, argv, now), this.#signals);
     return this.#typed(this.#telemetry ? this.#telemetry.script(script, run) : run());
   }
 
@@ -171,7 +180,10 @@ export class Redis<Text extends string | Uint8Array = string, Stored = void, Rec
   }
 
   /** Sends a command to several servers at once, and returns each one's reply or error by its address. It rejects if they cannot be listed. */
-  async callOnEach<T = Reply>(which: Nodes, ...argv: CommandArgument[]): Promise<Map<string, T | ReplyError | ClientError>> {
+  async callOnEach<T = Reply>(
+    which: Nodes,
+    ...argv: CommandArgument[]
+  ): Promise<Map<string, T | ReplyError | ClientError>> {
     return this.#typed(callOnEach<T>(which, argv, this.#signals, this.#driver, this.#telemetry));
   }
 
@@ -195,12 +207,19 @@ export class Redis<Text extends string | Uint8Array = string, Stored = void, Rec
    * Beyond `limit` unread messages, or by default beyond both 10,000 and 128 MiB, the oldest are dropped. That is an event, and {@link Messages.missed} counts them.
    */
   subscribe(channels: string | readonly string[], options?: SubscribeOptions): Promise<Subscription<Received>>;
-  async subscribe(channels: string | readonly string[], options: SubscribeOptions = {}, ...extra: unknown[]): Promise<Subscription<Received>> {
+  async subscribe(
+    channels: string | readonly string[],
+    options: SubscribeOptions = {},
+    ...extra: unknown[]
+  ): Promise<Subscription<Received>> {
     checkNoExtra(extra, "subscribe(channels, options)");
     checkOptions(options, ["patterns", "sharded", "limit"], "subscribe");
     const { limit } = options;
     const topics = topicsOf(channels, options);
-    const messages = new Subscription<Received>(this.#parts, limit === undefined ? undefined : nonNegative(limit, "limit"));
+    const messages = new Subscription<Received>(
+      this.#parts,
+      limit === undefined ? undefined : nonNegative(limit, "limit"),
+    );
     try {
       await messages.add(topics, this.#signals);
     } catch (error) {
@@ -219,7 +238,10 @@ export class Redis<Text extends string | Uint8Array = string, Stored = void, Rec
 
   /** What a server is asked by anybody, line by line, until `close()`, until the `for await` over it ends, or until its connection is lost. */
   monitor(options?: { readonly limit?: number }): Promise<Messages<string | Uint8Array>>;
-  async monitor(options: { readonly limit?: number } = {}, ...extra: unknown[]): Promise<Messages<string | Uint8Array>> {
+  async monitor(
+    options: { readonly limit?: number } = {},
+    ...extra: unknown[]
+  ): Promise<Messages<string | Uint8Array>> {
     checkNoExtra(extra, "monitor(options)");
     checkOptions(options, ["limit"], "monitor");
     const limit = options.limit ?? undefined;
@@ -237,7 +259,11 @@ export class Redis<Text extends string | Uint8Array = string, Stored = void, Rec
 
   /** Adds a listener for the events of `level` and above, by default for all. They also go to the `diagnostics_channel` named `quorate:event`. */
   onEvent(listener: ClientListener, options?: { readonly level?: EventLevel | undefined }): void;
-  onEvent(listener: ClientListener, options: { readonly level?: EventLevel | undefined } = {}, ...extra: unknown[]): void {
+  onEvent(
+    listener: ClientListener,
+    options: { readonly level?: EventLevel | undefined } = {},
+    ...extra: unknown[]
+  ): void {
     checkNoExtra(extra, "onEvent(listener, { level })");
     checkOptions(options, ["level"], "onEvent");
     this.#driver.listeners.add(listener, options.level ?? "debug");
@@ -296,7 +322,11 @@ export class Redis<Text extends string | Uint8Array = string, Stored = void, Rec
     return this.#parts.givesBuffers ? reply.then(withBuffers) : reply;
   }
 
-  #batch(kind: "PIPELINE" | "MULTI", commands: Iterable<Iterable<CommandArgument>>, run: (all: typeof commands) => Promise<Reply[]>): Promise<Reply[]> {
+  #batch(
+    kind: "PIPELINE" | "MULTI",
+    commands: Iterable<Iterable<CommandArgument>>,
+    run: (all: typeof commands) => Promise<Reply[]>,
+  ): Promise<Reply[]> {
     if (this.#telemetry === undefined) return this.#typed(run(commands));
     // An iterator can be read only once.
     const all = checkList(commands, "commands", "commands").map((argv, index) => sentForAll(argv, "commands", index));

@@ -16,8 +16,21 @@ export type ClientEvent = {
   | { readonly kind: "connect"; readonly address: string }
   | { readonly kind: "connect_failed"; readonly address: string; readonly cause: string }
   | { readonly kind: "disconnect"; readonly address: string; readonly cause: string }
-  | { readonly kind: "retry"; readonly address: string; readonly command: string; readonly count: number; readonly cause: string }
-  | { readonly kind: "redirect"; readonly address: string; readonly target: string; readonly command: string; readonly slot: number; readonly cause: "MOVED" | "ASK" }
+  | {
+      readonly kind: "retry";
+      readonly address: string;
+      readonly command: string;
+      readonly count: number;
+      readonly cause: string;
+    }
+  | {
+      readonly kind: "redirect";
+      readonly address: string;
+      readonly target: string;
+      readonly command: string;
+      readonly slot: number;
+      readonly cause: "MOVED" | "ASK";
+    }
   | { readonly kind: "failover"; readonly address: string; readonly target: string }
   | { readonly kind: "map_change"; readonly address: string; readonly count: number }
   | { readonly kind: "resubscribe"; readonly address: string; readonly channel: string }

@@ -53,7 +53,13 @@ export class Script {
     checkNoExtra(extra, "command({ keys, arguments })");
     checkOptions(input, ["keys", "arguments"], "a script");
     const keys = sentForAll(input.keys ?? [], "keys");
-    return [this.readOnly ? "EVAL_RO" : "EVAL", this.#source, keys.length, ...keys, ...sentForAll(input.arguments ?? [], "arguments")];
+    return [
+      this.readOnly ? "EVAL_RO" : "EVAL",
+      this.#source,
+      keys.length,
+      ...keys,
+      ...sentForAll(input.arguments ?? [], "arguments"),
+    ];
   }
 }
 
@@ -62,7 +68,11 @@ export class Script {
  *
  * @internal
  */
-export function scriptCommand(script: Script, input: ScriptInput | undefined, extra: readonly unknown[]): CommandArgument[] {
+export function scriptCommand(
+  script: Script,
+  input: ScriptInput | undefined,
+  extra: readonly unknown[],
+): CommandArgument[] {
   checkNoExtra(extra, "runScript(script, { keys, arguments })");
   if (!(script instanceof Script)) throw new ArgumentError("script must come from redis.script(source)");
   return script.command(input);
@@ -73,7 +83,12 @@ export function scriptCommand(script: Script, input: ScriptInput | undefined, ex
  *
  * @internal
  */
-export function submitScript(client: Client, { sha, readOnly }: Script, argv: readonly CommandArgument[], now: number): number {
+export function submitScript(
+  client: Client,
+  { sha, readOnly }: Script,
+  argv: readonly CommandArgument[],
+  now: number,
+): number {
   try {
     return client.submitScript([readOnly ? "EVALSHA_RO" : "EVALSHA", sha, ...argv.slice(2)], now);
   } catch (error) {

@@ -10,7 +10,11 @@ import type { Parts } from "./setup.js";
 type Submit = <R>(argv: CommandArgument[]) => Promise<R>;
 
 /** Reserves a connection as long as `run` takes, or until a signal aborts. Calls that still wait then are rejected. */
-export async function runSession<T>(run: (submit: Submit) => Promise<T>, signals: Signals, { driver, telemetry, givesBuffers }: Parts): Promise<T> {
+export async function runSession<T>(
+  run: (submit: Submit) => Promise<T>,
+  signals: Signals,
+  { driver, telemetry, givesBuffers }: Parts,
+): Promise<T> {
   driver.check(signals);
   const session = driver.tell((client) => client.session())!;
   const pending = new Map<number, Promise<unknown>>();
@@ -46,12 +50,17 @@ export async function runSession<T>(run: (submit: Submit) => Promise<T>, signals
   } finally {
     end();
     const unanswered = [...pending.keys()].filter((request) => driver.isPending(request));
-    if (unanswered.length > 0) driver.cancel(unanswered, new ClientError("closed", "the session ended before the reply arrived", true));
+    if (unanswered.length > 0)
+      driver.cancel(unanswered, new ClientError("closed", "the session ended before the reply arrived", true));
   }
 }
 
 /** Starts `MONITOR` on a reserved connection, and returns its lines. */
-export async function startMonitor(limit: number | undefined, signals: Signals, { driver, givesBuffers }: Parts): Promise<Messages<string | Uint8Array>> {
+export async function startMonitor(
+  limit: number | undefined,
+  signals: Signals,
+  { driver, givesBuffers }: Parts,
+): Promise<Messages<string | Uint8Array>> {
   driver.check(signals);
   const session = driver.tell((client) => client.session())!;
   const lines = new Messages<string | Uint8Array>(limit, givesBuffers, () => {

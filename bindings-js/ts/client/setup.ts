@@ -48,19 +48,35 @@ export interface Parts {
  * @internal
  */
 export function setUp(url: string, options: RedisOptions | BufferOptions, owner: object): Parts {
-  checkOptions(options, ["tls", "sentinelTls", "addressMap", "credentials", "telemetry", "strings", "maps", "sets"], "connect");
+  checkOptions(
+    options,
+    ["tls", "sentinelTls", "addressMap", "credentials", "telemetry", "strings", "maps", "sets"],
+    "connect",
+  );
   const { strings, maps, sets, addressMap, credentials } = options;
-  if ((options.tls as unknown) === false && /^(rediss|valkeys)\b/i.test(url)) throw new ArgumentError("tls is false, but the URL's scheme asks for TLS");
-  if ((options.sentinelTls as unknown) === false) throw new ArgumentError("sentinelTls cannot be false; put sentinel_tls=0 in the URL");
+  if ((options.tls as unknown) === false && /^(rediss|valkeys)\b/i.test(url))
+    throw new ArgumentError("tls is false, but the URL's scheme asks for TLS");
+  if ((options.sentinelTls as unknown) === false)
+    throw new ArgumentError("sentinelTls cannot be false; put sentinel_tls=0 in the URL");
   const tls = checkTls(options.tls, "tls");
   const sentinelTls = checkTls(options.sentinelTls, "sentinelTls");
   const givesBuffers = strings === "buffer";
   const client = new Client(
     url,
     { strings: givesBuffers ? "bytes" : strings, maps, sets },
-    { tls: tls !== undefined, sentinelTls: sentinelTls !== undefined, credentialProvider: credentials !== undefined, explainsTimeouts: true },
+    {
+      tls: tls !== undefined,
+      sentinelTls: sentinelTls !== undefined,
+      credentialProvider: credentials !== undefined,
+      explainsTimeouts: true,
+    },
   );
   const driver = new Driver(client, new Listeners(owner), { tls, sentinelTls, addressMap }, credentials);
   if (options.telemetry !== undefined) client.trackPeers();
-  return { driver, givesBuffers, telemetry: options.telemetry === undefined ? undefined : new Telemetry(options.telemetry, client.settings(), driver) };
+  return {
+    driver,
+    givesBuffers,
+    telemetry:
+      options.telemetry === undefined ? undefined : new Telemetry(options.telemetry, client.settings(), driver),
+  };
 }

@@ -21,7 +21,8 @@ export class Stalls {
   /** Returns whether a write has to wait. If so, `resume` is called after the next poll. */
   defers(now: number, resume: () => void): boolean {
     const passed = now - this.#readAt;
-    if (this.#isWaiting || passed < MAX_BUSY_MS || passed - (idleTime() - this.#idleTime) < MAX_BUSY_MS) return this.#isWaiting;
+    if (this.#isWaiting || passed < MAX_BUSY_MS || passed - (idleTime() - this.#idleTime) < MAX_BUSY_MS)
+      return this.#isWaiting;
     // Within an I/O callback, one immediate would run before that poll.
     setImmediate(() =>
       setImmediate(() => {

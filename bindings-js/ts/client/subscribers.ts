@@ -22,7 +22,10 @@ export class Subscribers {
 
   /** Adds topics to a subscriber, which may be new. Returns those that it did not have. */
   add(subscriber: Messages, topics: readonly Topic[]): Topic[] {
-    const subscription = this.#subscriptions.get(subscriber) ?? { topics: new Map<string, Topic>(), reported: new Set<string>() };
+    const subscription = this.#subscriptions.get(subscriber) ?? {
+      topics: new Map<string, Topic>(),
+      reported: new Set<string>(),
+    };
     this.#subscriptions.set(subscriber, subscription);
     return topics.filter((topic) => {
       const key = keyOf(topic.name, topic.kind);
@@ -55,7 +58,8 @@ export class Subscribers {
     const size = message.channel.length + message.payload.length;
     let dropped = 0;
     const kind = message.sharded ? "sharded" : message.pattern === undefined ? "channel" : "pattern";
-    for (const subscriber of this.#byTopic.get(keyOf(message.pattern ?? message.channel, kind)) ?? []) dropped += subscriber.put(message, size);
+    for (const subscriber of this.#byTopic.get(keyOf(message.pattern ?? message.channel, kind)) ?? [])
+      dropped += subscriber.put(message, size);
     return dropped;
   }
 

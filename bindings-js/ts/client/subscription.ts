@@ -34,7 +34,11 @@ export class Subscription<Item extends Message = Message> extends Messages<Item>
 
   /** Adds channels, and waits until the server has confirmed them. If one is refused, none is added. */
   subscribe(channels: string | readonly string[], options?: TopicOptions): Promise<void>;
-  async subscribe(channels: string | readonly string[], options: TopicOptions = {}, ...extra: unknown[]): Promise<void> {
+  async subscribe(
+    channels: string | readonly string[],
+    options: TopicOptions = {},
+    ...extra: unknown[]
+  ): Promise<void> {
     checkNoExtra(extra, "subscribe(channels, options)");
     checkOptions(options, ["patterns", "sharded"], "subscribe");
     await this.add(topicsOf(channels, options), []);
@@ -42,7 +46,11 @@ export class Subscription<Item extends Message = Message> extends Messages<Item>
 
   /** Removes the named channels. Their queued messages can still be read, and the subscription stays open even if it has no channel left. */
   unsubscribe(channels: string | readonly string[], options?: TopicOptions): Promise<void>;
-  async unsubscribe(channels: string | readonly string[], options: TopicOptions = {}, ...extra: unknown[]): Promise<void> {
+  async unsubscribe(
+    channels: string | readonly string[],
+    options: TopicOptions = {},
+    ...extra: unknown[]
+  ): Promise<void> {
     checkNoExtra(extra, "unsubscribe(channels, options)");
     checkOptions(options, ["patterns", "sharded"], "unsubscribe");
     const topics = topicsOf(channels, options);
@@ -50,7 +58,9 @@ export class Subscription<Item extends Message = Message> extends Messages<Item>
     driver.check([]);
     this.checkOpen();
     const unused = driver.subscribers.removeTopics(this, topics);
-    await Promise.all(unused.map(({ name, kind }) => driver.ask((client, now) => client.unsubscribe(name, now, kind), [])));
+    await Promise.all(
+      unused.map(({ name, kind }) => driver.ask((client, now) => client.unsubscribe(name, now, kind), [])),
+    );
   }
 
   /** @internal */
@@ -61,7 +71,9 @@ export class Subscription<Item extends Message = Message> extends Messages<Item>
     const added = driver.subscribers.add(this, topics);
     // Subscribing again is harmless, and gives each subscriber of a channel its own confirmation or error.
     const requests: number[] = [];
-    const confirmed = topics.map(({ name, kind }, index) => driver.ask((client, now) => (requests[index] = client.subscribe(name, now, kind)), signals));
+    const confirmed = topics.map(({ name, kind }, index) =>
+      driver.ask((client, now) => (requests[index] = client.subscribe(name, now, kind)), signals),
+    );
     try {
       await Promise.all(confirmed);
     } catch (error) {
@@ -78,6 +90,11 @@ export class Subscription<Item extends Message = Message> extends Messages<Item>
 
 /** @internal */
 export function topicsOf(channels: string | readonly string[], { patterns = [], sharded = [] }: TopicOptions): Topic[] {
-  const of = (names: readonly string[], what: string, kind: Channels): Topic[] => dataOf(names, what).map((name) => ({ name, kind }));
-  return [...of(typeof channels === "string" ? [channels] : channels, "channels", "channel"), ...of(patterns, "patterns", "pattern"), ...of(sharded, "sharded", "sharded")];
+  const of = (names: readonly string[], what: string, kind: Channels): Topic[] =>
+    dataOf(names, what).map((name) => ({ name, kind }));
+  return [
+    ...of(typeof channels === "string" ? [channels] : channels, "channels", "channel"),
+    ...of(patterns, "patterns", "pattern"),
+    ...of(sharded, "sharded", "sharded"),
+  ];
 }

@@ -38,10 +38,16 @@ export interface Tracer {
 
 /** The part of OpenTelemetry's `Meter` that the client uses. */
 export interface Meter {
-  createHistogram(name: string, options: { description: string; unit: string; advice: { explicitBucketBoundaries: number[] } }): Histogram;
+  createHistogram(
+    name: string,
+    options: { description: string; unit: string; advice: { explicitBucketBoundaries: number[] } },
+  ): Histogram;
   createObservableCounter(name: string, options: { unit: string }): object;
   createObservableUpDownCounter(name: string, options: { unit: string }): object;
-  addBatchObservableCallback(callback: (result: { observe(instrument: object, value: number, attributes: Attributes): void }) => void, instruments: object[]): void;
+  addBatchObservableCallback(
+    callback: (result: { observe(instrument: object, value: number, attributes: Attributes): void }) => void,
+    instruments: object[],
+  ): void;
 }
 
 /** The destinations of OpenTelemetry data, such as `trace.getTracer("quorate")` and `metrics.getMeter("quorate")`. */
@@ -72,10 +78,16 @@ export class Telemetry {
     const { tracer, meter } = options;
     if (tracer === undefined && meter === undefined) throw new ArgumentError("telemetry needs a tracer or a meter");
     if (tracer !== undefined) checkFunction(tracer?.startSpan, "telemetry.tracer.startSpan");
-    if (meter !== undefined) checkFunction(meter?.addBatchObservableCallback, "telemetry.meter.addBatchObservableCallback");
+    if (meter !== undefined)
+      checkFunction(meter?.addBatchObservableCallback, "telemetry.meter.addBatchObservableCallback");
     this.#driver = driver;
     this.#tracer = tracer;
-    this.#attributes = { [names.SYSTEM_NAME]: names.SYSTEM, [names.NAMESPACE]: String(database), [names.SERVER_ADDRESS]: host, ...(port > 0 && { [names.SERVER_PORT]: port }) };
+    this.#attributes = {
+      [names.SYSTEM_NAME]: names.SYSTEM,
+      [names.NAMESPACE]: String(database),
+      [names.SERVER_ADDRESS]: host,
+      ...(port > 0 && { [names.SERVER_PORT]: port }),
+    };
     this.#duration = meter?.createHistogram(names.DURATION, {
       description: names.DURATION_DESCRIPTION,
       unit: "s",
@@ -87,7 +99,12 @@ export class Telemetry {
   /** Records a command. `node` is its server, if the caller chose one. */
   command<T>(argv: readonly CommandArgument[], run: () => Promise<T>, node?: string): Promise<T> {
     const [, host, port] = /^\[?(.+?)\]?:(\d+)$/.exec(typeof node === "string" ? node : "") ?? [];
-    return this.#record(nameOf(argv), run, host === undefined ? {} : { [names.SERVER_ADDRESS]: host, [names.SERVER_PORT]: Number(port) }, {});
+    return this.#record(
+      nameOf(argv),
+      run,
+      host === undefined ? {} : { [names.SERVER_ADDRESS]: host, [names.SERVER_PORT]: Number(port) },
+      {},
+    );
   }
 
   script<T>({ sha, readOnly }: Script, run: () => Promise<T>): Promise<T> {
@@ -95,15 +112,27 @@ export class Telemetry {
   }
 
   /** Records a pipeline or a transaction. */
-  batch<T>(kind: "PIPELINE" | "MULTI", commands: readonly (readonly CommandArgument[])[], run: () => Promise<T>): Promise<T> {
+  batch<T>(
+    kind: "PIPELINE" | "MULTI",
+    commands: readonly (readonly CommandArgument[])[],
+    run: () => Promise<T>,
+  ): Promise<T> {
     const [first, ...others] = new Set(commands.map(nameOf));
     const name = first === undefined || first === names.OTHER || others.length > 0 ? kind : `${kind} ${first}`;
     return this.#record(name, run, {}, commands.length === 1 ? {} : { [names.BATCH_SIZE]: commands.length }, true);
   }
 
-  async #record<T>(name: string, run: () => Promise<T>, server: Attributes, spanOnly: Attributes, isBatch = false): Promise<T> {
+  async #record<T>(
+    name: string,
+    run: () => Promise<T>,
+    server: Attributes,
+    spanOnly: Attributes,
+    isBatch = false,
+  ): Promise<T> {
     const attributes = { ...this.#attributes, ...server, [names.OPERATION_NAME]: name };
-    const span = guarded(() => this.#tracer?.startSpan(name, { kind: CLIENT, attributes: { ...attributes, ...spanOnly } }));
+    const span = guarded(() =>
+      this.#tracer?.startSpan(name, { kind: CLIENT, attributes: { ...attributes, ...spanOnly } }),
+    );
     const start = performance.now();
     let failure: Attributes | undefined;
     let takePeer = (): Peer => ({});
@@ -111,7 +140,8 @@ export class Telemetry {
       let pending: Promise<T>;
       [pending, takePeer] = this.#driver.withPeer(run);
       const result = await pending;
-      const error: unknown = isBatch && Array.isArray(result) ? result.find((reply) => reply instanceof ReplyError) : undefined;
+      const error: unknown =
+        isBatch && Array.isArray(result) ? result.find((reply) => reply instanceof ReplyError) : undefined;
       if (error !== undefined) failure = describeFailure(error);
       return result;
     } catch (error) {
@@ -150,12 +180,19 @@ function nameOf(argv: readonly CommandArgument[]): string {
 
 function describePeer({ host, port }: Peer): Attributes {
   if (host === undefined) return {};
-  return { [names.SERVER_ADDRESS]: host, [names.PEER_ADDRESS]: host, ...(port && { [names.SERVER_PORT]: port, [names.PEER_PORT]: port }) };
+  return {
+    [names.SERVER_ADDRESS]: host,
+    [names.PEER_ADDRESS]: host,
+    ...(port && { [names.SERVER_PORT]: port, [names.PEER_PORT]: port }),
+  };
 }
 
 function describeFailure(error: unknown): Attributes {
-  if (!(error instanceof ReplyError)) return { [names.ERROR_TYPE]: error instanceof QuorateError ? error.code : names.OTHER };
-  return isServerErrorCode(error.code) ? { [names.ERROR_TYPE]: error.code, [names.STATUS_CODE]: error.code } : { [names.ERROR_TYPE]: names.OTHER };
+  if (!(error instanceof ReplyError))
+    return { [names.ERROR_TYPE]: error instanceof QuorateError ? error.code : names.OTHER };
+  return isServerErrorCode(error.code)
+    ? { [names.ERROR_TYPE]: error.code, [names.STATUS_CODE]: error.code }
+    : { [names.ERROR_TYPE]: names.OTHER };
 }
 
 /** The clients that report to one meter with the same attributes. Their statistics are added up, since a series has one value. */
@@ -186,7 +223,9 @@ function createGroup(meter: Meter, attributes: Attributes, zeros: ClientStats): 
   const instruments = fields.map((field) => {
     const name = `${names.STATS_PREFIX}${field.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)}`;
     const options = { unit: field.endsWith("Bytes") ? "By" : "" };
-    return field in CLOSED_GAUGES ? meter.createObservableUpDownCounter(name, options) : meter.createObservableCounter(name, options);
+    return field in CLOSED_GAUGES
+      ? meter.createObservableUpDownCounter(name, options)
+      : meter.createObservableCounter(name, options);
   });
   meter.addBatchObservableCallback((result) => {
     const total = [...group.open].reduce((sum, driver) => add(sum, driver.stats()), group.closed);

@@ -15,9 +15,13 @@ export function checkTls(tls: unknown, what: string): TlsOptions | undefined {
   if (tls === true) return {};
   if (!isRecord(tls)) throw new ArgumentError(`${what} must be an object with options of tls.connect`);
   const reserved = RESERVED_OPTIONS.find((name) => tls[name] !== undefined);
-  if (reserved !== undefined) throw new ArgumentError(`${what}.${reserved} is not supported: the client opens its own connections, to the URL's servers`);
+  if (reserved !== undefined)
+    throw new ArgumentError(
+      `${what}.${reserved} is not supported: the client opens its own connections, to the URL's servers`,
+    );
   // Node's own error would show the value.
-  if (tls.passphrase && typeof tls.passphrase !== "string") throw new ArgumentError(`${what}.passphrase must be a string`);
+  if (tls.passphrase && typeof tls.passphrase !== "string")
+    throw new ArgumentError(`${what}.passphrase must be a string`);
   return tls;
 }
 
@@ -41,9 +45,16 @@ export class TlsSettings {
   forServer(host: string, port: number, name: string): object {
     for (const [option, value] of Object.entries({ host, port })) {
       const given = this.options[option] ?? value;
-      if (String(given) !== String(value)) throw new ArgumentError(`tls.${option} contradicts the server's ${option}, ${value}`);
+      if (String(given) !== String(value))
+        throw new ArgumentError(`tls.${option} contradicts the server's ${option}, ${value}`);
     }
-    const options: Record<string, unknown> = { autoSelectFamily: true, ...this.options, secureContext: this.#secureContext(), host, port };
+    const options: Record<string, unknown> = {
+      autoSelectFamily: true,
+      ...this.options,
+      secureContext: this.#secureContext(),
+      host,
+      port,
+    };
     if (this.requiredName !== undefined) delete options.servername;
     // SNI must not be an IP address (RFC 6066, section 3).
     if (isIP(name) === 0) options.servername ??= name;
@@ -59,7 +70,8 @@ export class TlsSettings {
   #secureContext(): unknown {
     const options = { ...this.options };
     const old = this.#context;
-    if (old && Object.keys({ ...old.options, ...options }).every((name) => old.options[name] === options[name])) return old.secureContext;
+    if (old && Object.keys({ ...old.options, ...options }).every((name) => old.options[name] === options[name]))
+      return old.secureContext;
     this.#context = { options, secureContext: options.secureContext ?? createSecureContext(options) };
     return this.#context.secureContext;
   }

@@ -141,7 +141,16 @@ export class Operation {
       this.#handle = config as Handle<raw.RawOperation>;
       return;
     }
-    const settings = { seeds: list(address), username: text, password: text, dryRun: flag, force: flag, atomic: flag, timeoutMs: count(), keysPerMigrate: size };
+    const settings = {
+      seeds: list(address),
+      username: text,
+      password: text,
+      dryRun: flag,
+      force: flag,
+      atomic: flag,
+      timeoutMs: count(),
+      keysPerMigrate: size,
+    };
     const json = `[${object(settings, ["seeds"])(config, "config")},${encodeGoal(goal)}]`;
     checkCount(now, "now");
     this.#handle = new Handle("Operation", () => made(raw.make_operation(toInbox(json), now), clusterError));
@@ -183,7 +192,10 @@ export class Operation {
     return outputs<OperationOutput | RawFailure>(() => operation.drain()).map((output) => {
       if (!("parts" in output)) return output;
       const [code, message, node, openSlots, slotsMoved] = output.parts;
-      return { kind: "failed", error: Object.assign(errorOf(code, message), { node: node ?? undefined, openSlots, slotsMoved }) };
+      return {
+        kind: "failed",
+        error: Object.assign(errorOf(code, message), { node: node ?? undefined, openSlots, slotsMoved }),
+      };
     });
   }
 

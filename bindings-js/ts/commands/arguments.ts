@@ -1,7 +1,23 @@
 /** Turns the parameters of command methods into words. Errors show no values, which may be secret. */
 import { checkOptions, isRecord, nonNegative } from "../client/options.js";
 import { ArgumentError, isBytes, isInstance } from "../error.js";
-import type { Area, Argument, BitRange, Coordinates, Cursor, Expiration, Fields, Integer, Limit, OneOrMany, Places, Scores, Streams, Trim, Weighted } from "./types.js";
+import type {
+  Area,
+  Argument,
+  BitRange,
+  Coordinates,
+  Cursor,
+  Expiration,
+  Fields,
+  Integer,
+  Limit,
+  OneOrMany,
+  Places,
+  Scores,
+  Streams,
+  Trim,
+  Weighted,
+} from "./types.js";
 
 export const NONE: readonly Argument[] = [];
 
@@ -27,7 +43,9 @@ export function counted(keys: OneOrMany<Argument>): Argument[] {
 export function weighted(keys: Weighted): Argument[] {
   const listed = oneOrMany(keys);
   if (!listed.some(isRecord)) return counted(listed as Argument[]);
-  const all = listed.map((item) => (isArgument(item) ? { key: item, weight: 1 } : only(item, ["key", "weight"], "a weighted key")));
+  const all = listed.map((item) =>
+    isArgument(item) ? { key: item, weight: 1 } : only(item, ["key", "weight"], "a weighted key"),
+  );
   return [all.length, ...all.map(({ key }) => key), "WEIGHTS", ...all.map(({ weight }) => weight)];
 }
 
@@ -69,11 +87,17 @@ export function bitRange(range: BitRange): Argument[] {
 }
 
 export function places(given: Places): Argument[] {
-  return oneOrMany(given).flatMap((place) => [only(place, ["longitude", "latitude", "member"], "a place").longitude, place.latitude, place.member]);
+  return oneOrMany(given).flatMap((place) => [
+    only(place, ["longitude", "latitude", "member"], "a place").longitude,
+    place.latitude,
+    place.member,
+  ]);
 }
 
 export function origin(center: Argument | Coordinates): Argument[] {
-  return isArgument(center) ? ["FROMMEMBER", center] : ["FROMLONLAT", only(center, ["longitude", "latitude"], "a center").longitude, center.latitude];
+  return isArgument(center)
+    ? ["FROMMEMBER", center]
+    : ["FROMLONLAT", only(center, ["longitude", "latitude"], "a center").longitude, center.latitude];
 }
 
 export function area(shape: Area): Argument[] {
@@ -119,9 +143,13 @@ export function expiration(given: Expiration<"KEEPTTL">): Argument[] {
 export function expiry(type: string | undefined, value: Integer | Date | undefined, bare = "PERSIST"): Argument[] {
   if (type === undefined && value === undefined) return [];
   const checked = word(type ?? "", ["EX", "PX", "EXAT", "PXAT", bare], "type");
-  if ((checked === bare) !== (value === undefined)) throw new ArgumentError(`${checked} ${checked === bare ? "takes no" : "needs a"} value`);
+  if ((checked === bare) !== (value === undefined))
+    throw new ArgumentError(`${checked} ${checked === bare ? "takes no" : "needs a"} value`);
   if (value === undefined) return [checked];
-  return [checked, checked === "EXAT" ? unixSeconds(value) : checked === "PXAT" ? unixMilliseconds(value) : (value as Integer)];
+  return [
+    checked,
+    checked === "EXAT" ? unixSeconds(value) : checked === "PXAT" ? unixMilliseconds(value) : (value as Integer),
+  ];
 }
 
 export function secondsAsMilliseconds(seconds: number): number {

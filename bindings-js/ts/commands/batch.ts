@@ -18,7 +18,11 @@ export interface ExecOptions {
  *
  * `Aborted` is `null` for a session's transaction, which does not run if a watched key has changed.
  */
-export class Batch<Aborted extends null = never, Text = string, Stored = void> extends Queue<Batch<Aborted, Text, Stored>, Text, Stored> {
+export class Batch<Aborted extends null = never, Text = string, Stored = void> extends Queue<
+  Batch<Aborted, Text, Stored>,
+  Text,
+  Stored
+> {
   readonly #confirmsSet: boolean;
   readonly #run: (commands: CommandArgument[][]) => Promise<Reply[] | Aborted>;
   #queued: { argv: CommandArgument[]; convert: Conversion | undefined }[] = [];
@@ -47,7 +51,9 @@ export class Batch<Aborted extends null = never, Text = string, Stored = void> e
    *
    * The results have their methods' types if one chain of calls has built the batch.
    */
-  exec<T extends unknown[] = [...ResultsOf<this>, ...unknown[]]>(options?: { readonly throwOnError?: true | undefined }): Promise<T | Aborted>;
+  exec<T extends unknown[] = [...ResultsOf<this>, ...unknown[]]>(options?: {
+    readonly throwOnError?: true | undefined;
+  }): Promise<T | Aborted>;
   /** With `throwOnError: false`, any result may be a `ReplyError`. */
   exec<T extends unknown[] = unknown[]>(options?: ExecOptions): Promise<T | Aborted>;
   async exec(options: ExecOptions = {}, ...extra: unknown[]): Promise<unknown[] | Aborted> {
@@ -60,7 +66,8 @@ export class Batch<Aborted extends null = never, Text = string, Stored = void> e
     if (replies === null) return replies;
     return queued.map(({ argv, convert }, index) => {
       const reply = replies[index];
-      if (!(reply instanceof ReplyError)) return convert === undefined ? reply : convert(reply as never, argv, this.#confirmsSet);
+      if (!(reply instanceof ReplyError))
+        return convert === undefined ? reply : convert(reply as never, argv, this.#confirmsSet);
       if (throwOnError) throw reply;
       return reply;
     });

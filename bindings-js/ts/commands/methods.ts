@@ -25,18 +25,29 @@ for (const [name, definition] of Object.entries(COMMANDS)) {
   const { convert } = definition;
   // Building a `Map` only to turn it into an object would double the cost.
   const flattensMap = convert === record;
-  install(Sender, name, function (this: { [CONFIRMS_SET]: boolean; [SEND](argv: Argument[], flattensMap: boolean): Promise<never> }, ...given: unknown[]) {
-    try {
-      const argv = commandOf(name, definition, given);
-      const reply = this[SEND](argv, flattensMap);
-      return convert === undefined ? reply : reply.then((value) => convert(value, argv, this[CONFIRMS_SET]));
-    } catch (error) {
-      return Promise.reject(error);
-    }
-  });
-  install(Queue, name, function (this: { [QUEUE](argv: Argument[], convert?: Conversion): unknown }, ...given: unknown[]) {
-    return this[QUEUE](commandOf(name, definition, given), convert);
-  });
+  install(
+    Sender,
+    name,
+    function (
+      this: { [CONFIRMS_SET]: boolean; [SEND](argv: Argument[], flattensMap: boolean): Promise<never> },
+      ...given: unknown[]
+    ) {
+      try {
+        const argv = commandOf(name, definition, given);
+        const reply = this[SEND](argv, flattensMap);
+        return convert === undefined ? reply : reply.then((value) => convert(value, argv, this[CONFIRMS_SET]));
+      } catch (error) {
+        return Promise.reject(error);
+      }
+    },
+  );
+  install(
+    Queue,
+    name,
+    function (this: { [QUEUE](argv: Argument[], convert?: Conversion): unknown }, ...given: unknown[]) {
+      return this[QUEUE](commandOf(name, definition, given), convert);
+    },
+  );
 }
 
 for (const [name, definition] of Object.entries(ITERATORS)) {
@@ -45,7 +56,11 @@ for (const [name, definition] of Object.entries(ITERATORS)) {
   });
 }
 
-function install(base: { prototype: object }, name: string, method: (this: never, ...given: unknown[]) => unknown): void {
+function install(
+  base: { prototype: object },
+  name: string,
+  method: (this: never, ...given: unknown[]) => unknown,
+): void {
   Object.defineProperty(method, "name", { value: name });
   Object.defineProperty(base.prototype, name, { value: method, writable: true, configurable: true });
 }
@@ -74,7 +89,12 @@ function checkApart(options: Record<string, unknown>, group: readonly string[], 
   if (chosen.length > 1) throw new ArgumentError(`${method} takes only one of: ${chosen.join(", ")}`);
 }
 
-async function* pages(sender: Pages, name: string, { arity, method, items }: IteratorDefinition, given: unknown[]): AsyncGenerator<unknown> {
+async function* pages(
+  sender: Pages,
+  name: string,
+  { arity, method, items }: IteratorDefinition,
+  given: unknown[],
+): AsyncGenerator<unknown> {
   checkNoExtra(given.slice(arity + 1), name);
   const options = given[arity] === undefined ? NO_OPTIONS : given[arity];
   checkOptions(options, ["cursor", ...(COMMANDS[method as keyof Commands].options ?? [])], name);

@@ -72,7 +72,8 @@ export function record(reply: Paired): Fields {
     const value = flat[index + 1]!;
     if (typeof name !== "string") return new Map(pairs(reply).map(([field, value]) => [text(field), value]));
     // Assigning to this one name would set the prototype instead.
-    if (name === "__proto__") Object.defineProperty(object, name, { value, writable: true, enumerable: true, configurable: true });
+    if (name === "__proto__")
+      Object.defineProperty(object, name, { value, writable: true, enumerable: true, configurable: true });
     else object[name] = value;
   }
   return object;
@@ -158,7 +159,9 @@ export function infos(reply: Paired[]): object[] {
 }
 
 function info(reply: Paired): Record<string, Reply> {
-  return Object.fromEntries(pairs(reply).map(([name, value]) => [text(name), value instanceof Uint8Array ? text(value) : value]));
+  return Object.fromEntries(
+    pairs(reply).map(([name, value]) => [text(name), value instanceof Uint8Array ? text(value) : value]),
+  );
 }
 
 function entry(reply: Reply): Entry<Fields | null> | null {

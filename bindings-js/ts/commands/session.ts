@@ -82,14 +82,17 @@ export class CommandSession<Text = string, Stored = void> extends Sender<Text, S
 
   /** The reply `QUEUED` is not of a method's type, and could pass for a key's value. */
   #checkNotQueueing(): void {
-    if (this.#isQueueing) throw new ArgumentError("after MULTI the server only replies QUEUED; queue commands with call(), or use multi()");
+    if (this.#isQueueing)
+      throw new ArgumentError("after MULTI the server only replies QUEUED; queue commands with call(), or use multi()");
   }
 
   /** Waits for each reply: after a refused `MULTI`, commands that were sent with it would run on their own. */
   async #transact(commands: CommandArgument[][]): Promise<Reply[] | null> {
     this.#checkNotQueueing();
     // The caller may reuse its buffers while the earlier commands wait.
-    const copies = commands.map((argv) => argv.map((argument) => (argument instanceof Uint8Array ? new Uint8Array(argument) : argument)));
+    const copies = commands.map((argv) =>
+      argv.map((argument) => (argument instanceof Uint8Array ? new Uint8Array(argument) : argument)),
+    );
     await this.call("MULTI");
     try {
       for (const argv of copies) await this.#submit(argv);

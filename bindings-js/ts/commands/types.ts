@@ -45,7 +45,9 @@ export interface Coordinates {
 /** Positions with names. */
 export type Places = OneOrMany<Coordinates & { readonly member: Argument }>;
 /** A circle or a rectangle. */
-export type Area = ({ readonly radius: number } | { readonly width: number; readonly height: number }) & { readonly unit: "m" | "km" | "mi" | "ft" };
+export type Area = ({ readonly radius: number } | { readonly width: number; readonly height: number }) & {
+  readonly unit: "m" | "km" | "mi" | "ft";
+};
 
 /** A part of a range. */
 export interface Limit {
@@ -152,7 +154,11 @@ export interface Collected<Results> {
 }
 
 /** The types of the results that a chain of calls has added to a builder. */
-export type ResultsOf<Builder> = "~results" extends keyof Builder ? (Builder extends Collected<infer Results extends unknown[]> ? Results : never) : [];
+export type ResultsOf<Builder> = "~results" extends keyof Builder
+  ? Builder extends Collected<infer Results extends unknown[]>
+    ? Results
+    : never
+  : [];
 
 /** @internal Turns a command's reply into its method's result. */
 export type Conversion = (reply: never, argv: readonly Argument[], confirmsSet: boolean) => unknown;

@@ -31,12 +31,14 @@ export const usage: Usage = ((globalThis as Record<symbol, Usage | undefined>)[S
  * @throws What the client's `ping` throws, or an `ArgumentError` if the reply lacks the message.
  */
 export async function isActive(client: { ping(message: string): Promise<unknown> }): Promise<boolean> {
-  if (typeof client?.ping !== "function") throw new ArgumentError("client must be a client of ioredis, iovalkey or node-redis");
+  if (typeof client?.ping !== "function")
+    throw new ArgumentError("client must be a client of ioredis, iovalkey or node-redis");
   const message = `quorate-${Math.random()}`;
   usage.probes.add(message);
   try {
     const reply = await client.ping(message);
-    if (!String(reply).includes(message)) throw new ArgumentError(`the client answered PING with ${String(reply)}: is it in a transaction?`);
+    if (!String(reply).includes(message))
+      throw new ArgumentError(`the client answered PING with ${String(reply)}: is it in a transaction?`);
     return !usage.probes.has(message);
   } finally {
     usage.probes.delete(message);

@@ -9,7 +9,11 @@ import { Parser, install as installParser } from "./redis-parser.js";
 
 /** For each entry: the file in which its clients create their parsers, and the packages that have it. */
 const CLIENTS: Record<Entry, { file: RegExp; packages: string[]; description: string }> = {
-  ioredis: { file: /[\\/]built[\\/]DataHandler\.js$/, packages: ["ioredis", "iovalkey"], description: "ioredis or iovalkey" },
+  ioredis: {
+    file: /[\\/]built[\\/]DataHandler\.js$/,
+    packages: ["ioredis", "iovalkey"],
+    description: "ioredis or iovalkey",
+  },
   redis: { file: /[\\/]client[\\/]commands-queue\.js$/, packages: ["@redis/client"], description: "node-redis 5 or 6" },
 };
 
@@ -47,7 +51,10 @@ function isWritable(cache: Require["cache"]): boolean {
 function installInJest(entry: Entry, testFile: string): void {
   const names = [...new Set([entry, ...CLIENTS[entry].packages])];
   const clients = [testFile, cwd()].flatMap((from) => names.flatMap((name) => installFrom(name, from) ?? []));
-  const problem = clients.length === 0 ? `found no ${CLIENTS[entry].description} from ${testFile}` : clients.map(versionError).find(Boolean)?.message;
+  const problem =
+    clients.length === 0
+      ? `found no ${CLIENTS[entry].description} from ${testFile}`
+      : clients.map(versionError).find(Boolean)?.message;
   if (problem) emitWarning(`quorate/compat/${entry}: ${problem}`);
 }
 
@@ -79,7 +86,8 @@ function installIn(client: Package, file: string, state: "loaded" | "loading"): 
   const { cache, resolve } = createRequire(file);
   const parser = resolve("redis-parser");
   if (usage.classes.has(cache[parser]?.exports as object)) return undefined;
-  if (state === "loaded") return `${client.name} was loaded before this import and keeps its own parser (${client.root})`;
+  if (state === "loaded")
+    return `${client.name} was loaded before this import and keeps its own parser (${client.root})`;
   // Another package may have loaded the original, and keeps it.
   delete cache[parser];
   return void installSocketParser(client.root, file);

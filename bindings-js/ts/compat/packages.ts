@@ -24,7 +24,9 @@ const MAJORS = new Map([
 /** Returns the main file of a package, as a program at `from` would load it. `from` is the path or URL of a file or folder. */
 export function resolveMain(name: string, from: string): string {
   const path = String(from).startsWith("file:") ? fileURLToPath(from) : resolve(from);
-  return createRequire(statSync(path, { throwIfNoEntry: false })?.isDirectory() ? join(path, "package.json") : path).resolve(name);
+  return createRequire(
+    statSync(path, { throwIfNoEntry: false })?.isDirectory() ? join(path, "package.json") : path,
+  ).resolve(name);
 }
 
 /** Returns the package that contains a file. */
@@ -33,7 +35,8 @@ export function packageOf(file: string): Package {
     // @redis/client has a copy of its manifest there.
     if (/[\\/]dist$/.test(root)) continue;
     const path = join(root, "package.json");
-    const manifest = statSync(path, { throwIfNoEntry: false }) && (JSON.parse(readFileSync(path, "utf8")) as Partial<Package>);
+    const manifest =
+      statSync(path, { throwIfNoEntry: false }) && (JSON.parse(readFileSync(path, "utf8")) as Partial<Package>);
     if (manifest?.name) return { version: "", ...manifest, name: manifest.name, root };
   }
   return { root: dirname(file), name: file, version: "" };
@@ -53,7 +56,9 @@ export function usesRedisParser({ dependencies }: Package): boolean {
 export function versionError({ name, version, root }: Package): QuorateError | undefined {
   const majors = MAJORS.get(name);
   if (majors === undefined || majors.includes(parseInt(version))) return undefined;
-  return noSuchParser(`${name} ${version} is not supported and keeps its own parser; the supported major versions are ${majors.join(", ")} (${root})`);
+  return noSuchParser(
+    `${name} ${version} is not supported and keeps its own parser; the supported major versions are ${majors.join(", ")} (${root})`,
+  );
 }
 
 /** Returns an error that says that a package lacks the parser to replace. Its code is that of a missing package. */

@@ -1,5 +1,13 @@
 /** Drives a `ClusterClient`. */
-import type { Client, ClientOutput, ClusterClient, ClusterOutput, Data, HttpFailure, RevisionError } from "../revision/index.js";
+import type {
+  Client,
+  ClientOutput,
+  ClusterClient,
+  ClusterOutput,
+  Data,
+  HttpFailure,
+  RevisionError,
+} from "../revision/index.js";
 import type { Listener, NodeTimer, Transport } from "./http.js";
 
 type Done = Extract<ClusterOutput, { kind: "done" }>;
@@ -139,7 +147,10 @@ export class Driver implements Listener {
       this.machine.tick(this.now());
       this.flush();
     };
-    this.#timer = at === undefined ? undefined : { at, handle: setTimeout(tick, Math.min(Math.max(at - this.now(), 0), MAX_DELAY_MS)) };
+    this.#timer =
+      at === undefined
+        ? undefined
+        : { at, handle: setTimeout(tick, Math.min(Math.max(at - this.now(), 0), MAX_DELAY_MS)) };
   }
 }
 

@@ -43,7 +43,11 @@ class Connection {
     this.#http2 = http2;
     this.#prefix = prefixOf(url);
     // The limit on memory is in MB. The core limits each response.
-    const session = http2.connect(url.origin, { ...options, maxSessionMemory: 2 ** 31, settings: { enablePush: false, initialWindowSize: WINDOW } });
+    const session = http2.connect(url.origin, {
+      ...options,
+      maxSessionMemory: 2 ** 31,
+      settings: { enablePush: false, initialWindowSize: WINDOW },
+    });
     this.#session = session;
     session.on("error", (error) => (this.#error = error));
     session.on("connect", (_, socket) => {
@@ -87,7 +91,8 @@ class Connection {
       const cause = error ?? this.#error;
       if (status !== undefined) listener.trailers(stream, String(status), String(text));
       else if (head && !cause) listener.ended(stream, Number(head[":status"]));
-      else if (call.rstCode === this.#http2.constants.NGHTTP2_REFUSED_STREAM) listener.failed(stream, "not_sent", "the stream was refused");
+      else if (call.rstCode === this.#http2.constants.NGHTTP2_REFUSED_STREAM)
+        listener.failed(stream, "not_sent", "the stream was refused");
       else listener.failed(stream, ...classify(cause ?? new Error("the connection was closed")));
     });
     call.end(message);

@@ -1,6 +1,14 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** The objects that represent a lease, a lock, a leadership and a worker number while they are held. */
-import { type Client, type Compare, type Data, type Election, type Int, RevisionError, type Worker } from "../revision/index.js";
+import {
+  type Client,
+  type Compare,
+  type Data,
+  type Election,
+  type Int,
+  RevisionError,
+  type Worker,
+} from "../revision/index.js";
 import type { Running } from "./driver.js";
 
 /** Something that is held through a lease, until it is released or lost. */

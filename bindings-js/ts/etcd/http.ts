@@ -39,7 +39,8 @@ export const IDLE_MS = 25_000;
 /** @internal */
 export const TCP_KEEPALIVE_MS = 15_000;
 /** Node's codes for a failed handshake. In TLS 1.3, the server's verdict on a client certificate arrives on a read. */
-const HANDSHAKE_REJECTED = /CERT|UNABLE_TO_VERIFY|UNKNOWN_CA|INVALID_PURPOSE|HANDSHAKE_FAILURE|PROTOCOL_VERSION|WRONG_VERSION_NUMBER/u;
+const HANDSHAKE_REJECTED =
+  /CERT|UNABLE_TO_VERIFY|UNKNOWN_CA|INVALID_PURPOSE|HANDSHAKE_FAILURE|PROTOCOL_VERSION|WRONG_VERSION_NUMBER/u;
 
 /** @internal A timer, with the methods that it has in Node. */
 export type NodeTimer = ReturnType<typeof setTimeout> & { ref?(): void; unref?(): void; refresh?(): void };
@@ -87,23 +88,38 @@ export function checkCredentials(tls: TlsOptions, module: typeof Tls): void {
   try {
     module.createSecureContext(tls);
   } catch (cause) {
-    throw new ArgumentError(`tls needs a matching certificate and key, as the contents of PEM files and not their paths: ${(cause as Error).message}`);
+    throw new ArgumentError(
+      `tls needs a matching certificate and key, as the contents of PEM files and not their paths: ${(cause as Error).message}`,
+    );
   }
 }
 
 /** @internal */
 export function fetchTransport(urls: readonly URL[], customFetch: typeof fetch | undefined): Transport {
-  async function perform({ stream, member, path, headers, body }: HttpRequest, listener: Listener, signal: AbortSignal): Promise<void> {
+  async function perform(
+    { stream, member, path, headers, body }: HttpRequest,
+    listener: Listener,
+    signal: AbortSignal,
+  ): Promise<void> {
     const url = urls[member]!;
-    const response = await (customFetch ?? fetch)(url.origin + prefixOf(url) + path, { method: "POST", headers, body, signal, redirect: "manual" });
+    const response = await (customFetch ?? fetch)(url.origin + prefixOf(url) + path, {
+      method: "POST",
+      headers,
+      body,
+      signal,
+      redirect: "manual",
+    });
     const reader = response.body?.getReader();
-    for (let piece = await reader?.read(); piece?.done === false; piece = await reader?.read()) listener.received(stream, response.status, piece.value);
+    for (let piece = await reader?.read(); piece?.done === false; piece = await reader?.read())
+      listener.received(stream, response.status, piece.value);
     listener.ended(stream, response.status);
   }
   return {
     send(request, listener) {
       const controller = new AbortController();
-      perform(request, listener, controller.signal).catch((error: unknown) => listener.failed(request.stream, ...classify(error)));
+      perform(request, listener, controller.signal).catch((error: unknown) =>
+        listener.failed(request.stream, ...classify(error)),
+      );
       return () => controller.abort();
     },
     close() {},
@@ -132,5 +148,8 @@ export function classify(thrown: unknown): [HttpFailure, string] {
   const reason = error.code === "EPROTO" ? cause.toUpperCase().replaceAll(" ", "_") : String(error.code);
   if (HANDSHAKE_REJECTED.test(reason)) return ["rejected", cause];
   if (attempts.every(({ code }) => code === "EMFILE" || code === "ENFILE")) return ["exhausted", cause];
-  return [attempts.every(({ syscall }) => syscall === "connect" || syscall === "getaddrinfo") ? "not_sent" : "lost", cause];
+  return [
+    attempts.every(({ syscall }) => syscall === "connect" || syscall === "getaddrinfo") ? "not_sent" : "lost",
+    cause,
+  ];
 }

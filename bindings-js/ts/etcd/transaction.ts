@@ -14,7 +14,10 @@ export class Transaction {
   }
 
   /** @internal Runs `apply` and commits, until there is no conflict. */
-  static async run<Result>(running: Running<Stm>, apply: (transaction: Transaction) => Result | Promise<Result>): Promise<Result> {
+  static async run<Result>(
+    running: Running<Stm>,
+    apply: (transaction: Transaction) => Result | Promise<Result>,
+  ): Promise<Result> {
     for (;;) {
       const transaction = new Transaction(running);
       try {
@@ -56,7 +59,8 @@ export class Transaction {
   }
 
   #update<Result>(change: (stm: Stm) => Result): Result {
-    if (this.#hasConflict) throw new RevisionError("compacted", "this attempt of the transaction has ended in a conflict");
+    if (this.#hasConflict)
+      throw new RevisionError("compacted", "this attempt of the transaction has ended in a conflict");
     return this.#running.update(change);
   }
 

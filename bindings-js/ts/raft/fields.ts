@@ -7,14 +7,28 @@ type Fields<T> = Record<keyof T, true>;
 
 const STORED: Fields<Stored> = { hardState: true, confState: true, snapshot: true, entries: true, applied: true };
 const HARD_STATE: Fields<HardState> = { term: true, vote: true, commit: true };
-const CONF_STATE: Fields<ConfState> = { voters: true, learners: true, votersOutgoing: true, learnersNext: true, autoLeave: true };
+const CONF_STATE: Fields<ConfState> = {
+  voters: true,
+  learners: true,
+  votersOutgoing: true,
+  learnersNext: true,
+  autoLeave: true,
+};
 const SNAPSHOT: Fields<Snapshot> = { index: true, term: true, confState: true, data: true };
 const ENTRY: Fields<Entry> = { term: true, index: true, kind: true, data: true, context: true };
 
 /** Throws unless `value` is a record, and not bytes, a list, a map or a promise. */
 function checkRecord(value: unknown, what: string): asserts value is object {
-  if (typeof value !== "object" || value === null || Symbol.iterator in value || "then" in value || "byteLength" in value) {
-    throw new ArgumentError(`${what} must be an object with named fields, found ${describe(value)}; decode bytes, and await a promise`);
+  if (
+    typeof value !== "object" ||
+    value === null ||
+    Symbol.iterator in value ||
+    "then" in value ||
+    "byteLength" in value
+  ) {
+    throw new ArgumentError(
+      `${what} must be an object with named fields, found ${describe(value)}; decode bytes, and await a promise`,
+    );
   }
 }
 
@@ -22,7 +36,8 @@ function checkRecord(value: unknown, what: string): asserts value is object {
 export function checkFields(value: unknown, what: string, known: object): void {
   checkRecord(value, what);
   const unknown = Object.keys(value).find((name) => !Object.hasOwn(known, name));
-  if (unknown !== undefined) throw new ArgumentError(`${what}.${unknown} is unknown; the fields are ${Object.keys(known).join(", ")}`);
+  if (unknown !== undefined)
+    throw new ArgumentError(`${what}.${unknown} is unknown; the fields are ${Object.keys(known).join(", ")}`);
 }
 
 /** Unknown fields, such as a database's row id, are accepted only if none of `required` is missing and none is a misspelled one. */
@@ -32,7 +47,8 @@ function checkPart(value: unknown, what: string, known: object, required: readon
   const names = Object.keys(known);
   const spelling = (name: string): string => name.replaceAll("_", "").toLowerCase();
   const isMisspelled = (name: string): boolean => !names.includes(name) && names.map(spelling).includes(spelling(name));
-  if (required.some((name) => !(name in value)) || Object.keys(value).some(isMisspelled)) checkFields(value, what, known);
+  if (required.some((name) => !(name in value)) || Object.keys(value).some(isMisspelled))
+    checkFields(value, what, known);
 }
 
 /** Throws if a field of `stored`, other than its entries, is misnamed or has the wrong type. */

@@ -77,7 +77,12 @@ export interface HttpRequest {
 export type ClusterOutput =
   | HttpRequest
   | { readonly kind: "abort"; readonly stream: number }
-  | { readonly kind: "done"; readonly id: number; readonly response?: types.Response | string; readonly error?: RevisionError }
+  | {
+      readonly kind: "done";
+      readonly id: number;
+      readonly response?: types.Response | string;
+      readonly error?: RevisionError;
+    }
   | { readonly kind: "ready"; readonly id: number }
   | { readonly kind: "closed" };
 
@@ -290,7 +295,8 @@ export class ClusterClient {
 }
 
 function rawRecipe(recipe: Client): raw.RawClient {
-  if (!(recipe instanceof Client)) throw new ArgumentError("recipe must be a client of quorate/revision, such as a Mutex");
+  if (!(recipe instanceof Client))
+    throw new ArgumentError("recipe must be a client of quorate/revision, such as a Mutex");
   return recipe.handle.live;
 }
 
@@ -298,10 +304,19 @@ function rawRecipe(recipe: Client): raw.RawClient {
 function takeOutput(from: Reader): ClusterOutput {
   switch (from.count()) {
     case 0: {
-      const head = { stream: from.count(), member: from.count(), pool: from.count(), generation: from.count(), isUrgent: flag.take(from), isWatch: flag.take(from), path: from.text() };
+      const head = {
+        stream: from.count(),
+        member: from.count(),
+        pool: from.count(),
+        generation: from.count(),
+        isUrgent: flag.take(from),
+        isWatch: flag.take(from),
+        path: from.text(),
+      };
       const headers: Record<string, string> = {};
       for (let remaining = from.count(); remaining > 0; remaining -= 1) headers[from.text()] = from.text();
-      if (headers["content-type"] === "application/grpc") return { kind: "send", ...head, headers, body: "", message: from.bytes() };
+      if (headers["content-type"] === "application/grpc")
+        return { kind: "send", ...head, headers, body: "", message: from.bytes() };
       return { kind: "send", ...head, headers, body: from.text() };
     }
     case 1:

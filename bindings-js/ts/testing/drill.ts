@@ -6,16 +6,25 @@ import { env, stderr } from "node:process";
 import { QuorateError } from "../error.js";
 import { raw, toInbox } from "../sim/wasm.js";
 import { type World, ask, shown, simError } from "../sim/world.js";
-import { type Failure, NoFaultsError, type RunLimits, jobsOf, optionalText, runScenario, warnOfMissingCommands } from "./runs.js";
+import {
+  type Failure,
+  NoFaultsError,
+  type RunLimits,
+  jobsOf,
+  optionalText,
+  runScenario,
+  warnOfMissingCommands,
+} from "./runs.js";
 import { type Scenario, Servers, type ServersOptions, type System } from "./servers.js";
 
 /** How to run a drill, and the settings of its worlds. */
-export type DrillOptions = ServersOptions & RunLimits & {
-  /** The names of the incidents to run, instead of all. */
-  readonly incidents?: readonly string[];
-  /** The number of runs at a time, on this thread. The default is all, or 1 with fixed ports. */
-  readonly jobs?: number;
-};
+export type DrillOptions = ServersOptions &
+  RunLimits & {
+    /** The names of the incidents to run, instead of all. */
+    readonly incidents?: readonly string[];
+    /** The number of runs at a time, on this thread. The default is all, or 1 with fixed ports. */
+    readonly jobs?: number;
+  };
 
 /** The result of one incident. */
 export interface DrillRow {
@@ -71,27 +80,43 @@ interface Run {
 export async function drill(system: System, scenario: Scenario, options: DrillOptions = {}): Promise<DrillRow[]> {
   const { runs, verdict, table } = await perform(system, scenario, options);
   const rows = runs.map(({ row }) => row);
-  if (verdict === "failed") throw Object.assign(new DrillError("drill_failed", table), { rows, cause: runs.find(({ failure }) => failure)?.failure?.error });
+  if (verdict === "failed")
+    throw Object.assign(new DrillError("drill_failed", table), {
+      rows,
+      cause: runs.find(({ failure }) => failure)?.failure?.error,
+    });
   stderr.write(`${table}\n`);
   return rows;
 }
 
 /** Returns the body of a test for `node:test`, with a subtest for each incident of a {@link drill}. An inconclusive one is skipped. In Jest, it is one test. */
-export function withDrill(system: System, scenario: Scenario, options: DrillOptions = {}): (context?: DrillContext) => Promise<void> {
+export function withDrill(
+  system: System,
+  scenario: Scenario,
+  options: DrillOptions = {},
+): (context?: DrillContext) => Promise<void> {
   // Jest would take a declared parameter for a `done` callback.
   return async (...[context]) => {
     if (context === undefined) return void (await drill(system, scenario, options));
     const { runs, table } = await perform(system, scenario, options);
     for (const { row, text, failure } of runs) {
-      await context.test(row.incident, { skip: row.verdict === "inconclusive" && `inconclusive: ${row.explanation}` }, () => {
-        if (row.verdict === "failed") throw new Error(text, { cause: failure?.error });
-      });
+      await context.test(
+        row.incident,
+        { skip: row.verdict === "inconclusive" && `inconclusive: ${row.explanation}` },
+        () => {
+          if (row.verdict === "failed") throw new Error(text, { cause: failure?.error });
+        },
+      );
     }
     for (const line of table.split("\n\n").at(-1)?.split("\n") ?? []) context.diagnostic(line);
   };
 }
 
-async function perform(system: System, scenario: Scenario, options: DrillOptions): Promise<{ runs: Run[]; verdict: DrillRow["verdict"]; table: string }> {
+async function perform(
+  system: System,
+  scenario: Scenario,
+  options: DrillOptions,
+): Promise<{ runs: Run[]; verdict: DrillRow["verdict"]; table: string }> {
   const { incidents = [], jobs, timeout, strict, ...settings } = options;
   if (!ask(() => raw.drill_select(toInbox([system, incidents].flat().join("\0"))))) throw simError();
   const names = shown<string[]>(() => undefined);
@@ -120,7 +145,10 @@ async function perform(system: System, scenario: Scenario, options: DrillOptions
 /** Performs the run without faults. Its world then holds the drill. */
 async function runProbe(servers: Servers, scenario: Scenario, limits: RunLimits): Promise<World> {
   const failure = await runScenario(servers, scenario, limits);
-  if (failure) throw new Error(`the scenario fails without any fault: ${String(failure.error)}\n${servers.report()}`, { cause: failure.error });
+  if (failure)
+    throw new Error(`the scenario fails without any fault: ${String(failure.error)}\n${servers.report()}`, {
+      cause: failure.error,
+    });
   warnOfMissingCommands(servers.world);
   const reason = optionalText(raw.drill_start, servers.world);
   if (reason) throw new NoFaultsError("no_faults", reason);
@@ -130,7 +158,12 @@ async function runProbe(servers: Servers, scenario: Scenario, limits: RunLimits)
 function judge(probe: World, world: World, name: string, failure: Failure): Run {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   const path = join(folder, "run.txt");
-  const input = [`{ incidents: ["${name}"] }`, path, env["QUORATE_LAB"] ?? "", ...(failure ? [String(failure.error)] : [])];
+  const input = [
+    `{ incidents: ["${name}"] }`,
+    path,
+    env["QUORATE_LAB"] ?? "",
+    ...(failure ? [String(failure.error)] : []),
+  ];
   const [text, row] = shown<[string, DrillRow]>(() => {
     raw.drill_finished(probe.raw, world.raw, toInbox(input.join("\0")));
   });

@@ -75,7 +75,10 @@ class Call implements Receiver {
     this.#stream = stream;
     this.#link = connect(this);
     const fields = Object.entries(headers).filter(([name]) => !name.startsWith(":"));
-    this.#send(HEAD, Buffer.from([headers[":path"], ...fields.map(([name, value]) => `${name}: ${String(value)}`)].join("\n"), "utf8"));
+    this.#send(
+      HEAD,
+      Buffer.from([headers[":path"], ...fields.map(([name, value]) => `${name}: ${String(value)}`)].join("\n"), "utf8"),
+    );
     stream.on("data", (data) => {
       this.#send(DATA, data);
     });

@@ -95,7 +95,8 @@ export class Listener {
   #respond(): void {
     const world = this.#world;
     const sleep = this.#keepTime(this.#mayLead);
-    for (let machine; (machine = ask(() => raw.take_readdressed(world.raw))); ) this.#readdress(machine).catch(console.error);
+    for (let machine; (machine = ask(() => raw.take_readdressed(world.raw)));)
+      this.#readdress(machine).catch(console.error);
     const down = world.downMachines();
     for (const [index, port] of this.#ports.entries()) port.setListening(!down.includes(index + 1));
     this.#updateSilence();
@@ -104,14 +105,18 @@ export class Listener {
       if (output.kind === "closed") this.#end(output.link);
     }
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
-      this.withWorld(() => undefined);
-    }, Math.ceil(sleep / MILLISECOND));
+    this.#timer = setTimeout(
+      () => {
+        this.withWorld(() => undefined);
+      },
+      Math.ceil(sleep / MILLISECOND),
+    );
   }
 
   #send(link: number, data: Uint8Array): void {
     const socket = this.#socketOf(link);
-    if (socket && ask(() => raw.exceeds_output_limit(this.#world.raw, link, socket.writableLength + data.length))) socket.destroy();
+    if (socket && ask(() => raw.exceeds_output_limit(this.#world.raw, link, socket.writableLength + data.length)))
+      socket.destroy();
     else this.#receivers.get(link)?.write(data);
     if (socket && this.#speaksGrpc) this.#reportUnsent(link, socket);
   }
@@ -164,7 +169,8 @@ export class Listener {
         const matches = start.subarray(0, PREFACE.length).every((byte, index) => byte === PREFACE[index]);
         if (matches && start.length < PREFACE.length) return;
         start = undefined;
-        if (matches) this.#grpc.set((grpc = new GrpcConnection(socket, (call) => this.#connect(machine, call))), machine);
+        if (matches)
+          this.#grpc.set((grpc = new GrpcConnection(socket, (call) => this.#connect(machine, call))), machine);
         this.#updateSilence();
       }
       if (grpc) grpc.received(data);

@@ -66,7 +66,10 @@ export class Port {
     server.on("error", (error) => {
       if (isListening || this.#server !== server) return;
       this.#server = undefined;
-      if (!this.#hasWarned) console.error(`quorate: a machine has restarted, but cannot listen on ${HOST}:${String(this.#number)}: ${String(error)}`);
+      if (!this.#hasWarned)
+        console.error(
+          `quorate: a machine has restarted, but cannot listen on ${HOST}:${String(this.#number)}: ${String(error)}`,
+        );
       this.#hasWarned = true;
     });
   }

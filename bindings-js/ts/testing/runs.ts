@@ -34,8 +34,12 @@ export type Failure = { readonly error: unknown } | undefined;
  *
  * @internal
  */
-export function jobsOf({ ports, jobs, timeout }: RunLimits & { ports?: readonly number[]; jobs?: number }, usual: number): number {
-  if (timeout !== undefined && typeof timeout !== "string") throw new ArgumentError(`timeout needs a unit, as in "30s", found ${String(timeout)}`);
+export function jobsOf(
+  { ports, jobs, timeout }: RunLimits & { ports?: readonly number[]; jobs?: number },
+  usual: number,
+): number {
+  if (timeout !== undefined && typeof timeout !== "string")
+    throw new ArgumentError(`timeout needs a unit, as in "30s", found ${String(timeout)}`);
   if (timeout !== undefined) microseconds(timeout);
   const hasFixedPorts = Array.isArray(ports) && ports.some(Boolean);
   const count = jobs ?? (hasFixedPorts ? 1 : usual);
@@ -49,13 +53,20 @@ export function jobsOf({ ports, jobs, timeout }: RunLimits & { ports?: readonly 
  *
  * @internal
  */
-export async function runScenario(servers: Servers, scenario: Scenario, { timeout, strict = false }: RunLimits, faults = 0): Promise<Failure> {
+export async function runScenario(
+  servers: Servers,
+  scenario: Scenario,
+  { timeout, strict = false }: RunLimits,
+  faults = 0,
+): Promise<Failure> {
   const [start, limit] = [readClock(), microseconds(timeout ?? DEFAULT_TIMEOUT)];
   let timer: ReturnType<typeof setTimeout> | undefined;
   const hang = new Promise((_, reject) => {
     const check = (): void => {
       const isLate = readClock() - start > limit / MILLISECOND;
-      const reason = isLate ? `the scenario did not end within ${String(limit / SECOND)}s` : timeout === undefined && optionalText(raw.drill_hang, servers.world);
+      const reason = isLate
+        ? `the scenario did not end within ${String(limit / SECOND)}s`
+        : timeout === undefined && optionalText(raw.drill_hang, servers.world);
       if (reason) reject(new Error(reason));
       else timer = setTimeout(check, POLL_MS);
     };
@@ -71,7 +82,8 @@ export async function runScenario(servers: Servers, scenario: Scenario, { timeou
     clearTimeout(timer);
     servers.close();
   }
-  if (Object.prototype.toString.call(result).endsWith("Generator]")) throw new ArgumentError("a scenario must not be a generator");
+  if (Object.prototype.toString.call(result).endsWith("Generator]"))
+    throw new ArgumentError("a scenario must not be a generator");
   return undefined;
 }
 

@@ -10,18 +10,19 @@ import { type Failure, NoFaultsError, type RunLimits, jobsOf, runScenario, warnO
 import { type Scenario, Servers, type ServersOptions, type System } from "./servers.js";
 
 /** How to search, and the settings of the worlds. With `seed`, every run has that seed. */
-export type StormOptions = ServersOptions & RunLimits & {
-  /** Whether each even seed gets one of a drill's incidents, in place of its faults. */
-  readonly incidents?: boolean;
-  /** The number of runs. Default 1000. With `seed`, there are at most ten. */
-  readonly seeds?: number;
-  /** The number of runs at a time, on this thread. Default 8, or 1 with fixed ports. */
-  readonly jobs?: number;
-  /** Called after each run. The default writes to a terminal. */
-  readonly progress?: (done: number, seeds: number) => void;
-  /** Called after a storm that passed, with the number of each kind of fault that took effect. The default writes to stderr. */
-  readonly summary?: (runs: number, faults: Readonly<Record<string, number>>) => void;
-};
+export type StormOptions = ServersOptions &
+  RunLimits & {
+    /** Whether each even seed gets one of a drill's incidents, in place of its faults. */
+    readonly incidents?: boolean;
+    /** The number of runs. Default 1000. With `seed`, there are at most ten. */
+    readonly seeds?: number;
+    /** The number of runs at a time, on this thread. Default 8, or 1 with fixed ports. */
+    readonly jobs?: number;
+    /** Called after each run. The default writes to a terminal. */
+    readonly progress?: (done: number, seeds: number) => void;
+    /** Called after a storm that passed, with the number of each kind of fault that took effect. The default writes to stderr. */
+    readonly summary?: (runs: number, faults: Readonly<Record<string, number>>) => void;
+  };
 
 /** A run that failed. */
 export interface Trouble {
@@ -63,9 +64,24 @@ type Verdict =
  *
  * @throws {NoFaultsError} if no fault took effect, or if none of the scenario's commands succeeded.
  */
-export async function storm(system: System, scenario: Scenario, options: StormOptions = {}): Promise<Trouble | undefined> {
-  const { seed: onlySeed, seeds = 1000, jobs = 8, progress = printProgress, summary, timeout, strict, incidents = false, ...settings } = options;
-  if (!(seeds >= 1 && jobs >= 1)) throw new ArgumentError(`seeds and jobs must be at least 1, found ${String(seeds)} and ${String(jobs)}`);
+export async function storm(
+  system: System,
+  scenario: Scenario,
+  options: StormOptions = {},
+): Promise<Trouble | undefined> {
+  const {
+    seed: onlySeed,
+    seeds = 1000,
+    jobs = 8,
+    progress = printProgress,
+    summary,
+    timeout,
+    strict,
+    incidents = false,
+    ...settings
+  } = options;
+  if (!(seeds >= 1 && jobs >= 1))
+    throw new ArgumentError(`seeds and jobs must be at least 1, found ${String(seeds)} and ${String(jobs)}`);
   if (typeof incidents !== "boolean") throw new ArgumentError("a storm's option incidents must be true or false");
   const [workers, limits, start] = [jobsOf(options, jobs), { timeout, strict }, readClock()];
   const attempt = async (run: PlannedRun): Promise<Run> => {
@@ -87,7 +103,8 @@ export async function storm(system: System, scenario: Scenario, options: StormOp
   });
   if (verdict.kind !== "failed") warnOfMissingCommands(world);
   world.free();
-  if (verdict.kind === "failed") return failures.filter(({ id }) => id === verdict.id).map((run) => troubleOf(run, verdict.recurred))[0];
+  if (verdict.kind === "failed")
+    return failures.filter(({ id }) => id === verdict.id).map((run) => troubleOf(run, verdict.recurred))[0];
   if (verdict.kind === "no_faults") throw new NoFaultsError("no_faults", verdict.message);
   if (summary) summary(verdict.runs, Object.fromEntries(verdict.faults));
   else stderr.write(`${verdict.summary}\n`);
@@ -95,7 +112,12 @@ export async function storm(system: System, scenario: Scenario, options: StormOp
 }
 
 /** Performs the runs of the search that `probe` holds, `jobs` at a time, until it has a verdict. Returns the failed ones. */
-async function performRuns(probe: World, attempt: (run: PlannedRun) => Promise<Run>, jobs: number, progress: typeof printProgress): Promise<Run[]> {
+async function performRuns(
+  probe: World,
+  attempt: (run: PlannedRun) => Promise<Run>,
+  jobs: number,
+  progress: typeof printProgress,
+): Promise<Run[]> {
   const failures: Run[] = [];
   const nextRun = (): PlannedRun | null =>
     shown(() => {
@@ -103,7 +125,7 @@ async function performRuns(probe: World, attempt: (run: PlannedRun) => Promise<R
     });
   const running = new Map<number, Promise<Run>>();
   for (;;) {
-    for (let planned; running.size < jobs && (planned = nextRun()); ) running.set(planned.id, attempt(planned));
+    for (let planned; running.size < jobs && (planned = nextRun());) running.set(planned.id, attempt(planned));
     if (running.size === 0) return failures;
     const run = await Promise.race(running.values());
     running.delete(run.id);

@@ -1,4 +1,16 @@
 export { ArgumentError, FreedError, InternalError, NotInitializedError, QuorateError } from "../error.js";
 export { TraceError } from "./error.js";
 export { Trace, type TraceFile, type TraceInput, check } from "./trace.js";
-export type { Cause, EntryView, Event, MessageView, Milestone, NodeView, Property, Report, Role, View, Violation } from "./types.js";
+export type {
+  Cause,
+  EntryView,
+  Event,
+  MessageView,
+  Milestone,
+  NodeView,
+  Property,
+  Report,
+  Role,
+  View,
+  Violation,
+} from "./types.js";

@@ -95,7 +95,9 @@ if (Symbol.dispose) Trace.prototype[Symbol.dispose] = Trace.prototype.free;
 function filesOf(input: TraceInput): readonly TraceFile[] {
   if (typeof input === "string" || isBytes(input)) return [{ name: "trace", text: input }];
   const isRecord = typeof input === "object" && input !== null && !(Symbol.iterator in input);
-  return isRecord ? Object.entries<string | Uint8Array>(input).map(([name, text]) => ({ name, text })) : checkList(input as Iterable<TraceFile>, "input", "files");
+  return isRecord
+    ? Object.entries<string | Uint8Array>(input).map(([name, text]) => ({ name, text }))
+    : checkList(input as Iterable<TraceFile>, "input", "files");
 }
 
 function encode(file: TraceFile): [name: Uint8Array, content: Uint8Array] {

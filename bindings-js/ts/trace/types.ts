@@ -1,7 +1,8 @@
 /** The results of the checker. */
 
 /** A safety property from Figure 3 of the Raft paper. */
-export type Property = "election_safety" | "leader_append_only" | "log_matching" | "leader_completeness" | "state_machine_safety";
+export type Property =
+  "election_safety" | "leader_append_only" | "log_matching" | "leader_completeness" | "state_machine_safety";
 
 /** A node's role. */
 export type Role = "follower" | "pre_candidate" | "candidate" | "leader";
@@ -15,7 +16,9 @@ export interface Report {
   /** The first breach of each broken rule in Figure 2, earliest first. It may not have done harm yet, so `ok` ignores it. */
   readonly warnings: readonly Cause[];
   /** The reasons why some rules could not be checked. */
-  readonly gaps: readonly ("no_leader" | "no_votes" | "no_entries" | "no_commits" | "missing_nodes" | "split_node" | "late_start")[];
+  readonly gaps: readonly (
+    "no_leader" | "no_votes" | "no_entries" | "no_commits" | "missing_nodes" | "split_node" | "late_start"
+  )[];
   /** The number of events that were checked against each property. With 0, the trace says nothing about it. */
   readonly properties: readonly { readonly property: Property; readonly checks: number }[];
   /** The number of events. */
@@ -35,7 +38,15 @@ export interface Violation {
   /** The violated property. */
   readonly property: Property;
   /** The way in which it is violated. */
-  readonly kind: "two_leaders" | "leader_removed" | "logs_differ" | "missing_entry" | "entries_differ" | "apply_skipped" | "apply_repeated" | "apply_differs";
+  readonly kind:
+    | "two_leaders"
+    | "leader_removed"
+    | "logs_differ"
+    | "missing_entry"
+    | "entries_differ"
+    | "apply_skipped"
+    | "apply_repeated"
+    | "apply_differs";
   /** The number of the event that completes the violation. */
   readonly at: number;
   /** The leader's term, or for Log Matching the shared entry's. `null` for State Machine Safety. */
@@ -57,8 +68,24 @@ export interface Violation {
 /** A broken rule: a warning, or the likely cause of a violation. */
 export interface Cause {
   /** The kind of mistake. */
-  readonly kind: "double_vote" | "old_term_commit" | "truncation" | "snapshot_truncation" | "lost_in_restart" | "term_went_back" | "too_few_votes" | "stale_commit"
-    | "forgotten_vote" | "outdated_vote" | "no_step_down" | "unmatched_append" | "stale_append" | "minority_commit" | "commit_went_back" | "commit_beyond_log" | "uncommitted_apply";
+  readonly kind:
+    | "double_vote"
+    | "old_term_commit"
+    | "truncation"
+    | "snapshot_truncation"
+    | "lost_in_restart"
+    | "term_went_back"
+    | "too_few_votes"
+    | "stale_commit"
+    | "forgotten_vote"
+    | "outdated_vote"
+    | "no_step_down"
+    | "unmatched_append"
+    | "stale_append"
+    | "minority_commit"
+    | "commit_went_back"
+    | "commit_beyond_log"
+    | "uncommitted_apply";
   /** The events that show it, all of the same node. */
   readonly events: readonly [Event, ...Event[]];
   /** The mistake and the rule against it, in English. */
@@ -76,7 +103,8 @@ export interface Event {
   /** The node that printed it. */
   readonly node: string;
   /** The value of its key `"raft"`. */
-  readonly kind: "state" | "append" | "truncate" | "commit" | "apply" | "snapshot" | "crash" | "restart" | "send" | "receive";
+  readonly kind:
+    "state" | "append" | "truncate" | "commit" | "apply" | "snapshot" | "crash" | "restart" | "send" | "receive";
   /** Its time, if it has one. */
   readonly time: number | null;
   /** Its JSON as it was printed, shortened to 500 bytes. */

@@ -23,4 +23,6 @@ const queues = ["mail", "reports"].map((name) => {
   new Worker(name, async (job) => receive(job.data.number), { connection: connect() }).on("error", log);
   return new Queue(name, { connection: connect() }).on("error", log);
 });
-await run((number) => delivered(number, queues[number % queues.length].add("job", { number }, { removeOnComplete: true })));
+await run((number) =>
+  delivered(number, queues[number % queues.length].add("job", { number }, { removeOnComplete: true })),
+);

@@ -4,7 +4,12 @@ import { addresses, delivered, log, receive, require, run } from "./workload.mjs
 const { Queue, Worker } = require("bullmq");
 
 const target = process.env.QUORATE_SENTINELS
-  ? { sentinels: addresses("QUORATE_SENTINELS"), name: process.env.QUORATE_MASTER_NAME, sentinelCommandTimeout: 1000, failoverDetector: true }
+  ? {
+      sentinels: addresses("QUORATE_SENTINELS"),
+      name: process.env.QUORATE_MASTER_NAME,
+      sentinelCommandTimeout: 1000,
+      failoverDetector: true,
+    }
   : addresses("QUORATE_URL")[0];
 const connection = {
   ...target,
@@ -18,4 +23,6 @@ const queues = ["mail", "reports"].map((name) => {
   new Worker(name, async (job) => receive(job.data.number), { connection }).on("error", log);
   return new Queue(name, { connection }).on("error", log);
 });
-await run((number) => delivered(number, queues[number % queues.length].add("job", { number }, { removeOnComplete: true })));
+await run((number) =>
+  delivered(number, queues[number % queues.length].add("job", { number }, { removeOnComplete: true })),
+);

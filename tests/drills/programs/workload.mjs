@@ -54,7 +54,10 @@ export async function run(operation) {
   for (let number = 0, successes = 0; ; number++) {
     const counts = performance.now() >= end;
     try {
-      await Promise.race([operation(number), sleep(OPERATION_TIMEOUT_MS).then(() => Promise.reject(new Error("the operation timed out")))]);
+      await Promise.race([
+        operation(number),
+        sleep(OPERATION_TIMEOUT_MS).then(() => Promise.reject(new Error("the operation timed out"))),
+      ]);
       if (counts) successes++;
     } catch (error) {
       log(error);

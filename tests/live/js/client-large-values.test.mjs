@@ -52,11 +52,22 @@ describe("large values on a real server", { skip, timeout: 120_000 }, () => {
 
   for (const way of ["TCP", "TLS", "RESP2", "a cache"]) {
     test(`go there and back with ${way}`, async (t) => {
-      const url = { TLS: `rediss://127.0.0.1:${tls.port}`, RESP2: `${server.url}?protocol=2`, "a cache": `${server.url}?cache_mb=32` }[way] ?? server.url;
+      const url =
+        {
+          TLS: `rediss://127.0.0.1:${tls.port}`,
+          RESP2: `${server.url}?protocol=2`,
+          "a cache": `${server.url}?cache_mb=32`,
+        }[way] ?? server.url;
       const options = way === "TLS" ? { tls: { ca: tls.ca } } : {};
       const [asText, asBytes] = [open(t, url, options), open(t, url, { ...options, strings: "bytes" })];
       for (const [name, value] of Object.entries(VALUES)) {
-        const [, before, first, second, after] = await Promise.all([asText.set(name, value), asText.call("ECHO", "before"), asText.get(name), asText.get(name), asText.call("ECHO", "after")]);
+        const [, before, first, second, after] = await Promise.all([
+          asText.set(name, value),
+          asText.call("ECHO", "before"),
+          asText.get(name),
+          asText.get(name),
+          asText.call("ECHO", "after"),
+        ]);
         assert.deepEqual([before, after], ["before", "after"]);
         for (const reply of [first, second]) assertSame(reply, value, name);
         const bytes = await asBytes.get(name);
@@ -72,14 +83,23 @@ describe("large values on a real server", { skip, timeout: 120_000 }, () => {
       return write.call(this, data);
     });
     const redis = open(t, server.url);
-    const replies = await Promise.all([redis.set("large", ascii()), redis.set("é", "你好世界"), redis.get("é"), redis.call("ECHO", "last")]);
+    const replies = await Promise.all([
+      redis.set("large", ascii()),
+      redis.set("é", "你好世界"),
+      redis.get("é"),
+      redis.call("ECHO", "last"),
+    ]);
     assert.deepEqual(replies.slice(2), ["你好世界", "last"]);
   });
 
   test("are refused if one call would exhaust the module's memory, and other clients go on", async (t) => {
     const [redis, other] = [open(t, server.url), open(t, server.url)];
     const commands = Array(1_100).fill(["SET", "huge", new Uint8Array(1 << 20)]);
-    for (const call of [redis.pipeline(commands), redis.transaction(commands), redis.call("MSET", ...commands.flatMap((argv) => argv.slice(1)))]) {
+    for (const call of [
+      redis.pipeline(commands),
+      redis.transaction(commands),
+      redis.call("MSET", ...commands.flatMap((argv) => argv.slice(1))),
+    ]) {
       await assert.rejects(call, { code: "full", mayBeDone: false });
     }
     assert.deepEqual([await redis.exists("huge"), await other.call("PING")], [0, "PONG"]);
@@ -145,14 +165,21 @@ describe("large values on a real server", { skip, timeout: 120_000 }, () => {
   test("follow a cluster's redirect", async (t) => {
     const nodes = [];
     for (const name of ["first", "second"]) {
-      const node = await servers.data("cluster-enabled yes", `cluster-config-file ${name}.conf`, `cluster-port ${await freePort()}`);
+      const node = await servers.data(
+        "cluster-enabled yes",
+        `cluster-config-file ${name}.conf`,
+        `cluster-port ${await freePort()}`,
+      );
       await node.call("CLUSTER", "SET-CONFIG-EPOCH", nodes.length + 1);
       nodes.push({ ...node, id: await node.call("CLUSTER", "MYID") });
     }
     const [from, to] = nodes;
     await from.call("CLUSTER", "ADDSLOTSRANGE", 0, 16_383);
     await from.call("CLUSTER", "MEET", "127.0.0.1", to.port, (await to.call("CONFIG", "GET", "cluster-port"))[1]);
-    for (const node of nodes) await until("a formed cluster", async () => /cluster_state:ok[^]*known_nodes:2/.test(await node.call("CLUSTER", "INFO")));
+    for (const node of nodes)
+      await until("a formed cluster", async () =>
+        /cluster_state:ok[^]*known_nodes:2/.test(await node.call("CLUSTER", "INFO")),
+      );
     await until("a finished handshake", async () => String(await from.call("CLUSTER", "NODES")).includes(to.id));
     const redis = open(t, `redis-cluster://${from.address}`);
     await redis.get("b");

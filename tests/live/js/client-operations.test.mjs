@@ -25,10 +25,15 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
   });
   after(() => servers.stop());
 
-  const blocked = (count) => until(`${count} blocked`, async () => String((await server.call("INFO", "clients"))).includes(`blocked_clients:${count}\r`));
+  const blocked = (count) =>
+    until(`${count} blocked`, async () =>
+      String(await server.call("INFO", "clients")).includes(`blocked_clients:${count}\r`),
+    );
   const cut = async (redis) => server.call("CLIENT", "KILL", "ID", await redis.call("CLIENT", "ID"));
-  const setUser = (name, password) => server.call("ACL", "SETUSER", name, "reset", "on", `>${password}`, "~*", "&*", "+@all");
-  const callsOf = async (command) => Number(new RegExp(`cmdstat_${command}:calls=(\\d+)`).exec(await server.call("INFO", "commandstats"))?.[1] ?? 0);
+  const setUser = (name, password) =>
+    server.call("ACL", "SETUSER", name, "reset", "on", `>${password}`, "~*", "&*", "+@all");
+  const callsOf = async (command) =>
+    Number(new RegExp(`cmdstat_${command}:calls=(\\d+)`).exec(await server.call("INFO", "commandstats"))?.[1] ?? 0);
 
   test("a write after a long computation avoids a connection that was closed meanwhile", async (t) => {
     const redis = open(t, server.url);
@@ -40,9 +45,17 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
   describe("events", () => {
     test("a burst is kept, and a loss is bounded and reported", async (t) => {
       const redis = open(t, server.url);
-      const [events, messages, warning] = [eventsOf(redis, { level: "warning" }), await redis.subscribe("burst"), once(process, "warning")];
+      const [events, messages, warning] = [
+        eventsOf(redis, { level: "warning" }),
+        await redis.subscribe("burst"),
+        once(process, "warning"),
+      ];
       const publish = async (count, size) => {
-        await server.call("EVAL", `for i = 1, ${count} do redis.call('PUBLISH', 'burst', string.rep('x', ${size})) end`, 0);
+        await server.call(
+          "EVAL",
+          `for i = 1, ${count} do redis.call('PUBLISH', 'burst', string.rep('x', ${size})) end`,
+          0,
+        );
         // The confirmation follows the messages.
         await messages.subscribe("other");
       };
@@ -74,12 +87,17 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       const listener = (event) => all.push(event);
       redis.onEvent(listener);
       await redis.call("PING");
-      assert.deepEqual(all, [{ kind: "connect", level: "debug", address: server.address, message: `connected to ${server.address}` }]);
+      assert.deepEqual(all, [
+        { kind: "connect", level: "debug", address: server.address, message: `connected to ${server.address}` },
+      ]);
       redis.offEvent(listener);
       await cut(redis);
       await until("the disconnect", () => warnings.length > 0);
       await redis.call("PING");
-      assert.deepEqual([all.length, warnings.map(({ kind, address }) => [kind, address])], [1, [["disconnect", server.address]]]);
+      assert.deepEqual(
+        [all.length, warnings.map(({ kind, address }) => [kind, address])],
+        [1, [["disconnect", server.address]]],
+      );
     });
 
     test("report a retry, with its first command", async (t) => {
@@ -91,7 +109,10 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       (await scripted.next()).socket.write("_\r\n");
       await reply;
       const retries = events.filter(({ kind }) => kind === "retry");
-      assert.deepEqual(retries.map(({ level, address, command, count }) => [level, address, command, count]), [["info", scripted.address, "GET", 1]]);
+      assert.deepEqual(
+        retries.map(({ level, address, command, count }) => [level, address, command, count]),
+        [["info", scripted.address, "GET", 1]],
+      );
     });
 
     test("report a flush of the cache", async (t) => {
@@ -110,7 +131,9 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       const first = redis.call("PING");
       (await old.next()).socket.write(`>4\r\n+MOVING\r\n:1\r\n:60\r\n+${next.address}\r\n+OLD\r\n`);
       assert.equal(await first, "OLD");
-      const { level, address, target, cause } = await until("the notice", () => events.find(({ kind }) => kind === "maintenance"));
+      const { level, address, target, cause } = await until("the notice", () =>
+        events.find(({ kind }) => kind === "maintenance"),
+      );
       assert.deepEqual([level, address, target, cause], ["info", old.address, next.address, "MOVING"]);
       const second = redis.call("PING");
       (await next.next()).socket.write("+NEW\r\n");
@@ -132,11 +155,16 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       await redis.call("PING");
       assert.equal(published[0].client, redis);
       assert.equal(published[0].event.kind, "disconnect");
-      assert.deepEqual(levels.mock.calls.map((call) => call.arguments[0]), ["debug", undefined]);
+      assert.deepEqual(
+        levels.mock.calls.map((call) => call.arguments[0]),
+        ["debug", undefined],
+      );
     });
 
     test("a listener may throw, reject or call the client", async (t) => {
-      const program = await runProgram(t, `
+      const program = await runProgram(
+        t,
+        `
         process.removeAllListeners("warning").on("warning", (warning) => console.log(warning.name, warning.cause.message));
         const redis = connect("${server.url}");
         let inner;
@@ -144,7 +172,8 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
         redis.onEvent(async () => { throw new Error("rejected"); });
         redis.onEvent(() => (inner = redis.call("ECHO", "inner")));
         console.log(await redis.call("ECHO", "outer"), await inner);
-        redis.close();`);
+        redis.close();`,
+      );
       assert.deepEqual(program, [0, "QuorateWarning thrown\nQuorateWarning rejected\nouter inner\n"]);
     });
   });
@@ -155,12 +184,36 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
     for (let read = 0; read < 3; read += 1) await redis.get("counted");
     const pending = redis.call("PING");
     const { cacheBytes, ...stats } = redis.stats();
-    const counters = { failures: 0, timeouts: 0, retries: 0, redirects: 0, failovers: 0, connectionFailures: 0, cacheHits: 2, cacheMisses: 1 };
-    assert.deepEqual(stats, { ...counters, replies: 4, connections: 1, inFlight: 1, inFlightBytes: 14, cacheEntries: 1 });
+    const counters = {
+      failures: 0,
+      timeouts: 0,
+      retries: 0,
+      redirects: 0,
+      failovers: 0,
+      connectionFailures: 0,
+      cacheHits: 2,
+      cacheMisses: 1,
+    };
+    assert.deepEqual(stats, {
+      ...counters,
+      replies: 4,
+      connections: 1,
+      inFlight: 1,
+      inFlightBytes: 14,
+      cacheEntries: 1,
+    });
     assert.ok(cacheBytes > 0);
     await pending;
     redis.close();
-    assert.deepEqual(redis.stats(), { ...counters, replies: 5, connections: 0, inFlight: 0, inFlightBytes: 0, cacheEntries: 0, cacheBytes: 0 });
+    assert.deepEqual(redis.stats(), {
+      ...counters,
+      replies: 5,
+      connections: 0,
+      inFlight: 0,
+      inFlightBytes: 0,
+      cacheEntries: 0,
+      cacheBytes: 0,
+    });
   });
 
   test("callers that were answered together send their next commands in one write", async (t) => {
@@ -168,11 +221,13 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
     await Promise.all([redis.get("first"), redis.get("second")]);
     await nextIteration();
     let write;
-    await Promise.all(["first", "second", "third"].map(async (key) => {
-      await redis.get(key);
-      write ??= t.mock.method(net.Socket.prototype, "write");
-      await redis.get(key);
-    }));
+    await Promise.all(
+      ["first", "second", "third"].map(async (key) => {
+        await redis.get(key);
+        write ??= t.mock.method(net.Socket.prototype, "write");
+        await redis.get(key);
+      }),
+    );
     assert.equal(write.mock.calls.filter((call) => call.this.remotePort === server.port).length, 1);
   });
 
@@ -198,13 +253,18 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
     });
 
     test("the certificate must have tls_name, or else the mapped host", async (t) => {
-      const ping = (query, options) => open(t, `rediss://127.0.0.1:${tls.port}${query}`, { tls: { ca: tls.ca }, ...options }).call("PING");
+      const ping = (query, options) =>
+        open(t, `rediss://127.0.0.1:${tls.port}${query}`, { tls: { ca: tls.ca }, ...options }).call("PING");
       for (const name of ["db.example", "127.0.0.9"]) assert.equal(await ping(`?tls_name=${name}`), "PONG");
       for (const query of ["", "?tls_name=other.example", "?tls_name=127.0.0.8"]) {
         assert.equal((await failureOf(ping(query))).cause.code, "ERR_TLS_CERT_ALTNAME_INVALID");
       }
       const closed = await freePort();
-      const mapped = (query) => open(t, `rediss://localhost:${closed}${query}`, { tls: { ca: tls.ca }, addressMap: () => ({ host: "127.0.0.1", port: tls.port }) }).call("PING");
+      const mapped = (query) =>
+        open(t, `rediss://localhost:${closed}${query}`, {
+          tls: { ca: tls.ca },
+          addressMap: () => ({ host: "127.0.0.1", port: tls.port }),
+        }).call("PING");
       assert.equal(await mapped("?tls_name=localhost"), "PONG");
       assert.equal((await failureOf(mapped(""))).cause.code, "ERR_TLS_CERT_ALTNAME_INVALID");
     });
@@ -212,15 +272,31 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
     test("keepalive_ms reaches the socket, rounded up to seconds", async (t) => {
       const spy = t.mock.method(net.Socket.prototype, "setKeepAlive");
       for (const query of ["", "?keepalive_ms=200", "?keepalive_ms=0"]) await open(t, server.url + query).call("PING");
-      assert.deepEqual(spy.mock.calls.map((call) => call.arguments), [[true, 15_000], [true, 1_000], [false, 0]]);
+      assert.deepEqual(
+        spy.mock.calls.map((call) => call.arguments),
+        [
+          [true, 15_000],
+          [true, 1_000],
+          [false, 0],
+        ],
+      );
     });
 
     test("a failure of addressMap fails only that attempt", async (t) => {
       const thrown = new Error("no route");
-      const answers = [() => { throw thrown; }, () => "elsewhere", () => null];
+      const answers = [
+        () => {
+          throw thrown;
+        },
+        () => "elsewhere",
+        () => null,
+      ];
       const redis = open(t, server.url, { addressMap: () => answers.shift()() });
       const error = await failureOf(redis.call("PING"));
-      assert.deepEqual([error.code, error.message, error.cause], ["unreachable", `${server.address} cannot be reached: addressMap failed: no route`, thrown]);
+      assert.deepEqual(
+        [error.code, error.message, error.cause],
+        ["unreachable", `${server.address} cannot be reached: addressMap failed: no route`, thrown],
+      );
       assert.ok((await failureOf(redis.call("PING"))).cause instanceof ArgumentError);
       assert.equal(await redis.call("PING"), "PONG");
     });
@@ -233,7 +309,8 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
         [`${sentinels}&sentinel_tls=0`, { sentinelTls: {} }],
         [`unix://${socketPath}`, { tls: {} }],
         [`redis://:secret@${server.address}`, { credentials: () => "other" }],
-      ]) assert.throws(() => connect(url, options), { code: "invalid_url" }, url);
+      ])
+        assert.throws(() => connect(url, options), { code: "invalid_url" }, url);
       for (const [url, options] of [
         [`${server.url}?tls_name=db.example`, { tls: { servername: "other.example" } }],
         [`${server.url}?keepalive_ms=5000`, { tls: { keepAlive: false } }],
@@ -245,7 +322,8 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
         [server.url, { telemetry: {} }],
         [server.url, { telemetry: { tracer: {} } }],
         [server.url, { telemetry: { meter: null } }],
-      ]) assert.throws(() => connect(url, options), ArgumentError, JSON.stringify(options));
+      ])
+        assert.throws(() => connect(url, options), ArgumentError, JSON.stringify(options));
       const redis = open(t, server.url);
       const messages = await redis.subscribe([]);
       for (const misuse of [
@@ -265,7 +343,8 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
         () => messages.receive(100),
         () => messages.subscribe("a", { limit: 1 }),
         () => messages.unsubscribe(),
-      ]) await assert.rejects(async () => misuse(), ArgumentError, String(misuse));
+      ])
+        await assert.rejects(async () => misuse(), ArgumentError, String(misuse));
       assert.equal(await redis.call("PING"), "PONG");
     });
   });
@@ -293,11 +372,19 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
 
     test("fails with its exception as the cause, and its text nowhere", async (t) => {
       const thrown = new Error("token hunter2 has expired");
-      const answers = [() => Promise.reject(thrown), () => ({ token: "hunter2" }), () => ({ password: "hunter2", lifetimeMs: -1 }), () => undefined];
+      const answers = [
+        () => Promise.reject(thrown),
+        () => ({ token: "hunter2" }),
+        () => ({ password: "hunter2", lifetimeMs: -1 }),
+        () => undefined,
+      ];
       const redis = open(t, server.url, { credentials: () => answers.shift()() });
       const events = eventsOf(redis);
       const error = await failureOf(redis.call("PING"));
-      assert.equal(error.message, `${server.address} cannot be reached: the credential provider failed: it threw an exception`);
+      assert.equal(
+        error.message,
+        `${server.address} cannot be reached: the credential provider failed: it threw an exception`,
+      );
       assert.equal(error.cause, thrown);
       while (answers.length > 0) assert.ok((await failureOf(redis.call("PING"))).cause instanceof ArgumentError);
       assert.equal(events.filter(({ kind }) => kind === "credentials_failed").length, 4);
@@ -307,7 +394,8 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
     test("a late answer does not replace a newer one", async (t) => {
       await Promise.all([setUser("stale", "one"), setUser("fresh", "two")]);
       let answerLate;
-      const credentials = () => (answerLate ? { username: "fresh", password: "two" } : new Promise((resolve) => (answerLate = resolve)));
+      const credentials = () =>
+        answerLate ? { username: "fresh", password: "two" } : new Promise((resolve) => (answerLate = resolve));
       const redis = open(t, `${server.url}?connect_timeout_ms=300`, { credentials });
       await until("a second call of the provider", () => redis.call("PING").catch(() => false));
       answerLate({ username: "stale", password: "one" });
@@ -317,11 +405,14 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
 
     test("a waiting call keeps the process alive, and a renewal does not", async (t) => {
       await setUser("brief", "one");
-      const program = await runProgram(t, `
+      const program = await runProgram(
+        t,
+        `
         const later = (value) => new Promise((resolve) => setTimeout(resolve, 50, value).unref());
         const credentials = () => later({ username: "brief", password: "one", lifetimeMs: 3_600_000 });
         const redis = connect("${server.url}", { credentials, addressMap: () => later(null) });
-        console.log(await redis.call("CLIENT", "KILL", "USER", "brief", "SKIPME", "no"));`);
+        console.log(await redis.call("CLIENT", "KILL", "USER", "brief", "SKIPME", "no"));`,
+      );
       assert.deepEqual(program, [0, "1\n"]);
     });
   });
@@ -332,7 +423,11 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       const writes = Array.from({ length: 100 }, () => redis.call("INCR", "drained"));
       const each = redis.callOnEach("all", "PING");
       const closed = redis.quit({ timeoutMs: Infinity });
-      await assert.rejects(redis.call("INCR", "drained"), { code: "closed", mayBeDone: false, message: "the client is closing" });
+      await assert.rejects(redis.call("INCR", "drained"), {
+        code: "closed",
+        mayBeDone: false,
+        message: "the client is closing",
+      });
       await closed;
       assert.deepEqual([(await Promise.all(writes)).at(-1), await server.call("GET", "drained")], [100, "100"]);
       assert.deepEqual(await each, new Map([[server.address, "PONG"]]));
@@ -345,7 +440,10 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       const messages = await redis.subscribe("ending");
       const popped = failureOf(redis.call("BLPOP", "never", 0));
       await redis.quit({ timeoutMs: 20 });
-      assert.deepEqual([(await popped).code, (await popped).mayBeDone, (await messages.next()).done], ["closed", true, true]);
+      assert.deepEqual(
+        [(await popped).code, (await popped).mayBeDone, (await messages.next()).done],
+        ["closed", true, true],
+      );
     });
 
     test("reads a reply that arrived while the event loop was blocked", async () => {
@@ -354,7 +452,18 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       await nextIteration();
       const [written, closed] = [redis.call("INCR", "overdue"), redis.quit({ timeoutMs: 1 })];
       // This blocks until the server has answered later commands.
-      execFileSync("redis-cli", ["-h", "127.0.0.1", "-p", String(server.port), "-r", "2", "-i", "0.01", "INCR", "overdue:other"]);
+      execFileSync("redis-cli", [
+        "-h",
+        "127.0.0.1",
+        "-p",
+        String(server.port),
+        "-r",
+        "2",
+        "-i",
+        "0.01",
+        "INCR",
+        "overdue:other",
+      ]);
       assert.deepEqual(await Promise.all([written, closed]), [1, undefined]);
     });
 
@@ -379,7 +488,10 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
         handle.hGetAll("unsent"),
         handle.pipeline().incr("unsent").exec(),
         handle.multi().incr("unsent").exec(),
-        handle.pipeline([["INCR", "unsent"], ["INCR", "unsent"]]),
+        handle.pipeline([
+          ["INCR", "unsent"],
+          ["INCR", "unsent"],
+        ]),
         handle.transaction([["INCR", "unsent"]]),
         handle.script("return redis.call('INCR', KEYS[1])").run({ keys: ["unsent"] }),
         handle.callOn(server.address, "INCR", "unsent"),
@@ -412,19 +524,25 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       });
       await blocked(2);
       controller.abort();
-      for (const error of [await popped, await session]) assert.deepEqual([error.code, error.mayBeDone], ["aborted", true]);
+      for (const error of [await popped, await session])
+        assert.deepEqual([error.code, error.mayBeDone], ["aborted", true]);
       assert.deepEqual([await redis.call("RPUSH", "jobs", "job"), await redis.call("LLEN", "jobs")], [1, 1]);
     });
 
     test("has one listener while calls wait, and none afterwards", async (t) => {
       const { signal } = new AbortController();
-      const [handle, closing] = [open(t, server.url).withAbortSignal(signal), connect(server.url).withAbortSignal(signal)];
+      const [handle, closing] = [
+        open(t, server.url).withAbortSignal(signal),
+        connect(server.url).withAbortSignal(signal),
+      ];
       const calls = [
         ...Array.from({ length: 20 }, () => handle.call("PING")),
         handle.call("NO-SUCH-COMMAND"),
         handle.pipeline([["PING"], ["PING"]]),
         handle.session((own) => own.call("PING")),
-        open(t, `redis://127.0.0.1:${await freePort()}`).withAbortSignal(signal).pipeline([["PING"], ["PING"]]),
+        open(t, `redis://127.0.0.1:${await freePort()}`)
+          .withAbortSignal(signal)
+          .pipeline([["PING"], ["PING"]]),
         closing.call("BLPOP", "never", 0),
       ].map((call) => call.catch(() => {}));
       assert.equal(getEventListeners(signal, "abort").length, 1);
@@ -443,9 +561,15 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       const receivers = [];
       for (const channel of ["a", "shared", "b", "p1"]) receivers.push(await redis.call("PUBLISH", channel, "x"));
       assert.deepEqual(receivers, [0, 1, 1, 1]);
-      assert.deepEqual([await messages.receive(), await messages.receive(), await other.receive()].map(({ channel }) => channel), ["b", "p1", "shared"]);
+      assert.deepEqual(
+        [await messages.receive(), await messages.receive(), await other.receive()].map(({ channel }) => channel),
+        ["b", "p1", "shared"],
+      );
       messages.close();
-      await until("no subscriber", async () => (await redis.call("PUBLISH", "b", "x")) + (await redis.call("PUBLISH", "p1", "x")) === 0);
+      await until(
+        "no subscriber",
+        async () => (await redis.call("PUBLISH", "b", "x")) + (await redis.call("PUBLISH", "p1", "x")) === 0,
+      );
       await assert.rejects(messages.subscribe("c"), { code: "closed" });
     });
 
@@ -464,7 +588,10 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       assert.deepEqual([messages.poll(), await messages.receive({ timeoutMs: 5 })], [undefined, undefined]);
       await redis.call("PUBLISH", "polled", "one");
       assert.equal((await until("a message", () => messages.poll())).payload, "one");
-      const [second, third] = [messages.receive({ timeoutMs: 60_000 }), failureOf(messages.receive({ timeoutMs: 60_000 }))];
+      const [second, third] = [
+        messages.receive({ timeoutMs: 60_000 }),
+        failureOf(messages.receive({ timeoutMs: 60_000 })),
+      ];
       await redis.call("PUBLISH", "polled", "two");
       assert.equal((await second).payload, "two");
       messages.close();
@@ -488,7 +615,10 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
     test("cannot write if it is read-only", async (t) => {
       const redis = open(t, server.url);
       assert.equal(await redis.script("return ARGV[1]", { readOnly: true }).run({ arguments: ["read"] }), "read");
-      await assert.rejects(redis.script(SOURCE, { readOnly: true }).run({ keys: ["unwritten"], arguments: [1] }), /read-only scripts/);
+      await assert.rejects(
+        redis.script(SOURCE, { readOnly: true }).run({ keys: ["unwritten"], arguments: [1] }),
+        /read-only scripts/,
+      );
     });
 
     test("sends its source in pipelines, transactions and sessions", async (t) => {

@@ -14,7 +14,12 @@ const pathOf = (relative) => fileURLToPath(new URL(relative, import.meta.url));
 const require = createRequire(pathOf("../../../bindings-js/package.json"));
 const { SpanKind, SpanStatusCode, context } = require("@opentelemetry/api");
 const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
-const { AggregationTemporality, InMemoryMetricExporter, MeterProvider, PeriodicExportingMetricReader } = require("@opentelemetry/sdk-metrics");
+const {
+  AggregationTemporality,
+  InMemoryMetricExporter,
+  MeterProvider,
+  PeriodicExportingMetricReader,
+} = require("@opentelemetry/sdk-metrics");
 const { BasicTracerProvider, InMemorySpanExporter, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-base");
 const names = require("@opentelemetry/semantic-conventions");
 
@@ -24,14 +29,21 @@ context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable());
 function startSdk(t) {
   const [spans, metrics] = [new InMemorySpanExporter(), new InMemoryMetricExporter(AggregationTemporality.CUMULATIVE)];
   const tracers = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spans)] });
-  const meters = new MeterProvider({ readers: [new PeriodicExportingMetricReader({ exporter: metrics, exportIntervalMillis: 3_600_000 })] });
+  const meters = new MeterProvider({
+    readers: [new PeriodicExportingMetricReader({ exporter: metrics, exportIntervalMillis: 3_600_000 })],
+  });
   t.after(() => Promise.all([tracers.shutdown(), meters.shutdown()]));
   return {
     telemetry: { tracer: tracers.getTracer("test"), meter: meters.getMeter("test") },
     spans: () => spans.getFinishedSpans(),
     async metrics() {
       await meters.forceFlush();
-      return Object.fromEntries(metrics.getMetrics().at(-1).scopeMetrics[0].metrics.map((metric) => [metric.descriptor.name, metric]));
+      return Object.fromEntries(
+        metrics
+          .getMetrics()
+          .at(-1)
+          .scopeMetrics[0].metrics.map((metric) => [metric.descriptor.name, metric]),
+      );
     },
   };
 }
@@ -42,14 +54,20 @@ describe("OpenTelemetry", { skip, timeout: 120_000 }, () => {
   before(async () => {
     servers = new Servers();
     server = await servers.data("user app on >secret-password ~* &* +@all");
-    common = { [names.ATTR_DB_SYSTEM_NAME]: "redis", [names.ATTR_DB_NAMESPACE]: "3", [names.ATTR_SERVER_ADDRESS]: "127.0.0.1", [names.ATTR_SERVER_PORT]: server.port };
+    common = {
+      [names.ATTR_DB_SYSTEM_NAME]: "redis",
+      [names.ATTR_DB_NAMESPACE]: "3",
+      [names.ATTR_SERVER_ADDRESS]: "127.0.0.1",
+      [names.ATTR_SERVER_PORT]: server.port,
+    };
   });
   after(() => servers.stop());
 
   test("a batch with an error reply is an error", async (t) => {
     const sdk = startSdk(t);
     const redis = open(t, server.url, { telemetry: sdk.telemetry });
-    for (const batch of [redis.pipeline(), redis.multi()]) await assert.rejects(batch.set("text", "a").lPush("text", "b").exec());
+    for (const batch of [redis.pipeline(), redis.multi()])
+      await assert.rejects(batch.set("text", "a").lPush("text", "b").exec());
     const failures = sdk.spans().map((span) => [span.status.code, span.attributes[names.ATTR_ERROR_TYPE]]);
     assert.deepEqual(failures, Array(2).fill([SpanStatusCode.ERROR, "WRONGTYPE"]));
   });
@@ -57,14 +75,27 @@ describe("OpenTelemetry", { skip, timeout: 120_000 }, () => {
   test("a command is a client span under the active one, and a duration in seconds", async (t) => {
     const sdk = startSdk(t);
     const redis = open(t, `${server.url}/3`, { telemetry: sdk.telemetry });
-    const parent = await sdk.telemetry.tracer.startActiveSpan("request", (span) => redis.call("blpop", "empty", 0.05).then(() => span));
+    const parent = await sdk.telemetry.tracer.startActiveSpan("request", (span) =>
+      redis.call("blpop", "empty", 0.05).then(() => span),
+    );
     const [span] = sdk.spans();
-    const attributes = { ...common, [names.ATTR_DB_OPERATION_NAME]: "BLPOP", [names.ATTR_NETWORK_PEER_ADDRESS]: "127.0.0.1", [names.ATTR_NETWORK_PEER_PORT]: server.port };
-    assert.deepEqual([span.name, span.kind, span.status.code, span.attributes], ["BLPOP", SpanKind.CLIENT, SpanStatusCode.UNSET, attributes]);
+    const attributes = {
+      ...common,
+      [names.ATTR_DB_OPERATION_NAME]: "BLPOP",
+      [names.ATTR_NETWORK_PEER_ADDRESS]: "127.0.0.1",
+      [names.ATTR_NETWORK_PEER_PORT]: server.port,
+    };
+    assert.deepEqual(
+      [span.name, span.kind, span.status.code, span.attributes],
+      ["BLPOP", SpanKind.CLIENT, SpanStatusCode.UNSET, attributes],
+    );
     assert.equal(span.parentSpanContext.spanId, parent.spanContext().spanId);
     const { descriptor, dataPoints } = (await sdk.metrics())[names.METRIC_DB_CLIENT_OPERATION_DURATION];
     const [{ value }] = dataPoints;
-    assert.deepEqual([descriptor.unit, dataPoints[0].attributes, value.count, value.buckets.boundaries[0]], ["s", attributes, 1, 0.001]);
+    assert.deepEqual(
+      [descriptor.unit, dataPoints[0].attributes, value.count, value.buckets.boundaries[0]],
+      ["s", attributes, 1, 0.001],
+    );
     assert.ok(Math.abs(value.sum - (span.duration[0] + span.duration[1] / 1e9)) < 10, `${value.sum}`);
   });
 
@@ -81,7 +112,11 @@ describe("OpenTelemetry", { skip, timeout: 120_000 }, () => {
     await redis.session((own) => own.call("WATCH", "a"));
     await redis.callOnEach("all", "DBSIZE");
     assert.deepEqual(
-      sdk.spans().map(({ attributes }) => [attributes[names.ATTR_DB_OPERATION_NAME], attributes[names.ATTR_DB_OPERATION_BATCH_SIZE]].join(" ").trim()),
+      sdk
+        .spans()
+        .map(({ attributes }) =>
+          [attributes[names.ATTR_DB_OPERATION_NAME], attributes[names.ATTR_DB_OPERATION_BATCH_SIZE]].join(" ").trim(),
+        ),
       ["GET", "CONFIG GET", "PIPELINE GET 2", "PIPELINE 3", "MULTI INCR", "MULTI 2", "EVALSHA", "WATCH", "DBSIZE"],
     );
     assert.equal(sdk.spans()[6].attributes[names.ATTR_DB_STORED_PROCEDURE_NAME], redis.script("return 1").sha);
@@ -99,19 +134,32 @@ describe("OpenTelemetry", { skip, timeout: 120_000 }, () => {
     await failureOf(redis.script("return redis.error_reply(ARGV[1] .. ' is wrong')").run({ arguments: ["SECRET"] }));
     await failureOf(redis.callOn(`127.0.0.1:${closed}`, "GET", "secret-key"));
     const failed = sdk.spans().slice(1);
-    assert.deepEqual(failed.map(({ name, attributes }) => [name, attributes[names.ATTR_ERROR_TYPE], attributes[names.ATTR_DB_RESPONSE_STATUS_CODE]]), [
-      ["NOSUCH", "ERR", "ERR"],
-      ["LPUSH", "WRONGTYPE", "WRONGTYPE"],
-      ["_OTHER", "ERR", "ERR"],
-      ["CONFIG", "ERR", "ERR"],
-      ["EVALSHA", "_OTHER", undefined],
-      ["GET", "unreachable", undefined],
-    ]);
+    assert.deepEqual(
+      failed.map(({ name, attributes }) => [
+        name,
+        attributes[names.ATTR_ERROR_TYPE],
+        attributes[names.ATTR_DB_RESPONSE_STATUS_CODE],
+      ]),
+      [
+        ["NOSUCH", "ERR", "ERR"],
+        ["LPUSH", "WRONGTYPE", "WRONGTYPE"],
+        ["_OTHER", "ERR", "ERR"],
+        ["CONFIG", "ERR", "ERR"],
+        ["EVALSHA", "_OTHER", undefined],
+        ["GET", "unreachable", undefined],
+      ],
+    );
     assert.equal(failed.at(-1).attributes[names.ATTR_SERVER_PORT], closed);
     for (const { status } of failed) assert.deepEqual(status, { code: SpanStatusCode.ERROR });
     const points = (await sdk.metrics())[names.METRIC_DB_CLIENT_OPERATION_DURATION].dataPoints;
     assert.equal(points.filter(({ attributes }) => names.ATTR_ERROR_TYPE in attributes).length, failed.length);
-    assert.doesNotMatch(JSON.stringify([points, sdk.spans().map(({ name, attributes, events, status }) => [name, attributes, events, status])]), /secret/i);
+    assert.doesNotMatch(
+      JSON.stringify([
+        points,
+        sdk.spans().map(({ name, attributes, events, status }) => [name, attributes, events, status]),
+      ]),
+      /secret/i,
+    );
   });
 
   test("the statistics of equal clients add up, and counters outlast them", async (t) => {
@@ -120,21 +168,56 @@ describe("OpenTelemetry", { skip, timeout: 120_000 }, () => {
     await Promise.all(clients.map((redis) => redis.call("PING")));
     const read = async (field) => {
       const { isMonotonic, dataPoints } = (await sdk.metrics())[`quorate.client.${field}`];
-      assert.deepEqual(dataPoints.map(({ attributes }) => attributes), [common]);
+      assert.deepEqual(
+        dataPoints.map(({ attributes }) => attributes),
+        [common],
+      );
       return [dataPoints[0].value, isMonotonic];
     };
-    assert.deepEqual([await read("connections"), await read("replies"), await read("in_flight_bytes")], [[2, false], [2, true], [0, false]]);
+    assert.deepEqual(
+      [await read("connections"), await read("replies"), await read("in_flight_bytes")],
+      [
+        [2, false],
+        [2, true],
+        [0, false],
+      ],
+    );
     clients[0].close();
-    assert.deepEqual([await read("connections"), await read("replies")], [[1, false], [2, true]]);
+    assert.deepEqual(
+      [await read("connections"), await read("replies")],
+      [
+        [1, false],
+        [2, true],
+      ],
+    );
   });
 
   test("TypeScript accepts the API's own tracer and meter", () => {
     const file = join(servers.folder, "consumer.mts");
-    const [api, quorate] = ["../../../bindings-js/node_modules/@opentelemetry/api/build/src/index.js", "../../node_modules/quorate/dist/node.js"].map(pathOf);
+    const [api, quorate] = [
+      "../../../bindings-js/node_modules/@opentelemetry/api/build/src/index.js",
+      "../../node_modules/quorate/dist/node.js",
+    ].map(pathOf);
     const source = `import { metrics, trace } from ${JSON.stringify(api)}; import { connect } from ${JSON.stringify(quorate)};`;
-    writeFileSync(file, `${source} connect("redis://db", { telemetry: { tracer: trace.getTracer("a"), meter: metrics.getMeter("a") } });`);
-    const options = ["--strict", "--exactOptionalPropertyTypes", "--noEmit", "--skipLibCheck", "--module", "nodenext", "--target", "es2022"];
-    const { status, stdout } = spawnSync(process.execPath, [pathOf("../../../bindings-js/node_modules/typescript/bin/tsc"), ...options, file], { cwd: servers.folder });
+    writeFileSync(
+      file,
+      `${source} connect("redis://db", { telemetry: { tracer: trace.getTracer("a"), meter: metrics.getMeter("a") } });`,
+    );
+    const options = [
+      "--strict",
+      "--exactOptionalPropertyTypes",
+      "--noEmit",
+      "--skipLibCheck",
+      "--module",
+      "nodenext",
+      "--target",
+      "es2022",
+    ];
+    const { status, stdout } = spawnSync(
+      process.execPath,
+      [pathOf("../../../bindings-js/node_modules/typescript/bin/tsc"), ...options, file],
+      { cwd: servers.folder },
+    );
     assert.equal(status, 0, String(stdout));
   });
 
@@ -142,6 +225,8 @@ describe("OpenTelemetry", { skip, timeout: 120_000 }, () => {
     const warnings = t.mock.method(process, "emit", () => {});
     const span = { end: () => assert.fail("broken") };
     assert.equal(await open(t, server.url, { telemetry: { tracer: { startSpan: () => span } } }).call("PING"), "PONG");
-    assert.ok(warnings.mock.calls.some(({ arguments: [, warning] }) => warning?.message === "telemetry failed: broken"));
+    assert.ok(
+      warnings.mock.calls.some(({ arguments: [, warning] }) => warning?.message === "telemetry failed: broken"),
+    );
   });
 });

@@ -3,7 +3,15 @@
 /** @type {[method: string, ...parameters: unknown[]][]} */
 export const CASES = [];
 
-const r = new Proxy({}, { get: (_, method) => (...parameters) => CASES.push([method, ...parameters]) });
+const r = new Proxy(
+  {},
+  {
+    get:
+      (_, method) =>
+      (...parameters) =>
+        CASES.push([method, ...parameters]),
+  },
+);
 const DATE = new Date("2090-01-01");
 
 r.copy("text", "number");
@@ -13,7 +21,13 @@ r.dbSize();
 r.del("text");
 r.del(["text", "hash", "missing"]);
 r.exists(["text", "missing", "list"]);
-for (const [name, time] of [["expire", 50_000], ["pExpire", 5e7], ["expireAt", DATE], ["expireAt", 3.9e9], ["pExpireAt", DATE]]) {
+for (const [name, time] of [
+  ["expire", 50_000],
+  ["pExpire", 5e7],
+  ["expireAt", DATE],
+  ["expireAt", 3.9e9],
+  ["pExpireAt", DATE],
+]) {
   for (const mode of [undefined, "NX", "XX", "GT", "LT"]) r[name]("brief", time, mode);
 }
 r.expireTime("brief");
@@ -39,7 +53,12 @@ r.getBit("text", 1);
 r.getDel("text");
 r.getEx("brief", { PERSIST: true });
 r.getEx("brief", { type: "PERSIST" });
-for (const [type, value] of [["EX", 50_000], ["PX", 5e7], ["EXAT", 3.9e9], ["PXAT", 3.9e12]]) {
+for (const [type, value] of [
+  ["EX", 50_000],
+  ["PX", 5e7],
+  ["EXAT", 3.9e9],
+  ["PXAT", 3.9e12],
+]) {
   r.getEx("text", { [type]: value });
   r.getEx("text", { type, value });
   r.set("text", "new", { [type]: value });
@@ -52,14 +71,28 @@ r.incr("number");
 r.incrBy("number", 4);
 r.incrByFloat("number", 0.5);
 r.mGet(["text", "missing"]);
-for (const pairs of [{ text: "1", new: "2" }, [["text", "1"], ["new", "2"]], ["text", "1", "new", "2"]]) r.mSet(pairs);
+for (const pairs of [
+  { text: "1", new: "2" },
+  [
+    ["text", "1"],
+    ["new", "2"],
+  ],
+  ["text", "1", "new", "2"],
+])
+  r.mSet(pairs);
 r.mSetNX({ text: "1", new: "2" });
 r.pSetEx("new", 5e7, "x");
 r.set("brief", "GET");
 r.set("brief", "new", { KEEPTTL: true, NX: false });
 r.set("brief", "new", { expiration: "KEEPTTL" });
 for (const key of ["text", "missing"]) {
-  for (const options of [{ NX: true }, { XX: true }, { GET: true }, { condition: "NX", EX: 50_000 }, { condition: "XX", GET: true }]) {
+  for (const options of [
+    { NX: true },
+    { XX: true },
+    { GET: true },
+    { condition: "NX", EX: 50_000 },
+    { condition: "XX", GET: true },
+  ]) {
     r.set(key, "new", options);
   }
 }
@@ -84,7 +117,16 @@ r.hRandFieldCount("field", -2);
 r.hRandFieldCountWithValues("field", -2);
 r.hScan("hash", "0", { MATCH: "[a_]*", COUNT: 10 });
 r.hSet("hash", "c", 0);
-for (const fields of [{ a: 5, c: "" }, new Map([["c", 1]]), [["c", 1], ["d", 2]], ["c", 1]]) r.hSet("hash", fields);
+for (const fields of [
+  { a: 5, c: "" },
+  new Map([["c", 1]]),
+  [
+    ["c", 1],
+    ["d", 2],
+  ],
+  ["c", 1],
+])
+  r.hSet("hash", fields);
 r.hSetNX("hash", "c", "1");
 r.hStrLen("hash", "a");
 r.hVals("hash");
@@ -133,14 +175,25 @@ r.sScan("set", "0", { MATCH: "[12]" });
 r.bzPopMax(["missing", "zset"], 1);
 r.bzPopMin("zothers", 0);
 for (const options of [undefined, { NX: true }, { condition: "XX", LT: true }, { comparison: "GT", CH: true }]) {
-  r.zAdd("zset", [{ value: "a", score: 5 }, { value: "b", score: 0 }, { value: "z", score: Infinity }], options);
+  r.zAdd(
+    "zset",
+    [
+      { value: "a", score: 5 },
+      { value: "b", score: 0 },
+      { value: "z", score: Infinity },
+    ],
+    options,
+  );
 }
 r.zAdd("zset", { value: "z", score: 1e-9 });
 r.zCard("zset");
 r.zCount("zset", "(1", Infinity);
 r.zDiffStore("new", ["zset", "zothers"]);
 r.zIncrBy("zset", 2, "a");
-r.zInterStore("new", [{ key: "zset", weight: 2 }, { key: "zothers", weight: 3 }]);
+r.zInterStore("new", [
+  { key: "zset", weight: 2 },
+  { key: "zothers", weight: 3 },
+]);
 r.zLexCount("names", "(a", "+");
 r.zmScore("zset", ["b", "z", "e"]);
 for (const name of ["zPopMax", "zPopMin"]) {
@@ -152,7 +205,10 @@ r.zRandMember("zmember");
 for (const suffix of ["", "WithScores"]) {
   r[`zDiff${suffix}`](["zset", "zothers"]);
   r[`zInter${suffix}`](["zset", "zothers"], { AGGREGATE: "MAX" });
-  r[`zUnion${suffix}`]([{ key: "zmember", weight: 2 }, { key: "zothers", weight: 0.5 }]);
+  r[`zUnion${suffix}`]([
+    { key: "zmember", weight: 2 },
+    { key: "zothers", weight: 0.5 },
+  ]);
   r[`zRandMemberCount${suffix}`]("zmember", -2);
   r[`zRange${suffix}`]("zset", 0, -1);
   r[`zRange${suffix}`]("zset", 3, 1, { BY: "SCORE", REV: true, LIMIT: { offset: 1, count: 1 } });
@@ -179,7 +235,12 @@ r.xAdd("stream", "4-1", { d: "4" }, { TRIM: { strategy: "MINID", strategyModifie
 for (const suffix of ["", "JustId"]) {
   r[`xAutoClaim${suffix}`]("stream", "group", "bob", 0, "0", { COUNT: 1 });
   r[`xAutoClaim${suffix}`]("log", "group", "bob", 0, "0");
-  r[`xClaim${suffix}`]("stream", "group", "bob", 0, ["1-1", "3-1"], { IDLE: 5, RETRYCOUNT: 3, FORCE: true, LASTID: "3-1" });
+  r[`xClaim${suffix}`]("stream", "group", "bob", 0, ["1-1", "3-1"], {
+    IDLE: 5,
+    RETRYCOUNT: 3,
+    FORCE: true,
+    LASTID: "3-1",
+  });
 }
 r.xClaim("stream", "group", "bob", 0, "1-1", { TIME: new Date(5) });
 r.xDel("stream", ["1-1", "9-9"]);
@@ -195,10 +256,17 @@ for (const key of ["stream", "empty"]) {
   r.xInfoStream(key);
   r.xPending(key, "group");
 }
-for (const options of [undefined, { consumer: "bob" }, { IDLE: 1e9 }]) r.xPendingRange("stream", "group", "-", "+", 10, options);
+for (const options of [undefined, { consumer: "bob" }, { IDLE: 1e9 }])
+  r.xPendingRange("stream", "group", "-", "+", 10, options);
 r.xRange("stream", "3", "+");
 r.xRange("stream", "-", "+", { COUNT: 1 });
-r.xRead([{ key: "stream", id: "0" }, { key: "log", id: "0" }], { COUNT: 1, BLOCK: 1000 });
+r.xRead(
+  [
+    { key: "stream", id: "0" },
+    { key: "log", id: "0" },
+  ],
+  { COUNT: 1, BLOCK: 1000 },
+);
 r.xRead({ key: "stream", id: "$" });
 r.xReadGroup("group", "bob", { key: "stream", id: ">" }, { COUNT: 5, NOACK: true });
 r.xReadGroup("group", "ann", { key: "log", id: "0" });

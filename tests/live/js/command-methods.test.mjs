@@ -10,13 +10,18 @@ import { ArgumentError, ReplyError, connect } from "quorate/node";
 import { Cluster, freePort, tell, until } from "./cluster-net.mjs";
 import { CASES } from "./command-cases.mjs";
 
-const skip = process.env.QUORATE_REDIS_PORT ? false : "SKIPPED: QUORATE_REDIS_PORT is not set, so redis-server may be missing";
+const skip = process.env.QUORATE_REDIS_PORT
+  ? false
+  : "SKIPPED: QUORATE_REDIS_PORT is not set, so redis-server may be missing";
 if (skip && process.env.CI === "true") throw new Error(skip);
 
 const { createClient } = createRequire(new URL("../../../bindings-js/", import.meta.url))("redis");
 const read = (path) => readFileSync(new URL(path, import.meta.url), "utf8");
 
-const DATA = read("../command-data.txt").trim().split("\n").map((line) => line.split(" "));
+const DATA = read("../command-data.txt")
+  .trim()
+  .split("\n")
+  .map((line) => line.split(" "));
 const TABLE = read("../../../xtask/commands.txt").split("\n[commands]\n")[1];
 const METHODS = new Set(Array.from(TABLE.matchAll(/^(?!#)[^;\n]*; (\w+)(?:\(.*?\))? ;/gm), ([, name]) => name));
 // Times to live, in units that are long enough for two runs to agree.
@@ -51,7 +56,12 @@ function plain(value, bytes = (same) => same) {
   if (value?.constructor === Array) return value.map((item) => plain(item, bytes));
   if (value === null || typeof value !== "object" || Symbol.iterator in value) return value;
   const clocks = ["idle", "inactive", "millisecondsSinceLastDelivery"];
-  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, clocks.includes(name) && typeof item === "number" ? 0 : plain(item, bytes)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, item]) => [
+      name,
+      clocks.includes(name) && typeof item === "number" ? 0 : plain(item, bytes),
+    ]),
+  );
 }
 
 /** Runs each case on fresh data. Returns its result, and the data that it leaves. */
@@ -63,13 +73,24 @@ async function outcomes(admin, run) {
     const replies = await admin.pipeline(method === "randomKey" ? [["FLUSHALL"], ["SET", "only", 1]] : DATA);
     assert.ok(!replies.some((reply) => reply instanceof ReplyError));
     const result = plain(await run(method, parameters));
-    found.push({ method, parameters, result, data: await admin.pipeline([["DEBUG", "DIGEST"], ["EVAL", EXPIRIES, 0]]) });
+    found.push({
+      method,
+      parameters,
+      result,
+      data: await admin.pipeline([
+        ["DEBUG", "DIGEST"],
+        ["EVAL", EXPIRIES, 0],
+      ]),
+    });
   }
   return found;
 }
 
 function assertSame(found, expected) {
-  assert.deepEqual(found.flatMap((ours, index) => (isDeepStrictEqual(ours, expected[index]) ? [] : [ours, expected[index]])), []);
+  assert.deepEqual(
+    found.flatMap((ours, index) => (isDeepStrictEqual(ours, expected[index]) ? [] : [ours, expected[index]])),
+    [],
+  );
 }
 
 function open(t, url, options) {
@@ -81,10 +102,15 @@ function open(t, url, options) {
 async function checkIterators(redis) {
   const batch = redis.pipeline();
   for (const name of [...NAMES, "unmatched"]) {
-    batch.set(name, "x").hSet("big hash", name, "x").sAdd("big set", name).zAdd("big zset", { value: name, score: 1.5 });
+    batch
+      .set(name, "x")
+      .hSet("big hash", name, "x")
+      .sAdd("big set", name)
+      .zAdd("big zset", { value: name, score: 1.5 });
   }
   await batch.exec();
-  const distinct = (items) => [...new Set(items.map((item) => JSON.stringify(plain(item, (bytes) => String(Buffer.from(bytes))))))].sort();
+  const distinct = (items) =>
+    [...new Set(items.map((item) => JSON.stringify(plain(item, (bytes) => String(Buffer.from(bytes))))))].sort();
   for (const [method, [parameters, items]] of Object.entries(SCANS)) {
     const pages = [];
     for await (const page of redis[method](...parameters, { MATCH: "item:*", COUNT: 20 })) pages.push(page);
@@ -99,7 +125,10 @@ test("every method of the table is called", () => {
 
 test("an iterator passes on a cursor of 64 bits", async (t) => {
   const redis = open(t, `redis://127.0.0.1:${await freePort()}`);
-  const replies = { 0: { cursor: "18446744073709551615", keys: [] }, "18446744073709551615": { cursor: "0", keys: ["last"] } };
+  const replies = {
+    0: { cursor: "18446744073709551615", keys: [] },
+    "18446744073709551615": { cursor: "0", keys: ["last"] },
+  };
   redis.scan = async (cursor) => replies[cursor];
   const pages = [];
   for await (const page of redis.scanIterator()) pages.push(page);
@@ -111,9 +140,22 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
   let expected;
 
   before(async () => {
-    for (const [protocol, extra] of [[2, ["--rename-command", "HELLO", ""]], [3, []]]) {
+    for (const [protocol, extra] of [
+      [2, ["--rename-command", "HELLO", ""]],
+      [3, []],
+    ]) {
       const port = await freePort();
-      const options = ["--port", port, "--bind", "127.0.0.1", "--save", "", "--enable-debug-command", "local", ...extra];
+      const options = [
+        "--port",
+        port,
+        "--bind",
+        "127.0.0.1",
+        "--save",
+        "",
+        "--enable-debug-command",
+        "local",
+        ...extra,
+      ];
       const child = spawn("redis-server", options, { stdio: "ignore" });
       const url = `redis://127.0.0.1:${port}`;
       servers[protocol] = { child, exited: once(child, "exit"), url, admin: connect(url) };
@@ -155,7 +197,10 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
   test("with bytes, results have one type under both protocols and all shapes", async (t) => {
     const first = await run(t, 2, BYTE_SHAPES[0], FORMS.client);
     assert.ok(first.find(({ method }) => method === "hGetAll").result.a instanceof Uint8Array);
-    assertSame(first.map((one) => ({ ...one, result: plain(one.result, (bytes) => String(Buffer.from(bytes))) })), expected);
+    assertSame(
+      first.map((one) => ({ ...one, result: plain(one.result, (bytes) => String(Buffer.from(bytes))) })),
+      expected,
+    );
     for (const shape of BYTE_SHAPES) assertSame(await run(t, 3, shape, FORMS.client), first);
   });
 
@@ -166,7 +211,8 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
 
     for (const [name, form] of Object.entries(FORMS)) {
       test(`RESP${protocol}, ${name}: results and data are those of node-redis`, async (t) => {
-        for (const shape of name === "client" ? SHAPES : [{}]) assertSame(await run(t, protocol, shape, form), expected);
+        for (const shape of name === "client" ? SHAPES : [{}])
+          assertSame(await run(t, protocol, shape, form), expected);
       });
     }
 
@@ -195,7 +241,10 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
     const redis = open(t, `redis-cluster://127.0.0.1:${cluster.nodes[0].port}`);
     await checkIterators(redis);
     const labelled = (await redis.info("server")).matchAll(/# Node (\S+:(\d+))\r\n# Server[^#]*tcp_port:\2\r/g);
-    assert.deepEqual(Array.from(labelled, ([, node]) => node), await redis.nodes("primaries"));
+    assert.deepEqual(
+      Array.from(labelled, ([, node]) => node),
+      await redis.nodes("primaries"),
+    );
     assert.deepEqual([await redis.ping(), await redis.flushDb(), await redis.dbSize()], ["PONG", "OK", 0]);
   });
 
@@ -220,7 +269,11 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
       await redis.call("CONFIG", "RESETSTAT");
       const batch = redis[form]();
       assert.deepEqual(await batch.exec(), []);
-      assert.deepEqual(await batch.hGetAll("field").call("ECHO", "x").zScore("zset", "b").exec(), [{ a: "1" }, "x", 2.5]);
+      assert.deepEqual(await batch.hGetAll("field").call("ECHO", "x").zScore("zset", "b").exec(), [
+        { a: "1" },
+        "x",
+        2.5,
+      ]);
       await assert.rejects(batch.hGetAll("text").incr("number").exec(), { code: "WRONGTYPE" });
       const [error, number] = await batch.hGetAll("text").incr("number").exec({ throwOnError: false });
       assert.deepEqual([error.code, number], ["WRONGTYPE", 12]);
@@ -247,8 +300,18 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
       await own.call("WATCH", "number");
       await redis.incr("number");
       assert.equal(await own.transaction().set("number", 0).exec(), null);
-      for (const [command, error] of [[["GET"], ReplyError], [["GET", null], ArgumentError]]) {
-        await assert.rejects(own.multi().set("number", 0).call(...command).exec(), error);
+      for (const [command, error] of [
+        [["GET"], ReplyError],
+        [["GET", null], ArgumentError],
+      ]) {
+        await assert.rejects(
+          own
+            .multi()
+            .set("number", 0)
+            .call(...command)
+            .exec(),
+          error,
+        );
         assert.equal(await own.get("number"), "11");
       }
     });

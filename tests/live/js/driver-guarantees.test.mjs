@@ -16,7 +16,9 @@ import { inspect } from "node:util";
 import { Client } from "quorate/client";
 import { ArgumentError, connect } from "quorate/node";
 
-const skip = process.env.QUORATE_REDIS_PORT ? false : "SKIPPED: QUORATE_REDIS_PORT is not set, so redis-server may be missing";
+const skip = process.env.QUORATE_REDIS_PORT
+  ? false
+  : "SKIPPED: QUORATE_REDIS_PORT is not set, so redis-server may be missing";
 if (skip && process.env.CI === "true") throw new Error(skip);
 
 const bytes = (text) => new TextEncoder().encode(text);
@@ -38,7 +40,9 @@ async function freePort() {
 }
 
 async function startServer(port, ...options) {
-  const child = spawn("redis-server", ["--port", port, "--bind", "127.0.0.1", "--save", "", ...options], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn("redis-server", ["--port", port, "--bind", "127.0.0.1", "--save", "", ...options], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const exited = once(child, "exit");
   let log = "";
   child.stdout.on("data", (text) => (log += text));
@@ -69,14 +73,28 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
 
   before(async () => {
     folder = mkdtempSync(join(tmpdir(), "quorate-driver-"));
-    const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout key -out cert -subj /CN=test";
-    execFileSync("openssl", [...request.split(" "), "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost"], { cwd: folder, stdio: "ignore" });
+    const request =
+      "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -keyout key -out cert -subj /CN=test";
+    execFileSync("openssl", [...request.split(" "), "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost"], {
+      cwd: folder,
+      stdio: "ignore",
+    });
     const [certFile, keyFile] = [join(folder, "cert"), join(folder, "key")];
     [cert, key] = [readFileSync(certFile), readFileSync(keyFile)];
     const port = await freePort();
     do tlsPort = await freePort();
     while (tlsPort === port);
-    server = await startServer(port, "--tls-port", tlsPort, "--tls-cert-file", certFile, "--tls-key-file", keyFile, "--tls-ca-cert-file", certFile);
+    server = await startServer(
+      port,
+      "--tls-port",
+      tlsPort,
+      "--tls-cert-file",
+      certFile,
+      "--tls-key-file",
+      keyFile,
+      "--tls-ca-cert-file",
+      certFile,
+    );
     admin = connect(server.url);
   });
 
@@ -88,7 +106,9 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
 
   /** Returns the lines of CLIENT LIST that contain all of `parts`. */
   async function clients(...parts) {
-    return (await admin.call("CLIENT", "LIST")).split("\n").filter((line) => parts.every((part) => line.includes(part)));
+    return (await admin.call("CLIENT", "LIST"))
+      .split("\n")
+      .filter((line) => parts.every((part) => line.includes(part)));
   }
 
   /** Creates a user who may do anything, and returns a URL that logs in as that user. */
@@ -101,11 +121,15 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
     test("stays alive for a subscription while the server restarts", async (t) => {
       let own = await startServer(await freePort());
       t.after(() => own.stop());
-      const program = runProgram(t, own.url, `
+      const program = runProgram(
+        t,
+        own.url,
+        `
         const messages = await redis.subscribe("news");
         console.log("subscribed");
         for await (const { payload } of messages) { console.log(payload, messages.interruptions > 0); break; }
-        redis.close();`);
+        redis.close();`,
+      );
       await until(() => program.output !== "");
       await own.stop();
       own = await startServer(own.port);
@@ -117,13 +141,17 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
     test("exits when its server is gone and nothing waits", async (t) => {
       const own = await startServer(await freePort());
       t.after(own.stop);
-      const program = runProgram(t, own.url, `
+      const program = runProgram(
+        t,
+        own.url,
+        `
         await redis.call("BLPOP", "jobs", 0.01);
         (await redis.monitor()).close();
         const messages = await redis.subscribe("news");
         console.log("subscribed");
         while (messages.interruptions === 0) await new Promise((resolve) => setTimeout(resolve, 10));
-        messages.close();`);
+        messages.close();`,
+      );
       await until(() => program.output !== "");
       await own.stop();
       assert.deepEqual([await program.exitCode, program.output], [0, "subscribed\n"]);
@@ -215,13 +243,24 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
         () => open(t, url, { tls: { cert, key, passphrase: 73313370 } }).call("PING"),
         () => open(t, url, { tls: { cert, key: "bad", passphrase: "top-secret" } }).call("PING"),
       ];
-      for (const failure of failures) await assert.rejects(async () => failure(), (error) => objects.push(error) > 0, String(failure));
-      assert.doesNotMatch(inspect(objects, { depth: Infinity, showHidden: true, getters: true }), /top-secret|73313370/);
+      for (const failure of failures)
+        await assert.rejects(
+          async () => failure(),
+          (error) => objects.push(error) > 0,
+          String(failure),
+        );
+      assert.doesNotMatch(
+        inspect(objects, { depth: Infinity, showHidden: true, getters: true }),
+        /top-secret|73313370/,
+      );
     });
   });
 
   describe("subscriptions", () => {
-    for (const [strings, shape] of [["utf8", String], ["bytes", bytes]]) {
+    for (const [strings, shape] of [
+      ["utf8", String],
+      ["bytes", bytes],
+    ]) {
       test(`messages and monitor lines follow strings: ${strings}, on any channel`, async (t) => {
         const redis = open(t, server.url, { strings });
         const messages = await redis.subscribe("café", { patterns: ["ÿ*"], sharded: ["日本"] });
@@ -231,7 +270,11 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
         const lines = await redis.monitor();
         for (const channel of [latin1, "café", matched]) await admin.call("PUBLISH", channel, "é");
         await admin.call("SPUBLISH", "日本", "é");
-        const expected = [[shape("café"), undefined], [matched, shape("ÿ*")], [shape("日本"), undefined]];
+        const expected = [
+          [shape("café"), undefined],
+          [matched, shape("ÿ*")],
+          [shape("日本"), undefined],
+        ];
         for (const [channel, pattern] of expected) {
           const { value } = await messages.next();
           assert.deepEqual([value.channel, value.pattern, value.payload], [channel, pattern, shape("é")]);
@@ -243,8 +286,15 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
 
     test("a second subscriber waits for the server, and shares a refusal", async (t) => {
       const redis = open(t, await userUrl("second", "resetchannels", "&open"));
-      const results = await Promise.allSettled([redis.subscribe("closed"), redis.subscribe(["open", "closed"]), redis.subscribe("closed")]);
-      assert.deepEqual(results.map(({ reason }) => reason?.code), ["NOPERM", "NOPERM", "NOPERM"]);
+      const results = await Promise.allSettled([
+        redis.subscribe("closed"),
+        redis.subscribe(["open", "closed"]),
+        redis.subscribe("closed"),
+      ]);
+      assert.deepEqual(
+        results.map(({ reason }) => reason?.code),
+        ["NOPERM", "NOPERM", "NOPERM"],
+      );
       await until(async () => (await admin.call("PUBLISH", "open", "")) === 0);
 
       await admin.call("ACL", "SETUSER", "second", "&closed");
@@ -264,26 +314,33 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
       assert.equal((await messages.next()).value.payload, "hello");
     });
 
-    for (const [user, revoke, restore, reason] of [["revoked", "resetchannels", "&*", /NOPERM/], ["disabled", "off", "on", /WRONGPASS/]]) {
-      test(`a ${user} subscriber gets its queued messages, then the error once, and resumes`, { timeout: 20_000 }, async (t) => {
-        const redis = open(t, await userUrl(user));
-        const messages = await redis.subscribe(user);
-        const probe = await redis.subscribe(user);
-        await admin.call("PUBLISH", user, "before");
-        await probe.next();
-        await admin.call("ACL", "SETUSER", user, revoke);
-        await admin.call("CLIENT", "KILL", "USER", user);
-        await assert.rejects(probe.next(), reason);
-        await assert.rejects(redis.subscribe(user), reason);
+    for (const [user, revoke, restore, reason] of [
+      ["revoked", "resetchannels", "&*", /NOPERM/],
+      ["disabled", "off", "on", /WRONGPASS/],
+    ]) {
+      test(
+        `a ${user} subscriber gets its queued messages, then the error once, and resumes`,
+        { timeout: 20_000 },
+        async (t) => {
+          const redis = open(t, await userUrl(user));
+          const messages = await redis.subscribe(user);
+          const probe = await redis.subscribe(user);
+          await admin.call("PUBLISH", user, "before");
+          await probe.next();
+          await admin.call("ACL", "SETUSER", user, revoke);
+          await admin.call("CLIENT", "KILL", "USER", user);
+          await assert.rejects(probe.next(), reason);
+          await assert.rejects(redis.subscribe(user), reason);
 
-        await admin.call("ACL", "SETUSER", user, restore);
-        await until(() => admin.call("PUBLISH", user, "after"));
-        assert.equal((await probe.next()).value.payload, "after");
-        assert.equal((await messages.next()).value.payload, "before");
-        await assert.rejects(messages.next(), reason);
-        assert.equal((await messages.next()).value.payload, "after");
-        assert.ok(messages.interruptions > 0);
-      });
+          await admin.call("ACL", "SETUSER", user, restore);
+          await until(() => admin.call("PUBLISH", user, "after"));
+          assert.equal((await probe.next()).value.payload, "after");
+          assert.equal((await messages.next()).value.payload, "before");
+          await assert.rejects(messages.next(), reason);
+          assert.equal((await messages.next()).value.payload, "after");
+          assert.ok(messages.interruptions > 0);
+        },
+      );
     }
   });
 
@@ -299,9 +356,13 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
     });
 
     test("a deadline beyond 2^31 ms does not overflow the timer", async (t) => {
-      const program = runProgram(t, `${server.url}?timeout_ms=${2 ** 32}&connect_timeout_ms=${2 ** 32}`, `
+      const program = runProgram(
+        t,
+        `${server.url}?timeout_ms=${2 ** 32}&connect_timeout_ms=${2 ** 32}`,
+        `
         console.log(await redis.call("BLPOP", "none", 0.05));
-        redis.close();`);
+        redis.close();`,
+      );
       assert.deepEqual([await program.exitCode, program.output], [0, "null\n"]);
     });
 
@@ -321,7 +382,13 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
   describe("abandoned requests", () => {
     test("a failed pipeline leaves no command waiting", async (t) => {
       const redis = open(t, `${server.url}?client_name=pipeline`);
-      const failure = assert.rejects(redis.pipeline([["BLPOP", "first", 0], ["BLPOP", "second", 0]]), { mayBeDone: true });
+      const failure = assert.rejects(
+        redis.pipeline([
+          ["BLPOP", "first", 0],
+          ["BLPOP", "second", 0],
+        ]),
+        { mayBeDone: true },
+      );
       await until(async () => (await clients("name=pipeline ", "flags=b")).length > 0);
       const [blocked] = await clients("name=pipeline ", "flags=b");
       await admin.call("CLIENT", "KILL", "ID", /^id=(\d+)/.exec(blocked)[1]);
@@ -353,12 +420,16 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
     });
 
     test("a failure inside the client fails its calls and subscriptions, not the process", async (t) => {
-      const program = runProgram(t, server.url, `
+      const program = runProgram(
+        t,
+        server.url,
+        `
         import { Client } from "quorate/client";
         const messages = await redis.subscribe("news");
         Client.prototype.received = () => { throw new RangeError("out of memory"); };
         const results = await Promise.allSettled([redis.call("PING"), messages.next()]);
-        console.log(results.map(({ reason }) => reason.code + " " + reason.cause.name).join());`);
+        console.log(results.map(({ reason }) => reason.code + " " + reason.cause.name).join());`,
+      );
       assert.deepEqual([await program.exitCode, program.output], [0, "closed RangeError,closed RangeError\n"]);
     });
   });
@@ -368,13 +439,21 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
 
     /** Resolves every name to both loopback addresses, IPv6 first. Servers listen only on the second. */
     function mockResolver(t) {
-      const addresses = [{ address: "::1", family: 6 }, { address: "127.0.0.1", family: 4 }];
-      t.mock.method(dns, "lookup", (_, { all }, callback) => process.nextTick(callback, null, ...(all ? [addresses] : ["::1", 6])));
+      const addresses = [
+        { address: "::1", family: 6 },
+        { address: "127.0.0.1", family: 4 },
+      ];
+      t.mock.method(dns, "lookup", (_, { all }, callback) =>
+        process.nextTick(callback, null, ...(all ? [addresses] : ["::1", 6])),
+      );
     }
 
     test("tls turns TLS on, whatever the scheme", async (t) => {
       assert.equal(await open(t, `redis://127.0.0.1:${tlsPort}`, { tls: credentials() }).call("PING"), "PONG");
-      await assert.rejects(open(t, `redis://127.0.0.1:${tlsPort}`, { tls: true }).call("PING"), /self.signed certificate/);
+      await assert.rejects(
+        open(t, `redis://127.0.0.1:${tlsPort}`, { tls: true }).call("PING"),
+        /self.signed certificate/,
+      );
     });
 
     test("the secure context is built once, and again when an option is replaced", async (t) => {
@@ -393,8 +472,14 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
     test("tls cannot redirect a connection", async (t) => {
       const url = `rediss://127.0.0.1:${tlsPort}`;
       await assert.rejects(open(t, url, { tls: { ...credentials(), host: "localhost" } }).call("PING"), /tls\.host/);
-      await assert.rejects(open(t, `rediss://127.0.0.1:${server.port}`, { tls: { ...credentials(), port: tlsPort } }).call("PING"), /tls\.port/);
-      assert.equal(await open(t, url, { tls: { ...credentials(), host: "127.0.0.1", port: tlsPort } }).call("PING"), "PONG");
+      await assert.rejects(
+        open(t, `rediss://127.0.0.1:${server.port}`, { tls: { ...credentials(), port: tlsPort } }).call("PING"),
+        /tls\.port/,
+      );
+      assert.equal(
+        await open(t, url, { tls: { ...credentials(), host: "127.0.0.1", port: tlsPort } }).call("PING"),
+        "PONG",
+      );
     });
 
     test("a bad key fails the call", async (t) => {
@@ -410,7 +495,10 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
       await once(strict.listen(0, "127.0.0.1"), "listening");
       t.after(() => strict.close());
       const redis = open(t, `rediss://127.0.0.1:${strict.address().port}`, { tls: { ca: cert } });
-      await assert.rejects(redis.call("PING"), ({ message, cause }) => /certificate required/.test(message) && /CERTIFICATE_REQUIRED/.test(cause.code));
+      await assert.rejects(
+        redis.call("PING"),
+        ({ message, cause }) => /certificate required/.test(message) && /CERTIFICATE_REQUIRED/.test(cause.code),
+      );
     });
 
     test("each address of a name is tried", async (t) => {
@@ -425,17 +513,27 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
     test("the failure of each address is named", async (t) => {
       const redis = open(t, `redis://localhost:${await freePort()}`);
       mockResolver(t);
-      await assert.rejects(redis.call("PING"), ({ message, cause }) => /::1.*ECONNREFUSED 127\.0\.0\.1/.test(message) && cause instanceof AggregateError);
+      await assert.rejects(
+        redis.call("PING"),
+        ({ message, cause }) => /::1.*ECONNREFUSED 127\.0\.0\.1/.test(message) && cause instanceof AggregateError,
+      );
     });
 
-    test("sockets have TCP keepalive", { skip: process.platform !== "linux" && "SKIPPED: needs /proc/net/tcp" }, async (t) => {
-      mockResolver(t);
-      for (const redis of [open(t, `redis://localhost:${server.port}`), open(t, `rediss://localhost:${tlsPort}`, { tls: credentials() })]) {
-        const [, port] = / addr=\S+:(\d+)/.exec(await redis.call("CLIENT", "INFO"));
-        const local = Number(port).toString(16).toUpperCase().padStart(4, "0");
-        // After the addresses come the state (01, established), the queues, and the kind of timer (02, keepalive).
-        await until(() => new RegExp(`:${local} \\S+ 01 \\S+ 02:`).test(readFileSync("/proc/net/tcp", "utf8")));
-      }
-    });
+    test(
+      "sockets have TCP keepalive",
+      { skip: process.platform !== "linux" && "SKIPPED: needs /proc/net/tcp" },
+      async (t) => {
+        mockResolver(t);
+        for (const redis of [
+          open(t, `redis://localhost:${server.port}`),
+          open(t, `rediss://localhost:${tlsPort}`, { tls: credentials() }),
+        ]) {
+          const [, port] = / addr=\S+:(\d+)/.exec(await redis.call("CLIENT", "INFO"));
+          const local = Number(port).toString(16).toUpperCase().padStart(4, "0");
+          // After the addresses come the state (01, established), the queues, and the kind of timer (02, keepalive).
+          await until(() => new RegExp(`:${local} \\S+ 01 \\S+ 02:`).test(readFileSync("/proc/net/tcp", "utf8")));
+        }
+      },
+    );
   });
 });

@@ -20,15 +20,23 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
     return etcd;
   }
 
-  for (const [refused, count] of [["PRI", 3], ["POST", 3], ["nothing", 1_000]]) {
+  for (const [refused, count] of [
+    ["PRI", 3],
+    ["POST", 3],
+    ["nothing", 1_000],
+  ]) {
     test(`has ${count} watches on few connections to a port that refuses ${refused}`, async (t) => {
       let opened = 0;
-      const relay = createServer((near) => near.on("error", () => undefined).once("data", (first) => {
-        opened += 1;
-        near.pause().unshift(first);
-        if (String(first).startsWith(refused)) near.destroy();
-        else pipeline(near, connect(port(), "127.0.0.1"), near, () => undefined);
-      })).listen(0, "127.0.0.1");
+      const relay = createServer((near) =>
+        near
+          .on("error", () => undefined)
+          .once("data", (first) => {
+            opened += 1;
+            near.pause().unshift(first);
+            if (String(first).startsWith(refused)) near.destroy();
+            else pipeline(near, connect(port(), "127.0.0.1"), near, () => undefined);
+          }),
+      ).listen(0, "127.0.0.1");
       await once(relay, "listening");
       t.after(() => relay.close());
       const etcd = client(t, `http://127.0.0.1:${relay.address().port}`);
@@ -42,25 +50,38 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
 
   test("writes only on connections that have passed a check", async (t) => {
     const firsts = [];
-    const relay = createServer((near) => near.on("error", () => undefined).once("data", (first) => {
-      near.pause().unshift(first);
-      // Every third connection leads to a frozen member.
-      if (firsts.push(String(first)) % 3 === 0) near.resume();
-      else pipeline(near, connect(port(), "127.0.0.1"), near, () => undefined);
-    })).listen(0, "127.0.0.1");
+    const relay = createServer((near) =>
+      near
+        .on("error", () => undefined)
+        .once("data", (first) => {
+          near.pause().unshift(first);
+          // Every third connection leads to a frozen member.
+          if (firsts.push(String(first)) % 3 === 0) near.resume();
+          else pipeline(near, connect(port(), "127.0.0.1"), near, () => undefined);
+        }),
+    ).listen(0, "127.0.0.1");
     await once(relay, "listening");
     t.after(() => relay.close());
     const etcd = new Etcd(`http://127.0.0.1:${relay.address().port}`, { timeoutMs: 30_000 });
     t.after(() => etcd.close());
     await Promise.all(Array.from({ length: 30 }, () => etcd.call("/v3/kv/put", { key: "aw==" })));
-    assert.deepEqual(firsts.filter((first) => first.includes("/kv/put")), []);
+    assert.deepEqual(
+      firsts.filter((first) => first.includes("/kv/put")),
+      [],
+    );
   });
 
   test("leaves a silent address of its name", { skip: process.platform !== "linux" }, async (t) => {
     const silent = createServer((socket) => socket.on("error", () => undefined).resume()).listen(port(), "127.0.0.2");
     await once(silent, "listening");
     t.after(() => silent.close());
-    t.mock.method(dns, "lookup", (host, options, finish) => setImmediate(finish, null, ["127.0.0.2", "127.0.0.1"].map((address) => ({ address, family: 4 }))));
+    t.mock.method(dns, "lookup", (host, options, finish) =>
+      setImmediate(
+        finish,
+        null,
+        ["127.0.0.2", "127.0.0.1"].map((address) => ({ address, family: 4 })),
+      ),
+    );
     assert.equal(await client(t, `http://etcd.test:${port()}`).get("k"), null);
   });
 
@@ -76,12 +97,14 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
     const etcd = client(t);
     const watch = etcd.watch("k", { startRevision: (await etcd.put("k", "1", { ttlS: 1 })) + 1 });
     assert.deepEqual([watch.isLive, (await watch.next()).value.events[0].type, watch.isLive], [false, "DELETE", true]);
-    for (const options of [{ ttlS: 0 }, { ttlS: 1, lease: 1 }]) await assert.rejects(etcd.put("k", "", options), { code: "invalid_argument" });
+    for (const options of [{ ttlS: 0 }, { ttlS: 1, lease: 1 }])
+      await assert.rejects(etcd.put("k", "", options), { code: "invalid_argument" });
   });
 
   test("refuses a missing value, and a text for prefix", async (t) => {
     const etcd = client(t);
-    for (const call of [() => etcd.put("k"), () => etcd.delete("k", { prefix: "false" })]) await assert.rejects(call, { code: "invalid_argument" });
+    for (const call of [() => etcd.put("k"), () => etcd.delete("k", { prefix: "false" })])
+      await assert.rejects(call, { code: "invalid_argument" });
   });
 
   test("reads pages of one revision", async (t) => {

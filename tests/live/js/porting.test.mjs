@@ -15,18 +15,33 @@ describe("porting", { skip, timeout: 120_000 }, () => {
   after(() => servers.stop());
 
   async function program(t, create) {
-    const client = create({ socket: { host: "127.0.0.1", port: server.port, connectTimeout: 60_000 }, database: 2, username: "ann", password: "p@ss:/", name: "app" });
+    const client = create({
+      socket: { host: "127.0.0.1", port: server.port, connectTimeout: 60_000 },
+      database: 2,
+      username: "ann",
+      password: "p@ss:/",
+      name: "app",
+    });
     const subscriber = client.duplicate();
     t.after(() => [client, subscriber].forEach((one) => one.isOpen && one.destroy()));
     const seen = [client.isOpen];
     await client.on("ready", () => seen.push("ready")).connect();
-    seen.push(client.isReady, await client.set("a", "1"), await client.set("a", "2", { NX: true }), await client.multi().set("a", "3").get("a").exec());
+    seen.push(
+      client.isReady,
+      await client.set("a", "1"),
+      await client.set("a", "2", { NX: true }),
+      await client.multi().set("a", "3").get("a").exec(),
+    );
     seen.push(await client.withAbortSignal(new AbortController().signal).set("a", "4"));
     seen.push(String(await client.sendCommand(["CLIENT", "INFO"])).match(/ (db|name|user)=\S+/g));
     const heard = [];
     const listener = (...message) => heard.push(message);
     await subscriber.connect();
-    await Promise.all([subscriber.subscribe(["news", "old"], listener), subscriber.subscribe("news", listener), subscriber.pSubscribe("j*", listener)]);
+    await Promise.all([
+      subscriber.subscribe(["news", "old"], listener),
+      subscriber.subscribe("news", listener),
+      subscriber.pSubscribe("j*", listener),
+    ]);
     await subscriber.unsubscribe("old");
     for (const channel of ["old", "news", "jobs"]) seen.push(await client.publish(channel, "x"));
     await until("two messages", () => heard.length >= 2);
@@ -42,7 +57,12 @@ describe("porting", { skip, timeout: 120_000 }, () => {
 
   test("createClient refuses unknown options, and reports a server that is down", async (t) => {
     const url = `redis://127.0.0.1:${await freePort()}`;
-    for (const wrong of [{ legacyMode: true }, { socket: { reconnectStrategy: false } }, { socket: { port: 1 } }, { socket: { ca: "" } }]) {
+    for (const wrong of [
+      { legacyMode: true },
+      { socket: { reconnectStrategy: false } },
+      { socket: { port: 1 } },
+      { socket: { ca: "" } },
+    ]) {
       assert.throws(() => createClient({ url, ...wrong }), ArgumentError);
     }
     const errors = [];
@@ -56,7 +76,9 @@ describe("porting", { skip, timeout: 120_000 }, () => {
 
   test("an unreachable spare sentinel is no error of a connected client", async (t) => {
     const sentinel = await servers.sentinel(server);
-    const client = createClient({ url: `redis-sentinel://${sentinel.address},127.0.0.1:${await freePort()}?master=main&sentinel_timeout_ms=5000` });
+    const client = createClient({
+      url: `redis-sentinel://${sentinel.address},127.0.0.1:${await freePort()}?master=main&sentinel_timeout_ms=5000`,
+    });
     t.after(() => client.destroy());
     await client.connect();
     const [events, errors] = [eventsOf(client), []];
@@ -82,7 +104,10 @@ describe("porting", { skip, timeout: 120_000 }, () => {
         (await redis.callOnEach("primaries", "GET", "b")).get(server.address),
         (await messages.receive()).payload,
       ];
-      assert.deepEqual(found.map((one) => Buffer.isBuffer(one) && one.equals(value)), found.map(() => true));
+      assert.deepEqual(
+        found.map((one) => Buffer.isBuffer(one) && one.equals(value)),
+        found.map(() => true),
+      );
     }
   });
 
@@ -105,7 +130,10 @@ describe("porting", { skip, timeout: 120_000 }, () => {
     await assert.rejects(redis.withAbortSignal(AbortSignal.timeout(20)).lock("job", { ttlMs: 1 }), { code: "aborted" });
     await assert.rejects(held.extend(0), ArgumentError);
     await held.extend(600_000);
-    assert.deepEqual([await expired.isOwned(), await held.isOwned(), (await redis.ttl("job")) > 60], [false, true, true]);
+    assert.deepEqual(
+      [await expired.isOwned(), await held.isOwned(), (await redis.ttl("job")) > 60],
+      [false, true, true],
+    );
     await held.release();
     await held[Symbol.asyncDispose]();
     assert.equal(await redis.exists("job"), 0);
@@ -116,7 +144,9 @@ describe("porting", { skip, timeout: 120_000 }, () => {
     const controller = new AbortController();
     await server.call("CLIENT", "PAUSE", "60000", "WRITE");
     const attempt = redis.withAbortSignal(controller.signal).lock("aborted", { ttlMs: 600_000 });
-    await until("the server has the command", async () => /blocked_clients:1/.test(await server.call("INFO", "clients")));
+    await until("the server has the command", async () =>
+      /blocked_clients:1/.test(await server.call("INFO", "clients")),
+    );
     controller.abort();
     await assert.rejects(attempt, { code: "aborted", mayBeDone: true });
     await server.call("CLIENT", "UNPAUSE");

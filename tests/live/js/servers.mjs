@@ -9,7 +9,9 @@ import process from "node:process";
 import { connect } from "quorate/node";
 import { freePort, tell, until } from "./cluster-net.mjs";
 
-export const skip = process.env.QUORATE_REDIS_PORT ? false : "SKIPPED: QUORATE_REDIS_PORT is not set, so redis-server may be missing";
+export const skip = process.env.QUORATE_REDIS_PORT
+  ? false
+  : "SKIPPED: QUORATE_REDIS_PORT is not set, so redis-server may be missing";
 if (skip && process.env.CI === "true") throw new Error(skip);
 
 /** The servers of one suite, with their folder. */
@@ -47,7 +49,10 @@ export class Servers {
 
   /** Starts a sentinel that never begins a failover by itself. */
   sentinel(master, ...lines) {
-    return this.start([`sentinel monitor main 127.0.0.1 ${master.port} 9`, "sentinel down-after-milliseconds main 600000", ...lines], "--sentinel");
+    return this.start(
+      [`sentinel monitor main 127.0.0.1 ${master.port} 9`, "sentinel down-after-milliseconds main 600000", ...lines],
+      "--sentinel",
+    );
   }
 
   /** Makes a self-signed certificate. Returns it as `ca`, with a port and the lines that serve it there. */
@@ -56,7 +61,11 @@ export class Servers {
     const request = `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=${name} -addext subjectAltName=${altNames}`;
     execFileSync("openssl", [...request.split(" "), "-keyout", key, "-out", cert], { stdio: "ignore" });
     const port = await freePort();
-    return { port, ca: readFileSync(cert), lines: [`tls-port ${port}`, `tls-cert-file ${cert}`, `tls-key-file ${key}`, "tls-auth-clients no"] };
+    return {
+      port,
+      ca: readFileSync(cert),
+      lines: [`tls-port ${port}`, `tls-cert-file ${cert}`, `tls-key-file ${key}`, "tls-auth-clients no"],
+    };
   }
 
   async stop() {

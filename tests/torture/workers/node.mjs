@@ -7,7 +7,9 @@ const hasProvider = process.argv.includes("--provider");
 const [urlStart, firstPassword, urlEnd] = process.argv[2].split(/:(\w+)@/);
 let password = firstPassword;
 // The lifetime is below the checker's slack, so no connection may begin with an outdated password.
-const redis = hasProvider ? connect(`${urlStart}@${urlEnd}`, { credentials: () => ({ password, lifetimeMs: 1000 }) }) : connect(process.argv[2]);
+const redis = hasProvider
+  ? connect(`${urlStart}@${urlEnd}`, { credentials: () => ({ password, lifetimeMs: 1000 }) })
+  : connect(process.argv[2]);
 
 const OPERATIONS = {
   ping: () => null,
@@ -15,7 +17,10 @@ const OPERATIONS = {
   pipeline: (commands) => redis.pipeline(commands),
   transaction: (commands) => redis.transaction(commands),
   // One of many scripts, so that servers often lack it.
-  script: ([[name, key, tag]]) => redis.script(`return redis.call(ARGV[1], KEYS[1], ARGV[2]) -- ${tag.slice(-2)}`).run({ keys: [key], arguments: [name, tag] }),
+  script: ([[name, key, tag]]) =>
+    redis
+      .script(`return redis.call(ARGV[1], KEYS[1], ARGV[2]) -- ${tag.slice(-2)}`)
+      .run({ keys: [key], arguments: [name, tag] }),
   node: ([argv]) => redis.callOn(argv[1].split("/")[0], ...argv),
   login([[next]]) {
     password = next;
@@ -41,13 +46,23 @@ function subscribe(command, name) {
 }
 
 function report(event) {
-  console.log(JSON.stringify(event, (_, value) => (value instanceof ReplyError ? { error: value.message } : value instanceof Map ? [...value] : value)));
+  console.log(
+    JSON.stringify(event, (_, value) =>
+      value instanceof ReplyError ? { error: value.message } : value instanceof Map ? [...value] : value,
+    ),
+  );
 }
 
 function outcomeOf(error) {
   if (error instanceof ReplyError) return { reply: error };
   const isOurs = error instanceof ClientError;
-  return { failure: { code: isOurs ? error.code : "exception", message: error.message, may_be_done: !isOurs || error.mayBeDone } };
+  return {
+    failure: {
+      code: isOurs ? error.code : "exception",
+      message: error.message,
+      may_be_done: !isOurs || error.mayBeDone,
+    },
+  };
 }
 
 async function listen(subscription, messages) {
@@ -66,7 +81,10 @@ async function listen(subscription, messages) {
 
 async function serve(line) {
   const [id, , kind, interruptUs, ...words] = line.split(" ");
-  const commands = words.join(" ").split(" ; ").map((argv) => argv.split(" "));
+  const commands = words
+    .join(" ")
+    .split(" ; ")
+    .map((argv) => argv.split(" "));
   const blockMs = Number(interruptUs) / 1000;
   // An immediate runs after the command has been written, and before the next round of timers.
   if (blockMs > 0) setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, blockMs));

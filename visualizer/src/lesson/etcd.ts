@@ -10,7 +10,15 @@ const say = texts(
   {
     workers: "What each worker believes",
     queue: "The queue in etcd: the oldest key is first",
-    holds: "has the lock", leads: "leads", waits: "waits", dead: "not running", asleep: "paused", idle: "idle", cut: "cut off", refused: "write refused", empty: "empty",
+    holds: "has the lock",
+    leads: "leads",
+    waits: "waits",
+    dead: "not running",
+    asleep: "paused",
+    idle: "idle",
+    cut: "cut off",
+    refused: "write refused",
+    empty: "empty",
     token: (token: string) => `token ${token}`,
     lease: (seconds: number) => `lease: ${seconds} s left`,
     ids: (count: string) => `ids made: ${count}`,
@@ -22,7 +30,15 @@ const say = texts(
   {
     workers: "每个工作者自己认为的状态",
     queue: "etcd 中的队列：最早的键排在最前",
-    holds: "持有锁", leads: "领导", waits: "等待", dead: "未运行", asleep: "停顿中", idle: "空闲", cut: "被隔离", refused: "写入被拒绝", empty: "空",
+    holds: "持有锁",
+    leads: "领导",
+    waits: "等待",
+    dead: "未运行",
+    asleep: "停顿中",
+    idle: "空闲",
+    cut: "被隔离",
+    refused: "写入被拒绝",
+    empty: "空",
     token: (token) => `令牌 ${token}`,
     lease: (seconds) => `租约：剩 ${seconds} 秒`,
     ids: (count) => `已生成 ${count} 个 ID`,
@@ -40,7 +56,10 @@ export function drawQueue(scene: Scene): TemplateResult {
   const isElection = run.ask("candidates").includes("@");
   const places = store?.keys.filter(({ owner }) => owner > 0).sort((a, b) => a.createRevision - b.createRevision) ?? [];
   const count = Math.max(0, ...view.clients.flatMap(({ client, doing }) => (doing ? client : [])));
-  const workers = Array.from({ length: count }, (_, index) => view.clients.find(({ client }) => client === index + 1) ?? { client: index + 1, doing: "" });
+  const workers = Array.from(
+    { length: count },
+    (_, index) => view.clients.find(({ client }) => client === index + 1) ?? { client: index + 1, doing: "" },
+  );
   const hasQueue = run.ask("setting workers") === "0";
   const drawPlace = ({ owner: client, createRevision }: KeyView, index: number) => {
     const lease = store?.leases.find(({ owner }) => owner === client);
@@ -49,7 +68,15 @@ export function drawQueue(scene: Scene): TemplateResult {
   const drawWorker = ({ client, doing }: Pick<ClientView, "client" | "doing">) => {
     const token = /holds (\d+)/.exec(doing)?.[1];
     const fault = doing === "dead" ? t.dead : doing.startsWith("asleep") ? t.asleep : undefined;
-    const belief = token ? (isElection ? t.leads : t.holds) : hasQueue ? (/waits|stands/.test(doing) ? t.waits : t.idle) : revision.doing!(doing.replace(/^asleep,? ?/, ""), language);
+    const belief = token
+      ? isElection
+        ? t.leads
+        : t.holds
+      : hasQueue
+        ? /waits|stands/.test(doing)
+          ? t.waits
+          : t.idle
+        : revision.doing!(doing.replace(/^asleep,? ?/, ""), language);
     return html`<li class="${token ? "holder" : ""} ${fault ? "down" : ""}"><h3>c${client}</h3>
       <p class="fault">${fault}</p><p>${doing === "dead" ? nothing : belief}</p><small>${hasQueue ? token && t.token(token) : t.ids(run.ask(`ids c${client}`))}</small></li>`;
   };
@@ -66,7 +93,11 @@ export function drawWatchers({ run, view, language, details = [] }: Scene): Temp
     const isWatcher = /^(told|watches)/.test(view.clients.find(({ client }) => `c${client}` === id)?.doing ?? "");
     const result = run.ask(`txn ${id}`);
     const notes = isWatcher
-      ? [t.told(run.ask(`told ${id}`).replace("none", "–")), Number(run.ask(`relists ${id}`)) > 1 && t.relisted, view.machines.every(({ node }) => !reaches(view, id, String(node))) && t.cut]
+      ? [
+          t.told(run.ask(`told ${id}`).replace("none", "–")),
+          Number(run.ask(`relists ${id}`)) > 1 && t.relisted,
+          view.machines.every(({ node }) => !reaches(view, id, String(node))) && t.cut,
+        ]
       : [result === "no" ? t.refused : /^\d+$/.test(result) && t.done(result)];
     return notes[0] ? html`<li><b>${id}</b> ${notes.filter(Boolean).join(" · ")}</li>` : [];
   });

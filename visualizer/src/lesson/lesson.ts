@@ -47,7 +47,10 @@ function drawPanel(panel: Tab, session: Session, scene: Scene): unknown {
 function drawServers(session: Session, scene: Scene, stage: Stage): TemplateResult {
   const { run, language } = scene;
   const picture = pictureOf(session, language, stage.size);
-  const caption = session.subject === "values" ? nothing : html`<div class="headline"><h2>${situationOf(run, language, session.hidesAnswer).text}</h2></div>`;
+  const caption =
+    session.subject === "values"
+      ? nothing
+      : html`<div class="headline"><h2>${situationOf(run, language, session.hidesAnswer).text}</h2></div>`;
   return html`${caption}${stage.draw(session, { ...scene, view: picture.view }, words(language), picture)}
     ${faultsOf(session, language).map((fault) => html`<p class="fault">${fault}</p>`)}`;
 }
@@ -62,25 +65,40 @@ function drawStep(session: Session, host: Host): TemplateResult {
     page.watch = !page.watch;
     session.read();
   };
-  const autoplay = chapter.question && !page.watch ? nothing : html`<label><input type="checkbox" .checked=${page.watch} @change=${toggle} />${w.byItself}</label>`;
-  const wholePage = frameOf(location.hash) && html`<a href=${location.href.replace(FRAME_FIELD, "")} target="_blank">${w.wholePage}</a>`;
-  return drawCard({
-    title: inLanguage(tour.title, page.language),
-    place,
-    count: tour.chapters.length,
-    chapter,
-    answer: session.answer,
-    hint: place > 0 && tour.chapters[place - 1]!.branch !== chapter.branch ? w.wentBack(time(chapter.moment.at)) : undefined,
-    beside: html`${wholePage}${autoplay}`,
-    following: following && { title: inLanguage(following.title, page.language), show: () => page.show(following.name) },
-    choose: (option) => {
-      session.answer = option;
-      session.read();
-      host.answered(option === chapter.question?.answer);
-      page.refresh();
+  const autoplay =
+    chapter.question && !page.watch
+      ? nothing
+      : html`<label><input type="checkbox" .checked=${page.watch} @change=${toggle} />${w.byItself}</label>`;
+  const wholePage =
+    frameOf(location.hash) &&
+    html`<a href=${location.href.replace(FRAME_FIELD, "")} target="_blank">${w.wholePage}</a>`;
+  return drawCard(
+    {
+      title: inLanguage(tour.title, page.language),
+      place,
+      count: tour.chapters.length,
+      chapter,
+      answer: session.answer,
+      hint:
+        place > 0 && tour.chapters[place - 1]!.branch !== chapter.branch
+          ? w.wentBack(time(chapter.moment.at))
+          : undefined,
+      beside: html`${wholePage}${autoplay}`,
+      following: following && {
+        title: inLanguage(following.title, page.language),
+        show: () => page.show(following.name),
+      },
+      choose: (option) => {
+        session.answer = option;
+        session.read();
+        host.answered(option === chapter.question?.answer);
+        page.refresh();
+      },
+      back: () => session.tell(place - 1),
+      next: () => session.page(1),
+      experiment: () => session.experiment(),
     },
-    back: () => session.tell(place - 1),
-    next: () => session.page(1),
-    experiment: () => session.experiment(),
-  }, w, page.language);
+    w,
+    page.language,
+  );
 }

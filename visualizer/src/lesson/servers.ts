@@ -12,7 +12,14 @@ import { type Language, texts } from "../texts.js";
 
 const say = texts(
   {
-    members: "members", old: "old", new: "new", clock: "clock", priority: "priority", suspects: "suspects", elected: "elected", client: "client",
+    members: "members",
+    old: "old",
+    new: "new",
+    clock: "clock",
+    priority: "priority",
+    suspects: "suspects",
+    elected: "elected",
+    client: "client",
     undecided: (command: string) => `${command} undecided`,
     logged: (command: string) => `${command} in its log`,
     names: (node: string) => `names S${node}`,
@@ -23,7 +30,14 @@ const say = texts(
     cut: "Cut",
   },
   {
-    members: "成员", old: "旧", new: "新", clock: "时钟", priority: "优先级", suspects: "怀疑", elected: "已当选", client: "客户端",
+    members: "成员",
+    old: "旧",
+    new: "新",
+    clock: "时钟",
+    priority: "优先级",
+    suspects: "怀疑",
+    elected: "已当选",
+    client: "客户端",
     undecided: (command) => `${command} 未决`,
     logged: (command) => `日志中有 ${command}`,
     names: (node) => `指定 S${node}`,
@@ -37,7 +51,11 @@ const say = texts(
 
 type Note = string | false | undefined;
 
-export function pictureOf(session: Session, language: Language, size: Size): { view: View; figures: Figure[]; layout: Layout } {
+export function pictureOf(
+  session: Session,
+  language: Language,
+  size: Size,
+): { view: View; figures: Figure[]; layout: Layout } {
   const view = shownPart(session);
   const figures = figuresOf(session.kind, view, language).map((figure) => {
     const machine = view.machines.find(({ node }) => String(node) === figure.id);
@@ -45,7 +63,10 @@ export function pictureOf(session: Session, language: Language, size: Size): { v
     if (!machine) return client?.doing ? figure : { ...figure, role: lastRequest(client) ?? say(language).client };
     const [own, notes] = describe(figure, machine, session, language);
     const delay = view.slow.find(({ address }) => address === figure.id);
-    notes.push(delay && `+${delay.by / 1_000} ms`, machine.drift !== 0 && `${say(language).clock} ×${(1e6 + machine.drift) / 1e6}`);
+    notes.push(
+      delay && `+${delay.by / 1_000} ms`,
+      machine.drift !== 0 && `${say(language).clock} ×${(1e6 + machine.drift) / 1e6}`,
+    );
     notes.push(clockJump(machine, session.run, language));
     const note = machine.up ? notes.filter(Boolean).join("\n") : "";
     return { ...own, note, says: [own.says, own.value, note].filter(Boolean).join("; ") };
@@ -54,14 +75,21 @@ export function pictureOf(session: Session, language: Language, size: Size): { v
   // Text is at least 12 pixels high, so it takes more of a small picture.
   const line = Math.max(21, 10_800 / zoom / Math.sqrt(size.width * size.height));
   const below = 88 + line * (view.kind === "cluster" || session.subject === "members" ? 3 : 2);
-  return { view, figures, layout: layOut(figures, view, size.width / size.height, { zoom, below, aisle: view.clients.length > 0 ? 80 : 10 }) };
+  return {
+    view,
+    figures,
+    layout: layOut(figures, view, size.width / size.height, { zoom, below, aisle: view.clients.length > 0 ? 80 : 10 }),
+  };
 }
 
 /** Leaves out unused servers and routine messages, and adds the clients that the sentence names. */
 function shownPart({ run: { view }, kind, subject, chapter, tour, isPlaying }: Session): View {
   const sentence = Object.values((chapter!.question ?? chapter!).text).join(" ");
-  const isUsed = (machine: MachineView) => subject !== "values" || machine.kind !== "raft" || nodesOf(view).some((node) => isMember(node, machine.node));
-  const named = [...new Set(sentence.match(/\bc\d\b/g))].map((name) => Number(name[1])).filter((number) => view.clients.every(({ client }) => client !== number));
+  const isUsed = (machine: MachineView) =>
+    subject !== "values" || machine.kind !== "raft" || nodesOf(view).some((node) => isMember(node, machine.node));
+  const named = [...new Set(sentence.match(/\bc\d\b/g))]
+    .map((name) => Number(name[1]))
+    .filter((number) => view.clients.every(({ client }) => client !== number));
   const hasClients = !tour.name || tour.chapters.some(({ text }) => /\bc\d/.test(text.en ?? ""));
   const isShown = ({ kind: name, from, to }: InFlight) => {
     if (!reaches(view, from, to)) return false;
@@ -72,13 +100,22 @@ function shownPart({ run: { view }, kind, subject, chapter, tour, isPlaying }: S
   return {
     ...view,
     machines: view.machines.filter(isUsed),
-    flights: isPlaying ? flights : [...new Map(flights.map((flight) => [`${flight.kind} ${flight.from} ${flight.to}`, flight])).values()],
-    clients: [...(hasClients ? view.clients : []), ...named.map((client) => ({ client, busy: false, target: 0, attempts: 0, last: null, doing: "" }))],
+    flights: isPlaying
+      ? flights
+      : [...new Map(flights.map((flight) => [`${flight.kind} ${flight.from} ${flight.to}`, flight])).values()],
+    clients: [
+      ...(hasClients ? view.clients : []),
+      ...named.map((client) => ({ client, busy: false, target: 0, attempts: 0, last: null, doing: "" })),
+    ],
   };
 }
 
 function clockJump({ node }: MachineView, run: Session["run"], language: Language): Note {
-  const jump = run.kind === "sentinel" && run.events.slice(0, run.known()).findLast((event) => event.what === "acted" && event.text.startsWith(`clock ${node} `));
+  const jump =
+    run.kind === "sentinel" &&
+    run.events
+      .slice(0, run.known())
+      .findLast((event) => event.what === "acted" && event.text.startsWith(`clock ${node} `));
   return jump && jump.what === "acted" && `${say(language).clock} ${jump.text.split(" ")[2]}`;
 }
 
@@ -91,17 +128,36 @@ function lastRequest(client: ClientView | undefined): string | undefined {
 function describe(figure: Figure, machine: MachineView, session: Session, language: Language): [Figure, Note[]] {
   const { view } = session.run;
   if (machine.kind === "sentinel") return [figure, sentinelNotes(figure, machine, session, language)];
-  const values = Object.entries(machine.values).slice(0, 2).map(([key, value]) => `${key}=${value}`);
+  const values = Object.entries(machine.values)
+    .slice(0, 2)
+    .map(([key, value]) => `${key}=${value}`);
   const shown = session.subject === "values" ? { ...figure, value: values.join("\n") || "–" } : figure;
   if (machine.kind === "raft" || machine.kind === "store") {
-    const hasTimer = session.subject === "stage" && machine.kind === "raft" && session.run.ask("setting timers") === "on";
+    const hasTimer =
+      session.subject === "stage" && machine.kind === "raft" && session.run.ask("setting timers") === "on";
     const knowsTerms = session.tour.chapters.some(({ text }) => /\bterm\b/.test(text.en ?? ""));
-    return [{ ...shown, ...(shown.value && !knowsTerms && { tone: null, badge: undefined }), timer: hasTimer ? figure.timer : undefined }, [figure.note, ...raftNotes(machine, session, language)]];
+    return [
+      {
+        ...shown,
+        ...(shown.value && !knowsTerms && { tone: null, badge: undefined }),
+        timer: hasTimer ? figure.timer : undefined,
+      },
+      [figure.note, ...raftNotes(machine, session, language)],
+    ];
   }
-  if (machine.kind === "member") return [{ ...shown, role: (machine.follows && figure.note) || figure.role }, clusterNotes(figure, machine, session, language)];
-  const hasPriorities = view.machines.some((other) => other.kind === "server" && other.up && other.priority !== machine.priority);
+  if (machine.kind === "member")
+    return [
+      { ...shown, role: (machine.follows && figure.note) || figure.role },
+      clusterNotes(figure, machine, session, language),
+    ];
+  const hasPriorities = view.machines.some(
+    (other) => other.kind === "server" && other.up && other.priority !== machine.priority,
+  );
   if (view.machines.length > 9) return [shown, [machine.group]];
-  return [{ ...shown, role: (machine.up && figure.note) || figure.role }, [hasPriorities && `${say(language).priority} ${machine.priority}`]];
+  return [
+    { ...shown, role: (machine.up && figure.note) || figure.role },
+    [hasPriorities && `${say(language).priority} ${machine.priority}`],
+  ];
 }
 
 function raftNotes(node: RaftNode, { subject, run, hidesAnswer }: Session, language: Language): Note[] {
@@ -110,9 +166,15 @@ function raftNotes(node: RaftNode, { subject, run, hidesAnswer }: Session, langu
   const list = (label: string, members: readonly number[]) => members.length > 0 && `${label} ${members.join(" ")}`;
   if (subject === "members") return [list(t.old, outgoing), list(outgoing.length > 0 ? t.new : t.members, voters)];
   if (node.kind === "store") return [run.ask("setting proxy") === "on" && !hidesAnswer && t.watches(node.watches)];
-  if (subject !== "values") return [node.vote !== 0 && node.role === "follower" && node.lead === 0 && raftWords(language).votedFor(node.vote)];
+  if (subject !== "values")
+    return [node.vote !== 0 && node.role === "follower" && node.lead === 0 && raftWords(language).votedFor(node.vote)];
   const pending = node.log.findLast(({ index, text }) => index > node.applied && text.includes("="));
-  const isDecided = pending && nodesOf(run.view).some(({ commit, log }) => commit >= pending.index && log.some(({ index, term }) => index === pending.index && term === pending.term));
+  const isDecided =
+    pending &&
+    nodesOf(run.view).some(
+      ({ commit, log }) =>
+        commit >= pending.index && log.some(({ index, term }) => index === pending.index && term === pending.term),
+    );
   return [pending && (isDecided ? t.logged : t.undecided)(pending.text.split(" ").at(-1)!)];
 }
 
@@ -122,17 +184,34 @@ function sentinelNotes({ note }: Figure, { status }: SentinelView, { chapter }: 
   const [master] = masters;
   if (!status || !master) return [];
   const led = masters.filter(({ failoverState }) => failoverState !== "none" && failoverState !== "wait_start");
-  if (masters.length > 1) return [t.mastersDown(masters.filter(({ instance }) => instance.sDownSince !== null).length), led[0] && `${t.elected}: ${led.map(({ name }) => name).join(" ")}`];
+  if (masters.length > 1)
+    return [
+      t.mastersDown(masters.filter(({ instance }) => instance.sDownSince !== null).length),
+      led[0] && `${t.elected}: ${led.map(({ name }) => name).join(" ")}`,
+    ];
   const known = chapter!.details.includes("peers") && t.knows(master.sentinels.length);
   const promoted = master.failoverState === "reconf_slaves" && t.names(master.currentAddress.host.split(".").at(-1)!);
-  const vote = master.leader !== null && master.leaderEpoch === status.currentEpoch && raftWords(language).votedFor(nodeOf(master.leader));
+  const vote =
+    master.leader !== null &&
+    master.leaderEpoch === status.currentEpoch &&
+    raftWords(language).votedFor(nodeOf(master.leader));
   return [status.tiltSince !== null && "TILT", known || promoted || note, led[0] ? t.elected : vote];
 }
 
-function clusterNotes({ note }: Figure, { peers, role, state, voteEpoch }: MemberView, { run, chapter }: Session, language: Language): Note[] {
+function clusterNotes(
+  { note }: Figure,
+  { peers, role, state, voteEpoch }: MemberView,
+  { run, chapter }: Session,
+  language: Language,
+): Note[] {
   const t = say(language);
-  const [suspected, failed] = [["fail?", t.suspects], ["fail", "FAIL:"]].map(([flag, label]) => {
-    const names = peers.filter(({ flags, slotCount }) => slotCount > 0 && flags.split(",").includes(flag!)).map(({ node }) => `S${node}`);
+  const [suspected, failed] = [
+    ["fail?", t.suspects],
+    ["fail", "FAIL:"],
+  ].map(([flag, label]) => {
+    const names = peers
+      .filter(({ flags, slotCount }) => slotCount > 0 && flags.split(",").includes(flag!))
+      .map(({ node }) => `S${node}`);
     return names.length > 0 && `${label} ${names.join(" ")}`;
   });
   if (chapter!.details.includes("peers")) return [t.knows(peers.length)];
@@ -148,10 +227,17 @@ export function faultsOf({ run: { view }, kind }: Session, language: Language): 
   const oneWay = view.cuts.filter(({ from, to }) => !view.cuts.some((other) => other.from === to && other.to === from));
   const faults = [
     ...oneWay.map((link) => ({ ...link, label: t.cut })),
-    ...view.rules.filter(({ rule }) => rule !== "hold" || view.flights.some(({ held }) => held)).map((rule) => ({ ...rule, label: `${t.rules[rule.rule.split(" ")[0] as "drop"]}${rule.kind ? ` (${kind.name(rule.kind)})` : ""}` })),
+    ...view.rules
+      .filter(({ rule }) => rule !== "hold" || view.flights.some(({ held }) => held))
+      .map((rule) => ({
+        ...rule,
+        label: `${t.rules[rule.rule.split(" ")[0] as "drop"]}${rule.kind ? ` (${kind.name(rule.kind)})` : ""}`,
+      })),
   ];
   return [...new Set(faults.map(({ label }) => label))].map((label) => {
-    const links = faults.filter((fault) => fault.label === label).map(({ from, to }) => `${addressName(from)}→${addressName(to)}`);
+    const links = faults
+      .filter((fault) => fault.label === label)
+      .map(({ from, to }) => `${addressName(from)}→${addressName(to)}`);
     return links.length > 8 ? label : `${label}: ${links.join(", ")}`;
   });
 }

@@ -34,7 +34,9 @@ export class Analysis {
   #pages = 0;
 
   constructor(readonly recording: Recording) {
-    this.#earlier = [sentinelIncidents, replicationIncidents, clusterIncidents, etcdIncidents].flatMap((find) => find(recording)).sort(byStart);
+    this.#earlier = [sentinelIncidents, replicationIncidents, clusterIncidents, etcdIncidents]
+      .flatMap((find) => find(recording))
+      .sort(byStart);
     this.#problems = new Problems(recording);
     this.explainMore();
   }
@@ -49,7 +51,13 @@ export class Analysis {
     const explain = (incident: Incident) => ({ ...incident, ...problems.explain(incident) });
     const uncited = (findings: readonly Findings[]) => {
       // An error counts as shown only where its own sentence cites it.
-      const cited = new Set(findings.flatMap(({ statements }) => statements.flatMap(({ lines, message }) => lines.filter(({ warning }) => warning?.incident !== "always" || warning.fact === message))));
+      const cited = new Set(
+        findings.flatMap(({ statements }) =>
+          statements.flatMap(({ lines, message }) =>
+            lines.filter(({ warning }) => warning?.incident !== "always" || warning.fact === message),
+          ),
+        ),
+      );
       return problems.lines.filter((line) => !cited.has(line));
     };
 
@@ -57,7 +65,12 @@ export class Analysis {
     this.#explained.push(...this.#earlier.splice(-PAGE).map(explain));
     // Near a failover, timeouts and failed connections are its symptoms. Those among the earlier failovers wait for their page.
     const since = this.#earlier.length ? Math.min(...this.#explained.map(({ lines }) => lines[0]!.index)) : 0;
-    const standalone = problems.incidents(uncited(this.#explained).filter((line) => line.warning.incident === "always" || (line.index >= since && !nearest(line, this.#explained))), this.#explained.length > 0);
+    const standalone = problems.incidents(
+      uncited(this.#explained).filter(
+        (line) => line.warning.incident === "always" || (line.index >= since && !nearest(line, this.#explained)),
+      ),
+      this.#explained.length > 0,
+    );
     const all = [...this.#explained, ...standalone.splice(-PAGE * this.#pages).map(explain)].sort(byStart);
     const rest = groupBy(uncited(all), (line) => nearest(line, all));
     this.sections = all.map((incident) => {
@@ -80,6 +93,11 @@ function byStart(a: Incident, b: Incident): number {
 }
 
 /** Returns the start and the end of a long list, and the number of items between them. */
-export function abridge<T>(items: readonly T[], most: number): [first: readonly T[], omitted: number, last: readonly T[]] {
-  return items.length <= most ? [items, 0, []] : [items.slice(0, most / 2), items.length - most, items.slice(-most / 2)];
+export function abridge<T>(
+  items: readonly T[],
+  most: number,
+): [first: readonly T[], omitted: number, last: readonly T[]] {
+  return items.length <= most
+    ? [items, 0, []]
+    : [items.slice(0, most / 2), items.length - most, items.slice(-most / 2)];
 }

@@ -1,5 +1,23 @@
 /** Finds incidents in the logs of Redis Cluster nodes: one for each failed node, each election without one, and each unexplained stop. */
-import { type Findings, type Incident, type Statement, countBefore, distinct, elapsed, inOrder, inferred, lastVotes, list, ofType, outcome, shown, splitAtGaps, subjects, unknown, writers } from "./incident.js";
+import {
+  type Findings,
+  type Incident,
+  type Statement,
+  countBefore,
+  distinct,
+  elapsed,
+  inOrder,
+  inferred,
+  lastVotes,
+  list,
+  ofType,
+  outcome,
+  shown,
+  splitAtGaps,
+  subjects,
+  unknown,
+  writers,
+} from "./incident.js";
 import type { MessageKey } from "./messages.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
 
@@ -43,16 +61,25 @@ export function clusterIncidents(recording: Recording): Incident[] {
   for (const { candidate, lines: own } of elections(lines)) {
     const start = own[0]!;
     const address = lastBefore(connects.get(candidate) ?? [], (line) => line.index < start.index)?.values["subject"];
-    const named = own.find(({ type, role }) => type === "orderedBy" || (type === "demoted" && role === "M"))?.server ?? ofType(own, "replaced")[0]?.values["master"] ?? recording.serverAt(address);
+    const named =
+      own.find(({ type, role }) => type === "orderedBy" || (type === "demoted" && role === "M"))?.server ??
+      ofType(own, "replaced")[0]?.values["master"] ??
+      recording.serverAt(address);
     const hasBegun = (episode: Episode) => episode.lines[0]!.at <= start.at + SAME_MOMENT;
     const isOpen = (episode: Episode | undefined) => episode && (episode.clearedAt ?? Infinity) >= start.at;
     const begun = countBefore(failed, hasBegun);
-    const open = failed.slice(Math.max(begun - MAX_SIMULTANEOUS, 0), begun).filter((episode) => isOpen(episode) && !episode.successor);
+    const open = failed
+      .slice(Math.max(begun - MAX_SIMULTANEOUS, 0), begun)
+      .filter((episode) => isOpen(episode) && !episode.successor);
     const recent = open.filter((episode) => start.at - episode.lines[0]!.at < ELECTION_DELAY);
     const likely = recent.length ? recent : open.filter(({ hasStopped }) => hasStopped);
     const known = named === undefined ? undefined : lastBefore(byNode.get(named) ?? [], hasBegun);
     const isManual = ofType(own, "ordered").length > 0;
-    let episode = isOpen(known) ? known : named === undefined && likely.length === 1 && !isManual ? likely[0] : undefined;
+    let episode = isOpen(known)
+      ? known
+      : named === undefined && likely.length === 1 && !isManual
+        ? likely[0]
+        : undefined;
     if (episode) episode.isGuessed = named === undefined;
     else episodes.push((episode = { node: named, lines: [] }));
     for (const line of own) episode.lines.push(line);
@@ -61,24 +88,37 @@ export function clusterIncidents(recording: Recording): Incident[] {
   const waves = findWaves(episodes);
   const inWaves = new Set(waves.flat());
   return [
-    ...waves.map((wave) => inOrder(wave.flatMap((episode) => episode.lines))).map((own) => ({ lines: own, explain: () => explainWave(own) })),
-    ...episodes.filter((episode) => !inWaves.has(episode)).map((episode) => {
-      const own = inOrder(episode.lines);
-      return { lines: own, explain: () => explain({ ...episode, lines: own }, recording) };
-    }),
+    ...waves
+      .map((wave) => inOrder(wave.flatMap((episode) => episode.lines)))
+      .map((own) => ({ lines: own, explain: () => explainWave(own) })),
+    ...episodes
+      .filter((episode) => !inWaves.has(episode))
+      .map((episode) => {
+        const own = inOrder(episode.lines);
+        return { lines: own, explain: () => explain({ ...episode, lines: own }, recording) };
+      }),
   ];
 }
 
 /** Returns the groups of failures and votes that came at once, and of which the logs tell nothing else. */
 function findWaves(episodes: readonly Episode[]): Episode[][] {
-  const bare = episodes.filter(({ lines }) => ofType(lines, "down", "back", "votes", "refused").length === lines.length);
+  const bare = episodes.filter(
+    ({ lines }) => ofType(lines, "down", "back", "votes", "refused").length === lines.length,
+  );
   const byFirst = new Map(bare.map((episode) => [inOrder(episode.lines)[0]!, episode]));
   const runs = splitAtGaps(inOrder([...byFirst.keys()]), SAME_WAVE);
-  return runs.filter((firsts) => ofType(firsts, "down").length >= MIN_WAVE).map((firsts) => firsts.map((line) => byFirst.get(line)!));
+  return runs
+    .filter((firsts) => ofType(firsts, "down").length >= MIN_WAVE)
+    .map((firsts) => firsts.map((line) => byFirst.get(line)!));
 }
 
 function explainWave(lines: readonly Line[]): Findings {
-  const [downs, back, votes, refusals] = [ofType(lines, "down"), ofType(lines, "back"), ofType(lines, "votes"), ofType(lines, "refused")];
+  const [downs, back, votes, refusals] = [
+    ofType(lines, "down"),
+    ofType(lines, "back"),
+    ofType(lines, "votes"),
+    ofType(lines, "refused"),
+  ];
   const statements = [
     ...shown(downs, "manyMarked", subjects(downs)),
     ...shown(votes, "voted", writers(votes), subjects(votes)),
@@ -87,7 +127,12 @@ function explainWave(lines: readonly Line[]): Findings {
     ...inferred(downs, "commonCause"),
     ...unknown([...votes, ...refusals], "outcomeMissing"),
   ];
-  return { headline: outcome(downs, "manyFailed", distinct(downs.map(({ values }) => values["subject"])).length), isResolved: false, statements, checks: ["checkOtherNodes", "checkOldServer"] };
+  return {
+    headline: outcome(downs, "manyFailed", distinct(downs.map(({ values }) => values["subject"])).length),
+    isResolved: false,
+    statements,
+    checks: ["checkOtherNodes", "checkOldServer"],
+  };
 }
 
 function lastBefore<T>(items: readonly T[], isBefore: (item: T) => boolean): T | undefined {
@@ -125,7 +170,12 @@ function failures(lines: readonly Line[]): Episode[] {
     } else if (type === "stopped" || type === "minority") {
       const report = lastReport.get(server);
       const own = byNode.get(server);
-      let episode = report && at - report.at <= SAME_MOMENT ? report.episode : own && own.clearedAt === undefined ? own : stopped.get(server);
+      let episode =
+        report && at - report.at <= SAME_MOMENT
+          ? report.episode
+          : own && own.clearedAt === undefined
+            ? own
+            : stopped.get(server);
       if (!episode) {
         if (!unexplained?.servers.size) unexplained = { episode: open(), servers: new Set() };
         unexplained.servers.add(server);
@@ -148,7 +198,24 @@ function elections(lines: readonly Line[]): Election[] {
   const latest = new Map<string, { election: Election; isOver: boolean }>();
   /** By master: the replica that last asked it for a manual failover. */
   const requesters = new Map<string, string>();
-  for (const line of ofType(lines, "asks", "votes", "refused", "rejected", "promoted", "replaced", "unable", "tally", "demoted", "ordered", "orderedBy", "forced", "seized", "caughtUp", "aborted")) {
+  for (const line of ofType(
+    lines,
+    "asks",
+    "votes",
+    "refused",
+    "rejected",
+    "promoted",
+    "replaced",
+    "unable",
+    "tally",
+    "demoted",
+    "ordered",
+    "orderedBy",
+    "forced",
+    "seized",
+    "caughtUp",
+    "aborted",
+  )) {
     const { type, at } = line;
     if (type === "orderedBy") requesters.set(line.server, line.values["subject"]!);
     const isFromMaster = type === "aborted" && line.role === "M";
@@ -156,7 +223,11 @@ function elections(lines: readonly Line[]): Election[] {
     let state = latest.get(candidate);
     const since = at - (state?.election.lines.at(-1)?.at ?? -Infinity);
     // The old master follows whenever it returns. The paused master of a manual failover logs the timeout too.
-    const isEcho = state && (type === "demoted" || type === "replaced" || since < (line.values["subject"] || type === "aborted" ? ELECTION_DELAY : 0));
+    const isEcho =
+      state &&
+      (type === "demoted" ||
+        type === "replaced" ||
+        since < (line.values["subject"] || type === "aborted" ? ELECTION_DELAY : 0));
     if (!state || (!isEcho && (state.isOver || since > RETRY))) {
       latest.set(candidate, (state = { election: { candidate, lines: [] }, isOver: false }));
       all.push(state.election);
@@ -169,12 +240,27 @@ function elections(lines: readonly Line[]): Election[] {
 
 function explain({ node, lines, successor, isGuessed }: Episode, recording: Recording): Findings {
   const of = (...types: Line["type"][]) => ofType(lines, ...types);
-  const [downs, stops, back, asks, orders, forced] = [of("down"), of("stopped"), of("back"), of("asks"), of("ordered", "orderedBy"), of("forced", "seized")];
+  const [downs, stops, back, asks, orders, forced] = [
+    of("down"),
+    of("stopped"),
+    of("back"),
+    of("asks"),
+    of("ordered", "orderedBy"),
+    of("forced", "seized"),
+  ];
   const serving = of("serving");
-  const masters = Math.max(distinct(of("votes").map(({ server }) => server)).filter((name) => name !== node).length + 1, 3);
-  const byReason = (own: readonly Line[], key: MessageKey) => [...groupBy(own, ({ values }) => values["reason"]!.replace(/\d+/g, "N"))].flatMap(([, same]) => shown(same, key, list(same.map(({ server, values }) => values["voter"] ?? server)), same[0]!.values["reason"]!));
+  const masters = Math.max(
+    distinct(of("votes").map(({ server }) => server)).filter((name) => name !== node).length + 1,
+    3,
+  );
+  const byReason = (own: readonly Line[], key: MessageKey) =>
+    [...groupBy(own, ({ values }) => values["reason"]!.replace(/\d+/g, "N"))].flatMap(([, same]) =>
+      shown(same, key, list(same.map(({ server, values }) => values["voter"] ?? server)), same[0]!.values["reason"]!),
+    );
   // Every election waits for its delay and for votes.
-  const obstacles = of("unable").filter(({ values }) => !(successor ? /^Waiting/ : /^Waiting the delay/).test(values["reason"]!));
+  const obstacles = of("unable").filter(
+    ({ values }) => !(successor ? /^Waiting/ : /^Waiting the delay/).test(values["reason"]!),
+  );
   const tally = successor ? undefined : of("tally").at(-1);
   const steps: Statement[] = [
     ...shown(orders, "manualRequested"),
@@ -189,63 +275,202 @@ function explain({ node, lines, successor, isGuessed }: Episode, recording: Reco
     ...shown([tally], "votesCounted", tally?.server ?? "", tally?.values["count"] ?? "", tally?.values["quorum"] ?? ""),
     ...shown(of("aborted"), "manualTimedOut"),
     ...shown(serving, "servingAgain", writers(serving)),
-    ...elapsed(stops.find(({ server }) => server === serving[0]?.server), serving[0], "refusedCommands", serving[0]?.server ?? ""),
-    ...shown(back, back.every((line) => /: (?:replica|slave) is/.test(line.text)) ? "backAsReplica" : "reachableAgain", node ?? ""),
+    ...elapsed(
+      stops.find(({ server }) => server === serving[0]?.server),
+      serving[0],
+      "refusedCommands",
+      serving[0]?.server ?? "",
+    ),
+    ...shown(
+      back,
+      back.every((line) => /: (?:replica|slave) is/.test(line.text)) ? "backAsReplica" : "reachableAgain",
+      node ?? "",
+    ),
   ];
-  const cause = successor ? undefined : steps.find(({ message, lines: [line] }) => message === "unableToFailOver" && /^(?:Disconnected|received a claim)/.test(line.values["reason"]!));
-  const findings = (headline: Findings["headline"], statements: Statement[], checks: MessageKey[], isResolved: boolean, story?: "failover" | "planned" | "noReplica"): Findings =>
-    ({ headline, statements: [...steps, ...statements], checks, isResolved, cause, isSuspect: ({ server }) => downs.length > 0 && server === node, likeness: story && { system: "cluster", masters, story } });
+  const cause = successor
+    ? undefined
+    : steps.find(
+        ({ message, lines: [line] }) =>
+          message === "unableToFailOver" && /^(?:Disconnected|received a claim)/.test(line.values["reason"]!),
+      );
+  const findings = (
+    headline: Findings["headline"],
+    statements: Statement[],
+    checks: MessageKey[],
+    isResolved: boolean,
+    story?: "failover" | "planned" | "noReplica",
+  ): Findings => ({
+    headline,
+    statements: [...steps, ...statements],
+    checks,
+    isResolved,
+    cause,
+    isSuspect: ({ server }) => downs.length > 0 && server === node,
+    likeness: story && { system: "cluster", masters, story },
+  });
 
   if (successor) {
     const won = of("promoted", "seized", "demoted");
     const isPlanned = orders.length > 0 && forced.length === 0;
     const caughtUp = isPlanned ? of("caughtUp") : [];
     const succession = [...orders, ...downs, ...won, ...of("replaced")];
-    const headline = node ? outcome(succession, isPlanned ? "plannedFrom" : "tookOverFrom", successor, node) : outcome(succession, isPlanned ? "planned" : "tookOver", successor);
-    return findings(headline, [
-      ...shown(caughtUp, "caughtUp", successor),
-      ...shown(won, "becameMaster", successor),
-      ...elapsed(lines[0] === won[0] ? undefined : lines[0], of("promoted", "seized")[0], "untilPromotion"),
-      ...inferred(isGuessed ? [downs[0], won[0]] : [], "matchedByTime", successor, node ?? ""),
-      ...inferred(caughtUp, "plannedKeptWrites"),
-      ...unknown(node ? [] : won, "oldMasterUnknown"),
-      ...unknown(downs, "crashOrCut", node ?? ""),
-      ...unknown(caughtUp.length ? [] : won, "writesUnknown", successor),
-    ], caughtUp.length ? [] : downs.length ? ["checkOldServer", "checkWrites"] : orders.length || forced.length ? ["checkWrites"] : ["checkTrigger", "checkWrites"], true, isPlanned ? "planned" : downs.length && !forced.length ? "failover" : undefined);
+    const headline = node
+      ? outcome(succession, isPlanned ? "plannedFrom" : "tookOverFrom", successor, node)
+      : outcome(succession, isPlanned ? "planned" : "tookOver", successor);
+    return findings(
+      headline,
+      [
+        ...shown(caughtUp, "caughtUp", successor),
+        ...shown(won, "becameMaster", successor),
+        ...elapsed(lines[0] === won[0] ? undefined : lines[0], of("promoted", "seized")[0], "untilPromotion"),
+        ...inferred(isGuessed ? [downs[0], won[0]] : [], "matchedByTime", successor, node ?? ""),
+        ...inferred(caughtUp, "plannedKeptWrites"),
+        ...unknown(node ? [] : won, "oldMasterUnknown"),
+        ...unknown(downs, "crashOrCut", node ?? ""),
+        ...unknown(caughtUp.length ? [] : won, "writesUnknown", successor),
+      ],
+      caughtUp.length
+        ? []
+        : downs.length
+          ? ["checkOldServer", "checkWrites"]
+          : orders.length || forced.length
+            ? ["checkWrites"]
+            : ["checkTrigger", "checkWrites"],
+      true,
+      isPlanned ? "planned" : downs.length && !forced.length ? "failover" : undefined,
+    );
   }
 
-  const hasEnded = back.length > 0 || (stops.length > 0 && distinct(stops.map(({ server }) => server)).every((name) => serving.some(({ server }) => server === name)));
+  const hasEnded =
+    back.length > 0 ||
+    (stops.length > 0 &&
+      distinct(stops.map(({ server }) => server)).every((name) => serving.some(({ server }) => server === name)));
   const ending = unknown(hasEnded ? [] : lines.slice(-1), "laterUnknown");
   const emptied = back.filter((line) => line.text.includes("without slots"));
-  const attempts = of("asks", "votes", "refused", "rejected", "unable", "tally", "ordered", "orderedBy", "forced", "aborted");
+  const attempts = of(
+    "asks",
+    "votes",
+    "refused",
+    "rejected",
+    "unable",
+    "tally",
+    "ordered",
+    "orderedBy",
+    "forced",
+    "aborted",
+  );
   if (attempts.length) {
     const candidate = attempts[0]!.values["subject"] ?? attempts[0]!.server;
-    if (of("aborted").length) return findings(outcome(of("ordered", "orderedBy", "aborted"), attempts[0]!.type === "aborted" && attempts[0]!.role === "M" ? "manualTimedOut" : "manualFailed", candidate), [...shown(of("caughtUp"), "caughtUp", candidate), ...inferred(of("aborted"), "manualNeedsMaster")], ["checkManual"], false);
+    if (of("aborted").length)
+      return findings(
+        outcome(
+          of("ordered", "orderedBy", "aborted"),
+          attempts[0]!.type === "aborted" && attempts[0]!.role === "M" ? "manualTimedOut" : "manualFailed",
+          candidate,
+        ),
+        [...shown(of("caughtUp"), "caughtUp", candidate), ...inferred(of("aborted"), "manualNeedsMaster")],
+        ["checkManual"],
+        false,
+      );
     const hasOwnLog = attempts.some(({ server }) => server === candidate);
     if (!hasOwnLog && node && emptied.length && of("votes").length) {
       const evidence = [...downs, ...of("votes"), ...emptied];
       const winner = of("votes").at(-1)!.values["subject"]!;
-      return findings(outcome(evidence, "backAfterVote", node, winner), [...inferred(evidence, "matchedByTime", winner, node), ...unknown(evidence, "writesUnknown", winner)], ["checkOldServer", "checkWrites"], true);
+      return findings(
+        outcome(evidence, "backAfterVote", node, winner),
+        [...inferred(evidence, "matchedByTime", winner, node), ...unknown(evidence, "writesUnknown", winner)],
+        ["checkOldServer", "checkWrites"],
+        true,
+      );
     }
-    if (!hasOwnLog) return findings(outcome(attempts, of("votes").length ? "gotVotes" : of("refused").length ? "wasRefused" : "notPromoted", candidate), unknown(attempts, "candidateLogMissing", candidate), ["checkOtherNodes"], hasEnded);
-    return findings(node && stops.length && !hasEnded ? outcome([...downs, ...stops, ...attempts], "stoppedAndNotPromoted", node, candidate) : outcome(attempts, "notPromoted", candidate), ending, cause?.lines[0].text.includes("Disconnected") ? ["checkValidity", "checkMasters"] : ["checkMasters"], false);
+    if (!hasOwnLog)
+      return findings(
+        outcome(
+          attempts,
+          of("votes").length ? "gotVotes" : of("refused").length ? "wasRefused" : "notPromoted",
+          candidate,
+        ),
+        unknown(attempts, "candidateLogMissing", candidate),
+        ["checkOtherNodes"],
+        hasEnded,
+      );
+    return findings(
+      node && stops.length && !hasEnded
+        ? outcome([...downs, ...stops, ...attempts], "stoppedAndNotPromoted", node, candidate)
+        : outcome(attempts, "notPromoted", candidate),
+      ending,
+      cause?.lines[0].text.includes("Disconnected") ? ["checkValidity", "checkMasters"] : ["checkMasters"],
+      false,
+    );
   }
   if (!node) {
-    const marks = ofType(recording.lines, "down", "back").filter(({ system, at }) => system === "cluster" && at <= lines[0]!.at + SAME_MOMENT);
+    const marks = ofType(recording.lines, "down", "back").filter(
+      ({ system, at }) => system === "cluster" && at <= lines[0]!.at + SAME_MOMENT,
+    );
     const marked = ofType([...new Map(marks.map((line) => [line.values["subject"], line])).values()], "down");
-    const statements = [...shown(marked, "stillMarked", subjects(marked)), ...inferred(of("minority").length ? [] : stops, "minorityOrUncovered"), ...ending];
-    return { ...findings(outcome(of("stopped", "minority"), "clusterStopped", writers(lines)), statements, ["checkMasters"], hasEnded), cause: steps.find(({ message }) => message === "inMinority") };
+    const statements = [
+      ...shown(marked, "stillMarked", subjects(marked)),
+      ...inferred(of("minority").length ? [] : stops, "minorityOrUncovered"),
+      ...ending,
+    ];
+    return {
+      ...findings(
+        outcome(of("stopped", "minority"), "clusterStopped", writers(lines)),
+        statements,
+        ["checkMasters"],
+        hasEnded,
+      ),
+      cause: steps.find(({ message }) => message === "inMinority"),
+    };
   }
   if (stops.length) {
     // Of several nodes that fail at once, any may be the one with slots.
-    const isOnlyFailure = !ofType(recording.lines, "down").some(({ values, at }) => values["subject"] !== node && at >= stops[0]!.at - SAME_MOMENT && at <= stops.at(-1)!.at);
-    const statements = [...inferred(isOnlyFailure ? [downs[0], stops.find(({ server }) => server !== node)] : [], "wasMaster", node), ...unknown(downs, hasEnded ? "crashOrCut" : "noElectionLogged", node), ...ending];
-    return findings(outcome(lines, emptied.length ? "backWithoutSlots" : back.length ? "downAndBack" : hasEnded ? "failedThenServing" : "masterNotReplaced", node), statements, ["checkOtherNodes", "checkOldServer"], hasEnded, hasEnded ? undefined : "noReplica");
+    const isOnlyFailure = !ofType(recording.lines, "down").some(
+      ({ values, at }) => values["subject"] !== node && at >= stops[0]!.at - SAME_MOMENT && at <= stops.at(-1)!.at,
+    );
+    const statements = [
+      ...inferred(isOnlyFailure ? [downs[0], stops.find(({ server }) => server !== node)] : [], "wasMaster", node),
+      ...unknown(downs, hasEnded ? "crashOrCut" : "noElectionLogged", node),
+      ...ending,
+    ];
+    return findings(
+      outcome(
+        lines,
+        emptied.length
+          ? "backWithoutSlots"
+          : back.length
+            ? "downAndBack"
+            : hasEnded
+              ? "failedThenServing"
+              : "masterNotReplaced",
+        node,
+      ),
+      statements,
+      ["checkOtherNodes", "checkOldServer"],
+      hasEnded,
+      hasEnded ? undefined : "noReplica",
+    );
   }
-  const last = recording.lines.findLast(({ server, index, role }) => server === node && index < lines[0]!.index && (role === "M" || role === "S"));
-  const state = ofType(recording.lines, "stopped", "serving").findLast(({ server, index }) => server === lines[0]!.server && index < lines[0]!.index);
+  const last = recording.lines.findLast(
+    ({ server, index, role }) => server === node && index < lines[0]!.index && (role === "M" || role === "S"),
+  );
+  const state = ofType(recording.lines, "stopped", "serving").findLast(
+    ({ server, index }) => server === lines[0]!.server && index < lines[0]!.index,
+  );
   const isReplica = last?.role === "S";
-  const hadSlots = recording.lines.some(({ values, text }) => values["subject"] === node && text.includes("nobody is serving its slots"));
-  const statements = isReplica ? inferred([last, ...downs], "wasReplica", node) : [...inferred(hadSlots ? [] : downs, state?.type === "serving" ? "stayedOk" : "noStopLogged", node), ...unknown(downs, "crashOrCut", node)];
-  return findings(outcome(isReplica ? [last, ...downs] : downs, isReplica ? "replicaFailed" : "nodeFailed", node), statements, ["checkOldServer"], hasEnded);
+  const hadSlots = recording.lines.some(
+    ({ values, text }) => values["subject"] === node && text.includes("nobody is serving its slots"),
+  );
+  const statements = isReplica
+    ? inferred([last, ...downs], "wasReplica", node)
+    : [
+        ...inferred(hadSlots ? [] : downs, state?.type === "serving" ? "stayedOk" : "noStopLogged", node),
+        ...unknown(downs, "crashOrCut", node),
+      ];
+  return findings(
+    outcome(isReplica ? [last, ...downs] : downs, isReplica ? "replicaFailed" : "nodeFailed", node),
+    statements,
+    ["checkOldServer"],
+    hasEnded,
+  );
 }

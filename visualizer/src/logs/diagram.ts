@@ -29,21 +29,39 @@ export function diagramOf(lines: readonly Line[], language: Language): SVGElemen
   const firsts = new Map<string, { line: Line; mark: MessageKey; target: string }>();
   for (const line of lines) {
     const mark = MARKS[line.type];
-    const target = mark === "markVotes" || mark === "markPromoted" ? (line.values["subject"] ?? line.server) : line.server;
+    const target =
+      mark === "markVotes" || mark === "markPromoted" ? (line.values["subject"] ?? line.server) : line.server;
     const key = mark === "markPromoted" ? target : `${line.server} ${mark} ${target}`;
     if (mark && !firsts.has(key)) firsts.set(key, { line, mark, target });
   }
   const rows = [...firsts.values()].slice(0, MAX_ROWS);
-  const names = distinct(rows.flatMap(({ line, mark, target }) => (mark === "markPromoted" ? target : [line.server, target])));
+  const names = distinct(
+    rows.flatMap(({ line, mark, target }) => (mark === "markPromoted" ? target : [line.server, target])),
+  );
   if (names.length < 2) return undefined;
 
   const events = rows.flatMap(({ line, mark, target }, row): Event[] => {
     const when = { number: row, at: (row + 1) * ROW };
     const [from, node] = [names.indexOf(line.server), names.indexOf(target)];
     const label = text(mark)(language);
-    if (mark === "markVotes" && from !== node) return [{ ...when, at: when.at + ROW / 2, what: "delivered", message: row, kind: "Vote", from: `${from}`, to: `${node}`, sent: when.at, text: label }];
+    if (mark === "markVotes" && from !== node)
+      return [
+        {
+          ...when,
+          at: when.at + ROW / 2,
+          what: "delivered",
+          message: row,
+          kind: "Vote",
+          from: `${from}`,
+          to: `${node}`,
+          sent: when.at,
+          text: label,
+        },
+      ];
     const told: Event = { ...when, what: "told", node, channel: "", text: label };
-    return mark === "markAsks" || mark === "markPromoted" ? [told, { ...when, what: "role", node, role: mark === "markAsks" ? "candidate" : "leader", term: 0, lead: 0 }] : [told];
+    return mark === "markAsks" || mark === "markPromoted"
+      ? [told, { ...when, what: "role", node, role: mark === "markAsks" ? "candidate" : "leader", term: 0, lead: 0 }]
+      : [told];
   });
   const pen = new SvgPen();
   const span = (rows.length + 1) * ROW;
@@ -56,9 +74,21 @@ export function diagramOf(lines: readonly Line[], language: Language): SVGElemen
     span,
     hovered: undefined,
     look: { key: "", font: "system-ui", color: (name) => `var(--${name})` },
-    real: { row: ROW, name: (lane) => labels[Number(lane)]!, clock: (at) => (rows[at / ROW - 1] ? clock(rows[at / ROW - 1]!.line).slice(3) : "") },
+    real: {
+      row: ROW,
+      name: (lane) => labels[Number(lane)]!,
+      clock: (at) => (rows[at / ROW - 1] ? clock(rows[at / ROW - 1]!.line).slice(3) : ""),
+    },
   });
-  return element("svg", { viewBox: `-16 0 ${size.width + 56} ${size.height}`, style: `min-width:${size.width * 0.8}px`, "aria-hidden": "true" }, ...pen.drawn);
+  return element(
+    "svg",
+    {
+      viewBox: `-16 0 ${size.width + 56} ${size.height}`,
+      style: `min-width:${size.width * 0.8}px`,
+      "aria-hidden": "true",
+    },
+    ...pen.drawn,
+  );
 }
 
 /** Shortens names so that they stay distinct. A long host name loses its domain first. */
@@ -67,5 +97,9 @@ function shorten(names: readonly string[]): string[] {
     const host = name.length > MAX_LABEL ? name.replace(/\.[a-z][\w.-]*(:\d+)?$/i, "") : name;
     return host.length > MAX_LABEL ? `…${host.slice(1 - MAX_LABEL)}` : host;
   });
-  return short.map((label, position) => (short.indexOf(label) === short.lastIndexOf(label) ? label : `${label.slice(-8)}…${names[position]!.slice(-5)} ${position + 1}`));
+  return short.map((label, position) =>
+    short.indexOf(label) === short.lastIndexOf(label)
+      ? label
+      : `${label.slice(-8)}…${names[position]!.slice(-5)} ${position + 1}`,
+  );
 }

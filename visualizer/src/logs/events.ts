@@ -39,7 +39,10 @@ const PATTERNS = {
     ["reached", pattern`^(?:-sdown|\+sentinel) sentinel (?<subject>\S+) (?<address>\S+ \d+)${OF_MASTER}`],
     ["forgotten", pattern`^\+reset-master ${INSTANCE}`],
     ["tilt", /^\+tilt/],
-    ["routine", /^(?:\+(?:new-epoch|config-update-from|failover-(?:state|end)|slave-reconf|fix-slave|sentinel-|reboot|set |role-change)|-(?:odown|tilt|role-change|dup-sentinel|monitor)|Next failover delay|Sentinel (?:new conf|ID|runid|is now ready))/],
+    [
+      "routine",
+      /^(?:\+(?:new-epoch|config-update-from|failover-(?:state|end)|slave-reconf|fix-slave|sentinel-|reboot|set |role-change)|-(?:odown|tilt|role-change|dup-sentinel|monitor)|Next failover delay|Sentinel (?:new conf|ID|runid|is now ready))/,
+    ],
   ],
   // cluster.c and cluster_legacy.c
   cluster: [
@@ -58,14 +61,20 @@ const PATTERNS = {
     ["unable", /^Currently unable to failover: (?<reason>.*)/],
     ["unable", /^Failover election in progress for epoch \d+, but (?<reason>received a claim from .*? epoch \d+)/],
     ["tally", /^Needed quorum: (?<quorum>\d+)\. Number of votes received so far: (?<count>\d+)/],
-    ["demoted", /^Configuration change detected\. Reconfiguring myself as a replica of (?:node )?(?<subject>[0-9a-f]+)/],
+    [
+      "demoted",
+      /^Configuration change detected\. Reconfiguring myself as a replica of (?:node )?(?<subject>[0-9a-f]+)/,
+    ],
     ["ordered", /^Manual failover user request accepted/],
     ["orderedBy", /^Manual failover requested by replica (?<subject>[0-9a-f]+)/],
     ["forced", /^Forced failover \w+ request accepted/],
     ["seized", /^Taking over the (?:master|primary)/],
     ["caughtUp", /^All (?:master|primary) replication stream processed/],
     ["aborted", /^Manual failover timed out/],
-    ["routine", /^(?:Start of election delayed|configEpoch set|IP address for this|Node configuration loaded|Received replication offset|This is the best ranked|NODE \S+ possibly|Node \S+ (?:reported|is now|is no longer)|Cluster meet|Successfully completed handshake|Reconfiguring node|A failover occurred in shard|Cluster is currently down)/],
+    [
+      "routine",
+      /^(?:Start of election delayed|configEpoch set|IP address for this|Node configuration loaded|Received replication offset|This is the best ranked|NODE \S+ possibly|Node \S+ (?:reported|is now|is no longer)|Cluster meet|Successfully completed handshake|Reconfiguring node|A failover occurred in shard|Cluster is currently down)/,
+    ],
   ],
   // replication.c and rdb.c
   replication: [
@@ -73,7 +82,10 @@ const PATTERNS = {
     ["connects", /^(?:Connecting|Reconnecting) to (?:MASTER|PRIMARY) (?<subject>\S+)/],
     ["madeMaster", /^(?:MASTER|PRIMARY) MODE enabled(?:.* name=(?<sentinel>sentinel-\w+)-cmd)?/],
     ["follows", /^(?:REPLICAOF|SLAVE OF|REPLICA OF) \S+ enabled|^Migrating to orphaned/],
-    ["fullResync", /^Full resync from (?:master|primary): \w+:(?<offset>\d+)|^PSYNC is not possible, initialize RDB channel|<-> (?:REPLICA|SLAVE) sync: Flushing old data/],
+    [
+      "fullResync",
+      /^Full resync from (?:master|primary): \w+:(?<offset>\d+)|^PSYNC is not possible, initialize RDB channel|<-> (?:REPLICA|SLAVE) sync: Flushing old data/,
+    ],
     ["resumed", /^Successful partial resynchronization/],
     ["loaded", /^Done loading RDB, keys loaded: (?<count>\d+)/],
     ["finalSave", /^Saving the final RDB/],
@@ -86,9 +98,15 @@ const PATTERNS = {
     ["preVotes", pattern`^${ID} became pre-candidate at term (?<term>\d+)`],
     ["asks", pattern`^${ID} became candidate at term (?<term>\d+)`],
     ["promoted", pattern`^(?<subject>${ID}) became leader at term (?<term>\d+)`],
-    ["switched", pattern`^raft\.node: \S+ (?:elected leader|changed leader from (?<master>\S+) to) (?<subject>\S+) at term (?<term>\d+)`],
+    [
+      "switched",
+      pattern`^raft\.node: \S+ (?:elected leader|changed leader from (?<master>\S+) to) (?<subject>\S+) at term (?<term>\d+)`,
+    ],
     ["down", /^raft\.node: \S+ lost leader (?<subject>\S+) at term (?<term>\d+)/],
-    ["higherTerm", /\[term: (?<term>\d+)\] received a (?<message>\w+) message with higher term from (?<subject>\w+) \[term: (?<newTerm>\d+)/],
+    [
+      "higherTerm",
+      /\[term: (?<term>\d+)\] received a (?<message>\w+) message with higher term from (?<subject>\w+) \[term: (?<newTerm>\d+)/,
+    ],
     ["becameFollower", pattern`^${ID} became follower`],
     ["steppedDown", /stepped down to follower since quorum is not active/],
     ["votes", / cast MsgVote for (?<subject>\S+) .*at term (?<term>\d+)/],
@@ -97,22 +115,38 @@ const PATTERNS = {
     ["ownVote", pattern`^(${ID}) (?:received (?:MsgVoteResp|vote) from \1|has received 1 MsgVoteResp votes)`],
     ["granted", / received MsgVoteResp from (?<subject>\S+) at term (?<term>\d+)/],
     ["requests", /\] sent (?<message>Msg(?:Pre)?Vote|vote) request to (?<subject>\S+) at term (?<term>\d+)/],
-    ["ordered", /(?<term>\b\d+)\] (?:starts to transfer leadership to (?<subject>\S+)|received MsgTimeoutNow from (?<master>\S+))/],
+    [
+      "ordered",
+      /(?<term>\b\d+)\] (?:starts to transfer leadership to (?<subject>\S+)|received MsgTimeoutNow from (?<master>\S+))/,
+    ],
     ["voters", /switched to configuration voters=\((?<voters>[\d ]+)\)|^newRaft \S+ \[peers: \[(?<peers>[\w,]+)\]/],
     ["forced", /^forcing restart (?:of )?member.*?(?:commit.index[ =](?<count>\d+))?$/],
     ["removed", pattern`^removed member (?:removed-remote-peer-id=)?(?<subject>${ID})`],
     ["alarmCleared", /^alarm disarmed/],
     ["alarm", /^alarm (?:raised.* alarm=)?(?<reason>NOSPACE|CORRUPT)|database space exceeded|exceeded backend quota/],
     ["certificate", /(?<reason>x509: [^"]*|tls: [^"]*certificate[^"]*)/],
-    ["closedStream", pattern`failed to read (?<subject>${ID}) on stream [\w ]+ \((?:context|net/http: request) canceled\)`],
-    ["reached", pattern`^(?:peer|the connection with) (?:became active peer-id=|(?=\S+ became active))(?<subject>${ID})`],
-    ["unreached", pattern`^(?:(?:peer|the connection with) (?:became inactive.*? peer-id=|(?=\S+ became inactive))|health check for peer |cannot get the version of member |failed to get version remote-member-id=|prober detected unhealthy status remote-peer-id=|failed to reach the peer ?URL.*?(?:of member |remote-member-id=))(?<subject>${ID})`],
-    ["routine", pattern`^(?:${ID} (?:received Msg|has received|\[|sends MsgTimeoutNow|switched to|initialized peer|(?:starts|finished) leadership)|newRaft |(?:start|stopp)(?:ed|ing) (?:remote )?(?:peer|stream|HTTP|TCP)|(?:established|lost|closed) (?:a |the )?TCP streaming|(?:added|removed) (?:remote )?(?:peer|member)|(?:re)?starting (?:an |local )?(?:etcd|member|server)|published |ready to serve|leadership transfer |(?:set|setting up)(?: the)? initial cluster version|enabled capabilities|serving (?:insecure )?(?:client|peer)|set message encoder|initialized peer)`],
+    [
+      "closedStream",
+      pattern`failed to read (?<subject>${ID}) on stream [\w ]+ \((?:context|net/http: request) canceled\)`,
+    ],
+    [
+      "reached",
+      pattern`^(?:peer|the connection with) (?:became active peer-id=|(?=\S+ became active))(?<subject>${ID})`,
+    ],
+    [
+      "unreached",
+      pattern`^(?:(?:peer|the connection with) (?:became inactive.*? peer-id=|(?=\S+ became inactive))|health check for peer |cannot get the version of member |failed to get version remote-member-id=|prober detected unhealthy status remote-peer-id=|failed to reach the peer ?URL.*?(?:of member |remote-member-id=))(?<subject>${ID})`,
+    ],
+    [
+      "routine",
+      pattern`^(?:${ID} (?:received Msg|has received|\[|sends MsgTimeoutNow|switched to|initialized peer|(?:starts|finished) leadership)|newRaft |(?:start|stopp)(?:ed|ing) (?:remote )?(?:peer|stream|HTTP|TCP)|(?:established|lost|closed) (?:a |the )?TCP streaming|(?:added|removed) (?:remote )?(?:peer|member)|(?:re)?starting (?:an |local )?(?:etcd|member|server)|published |ready to serve|leadership transfer |(?:set|setting up)(?: the)? initial cluster version|enabled capabilities|serving (?:insecure )?(?:client|peer)|set message encoder|initialized peer)`,
+    ],
   ],
 } as const satisfies Record<System, readonly (readonly [string, RegExp])[]>;
 
 const STARTED = /is starting o|just started|^Running mode|^etcd Version|^starting an etcd server/;
-const ROUTINE = /^Configuration loaded|^monotonic clock|^Server initialized|^Ready to accept|^closing etcd server|^server is likely overloaded|<-> (?:REPLICA|SLAVE) sync|^Non blocking connect|replied to PING|[Pp]artial resynchronization|asks for synchronization|^Full resync requested|^Starting BGSAVE|^Background (?:RDB|saving|AOF)|^AOF write error looks solved|^Fork CoW|^Replication backlog created|RDB transfer|^Diskless rdb|^Synchronization with|cached (?:master|primary)|^Caching the disconnected|^Loading RDB|^RDB (?:age|memory)|^Setting secondary replication|^sent database snapshot|sent out successfully|^CONFIG REWRITE executed|^DB (?:saved|loaded)|^BGSAVE done|^Starting to (?:deliver|receive) RDB|replication ID changed|^(?:Git SHA|Go Version|Go OS)|changes in \d+ seconds/;
+const ROUTINE =
+  /^Configuration loaded|^monotonic clock|^Server initialized|^Ready to accept|^closing etcd server|^server is likely overloaded|<-> (?:REPLICA|SLAVE) sync|^Non blocking connect|replied to PING|[Pp]artial resynchronization|asks for synchronization|^Full resync requested|^Starting BGSAVE|^Background (?:RDB|saving|AOF)|^AOF write error looks solved|^Fork CoW|^Replication backlog created|RDB transfer|^Diskless rdb|^Synchronization with|cached (?:master|primary)|^Caching the disconnected|^Loading RDB|^RDB (?:age|memory)|^Setting secondary replication|^sent database snapshot|sent out successfully|^CONFIG REWRITE executed|^DB (?:saved|loaded)|^BGSAVE done|^Starting to (?:deliver|receive) RDB|replication ID changed|^(?:Git SHA|Go Version|Go OS)|changes in \d+ seconds/;
 
 export type EventType = (typeof PATTERNS)[System][number][0] | "started";
 
@@ -125,10 +159,17 @@ export interface LogEvent {
   readonly warning: Warning | undefined;
 }
 
-const SYSTEMS = { redis: ["sentinel", "cluster", "replication"], etcd: ["etcd"], any: ["sentinel", "cluster", "replication", "etcd"] } as const;
+const SYSTEMS = {
+  redis: ["sentinel", "cluster", "replication"],
+  etcd: ["etcd"],
+  any: ["sentinel", "cluster", "replication", "etcd"],
+} as const;
 
 /** Rules out most lines in one search. It ignores case, because some of its parts do. */
-const ANY_WARNING = new RegExp(ALL_WARNINGS.flatMap(({ match }) => (typeof match === "string" ? [] : match.source)).join("|"), "i");
+const ANY_WARNING = new RegExp(
+  ALL_WARNINGS.flatMap(({ match }) => (typeof match === "string" ? [] : match.source)).join("|"),
+  "i",
+);
 const EVENT_WARNINGS = ALL_WARNINGS.filter(({ match }) => typeof match === "string");
 
 /** Returns the event of a message, or undefined if it is unknown. */
@@ -136,11 +177,17 @@ export function recognize({ text, format, role, isFatal }: ParsedLine): LogEvent
   // Newer servers put a name in brackets after each id.
   const bare = text.replace(/([0-9a-f]{40}) \([^)]*\)/g, "$1").replace(/ {2,}/g, " ");
   // These notices read like failures. One comes at every start, and the other when a server cancels its child.
-  if (/^WARNING:? (?:Memory overcommit|overcommit_memory)|^Received SIGUSR1 in child/.test(bare)) return { system: undefined, type: "routine", values: {}, warning: undefined };
+  if (/^WARNING:? (?:Memory overcommit|overcommit_memory)|^Received SIGUSR1 in child/.test(bare))
+    return { system: undefined, type: "routine", values: {}, warning: undefined };
   if (format && STARTED.test(bare)) return { system: undefined, type: "started", values: {}, warning: undefined };
   const warningOf = (type?: EventType) => {
-    const found = (ANY_WARNING.test(bare) ? ALL_WARNINGS : EVENT_WARNINGS).find(({ match, role: only = role }) => only === role && (typeof match === "string" ? match === type : match.test(bare)));
-    return found?.incident !== "always" && (isFatal || (found && WARNINGS.fatal.match.test(bare))) ? WARNINGS.fatal : found;
+    const found = (ANY_WARNING.test(bare) ? ALL_WARNINGS : EVENT_WARNINGS).find(
+      ({ match, role: only = role }) =>
+        only === role && (typeof match === "string" ? match === type : match.test(bare)),
+    );
+    return found?.incident !== "always" && (isFatal || (found && WARNINGS.fatal.match.test(bare)))
+      ? WARNINGS.fatal
+      : found;
   };
   for (const system of SYSTEMS[format ?? "any"]) {
     for (const [type, pattern] of PATTERNS[system]) {
@@ -149,5 +196,7 @@ export function recognize({ text, format, role, isFatal }: ParsedLine): LogEvent
     }
   }
   const warning = warningOf();
-  return warning || (format && ROUTINE.test(bare)) ? { system: undefined, type: "routine", values: {}, warning } : undefined;
+  return warning || (format && ROUTINE.test(bare))
+    ? { system: undefined, type: "routine", values: {}, warning }
+    : undefined;
 }

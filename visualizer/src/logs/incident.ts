@@ -63,16 +63,24 @@ export function withCause(findings: Findings, { statements, checks, settles }: C
 type Argument = string | number;
 
 /** Returns the statement in a list, or an empty list if it has no lines or one of them is missing. */
-const statement = (basis: Statement["basis"]) => (lines: readonly (Line | undefined)[], message: Message, ...args: Argument[]): Statement[] => {
-  const [first, ...rest] = inOrder(lines);
-  return first && !lines.includes(undefined) ? [{ basis, message, text: text(message, ...args), lines: [first, ...rest] }] : [];
-};
+const statement =
+  (basis: Statement["basis"]) =>
+  (lines: readonly (Line | undefined)[], message: Message, ...args: Argument[]): Statement[] => {
+    const [first, ...rest] = inOrder(lines);
+    return first && !lines.includes(undefined)
+      ? [{ basis, message, text: text(message, ...args), lines: [first, ...rest] }]
+      : [];
+  };
 export const shown = statement("shown");
 export const inferred = statement("inferred");
 export const unknown = statement("unknown");
 
 /** Returns a headline that cites those of the lines that exist. */
-export function outcome(lines: readonly (Line | undefined)[], message: Message, ...args: Argument[]): Statement | undefined {
+export function outcome(
+  lines: readonly (Line | undefined)[],
+  message: Message,
+  ...args: Argument[]
+): Statement | undefined {
   return shown(inOrder(lines), message, ...args)[0];
 }
 
@@ -108,7 +116,12 @@ export function subjects(lines: readonly Line[]): string {
 }
 
 /** States the time between two lines, as the first argument of the message, if both have one. */
-export function elapsed(from: Line | undefined, to: Line | undefined, key: MessageKey, ...args: Argument[]): Statement[] {
+export function elapsed(
+  from: Line | undefined,
+  to: Line | undefined,
+  key: MessageKey,
+  ...args: Argument[]
+): Statement[] {
   const time = from && to && duration(from, to);
   return time ? shown([from, to], key, time, ...args) : [];
 }
@@ -117,17 +130,31 @@ const MAX_ELECTIONS = 3;
 
 /** States who voted for whom in the last elections among the lines. */
 export function lastVotes(lines: readonly Line[]): Statement[] {
-  const byTerm = [...groupBy(ofType(lines, "votes", "heardVote"), ({ values }) => Number(values["term"] ?? 0))].sort(([a], [b]) => a - b);
-  return byTerm.slice(-MAX_ELECTIONS).flatMap(([term, votes]) =>
-    [...groupBy(votes, ({ values }) => values["subject"]!)].flatMap(([candidate, own]) =>
-      shown(own, byTerm.length > 1 && term ? "votedInEpoch" : "voted", list(own.map(({ server, values }) => values["voter"] ?? server)), candidate, term),
-    ),
+  const byTerm = [...groupBy(ofType(lines, "votes", "heardVote"), ({ values }) => Number(values["term"] ?? 0))].sort(
+    ([a], [b]) => a - b,
   );
+  return byTerm
+    .slice(-MAX_ELECTIONS)
+    .flatMap(([term, votes]) =>
+      [...groupBy(votes, ({ values }) => values["subject"]!)].flatMap(([candidate, own]) =>
+        shown(
+          own,
+          byTerm.length > 1 && term ? "votedInEpoch" : "voted",
+          list(own.map(({ server, values }) => values["voter"] ?? server)),
+          candidate,
+          term,
+        ),
+      ),
+    );
 }
 
 /** Returns the last line about each peer that `server` could not reach at the end of the lines. */
 export function unreachedBy(server: string, lines: readonly Line[]): Line[] {
-  const last = new Map(ofType(lines, "reached", "unreached").flatMap((line) => (line.server === server ? [[line.values["subject"], line] as const] : [])));
+  const last = new Map(
+    ofType(lines, "reached", "unreached").flatMap((line) =>
+      line.server === server ? [[line.values["subject"], line] as const] : [],
+    ),
+  );
   return ofType([...last.values()], "unreached");
 }
 

@@ -7,7 +7,10 @@ import type { RawLine } from "./recording.js";
 
 const MAX_LINES = 10;
 
-export function toMarkdown({ recording, sections, warnings, warningsTitle, earlierCount }: Analysis, language: Language): string {
+export function toMarkdown(
+  { recording, sections, warnings, warningsTitle, earlierCount }: Analysis,
+  language: Language,
+): string {
   const escape = (words: string) => words.replace(/[\\`*_[\]<>&|~#!$]/g, "\\$&").replace(/\s+/g, " ");
   const say = (words: Text) => escape(words(language));
   const code = (lines: readonly RawLine[], indent: string) => {
@@ -16,7 +19,8 @@ export function toMarkdown({ recording, sections, warnings, warningsTitle, earli
     const rows = [...first.map(cite), ...(omitted ? [text("omitted", omitted)(language)] : []), ...last.map(cite)];
     return rows.map((row) => `${indent}    ${row.replace(/[\r\n]/g, " ")}`).join("\n");
   };
-  const group = (heading: string, statements: readonly Statement[]) => (statements.length ? [heading, ...statements.map((one) => `- ${say(one.text)}\n\n${code(one.lines, "  ")}`)] : []);
+  const group = (heading: string, statements: readonly Statement[]) =>
+    statements.length ? [heading, ...statements.map((one) => `- ${say(one.text)}\n\n${code(one.lines, "  ")}`)] : [];
   const { servers, lines, unknown, caveats } = recording;
   const blocks = [
     `# ${say(text("title"))}`,
@@ -28,8 +32,15 @@ export function toMarkdown({ recording, sections, warnings, warningsTitle, earli
       section.cause ? `**${say(section.headline.text)}**` : "",
       escape(section.caption),
       section.statements.includes(section.headline) ? "" : code(section.headline.lines, ""),
-      ...BASES.flatMap((basis) => group(`### ${say(text(basis))}`, section.statements.filter((one) => one.basis === basis))),
-      ...(section.checks.length ? [`### ${say(text("checks"))}`, section.checks.map((key) => `- ${say(text(key))}`).join("\n")] : []),
+      ...BASES.flatMap((basis) =>
+        group(
+          `### ${say(text(basis))}`,
+          section.statements.filter((one) => one.basis === basis),
+        ),
+      ),
+      ...(section.checks.length
+        ? [`### ${say(text("checks"))}`, section.checks.map((key) => `- ${say(text(key))}`).join("\n")]
+        : []),
       ...group(`### ${say(text("nearby"))}`, section.warnings),
     ]),
     ...group(`## ${say(warningsTitle)}`, warnings),

@@ -53,13 +53,32 @@ const ETCD: readonly RegExp[] = [
   /raft(?<time>\d{4}\/\d\d\/\d\d [\d:]+) [A-Z]+: (?<text>.*)/,
   /(?:(?<time>\d{4}-\d\d-\d\dT\S+)\s+|^)[a-zA-Z]+\s+(?:\S+\s+)?\S+\.go:\d+\s+(?<text>.*?)(?:\s\{["}].*)?$/,
 ];
-const FATAL_LEVEL = /"level": ?"(?:fatal|panic)"|(?:^|\d )C \| |^(?:\S+\s+)?(?:fatal|panic|FATAL|PANIC)\s+(?:\S+\s+)?\S+\.go:|^raft\S+ \S+ (?:FATAL|PANIC):/;
-const FATAL_WORDS = /^(?:FATAL|Fatal|Unrecoverable error)\b| will now exit|[.,:] (?:server )?(?:[Ee]xiting|[Aa]borting)(?: now)?\.*$/;
-const FIELDS = ["name", "peer-id", "remote-peer-id", "remote-member-id", "removed-remote-peer-id", "alarm", "commit-index", "took", "time spent", "exceeded-duration", "error"];
+const FATAL_LEVEL =
+  /"level": ?"(?:fatal|panic)"|(?:^|\d )C \| |^(?:\S+\s+)?(?:fatal|panic|FATAL|PANIC)\s+(?:\S+\s+)?\S+\.go:|^raft\S+ \S+ (?:FATAL|PANIC):/;
+const FATAL_WORDS =
+  /^(?:FATAL|Fatal|Unrecoverable error)\b| will now exit|[.,:] (?:server )?(?:[Ee]xiting|[Aa]borting)(?: now)?\.*$/;
+const FIELDS = [
+  "name",
+  "peer-id",
+  "remote-peer-id",
+  "remote-member-id",
+  "removed-remote-peer-id",
+  "alarm",
+  "commit-index",
+  "took",
+  "time spent",
+  "exceeded-duration",
+  "error",
+];
 const ROLES: Readonly<Record<string, string>> = { primary: "M", master: "M", replica: "S", sentinel: "X" };
 
 export function parseLine(line: string): ParsedLine {
-  let rest = line.slice(0, MAX_LENGTH).replace(COLOUR, "").replaceAll("\u00a0", " ").replace(ESCAPED_LEVEL, " ").trimEnd();
+  let rest = line
+    .slice(0, MAX_LENGTH)
+    .replace(COLOUR, "")
+    .replaceAll("\u00a0", " ")
+    .replace(ESCAPED_LEVEL, " ")
+    .trimEnd();
   let source = "";
   let outer: Stamp | undefined;
   for (const prefix of PREFIXES) {
@@ -78,13 +97,30 @@ export function parseLine(line: string): ParsedLine {
     return { ...parsed, stamp, source: fields["CONTAINER_NAME"] ?? fields["_HOSTNAME"] ?? source };
   }
 
-  const build = (format: ParsedLine["format"], message: string, time?: string, role?: string, pid?: string): ParsedLine => {
-    const details = format === "etcd" ? FIELDS.filter((name) => fields[name]).map((name) => ` ${name}=${fields[name]}`) : [];
+  const build = (
+    format: ParsedLine["format"],
+    message: string,
+    time?: string,
+    role?: string,
+    pid?: string,
+  ): ParsedLine => {
+    const details =
+      format === "etcd" ? FIELDS.filter((name) => fields[name]).map((name) => ` ${name}=${fields[name]}`) : [];
     const isFatal = format === "redis" ? FATAL_WORDS.test(message) : FATAL_LEVEL.test(rest);
-    return { text: message + details.join(""), stamp: parseStamp(time) ?? outer, source, format, role: ROLES[role ?? ""] ?? role, pid, member: fields["local-member-id"], isFatal };
+    return {
+      text: message + details.join(""),
+      stamp: parseStamp(time) ?? outer,
+      source,
+      format,
+      role: ROLES[role ?? ""] ?? role,
+      pid,
+      member: fields["local-member-id"],
+      isFatal,
+    };
   };
   if (fields["msg"] && (fields["ts"] || fields["caller"])) return build("etcd", fields["msg"], fields["ts"]);
-  if (fields["message"] && fields["timestamp"]) return build("redis", fields["message"], fields["timestamp"], fields["role"]);
+  if (fields["message"] && fields["timestamp"])
+    return build("redis", fields["message"], fields["timestamp"], fields["role"]);
   for (const pattern of [...REDIS, ...ETCD]) {
     const match = pattern.exec(rest);
     const { text, time, role, pid } = match?.groups ?? {};
@@ -95,7 +131,8 @@ export function parseLine(line: string): ParsedLine {
     const format = ETCD.includes(pattern) ? "etcd" : /^[#*.-] /.test(rest) ? undefined : "redis";
     return build(format, unknownPrefix.endsWith('"') ? text.replace(/"$/, "") : text, time, role, pid);
   }
-  const [, time, text = ""] = /^(?:(\d\d:\d\d:[\d.]+) )?(?:(?:raft|rafthttp|etcdserver|embed|INFO|WARN): )?(.*)/.exec(rest) ?? [];
+  const [, time, text = ""] =
+    /^(?:(\d\d:\d\d:[\d.]+) )?(?:(?:raft|rafthttp|etcdserver|embed|INFO|WARN): )?(.*)/.exec(rest) ?? [];
   return build(undefined, fields["msg"] ?? text, time);
 }
 
@@ -104,8 +141,12 @@ function parseFields(line: string): Readonly<Record<string, string>> {
   if (!line.includes('":')) return {};
   try {
     const object = JSON.parse(line.slice(line.indexOf('{"'))) as object;
-    return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, typeof value === "string" ? value : JSON.stringify(value)]));
+    return Object.fromEntries(
+      Object.entries(object).map(([name, value]) => [name, typeof value === "string" ? value : JSON.stringify(value)]),
+    );
   } catch {
-    return Object.fromEntries([...line.matchAll(/"([\w-]+)": ?"((?:[^"\\]|\\.)*)"/g)].map(([, name, value]) => [name, value]));
+    return Object.fromEntries(
+      [...line.matchAll(/"([\w-]+)": ?"((?:[^"\\]|\\.)*)"/g)].map(([, name, value]) => [name, value]),
+    );
   }
 }

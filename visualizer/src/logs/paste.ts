@@ -7,8 +7,15 @@ import { PASTED } from "./recording.js";
 import { style } from "./style.js";
 
 /** Logs of real servers, which the tests read too. */
-const RECORDINGS = import.meta.glob<string>("../../../tests/visualizer/recordings/*.log", { query: "?raw", import: "default" });
-const LOG_SAMPLES = [["sentinel", "sampleSentinel"], ["cluster", "sampleCluster"], ["etcd", "sampleEtcd"]] as const;
+const RECORDINGS = import.meta.glob<string>("../../../tests/visualizer/recordings/*.log", {
+  query: "?raw",
+  import: "default",
+});
+const LOG_SAMPLES = [
+  ["sentinel", "sampleSentinel"],
+  ["cluster", "sampleCluster"],
+  ["etcd", "sampleEtcd"],
+] as const;
 
 function loadLogs(system: string): Promise<File[]> {
   const own = Object.entries(RECORDINGS).filter(([path]) => path.includes(`/recordings/${system}-`));

@@ -1,5 +1,18 @@
 /** Decides whether a warning is the cause of an incident, an incident by itself, or a remark. */
-import { type Cause, type Findings, type Incident, type Statement, countBefore, inferred, ofType, shown, splitAtGaps, titleOf, withCause, writers } from "./incident.js";
+import {
+  type Cause,
+  type Findings,
+  type Incident,
+  type Statement,
+  countBefore,
+  inferred,
+  ofType,
+  shown,
+  splitAtGaps,
+  titleOf,
+  withCause,
+  writers,
+} from "./incident.js";
 import { type MessageKey, type Text, text } from "./messages.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
 import { ALL_WARNINGS, WARNINGS, type Warning, canCause } from "./warnings.js";
@@ -20,7 +33,8 @@ const MIN_REPEATS = 3;
 /** How many of the latest incidents a warning may join. */
 const MAX_OPEN = 20;
 const MAX_QUOTE = 200;
-const FILE_ERROR = /permission denied|read-only file system|no such file or directory|device or resource busy|input\/output error/i;
+const FILE_ERROR =
+  /permission denied|read-only file system|no such file or directory|device or resource busy|input\/output error/i;
 /** The warnings that any failover or election brings. */
 const EXPECTED: readonly Warning[] = [WARNINGS.unreached, WARNINGS.lostMaster, WARNINGS.lostReplica, WARNINGS.noLeader];
 /** The warnings that healthy servers log. */
@@ -43,15 +57,25 @@ export class Problems {
     const refusals = byServer(lines.filter(({ warning }) => warning === WARNINGS.noExit));
     this.#shutdowns = byServer(lines.filter(({ warning }) => warning === WARNINGS.shutDown));
     // A request to shut down may be refused. Redis' signal handler logs no usable time, but the lines after it do.
-    const isSuperseded = (line: Line) => line.warning === WARNINGS.shutDown && !line.text.includes("ready to exit") && (next(refusals, line) || (!line.stamp && next(this.#shutdowns, line)));
+    const isSuperseded = (line: Line) =>
+      line.warning === WARNINGS.shutDown &&
+      !line.text.includes("ready to exit") &&
+      (next(refusals, line) || (!line.stamp && next(this.#shutdowns, line)));
     this.#recoveries = findRecoveries(lines);
     const endsWithin = (line: Line, time: number) => (this.#recoveries.get(line)?.at ?? Infinity) - line.at <= time;
     // Every election and every new replica logs these.
-    const isHealthy = (line: Line) => (line.warning === WARNINGS.noLeader && endsWithin(line, SECOND)) || (line.warning === WARNINGS.otherHistory && endsWithin(line, BRIEF));
+    const isHealthy = (line: Line) =>
+      (line.warning === WARNINGS.noLeader && endsWithin(line, SECOND)) ||
+      (line.warning === WARNINGS.otherHistory && endsWithin(line, BRIEF));
     const migrations = lines.filter((line) => line.text.startsWith("Migrating to orphaned"));
     const disconnections = byServer(ofType(lines, "lostMaster"));
-    const intended = new Set(migrations.flatMap((line) => [next(disconnections, line)].filter((lost) => lost && lost.at - line.at < SECOND)));
-    this.lines = lines.filter((line): line is WarningLine => line.warning !== undefined && !isSuperseded(line) && !isHealthy(line) && !intended.has(line));
+    const intended = new Set(
+      migrations.flatMap((line) => [next(disconnections, line)].filter((lost) => lost && lost.at - line.at < SECOND)),
+    );
+    this.lines = lines.filter(
+      (line): line is WarningLine =>
+        line.warning !== undefined && !isSuperseded(line) && !isHealthy(line) && !intended.has(line),
+    );
     this.#starts = byServer(ofType(lines, "started"));
   }
 
@@ -64,27 +88,45 @@ export class Problems {
       if (!effect || line.at < first.at - (effect === "stalls" ? STALL : NEAR)) return false;
       // A line without a time may be much later than the line before it.
       if (first.stamp && !line.stamp) return false;
-      if ([next(this.#starts, line), this.#recoveries.get(line)].some((end) => end && end.at <= first.at + blur(first))) return false;
+      if ([next(this.#starts, line), this.#recoveries.get(line)].some((end) => end && end.at <= first.at + blur(first)))
+        return false;
       // A stall is logged when it ends.
       if (effect === "stalls" && line.at - stallLength(line) <= last.at + blur(last)) return true;
       return line.at <= (effect === "stops" ? first.at + blur(first) : last.at + (findings.isResolved ? SECOND : NEAR));
     };
     const causes = this.lines.filter((line) => fits(line) && findings.isSuspect?.(line));
     const cause = this.#describe(causes);
-    return withCause(findings, { ...cause, statements: [...cause.statements, ...inferred([cause.statements[0]?.lines[0], first], "likelyCause")] });
+    return withCause(findings, {
+      ...cause,
+      statements: [...cause.statements, ...inferred([cause.statements[0]?.lines[0], first], "likelyCause")],
+    });
   }
 
   /** Returns the incidents that warnings make by themselves. In logs that show nothing else, any warning that lasts is one. */
   incidents(lines: readonly WarningLine[], hasOthers: boolean): Incident[] {
-    const isLasting = (line: Line) => [this.#recoveries.get(line), next(this.#shutdowns, line)].every((end) => !end || end.at - line.at > BRIEF);
-    const isIncident = (same: readonly WarningLine[]) => same[0]!.warning.incident === "always" || same.filter(isLasting).length >= (same[0]!.warning.incident === "lasting" ? 1 : MIN_REPEATS);
-    const runsOf = (own: readonly WarningLine[]) => byWarning(own).flatMap(byFact).flatMap((same) => splitAtGaps(same, SEPARATE));
+    const isLasting = (line: Line) =>
+      [this.#recoveries.get(line), next(this.#shutdowns, line)].every((end) => !end || end.at - line.at > BRIEF);
+    const isIncident = (same: readonly WarningLine[]) =>
+      same[0]!.warning.incident === "always" ||
+      same.filter(isLasting).length >= (same[0]!.warning.incident === "lasting" ? 1 : MIN_REPEATS);
+    const runsOf = (own: readonly WarningLine[]) =>
+      byWarning(own)
+        .flatMap(byFact)
+        .flatMap((same) => splitAtGaps(same, SEPARATE));
     const grave = runsOf(lines.filter(({ warning }) => warning.incident !== "never")).filter(isIncident);
-    const runs = grave.length || hasOthers ? grave : runsOf(lines.filter((line) => !ORDINARY.includes(line.warning) && isLasting(line)));
+    const runs =
+      grave.length || hasOthers
+        ? grave
+        : runsOf(lines.filter((line) => !ORDINARY.includes(line.warning) && isLasting(line)));
     return joinRelated(runs).map((own) => {
       const explain = (): Findings => {
         const { statements, checks } = this.#describe(own);
-        return { headline: statements[0], statements, checks, isResolved: own.every((line) => this.#recoveries.has(line)) };
+        return {
+          headline: statements[0],
+          statements,
+          checks,
+          isResolved: own.every((line) => this.#recoveries.has(line)),
+        };
       };
       return { lines: own, explain };
     });
@@ -93,7 +135,8 @@ export class Problems {
   /** Returns whether a warning adds to an incident. Peers come and go in every incident, and its analysis cites those that matter. */
   isTelling(line: WarningLine, lines: readonly Line[]): boolean {
     const start = lines[0]!;
-    if (line.warning === WARNINGS.replicaDown) return line.index < start.index && (this.#recoveries.get(line)?.index ?? Infinity) > start.index;
+    if (line.warning === WARNINGS.replicaDown)
+      return line.index < start.index && (this.#recoveries.get(line)?.index ?? Infinity) > start.index;
     if (start.warning === WARNINGS.tilt) return line.warning !== WARNINGS.tiltEnded || line.server !== start.server;
     return line.at > lines.at(-1)!.at + SECOND || !EXPECTED.includes(line.warning);
   }
@@ -101,17 +144,27 @@ export class Problems {
   #describe(lines: readonly WarningLine[]): Cause {
     const groups = byWarning(lines);
     // A milder warning leads if it came before the gravest one and explains it.
-    const root = groups.findIndex((same) => (same[0]!.index < groups[0]![0]!.index || isHeading(groups[0]!)) && explains(same, groups[0]!));
+    const root = groups.findIndex(
+      (same) => (same[0]!.index < groups[0]![0]!.index || isHeading(groups[0]!)) && explains(same, groups[0]!),
+    );
     if (root > 0) groups.unshift(...groups.splice(root, 1));
     const warnings = groups.map((same) => same[0]!.warning);
-    const recoveries = [...groupBy(lines, ({ server }) => server).values()].flatMap((own) => (own.every((line) => this.#recoveries.has(line)) ? this.#recoveries.get(own.at(-1)!)! : []));
+    const recoveries = [...groupBy(lines, ({ server }) => server).values()].flatMap((own) =>
+      own.every((line) => this.#recoveries.has(line)) ? this.#recoveries.get(own.at(-1)!)! : [],
+    );
     return {
       statements: [
         ...groups.flatMap(facts),
         ...shown(recoveries, "recovered", writers(recoveries)),
-        ...[...groupBy(groups.flat(), ({ warning }) => warning.consequence)].flatMap(([consequence, own]) => inferred(own, consequence)),
+        ...[...groupBy(groups.flat(), ({ warning }) => warning.consequence)].flatMap(([consequence, own]) =>
+          inferred(own, consequence),
+        ),
       ],
-      checks: [...new Set(warnings.filter((warning, rank) => rank === 0 || warning !== WARNINGS.fatal).map(({ remedy }) => remedy))],
+      checks: [
+        ...new Set(
+          warnings.filter((warning, rank) => rank === 0 || warning !== WARNINGS.fatal).map(({ remedy }) => remedy),
+        ),
+      ],
       settles: warnings.flatMap(({ effect }) => (effect ? SETTLED[effect] : [])),
     };
   }
@@ -127,7 +180,15 @@ export function nearest({ at }: Line, incidents: readonly Incident[]): Incident 
 export function remarks(lines: readonly WarningLine[]): Remark[] {
   return byWarning(lines).flatMap((same) => {
     const { consequence, remedy } = same[0]!.warning;
-    return facts(same).map((fact, position): Remark => (position ? fact : { ...fact, title: titleOf(fact), text: (language) => [fact.text, text(consequence), text(remedy)].map((part) => part(language)).join(" ") }));
+    return facts(same).map((fact, position): Remark =>
+      position
+        ? fact
+        : {
+            ...fact,
+            title: titleOf(fact),
+            text: (language) => [fact.text, text(consequence), text(remedy)].map((part) => part(language)).join(" "),
+          },
+    );
   });
 }
 
@@ -136,9 +197,15 @@ function joinRelated(runs: readonly WarningLine[][]): WarningLine[][] {
   const incidents: { cause: WarningLine[]; runs: WarningLine[][] }[] = [];
   for (const run of runs.toSorted(([a], [b]) => a!.index - b!.index)) {
     const open = incidents.splice(-MAX_OPEN);
-    const parent = open.findLast(({ cause, runs: own }) => isAlike(cause, run) || own.slice(0, MAX_OPEN).some((other) => explains(other, run)));
+    const parent = open.findLast(
+      ({ cause, runs: own }) => isAlike(cause, run) || own.slice(0, MAX_OPEN).some((other) => explains(other, run)),
+    );
     // A symptom may be logged just before its cause.
-    const symptoms = parent ? [] : open.filter(({ cause }) => (cause[0]!.warning.incident !== "always" || isHeading(cause)) && explains(run, cause));
+    const symptoms = parent
+      ? []
+      : open.filter(
+          ({ cause }) => (cause[0]!.warning.incident !== "always" || isHeading(cause)) && explains(run, cause),
+        );
     incidents.push(...open.filter((incident) => !symptoms.includes(incident)));
     if (parent) parent.runs.push(run);
     else incidents.push({ cause: run, runs: [run, ...symptoms.flatMap((incident) => incident.runs)] });
@@ -164,13 +231,19 @@ function explains(cause: readonly WarningLine[], [symptom]: readonly WarningLine
 
 /** Groups lines by warning, with the likeliest cause first: errors in order of time, then shutdowns, then the rest as `WARNINGS` lists them. */
 function byWarning(lines: readonly WarningLine[]): WarningLine[][] {
-  const rank = (warning: Warning) => (warning.incident === "always" ? -2 : warning.effect === "stops" ? -1 : ALL_WARNINGS.indexOf(warning));
-  return [...groupBy(lines, ({ warning }) => warning.fact).values()].sort(([a], [b]) => rank(a!.warning) - rank(b!.warning));
+  const rank = (warning: Warning) =>
+    warning.incident === "always" ? -2 : warning.effect === "stops" ? -1 : ALL_WARNINGS.indexOf(warning);
+  return [...groupBy(lines, ({ warning }) => warning.fact).values()].sort(
+    ([a], [b]) => rank(a!.warning) - rank(b!.warning),
+  );
 }
 
 /** Splits the lines of one warning into those that one sentence covers. */
 function byFact(lines: readonly WarningLine[]): WarningLine[][] {
-  const detail = ({ warning, values, text: message }: WarningLine) => (warning === WARNINGS.fatal ? message.replace(/^panic: |\d+/g, "") : warning.fact[0].includes("$2") && values["subject"]);
+  const detail = ({ warning, values, text: message }: WarningLine) =>
+    warning === WARNINGS.fatal
+      ? message.replace(/^panic: |\d+/g, "")
+      : warning.fact[0].includes("$2") && values["subject"];
   return [...groupBy(lines, (line) => `${line.server} ${detail(line)}`).values()];
 }
 
@@ -178,14 +251,21 @@ function facts(lines: readonly WarningLine[]): Statement[] {
   return byFact(lines).flatMap((own) => {
     const { warning, server, values } = own[0]!;
     // The details are often in the line after the announcement.
-    const message = own.slice(0, warning === WARNINGS.fatal ? 1 : 2).map((line) => line.text).reduce((a, b) => (b.length > a.length ? b : a));
+    const message = own
+      .slice(0, warning === WARNINGS.fatal ? 1 : 2)
+      .map((line) => line.text)
+      .reduce((a, b) => (b.length > a.length ? b : a));
     const longest = own.reduce((a, b) => (stallLength(b) > stallLength(a) ? b : a));
     const whole = stallLength(longest) ? longest.text : message;
     const quote = whole.length > MAX_QUOTE ? `${whole.slice(0, MAX_QUOTE / 2)}…${whole.slice(-MAX_QUOTE / 2)}` : whole;
     const statements = shown(own, warning.fact, server, values["subject"] ?? "", quote);
     if (warning === WARNINGS.fatal) return statements;
     const error = FILE_ERROR.exec(whole)?.[0];
-    return statements.map((fact): Statement => ({ ...fact, quote, text: error ? (language) => fact.text(language).replace(/[.。]$/, ` (${error})$&`) : fact.text }));
+    return statements.map((fact): Statement => ({
+      ...fact,
+      quote,
+      text: error ? (language) => fact.text(language).replace(/[.。]$/, ` (${error})$&`) : fact.text,
+    }));
   });
 }
 
@@ -213,7 +293,10 @@ function next(byServer: ReadonlyMap<string, readonly Line[]>, { server, index }:
 
 /** Returns the milliseconds of a stall that etcd logs as a Go duration, or 0 if the line has none. */
 function stallLength({ text: message }: Line): number {
-  const [, hours = 0, minutes = 0, seconds = 0, milli] = /(?:took=|time spent=|too long [([]|duration=|duration of |timeout for )(?:(\d+)h)?(?:(\d+)m)?([\d.]+)(m)?s/.exec(message) ?? [];
+  const [, hours = 0, minutes = 0, seconds = 0, milli] =
+    /(?:took=|time spent=|too long [([]|duration=|duration of |timeout for )(?:(\d+)h)?(?:(\d+)m)?([\d.]+)(m)?s/.exec(
+      message,
+    ) ?? [];
   return ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * (milli ? 1 : SECOND);
 }
 

@@ -76,12 +76,16 @@ export function record(given: readonly LogFile[]): Recording {
   if (files.length < given.length) caveats.push(text("sameFile"));
   if (repeats.size) caveats.push(text("repeats", repeats.size));
   const all = parsed.flat();
-  const reference = ["full", "year", "date"].map((lacks) => all.find(({ stamp }) => stamp && (stamp.lacks ?? "full") === lacks)?.stamp?.at).find((at) => at !== undefined);
+  const reference = ["full", "year", "date"]
+    .map((lacks) => all.find(({ stamp }) => stamp && (stamp.lacks ?? "full") === lacks)?.stamp?.at)
+    .find((at) => at !== undefined);
 
   const logs = new Map<string, Log>();
   for (const [position, { name }] of files.entries()) {
     // Rotated files belong to one server. Files of the same name belong to several.
-    const file = files.some((other, at) => other.name === name && at !== position) ? `${name} ${position + 1}` : name.replace(/(\.(log|txt)([.-]\d+)?)?(\.gz)?$/i, "");
+    const file = files.some((other, at) => other.name === name && at !== position)
+      ? `${name} ${position + 1}`
+      : name.replace(/(\.(log|txt)([.-]\d+)?)?(\.gz)?$/i, "");
     for (const [source, items] of groupBy(parsed[position]!, (item) => item.source)) {
       for (const [part, own] of splitServers(items, reference, caveats)) {
         const key = `${file} ${source} ${part}`;
@@ -105,7 +109,21 @@ export function record(given: readonly LogFile[]): Recording {
         values[name] = value && (name === "subject" || name === "master" || name === "voter") ? named(value) : value;
       }
       // Objects that are built by spreading are several times slower to read.
-      return { system: event.system, type: event.type, warning: event.warning, values, file, number, raw, at, stamp, role, text, server: servers[position]!, index: 0 };
+      return {
+        system: event.system,
+        type: event.type,
+        warning: event.warning,
+        values,
+        file,
+        number,
+        raw,
+        at,
+        stamp,
+        role,
+        text,
+        server: servers[position]!,
+        index: 0,
+      };
     }),
   );
   lines.sort((a, b) => a.at - b.at).forEach((line, index) => (line.index = index));
@@ -115,7 +133,13 @@ export function record(given: readonly LogFile[]): Recording {
     const found = address === undefined ? undefined : byPort.get(address.split(":").at(-1));
     return found?.length === 1 ? servers[found[0]!] : undefined;
   };
-  return { servers, lines, unknown, caveats: [...caveats.slice(0, 5), ...timeCaveats(lines, servers.length)], serverAt };
+  return {
+    servers,
+    lines,
+    unknown,
+    caveats: [...caveats.slice(0, 5), ...timeCaveats(lines, servers.length)],
+    serverAt,
+  };
 }
 
 /** Makes two of rafthttp's failures routine: the stale probe of a peer that has just become active, and a stream that the member closed itself. */
@@ -123,13 +147,15 @@ function ignoreFalseAlarms(lines: { -readonly [Key in keyof Line]: Line[Key] }[]
   const activeSince = new Map<string, number>();
   const closedAt = new Map<string, number>();
   for (const line of lines) {
-    if (line.system !== "etcd" || !line.stamp || !["reached", "unreached", "closedStream"].includes(line.type)) continue;
+    if (line.system !== "etcd" || !line.stamp || !["reached", "unreached", "closedStream"].includes(line.type))
+      continue;
     const key = `${line.server} ${line.values["subject"]}`;
     if (line.type === "reached") activeSince.set(key, line.at);
     else if (line.type === "closedStream") closedAt.set(key, line.at);
     else if (line.at - (closedAt.get(key) ?? -Infinity) < JITTER) [line.type, line.warning] = ["routine", undefined];
     else if (!/^(?:health check|prober)/.test(line.text)) activeSince.delete(key);
-    else if (line.at - (activeSince.get(key) ?? -Infinity) < PROBE_INTERVAL) [line.type, line.warning] = ["routine", undefined];
+    else if (line.at - (activeSince.get(key) ?? -Infinity) < PROBE_INTERVAL)
+      [line.type, line.warning] = ["routine", undefined];
   }
 }
 
@@ -146,7 +172,9 @@ function parseFile({ name, text: content }: LogFile, unknown: RawLine[], caveats
     if (header || !(text || format)) return [];
     const source = headers.has(prefix) ? `${prefix} ${headers.get(prefix)}`.trimStart() : prefix;
     const event = recognize(parsed);
-    return format || event ? { file: name, number, raw, text, stamp, source, format, role, pid, member, event, at: 0 } : (unknown.push({ file: name, number, raw }), []);
+    return format || event
+      ? { file: name, number, raw, text, stamp, source, format, role, pid, member, event, at: 0 }
+      : (unknown.push({ file: name, number, raw }), []);
   });
 }
 
@@ -205,7 +233,8 @@ function byProcess(items: readonly Item[], caveats: Text[]): Map<string, Item[]>
     if (item.pid && item.role !== "C") last = item;
     return `pid ${last.pid} ${last.role === "X"}`;
   });
-  const follows = (before: Item | undefined, first: Item) => before && before.at <= first.at && (before.role === "X") === (first.role === "X");
+  const follows = (before: Item | undefined, first: Item) =>
+    before && before.at <= first.at && (before.role === "X") === (first.role === "X");
   const [first] = [...processes.values()].find((own, index, all) => follows(all[index - 1]?.at(-1), own[0]!)) ?? [];
   if (first) caveats.push(text("newProcess", first.file, first.number));
   return processes;
@@ -221,7 +250,14 @@ function nameServers(logs: readonly Log[], ports: readonly (string | undefined)[
   const choices = logs.map(({ source, file, items }, position) => {
     const label = file === PASTED ? "" : file;
     const numbered = source || label ? `${source || label} (${position + 1})` : `server-${position + 1}`;
-    return [source, firstMatch(items, /^(?:name = |starting an etcd server name=)(\S+)/), ports[position], label, memberId(items), numbered];
+    return [
+      source,
+      firstMatch(items, /^(?:name = |starting an etcd server name=)(\S+)/),
+      ports[position],
+      label,
+      memberId(items),
+      numbered,
+    ];
   });
   const byRank = choices[0]?.map((_, rank) => groupBy(choices, (names) => names[rank])) ?? [];
   return choices.map((names) => names.find((name, rank) => name && byRank[rank]!.get(name)!.length === 1)!);

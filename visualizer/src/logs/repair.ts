@@ -23,11 +23,20 @@ export function readRows(content: string): { rows: Row[]; wasWrapped: boolean } 
   // A terminal may drop the space at the end of a row.
   const isCut = (index: number) => {
     const [row, next] = [rows[index]!, rows[index + 1]];
-    return width - row.raw.length <= 1 && row.raw.length <= width && !!next?.raw && !isStart(next) && next.raw.length <= width;
+    return (
+      width - row.raw.length <= 1 &&
+      row.raw.length <= width &&
+      !!next?.raw &&
+      !isStart(next) &&
+      next.raw.length <= width
+    );
   };
   // An excerpt may end within the date of a line, which then begins as the line before it does.
-  const isStub = (index: number) => rows[index]!.raw.length > 1 && rows[index - 1]!.raw.startsWith(rows[index]!.raw.slice(0, 4));
-  const tails = rows.flatMap((row, index) => (isStart(row) && isCut(index) && !isStub(index + 1) ? rows[index + 1]!.raw : []));
+  const isStub = (index: number) =>
+    rows[index]!.raw.length > 1 && rows[index - 1]!.raw.startsWith(rows[index]!.raw.slice(0, 4));
+  const tails = rows.flatMap((row, index) =>
+    isStart(row) && isCut(index) && !isStub(index + 1) ? rows[index + 1]!.raw : [],
+  );
   // The longest line may just be followed by a remark.
   if (width < MIN_WIDTH || (tails.length < 2 && !/^ ?\d/.test(tails[0] ?? ""))) return { rows, wasWrapped: false };
 
@@ -49,7 +58,9 @@ export function completeLastRow(rows: readonly Row[]): readonly Row[] {
   if (!last || !/^-sdown \w+ \S+ /.test(last.parsed.text)) return rows;
   const start = last.parsed.text.replace("-", "+");
   const [whole, other] = new Set(rows.map(({ parsed }) => parsed.text).filter((text) => text.startsWith(start)));
-  return whole && !other ? rows.with(position, { ...last, parsed: { ...last.parsed, text: whole.replace("+", "-") } }) : rows;
+  return whole && !other
+    ? rows.with(position, { ...last, parsed: { ...last.parsed, text: whole.replace("+", "-") } })
+    : rows;
 }
 
 interface Timed {
@@ -67,7 +78,8 @@ export function findRepeats<T extends Timed>(files: readonly (readonly T[])[]): 
     const isDoubled = doubles.size >= file.length / 2 && new Set([...doubles].map(({ raw }) => raw)).size > 2;
     let stretch: T[] = [];
     const endStretch = () => {
-      if (stretch.length && Math.abs(stretch.at(-1)!.stamp!.at - stretch[0]!.stamp!.at) >= MIN_REPEAT) for (const line of stretch) repeats.add(line);
+      if (stretch.length && Math.abs(stretch.at(-1)!.stamp!.at - stretch[0]!.stamp!.at) >= MIN_REPEAT)
+        for (const line of stretch) repeats.add(line);
       stretch = [];
     };
     for (const line of file) {

@@ -1,5 +1,18 @@
 /** Finds masters that restarted and were not replaced, servers that lost their data or load it slowly, and promotions that only the replica logs. */
-import { type Findings, type Incident, countBefore, elapsed, inOrder, inferred, ofType, outcome, shown, splitWhere, unknown, writers } from "./incident.js";
+import {
+  type Findings,
+  type Incident,
+  countBefore,
+  elapsed,
+  inOrder,
+  inferred,
+  ofType,
+  outcome,
+  shown,
+  splitWhere,
+  unknown,
+  writers,
+} from "./incident.js";
 import { type Line, type Recording, groupBy } from "./recording.js";
 import { WARNINGS } from "./warnings.js";
 
@@ -14,17 +27,24 @@ interface Restart {
 }
 
 export function replicationIncidents({ lines }: Recording): Incident[] {
-  const own = lines.filter(({ system, type }) => system === "replication" || (system === "cluster" && (type === "demoted" || type === "promoted")));
+  const own = lines.filter(
+    ({ system, type }) =>
+      system === "replication" || (system === "cluster" && (type === "demoted" || type === "promoted")),
+  );
   const byServer = [...groupBy(own, ({ server }) => server).values()];
   const signs = byServer.flatMap(newHistories);
   for (const line of ofType(lines, "rebooted")) signs.push({ master: line.values["master"], lines: [line] });
   signs.sort((a, b) => a.lines[0]!.index - b.lines[0]!.index);
 
-  const failovers = lines.filter(({ system, type }) => (system === "sentinel" || system === "cluster") && ["selected", "promoted", "switched", "seized"].includes(type));
+  const failovers = lines.filter(
+    ({ system, type }) =>
+      (system === "sentinel" || system === "cluster") && ["selected", "promoted", "switched", "seized"].includes(type),
+  );
 
   const restarts: Restart[] = [];
   for (const sign of signs) {
-    const isSame = ({ master, lines }: Restart) => (!master || !sign.master || master === sign.master) && sign.lines[0]!.at - lines.at(-1)!.at < SAME_RESTART;
+    const isSame = ({ master, lines }: Restart) =>
+      (!master || !sign.master || master === sign.master) && sign.lines[0]!.at - lines.at(-1)!.at < SAME_RESTART;
     const same = restarts.slice(-20).findLast(isSame);
     if (!same) restarts.push(sign);
     else {
@@ -34,7 +54,9 @@ export function replicationIncidents({ lines }: Recording): Incident[] {
   }
   return [
     ...restarts.map(({ master, lines }) => ({ lines: inOrder(lines), explain: () => explain(master, inOrder(lines)) })),
-    ...byServer.flatMap((own) => promotions(own, failovers)).map((own) => ({ lines: own, explain: () => explainPromotion(own) })),
+    ...byServer
+      .flatMap((own) => promotions(own, failovers))
+      .map((own) => ({ lines: own, explain: () => explainPromotion(own) })),
     ...byServer.flatMap(failedLoads).map((own) => ({ lines: own, explain: () => explainFailedLoad(own) })),
     ...byServer.flatMap(slowCopies),
     ...unfinishedSaves(lines),
@@ -44,13 +66,17 @@ export function replicationIncidents({ lines }: Recording): Incident[] {
 /** Returns each full copy that took long to arrive or to load. */
 function slowCopies(lines: readonly Line[]): Incident[] {
   const isFlush = (line: Line) => line.text.endsWith("Flushing old data");
-  const continues = (line: Line, { type }: Line) => (type === "fullResync" || type === "loaded") && (isFlush(line) || line.type === "loaded" || line.type === "synced");
+  const continues = (line: Line, { type }: Line) =>
+    (type === "fullResync" || type === "loaded") && (isFlush(line) || line.type === "loaded" || line.type === "synced");
   return splitWhere(lines, (line, previous) => !continues(line, previous)).flatMap((copy) => {
     const [start, flush, end] = [copy[0]!, copy.find(isFlush), copy.at(-1)!];
     if (!start.stamp || start.type !== "fullResync" || end.at - start.at < SLOW_COPY) return [];
     const [headline] = elapsed(start, end, start === flush ? "loadedSlowly" : "copiedSlowly", start.server);
     const statements = [...shown([flush], "flushed", start.server), ...inferred(copy, "noReadsWhileLoading")];
-    return { lines: copy, explain: (): Findings => ({ headline, isResolved: end !== flush, statements, checks: ["checkLoading"] }) };
+    return {
+      lines: copy,
+      explain: (): Findings => ({ headline, isResolved: end !== flush, statements, checks: ["checkLoading"] }),
+    };
   });
 }
 
@@ -62,7 +88,15 @@ function unfinishedSaves(lines: readonly Line[]): Incident[] {
     previous.set(line.server, line);
     if (save?.type !== "finalSave" || line.type !== "started") return [];
     const own = [save, line];
-    return { lines: own, explain: (): Findings => ({ headline: outcome(own, "saveUnfinished", line.server), isResolved: false, statements: inferred(own, "unsavedWrites"), checks: ["checkStopTimeout"] }) };
+    return {
+      lines: own,
+      explain: (): Findings => ({
+        headline: outcome(own, "saveUnfinished", line.server),
+        isResolved: false,
+        statements: inferred(own, "unsavedWrites"),
+        checks: ["checkStopTimeout"],
+      }),
+    };
   });
 }
 
@@ -85,12 +119,20 @@ function explainPromotion(lines: readonly Line[]): Findings {
     ...unknown([promotion], "whyPromoted"),
     ...unknown([promotion], "writesUnknown", server),
   ];
-  return { headline: outcome([promotion], "madeMaster", server), isResolved: true, statements, checks: values["sentinel"] ? ["checkOtherSentinels", "checkWrites"] : ["checkWrites"] };
+  return {
+    headline: outcome([promotion], "madeMaster", server),
+    isResolved: true,
+    statements,
+    checks: values["sentinel"] ? ["checkOtherSentinels", "checkWrites"] : ["checkWrites"],
+  };
 }
 
 /** Returns each run of copies that a replica could not load, up to the next copy that it could. */
 function failedLoads(lines: readonly Line[]): Line[][] {
-  const runs = splitWhere(ofType(lines, "fullResync", "loadFailed", "synced"), (_, previous) => previous.type === "synced");
+  const runs = splitWhere(
+    ofType(lines, "fullResync", "loadFailed", "synced"),
+    (_, previous) => previous.type === "synced",
+  );
   return runs.filter((copy) => ofType(copy, "loadFailed").length);
 }
 
@@ -103,7 +145,12 @@ function explainFailedLoad(lines: readonly Line[]): Findings {
     ...shown(synced, "loadedLater", server),
     ...inferred(synced.length ? [] : flushes, "leftEmpty", server),
   ];
-  return { headline: outcome(ofType(lines, "loadFailed"), "copyNotLoaded", server), isResolved: synced.length > 0, statements, checks: ["checkCopy"] };
+  return {
+    headline: outcome(ofType(lines, "loadFailed"), "copyNotLoaded", server),
+    isResolved: synced.length > 0,
+    statements,
+    checks: ["checkCopy"],
+  };
 }
 
 /** Returns each time that a replica lost its master, and then copied from it no keys, or a history that starts at offset 0. */
@@ -130,7 +177,11 @@ function newHistories(lines: readonly Line[]): Restart[] {
 function explain(master: string | undefined, lines: readonly Line[]): Findings {
   const [reboots, copies, loads] = [ofType(lines, "rebooted"), ofType(lines, "fullResync"), ofType(lines, "loaded")];
   const empty = loads.filter(({ values }) => values["count"] === "0");
-  const headline = empty.length ? outcome(lines, reboots.length ? "restartedEmpty" : "copiedEmpty", master ?? "", writers(empty)) : reboots.length ? outcome(reboots, "restarted", master!) : outcome(lines, "copiedNewHistory", writers(copies));
+  const headline = empty.length
+    ? outcome(lines, reboots.length ? "restartedEmpty" : "copiedEmpty", master ?? "", writers(empty))
+    : reboots.length
+      ? outcome(reboots, "restarted", master!)
+      : outcome(lines, "copiedNewHistory", writers(copies));
   const statements = [
     ...shown(reboots, "sawRestart", writers(reboots), master ?? ""),
     ...shown(ofType(lines, "lostMaster", "fullResync"), "fullCopy", writers(copies)),

@@ -36,7 +36,8 @@ class Report {
     this.#host = host;
     const { analysis } = this;
     const { servers, lines, unknown, caveats } = analysis.recording;
-    const save = () => download("incident-report.md", new Blob([toMarkdown(analysis, host.language)], { type: "text/markdown" }));
+    const save = () =>
+      download("incident-report.md", new Blob([toMarkdown(analysis, host.language)], { type: "text/markdown" }));
     const showEarlier = () => {
       analysis.explainMore();
       host.refresh();
@@ -59,16 +60,28 @@ class Report {
   #section(section: Section): TemplateResult {
     const { language, simulate } = this.#host;
     const { title, cause, headline, statements, warnings, checks, likeness, lines } = section;
-    const group = (key: MessageKey, items: readonly TemplateResult[]) => (items.length ? html`<section class=${key}><h4>${this.#say(key)}</h4>${items}</section>` : nothing);
+    const group = (key: MessageKey, items: readonly TemplateResult[]) =>
+      items.length ? html`<section class=${key}><h4>${this.#say(key)}</h4>${items}</section>` : nothing;
     const diagram = diagramOf(lines, language);
     const script = likeness && scriptOf(likeness);
     return html`<article class="panel incident${section.isResolved ? "" : " unresolved"}">
       <small>${section.caption}</small>
       <hgroup><h3>${title(language)}</h3>${cause ? html`<p>${headline.text(language)}</p>` : nothing}</hgroup>
       <div class="both"><div>
-        ${BASES.map((basis) => group(basis, statements.filter((one) => one.basis === basis).map((one) => this.#statement(one))))}
-        ${group("checks", checks.map((key) => html`<p>${this.#say(key)}</p>`))}
-        ${group("nearby", warnings.map((one) => this.#statement(one)))}
+        ${BASES.map((basis) =>
+          group(
+            basis,
+            statements.filter((one) => one.basis === basis).map((one) => this.#statement(one)),
+          ),
+        )}
+        ${group(
+          "checks",
+          checks.map((key) => html`<p>${this.#say(key)}</p>`),
+        )}
+        ${group(
+          "nearby",
+          warnings.map((one) => this.#statement(one)),
+        )}
       </div>${diagram ? html`<div class="scroll" tabindex="0" role="img" aria-label=${this.#say("diagram")}>${diagram}</div>` : nothing}</div>
       ${script && this.#endsAlike(script) ? html`<button class="primary" @click=${() => simulate(script)}>${this.#say("simulate")}</button>` : nothing}
       ${statements.includes(headline) ? nothing : html`<div class="outcome">${this.#cite(text("outcomeLines"), headline.lines)}</div>`}
@@ -99,7 +112,8 @@ class Report {
       this.#opened.add(lines);
       refresh();
     };
-    const row = ({ file, number, raw }: RawLine) => html`<li><cite>${file}:${number}</cite><code>${raw.slice(0, 1_000)}</code></li>`;
+    const row = ({ file, number, raw }: RawLine) =>
+      html`<li><cite>${file}:${number}</cite><code>${raw.slice(0, 1_000)}</code></li>`;
     const [first, omitted, last] = abridge(this.#opened.has(lines) ? lines : [], MAX_LINES);
     return html`<details @toggle=${open}>
       <summary>${words(language)} <span class="count">${lines.length === 1 ? this.#say("oneLine") : this.#say("lines", lines.length)}</span>${below}</summary>

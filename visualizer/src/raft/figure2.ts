@@ -90,8 +90,10 @@ export function drawFigure2({ run, language }: Scene): TemplateResult {
       <b>${applied ? t.applied(applied.node, time(applied.at)) : t.none}</b>
       ${[...(applied?.rules ?? [])].map(([rule, values]) => html`<p data-rule=${rule}>${t[rule]} <code>${values}</code></p>`)}
     </div>
-    ${GROUPS.map((rules, index) => html`<b>${t.groups[index]}</b>
-      <ul>${rules.map((rule) => html`<li aria-current=${applied?.rules.has(rule) ?? false}>${t[rule]}</li>`)}</ul>`)}
+    ${GROUPS.map(
+      (rules, index) => html`<b>${t.groups[index]}</b>
+      <ul>${rules.map((rule) => html`<li aria-current=${applied?.rules.has(rule) ?? false}>${t[rule]}</li>`)}</ul>`,
+    )}
     <b>${t.differs}</b>
     <ul>${t.differences.map((difference) => html`<li>${difference}</li>`)}</ul>`;
 }

@@ -22,10 +22,12 @@ export function drawLogs(scene: Scene): TemplateResult {
       <table class="logs grid ${isDense ? "dense" : ""}" style="--columns:${indexes.length}">
         <thead><tr><th scope="col">${t.index}</th>${indexes.map((index) => html`<th scope="col">${index}</th>`)}</tr></thead>
         <tbody>
-          ${nodes.map((node) => html`<tr class="${node.role} ${chosen === String(node.node) ? "chosen" : ""}">
+          ${nodes.map(
+            (node) => html`<tr class="${node.role} ${chosen === String(node.node) ? "chosen" : ""}">
             <th scope="row">${details ? describe(node, scene, t) : html`<button class="plain" @click=${() => choose(String(node.node))}>S${node.node}</button>`}</th>
             ${drawSnapshot(node, indexes[0]!, t)} ${indexes.map((index) => (index < node.first ? nothing : node.log[index - node.first] ? drawEntry(node, index, isDense, t) : drawGap(node, index, index === last && !details, scene, t)))}
-          </tr>`)}
+          </tr>`,
+          )}
         </tbody>
       </table>
     </div>
@@ -42,25 +44,41 @@ function describe(node: RaftNode, { view, details = [] }: Scene, t: Words): Temp
 
 /** Every group starts from a snapshot at index 1. */
 function drawSnapshot({ first, snapshot }: RaftNode, firstShown: number, t: Words): TemplateResult | typeof nothing {
-  return first > firstShown ? html`<td class="snapshot" colspan=${first - firstShown}>${first === 2 ? t.start : t.snapshotTo(Math.max(snapshot, first - 1))}</td>` : nothing;
+  return first > firstShown
+    ? html`<td class="snapshot" colspan=${first - firstShown}>${first === 2 ? t.start : t.snapshotTo(Math.max(snapshot, first - 1))}</td>`
+    : nothing;
 }
 
 /** A short log may be scrolled out of sight, so with `namesEnd` the cell says where it ends. */
-function drawGap({ node, up, last }: RaftNode, index: number, namesEnd: boolean, { view }: Scene, t: Words): TemplateResult {
-  const flight = view.flights.find(({ to, raft }) => up && to === String(node) && raft?.entries.some((entry) => entry.index === index));
+function drawGap(
+  { node, up, last }: RaftNode,
+  index: number,
+  namesEnd: boolean,
+  { view }: Scene,
+  t: Words,
+): TemplateResult {
+  const flight = view.flights.find(
+    ({ to, raft }) => up && to === String(node) && raft?.entries.some((entry) => entry.index === index),
+  );
   return html`<td class="gap">${namesEnd && last + 3 < index ? t.endsAt(last) : flight && (flight.held ? t.held : t.coming)}</td>`;
 }
 
 /** A crash clears the commit index. In a lesson, entries would then seem to lose their commit. */
 function beforeCrash(node: RaftNode, { run, details }: Scene): RaftNode {
-  const last = details && !node.up && run.events.slice(0, run.known()).findLast((event) => event.what === "committed" && event.node === node.node);
+  const last =
+    details &&
+    !node.up &&
+    run.events.slice(0, run.known()).findLast((event) => event.what === "committed" && event.node === node.node);
   return last && last.what === "committed" ? { ...node, commit: last.index } : node;
 }
 
 function drawEntry(node: RaftNode, index: number, isDense: boolean, t: Words): TemplateResult {
   const entry = node.log[index - node.first]!;
   const [isCommitted, isUnsaved] = [index <= node.commit, index > node.durable];
-  const command = entry.kind === "conf-change" ? entry.text.replace(/\d+/g, "S$&").replaceAll("-", "−").replaceAll("~", `${t.learner} `) : entry.text.replace(/^c\d+#\d+ /, "");
+  const command =
+    entry.kind === "conf-change"
+      ? entry.text.replace(/\d+/g, "S$&").replaceAll("-", "−").replaceAll("~", `${t.learner} `)
+      : entry.text.replace(/^c\d+#\d+ /, "");
   return html`<td class="entry tone-${entry.term % 7} ${isCommitted ? "committed" : ""} ${isUnsaved ? "unsaved" : ""}" title="${t.inTerm(entry.term)}: ${entry.text} ${isUnsaved ? t.unsaved : ""}">
     ${isDense || command === "-" ? html`<span>${isDense ? entry.term : t.empty}</span>` : html`<b>${command}</b>`}<span>${isDense ? "" : t.inTerm(entry.term)}${isCommitted ? " ✓" : ""}</span>
   </td>`;
@@ -79,9 +97,12 @@ function reasons({ run, view, details }: Scene, t: Words): string[] {
     const reason = entry ? run.ask(`why ${leader.node} ${waiting}`) : "";
     const who = leaders.length > 1 ? `S${leader.node}: ` : "";
     const missing = !details && reason === "too-few" && shortfall(copies(leader, waiting));
-    if (missing) return [`${who}${t.tooFew(waiting, missing)}${waiting > leader.durable ? ` ${t.notOnDisk(leader.node)}` : ""}`];
+    if (missing)
+      return [`${who}${t.tooFew(waiting, missing)}${waiting > leader.durable ? ` ${t.notOnDisk(leader.node)}` : ""}`];
     // Of several such entries, the last says most: those before it are on the same machines.
-    const old = reason === "old-term" && leader.log.findLast(({ index, term }) => term < leader.term && !shortfall(copies(leader, index)));
+    const old =
+      reason === "old-term" &&
+      leader.log.findLast(({ index, term }) => term < leader.term && !shortfall(copies(leader, index)));
     return old ? [who + t.oldTerm(old.index, old.term, leader.term)] : [];
   });
 }

@@ -67,10 +67,14 @@ class TraceElement extends LitElement {
     // Keeps the marked entry, or else the latest one, in sight.
     const logs = this.querySelector<HTMLElement>(".entries .scroll")!;
     const marked = logs.querySelector<HTMLElement>("th.marked");
-    const left = marked ? marked.offsetLeft + 2 * marked.offsetWidth - logs.clientWidth : logs.scrollWidth - logs.clientWidth;
+    const left = marked
+      ? marked.offsetLeft + 2 * marked.offsetWidth - logs.clientWidth
+      : logs.scrollWidth - logs.clientWidth;
     // Starts at a whole column: half a term would read as another number.
     const names = logs.querySelector<HTMLElement>("thead td")!.offsetWidth;
-    const first = [...logs.querySelectorAll<HTMLElement>("thead th")].find(({ offsetLeft }) => offsetLeft - names >= left);
+    const first = [...logs.querySelectorAll<HTMLElement>("thead th")].find(
+      ({ offsetLeft }) => offsetLeft - names >= left,
+    );
     logs.scrollLeft = left > 0 && first ? first.offsetLeft - names : 0;
     const details = this.querySelector<HTMLElement>(".details")!;
     const current = details.querySelector(".lines [aria-current]")!;
@@ -79,7 +83,9 @@ class TraceElement extends LitElement {
 
   #moment(): Moment {
     const violation = this.#violation;
-    const isEvidence = [...(violation?.events ?? []), ...(violation?.cause?.events ?? [])].some(({ number }) => number === this.#at);
+    const isEvidence = [...(violation?.events ?? []), ...(violation?.cause?.events ?? [])].some(
+      ({ number }) => number === this.#at,
+    );
     const index = isEvidence && violation?.index != null && violation.index >= 0 ? violation.index : undefined;
     return {
       report: this.report,

@@ -17,8 +17,10 @@ export function drawEvents(moment: Moment, trace: Trace): TemplateResult {
 
 export function drawLines(events: readonly Event[], { at, seek }: Moment): TemplateResult {
   return html`<ol class="lines">
-    ${events.map(({ number, file, line, text }) => html`<li>
+    ${events.map(
+      ({ number, file, line, text }) => html`<li>
       <button aria-current=${number === at ? "step" : nothing} title="${file}:${line}" @click=${() => seek(number)}><small><span>${file}</span>:${line}</small> <code>${text}</code></button>
-    </li>`)}
+    </li>`,
+    )}
   </ol>`;
 }

@@ -14,10 +14,12 @@ export function drawLogs({ report, view, index: marked, chosen, choose, language
       <table class="logs">
         <thead><tr><td></td>${indexes.map((index) => html`<th scope="col" class=${mark(index)}>${index}</th>`)}</tr></thead>
         <tbody>
-          ${view.nodes.map((node) => html`<tr class=${node.name === chosen ? "chosen" : ""}>
+          ${view.nodes.map(
+            (node) => html`<tr class=${node.name === chosen ? "chosen" : ""}>
             <th scope="row"><button class="plain" title=${node.name} @click=${() => choose(node.name)}>${addressName(ids.get(node.name)!)}</button></th>
             ${indexes.map((index) => cell(node, index, mark(index)))}
-          </tr>`)}
+          </tr>`,
+          )}
         </tbody>
       </table>
     </div>

@@ -27,5 +27,7 @@ export interface Moment {
  */
 export function stageIds(names: readonly string[]): Map<string, string> {
   const areShort = names.every((name) => name.length <= 3);
-  return new Map(names.map((name, at) => [name, !areShort ? String(at + 1) : /^\d+$/.test(name) ? name : `\u2060${name}`]));
+  return new Map(
+    names.map((name, at) => [name, !areShort ? String(at + 1) : /^\d+$/.test(name) ? name : `\u2060${name}`]),
+  );
 }

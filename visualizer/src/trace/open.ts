@@ -27,5 +27,9 @@ export const SAMPLES: readonly { title: Record<Language, string>; load: () => Pr
   sample("correct", "Raft trace: a correct run", "Raft 跟踪：正确的运行"),
   sample("forgotten-vote", "Raft trace: a forgotten vote", "Raft 跟踪：忘记了投票"),
   sample("old-term-commit", "Raft trace: a commit of an old term's entry", "Raft 跟踪：提交了旧任期的条目"),
-  sample("stale-truncation", "Raft trace: a truncation by a stale AppendEntries", "Raft 跟踪：过期的 AppendEntries 截断了日志"),
+  sample(
+    "stale-truncation",
+    "Raft trace: a truncation by a stale AppendEntries",
+    "Raft 跟踪：过期的 AppendEntries 截断了日志",
+  ),
 ];

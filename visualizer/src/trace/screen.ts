@@ -17,7 +17,8 @@ export async function screenOf(files: readonly TraceFile[]): Promise<Screen> {
   try {
     const trace = new Trace(files);
     const report = trace.check();
-    return (host) => html`${style}${keyed(trace, html`<quorum-trace .trace=${trace} .report=${report} .host=${host}></quorum-trace>`)}`;
+    return (host) =>
+      html`${style}${keyed(trace, html`<quorum-trace .trace=${trace} .report=${report} .host=${host}></quorum-trace>`)}`;
   } catch (error) {
     if (error instanceof TraceError) return errorScreen(error);
     throw error;

@@ -16,7 +16,10 @@ export function drawNodes(moment: Moment, size: Size): TemplateResult {
   const { view, at, chosen, language } = moment;
   const t = say(language);
   const ids = stageIds(moment.report.nodes);
-  const figures = view.nodes.map((node, place) => ({ ...onRing(place, view.nodes.length), ...figure(node, ids.get(node.name)!, t) }));
+  const figures = view.nodes.map((node, place) => ({
+    ...onRing(place, view.nodes.length),
+    ...figure(node, ids.get(node.name)!, t),
+  }));
   // The stage reads only these parts of a world's view. A trace has no cuts and no clients.
   const world = {
     now: at,
@@ -63,7 +66,16 @@ function variables({ name, term, votedFor, commitIndex, lastApplied }: NodeView,
 /** Times are event numbers. The margins keep a message clear of its nodes at both of its events. */
 function flight({ from, to, name, fields, sent, received }: MessageView, ids: ReadonlyMap<string, string>): InFlight {
   const margin = ((received ?? sent) - sent + 1) / 4;
-  return { id: sent, kind: name, from: ids.get(from) ?? "", to: ids.get(to) ?? "", sent: sent - margin, arrives: (received ?? sent) + margin, held: false, text: fields };
+  return {
+    id: sent,
+    kind: name,
+    from: ids.get(from) ?? "",
+    to: ids.get(to) ?? "",
+    sent: sent - margin,
+    arrives: (received ?? sent) + margin,
+    held: false,
+    text: fields,
+  };
 }
 
 function shortName(kind: string): string {
@@ -78,7 +90,8 @@ function look({ kind, text }: Pick<InFlight, "kind" | "text">): MessageLook {
   }
   if (/vote/i.test(kind)) return { sign: "diamond", filled: !/pre/i.test(kind) };
   if (/snap/i.test(kind)) return { sign: "hexagon", filled: true };
-  if (/app|heartbeat/i.test(kind)) return { sign: "square", filled: !/heartbeat/i.test(kind) && !/"entries":(?:\[\]|null|0)/i.test(text) };
+  if (/app|heartbeat/i.test(kind))
+    return { sign: "square", filled: !/heartbeat/i.test(kind) && !/"entries":(?:\[\]|null|0)/i.test(text) };
   return { sign: "triangle", filled: true };
 }
 

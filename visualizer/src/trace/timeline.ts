@@ -15,7 +15,11 @@ export class Timeline {
   constructor(trace: Trace, report: Report) {
     // The strip reads only these fields of a world's events.
     const events = [
-      ...trace.milestones().map(({ number, term }) => (term === null ? { at: number, what: "crashed" } : { at: number, what: "role", role: "leader", term })),
+      ...trace
+        .milestones()
+        .map(({ number, term }) =>
+          term === null ? { at: number, what: "crashed" } : { at: number, what: "role", role: "leader", term },
+        ),
       ...report.violations.map(({ at }) => ({ at, what: "violated" })),
     ] as Event[];
     this.#past = { events, end: report.events - 1, branch: 0, branches: [] };
@@ -24,7 +28,8 @@ export class Timeline {
   draw({ at, seek, language }: Moment, isPlaying: boolean, toggle: () => void): TemplateResult {
     const t = say(language);
     const last = this.#past.end;
-    const button = (label: string, path: string, click: () => void, style = "") => html`<button class=${style} aria-label=${label} title=${label} @click=${click}>${icon(path)}</button>`;
+    const button = (label: string, path: string, click: () => void, style = "") =>
+      html`<button class=${style} aria-label=${label} title=${label} @click=${click}>${icon(path)}</button>`;
     return html`<footer aria-label=${t.timeline}>
       ${button(isPlaying ? t.pause : t.play, isPlaying ? "M6 4V16M14 4V16" : "M5 3L17 10L5 17Z", toggle, "primary play")}
       ${button(t.first, "M5 4V16M16 4L7 10L16 16Z", () => seek(0))}

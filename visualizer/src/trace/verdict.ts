@@ -9,7 +9,11 @@ export function drawVerdict(moment: Moment, close: () => void): TemplateResult {
   const { violation, language, report } = moment;
   const t = say(language);
   const warnings = report.warnings.filter(({ kind }) => kind !== violation?.cause?.kind);
-  const [style, title] = violation ? ["violated", t.violated(t.properties[violation.property].name)] : warnings.length > 0 ? ["warned", t.brokenRule] : ["", t.noViolation];
+  const [style, title] = violation
+    ? ["violated", t.violated(t.properties[violation.property].name)]
+    : warnings.length > 0
+      ? ["warned", t.brokenRule]
+      : ["", t.noViolation];
   return html`<section class="panel verdict ${style}" aria-label=${t.result}>
     <div class="title"><h2>${title}</h2><button @click=${close}>${t.close}</button></div>
     ${violation ? explain(violation, moment) : nothing}
@@ -28,9 +32,13 @@ export function drawProperties({ report, violation: shown, show, language }: Mom
         const { name, rule } = t.properties[property];
         return html`<li title=${rule}>
           <span>${name}</span>
-          ${violation
-            ? html`<button class="broke" aria-pressed=${violation === shown} @click=${() => show(violation)}>✗ ${t.violatedAt(violation.at + 1)}</button>`
-            : checks ? html`<span class="holds">✓ ${t.passed(checks)}</span>` : html`<span class="hint">${t.unchecked}</span>`}
+          ${
+            violation
+              ? html`<button class="broke" aria-pressed=${violation === shown} @click=${() => show(violation)}>✗ ${t.violatedAt(violation.at + 1)}</button>`
+              : checks
+                ? html`<span class="holds">✓ ${t.passed(checks)}</span>`
+                : html`<span class="hint">${t.unchecked}</span>`
+          }
         </li>`;
       })}
     </ul>`;
