@@ -86,6 +86,29 @@ macro_rules! delegate {
 }
 
 impl<P: RedisClient> RedisClient for AnyClient<P> {
+    fn workload(&self) -> &Workload {
+        delegate!(self, one => one.workload())
+    }
+
+    fn workload_mut(&mut self) -> &mut Workload {
+        delegate!(self, one => one.workload_mut())
+    }
+
+    fn begin_op(
+        &mut self,
+        op: Op,
+        node: Option<u64>,
+        context: Context<'_>,
+        history: &mut Vec<Operation>,
+        effects: &mut Effects,
+    ) {
+        delegate!(self, one => one.begin_op(op, node, context, history, effects));
+    }
+
+    fn drive(&mut self, context: Context<'_>, history: &mut [Operation], effects: &mut Effects) {
+        delegate!(self, one => one.drive(context, history, effects));
+    }
+
     fn view(&self, history: &[Operation]) -> Option<ClientView> {
         delegate!(self, one => one.view(history))
     }
@@ -268,34 +291,9 @@ impl RedisClient for WholeClient {
         }
     }
 
-    fn is_waiting(&self) -> bool {
-        self.workload.is_waiting()
-    }
-
-    fn stop(&mut self) {
-        self.workload.stop();
-    }
-
     fn view(&self, history: &[Operation]) -> Option<ClientView> {
         let attempts = if self.is_waiting() { self.attempts } else { 0 };
         self.workload.view(self.target, attempts, history)
-    }
-
-    fn start_workload(&mut self, context: Context<'_>, effects: &mut Effects) {
-        self.workload.think(context);
-        self.drive(context, &mut [], effects);
-    }
-
-    fn start_operation(
-        &mut self,
-        op: &Op,
-        node: Option<u64>,
-        context: Context<'_>,
-        history: &mut Vec<Operation>,
-        effects: &mut Effects,
-    ) {
-        self.begin_op(op.clone(), node, context, history, effects);
-        self.drive(context, history, effects);
     }
 
     fn wake(&mut self, token: u64, context: Context<'_>, history: &mut Vec<Operation>, effects: &mut Effects) -> bool {
