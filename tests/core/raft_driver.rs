@@ -1,4 +1,5 @@
-//! A node under drivers that delay, lose and forget what `docs/teaching/reference/raft.md` allows, or that make an obvious mistake.
+//! A node under drivers that delay, lose and forget what `docs/teaching/reference/raft.md` allows, or that make an
+//! obvious mistake.
 
 use std::collections::VecDeque;
 

@@ -1,4 +1,5 @@
-//! The rules of `docs/teaching/reference/raft-rules.md` about storage, membership, reads and transfers, as `raft_rules.rs` has the others.
+//! The rules of `docs/teaching/reference/raft-rules.md` about storage, membership, reads and transfers, as
+//! `raft_rules.rs` has the others.
 
 use crate::group as common;
 

@@ -1,9 +1,9 @@
 //! Checks a trace of any Raft implementation for the five safety properties in Figure 3 of the Raft paper, and for the
 //! rules in Figure 2.
 //!
-//! A trace is JSON Lines: each node prints a line when its state or its log changes. `docs/teaching/traces.md` has the format.
-//! The verdict depends only on the order of each node's own lines, so a trace may have one file per node, needs no
-//! clock, and may start or end in the middle of a run.
+//! A trace is JSON Lines: each node prints a line when its state or its log changes. `docs/teaching/traces.md` has the
+//! format. The verdict depends only on the order of each node's own lines, so a trace may have one file per node, needs
+//! no clock, and may start or end in the middle of a run.
 //!
 //! ```
 //! use quorate_trace::{Property, Trace};

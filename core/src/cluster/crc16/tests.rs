@@ -119,7 +119,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: if cfg!(miri) { 4 } else { 256 }, ..ProptestConfig::default() })]
 
     #[test]
-    fn every_kernel_agrees_on_arbitrary_bytes(bytes in prop::collection::vec(any::<u8>(), 0..3000), start in 0usize..64) {
+    fn all_kernels_agree_on_arbitrary_bytes(bytes in prop::collection::vec(any::<u8>(), 0..3000), start in 0usize..64) {
         let bytes = &bytes[start.min(bytes.len())..];
         for kernel in Kernel::available() {
             prop_assert_eq!(kernel.checksum(bytes), oracle(bytes), "{}", kernel.name());

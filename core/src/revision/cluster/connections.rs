@@ -1,6 +1,7 @@
 //! Chooses the HTTP/1 connection of each request, and remembers when that connection last reached a healthy member.
 //!
-//! Behind a balancer, each connection may lead to another member. So each is a pool of its own, with one request at a time.
+//! Behind a balancer, each connection may lead to another member. So each is a pool of its own, with one request at a
+//! time.
 
 use alloc::collections::VecDeque;
 

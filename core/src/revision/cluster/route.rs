@@ -118,8 +118,8 @@ impl Route {
         }
     }
 
-    /// Returns whether a message goes over gRPC. A raw call prefers the gateway, which knows every path and field of its
-    /// server.
+    /// Returns whether a message goes over gRPC. A raw call prefers the gateway, which knows every path and field of
+    /// its server.
     fn sends_as_grpc(&self, message: &Message) -> bool {
         self.is_grpc && !(self.has_gateway && matches!(message, Message::Raw { .. }))
     }

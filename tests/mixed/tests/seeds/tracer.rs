@@ -1,4 +1,5 @@
-//! Prints what members do in the format of `docs/teaching/traces.md`, by comparing their state before and after each step.
+//! Prints what members do in the format of `docs/teaching/traces.md`, by comparing their state before and after each
+//! step.
 
 use std::collections::BTreeMap;
 

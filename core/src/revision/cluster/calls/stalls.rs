@@ -9,7 +9,8 @@ use crate::revision::cluster::{ClusterClient, Error, OperationId};
 
 /// The longest gap in milliseconds between two parts of a response that counts as still arriving.
 const MAX_GAP_MS: u64 = 2_000;
-/// The number of times that a JSON watch or the check of a connection is sent again without waiting for half the timeout.
+/// The number of times that a JSON watch or the check of a connection is sent again without waiting for half the
+/// timeout.
 const QUICK_RETRIES: u32 = 5;
 
 impl ClusterClient {
