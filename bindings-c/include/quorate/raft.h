@@ -502,7 +502,7 @@ typedef enum quorate_raft_conf_change_transition {
  * and decoded, so no other code depends on the dialect.
  *
  * Both carry every field that members exchange. One that etcd or raft-rs lacks is written only if it is set, under a
- * number that they skip.
+ * number from 1001 to 1004, which they skip.
  */
 typedef enum quorate_raft_dialect {
     /**
@@ -654,7 +654,8 @@ typedef struct quorate_raft_config {
     uint64_t max_committed_size;
     /**
      * The election priority. A voter rejects a candidate whose priority is lower than its own, if their logs are
-     * equal. A raft-rs extension. Default 0.
+     * equal. This is only a preference: other voters can outweigh it, and a leader does not yield to a higher
+     * priority. To choose the leader, transfer leadership. A raft-rs extension. Default 0.
      */
     int64_t priority;
     /**

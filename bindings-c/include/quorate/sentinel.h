@@ -622,7 +622,7 @@ typedef struct quorate_sentinel_timing {
     int64_t script_max_runtime;
     /**
      * The delay before the first retry of a script, doubled for each further retry (`script-retry-delay`). Default
-     * 30,000 ms.
+     * 30,000 ms. A script runs at most ten times.
      */
     int64_t script_retry_delay;
 } quorate_sentinel_timing;

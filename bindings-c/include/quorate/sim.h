@@ -34,7 +34,7 @@
  *     quorate_sim_world_now - Returns the virtual time, in microseconds since the world began.
  *     quorate_sim_world_event_count - Returns the number of events processed.
  *     quorate_sim_world_state_hash - Returns a hash of the observable state.
- *     quorate_sim_world_ask - Answers a question as written in scripts: `leader`, `commit 1`, `value 3 x`.
+ *     quorate_sim_world_ask - Answers a question as written in scenario scripts: `leader`, `commit 1`, `value 3 x`.
  *     quorate_sim_world_view - Sets `view` to a JSON object of the current state, for drawing.
  *     quorate_sim_world_events - Sets `events` to a JSON array of the events recorded so far, without the first
  *         `start` of them.
@@ -101,9 +101,9 @@
  *     quorate_sim_world_seek(world, 0);                                                       // 5. rewind it
  *     quorate_sim_world_free(world);
  *
- * docs/testing/reference/scripts.md describes the syntax of scripts, actions, questions and predicates. Times and durations
- * are in microseconds. A string that a function returns is NUL-terminated, and is valid until the same function is
- * called again on that world or the world is freed.
+ * docs/testing/reference/scripts.md describes the syntax of scripts, actions, questions and predicates. Times and
+ * durations are in microseconds. A string that a function returns is NUL-terminated, and is valid until the same
+ * function is called again on that world or the world is freed.
  */
 typedef struct quorate_sim_world quorate_sim_world;
 
@@ -341,6 +341,9 @@ enum quorate_status quorate_sim_world_findings(struct quorate_sim_world *world, 
 
 /**
  * Seeks backwards or forwards to the time `at`. All events and actions up to that time are then in effect.
+ *
+ * It replays from a checkpoint. A world keeps one every 128 events, fewer in long runs, and takes no more beyond
+ * about 8,000 writes or 180 cluster nodes, so seeking then takes longer.
  */
 enum quorate_status quorate_sim_world_seek(struct quorate_sim_world *world, uint64_t at);
 
@@ -380,8 +383,8 @@ uint64_t quorate_sim_world_event_count(const struct quorate_sim_world *world);
 uint64_t quorate_sim_world_state_hash(const struct quorate_sim_world *world);
 
 /**
- * Answers a question as written in scripts: `leader`, `commit 1`, `value 3 x`. `docs/testing/reference/scripts.md` lists all
- * questions.
+ * Answers a question as written in scenario scripts: `leader`, `commit 1`, `value 3 x`.
+ * `docs/testing/reference/scripts.md` lists all questions.
  *
  * Returns QUORATE_ERR_INVALID_QUESTION if the question is unknown or refers to something that does not exist.
  */

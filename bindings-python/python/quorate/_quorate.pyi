@@ -4246,9 +4246,9 @@ class World:
         """
         Applies an action now, such as ``"crash 3"``, ``"partition 1 2 | 3 4 5"`` or ``"ask c1 x=1"``.
 
-        ``docs/testing/reference/simulator.md`` lists the actions. After a seek backwards, this discards the old future; use `branch` to
-        keep it. Raises `SimError` if the action is invalid or impossible. The code ``refused`` means that a machine
-        rejected it, which still counts as part of the run.
+        ``docs/testing/reference/scripts.md`` lists the actions. After a seek backwards, this discards the old future;
+        use `branch` to keep it. Raises `SimError` if the action is invalid or impossible. The code ``refused`` means
+        that a machine rejected it, which still counts as part of the run.
         """
     def aimed_faults(self, /, seed: SupportsIndex) -> list[list[tuple[int, str]]]:
         """
@@ -4315,7 +4315,8 @@ class World:
     @staticmethod
     def from_script(text: str) -> World:
         """
-        Creates a world from a script. Call `run` to execute its steps. ``docs/testing/reference/simulator.md`` describes the syntax.
+        Creates a world from a scenario script. Call `run` to execute its steps. ``docs/testing/reference/scripts.md``
+        describes the syntax.
 
         Raises `SimError` with code ``invalid_script`` and the line number, or with ``broken_rules_absent`` if the
         script breaks a safety rule and this build does not support that.

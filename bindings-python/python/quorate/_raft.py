@@ -53,7 +53,7 @@ class Dialect(enum.StrEnum):  # {@core raft::wire::Dialect}
     are encoded and decoded, so no other code depends on the dialect.
 
     Both carry every field that members exchange. One that etcd or raft-rs lacks is written only if it is set,
-    under a number that they skip.
+    under a number from 1001 to 1004, which they skip.
     """
 
     ETCD = "etcd"
@@ -390,7 +390,8 @@ class Config:  # {@members raft::Config}
     """
     priority: int = 0  # {@core}
     """The election priority. A voter rejects a candidate whose priority is lower than its own, if their logs are
-    equal. A raft-rs extension. Default 0.
+    equal. This is only a preference: other voters can outweigh it, and a leader does not yield to a higher
+    priority. To choose the leader, transfer leadership. A raft-rs extension. Default 0.
     """
     commit_by_vote: bool = False  # {@core}
     """Whether vote messages carry the commit index, so that a new leader learns it sooner. A raft-rs extension.

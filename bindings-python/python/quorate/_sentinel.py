@@ -128,7 +128,7 @@ class Timing:  # {@core sentinel::Timing} Each must be at least 1.
     """The time after which a running script is killed (`script-max-runtime`). Default 60,000 ms."""
     script_retry_delay: int = 30_000  # {@core}
     """The delay before the first retry of a script, doubled for each further retry (`script-retry-delay`). Default
-    30,000 ms.
+    30,000 ms. A script runs at most ten times.
     """
 
 
