@@ -32,10 +32,10 @@ pub(crate) fn examples(purpose: Purpose) -> Step {
 pub(crate) fn reference(purpose: Purpose) -> [Step; 2] {
     let folder = format!("{}/reference", purpose.dist());
     [
-        npm_tools("reference tools", "docs/reference"),
+        npm_tools("reference tools", "xtask/site"),
         Step::build(Language::Python, REFERENCE)
             .after(&[PYTHON_WHEEL, NODE_PACKAGE, "reference tools"])
-            .run(cmd(format!("{} docs/reference/python.py", tested_python())).arg(format!("{folder}/python")))
-            .run(cmd("node docs/reference/js.mjs").arg(format!("{folder}/js"))),
+            .run(cmd(format!("{} xtask/site/python.py", tested_python())).arg(format!("{folder}/python")))
+            .run(cmd("node xtask/site/js.mjs").arg(format!("{folder}/js"))),
     ]
 }

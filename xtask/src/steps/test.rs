@@ -497,7 +497,7 @@ fn python() -> Vec<Step> {
 fn python_sources() -> Vec<Step> {
     let ruff = |args: &str| {
         cmd(format!(
-            "{} -m ruff {args} --config bindings-python/pyproject.toml bindings-python tests examples benches docs/reference",
+            "{} -m ruff {args} --config bindings-python/pyproject.toml bindings-python tests examples benches xtask/site",
             tested_python()
         ))
     };
