@@ -24,6 +24,7 @@ pub(crate) enum Tool {
     Cc,
     Cxx,
     ClangTidy,
+    Doxygen,
     /// The linker for Windows.
     Mingw,
     PkgConfig,
@@ -88,6 +89,7 @@ impl Tool {
             Self::Cc | Self::Cxx => "xcode-select --install",
             Self::Python => "brew install python",
             Self::Node => "brew install node",
+            Self::Doxygen => "brew install doxygen",
             Self::Mingw => "brew install mingw-w64",
             Self::PkgConfig => "brew install pkgconf",
             Self::Cmake => "brew install cmake",
@@ -113,6 +115,7 @@ impl Tool {
             Self::Cc => Source::Apt("gcc libc6-dev"),
             Self::Cxx => Source::Apt("g++"),
             Self::ClangTidy => Source::Apt("clang-tidy"),
+            Self::Doxygen => Source::Apt("doxygen doxygen-awesome-css"),
             Self::Mingw => Source::Apt("gcc-mingw-w64-x86-64-win32"),
             Self::PkgConfig => Source::Apt("pkg-config"),
             Self::Cmake => Source::Apt("cmake make"),
@@ -135,7 +138,7 @@ impl Tool {
         }
     }
 
-    fn is_installed(self) -> bool {
+    pub(crate) fn is_installed(self) -> bool {
         match self {
             Self::Rustfmt => runs("cargo", &["fmt", "--version"]),
             Self::Clippy => runs("cargo", &["clippy", "--version"]),
@@ -147,6 +150,7 @@ impl Tool {
             Self::Cc => runs("cc", &["--version"]),
             Self::Cxx => runs("c++", &["--version"]),
             Self::ClangTidy => runs("clang-tidy", &["--version"]),
+            Self::Doxygen => runs("doxygen", &["--version"]),
             Self::Mingw => runs("x86_64-w64-mingw32-gcc", &["--version"]),
             Self::PkgConfig => runs("pkg-config", &["--version"]),
             Self::Cmake => runs("cmake", &["--version"]) && runs("make", &["--version"]),

@@ -35,6 +35,9 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 --live      run the client against a temporary redis-server
                                 --no-serve  start no web server, and exit when done
                                 --verbose   print every command, a Raft diagram, and tables of results and build times
+  docs [--no-serve]             Build the manual, the four API references and Quorum Lab as a site in dist/site, and
+                                serve it on this machine until Ctrl-C.
+                                --no-serve  start no web server, and exit when done
   test [--quick] [--only GROUP | --step NAME...]
                                 Run the tests.
                                 --quick     only the rules and the corpus: no servers, browsers, packaging or linters
@@ -54,7 +57,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                             (Python wheels for all supported platforms)
                                 --lab       build only dist/lab: the simulator for browsers, with safety rules that
                                             can be disabled for teaching
-                                --check     also run the package tests on the artifacts
+                                --check     also run the package tests on the artifacts, and build and test dist/site
   release [--tag TAG] [--platform NAME]
                                 Build and test the files to publish, in dist/release: the sdist, the npm packages, the
                                 crates and the Lab's site.
@@ -109,6 +112,7 @@ fn run() -> Result<bool, String> {
     let mut args = Arguments::from_env();
     match args.subcommand().map_err(|error| error.to_string())?.as_deref() {
         Some("demo") => steps::demo::demo(args),
+        Some("docs") => steps::site::docs(args),
         Some("test") => steps::test::test(args),
         Some("interop") => steps::test::interop(args),
         Some("dist") => steps::dist::dist(args),

@@ -12,7 +12,7 @@ use super::packages::{
     C_LIBRARY, COMMAND_LAB, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, WHEEL_LAB, command, cross, javascript,
     packages, visualizer, wheel_lab,
 };
-use super::{manual, test};
+use super::{manual, site, test};
 use crate::args;
 use crate::board::Progress;
 use crate::plan::{self, Outcome};
@@ -85,6 +85,9 @@ pub(super) fn steps(with_tests: bool) -> Vec<Step> {
         false => test::install_for_tests(Purpose::Release),
     });
     steps.extend(manual::reference(Purpose::Release));
+    if with_tests {
+        steps.extend(site::checks());
+    }
     steps.extend(command());
     // The wheel is installed and inspected only once it is complete.
     for step in steps.iter_mut().filter(|step| step.after.contains(&WHEEL)) {
@@ -116,7 +119,7 @@ pub(super) fn list(folder: &str) -> Result<(), String> {
         let data = fs::symlink_metadata(&path).map_err(fault)?;
         if path.ends_with("reference") {
             println!("  {:>9}  {}/{{python,js}}/index.html", "", path.display());
-        } else if path.join("quorum-lab.js").is_file() {
+        } else if path.ends_with(site::FOLDER) || path.join("quorum-lab.js").is_file() {
             println!("  {:>9}  {}/", "", path.display());
         } else if data.is_dir() {
             list(&path.display().to_string())?;

@@ -16,6 +16,8 @@ pub(crate) mod packages;
 mod quick;
 pub(crate) mod record;
 pub(crate) mod release;
+mod serve;
+pub(crate) mod site;
 pub(crate) mod soak;
 pub(crate) mod test;
 mod torture;

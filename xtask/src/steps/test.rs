@@ -9,7 +9,7 @@ use super::packages::{
     BUILD, C_LIBRARY, COMMAND, COMMAND_PATH, LAB, NPM_PACKAGE, NPM_TOOLS, PYTHON_TOOLS, Purpose, VISUALIZER,
     VISUALIZER_TOOLS, WHEEL, absolute, build_folder, install, install_wheel, packages, visualizer,
 };
-use super::{VERSION, clients, demo, failover, r#gen, lint, manual, quick, target, torture};
+use super::{VERSION, clients, demo, failover, r#gen, lint, manual, quick, site, target, torture};
 use crate::args;
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
@@ -113,6 +113,7 @@ fn steps() -> Vec<Step> {
     let mut steps = packages(purpose);
     steps.extend(visualizer(purpose));
     steps.extend(demo::checks());
+    steps.extend(site::book_checks());
     steps.extend(rust());
     steps.extend(package_tests(purpose));
     steps.extend(r#gen::checks());

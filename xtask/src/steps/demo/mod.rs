@@ -2,17 +2,16 @@
 //! runs the programs of `examples/demo` in four languages, and compares their results.
 
 mod results;
-mod serve;
 mod stories;
 
 use results::{Comparison, Run};
-use serve::{LabServer, SERVE};
 use stories::STORIES;
 
 use pico_args::Arguments;
 
 use super::consumer::{self, c_program, node_folder, python_path};
 use super::packages::{C_LIBRARY, DEMO_PAGE, Purpose, demo_page, packages, visualizer};
+use super::serve::{SERVE, WebServer};
 use super::target;
 use crate::args;
 use crate::board::Progress;
@@ -48,7 +47,7 @@ pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
         true => (Replies::Live, "replies of a live server"),
         false => (Replies::Recorded, "recorded replies"),
     };
-    let server = (!args.contains("--no-serve")).then(LabServer::default);
+    let server = (!args.contains("--no-serve")).then(WebServer::default);
     let verbose = args.contains("--verbose");
     let lab_only = args.contains("--lab");
     args::end(args)?;
@@ -111,14 +110,17 @@ pub(crate) fn checks() -> Vec<Step> {
 }
 
 /// Returns all steps of the demo. Those that the page needs have priority.
-fn steps(replies: Replies, server: Option<&LabServer>) -> Vec<Step> {
+fn steps(replies: Replies, server: Option<&WebServer>) -> Vec<Step> {
     // Rust comes first, because the stories are filled in with its results.
     let mut steps = examples();
     steps.extend(Language::ALL.map(|language| run(language, replies)));
     steps.extend(packages(PURPOSE));
     steps.extend(visualizer(PURPOSE));
     steps.extend([consumer::python(PURPOSE), consumer::node(PURPOSE), demo_page()]);
-    steps.extend(server.map(LabServer::step));
+    steps.extend(server.map(|server| {
+        let step = server.step(&PURPOSE.site()).after(&[DEMO_PAGE]);
+        step.summary(|address| format!("\nQuorum Lab is up: {address}"))
+    }));
     let early = plan::with_dependencies(&steps, |step| [DEMO_PAGE, SERVE].contains(&step.name));
     for step in steps.iter_mut().filter(|step| !early.contains(step.name)) {
         step.is_background = true;
@@ -228,7 +230,7 @@ mod tests {
 
     #[test]
     fn every_step_that_the_page_does_not_need_runs_in_the_background() {
-        let all = || steps(Replies::Recorded, Some(&LabServer::default()));
+        let all = || steps(Replies::Recorded, Some(&WebServer::default()));
         let names = |steps: Vec<Step>| steps.iter().map(|step| step.name).collect::<Vec<_>>();
         let needed = names(plan::select(all(), |step| step.name == SERVE));
         let early = all().into_iter().filter(|step| !step.is_background);

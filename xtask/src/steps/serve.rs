@@ -1,4 +1,4 @@
-//! Serves the demo's page on loopback.
+//! Serves a folder on loopback.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Stdio};
@@ -6,24 +6,21 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use crate::cmd::{Cmd, cmd};
 use crate::step::{Language, Step};
-use crate::steps::packages::{DEMO_PAGE, Purpose, absolute};
+use crate::steps::packages::absolute;
 
 /// The step that starts the server. Its output is the page's address.
 pub(super) const SERVE: &str = "web server";
 
 /// The server process, once it runs. It exits when its stdin closes, so it cannot outlive this program.
 #[derive(Clone, Default)]
-pub(super) struct LabServer(Arc<Mutex<Option<Child>>>);
+pub(super) struct WebServer(Arc<Mutex<Option<Child>>>);
 
-impl LabServer {
-    /// Returns the step that starts the server and prints its address.
-    pub(super) fn step(&self) -> Step {
+impl WebServer {
+    /// Returns the step that starts to serve `folder`.
+    pub(super) fn step(&self, folder: &str) -> Step {
         let server = self.clone();
-        let line = cmd("node visualizer/serve.mjs").arg(absolute(&Purpose::Demo.site()));
-        Step::build(Language::JavaScript, SERVE)
-            .after(&[DEMO_PAGE])
-            .act(format!("start {line}"), move || server.start(&line))
-            .summary(|address| format!("\nQuorum Lab is up: {address}"))
+        let line = cmd("node visualizer/serve.mjs").arg(absolute(folder));
+        Step::build(Language::JavaScript, SERVE).act(format!("start {line}"), move || server.start(&line))
     }
 
     /// Blocks while the server runs.
