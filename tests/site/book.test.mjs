@@ -1,12 +1,9 @@
-// The manual's pages on the site. These tests need no API reference.
+// The manual's pages on the site. These tests are short, and need no API reference.
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { open, PAGES, PHONE, read, ROOT, SITE } from "./site.mjs";
-
-const BOOK = PAGES.filter((path) => !/^(api|lab)\//.test(path));
-const WITH_LABS = BOOK.filter((path) => read(path).includes("<quorum-lab "));
+import { BOOK, open, read, ROOT, SITE, WITH_LABS } from "./site.mjs";
 
 test("search leads to a page", async () => {
   const page = await open("install.html");
@@ -29,27 +26,22 @@ test("every internal link leads to a file of the site, and to its heading", () =
   assert.deepEqual(broken, []);
 });
 
-test("every page fits a phone, and every embedded lab runs", async () => {
-  assert.notDeepEqual(WITH_LABS, []);
-  const page = await open("", PHONE);
-  const tooWide = [];
-  for (const path of BOOK.filter((path) => !/^(files\/|toc\.)/.test(path))) {
-    await page.goto(ROOT + path);
-    for (const lab of await page.locator("quorum-lab").all()) {
-      await lab.locator("main.world, main.resp, .wrong").first().waitFor();
-      assert.deepEqual(await lab.locator(".wrong").allInnerTexts(), [], path);
-    }
-    const boxes = page.locator("html, #mdbook-content");
-    if (await boxes.evaluateAll((all) => all.some((box) => box.scrollWidth > box.clientWidth))) tooWide.push(path);
-  }
-  assert.deepEqual(tooWide, []);
+test("every embedded lab names a scenario of the corpus", () => {
+  const names = WITH_LABS.flatMap((path) => read(path).match(/(?<=<quorum-lab [^>]*scenario=")[^"]+/g) ?? []);
+  assert.notDeepEqual(names, []);
+  const corpus = readdirSync(new URL("../corpus", import.meta.url), { recursive: true, encoding: "utf8" });
+  const known = new Set(corpus.map((path) => path.replace("scenarios/", "")));
+  assert.deepEqual(
+    names.filter((name) => !known.has(`${name}.txt`)),
+    [],
+  );
 });
 
 test("arrow keys go to a lab that has the focus, and otherwise turn the page", async () => {
   const path = WITH_LABS.find((path) => path.startsWith("teaching/")) ?? assert.fail("no page has a lab");
   const page = await open(path);
   const lab = page.locator("quorum-lab").first();
-  await lab.locator("main.world").waitFor();
+  await lab.locator("main.lesson").waitFor();
   await lab.evaluate((lab) => {
     window.keys = [];
     lab.addEventListener("keydown", (event) => event.defaultPrevented && window.keys.push(`lab ${event.key}`));
@@ -62,7 +54,7 @@ test("arrow keys go to a lab that has the focus, and otherwise turn the page", a
   assert.deepEqual(await page.evaluate(() => window.keys), ["lab ArrowRight"]);
 
   await page.reload();
-  await lab.locator("main.world").waitFor();
+  await lab.locator("main.lesson").waitFor();
   const next = await page.locator(".nav-chapters.next").evaluate((link) => link.href);
   await page.keyboard.press("ArrowRight");
   await page.waitForURL(next);

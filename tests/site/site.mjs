@@ -18,11 +18,17 @@ const server = await vite.preview({
   preview: { host: "127.0.0.1", port: 0 },
 });
 const browser = await Browser.start();
+// Browsers ask the host for an icon if a page names none.
+server.middlewares.stack.unshift({ route: "/favicon.ico", handle: (_request, response) => response.end() });
 
 afterEach(async () => {
   await Promise.all(browser.chromium.contexts().map((context) => context.close()));
-  // These include errors, missing files, and requests outside the prefix.
-  assert.deepEqual(browser.complaints.splice(0), []);
+  // These include errors, missing files, and requests outside the prefix. Chromium warns about the way that rustdoc
+  // preloads its fonts.
+  const complaints = browser.complaints
+    .splice(0)
+    .filter((text) => !/^warning: .*rust\/static\.files.*woff2/.test(text));
+  assert.deepEqual(complaints, []);
 });
 after(() => Promise.all([browser.close(), server.close()]));
 
@@ -34,6 +40,10 @@ export const PAGES = readdirSync(SITE, { recursive: true, encoding: "utf8" }).fi
 
 /** @param {string} path */
 export const read = (path) => readFileSync(join(SITE, path), "utf8");
+
+/** The pages that mdBook writes. */
+export const BOOK = PAGES.filter((path) => !/^(api|lab)\//.test(path));
+export const WITH_LABS = BOOK.filter((path) => read(path).includes("<quorum-lab "));
 
 /**
  * @param {string} path

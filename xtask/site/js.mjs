@@ -9,6 +9,7 @@ const typedoc = await Application.bootstrap({
   entryPoints: entries.map(([, { types }]) => installed(types)).sort((a, b) => /slim|index/.test(a) - /slim|index/.test(b)),
   tsconfig: fileURLToPath(new URL("tsconfig.json", import.meta.url)),
   readme: installed("README.md"),
+  projectDocuments: [process.argv[3]],
   name: "Quorate",
   externalPattern: ["**/typescript/lib/**"],
   excludeExternals: true,

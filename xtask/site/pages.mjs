@@ -43,7 +43,7 @@ function convert({ Chapter: page }) {
   page?.sub_items.forEach(convert);
   if (!page?.path) return;
   const source = `docs/${page.path}`;
-  page.content = relink(page.content, source);
+  page.content = relink(page.content, source).replaceAll("```scenario", "```text");
   page.path = sitePath(source);
 }
 

@@ -1,4 +1,4 @@
-"""Generates the API reference of the installed wheel. Usage: python.py OUTPUT_FOLDER"""
+"""Generates the API reference of the installed wheel. Usage: python.py OUTPUT_FOLDER URL_OPTIONS_PAGE"""
 
 import __future__
 
@@ -58,6 +58,8 @@ for module in (sys.modules["quorate.aio"], sys.modules["quorate.blocking"]):
         for name, method in inspect.getmembers(client, inspect.isfunction):
             if not name.startswith("_"):
                 setattr(client, name, method)
+
+quorate.__doc__ = f"{inspect.getdoc(quorate)}\n\n{Path(sys.argv[2]).read_text('utf-8')}"
 
 # Expected warnings: modules are found twice, inherited fields have no source, and some annotations stay unevaluated.
 warnings.filterwarnings("ignore", "The module specification|Error parsing type annotation|Cannot determine where")

@@ -29,13 +29,27 @@ pub(crate) fn examples(purpose: Purpose) -> Step {
         .run(purpose.with_dist_env(pytest.env("QUORATE_BARE_PYTHON", absolute(&python_path()))))
 }
 
+/// Returns the path of the page on the client's URL options, which [`REFERENCE`] writes.
+pub(super) fn url_options() -> String {
+    super::target("URL-options.md")
+}
+
 pub(crate) fn reference(purpose: Purpose) -> [Step; 2] {
     let folder = format!("{}/reference", purpose.dist());
     [
         npm_tools("reference tools", "xtask/site"),
         Step::build(Language::Python, REFERENCE)
             .after(&[PYTHON_WHEEL, NODE_PACKAGE, "reference tools"])
-            .run(cmd(format!("{} xtask/site/python.py", tested_python())).arg(format!("{folder}/python")))
-            .run(cmd("node xtask/site/js.mjs").arg(format!("{folder}/js"))),
+            .run(cmd("node xtask/site/url-options.mjs").arg(url_options()))
+            .run(
+                cmd(format!("{} xtask/site/python.py", tested_python()))
+                    .arg(format!("{folder}/python"))
+                    .arg(url_options()),
+            )
+            .run(
+                cmd("node xtask/site/js.mjs")
+                    .arg(format!("{folder}/js"))
+                    .arg(url_options()),
+            ),
     ]
 }

@@ -59,7 +59,7 @@ pub(super) fn book_checks() -> Vec<Step> {
 /// Returns the steps that build and test the whole site, from the release packages.
 pub(super) fn checks() -> Vec<Step> {
     let mut steps = site(Purpose::Release, VISUALIZER);
-    steps.push(browser_tests(FOLDER, "tests/site/book.test.mjs tests/site/references.test.mjs").after(&[SITE]));
+    steps.push(browser_tests(FOLDER, "tests/site/book.test.mjs tests/site/whole.test.mjs").after(&[SITE]));
     steps
 }
 
@@ -73,6 +73,7 @@ fn browser_tests(folder: &str, files: &str) -> Step {
 /// Returns the steps of [`book`], and those that replace its placeholders with the API references.
 fn site(purpose: Purpose, lab_step: &'static str) -> Vec<Step> {
     let (rustdoc, api) = (target("rustdoc"), format!("{FOLDER}/api"));
+    let doxygen = cmd("sh -c").arg(format!("THEME=$(ls {DOXYGEN_THEME}) doxygen xtask/site/Doxyfile"));
     let mut steps = book(purpose, lab_step, FOLDER);
     steps.extend([
         Step::build(Language::Rust, RUST_REFERENCE)
@@ -88,7 +89,7 @@ fn site(purpose: Purpose, lab_step: &'static str) -> Vec<Step> {
             .after(&[BOOK, RUST_REFERENCE, manual::REFERENCE])
             .run(cmd(format!("cp -R {}/reference/. {api}", purpose.dist())))
             .run(cmd(format!("cp -R {rustdoc}/doc/. {api}/rust")))
-            .run(cmd("sh -c").arg(format!("THEME=$(ls {DOXYGEN_THEME}) doxygen xtask/site/Doxyfile"))),
+            .run(doxygen.env("URL_OPTIONS", manual::url_options())),
     ]);
     steps
 }
