@@ -1041,7 +1041,7 @@ size_t quorate_resp_request_decoder_error(const struct quorate_resp_request_deco
 
 /**
  * Splits the `len` bytes at `line` into words, by the quoting rules of inline commands. Double quotes allow the
- * escapes \n, \r, \t, \b, \a and \xHH, and single quotes allow \'.
+ * escapes `\n`, `\r`, `\t`, `\b`, `\a` and `\xHH`, and single quotes allow `\'`.
  *
  * The unquoted bytes are written to the `cap` bytes at `buf`, a view of each word to the `words_cap` elements at
  * `words`, and the number of words to `count`. A `cap` of `len` and a `words_cap` of `len / 2 + 1` always suffice.

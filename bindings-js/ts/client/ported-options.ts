@@ -7,6 +7,7 @@ import type { RedisOptions } from "./setup.js";
 
 /** The options of `createClient`: node-redis' common ones, and those of `connect`. Others go in the URL. */
 export interface RedisClientOptions extends Omit<RedisOptions, "strings"> {
+  /** The servers, and any options in its query. Default `redis://localhost:6379`. */
   url?: string | undefined;
   /** The server, in place of `url`. Certificates go in the option `tls`. */
   socket?:
@@ -17,11 +18,15 @@ export interface RedisClientOptions extends Omit<RedisOptions, "strings"> {
         connectTimeout?: number | undefined;
       }
     | undefined;
+  /** The ACL user. */
   username?: string | undefined;
+  /** The password for the data servers. */
   password?: string | undefined;
+  /** The database's number. Default 0. */
   database?: number | undefined;
   /** The connection's name in `CLIENT LIST`. */
   name?: string | undefined;
+  /** The protocol version. Default 3. */
   RESP?: 2 | 3 | undefined;
   /** The URL's `health_check_ms`. */
   pingInterval?: number | undefined;

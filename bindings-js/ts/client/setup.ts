@@ -32,6 +32,7 @@ export interface RedisOptions extends ReplyShape {
 
 /** The settings of a client whose data are `Buffer`s. */
 export interface BufferOptions extends Omit<RedisOptions, "strings"> {
+  /** Gives the strings in replies as `Buffer`s. */
   readonly strings: "buffer";
 }
 
