@@ -1,5 +1,7 @@
 //! How soon the client leaves a frozen primary that has been replaced, with the default timeouts.
 
+use quorate::client::{Channels, Client};
+
 use crate::client_guarantees::{connected, net, results};
 use crate::client_servers::{Net, OK, cluster, sentinel};
 
@@ -295,7 +297,7 @@ fn explaining_a_timeout_costs_each_sentinel_one_command() {
     let mut net = net("redis-sentinel://s1,s2,s3?master=orders&timeout_ms=1000");
     let mut config = net.client.config().clone();
     config.explains_timeouts = true;
-    net.client = quorate::client::Client::new(config);
+    net.client = Client::new(config);
     net.submit("GET a");
     net.wait(100, &mut |address, command| sentinel(address, command, "m1:1"));
     (net.shows_handshakes, net.asked) = (true, Vec::new());
@@ -304,4 +306,43 @@ fn explaining_a_timeout_costs_each_sentinel_one_command() {
         sentinel(address, command, "m1:1").filter(|_| address != "m1:1")
     });
     assert_eq!((lookups(&net), net.asked.len()), (3, 4), "{:?}", net.asked);
+}
+
+#[test]
+fn a_subscription_leaves_a_replaced_primary_that_is_frozen() {
+    for url in ["redis-sentinel://s1?master=orders", "redis-cluster://a:1"] {
+        let servers = |is_frozen: bool, master: &'static str| {
+            move |address: &str, command: &str| match (address, command) {
+                ("a:1", _) if is_frozen => command.is_empty().then(String::new),
+                (_, "SSUBSCRIBE bar") => Some(">3\r\n+ssubscribe\r\n+bar\r\n:1\r\n".into()),
+                _ if url.contains("sentinel") => sentinel(address, command, master),
+                _ if is_frozen => frozen_cluster(master == "c:1")(address, command),
+                _ => cluster(address, command),
+            }
+        };
+        // By the later time, the subscriber waits for the reply to a `PING`.
+        for frozen_ms in [2_000, 6_000] {
+            let mut net = net(url);
+            net.submit("GET bar");
+            net.settle(&mut servers(false, "a:1"));
+            net.client.subscribe(Channels::Sharded, b"bar", net.now);
+            net.settle(&mut servers(false, "a:1"));
+            net.submit("GET bar");
+            net.wait(frozen_ms, &mut servers(true, "a:1"));
+            net.wait(2_000, &mut servers(true, "c:1"));
+            assert!(net.asked.contains(&"c:1: SSUBSCRIBE bar".into()), "{url} {frozen_ms}");
+        }
+    }
+}
+
+#[test]
+fn a_connect_timeout_says_whether_tls_was_tried() {
+    for (url, has_tls) in [("rediss://a:1", true), ("redis://a:1", false)] {
+        let mut client = net(url).client;
+        client.submit(&["GET", "a"], 0).unwrap();
+        while client.poll().is_some() {}
+        client.tick(5_000);
+        let outputs = String::from_iter(std::iter::from_fn(|| client.poll().map(|output| format!("{output:?}"))));
+        assert_eq!(outputs.contains("not connected with TLS"), has_tls, "{outputs}");
+    }
 }

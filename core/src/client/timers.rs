@@ -153,6 +153,7 @@ impl Timers<'_> {
         let can_be_replaced = match connection.purpose {
             Purpose::Shared => matches!(self.config.servers, Servers::Sentinels { .. }),
             Purpose::Node { is_dedicated } => !is_dedicated,
+            Purpose::Subscriptions => connection.socket.kept_until.is_some(),
             _ => false,
         };
         let since = match connection.state {

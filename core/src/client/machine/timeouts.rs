@@ -10,6 +10,7 @@ use crate::client::connection::{Connection, Purpose, State};
 use crate::client::context::context;
 use crate::client::diagnosis::Diagnosis;
 use crate::client::error::Error;
+use crate::client::handshake::config_for;
 use crate::client::queue::{INTERNAL, PendingRequest, RequestKind};
 use crate::client::sentinel::millis;
 use crate::client::subscriptions::is_subscribed;
@@ -87,7 +88,10 @@ impl Client {
                 self.close_with_cause(index, "no reply, and a failover has replaced the server".into());
             }
             State::Connecting { deadline } if deadline <= now => {
-                self.unresponsive(index, format!("not connected within {limit} ms"));
+                // A server without TLS waits silently for the end of the handshake's first "line".
+                let has_tls = config_for(connection.purpose, &self.config, self.sentinels.as_ref()).tls;
+                let how = if has_tls { " with TLS" } else { "" };
+                self.unresponsive(index, format!("not connected{how} within {limit} ms"));
             }
             State::Handshaking { deadline } if deadline <= now => {
                 self.unresponsive(index, self.explain_slow_handshake(index));
@@ -317,6 +321,14 @@ impl Client {
     /// Limits the wait for a connection whose server a failover has replaced. If it is silent, only its sent writes stay.
     pub(super) fn limit_wait(&mut self, index: usize) {
         let connection = &self.connections[index];
+        if connection.purpose == Purpose::Subscriptions && connection.socket.link.is_some() {
+            // A cluster's old primary still delivers messages if it is alive, so only silence ends that connection.
+            if self.cluster.is_some() && connection.is_established() {
+                self.ping(index);
+            }
+            self.connections[index].socket.kept_until = Some(self.now);
+            return;
+        }
         let kept_until = self.timers().grace_until(connection, self.now);
         if kept_until.is_some() && !connection.is_established() {
             return self.close(index);
