@@ -175,7 +175,7 @@ pub(super) fn node_package(purpose: Purpose) -> Step {
 /// Returns the steps that test the packages. They need the steps of [`packages`] in the plan.
 pub(crate) fn package_tests(purpose: Purpose) -> Vec<Step> {
     let mut steps = install_for_tests(purpose);
-    steps.extend(python());
+    steps.extend(python(purpose));
     steps.extend(javascript(purpose));
     steps.extend(c(purpose));
     if purpose == Purpose::Release {
@@ -471,7 +471,7 @@ fn on_etcd_3_5() -> Vec<Step> {
     ]
 }
 
-fn python() -> Vec<Step> {
+fn python(purpose: Purpose) -> Vec<Step> {
     const LISTENERS: &str = "tests/python/test_listeners.py";
     const LEAKS: &str = "tests/python/test_leaks.py";
     let (python, workers) = (tested_python(), plan::cores().min(8));
@@ -487,7 +487,7 @@ fn python() -> Vec<Step> {
             .after(&[NODE_PACKAGE, C_LIBRARY])
             .live()
             .uses(&[Tool::Etcd, Tool::Twemproxy])
-            .run(Purpose::Trial.with_dist_env(pytest(&format!("-n {workers} --dist loadgroup tests/live/python")))),
+            .run(purpose.with_dist_env(pytest(&format!("-n {workers} --dist loadgroup tests/live/python")))),
         step("stubtest", Count::One).run(cmd(format!("{python} -m mypy.stubtest quorate"))),
         step("mypy --strict", Count::One).run(cmd(format!(
             "{python} -m mypy --strict examples/client examples/demo examples/raft examples/raft-counter examples/raft-kv examples/resharding examples/trace"
