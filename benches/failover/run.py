@@ -6,7 +6,7 @@ All clients run at once against the same real servers. Each starts an `INCR` of 
 the last one has ended, with a timeout of one second. The primary is killed or frozen. This program polls the replica
 every millisecond for its role and the keys. Results are JSON lines, with medians of five failovers.
 
-Then the fastest peer and our client in its language each go through a failover as 1,000 clients. Each of those has one
+Then the fastest peer and our client in its language each go through a failover as a crowd of clients. Each of those has one
 write at a time, and repeats a failed one after 10 ms. Their lookups are all commands that the other servers get meanwhile.
 """
 
@@ -33,7 +33,8 @@ sys.path.insert(0, str(HERE.parent))
 from servers import HOST, Server, Servers, servers, wait_until  # noqa: E402
 
 FAILOVERS = 5
-CROWD = 1_000
+CROWDS = (100, 1_000)
+"""One process runs a crowd. With the larger one, a slow client runs out of CPU time, and sends fewer lookups."""
 LIMIT_S = 20
 """A client that has not written by then is reported with this time."""
 FAULTS = {"killed": signal.SIGKILL, "frozen": signal.SIGSTOP}
@@ -123,14 +124,14 @@ def count_commands(survivors: list[Server]) -> int:
     return sum(map(int, re.findall(r"total_(?:commands_processed|error_replies):(\d+)", stats)))
 
 
-def count_lookups(kind: str, fault: signal.Signals, program: Sequence[str]) -> int:
+def count_lookups(kind: str, fault: signal.Signals, program: Sequence[str], crowd: int) -> int:
     """Returns the commands per second that a crowd sends between the fault and the promotion."""
     with servers() as started, ExitStack() as writers:
         primary, replica, seeds = (start_cluster if kind == "cluster" else start_sentinel)(started)
         ports, survivors = ",".join(str(seed.port) for seed in seeds), [seed for seed in seeds if seed != primary]
-        argv = [*program, kind, ports, "{bench}:", str(CROWD)]
+        argv = [*program, kind, ports, "{bench}:", str(crowd)]
         writers.callback(writers.enter_context(subprocess.Popen(argv, stdout=subprocess.DEVNULL)).kill)
-        wait_until("every client writes", lambda: len(primary.call("KEYS", "{bench}:*").split()) == CROWD, 180)
+        wait_until("every client writes", lambda: len(primary.call("KEYS", "{bench}:*").split()) == crowd, 180)
         counts = [(count_commands(survivors), time.monotonic())]
         primary.process.send_signal(fault)
         while not replica.call("ROLE").startswith("master") and counts[-1][1] < counts[0][1] + 60:
@@ -139,6 +140,18 @@ def count_lookups(kind: str, fault: signal.Signals, program: Sequence[str]) -> i
                 (count_commands(survivors) - len(counts) * (len(survivors) + (replica in survivors)), time.monotonic())
             )
         return round((counts[-2][0] - counts[0][0]) / (counts[-2][1] - counts[0][1]))
+
+
+def compare_lookups(
+    kind: str, fault: signal.Signals, program: Sequence[str], peer: str, crowd: int
+) -> tuple[str, float | None]:
+    """Returns a description of our lookups and the peer's, and their ratio."""
+    ours = count_lookups(kind, fault, [*program, OURS], crowd)
+    try:
+        theirs = count_lookups(kind, fault, [*program, peer], crowd)
+    except TimeoutError as error:
+        return f"{ours} lookups a second; the peer failed: {error}", None
+    return f"{ours} against {theirs} lookups a second", ours / max(theirs, 1)
 
 
 def main(rust_benches: str) -> None:
@@ -164,10 +177,11 @@ def main(rust_benches: str) -> None:
                     print(json.dumps(row | figures), flush=True)
             peers = [(language, peer) for language, names in clients.items() for peer in names[1:]]
             language, peer = min(peers, key=lambda each: medians[key_of(*each)])
-            ours, theirs = (count_lookups(kind, number, [*programs[language], name]) for name in (OURS, peer))
-            workload = f"{kind}, primary {fault}: {ours} against {theirs} lookups a second"
-            row = {"suite": "failover", "workload": workload, "language": language, "peer": peer, "unit": "second"}
-            print(json.dumps(row | {"ours_ns": None, "peer_ns": None, "ratio": ours / max(theirs, 1)}), flush=True)
+            for crowd in CROWDS:
+                row = {"suite": "failover", "language": language, "peer": peer, "unit": "second"}
+                lookups, ratio = compare_lookups(kind, number, programs[language], peer, crowd)
+                workload = f"{kind}, primary {fault}, {crowd} clients: {lookups}"
+                print(json.dumps(row | {"workload": workload, "ours_ns": None, "peer_ns": None, "ratio": ratio}), flush=True)
 
 
 if __name__ == "__main__":
