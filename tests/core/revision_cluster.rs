@@ -867,3 +867,21 @@ fn a_slow_check_of_a_connection_starts_its_write_once() {
         assert_eq!(rig.count(PUT), 100);
     }
 }
+
+#[test]
+fn a_json_watch_that_meets_a_failed_member_leaves_the_others_open() {
+    for fault in [NO_LEADER, Reaction::Ignore] {
+        let mut opened = 0;
+        let mut rig = balanced(move |request| {
+            opened += u32::from(request.is_watch);
+            match request.is_watch && opened % 3 == 0 {
+                true => fault,
+                false => Reaction::Serve,
+            }
+        });
+        let watches = [(); 30].map(|()| rig.start(tracker()));
+        rig.run(8_000);
+        assert_eq!(rig.count("/v3/watch"), 44);
+        assert!(watches.iter().all(|id| rig.http.client().is_live(*id, rig.now)));
+    }
+}

@@ -100,6 +100,8 @@ struct Flight {
     is_grpc: bool,
     /// Whether it only probes the connection that the call is to take.
     is_check: bool,
+    /// Whether it has its own connection to any member. Its failure then says nothing about the other connections.
+    is_alone: bool,
     sent_at: u64,
     /// The time of the latest part of an incomplete response.
     arrived_at: Option<u64>,
@@ -388,15 +390,18 @@ impl ClusterClient {
             true => attempt.message = probe(),
             false => attempt.token = self.login.token(),
         }
+        let is_alone = route.is_shared() && (is_check || call.priority() == Priority::Watch && !attempt.is_grpc);
+        let retries = if is_check || is_alone { call.failures } else { 0 };
+        attempt.generation = attempt.generation.wrapping_add(retries);
         if is_tracked {
-            self.connections
-                .assign(&mut attempt, route, if is_check { call.failures } else { 0 });
+            self.connections.assign(&mut attempt, route);
         }
         let flight = Flight {
             stream,
             member,
             generation: route.generation,
             is_check,
+            is_alone,
             is_grpc: attempt.is_grpc,
             sent_at: self.now,
             arrived_at: None,
@@ -642,7 +647,9 @@ impl ClusterClient {
             return;
         };
         let is_repeated = call.failures > 0;
-        if flight.target() == self.members.target() {
+        if flight.is_alone {
+            self.check_member();
+        } else if flight.target() == self.members.target() {
             // Over HTTP/1 the check may take another connection, which may lead to another member.
             if !flight.is_grpc {
                 self.members.renew(flight.member, self.now);

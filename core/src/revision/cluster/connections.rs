@@ -30,17 +30,15 @@ struct Connection {
 }
 
 impl Connections {
-    /// Gives an attempt the route's best free connection, or a new one. One that has passed no check skips `retries` of
-    /// the endpoint's addresses.
-    pub(super) fn assign(&mut self, attempt: &mut Attempt, route: &Route, retries: u32) {
+    /// Gives an attempt the route's best free connection, or a new one. Only a checked one keeps its generation.
+    pub(super) fn assign(&mut self, attempt: &mut Attempt, route: &Route) {
         let is_checked = self.checked_at(route).is_some();
         let free = self.free.get_mut(&u64::from(route.index)).and_then(VecDeque::pop_back);
         self.count += u32::from(free.is_none());
         attempt.pool = free.map_or(Route::own_pool(self.count), |free| free.pool);
-        attempt.generation = match free {
-            Some(free) if is_checked => free.generation,
-            _ => route.generation.wrapping_add(retries),
-        };
+        if let Some(free) = free.filter(|_| is_checked) {
+            attempt.generation = free.generation;
+        }
         let connection = Connection {
             route: route.index.into(),
             route_generation: route.generation,

@@ -260,7 +260,7 @@ impl ClusterClient {
         member.is_probe_grpc = member.route.is_grpc;
         let mut attempt = member.route.attempt(stream, probe(), true);
         if member.route.tracks_connection(&attempt.message) {
-            self.connections.assign(&mut attempt, &member.route, 0);
+            self.connections.assign(&mut attempt, &member.route);
         }
         self.open_stream(Stream::Probe(index), attempt);
     }

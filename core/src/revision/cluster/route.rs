@@ -131,6 +131,11 @@ impl Route {
         is_tracked && !self.sends_as_grpc(message) && !matches!(message, Message::Watch(_))
     }
 
+    /// Returns whether one endpoint stands for all members, so that a new connection may reach any of them.
+    pub(super) fn is_shared(&self) -> bool {
+        self.protocol.is_some() && self.is_only_endpoint
+    }
+
     /// Returns the pool of a tracked connection, which no route's attempt names.
     pub(super) fn own_pool(number: u32) -> u32 {
         4 * number + 3

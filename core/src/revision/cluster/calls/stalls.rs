@@ -163,7 +163,7 @@ impl ClusterClient {
             }
             // A member answers these at once, so their connection has probably reached a frozen one.
             _ if call.failures < quick_retries && overtaken_ms >= STALL_MS => {
-                if call.failures > 0 && !flight.is_check {
+                if call.failures > 0 && !flight.is_check && !flight.is_alone {
                     self.note_stuck(flight);
                 }
                 self.resend(id);
