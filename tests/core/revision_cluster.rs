@@ -885,3 +885,24 @@ fn a_json_watch_that_meets_a_failed_member_leaves_the_others_open() {
         assert!(watches.iter().all(|id| rig.http.client().is_live(*id, rig.now)));
     }
 }
+
+#[test]
+fn a_slow_link_keeps_its_connections_and_watches() {
+    for round_trip_ms in [400, 700, 900] {
+        let mut open = BTreeSet::new();
+        // With TCP's and TLS' handshakes, a new connection answers after three round trips.
+        let mut rig = balanced(move |request| {
+            let is_new = request.is_watch || open.insert((request.pool, request.generation));
+            Reaction::Delay(round_trip_ms * if is_new { 3 } else { 1 })
+        });
+        assert!(rig.call(get(false)).0.is_ok());
+        let watch = rig.start(tracker());
+        for _ in 0..20 {
+            assert!(rig.call(put()).0.is_ok());
+        }
+        assert_eq!(rig.count("/v3/watch"), 1, "{round_trip_ms}");
+        assert!(rig.http.client().is_live(watch, rig.now));
+        let checks = rig.count("/v3/kv/range");
+        assert!(checks <= 12, "{checks} with {round_trip_ms}");
+    }
+}

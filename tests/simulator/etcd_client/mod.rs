@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use network::{Deployment, Fate, Network, link_of};
 use quorate::revision::client::{Mutex, Output as Event, Session, SessionConfig, TrackerConfig, WatchTracker};
 use quorate::revision::cluster::{ClusterClient, Config, Error, Outcome, Output, Protocol};
-use quorate::revision::gateway::HttpClient;
+use quorate::revision::gateway::{HttpClient, HttpRequest};
 use quorate::revision::{Namespace, PutRequest, RangeRequest, Request, Response};
 use quorate_simulator::{MILLISECOND, World};
 
@@ -103,20 +103,9 @@ impl Process {
     }
 
     fn start_request(&mut self, history: &History, random: &mut Random, now: u64) {
-        let key = Vec::from(b"register");
         let value = (random.below(2) == 0).then(|| format!("{}-{}", self.number, self.puts));
         self.puts += 1;
-        let request = match value.clone() {
-            Some(value) => Request::Put(PutRequest {
-                key,
-                value: value.into(),
-                ..PutRequest::default()
-            }),
-            None => Request::Range(RangeRequest {
-                key,
-                ..RangeRequest::default()
-            }),
-        };
+        let request = put_or_get(value.as_deref());
         let pending = Pending {
             started: now,
             value,
@@ -152,8 +141,7 @@ impl Process {
                     };
                     for pending in self.pending.values_mut() {
                         pending.was_slowed |= fate == Fate::Slow;
-                        pending.is_hit |= fate == Fate::Dropped
-                            || fate == Fate::Reset && request.path.to_lowercase().ends_with("/put");
+                        pending.is_hit |= pending.may_fail_by(&request, fate);
                     }
                     self.network.send(world, &request, fate);
                 }
@@ -207,6 +195,38 @@ impl Process {
         }
         client.cancel(self.lock, now);
         (self.lock, self.release_at, self.was_paused) = (start_lock(client, now), None, false);
+    }
+}
+
+impl Pending {
+    /// Reads look alike, so one that is dropped excuses them all. Every call waits for a login.
+    fn may_fail_by(&self, sent: &HttpRequest, fate: Fate) -> bool {
+        let is_own = match sent.is_grpc {
+            true => sent
+                .body
+                .ends_with(self.value.as_deref().unwrap_or("register").as_bytes()),
+            false => sent.body == put_or_get(self.value.as_deref()).to_json().as_bytes(),
+        };
+        match fate {
+            Fate::Dropped => is_own || sent.path.to_lowercase().ends_with("/authenticate"),
+            Fate::Reset => is_own && self.value.is_some(),
+            Fate::Delivered | Fate::Slow => false,
+        }
+    }
+}
+
+fn put_or_get(value: Option<&str>) -> Request {
+    let key = Vec::from(b"register");
+    match value {
+        Some(value) => Request::Put(PutRequest {
+            key,
+            value: value.into(),
+            ..PutRequest::default()
+        }),
+        None => Request::Range(RangeRequest {
+            key,
+            ..RangeRequest::default()
+        }),
     }
 }
 

@@ -15,8 +15,6 @@ use super::message::{Attempt, Incoming, Message, OperationId, Outcome};
 use super::{IdMap, sorted};
 use crate::revision::{self, ErrorClass, Namespace, PutRequest, Request, Response, StreamId, WatchResponse, retry};
 
-/// The time in milliseconds after which a silent member is probed while it owes a response.
-const STALL_MS: u64 = 500;
 /// A write goes only to a member that showed a quorum at most this many milliseconds ago. On a member that is frozen or
 /// cut off, its outcome would be unknown.
 const TRUST_MS: u64 = 1_000;
@@ -426,7 +424,7 @@ impl ClusterClient {
         self.calls.waiting.remove(&(priority, id));
         *self.members.in_flight(flight.member) += u32::from(priority == Priority::Limited);
         self.calls.opening += u32::from(priority == Priority::Watch);
-        self.calls.set_timer(id, self.now.saturating_add(STALL_MS));
+        self.calls.set_timer(id, self.now.saturating_add(self.stall_ms()));
     }
 
     fn take_flight(&mut self, id: OperationId) -> Option<Flight> {
@@ -459,6 +457,9 @@ impl ClusterClient {
             return;
         };
         let needs_quorum = call.needs_quorum();
+        if shows_health(&incoming) {
+            self.members.record_response_time(self.now - flight.sent_at);
+        }
         if !matches!(incoming, Incoming::Watch(_)) {
             self.streams.remove(&flight.stream);
         }

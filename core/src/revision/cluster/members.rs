@@ -21,6 +21,8 @@ use crate::revision::{self, ErrorClass, RangeRequest, Request, StreamId};
 const HEAD_START_MS: u64 = 250;
 /// The timeout of a probe in milliseconds. It doubles each time that it passes, so that slow links work too.
 pub(super) const PROBE_TIMEOUT_MS: u64 = 2_000;
+/// The longest round trip in milliseconds that extends the waits for a response.
+const MAX_ROUND_TRIP_MS: u64 = 1_000;
 /// With fewer endpoints, a search also tries further connections to the same ones.
 const MIN_ROUTES: usize = 3;
 pub(super) const NO_RESPONSE: &str = "no response";
@@ -37,6 +39,8 @@ pub(super) struct Members {
     /// etcd's ID of the member that has last shown a quorum there, or 0; and whether another has answered there too.
     member_id: u64,
     is_balanced: bool,
+    /// The time that the latest successful probe took, or the fastest response since.
+    round_trip_ms: u64,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -98,6 +102,7 @@ impl Members {
             in_use: (0, 0),
             member_id: 0,
             is_balanced: false,
+            round_trip_ms: 0,
         }
     }
 
@@ -138,6 +143,19 @@ impl Members {
         is_other && self.is_balanced
     }
 
+    pub(super) fn record_response_time(&mut self, elapsed_ms: u64) {
+        self.round_trip_ms = self.round_trip_ms.min(elapsed_ms);
+    }
+
+    /// Returns the time that a slow link adds to each wait. It is enough for a new connection's two handshakes.
+    pub(super) fn slack_ms(&self) -> u64 {
+        2 * self.round_trip_ms.min(MAX_ROUND_TRIP_MS)
+    }
+
+    fn head_start_until(&self, now: u64) -> u64 {
+        now.saturating_add(HEAD_START_MS + self.slack_ms())
+    }
+
     /// Makes the next request wait for a check.
     pub(super) fn distrust(&mut self) {
         self.confirmed_at = None;
@@ -145,12 +163,13 @@ impl Members {
 
     /// Restarts the current member's head start, because its probe waits behind the responses that it is sending.
     pub(super) fn extend_head_start(&mut self, now: u64) {
+        let widen_at = self.head_start_until(now);
         if let Some(search) = self
             .search
             .as_mut()
             .filter(|it| (it.first, it.width) == (self.current, 1))
         {
-            search.widen_at = now.saturating_add(HEAD_START_MS);
+            search.widen_at = widen_at;
         }
     }
 
@@ -198,9 +217,10 @@ impl Members {
     }
 
     fn widen_search(&mut self, now: u64) {
+        let widen_at = self.head_start_until(now);
         if let Some(search) = &mut self.search {
             search.width = self.all.len().min(search.width + 1);
-            search.widen_at = now.saturating_add(HEAD_START_MS);
+            search.widen_at = widen_at;
         }
     }
 }
@@ -220,7 +240,7 @@ impl ClusterClient {
             self.members.search = Some(Search {
                 first,
                 width: 1,
-                widen_at: self.now.saturating_add(HEAD_START_MS),
+                widen_at: self.members.head_start_until(self.now),
             });
         }
     }

@@ -43,6 +43,8 @@
 //! endpoint, is checked too. The first to pass gets all reads, keep-alives and watches. Without a leader, serializable
 //! reads, the status and the member list still work, except in browsers and before the first login.
 //!
+//! On a slow link, the waits of 250 and 500 ms grow by two measured round trips, and by at most two seconds.
+//!
 //! # Retries
 //!
 //! - Any request is resent, after 50 ms to 1 s with jitter, if it surely did not run: no connection, `no leader`, `too

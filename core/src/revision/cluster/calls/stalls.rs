@@ -2,11 +2,12 @@
 
 use alloc::vec::Vec;
 
-use super::{Call, Flight, Owner, Priority, STALL_MS};
+use super::{Call, Flight, Owner, Priority};
 use crate::revision::StreamId;
 use crate::revision::cluster::members::NO_RESPONSE;
 use crate::revision::cluster::{ClusterClient, Error, OperationId};
 
+const STALL_MS: u64 = 500;
 /// The longest gap in milliseconds between two parts of a response that counts as still arriving.
 const MAX_GAP_MS: u64 = 2_000;
 /// The number of times that a JSON watch or the check of a connection is sent again without waiting for half the
@@ -14,6 +15,11 @@ const MAX_GAP_MS: u64 = 2_000;
 const QUICK_RETRIES: u32 = 5;
 
 impl ClusterClient {
+    /// Returns the time after which a silent member is probed while it owes a response.
+    pub(super) fn stall_ms(&self) -> u64 {
+        STALL_MS + self.members.slack_ms()
+    }
+
     pub(in crate::revision::cluster) fn handle_arrival(&mut self, id: OperationId, stream: StreamId) {
         if self.in_flight(id).is_none_or(|(_, flight)| flight.arrived_at.is_none())
             && let Some(earlier) = self.take_earlier(id, stream)
@@ -37,7 +43,7 @@ impl ClusterClient {
 
     /// Call this before a call is given up. Its caller may never wait long enough to cause a check.
     pub(super) fn note_unanswered(&mut self, id: OperationId) {
-        let is_silent = self.members.confirmed_at() < self.now.checked_sub(STALL_MS);
+        let is_silent = self.members.confirmed_at() < self.now.checked_sub(self.stall_ms());
         if is_silent && self.in_flight(id).is_some() {
             match self.calls.len() {
                 1 => self.members.distrust(),
@@ -90,8 +96,9 @@ impl ClusterClient {
             match self.calls.all.get(&id) {
                 Some(call) if call.deadline <= self.now => {
                     let error = self.timeout_error(call);
-                    let is_overtaken =
-                        |it: &Flight| self.members.confirmed_at() > Some(it.active_at().saturating_add(STALL_MS));
+                    let is_overtaken = |it: &Flight| {
+                        self.members.confirmed_at() > Some(it.active_at().saturating_add(self.stall_ms()))
+                    };
                     match call.flight.filter(is_overtaken) {
                         Some(flight) => self.note_stuck(flight),
                         None => self.note_unanswered(id),
@@ -122,7 +129,7 @@ impl ClusterClient {
         let silence_ms = if flight.is_watching {
             self.config.health_interval_ms
         } else {
-            STALL_MS
+            self.stall_ms()
         };
         let check_at = self.members.confirmed_at().unwrap_or(0).saturating_add(silence_ms);
         if (flight.member == self.members.current || is_movable) && check_at <= self.now {
@@ -157,12 +164,12 @@ impl ClusterClient {
         match call.owner {
             // A follower forwards a keep-alive to the leader, and keeps waiting for one that has frozen. The original
             // stays in flight, because on a slow link it is still the first to be answered.
-            Owner::Recipe { id: recipe, call } if may_be_copied && overtaken_ms >= STALL_MS => {
+            Owner::Recipe { id: recipe, call } if may_be_copied && overtaken_ms >= self.stall_ms() => {
                 self.calls.all.entry(id).and_modify(|call| call.is_copied = true);
                 self.copy_recipe_call(recipe, call);
             }
             // A member answers these at once, so their connection has probably reached a frozen one.
-            _ if call.failures < quick_retries && overtaken_ms >= STALL_MS => {
+            _ if call.failures < quick_retries && overtaken_ms >= self.stall_ms() + self.members.slack_ms() => {
                 if call.failures > 0 && !flight.is_check && !flight.is_alone {
                     self.note_stuck(flight);
                 }

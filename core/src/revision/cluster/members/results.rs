@@ -40,6 +40,9 @@ impl ClusterClient {
             member.timeouts = 0;
         }
         let (is_grpc, is_guessing) = (member.is_probe_grpc, member.route.is_guessing());
+        if shows_health(&incoming) && (self.members.is_searching() || index == self.members.current) {
+            self.members.round_trip_ms = self.now - sent_at;
+        }
         if is_from_etcd(&incoming) {
             self.members.answered(index, is_grpc);
         }
