@@ -170,21 +170,21 @@ pub(crate) fn election(is_dead: bool, failed_slots: u32, epoch: u32) -> impl FnM
 }
 
 #[test]
-fn a_busy_cluster_client_writes_within_25_ms_of_an_election() {
+fn a_cluster_client_writes_within_25_ms_of_an_election() {
     for (is_dead, down_ms) in [(true, 2_000), (true, 15_130), (false, 2_270), (false, 15_400)] {
         let mut net = connected("redis-cluster://a:1");
         net.shows_handshakes = true;
         if is_dead {
             lose(&mut net, "a:1");
         }
-        (0..16).for_each(|_| _ = net.submit("GET bar"));
+        net.submit("GET bar");
         net.wait(down_ms, &mut election(is_dead, 0, 1));
         assert_eq!(net.wait(510, &mut election(is_dead, 8192, 1)), []);
         assert!(!net.asked.contains(&"c:1: GET bar".into()));
         let mut ended = net.wait(25, &mut election(is_dead, 0, 2));
         net.submit("SET bar 1");
         ended.extend(net.settle(&mut election(is_dead, 0, 2)));
-        assert_eq!(results(ended), [&["c"; 16][..], &["OK"]].concat(), "{down_ms}");
+        assert_eq!(results(ended), ["c", "OK"], "{down_ms}");
     }
 }
 
@@ -192,7 +192,7 @@ fn a_busy_cluster_client_writes_within_25_ms_of_an_election() {
 fn a_replica_is_asked_often_only_at_the_start_of_an_election() {
     let mut net = connected("redis-cluster://a:1");
     lose(&mut net, "a:1");
-    (0..100).for_each(|_| _ = net.submit("GET bar"));
+    net.submit("GET bar");
     for (failed_slots, epoch, expected) in [
         (0, 1, 20..=26),
         (1, 1, 60..=110),
@@ -210,16 +210,49 @@ fn a_replica_is_asked_often_only_at_the_start_of_an_election() {
     }
 }
 
+/// An election with a dead primary, whose replica has this many clients.
+fn crowded(clients: u32, failed_slots: u32, epoch: u32) -> impl FnMut(&str, &str) -> Option<String> {
+    move |address, command| match command {
+        "INFO clients" => {
+            let info = format!("# Clients\r\nconnected_clients:{clients}\r\n");
+            Some(format!("${}\r\n{info}\r\n", info.len()))
+        }
+        _ => election(true, failed_slots, epoch)(address, command),
+    }
+}
+
 #[test]
-fn lookups_during_an_election_grow_with_the_waiting_calls() {
-    for (calls, most) in [(1, 5), (2, 13), (4, 21)] {
+fn lookups_during_an_election_grow_with_the_waiting_calls_and_shrink_with_the_clients() {
+    for (clients, calls, most, within_ms) in [
+        (1_000, 1, 5, 500),
+        (1_000, 2, 13, 500),
+        (1_000, 4, 21, 500),
+        (1_000, 16, 70, 25),
+        (100, 1, 21, 100),
+    ] {
         let mut net = connected("redis-cluster://a:1");
         lose(&mut net, "a:1");
         (0..calls).for_each(|_| _ = net.submit("GET bar"));
-        net.wait(1_500, &mut election(true, 1, 1));
+        net.wait(1_500, &mut crowded(clients, 1, 1));
         assert!(net.asked.len() <= most, "{:?}", net.asked);
-        assert_eq!(net.wait(500, &mut election(true, 0, 2)).len(), calls);
+        assert_eq!(net.wait(within_ms, &mut crowded(clients, 0, 2)).len(), calls);
     }
+}
+
+#[test]
+fn an_election_is_followed_without_permission_for_info() {
+    let servers = |failed_slots, epoch| {
+        move |address: &str, command: &str| match command {
+            "INFO clients" => Some("-NOPERM no\r\n".into()),
+            _ => election(true, failed_slots, epoch)(address, command),
+        }
+    };
+    let mut net = connected("redis-cluster://a:1");
+    lose(&mut net, "a:1");
+    net.submit("GET bar");
+    net.wait(2_000, &mut servers(0, 1));
+    net.wait(510, &mut servers(1, 1));
+    assert_eq!(results(net.wait(25, &mut servers(0, 2))), ["c"]);
 }
 
 #[test]

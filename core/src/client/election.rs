@@ -4,8 +4,8 @@
 //! so only that time needs frequent questions. Those are `ROLE`, because `CLUSTER INFO` visits every slot. The answers just
 //! say when to fetch the slot map, which alone routes commands.
 //!
-//! The questions grow with the calls that wait, and a single call causes none. A thousand workers would otherwise flood
-//! the replica during its election.
+//! A thousand workers would flood the replica during its election. So each client first asks it how many clients it has,
+//! and takes a share of the questions for each waiting call.
 
 use alloc::vec::Vec;
 
@@ -34,6 +34,8 @@ struct Watch {
     next_report_at: u64,
     /// The number of waiting calls at the last question.
     calls: u64,
+    /// The number of the replica's clients, once it has answered.
+    clients: Option<u64>,
     /// The number of questions without an answer. Each one moves the next to another replica.
     unanswered: u64,
     /// The latest `CLUSTER INFO`, and since when it has been the same.
@@ -52,14 +54,17 @@ struct Report {
 
 impl Report {
     fn parse(info: &[u8]) -> Option<Self> {
-        let lines = core::str::from_utf8(info).ok()?.lines();
-        let field = |name| lines.clone().find_map(|line| line.strip_prefix(name)?.parse().ok());
         Some(Self {
-            suspected_slots: field("cluster_slots_pfail:")?,
-            failed_slots: field("cluster_slots_fail:")?,
-            epoch: field("cluster_my_epoch:")?,
+            suspected_slots: field(info, "cluster_slots_pfail:")?,
+            failed_slots: field(info, "cluster_slots_fail:")?,
+            epoch: field(info, "cluster_my_epoch:")?,
         })
     }
+}
+
+fn field(info: &[u8], name: &str) -> Option<u64> {
+    let mut lines = core::str::from_utf8(info).ok()?.lines();
+    lines.find_map(|line| line.strip_prefix(name)?.parse().ok())
 }
 
 fn replica_of(map: &SlotMap, primary: &Address, turn: u64) -> Option<Address> {
@@ -85,13 +90,14 @@ impl Election {
         let has_replica = || cx.map().is_some_and(|map| replica_of(map, node, 0).is_some());
         match &mut self.0 {
             Some(watch) if watch.primary == *node => watch.until = until,
-            None if cx.config.recovery.follows_elections && waiting_calls(cx) > 1 && has_replica() => {
+            None if cx.config.recovery.follows_elections && has_replica() => {
                 self.0 = Some(Watch {
                     primary: node.clone(),
                     until,
                     next_at: cx.now,
                     next_report_at: cx.now,
                     calls: 1,
+                    clients: None,
                     unanswered: 0,
                     report: None,
                     followed: None,
@@ -115,15 +121,20 @@ impl Election {
             self.0 = None;
             return;
         };
-        watch.unanswered += 1;
         watch.calls = waiting_calls(cx).max(1);
-        let argv: &[&[u8]] = if watch.next_report_at <= cx.now {
+        let is_report_due = watch.next_report_at <= cx.now;
+        if is_report_due {
             watch.next_report_at = cx.now.saturating_add(LOOKUP_INTERVAL_MS);
-            &[b"CLUSTER", b"INFO"]
-        } else {
-            &[b"ROLE"]
-        };
+        }
         watch.next_at = watch.next_report_at;
+        let argv: &[&[u8]] = match watch.clients {
+            None => &[b"INFO", b"clients"],
+            // The slot map is fetched this often anyway.
+            Some(_) if watch.least_interval_ms() == LOOKUP_INTERVAL_MS => return,
+            Some(_) if is_report_due => &[b"CLUSTER", b"INFO"],
+            Some(_) => &[b"ROLE"],
+        };
+        watch.unanswered += 1;
         // This is the connection that the writes will take.
         let index = cx.connections.node(replica, false, false);
         cx.push(index, PendingRequest::internal(RequestKind::Election), argv);
@@ -131,10 +142,15 @@ impl Election {
 
     /// Handles a replica's answer. Returns whether a failover may have ended.
     pub(super) fn replied(&mut self, reply: &View<'_>, now: u64) -> bool {
-        let Some(watch) = self.0.as_mut().filter(|_| !reply.is_error()) else {
+        let Some(watch) = self.0.as_mut().filter(|it| it.clients.is_none() || !reply.is_error()) else {
             return false;
         };
         watch.unanswered = watch.unanswered.saturating_sub(1);
+        if watch.clients.is_none() {
+            let clients = reply.as_bytes().and_then(|info| field(info, "connected_clients:"));
+            (watch.clients, watch.next_at, watch.next_report_at) = (clients.or(Some(0)), now, now);
+            return false;
+        }
         let has_changed = match reply.as_bytes() {
             Some(info) => Report::parse(info).is_some_and(|report| watch.record_report(report, now)),
             None => watch.record_role(reply),
@@ -147,13 +163,18 @@ impl Election {
             Some((report, _)) if report.suspected_slots > 0 => SUSPECTED_INTERVAL_MS,
             _ => LOOKUP_INTERVAL_MS,
         };
-        let interval = interval.max(LOOKUP_INTERVAL_MS / watch.calls);
+        let interval = interval.max(watch.least_interval_ms());
         watch.next_at = watch.next_report_at.min(now.saturating_add(interval));
         has_changed
     }
 }
 
 impl Watch {
+    /// With one call each, the replica's clients together ask once a millisecond.
+    fn least_interval_ms(&self) -> u64 {
+        self.clients.unwrap_or(0).min(LOOKUP_INTERVAL_MS) / self.calls
+    }
+
     fn record_report(&mut self, report: Report, now: u64) -> bool {
         let (before, since) = self.report.unwrap_or((report, now));
         self.report = Some((report, if before == report { since } else { now }));
