@@ -906,3 +906,47 @@ fn a_slow_link_keeps_its_connections_and_watches() {
         assert!(checks <= 12, "{checks} with {round_trip_ms}");
     }
 }
+
+#[test]
+fn the_trial_of_grpc_waits_for_the_handshakes_of_a_slow_link() {
+    let mut rig = with_grpc(Reaction::Ignore);
+    rig.react = Box::new(|it| {
+        if it.is_grpc {
+            Reaction::Ignore
+        } else {
+            Reaction::Delay(800)
+        }
+    });
+    rig.start(tracker());
+    rig.run(800 + 3 * 800);
+    let trial = rig.sent.iter().find(|request| request.is_grpc).unwrap();
+    assert!(rig.open.contains_key(&trial.stream));
+}
+
+#[test]
+fn a_read_on_a_slow_link_passes_two_frozen_connections_in_seven_seconds() {
+    let mut rig = balanced(|_| Reaction::Delay(800));
+    assert!(rig.call(get(false)).0.is_ok());
+    let mut open = BTreeSet::new();
+    rig.react = Box::new(move |request| match request.generation {
+        0 | 1 => Reaction::Ignore,
+        _ if open.insert((request.pool, request.generation)) => Reaction::Delay(2_400),
+        _ => Reaction::Delay(800),
+    });
+    let id = rig.submit(get(false));
+    rig.run(7_000);
+    assert!(rig.results.get(&id).is_some_and(Result::is_ok));
+}
+
+#[test]
+fn one_slow_check_does_not_delay_the_next() {
+    let mut delays = [10, 10, 900].into_iter();
+    let mut rig = Rig::new(move |_| delays.next().map_or(Reaction::Ignore, Reaction::Delay));
+    assert!(rig.call(put()).0.is_ok());
+    rig.run(2_000);
+    rig.submit(put());
+    rig.run(900);
+    let checks = rig.count("/v3/kv/range");
+    rig.run(600);
+    assert_eq!((rig.count(PUT), rig.count("/v3/kv/range")), (2, checks + 1));
+}

@@ -333,7 +333,8 @@ impl Storm {
         self.processes.iter_mut().for_each(|process| process.read_watch(now));
     }
 
-    fn act(&mut self, action: &str) {
+    fn act(&mut self, action: &str, broken: Option<u32>) {
+        self.processes.iter_mut().for_each(|it| it.network.broken = broken);
         self.history.changes.push(self.now());
         self.world.act(action).expect("a possible action");
     }
@@ -350,7 +351,7 @@ impl Storm {
             1 => (format!("pause {member}"), format!("resume {member}")),
             _ => (format!("partition {member} | {} {}", others.0, others.1), "heal".into()),
         };
-        self.act(&fault);
+        self.act(&fault, Some(member - 1));
         let duration = 8_000 + self.random.below(10_000);
         self.run(duration, true);
         // The watches have moved: each has all that was acknowledged before their last health check.
@@ -365,7 +366,7 @@ impl Storm {
             let revision = process.watched.last().map_or(0, |(_, revision)| *revision);
             assert!(revision >= acknowledged, "2: a watch goes on during `{fault}`");
         }
-        self.act(&repair);
+        self.act(&repair, None);
     }
 
     fn pause_holder(&mut self) {

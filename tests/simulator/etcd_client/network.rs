@@ -60,8 +60,25 @@ pub(super) struct Network {
     /// The members behind the free connections of each pool and generation, and the one that got the latest call.
     pools: BTreeMap<(u32, u32), Vec<u32>>,
     pub(super) member: u32,
+    /// The member that is down, frozen or cut off.
+    pub(super) broken: Option<u32>,
     /// The slow responses: their streams, their remaining bytes, and when they end.
     slow: Vec<(u64, Vec<u8>, u64)>,
+}
+
+/// Returns the status and the body for a login or an expired token. A broken member never gets to check a token.
+fn authenticate(request: &HttpRequest, now: u64, is_broken: bool) -> Option<(u16, String)> {
+    let mut headers = request.headers.iter();
+    let token = headers.find(|(name, _)| ["Authorization", "token"].contains(name));
+    let is_expired = token.is_some_and(|(_, until)| until.parse::<u64>().expect("a token") <= now);
+    Some(match &*request.path {
+        "/v3/auth/authenticate" => (200, format!(r#"{{"header":{{}},"token":"{}"}}"#, now + TOKEN_MS)),
+        path if path.ends_with("/Authenticate") => (0, format!("\0\0\0\0\x0a\x12\x08{:08}", now + TOKEN_MS)),
+        _ if !is_expired || is_broken => return None,
+        _ if request.is_grpc => (16, String::new()),
+        _ if request.is_watch => (200, format!("{EXPIRED_WATCH}\n")),
+        _ => (401, EXPIRED.into()),
+    })
 }
 
 impl Network {
@@ -82,27 +99,6 @@ impl Network {
 
     pub(super) fn send(&mut self, world: &mut World, request: &HttpRequest, fate: Fate) {
         let now = world.now() / MILLISECOND;
-        let token = request
-            .headers
-            .iter()
-            .find(|(name, _)| ["Authorization", "token"].contains(name));
-        let is_expired = token.is_some_and(|(_, until)| until.parse::<u64>().expect("a token") <= now);
-        if request.path == "/v3/auth/authenticate" {
-            self.logins += 1;
-            let body = format!(r#"{{"header":{{}},"token":"{}"}}"#, now + TOKEN_MS);
-            return self.immediate.push((request.stream, 200, body));
-        } else if request.path.ends_with("/Authenticate") {
-            self.logins += 1;
-            return self
-                .immediate
-                .push((request.stream, 0, format!("\0\0\0\0\x0a\x12\x08{:08}", now + TOKEN_MS)));
-        } else if is_expired && request.is_grpc {
-            return self.immediate.push((request.stream, 16, String::new()));
-        } else if is_expired && request.is_watch {
-            return self.immediate.push((request.stream, 200, format!("{EXPIRED_WATCH}\n")));
-        } else if is_expired {
-            return self.immediate.push((request.stream, 401, EXPIRED.into()));
-        }
         let next = match self.deployment {
             Deployment::Members => request.member,
             Deployment::Balancer => self.connections,
@@ -112,6 +108,11 @@ impl Network {
         let free = self.pools.entry(pool).or_default();
         self.connections += u32::from(free.is_empty());
         let member = free.pop().unwrap_or(next % 3);
+        if let Some((status, body)) = authenticate(request, now, self.broken == Some(member)) {
+            free.push(member);
+            self.logins += u64::from(request.path.to_lowercase().ends_with("/authenticate"));
+            return self.immediate.push((request.stream, status, body));
+        }
         // An HTTP/1 connection carries one request at a time.
         free.extend(request.is_grpc.then_some(member));
         let exchange = Exchange {

@@ -39,8 +39,9 @@ pub(super) struct Members {
     /// etcd's ID of the member that has last shown a quorum there, or 0; and whether another has answered there too.
     member_id: u64,
     is_balanced: bool,
-    /// The time that the latest successful probe took, or the fastest response since.
+    /// The least time that the last two successful probes, or a response since, took. One may have met an election.
     round_trip_ms: u64,
+    last_probe_ms: u64,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -49,6 +50,7 @@ struct Member {
     is_probe_grpc: bool,
     /// The stream and the deadline of the probe in flight.
     probe: Option<(StreamId, u64)>,
+    probed_at: u64,
     /// The number of failed probes in this search, and the time of the next one.
     failures: u32,
     retry_at: u64,
@@ -70,12 +72,6 @@ struct Search {
     first: usize,
     width: usize,
     widen_at: u64,
-}
-
-impl Member {
-    fn probe_timeout_ms(&self) -> u64 {
-        PROBE_TIMEOUT_MS << self.timeouts.min(2)
-    }
 }
 
 impl Members {
@@ -103,6 +99,7 @@ impl Members {
             member_id: 0,
             is_balanced: false,
             round_trip_ms: 0,
+            last_probe_ms: u64::MAX,
         }
     }
 
@@ -147,13 +144,15 @@ impl Members {
         self.round_trip_ms = self.round_trip_ms.min(elapsed_ms);
     }
 
-    /// Returns the time that a slow link adds to each wait. It is enough for a new connection's two handshakes.
-    pub(super) fn slack_ms(&self) -> u64 {
-        2 * self.round_trip_ms.min(MAX_ROUND_TRIP_MS)
+    /// Extends a wait by so many round trips. The handshakes of a new connection take two.
+    pub(super) fn with_round_trips(&self, wait_ms: u64, count: u64) -> u64 {
+        wait_ms + count * self.round_trip_ms.min(MAX_ROUND_TRIP_MS)
     }
 
+    /// Over HTTP/1, the current member's probe may need a new connection while another's does not.
     fn head_start_until(&self, now: u64) -> u64 {
-        now.saturating_add(HEAD_START_MS + self.slack_ms())
+        let count = if self.route(self.current).is_grpc { 1 } else { 2 };
+        now.saturating_add(self.with_round_trips(HEAD_START_MS, count))
     }
 
     /// Makes the next request wait for a check.
@@ -217,10 +216,9 @@ impl Members {
     }
 
     fn widen_search(&mut self, now: u64) {
-        let widen_at = self.head_start_until(now);
         if let Some(search) = &mut self.search {
             search.width = self.all.len().min(search.width + 1);
-            search.widen_at = widen_at;
+            search.widen_at = now.saturating_add(HEAD_START_MS);
         }
     }
 }
@@ -275,8 +273,10 @@ impl ClusterClient {
 
     fn send_probe(&mut self, index: usize) {
         let stream = self.next_id();
+        let timeout_ms = PROBE_TIMEOUT_MS << self.members.all[index].timeouts.min(2);
+        let deadline = self.now.saturating_add(self.members.with_round_trips(timeout_ms, 2));
         let member = &mut self.members.all[index];
-        member.probe = Some((stream, self.now.saturating_add(member.probe_timeout_ms())));
+        (member.probe, member.probed_at) = (Some((stream, deadline)), self.now);
         member.is_probe_grpc = member.route.is_grpc;
         let mut attempt = member.route.attempt(stream, probe(), true);
         if member.route.tracks_connection(&attempt.message) {

@@ -43,7 +43,7 @@
 //! endpoint, is checked too. The first to pass gets all reads, keep-alives and watches. Without a leader, serializable
 //! reads, the status and the member list still work, except in browsers and before the first login.
 //!
-//! On a slow link, the waits of 250 and 500 ms grow by two measured round trips, and by at most two seconds.
+//! On a slow link, these waits grow by up to three measured round trips, which count for at most a second each.
 //!
 //! # Retries
 //!

@@ -23,7 +23,8 @@ impl ClusterClient {
         }
         let mut route = self.members.route(member).clone();
         route.is_grpc = true;
-        let (stream, deadline) = (self.next_id(), self.now.saturating_add(PROBE_TIMEOUT_MS));
+        let timeout_ms = self.members.with_round_trips(PROBE_TIMEOUT_MS, 2);
+        let (stream, deadline) = (self.next_id(), self.now.saturating_add(timeout_ms));
         self.trial = Some(Trial {
             stream,
             member,

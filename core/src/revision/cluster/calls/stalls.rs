@@ -17,7 +17,7 @@ const QUICK_RETRIES: u32 = 5;
 impl ClusterClient {
     /// Returns the time after which a silent member is probed while it owes a response.
     pub(super) fn stall_ms(&self) -> u64 {
-        STALL_MS + self.members.slack_ms()
+        self.members.with_round_trips(STALL_MS, 1)
     }
 
     pub(in crate::revision::cluster) fn handle_arrival(&mut self, id: OperationId, stream: StreamId) {
@@ -169,7 +169,7 @@ impl ClusterClient {
                 self.copy_recipe_call(recipe, call);
             }
             // A member answers these at once, so their connection has probably reached a frozen one.
-            _ if call.failures < quick_retries && overtaken_ms >= self.stall_ms() + self.members.slack_ms() => {
+            _ if call.failures < quick_retries && overtaken_ms >= self.members.with_round_trips(STALL_MS, 3) => {
                 if call.failures > 0 && !flight.is_check && !flight.is_alone {
                     self.note_stuck(flight);
                 }

@@ -32,16 +32,15 @@ impl ClusterClient {
 
     pub(in crate::revision::cluster) fn handle_probe_result(&mut self, index: usize, incoming: Incoming) {
         let member = &mut self.members.all[index];
-        let sent_at = member
-            .probe
-            .take()
-            .map_or(0, |(_, deadline)| deadline - member.probe_timeout_ms());
-        if self.now - sent_at < PROBE_TIMEOUT_MS {
+        let elapsed_ms = self.now - member.probed_at;
+        member.probe = None;
+        if elapsed_ms < PROBE_TIMEOUT_MS {
             member.timeouts = 0;
         }
         let (is_grpc, is_guessing) = (member.is_probe_grpc, member.route.is_guessing());
         if shows_health(&incoming) && (self.members.is_searching() || index == self.members.current) {
-            self.members.round_trip_ms = self.now - sent_at;
+            self.members.round_trip_ms = elapsed_ms.min(self.members.last_probe_ms);
+            self.members.last_probe_ms = elapsed_ms;
         }
         if is_from_etcd(&incoming) {
             self.members.answered(index, is_grpc);
