@@ -164,6 +164,7 @@ pub(crate) fn election(is_dead: bool, failed_slots: u32, epoch: u32) -> impl FnM
                 format!("cluster_slots_pfail:0\r\ncluster_slots_fail:{failed_slots}\r\ncluster_my_epoch:{epoch}");
             Some(format!("${}\r\n{info}\r\n", info.len()))
         }
+        ("c:1", "INFO clients") => Some("+connected_clients:1\r\n".into()),
         ("c:1", "ROLE") => sentinel(address, command, if epoch == 2 { "c:1" } else { "a:1" }),
         _ => frozen_cluster(epoch == 2)(address, command),
     }
@@ -240,7 +241,7 @@ fn lookups_during_an_election_grow_with_the_waiting_calls_and_shrink_with_the_cl
 }
 
 #[test]
-fn an_election_is_followed_without_permission_for_info() {
+fn without_permission_for_info_an_election_is_followed_less_closely() {
     let servers = |failed_slots, epoch| {
         move |address: &str, command: &str| match command {
             "INFO clients" => Some("-NOPERM no\r\n".into()),
@@ -251,8 +252,24 @@ fn an_election_is_followed_without_permission_for_info() {
     lose(&mut net, "a:1");
     net.submit("GET bar");
     net.wait(2_000, &mut servers(0, 1));
-    net.wait(510, &mut servers(1, 1));
-    assert_eq!(results(net.wait(25, &mut servers(0, 2))), ["c"]);
+    net.wait(1_000, &mut servers(1, 1));
+    let count = net.asked.iter().filter(|asked| asked.ends_with("ROLE")).count();
+    assert!((4..=10).contains(&count), "{count}");
+    assert_eq!(results(net.wait(100, &mut servers(0, 2))), ["c"]);
+}
+
+#[test]
+fn an_election_without_delay_is_noticed_after_a_long_suspicion() {
+    let mut suspected = |address: &str, command: &str| {
+        election(true, 0, 1)(address, command).map(|reply| reply.replace("pfail:0", "pfail:1"))
+    };
+    for suspected_ms in [5_000, 5_100, 5_200, 7_300] {
+        let mut net = connected("redis-cluster://a:1");
+        lose(&mut net, "a:1");
+        net.submit("GET bar");
+        net.wait(suspected_ms, &mut suspected);
+        assert_eq!(results(net.wait(100, &mut election(true, 0, 2))), ["c"]);
+    }
 }
 
 #[test]

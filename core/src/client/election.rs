@@ -19,7 +19,11 @@ use crate::resp::View;
 const FAILED_INTERVAL_MS: u64 = 25;
 const SUSPECTED_INTERVAL_MS: u64 = 100;
 /// For how long those apply. The best replica starts its election within a second (`clusterHandleSlaveFailover`).
+/// Valkey 9 starts at once, so that only the suspicion can be seen, which lasts up to half the node timeout.
 const ELECTION_MS: u64 = 1_500;
+const SUSPICION_MS: u64 = 7_500;
+/// The number of clients that is assumed if the replica does not tell.
+const ASSUMED_CLIENTS: u64 = 100;
 /// For how long questions go on after the last command that needed the primary.
 const WATCH_MS: u64 = 1_000;
 
@@ -148,19 +152,16 @@ impl Election {
         watch.unanswered = watch.unanswered.saturating_sub(1);
         if watch.clients.is_none() {
             let clients = reply.as_bytes().and_then(|info| field(info, "connected_clients:"));
-            (watch.clients, watch.next_at, watch.next_report_at) = (clients.or(Some(0)), now, now);
+            (watch.clients, watch.next_at, watch.next_report_at) = (clients.or(Some(ASSUMED_CLIENTS)), now, now);
             return false;
         }
         let has_changed = match reply.as_bytes() {
             Some(info) => Report::parse(info).is_some_and(|report| watch.record_report(report, now)),
             None => watch.record_role(reply),
         };
-        let interval = match watch
-            .report
-            .filter(|(_, since)| now.saturating_sub(*since) <= ELECTION_MS)
-        {
-            Some((report, _)) if report.failed_slots > 0 => FAILED_INTERVAL_MS,
-            Some((report, _)) if report.suspected_slots > 0 => SUSPECTED_INTERVAL_MS,
+        let interval = match watch.report.map(|(report, since)| (report, now.saturating_sub(since))) {
+            Some((report, ..=ELECTION_MS)) if report.failed_slots > 0 => FAILED_INTERVAL_MS,
+            Some((report, ..=SUSPICION_MS)) if report.suspected_slots > 0 => SUSPECTED_INTERVAL_MS,
             _ => LOOKUP_INTERVAL_MS,
         };
         let interval = interval.max(watch.least_interval_ms());
