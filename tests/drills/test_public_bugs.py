@@ -58,6 +58,7 @@ FIRST_SET = [
         "kombu==5.3.7",
         "kombu==5.4.0",
         "celery==5.4.0 redis==5.0.4",
+        other_bugs={"half-open": "an idle worker's BRPOP has no deadline"},
     ),
     Pair(
         "https://github.com/taskforcesh/bullmq/issues/4585",
