@@ -130,6 +130,8 @@ fn steps() -> Vec<Step> {
             .interop()
             .needs(&[Tool::Chromium, Tool::Redis])
             .after(&[PYTEST, VISUALIZER_TOOLS])
+            // Its builds have a low priority, so they mostly wait for the other steps.
+            .within(Duration::from_secs(2 * 60 * 60))
             .run(pytest("tests/install/test_clone.py")),
     );
     steps.sort_by_key(|step| !matches!(step.count, Count::Nothing));
