@@ -1128,6 +1128,30 @@ fn a_session_whose_last_command_was_cancelled_unsent_loses_its_connection() {
 }
 
 #[test]
+fn a_session_follows_ask_at_exec_only_if_it_began_with_the_transaction() {
+    let mut servers = |address: &str, command: &str| match (address, command) {
+        ("a:1", "EXEC") => Some("-ASK 5061 b:1\r\n".into()),
+        (_, "EXEC") => Some("+done\r\n".into()),
+        _ => cluster(address, command),
+    };
+    let commands = ["WATCH bar", "MULTI", "SET bar 1", "SET bar 2", "EXEC", "GET bar"];
+    let moved = "ASKING,MULTI,SET bar 1,SET bar 2,EXEC,ASKING,GET bar";
+    for (commands, result, sent) in [(&commands[1..], "done", moved), (&commands[..5], "session_lost", "")] {
+        let mut net = connected("redis-cluster://a:1");
+        let session = net.client.session();
+        for argv in split(commands) {
+            net.client.submit_in(session, &argv, net.now).unwrap();
+        }
+        assert!(results(net.settle(&mut servers)).contains(&result.into()));
+        let asked = net.asked.iter().filter_map(|asked| asked.strip_prefix("b:1: "));
+        assert_eq!(
+            Vec::from_iter(asked.filter(|it| *it != "CLUSTER SLOTS")).join(","),
+            sent
+        );
+    }
+}
+
+#[test]
 fn a_cluster_session_goes_to_the_node_of_its_first_key_whatever_precedes_that() {
     for first in ["MULTI", "PING"] {
         let mut net = connected("redis-cluster://a:1");

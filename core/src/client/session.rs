@@ -94,17 +94,45 @@ fn keys_in<'a>(argv: &[&'a [u8]]) -> Vec<&'a [u8]> {
         .collect()
 }
 
+/// The commands of a transaction with which a cluster's session began. Valkey 9 answers `ASK` only to its `EXEC`, and
+/// then all of them go to the other node.
+#[derive(Clone, Debug, Default)]
+struct OpeningTransaction {
+    bytes: Vec<u8>,
+    count: u32,
+    keys: Vec<Vec<u8>>,
+    is_complete: bool,
+}
+
 #[derive(Clone, Debug, Default)]
 struct Session {
     index: usize,
     state: SessionState,
     has_written: bool,
     moved: Option<MovedKeys>,
+    opening: Option<OpeningTransaction>,
     /// Its calls of `WAIT` that went to the shared connections.
     shared_waits: Vec<u64>,
 }
 
 impl Session {
+    fn record_opening(&mut self, pending: &mut PendingRequest, argv: &[&[u8]]) {
+        if self.state.is_multi_deferred && pending.is_fence {
+            self.opening = Some(OpeningTransaction::default());
+        }
+        let Some(opening) = self.opening.as_mut().filter(|it| !it.is_complete) else {
+            return;
+        };
+        write_command(argv, &mut opening.bytes);
+        opening.count += 1;
+        opening.keys.extend(keys_in(argv).into_iter().map(<[u8]>::to_vec));
+        opening.is_complete = pending.name == "exec";
+        pending.is_fence |= opening.is_complete;
+        if pending.name == "discard" || pending.binding == Binding::Cursor {
+            self.opening = None;
+        }
+    }
+
     /// Takes another connection, and leaves its own to later sessions.
     fn change_connection(&mut self, cx: &mut Context<'_>, node: Option<Address>) {
         let (old, new) = (self.index, cx.connections.dedicated());
@@ -191,6 +219,7 @@ impl Sessions {
                 session.change_connection(cx, None);
             }
         }
+        session.record_opening(pending, argv);
         session.has_written |= pending.may_write;
         session.state.record(pending);
         session.state.is_multi_deferred =
@@ -259,7 +288,12 @@ impl Sessions {
             return;
         };
         let can_follow = first.is_fence && first.request != INTERNAL && first.tries < cx.config.max_redirects;
-        if !can_follow || !(is_ask || session.moved.is_some()) {
+        let is_intact = !session.state.has_error && !session.state.is_broken;
+        let opening = session
+            .opening
+            .take()
+            .filter(|_| first.name == "exec" && is_ask && is_intact);
+        if !can_follow || (first.name == "exec" && opening.is_none()) || !(is_ask || session.moved.is_some()) {
             let verb = if is_ask { "is migrating to" } else { "belongs to" };
             cx.refresh_map();
             return self.fail_moved(cx, index, &first, format!("slot {slot} {verb} {address}"));
@@ -276,6 +310,16 @@ impl Sessions {
                 transaction: None,
             })
         });
+        if let Some((opening, moved)) = opening.zip(session.moved.as_mut()) {
+            moved.keys = opening.keys;
+            let (mut exec, _) = commands.remove(0);
+            exec.skip = opening.count + 1;
+            cx.connections.push(session.index, exec, cx.now, |buffer| {
+                write_command(&[b"ASKING"], buffer);
+                write_command(&[b"MULTI"], buffer);
+                buffer.extend(&opening.bytes);
+            });
+        }
         for (pending, bytes) in commands {
             with_command(&bytes, |follows_multi, argv| {
                 self.send(cx, id, pending, follows_multi, argv);
