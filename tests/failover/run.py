@@ -145,8 +145,7 @@ def run(commands, folder, options):
         balancer = Balancer(members, stack)
         consumers = [Consumer(commands[number % len(commands)], f"c{number}", members, balancer, stack) for number in range(6)]
         faults = inject_faults(members, balancer, consumers, jobs, options.jobs, random.Random(options.seed))
-        while left := remaining_jobs(members):
-            wait_until("100 more jobs were done", consumers, lambda: remaining_jobs(members) <= max(left - 100, 0))
+        wait_until("all jobs were done", consumers, lambda: remaining_jobs(members) == 0)
         # The first line stops a consumer's writes. The end of its input closes its client.
         for consumer in consumers:
             print(file=consumer.process.stdin, flush=True)
