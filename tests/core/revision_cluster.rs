@@ -1,6 +1,8 @@
 //! The etcd cluster client against scripted members. `tests/simulator/etcd_client` has its storms.
 #![cfg(feature = "gateway")]
 
+mod slow_link;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use quorate::revision::client::{
@@ -417,6 +419,20 @@ fn a_keep_alive_that_is_stuck_behind_a_frozen_leader_is_sent_again() {
     let id = rig.start(lock());
     rig.run(4_500);
     assert!(rig.http.client().is_held(id, 12_500) && rig.open.is_empty());
+}
+
+#[test]
+fn a_keep_alive_that_is_answered_after_the_next_was_sent_counts_from_its_own_time() {
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    let id = rig.start(lock());
+    let mut first = Some(Reaction::Delay(4_000));
+    rig.react = Box::new(move |it| {
+        first
+            .take_if(|_| it.path == "/v3/lease/keepalive")
+            .unwrap_or(Reaction::Ignore)
+    });
+    rig.run(8_000);
+    assert!(rig.http.client().is_held(id, 12_332) && !rig.http.client().is_held(id, 12_333));
 }
 
 #[test]

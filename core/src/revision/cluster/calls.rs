@@ -1,6 +1,7 @@
 //! The life of a call: it waits for a member and a token, is sent, and is retried while that is safe. A watch is a call
 //! that stays in flight.
 
+mod keep_alives;
 mod stalls;
 
 use alloc::boxed::Box;
@@ -34,6 +35,8 @@ pub(super) struct Calls {
     /// The calls that can be sent as soon as there is a member, a token and room.
     waiting: BTreeSet<(Priority, OperationId)>,
     timers: BTreeSet<(u64, OperationId)>,
+    /// The keep-alives in flight that have no copy yet, by the time at which they were sent.
+    uncopied: BTreeSet<(u64, OperationId)>,
 }
 
 /// The receiver of a call's result.
@@ -83,8 +86,6 @@ struct Call {
     failures: u32,
     last_error: String,
     has_renewed_token: bool,
-    /// Whether a copy of this keep-alive was queued.
-    is_copied: bool,
     /// The lease that was granted for this put alone.
     own_lease: Option<i64>,
 }
@@ -237,7 +238,6 @@ impl ClusterClient {
             failures: 0,
             last_error: String::new(),
             has_renewed_token: false,
-            is_copied: false,
             own_lease: None,
         };
         let id = self.next_id();
@@ -313,6 +313,7 @@ impl ClusterClient {
     // ---- sending
 
     pub(super) fn send_waiting_calls(&mut self) {
+        self.copy_overtaken_keep_alives();
         // A keep-alive waits for no check: a member that is slow to read may still renew a lease in time.
         let keep_alives = (Priority::KeepAlive, 0)..(Priority::Watch, 0);
         while let Some(&(_, id)) = self
@@ -424,6 +425,9 @@ impl ClusterClient {
         self.calls.waiting.remove(&(priority, id));
         *self.members.in_flight(flight.member) += u32::from(priority == Priority::Limited);
         self.calls.opening += u32::from(priority == Priority::Watch);
+        if priority == Priority::KeepAlive {
+            self.calls.uncopied.insert((flight.sent_at, id));
+        }
         self.calls.set_timer(id, self.now.saturating_add(self.stall_ms()));
     }
 
@@ -432,6 +436,7 @@ impl ClusterClient {
         let flight = call.flight.take()?;
         *self.members.in_flight(flight.member) -= u32::from(call.priority() == Priority::Limited);
         self.calls.opening -= u32::from(call.priority() == Priority::Watch && !flight.is_watching);
+        self.calls.uncopied.remove(&(flight.sent_at, id));
         Some(flight)
     }
 

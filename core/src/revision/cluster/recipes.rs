@@ -414,8 +414,13 @@ impl ClusterClient {
             _ => Owner::Recipe { id, call },
         };
         let message = Message::Request(running.namespace.request(request));
+        let latest = running.calls.last().map(|(_, sent)| *sent);
+        let is_carried_over = latest.is_some_and(|latest| self.carry_over(latest, &owner, &message));
         let sent = self.add_call(owner, message);
         if let Some(running) = self.recipes.live(id) {
+            if let Some(latest) = running.calls.last_mut().filter(|_| is_carried_over) {
+                latest.0 = call;
+            }
             running.calls.push((call, sent));
         }
     }

@@ -72,6 +72,11 @@ impl ClusterClient {
         let Some((call, flight)) = self.in_flight(id) else {
             return;
         };
+        if call.priority() == Priority::KeepAlive {
+            self.end_attempt(id, NO_RESPONSE, true);
+            // By the end of a backoff, another call would have taken the checked connection.
+            return self.calls.enqueue(id);
+        }
         let is_read =
             call.priority() == Priority::Limited && call.is_idempotent() && !matches!(call.owner, Owner::Grant(..));
         if !(is_read || flight.is_check) || call.earlier.is_some() {
@@ -160,28 +165,17 @@ impl ClusterClient {
         };
         let doublings = call.failures.saturating_sub(quick_retries).min(4);
         let patience_ms = (self.config.timeout_ms / 2).saturating_mul(1 << doublings);
-        let may_be_copied = call.priority() == Priority::KeepAlive && !call.is_copied;
-        match call.owner {
-            // A follower forwards a keep-alive to the leader, and keeps waiting for one that has frozen. The original
-            // stays in flight, because on a slow link it is still the first to be answered.
-            Owner::Recipe { id: recipe, call } if may_be_copied && overtaken_ms >= self.stall_ms() => {
-                self.calls.all.entry(id).and_modify(|call| call.is_copied = true);
-                self.copy_recipe_call(recipe, call);
-            }
+        if call.failures < quick_retries && overtaken_ms >= self.members.with_round_trips(STALL_MS, 3) {
             // A member answers these at once, so their connection has probably reached a frozen one.
-            _ if call.failures < quick_retries && overtaken_ms >= self.members.with_round_trips(STALL_MS, 3) => {
-                if call.failures > 0 && !flight.is_check && !flight.is_alone {
-                    self.note_stuck(flight);
-                }
-                self.resend(id);
-            }
-            _ if overtaken_ms >= patience_ms.max(1) && call.may_be_abandoned() => {
-                // After a restore from backup, etcd waits for the log index in an older token, possibly forever.
-                self.login.discard(flight.token_generation);
+            if call.failures > 0 && !flight.is_check && !flight.is_alone {
                 self.note_stuck(flight);
-                self.resend(id);
             }
-            _ => {}
+            self.resend(id);
+        } else if overtaken_ms >= patience_ms.max(1) && call.may_be_abandoned() {
+            // After a restore from backup, etcd waits for the log index in an older token, possibly forever.
+            self.login.discard(flight.token_generation);
+            self.note_stuck(flight);
+            self.resend(id);
         }
     }
 
