@@ -8,7 +8,9 @@ mod text;
 mod unicode;
 
 pub(crate) use escape::for_each_run;
-pub(crate) use quorate_macros::{pinned, serde_names};
+pub(crate) use quorate_macros::pinned;
+#[cfg(any(feature = "resp", feature = "raft", feature = "revision"))]
+pub(crate) use quorate_macros::serde_names;
 pub(crate) use text::{Pinned, Text};
 pub(crate) use unicode::Unicode;
 
