@@ -186,6 +186,7 @@ pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
     let order: Vec<&'static str> = steps.iter().map(|step| step.name).collect();
     let queue = Queue {
         state: Mutex::new(State {
+            before_last: steps.iter().filter(|step| !step.runs_last).count(),
             waiting: steps,
             busy: Vec::new(),
             done: Vec::new(),
@@ -220,6 +221,8 @@ struct Queue {
 
 struct State {
     waiting: Vec<Step>,
+    /// The number of steps that end before any that [runs last](Step::runs_last) starts.
+    before_last: usize,
     /// The exclusive resources that running steps hold.
     busy: Vec<&'static str>,
     done: Vec<Done>,
@@ -249,6 +252,7 @@ impl State {
         let ended = |name: &str| self.done.iter().any(|done| done.name == name);
         let free = |step: &Step| {
             self.running[usize::from(step.in_real_time)] < *LANES
+                && (!step.runs_last || self.done.len() >= self.before_last)
                 && step.exclusive.is_none_or(|resource| !self.busy.contains(&resource))
         };
         let at = self
@@ -522,6 +526,17 @@ mod tests {
         let outcome = run(vec![nap("a"), nap("b")], Progress::Stderr);
         assert!(outcome.succeeded());
         assert!(start.elapsed().as_secs_f64() >= 0.6, "the steps overlapped");
+    }
+
+    #[test]
+    fn a_last_step_waits_for_the_others_even_if_they_fail() {
+        let file = std::env::temp_dir().join(format!("quorate-last-{}", std::process::id()));
+        let shell = |name, line| step(name, "true").run(cmd("sh -c").arg(line).arg(file.display().to_string()));
+        let steps = vec![
+            shell("last", r#"rm "$0""#).last(),
+            shell("first", r#"sleep 0.3; touch "$0"; false"#),
+        ];
+        assert_eq!(names(&run(steps, Progress::Stderr), |done| done.good), ["last"]);
     }
 
     #[test]

@@ -50,6 +50,8 @@ pub(crate) struct Step {
     pub(crate) in_real_time: bool,
     /// Whether `cargo xtask interop` runs it, and `cargo xtask test` only by its name.
     pub(crate) is_interop: bool,
+    /// Whether it waits for all steps without this flag, because their load would make it fail.
+    pub(crate) runs_last: bool,
     pub(crate) count: Count,
     /// The timeout, so that a hung step cannot block the run.
     pub(crate) limit: Duration,
@@ -76,6 +78,7 @@ impl Step {
             exclusive: None,
             in_real_time: false,
             is_interop: false,
+            runs_last: false,
             count,
             limit: LIMIT,
             live: false,
@@ -130,6 +133,11 @@ impl Step {
 
     pub(crate) fn interop(mut self) -> Self {
         self.is_interop = true;
+        self
+    }
+
+    pub(crate) fn last(mut self) -> Self {
+        self.runs_last = true;
         self
     }
 

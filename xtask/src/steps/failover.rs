@@ -20,7 +20,11 @@ pub(crate) fn steps() -> Vec<Step> {
         let step = Step::new(Language::Python, name, Count::Lines).after(&[CONSUMERS]);
         step.in_real_time().run(cmd(line))
     };
-    let long_run = |name, driver| run(name, &format!("--driver {driver} --jobs 5000 --availability")).interop();
+    let long_run = |name, driver| {
+        run(name, &format!("--driver {driver} --jobs 5000 --availability"))
+            .interop()
+            .last()
+    };
     vec![
         Step::build(Language::Rust, CONSUMERS)
             .needs(&[Tool::Etcd, Tool::Haproxy, Tool::Node, Tool::OpenSsl])
