@@ -10,7 +10,7 @@ import sys
 
 import pytest
 from driver_fixtures import connect_fixture, server_fixture, start_fixture  # noqa: F401
-from drivers import unwrapped
+from drivers import info, unwrapped
 from opentelemetry.sdk.metrics import MeterProvider
 from opentelemetry.sdk.metrics.export import InMemoryMetricReader
 from opentelemetry.sdk.trace import TracerProvider
@@ -25,7 +25,7 @@ from opentelemetry.trace import SpanKind, StatusCode
 from quorate import aio, blocking, telemetry
 from quorate.client import ClientError, Stats
 from quorate.resp import ReplyError
-from sentinels import NAME, Sentinel, free_port
+from sentinels import NAME, Sentinel, eventually, free_port
 
 
 class Sdk:
@@ -182,7 +182,8 @@ def test_spans_name_the_master_and_not_its_sentinel(connect, server, start, sdk,
 
 @pytest.mark.filterwarnings("ignore:unclosed:ResourceWarning")
 def test_clients_that_are_dropped_between_collections_are_counted(server, sdk):
-    sdk.instrument(blocking.connect(server.url)).call("PING")
+    sdk.instrument(blocking.connect(server.url)).call("BLPOP", "k", 0.05)
     asyncio.run(sdk.instrument(aio.connect(server.url)).call("PING"))
-    gc.collect()
+    # After a slow call, the I/O thread holds the socket for a moment. Its warning would reach a later test.
+    eventually("both are collected", lambda: gc.collect() >= 0 and info(server, "connected_clients") == "1")
     assert [point.value for point in sdk.metrics()["quorate.client.replies"].data.data_points] == [2]
