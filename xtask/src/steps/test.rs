@@ -265,8 +265,7 @@ fn unit_tests() -> [Step; 2] {
             // With its default features, `quorate-whole` would need one more build of the simulator.
             .run(
                 test("quorate-simulator")
-                    .words("--lib -p quorate-whole --no-default-features --features")
-                    .arg("quorate-simulator/broken-rules,quorate-simulator/lua,quorate-simulator/serde"),
+                    .words("--lib -p quorate-whole --no-default-features --features broken-rules,lua,serde"),
             )
             .run(Purpose::Trial.cargo("test --lib -p quorate-c")),
     ]
