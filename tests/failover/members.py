@@ -53,9 +53,12 @@ class Relay:
                 self.links.append(link)
                 if not self.is_cut(first):
                     far.sendall(first)
-                    start_thread(copy, near, far)
-                    copy(far, near, lambda: self.delay)
+                    start_thread(copy, near, far, self.before_request)
+                    copy(far, near, lambda _: time.sleep(self.delay))
                 self.links.remove(link)
+
+    def before_request(self, data):
+        """Runs before each piece of a request is forwarded, except a connection's first."""
 
     def cut(self, is_cut):
         self.is_cut = is_cut
@@ -64,11 +67,11 @@ class Relay:
                 shut_down(near)
 
 
-def copy(source, sink, delay=int):
+def copy(source, sink, before_send):
     with contextlib.suppress(OSError):
         sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         while data := source.recv(1 << 16):
-            time.sleep(delay())
+            before_send(data)
             sink.sendall(data)
     shut_down(source)
     shut_down(sink)

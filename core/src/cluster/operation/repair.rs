@@ -341,10 +341,8 @@ impl Planner {
         }
         // The new epoch overrules an earlier owner.
         self.command(to, &["CLUSTER", "BUMPEPOCH"]);
-        for node in [to]
-            .into_iter()
-            .chain(survey.primaries().filter(|node| node.id() != to.id()))
-        {
+        self.take_slots(to, slots);
+        for node in survey.primaries().filter(|node| node.id() != to.id()) {
             self.set_slots(node, slots, &["NODE", to.id()], Kind::Claim);
         }
     }

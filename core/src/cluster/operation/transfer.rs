@@ -125,7 +125,32 @@ impl Planner {
     /// The target comes first, or the two would redirect clients to each other (redis#7116). It tells all other nodes.
     fn claim(&mut self, from: &Status, to: &Status, slots: &[u16]) {
         self.migrate_failures = 0;
-        self.set_slots(to, slots, &["NODE", to.id()], Kind::Claim);
+        self.take_slots(to, slots);
         self.set_slots(from, slots, &["NODE", to.id()], Kind::Release);
+    }
+
+    /// Makes a node claim slots.
+    ///
+    /// A node announces its slots after each import that it ends. A peer that already knows of the whole batch marks
+    /// the slots that an early announcement lacks as unclaimed. Redis 7.0.13 to 7.2.3 keep that mark when they get such
+    /// a slot, so any late message of its former owner takes it back and deletes its keys. There, only the last slot is
+    /// claimed as an import, and the batch has one announcement.
+    pub(super) fn take_slots(&mut self, node: &Status, slots: &[u16]) {
+        let own = ["NODE", node.id()];
+        let is_affected = matches!(node.release()[..], [7, 0 | 2]) && node.number("valkey_version") == 0;
+        let (true, [earlier @ .., last]) = (is_affected && slots.len() > 1, slots) else {
+            return self.set_slots(node, slots, &own, Kind::Claim);
+        };
+        // Only the end of an import raises the epoch by itself. `MULTI` would fail on a node at its `maxmemory`.
+        let mut pipeline = Pipeline::of(&["CLUSTER", "BUMPEPOCH"]);
+        for &slot in earlier {
+            pipeline = pipeline
+                .for_slots("SETSLOT", &[slot], &["STABLE"])
+                .for_slots("SETSLOT", &[slot], &own);
+        }
+        let pipeline = pipeline
+            .for_slots("SETSLOT", &[*last], &own)
+            .and(&["CLUSTER", "SAVECONFIG"]);
+        self.tasks.push_back(Task::new(&node.peer, pipeline, Kind::Claim));
     }
 }
