@@ -4,6 +4,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable
+from contextlib import ExitStack
 from functools import partial
 
 import redis
@@ -27,10 +28,6 @@ def pipeline(client: redis.Redis) -> object:
     return pipe.execute()
 
 
-class Peer(TcpFakeServer):
-    daemon_threads = True
-
-
 def testing(line: Callable[..., None]) -> None:
     with Servers("sentinel") as servers:
         sentinels = redis.Sentinel(servers.sentinels)
@@ -41,11 +38,12 @@ def testing(line: Callable[..., None]) -> None:
         servers.advance("20s")
         client.incr("n")
         print(f"a failover under redis-py takes {(time.process_time() - began) * 1e3:.0f} ms of CPU time", file=sys.stderr)
-    with Servers("redis") as servers, Peer(("127.0.0.1", 0)) as peer:
+    with Servers("redis") as servers, TcpFakeServer(("127.0.0.1", 0)) as peer, ExitStack() as stack:
         threading.Thread(target=peer.serve_forever, daemon=True).start()
-        clients = [redis.Redis(port=port) for port in (servers.port, peer.server_address[1])]
+        # The peer closes only after its connections.
+        stack.callback(peer.shutdown)
+        clients = [stack.enter_context(redis.Redis(port=port)) for port in (servers.port, peer.server_address[1])]
         line("testing", "INCR", "command", 1, "fakeredis", *(partial(client.incr, "n") for client in clients))
         line("testing", "pipelines of 100", "command", 100, "fakeredis", *(partial(pipeline, client) for client in clients))
         scripts = [partial(client.evalsha, client.script_load(SCRIPT), 1, "limit", 60_000) for client in clients]
         line("testing", "EVALSHA", "script", 1, "fakeredis", *scripts)
-        peer.shutdown()
