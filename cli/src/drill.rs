@@ -81,10 +81,11 @@ async fn perform(runs: &mut Runs, drill: &mut Drill, incidents: &[&'static str])
         let Outcome {
             id,
             world,
-            mut failure,
+            failure,
             output,
             ..
         } = runs.next().await?;
+        let mut failure = failure.or_else(|| world.drill_failure());
         if let Some(text) = &mut failure {
             let output = output.into_end(if incidents.len() > 1 { SHOWN_LINES } else { usize::MAX })?;
             text.extend(output.lines().map(|line| format!("\n| {line}")));

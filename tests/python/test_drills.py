@@ -60,6 +60,24 @@ def test_the_command_gives_json_junit_and_a_line_that_repeats_a_failure(tmp_path
     assert again.endswith("drill: 0 passed, 1 failed\n")
 
 
+def test_a_drill_shows_the_output_of_a_program_that_hides_its_failure():
+    program = """
+import os, socket, time, urllib.request
+link = socket.create_connection(("127.0.0.1", int(os.environ["QUORATE_URL"].split(":")[2])), timeout=5)
+try:
+    for _ in range(40):
+        link.sendall(b"INCR n\\r\\n")
+        link.recv(99)
+        time.sleep(0.02)
+except OSError:
+    print("giving", "up")
+    urllib.request.urlopen(os.environ["QUORATE_CONTROL"] + "/advance", b'{"time": "30s"}')
+"""
+    shown = quorate("drill", "redis", "--incident", "restart", "--", sys.executable, "-c", program).stdout
+    assert "the program reported no error" in shown
+    assert "| giving up" in shown
+
+
 @pytest.mark.parametrize(
     ("arguments", "code", "text"),
     [

@@ -137,6 +137,33 @@ fn a_program_that_hides_its_errors_fails_with_an_explanation() {
 }
 
 #[test]
+fn a_strict_drill_blames_lost_writes_only_if_they_are_the_failure() {
+    let (_, world) = drill(System::Sentinel, 1, &["split-brain"], 30, OnError::NextMachine);
+    let explain = |failure| {
+        let row = Drill::new(&world).unwrap().finished(&world, failure, Default::default);
+        row.unwrap().explanation
+    };
+    assert_eq!(
+        explain(world.run_failure(0, true)),
+        "recovered, but writes were lost or repeated"
+    );
+    assert!(explain(Some("the command failed".into())).ends_with("but still failed"));
+}
+
+#[test]
+fn a_report_relates_its_times_to_those_of_the_script() {
+    let mut world = started(System::Sentinel, 1);
+    let start_ms = world.now() / MILLISECOND;
+    world.act("guest 0 set date 1700000000000").unwrap();
+    world.run_for(2 * SECOND);
+    world.act("crash 1").unwrap();
+    let report = world.linked_report("run.txt", None);
+    assert!(report.contains("at 2.000s crash 1"), "{report}");
+    let offset = format!("add {}.{:03}s to these times", start_ms / 1_000, start_ms % 1_000);
+    assert!(report.contains(&offset), "{report}");
+}
+
+#[test]
 fn a_program_that_ends_during_an_incident_has_not_passed() {
     let (rows, _) = drill(
         System::Sentinel,

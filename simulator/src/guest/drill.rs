@@ -8,6 +8,7 @@ use core::fmt;
 
 use super::faults::{Purpose, Target};
 use super::recovery::{MAX_IDLE, Recovery};
+use super::search::describe_write_counts;
 use super::system::System;
 use crate::error::Error;
 use crate::script::NO_REPLAY;
@@ -278,6 +279,14 @@ impl World {
         (self.idle_time()? >= HANG).then(|| format!("the program did not work again within {}s", HANG / SECOND))
     }
 
+    /// Returns why a drill's run fails although its program has ended without an error.
+    pub fn drill_failure(&self) -> Option<String> {
+        let seconds = self.idle_time().filter(|idle| *idle >= MAX_IDLE)? / SECOND;
+        Some(format!(
+            "the program reported no error, but had not worked for {seconds}s"
+        ))
+    }
+
     pub(super) fn start_due_drill(&mut self) {
         let (now, guests) = (self.now(), &mut self.engine.guests);
         let shared = &mut guests.shared;
@@ -346,13 +355,12 @@ impl World {
         );
         let error = recovery.and_then(|recovery| recovery.error.as_ref().or(guests.incident.as_ref()?.error.as_ref()));
         let downtime = recovery.and_then(Recovery::downtime);
-        let idle = self.idle_time().filter(|idle| *idle >= MAX_IDLE);
-        let failure = failure.or(idle.map(|idle| {
-            format!(
-                "the program reported no error, but had not worked for {}s",
-                idle / SECOND
-            )
-        }));
+        let failure = failure.or_else(|| self.drill_failure());
+        let counts = (system != System::Etcd).then(|| self.write_counts());
+        let harm = counts.and_then(describe_write_counts);
+        let failed_for_writes = harm
+            .zip(failure.as_ref())
+            .is_some_and(|(harm, text)| text.contains(&harm));
         let unproven = if failure.is_some() {
             DrillVerdict::Failed
         } else {
@@ -361,11 +369,14 @@ impl World {
         let (verdict, explanation) = match (recovery, error) {
             (None, _) => (unproven, "ended before the incident began".into()),
             (_, Some(error)) => (unproven, format!("the incident could not be carried out: {error}")),
+            _ if failed_for_writes && downtime.is_some() => {
+                (unproven, "recovered, but writes were lost or repeated".into())
+            }
             (Some(recovery), _) if failure.is_some() || downtime.is_none() => (unproven, recovery.describe(system)),
             _ if incident == "compaction" && guests.shared.listened_at.is_none() => (unproven, "had no watch".into()),
             _ => (DrillVerdict::Passed, String::new()),
         };
-        let (lost, repeated) = (system != System::Etcd).then(|| self.write_counts()).unzip();
+        let (lost, repeated) = counts.unzip();
         let recovery_ms = downtime.map(|time| time / MILLISECOND);
         Some(DrillRow {
             incident,

@@ -11,7 +11,7 @@ use super::journal::{Findings, seconds};
 use crate::action::Action;
 use crate::redis::Write;
 use crate::script::NO_REPLAY;
-use crate::time::SECOND;
+use crate::time::{MILLISECOND, SECOND};
 use crate::world::World;
 
 /// The number of findings of each kind that a report shows.
@@ -74,14 +74,16 @@ impl World {
     /// [script](Self::to_script), and a link that opens it in Quorum Lab. `lab` replaces the Lab's usual address.
     /// There is no link unless the world [can be replayed](Self::can_replay).
     pub fn linked_report(&self, script_path: &str, lab: Option<&str>) -> String {
-        let (script, mut text) = (
-            self.to_script(),
-            format!(
-                "{}{}script: {script_path}",
-                self.guest_report(),
-                crate::rules::notice(self.rules()).map_or_else(String::new, |notice| notice + "\n")
-            ),
-        );
+        let (script, mut text) = (self.to_script(), self.guest_report());
+        let started_at = self.engine.guests.shared.started_at;
+        if started_at >= MILLISECOND && !text.is_empty() {
+            text += &format!(
+                "in the script and the Lab, add {} to these times\n",
+                seconds(started_at)
+            );
+        }
+        text.extend(crate::rules::notice(self.rules()).map(|notice| notice + "\n"));
+        text += &format!("script: {script_path}");
         if self.can_replay() && script.len() <= MAX_LINKED_SCRIPT {
             let run = URL_SAFE_NO_PAD.encode(miniz_oxide::deflate::compress_to_vec(script.as_bytes(), 6));
             text += &format!("\nwatch it: {}#run={run}", lab.unwrap_or(DEFAULT_LAB));

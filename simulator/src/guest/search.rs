@@ -276,6 +276,11 @@ impl FaultSearch {
     }
 }
 
+/// Returns the failure of a strict run with these [counts](World::write_counts), unless both are zero.
+pub(super) fn describe_write_counts((lost, repeated): (usize, usize)) -> Option<String> {
+    (lost + repeated > 0).then(|| format!("writes: {lost} lost, {repeated} repeated"))
+}
+
 impl World {
     /// Returns those of the first `count` planned faults that took effect, in order, with the times at which they did.
     pub fn applied_faults(&self, count: usize) -> Vec<Fault> {
@@ -320,10 +325,7 @@ impl World {
             .filter(|_| count == 0 && guests.drill.is_none());
         let stopped =
             own_incident.and_then(|incident| Some(format!("the incident has stopped: {}", incident.error.as_ref()?)));
-        let writes = is_strict
-            .then(|| self.write_counts())
-            .filter(|counts| *counts != (0, 0));
-        let harm = writes.map(|(lost, repeated)| format!("writes: {lost} lost, {repeated} repeated"));
+        let harm = is_strict.then(|| self.write_counts()).and_then(describe_write_counts);
         self.refused_plan(self.planned_faults(count).concat().len())
             .or(stopped)
             .or(harm)
