@@ -41,6 +41,22 @@ test("a script opens as its run", async (t) => {
   );
 });
 
+test("a progress bar replaces the default world while a file loads", async (t) => {
+  const page = await opened(t, "examples/trace/samples/correct.jsonl");
+  await page.locator(".verdict").waitFor({ timeout: 120_000 });
+  let hold;
+  const held = new Promise((resolve) => (hold = resolve));
+  await page.route("**/opened/0", (route) => hold(route));
+  await page.goto(page.url().split("#")[0]);
+  const request = await held;
+  const bar = page.locator("body > progress");
+  const opacity = () => page.locator("quorum-lab").evaluate((lab) => globalThis.getComputedStyle(lab).opacity);
+  assert.deepEqual([await bar.isVisible(), await opacity()], [true, "0"]);
+  await request.continue();
+  await bar.waitFor({ state: "detached", timeout: 120_000 });
+  assert.equal(await opacity(), "1");
+});
+
 test("a test's run opens at its end, where the test has failed", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   t.after(() => rmSync(folder, { recursive: true }));

@@ -116,6 +116,13 @@ test("the link of a failed test shows the user's program", async () => {
   const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}&at=4000000` });
   await says(page, "A master is down");
   assert.equal(await page.locator(".client .name").textContent(), "app");
+  assert.equal(await page.locator(".notation").count(), 0);
+});
+
+test("a headline counts one write in the singular", async () => {
+  const script = "sentinel\nat 11s partition 1 | 2 3 4 5 6\nat 50s guest 1 connect 1\nat 51s guest 1 write INCR%20n%0d%0a\nat 52s\n";
+  const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}` });
+  await says(page, "1 write is on S1 alone");
 });
 
 test("no word on the console", () => assert.deepEqual(browser.complaints, []));

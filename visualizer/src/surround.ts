@@ -4,6 +4,7 @@ import { drawLamp } from "./feed.js";
 import { drawSuccess } from "./goals.js";
 import type { Scene } from "./kinds/kind.js";
 import { isCalm } from "./motion.js";
+import { GUESTS } from "./run.js";
 import type { Session } from "./session.js";
 import { situationOf } from "./situation.js";
 import type { Words } from "./words.js";
@@ -32,7 +33,7 @@ export function drawBelow(w: Words, session: Session, scene: Scene, settings: Re
   };
   return html`<div class="below">
     ${drawSuccess(kind.goals(scene.language), run, scene.language, () => session.open("goals"))}
-    ${scene.view.clients.some(({ busy }) => busy) ? html`<p class="notation">${w.notation}</p>` : nothing}
+    ${scene.view.clients.some(({ client, busy }) => busy && client !== GUESTS) ? html`<p class="notation">${w.notation}</p>` : nothing}
     ${drawLamp(w, scene, kind, () => session.open("lamps"))}
     ${[isLossy ? slider("loss", "%", 0, 60) : nothing, slider("latency", "ms", run.kind === "raft" ? 5 : 1, run.kind === "raft" ? 150 : 900)]}
     <details class="legend"><summary>${w.legend}</summary><ul>${[w.gestures, ...kind.legend(scene.language)].map((line) => html`<li>${line}</li>`)}</ul></details>

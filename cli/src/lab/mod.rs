@@ -25,9 +25,17 @@ const MAX_OPENED: u64 = 1 << 30;
 /// Opens the user's files once the Lab is ready, unless the address already says what to show.
 const OPENER: &str = r#"<script>
   if (!location.hash) document.querySelector("quorum-lab").addEventListener("ql-ready", async ({ target }) => {
-    const names = await (await fetch("opened")).json();
-    const load = async (name, index) => new File([await (await fetch(`opened/${index}`)).blob()], name);
-    await target.openFiles(await Promise.all(names.map(load)));
+    const bar = document.body.appendChild(document.createElement("progress"));
+    bar.style = "position: fixed; inset: 0; margin: auto";
+    target.style.opacity = 0;
+    try {
+      const names = await (await fetch("opened")).json();
+      const load = async (name, index) => new File([await (await fetch(`opened/${index}`)).blob()], name);
+      await target.openFiles(await Promise.all(names.map(load)));
+    } finally {
+      bar.remove();
+      target.style.opacity = "";
+    }
   }, { once: true });
 </script></body>"#;
 

@@ -15,7 +15,7 @@ const say = texts(
     slave: "replica",
     down: "down",
     follows: (node: number) => `replica of S${node}`,
-    server: (name: string, role: string, writes: number) => `${name}: ${role}, has ${writes} writes`,
+    server: (name: string, role: string, writes: number) => `${name}: ${role}, has ${writes} write${writes === 1 ? "" : "s"}`,
     watcher: (name: string, epoch: number, master: string, isDown: boolean) => `${name}: sentinel in epoch ${epoch}; its master is ${master}${isDown ? ", which it thinks is down" : ""}`,
     votes: "Quorum and majority",
     votesHint: "To call a master down takes the quorum. To replace it takes the votes of a majority of all sentinels, and at least of the quorum.",

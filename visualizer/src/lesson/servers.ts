@@ -23,7 +23,7 @@ const say = texts(
     undecided: (command: string) => `${command} undecided`,
     logged: (command: string) => `${command} in its log`,
     names: (node: string) => `names S${node}`,
-    knows: (count: number) => `knows ${count} others`,
+    knows: (count: number) => `knows ${count} other${count === 1 ? "" : "s"}`,
     watches: (count: number) => `watches: ${count}`,
     mastersDown: (count: number) => `masters down: ${count}`,
     rules: { drop: "Lost", hold: "Held back", delay: "Delayed" },
