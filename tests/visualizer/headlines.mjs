@@ -136,9 +136,9 @@ export function checkHeadline(headline, run) {
       /^Each of the (\d+) groups has one master\.$/,
       (count) => primaries().filter(({ length }) => length === 1).length === +count,
     ],
-    [/^Two masters accept writes to the same keys\.$/, () => primaries().some(({ length }) => length === 2)],
+    [/^Two masters claim the same keys\.$/, () => primaries().some(({ length }) => length === 2)],
     [
-      /^Two masters\. (\d+) (?:write is|writes are) on S(\d+) alone\.$/,
+      /^Two masters\. (\d+) (?:(?<= 1 )write is|(?<! 1 )writes are) on S(\d+) alone\.$/,
       (count, node) => ask("at-risk") === count && ask(`role ${node}`) === "master" && masters().length > 1,
     ],
     [
@@ -154,7 +154,7 @@ export function checkHeadline(headline, run) {
     ],
     [/^No server is the master right now\.$/, () => masters().length === 0],
     [
-      /^([\d,]+) (?:slot has|slots have) no running master\.$/,
+      /^([\d,]+) (?:(?<=^1 )slot has|(?<!^1 )slots have) no running master\.$/,
       (count) =>
         16_384 - hasRole("master").reduce((sum, node) => sum + +ask(`slots ${node}`), 0) === +count.replace(",", ""),
     ],

@@ -40,7 +40,7 @@ export const say = deferredTexts(
     shared: (count: number) => `${count} masters share the keys.`,
     masters: (count: string, node: number) => `Two masters. ${count} ${count === "1" ? "write is" : "writes are"} on S${node} alone.`,
     split: (count: string) => `The network is split. Writes at risk: ${count}.`,
-    twice: "Two masters accept writes to the same keys.",
+    twice: "Two masters claim the same keys.",
     groups: (count: number) => `Each of the ${count} groups has one master.`,
     mastersDown: (count: number) => (count > 1 ? `${count} masters are down. Nobody takes their writes.` : "A master is down. Nobody takes its writes."),
     noMaster: "No server is the master right now.",
