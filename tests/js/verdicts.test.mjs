@@ -6,6 +6,7 @@ import { connect, createServer } from "node:net";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { NoFaultsError, Servers, storm, withServers } from "quorate/testing";
+import { freePort } from "../live/js/cluster-net.mjs";
 
 const Redis = createRequire(new URL("../../bindings-js/package.json", import.meta.url))("ioredis");
 
@@ -77,9 +78,9 @@ test(
 );
 
 test("a program keeps its master's name, its port and its password", async () => {
-  const free = createServer().listen(0, "127.0.0.1");
+  const port = await freePort();
+  const free = createServer().listen(port, "127.0.0.1");
   await once(free, "listening");
-  const { port } = free.address();
   await assert.rejects(Servers.start("redis", { ports: [0, port] }), { code: "EADDRINUSE" });
   free.close();
   const password = "p@ss word";

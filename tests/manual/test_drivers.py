@@ -17,6 +17,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from sentinels import free_port
 
 ROOT = Path(__file__).resolve().parents[2]
 DIST = Path(os.environ.get("QUORATE_DIST", ROOT / "dist"))
@@ -67,8 +68,7 @@ def server(tmp_path_factory):
         "openssl req -x509 -newkey rsa:2048 -nodes -keyout key -out cert -subj /CN=test -addext subjectAltName=IP:127.0.0.1"
     )
     subprocess.run(request.split(), cwd=folder, check=True, capture_output=True)
-    with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as two:
-        port, tls_port = one.getsockname()[1], two.getsockname()[1]
+    port, tls_port = free_port(), free_port()
     options = f"--port {port} --tls-port {tls_port} --bind 127.0.0.1 --requirepass {PASSWORD} --tls-auth-clients no"
     command = ["redis-server", *options.split(), "--tls-cert-file", "cert", "--tls-key-file", "key", "--save", ""]
     with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE) as process:

@@ -17,6 +17,7 @@ from quorate.sim import MILLISECOND, SECOND, SimError, World
 from quorate.testing import NoFaultsError, Servers, storm
 from redis.backoff import NoBackoff
 from redis.retry import Retry
+from sentinels import free_port
 
 
 def connect(servers, machine=1, **options):
@@ -133,8 +134,7 @@ def test_a_forked_worker_does_not_keep_a_crashed_port_open(redis_server):
 
 
 def test_master_name_and_ports_can_be_configured():
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
+    port = free_port()
     with Servers("sentinel", master_name="mymaster", ports=[0, 0, 0, port]) as servers:
         sentinel = redis.Sentinel([("127.0.0.1", port)])
         assert sentinel.master_for("mymaster").set("m1", "m1")

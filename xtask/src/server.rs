@@ -24,7 +24,7 @@ impl Server {
     /// # Errors
     /// redis-server is not installed, or no port is free.
     pub(crate) fn start(path: Option<&str>) -> Result<Self, String> {
-        let port = free_port()?;
+        let port = free_port().map_err(|error| format!("no free port on loopback: {error}"))?;
         let folder = std::env::temp_dir().join(format!("quorate-redis-{port}"));
         fs::create_dir_all(&folder).map_err(|error| format!("cannot create {}: {error}", folder.display()))?;
         let line = cmd(format!("redis-server --bind 127.0.0.1 --port {port} --appendonly no"))
@@ -75,10 +75,12 @@ impl Drop for Server {
     }
 }
 
-/// Returns a loopback port that is currently unused.
-fn free_port() -> Result<u16, String> {
-    TcpListener::bind(("127.0.0.1", 0))
-        .and_then(|socket| socket.local_addr())
-        .map(|address| address.port())
-        .map_err(|error| format!("no free port on loopback: {error}"))
+/// Returns a free loopback port. A closed connection leaves it in `TIME_WAIT`, so the system gives it to no other
+/// program before the server binds it.
+fn free_port() -> std::io::Result<u16> {
+    let listener = TcpListener::bind(("127.0.0.1", 0))?;
+    let address = listener.local_addr()?;
+    let _client = TcpStream::connect(address)?;
+    drop(listener.accept()?);
+    Ok(address.port())
 }

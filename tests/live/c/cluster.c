@@ -3,7 +3,6 @@
 #include "router_client.h"
 #include "../../c/check.h"
 
-#include <fcntl.h>
 #include <netinet/in.h>
 #include <signal.h>
 #include <sys/stat.h>
@@ -30,24 +29,37 @@ typedef struct {
     unsigned writes, unknown;
 } cluster;
 
-/* A port that is free, and whose port of the cluster bus is free, too. */
+/* Returns a socket that is bound to a loopback port, or -1. */
+static int bound_socket(int type, int port) {
+    struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons((uint16_t)port), .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+    int fd = socket(AF_INET, type, 0);
+    if (bind(fd, (struct sockaddr *)&address, sizeof address) == 0) {
+        return fd;
+    }
+    close(fd);
+    return -1;
+}
+
+static bool is_free(int port) {
+    int fd = bound_socket(SOCK_STREAM, port);
+    return fd >= 0 && close(fd) == 0;
+}
+
+/* Returns a port that stays free, as does its cluster bus port. Both are below the range of outgoing connections, and a
+ * UDP socket reserves the port against other test processes, as in `free_port` of the Python tests. */
 static uint16_t free_port(void) {
-    for (;;) {
-        struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
-        socklen_t len = sizeof address;
-        int one = socket(AF_INET, SOCK_STREAM, 0), two = socket(AF_INET, SOCK_STREAM, 0);
-        uint16_t port = 0;
-        if (bind(one, (struct sockaddr *)&address, len) == 0 && getsockname(one, (struct sockaddr *)&address, &len) == 0) {
-            port = ntohs(address.sin_port);
-            address.sin_port = htons((uint16_t)(port + 10000));
+    for (uint16_t port = 19400; port < 22700; port++) {
+        int mark = bound_socket(SOCK_DGRAM, port);
+        if (mark < 0) {
+            continue;
         }
-        bool found = port > 0 && port <= 55535 && bind(two, (struct sockaddr *)&address, len) == 0;
-        close(one);
-        close(two);
-        if (found) {
+        if (is_free(port) && is_free(port + 10000)) {
             return port;
         }
+        close(mark);
     }
+    puts("no port is free");
+    exit(1);
 }
 
 static pid_t start_server(const char *folder, uint16_t port) {
@@ -58,7 +70,6 @@ static pid_t start_server(const char *folder, uint16_t port) {
     CHECK_INT(mkdir(own, 0700), 0);
     pid = fork();
     if (pid == 0) {
-        dup2(open("/dev/null", O_WRONLY), 1);
         execlp("redis-server", "redis-server", "--port", number, "--bind", "127.0.0.1", "--dir", own, "--save", "", "--appendonly", "no",
                "--cluster-enabled", "yes", "--cluster-config-file", "nodes.conf", "--cluster-node-timeout", "1000",
                "--cluster-replica-validity-factor", "0", "--repl-diskless-sync-delay", "0", "--repl-ping-replica-period", "1",
@@ -253,7 +264,8 @@ static void run_steps(cluster *it, quorate_cluster_steps *steps) {
     quorate_cluster_steps_free(steps);
 }
 
-static void start(cluster *it) {
+/* Returns false if a server does not start. Its log is in the output. */
+static bool start(cluster *it) {
     const char *ids[NODES];
     quorate_cluster_steps *steps = NULL;
     int node;
@@ -272,12 +284,16 @@ static void start(cluster *it) {
             nanosleep(&pause, NULL);
         }
         CHECK_INT(id.len, 40);
+        if (id.len != 40) {
+            return false;
+        }
         memcpy(it->ids[node], id.data, id.len);
         ids[node] = it->ids[node];
     }
     CHECK_STATUS(quorate_cluster_create(it->addresses, ids, NODES, 1, 1, &steps, NULL, 0), QUORATE_OK);
     run_steps(it, steps);
     settle(it, NODES, true);
+    return true;
 }
 
 static void stop(cluster *it) {
@@ -386,7 +402,10 @@ int main(void) {
     uint64_t begun = now_ms();
     it.victim = -1;
     signal(SIGPIPE, SIG_IGN);
-    start(&it);
+    if (!start(&it)) {
+        stop(&it);
+        return check_report();
+    }
     /* Without a second map, only MOVED can tell this client of a slot's new owner. */
     connect_client(&it, 3600000);
     create_keys(&it);

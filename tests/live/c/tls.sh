@@ -3,7 +3,12 @@
 # It also reaches that server through its Unix socket.
 set -eu
 folder=$(mktemp -d)
-port=$(python3 -c 'import socket; print(socket.create_server(("127.0.0.1", 0)).getsockname()[1])')
+# A closed connection leaves the port in TIME_WAIT, so the system gives it to no other program before the server binds it.
+port=$(python3 -c '
+import socket
+with socket.create_server(("127.0.0.1", 0)) as listener, socket.create_connection(listener.getsockname()):
+    listener.accept()[0].close()
+    print(listener.getsockname()[1])')
 openssl req -x509 -newkey rsa:2048 -nodes -keyout "$folder/key" -out "$folder/certificate" -subj /CN=test -addext subjectAltName=IP:127.0.0.1
 redis-server --port 0 --tls-port "$port" --bind 127.0.0.1 --save "" --dir "$folder" --tls-auth-clients no --unixsocket "$folder/socket" \
     --tls-cert-file "$folder/certificate" --tls-key-file "$folder/key" >"$folder/log" &

@@ -10,7 +10,7 @@ import { after, before, describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { tagForSlot } from "quorate/cluster";
 import { ClientError, ReplyError, connect } from "quorate/node";
-import { Cluster, until } from "./cluster-net.mjs";
+import { Cluster, freePort, until } from "./cluster-net.mjs";
 
 const port = process.env.QUORATE_REDIS_PORT;
 const skip = port ? false : "SKIPPED: QUORATE_REDIS_PORT is not set, so there is no redis-server to talk to";
@@ -89,15 +89,6 @@ describe("a server", { skip }, () => {
     await assert.rejects(other.get(KEY), { code: "closed" });
   });
 });
-
-async function freePort() {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address();
-  server.close();
-  await once(server, "close");
-  return port;
-}
 
 test("nobody there is told with the reason", async () => {
   const redis = connect(`redis://127.0.0.1:${await freePort()}`);

@@ -15,6 +15,7 @@ import tls from "node:tls";
 import { inspect } from "node:util";
 import { Client } from "quorate/client";
 import { ArgumentError, connect } from "quorate/node";
+import { freePort } from "./cluster-net.mjs";
 
 const skip = process.env.QUORATE_REDIS_PORT
   ? false
@@ -29,14 +30,6 @@ async function until(condition) {
     assert.ok(attempt < 2000, `still false: ${condition}`);
     await sleep(10);
   }
-}
-
-async function freePort() {
-  const listener = net.createServer().listen(0, "127.0.0.1");
-  await once(listener, "listening");
-  const { port } = listener.address();
-  await once(listener.close(), "close");
-  return port;
 }
 
 async function startServer(port, ...options) {
@@ -82,8 +75,7 @@ describe("the Node driver", { skip, timeout: 120_000 }, () => {
     const [certFile, keyFile] = [join(folder, "cert"), join(folder, "key")];
     [cert, key] = [readFileSync(certFile), readFileSync(keyFile)];
     const port = await freePort();
-    do tlsPort = await freePort();
-    while (tlsPort === port);
+    tlsPort = await freePort();
     server = await startServer(
       port,
       "--tls-port",

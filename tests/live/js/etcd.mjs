@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, openSync, rmSync } from "node:fs";
-import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Session } from "quorate/revision";
+import { freePort } from "./cluster-net.mjs";
 
 /** How long anything is waited for, in milliseconds. It is a limit for what hangs, and no measure. */
 const PATIENCE = 60_000;
@@ -20,14 +20,6 @@ export function isMissing() {
   return skip;
 }
 
-async function freePorts(count) {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
-  await Promise.all(servers.map((server) => once(server, "listening")));
-  const ports = servers.map((server) => server.address().port);
-  await Promise.all(servers.map((server) => once(server.close(), "close")));
-  return ports;
-}
-
 const base64 = (text) => Buffer.from(text).toString("base64");
 
 export class Etcd {
@@ -37,7 +29,7 @@ export class Etcd {
   /** Starts one without keys. */
   static async start(flags = {}) {
     const etcd = new Etcd();
-    const [port, peerPort] = await freePorts(2);
+    const [port, peerPort] = [await freePort(), await freePort()];
     etcd.url = `http://127.0.0.1:${port}`;
     const peers = `http://127.0.0.1:${peerPort}`;
     const options = {

@@ -13,6 +13,7 @@ from collections.abc import Callable, Iterator
 import pytest
 from client import Client
 from guest_pair import HOST, Pair
+from members import reserve_port
 from quorate.testing import Servers
 
 
@@ -48,11 +49,10 @@ def connect(port: int) -> Iterator[Callable[..., Client]]:
 
 
 @pytest.fixture
-def free_ports() -> list[int]:
-    """Ports on which nobody listens."""
+def free_ports() -> Iterator[list[int]]:
+    """Ports on which nobody listens, and that no other program gets during the test."""
     with contextlib.ExitStack() as stack:
-        sockets = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(2)]
-        return [one.getsockname()[1] for one in sockets]
+        yield [reserve_port(stack) for _ in range(2)]
 
 
 def pytest_configure(config: pytest.Config) -> None:

@@ -20,7 +20,7 @@ from typing import Any
 import pytest
 from quorate.revision import RevisionError
 from quorate.revision.client import Call, Client, EndWatch, RequestProgress, Session, Started, Watch
-from sentinels import PATIENCE, eventually
+from sentinels import PATIENCE, eventually, free_port
 
 
 def program(name: str) -> str:
@@ -38,8 +38,7 @@ class Etcd:
 
     def __init__(self, folder: Path, *flags: str) -> None:
         command = program("etcd")
-        with socket.create_server(("127.0.0.1", 0)) as one, socket.create_server(("127.0.0.1", 0)) as other:
-            self.port, peers = one.getsockname()[1], f"http://127.0.0.1:{other.getsockname()[1]}"
+        self.port, peers = free_port(), f"http://127.0.0.1:{free_port()}"
         clients = f"http://127.0.0.1:{self.port}"
         options = {
             "name": "one",

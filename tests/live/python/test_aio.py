@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import socket
 import subprocess
 from collections.abc import Awaitable, Callable, Iterator
 from pathlib import Path
@@ -12,6 +11,7 @@ import pytest
 from quorate import aio
 from quorate.client import ClientError
 from quorate.resp import ReplyError
+from sentinels import free_port
 
 KEY = "quorate:live:aio"
 
@@ -173,13 +173,6 @@ def test_close_fails_a_pending_call_and_leaks_no_connection_or_task(url: str) ->
             assert asyncio.all_tasks() == {asyncio.current_task()}
 
     asyncio.run(main())
-
-
-def free_port() -> int:
-    with socket.socket() as listener:
-        listener.bind(("127.0.0.1", 0))
-        port: int = listener.getsockname()[1]
-        return port
 
 
 def test_client_reconnects_after_a_server_restart(tmp_path: Path) -> None:

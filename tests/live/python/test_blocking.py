@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import multiprocessing
-import socket
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -16,7 +15,7 @@ from quorate import blocking
 from quorate.client import ClientError
 from quorate.cluster import tag_for_slot
 from quorate.resp import ReplyError
-from sentinels import NAME, Server, group
+from sentinels import NAME, Server, free_port, group
 
 KEY = "quorate:live:blocking"
 
@@ -109,8 +108,7 @@ def test_forked_child_opens_its_own_connection(redis: blocking.Redis) -> None:
 
 
 def test_refused_connection_raises_unreachable_with_its_cause() -> None:
-    with socket.create_server(("127.0.0.1", 0)) as one:
-        port = one.getsockname()[1]
+    port = free_port()
     with blocking.connect(f"redis://127.0.0.1:{port}") as redis, pytest.raises(ClientError) as told:
         redis.get(KEY)
     assert (told.value.code, type(told.value.__cause__)) == ("unreachable", ConnectionRefusedError)
@@ -130,8 +128,7 @@ def count(redis: blocking.Redis, key: str, until: Callable[[], bool]) -> tuple[i
 
 
 def test_client_reconnects_after_a_restart_or_an_idle_timeout(tmp_path: Path) -> None:
-    with socket.create_server(("127.0.0.1", 0)) as one:
-        port = one.getsockname()[1]
+    port = free_port()
     server = Server(tmp_path, port)
     enough = threading.Event()
     try:

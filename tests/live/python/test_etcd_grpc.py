@@ -5,7 +5,6 @@ import http.client
 import os
 import random
 import signal
-import socket
 import subprocess
 import time
 from functools import partial
@@ -18,7 +17,7 @@ from etcd_grpc import Connection, decode
 from quorate.revision import Store
 from quorate.sim import World
 from quorate.testing import Servers
-from sentinels import PATIENCE, eventually
+from sentinels import PATIENCE, eventually, free_port
 from test_etcd_gateway import gateway
 
 SEEDS = int(os.environ.get("QUORATE_SEEDS", 1))
@@ -401,8 +400,7 @@ def test_a_member_without_a_leader_serves_only_serializable_reads_and_the_run_re
 
 def start_two_members(folder, stack):
     """Returns the port of one real member, and the process of the other."""
-    with contextlib.ExitStack() as sockets:
-        ports = [sockets.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(4)]
+    ports = [free_port() for _ in range(4)]
     urls = [f"http://127.0.0.1:{port}" for port in ports]
     for member in range(2):
         options = [f"--name=m{member}", f"--data-dir={folder}/{member}", f"--initial-cluster=m0={urls[2]},m1={urls[3]}"]

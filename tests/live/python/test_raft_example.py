@@ -11,6 +11,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from sentinels import free_port
 
 EXAMPLE = Path(__file__).resolve().parents[3] / "examples" / "raft" / "replicated_map.py"
 DEADLINE = 60.0
@@ -19,9 +20,7 @@ DEADLINE = 60.0
 class Group:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        with contextlib.ExitStack() as stack:
-            sockets = [stack.enter_context(socket.create_server(("127.0.0.1", 0))) for _ in range(3)]
-            self.ports = [one.getsockname()[1] for one in sockets]
+        self.ports = [free_port() for _ in range(3)]
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
         self.lead = 1
         for id in (1, 2, 3):

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 from quorate import aio, blocking
 from quorate.client import ClientError
-from sentinels import redis_server
+from sentinels import free_port, redis_server
 
 
 @pytest.fixture
@@ -28,8 +28,7 @@ def server(tmp_path: Path) -> Iterator[tuple[int, ssl.SSLContext]]:
         check=True,
         capture_output=True,
     )
-    with socket.create_server(("127.0.0.1", 0)) as one:
-        port = one.getsockname()[1]
+    port = free_port()
     options = {"port": 0, "tls-port": port, "bind": "127.0.0.1", "save": "", "tls-auth-clients": "no"}
     options |= {"tls-cert-file": certificate, "tls-key-file": key, "tls-ca-cert-file": certificate, "requirepass": "secret"}
     words = [str(word) for name, value in options.items() for word in (f"--{name}", value)]

@@ -6,7 +6,7 @@ pub mod nodes;
 pub mod sentinels;
 
 use std::io::{self, Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::LazyLock;
@@ -180,7 +180,7 @@ pub struct Server {
 impl Server {
     /// Starts `redis-server` with these further arguments, and waits until it answers.
     pub fn start(arguments: &[&str]) -> Self {
-        let port = free_port();
+        let port = sentinels::free_port();
         let folder = std::env::temp_dir().join(format!("quorate-live-{}-{port}", std::process::id()));
         std::fs::create_dir_all(&folder).expect("a folder");
         let child = Command::new("redis-server")
@@ -208,18 +208,6 @@ impl Drop for Server {
         let _ = self.child.kill();
         let _ = self.child.wait();
         let _ = std::fs::remove_dir_all(&self.folder);
-    }
-}
-
-/// A port that is free, and whose port of the cluster bus (10,000 above) exists.
-fn free_port() -> u16 {
-    loop {
-        let socket = TcpListener::bind(("127.0.0.1", 0)).expect("a socket");
-        let port = socket.local_addr().expect("an address").port();
-        let bus = port.checked_add(10_000);
-        if bus.is_some_and(|bus| TcpListener::bind(("127.0.0.1", bus)).is_ok()) {
-            return port;
-        }
     }
 }
 

@@ -1,7 +1,6 @@
 //! Nodes of a cluster as processes of a test's own, real ones and ours, that may be killed and started again.
 
 use std::collections::BTreeMap;
-use std::net::TcpListener;
 use std::path::PathBuf;
 use std::sync::OnceLock;
 
@@ -24,9 +23,7 @@ impl Process {
     }
 
     fn node(program: PathBuf, node_timeout: u32, config: &str) -> Self {
-        // The bus is 10,000 above, and below the ports that systems give out by themselves too.
-        let free = |port: &u16| TcpListener::bind(("127.0.0.1", port + 10_000)).is_ok();
-        let port = std::iter::repeat_with(free_port).find(free).expect("a port");
+        let port = free_port();
         let config = format!(
             "port {port}\nbind 127.0.0.1\ncluster-node-timeout {node_timeout}\ncluster-replica-validity-factor 0\n\
              repl-diskless-sync-delay 0\nrepl-ping-replica-period 1\n{config}"

@@ -5,11 +5,10 @@
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::OnceLock;
-use std::sync::atomic::{AtomicU16, Ordering::SeqCst};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -338,17 +337,20 @@ pub fn hurry(sentinel: &Process) {
     assert_eq!(sentinel.say(debug), r#""OK""#);
 }
 
-/// A port that nobody listens on. It is below those that systems give out by themselves: a server that is down must not lose its
-/// port to a connection of another, not even to one that tries to reach it.
+/// Returns a port that stays free, as does its cluster bus port, even while its server is down. Both are below the
+/// range of outgoing connections, and a UDP socket reserves the port against other tests until this process ends.
 pub fn free_port() -> u16 {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    loop {
-        let from = 10_000 + (std::process::id() % 90) as u16 * 100;
-        let port = from + NEXT.fetch_add(1, SeqCst);
-        if TcpListener::bind(("127.0.0.1", port)).is_ok() {
+    let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
+    for port in 13_000..16_000 {
+        if let Ok(mark) = UdpSocket::bind(("127.0.0.1", port))
+            && is_free(port)
+            && is_free(port + 10_000)
+        {
+            std::mem::forget(mark);
             return port;
         }
     }
+    panic!("no port is free");
 }
 
 /// Builds the example, once, and says where its program is.
