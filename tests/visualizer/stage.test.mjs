@@ -119,6 +119,45 @@ test("the link of a failed test shows the user's program", async () => {
   assert.equal(await page.locator(".notation").count(), 0);
 });
 
+for (const kind of ["sentinel", "cluster"]) {
+  test(`a recorded ${kind} run names the program's command in the diagram, and steps back to it`, async () => {
+    const script = `${kind}\nat 11s guest 1 connect 1\nat 12s guest 1 write RPUSH%20b%20second%0d%0a\nat 12100ms\n`;
+    const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}`, width: 1400 });
+    await page.locator(".client .name").waitFor();
+    await page.evaluate(() => {
+      const { fillText } = CanvasRenderingContext2D.prototype;
+      CanvasRenderingContext2D.prototype.fillText = function (text, ...place) {
+        if (text === "RPUSH b second") document.body.dataset.named = "yes";
+        fillText.call(this, text, ...place);
+      };
+    });
+    const now = await lab(page, (lab) => (lab.step(-1), lab.run.now));
+    assert.ok(now >= 12_000_000 && now < 12_010_000, `stepped to ${now}`);
+    await page.waitForFunction(() => document.body.dataset.named);
+  });
+}
+
+test("a busy recorded program is drawn with few lines and messages", async () => {
+  const writes = Array.from({ length: 200 }, (_, at) => `at ${12_000 + 5 * at}ms guest 1 write ${"INCR%20n%0d%0a".repeat(10)}\n`);
+  const script = `sentinel\nat 11s guest 1 connect 1\n${writes.join("")}at 13s\n`;
+  const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}`, width: 1400 });
+  await page.locator(".client .name").waitFor();
+  const most = await lab(page, async (lab) => {
+    const most = { lines: 0, messages: 0 };
+    let lines = 0;
+    CanvasRenderingContext2D.prototype.stroke = () => lines++;
+    lab.seek(12_500_000);
+    lab.play();
+    for (let frame = 0; frame < 5; frame++, lines = 0) {
+      await new Promise(requestAnimationFrame);
+      most.lines = Math.max(most.lines, lines);
+      most.messages = Math.max(most.messages, lab.renderRoot.querySelectorAll(".message").length);
+    }
+    return most;
+  });
+  assert.ok(most.lines > 0 && most.lines < 1_000 && most.messages > 0 && most.messages < 100, JSON.stringify(most));
+});
+
 test("a headline counts one write in the singular", async () => {
   const script = "sentinel\nat 11s partition 1 | 2 3 4 5 6\nat 50s guest 1 connect 1\nat 51s guest 1 write INCR%20n%0d%0a\nat 52s\n";
   const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}` });

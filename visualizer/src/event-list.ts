@@ -48,7 +48,7 @@ function tell(
     case "paused":
       return (event.paused ? w.pausedAt : w.resumedAt)(event.node);
     case "lost":
-      return kind.isQuiet(event.kind)
+      return kind.isQuiet(event)
         ? undefined
         : w.lost(kind.name(event.kind), addressName(event.from), addressName(event.to));
     case "acted":

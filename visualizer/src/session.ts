@@ -169,7 +169,7 @@ export class Session {
     this.#stop();
     const counts = {
       event: () => true,
-      message: (event: Event) => event.what === "role" || kind.tell(event, "en") !== undefined || (event.what === "delivered" && !kind.isQuiet(event.kind)),
+      message: (event: Event) => event.what === "role" || kind.tell(event, "en") !== undefined || (event.what === "delivered" && !kind.isQuiet(event)),
       turn: (event: Event) => kind.rank(event) !== undefined,
     }[by];
     let isDone = true;

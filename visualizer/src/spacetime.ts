@@ -4,7 +4,7 @@ import type { KindOfWorld } from "./kinds/kind.js";
 import { Labels, widthOf } from "./labels.js";
 import type { Look, Size } from "./look.js";
 import { type Lived, indexOf } from "./run.js";
-import { FATES, addressName } from "./stage/figures.js";
+import { FATES, addressName, isGuest } from "./stage/figures.js";
 
 export interface Diagram {
   readonly run: Lived;
@@ -70,7 +70,7 @@ export function messageAt(px: number, py: number, width: number, height: number,
   let [nearest, found]: [number, Delivered | undefined] = [NEAR, undefined];
   for (let at = indexOf(events, "at", from); at < events.length && events[at]!.at < to + diagram.span * REACH; at++) {
     const event = events[at]!;
-    if (event.what !== "delivered" || diagram.kind.isQuiet(event.kind)) continue;
+    if (event.what !== "delivered" || diagram.kind.isQuiet(event)) continue;
     const [ax, bx] = [places.get(event.from), places.get(event.to)];
     if (ax === undefined || bx === undefined) continue;
     const [ay, dx, dy] = [y(event.sent), bx - ax, y(event.at) - y(event.sent)];
@@ -284,10 +284,14 @@ function drawMessages({ pen, captions, run, kind, span, hovered, to, y, places, 
   const [ink, accent, bad] = [look.color("ink"), look.color("accent"), look.color("bad")];
   /** The height at which each name was last written. */
   const named = new Map<string, number>();
+  /** The last command of the user's program in each row. A handshake often comes just before it. */
+  const commands = new Map<number, Extract<Event, { what: "delivered" }>>();
+  /** The row of the last line on each of that program's links. A busy program gets one line per row. */
+  const drawnRows = new Map<string, number>();
   for (let at = first; at < events.length && events[at]!.at < to + span * REACH; at++) {
     const event = events[at]!;
     if (event.what !== "lost" && event.what !== "delivered") continue;
-    const isQuiet = kind.isQuiet(event.kind);
+    const isQuiet = kind.isQuiet(event);
     const [a, b] = [places.get(event.from), places.get(event.to)];
     // Routine is drawn where there is room for it, and faintly.
     if (a === undefined || b === undefined || (isQuiet && (event.what === "lost" || span > ROOMY))) continue;
@@ -302,6 +306,12 @@ function drawMessages({ pen, captions, run, kind, span, hovered, to, y, places, 
       continue;
     }
     const isHovered = hovered === `#${event.message}`;
+    if (span > CLOSE && (isGuest(event.from) || isGuest(event.to))) {
+      const [link, row] = [event.from + event.to, Math.floor((y(event.sent) - y(0)) / ROW)];
+      if (isGuest(event.from) && event.kind !== "Close") commands.set(row, event);
+      if (drawnRows.get(link) === row && !isHovered) continue;
+      drawnRows.set(link, row);
+    }
     // From far away messages are level lines, and many in one place: arrows would be a black bar.
     const isLevel = y(event.at) - y(event.sent) < LEVEL;
     pen.strokeStyle = isHovered ? accent : ink;
@@ -318,6 +328,10 @@ function drawMessages({ pen, captions, run, kind, span, hovered, to, y, places, 
       named.set(text, middle);
     }
     pen.globalAlpha = 1;
+  }
+  for (const command of [...commands.values()].reverse()) {
+    const text = short(command.text, 2 * LABEL);
+    captions.push({ text, x: places.get(command.from)! - 7 - widthOf(text, 11), y: y(command.sent) - 5 });
   }
 }
 

@@ -66,7 +66,7 @@ export class Tempo {
     const { kind, run: { events } } = this;
     return events.slice(indexOf(events, "at", from), indexOf(events, "at", to + 1)).filter((event) => {
       if ("client" in event && busy.includes(event.client)) return false;
-      if (event.what === "sent") return kind.linger === 0 && !kind.isQuiet(event.kind) && !(event.from + event.to).includes("c");
+      if (event.what === "sent") return kind.linger === 0 && !kind.isQuiet(event) && !(event.from + event.to).includes("c");
       return event.what === "asked" || kind.tell(event, "en") !== undefined;
     });
   }

@@ -114,8 +114,8 @@ export interface KindOfWorld {
   look(message: Pick<InFlight, "kind" | "text">): MessageLook;
   /** Returns the protocol's own name for one of the engine's message kinds. */
   name(kind: string): string;
-  /** Whether messages of that kind are so many that diagrams leave them out. */
-  isQuiet(kind: string): boolean;
+  /** Whether such messages are so many that diagrams leave them out. */
+  isQuiet(message: Pick<InFlight, "kind" | "from" | "to">): boolean;
   /** An event in words, if it is worth telling. */
   tell(event: Event, language: Language): string | undefined;
   /** What a client does, as the engine says it, in the page's words; left out where clients only ask. */

@@ -167,7 +167,7 @@ export const raft: KindOfWorld = {
   figures: raftFigures,
   look: raftLook,
   name: messageName,
-  isQuiet: (kind) => QUIET.has(kind),
+  isQuiet: ({ kind }) => QUIET.has(kind),
   tell: tellRaft,
   rank(event) {
     if (event.what === "role" && event.role === "leader") return "turn";

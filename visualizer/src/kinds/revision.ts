@@ -145,7 +145,7 @@ export const revision: KindOfWorld = {
   },
   look: raftLook,
   name: messageName,
-  isQuiet: (kind) => QUIET.has(kind),
+  isQuiet: ({ kind }) => QUIET.has(kind),
   tell(event: Event, language) {
     const { learned } = say(language);
     if (event.what === "learned") return learned[event.channel]?.(`c${event.client}`, event.text);

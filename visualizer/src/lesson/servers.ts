@@ -93,7 +93,7 @@ function shownPart({ run: { view }, kind, subject, chapter, tour, isPlaying }: S
   const hasClients = !tour.name || tour.chapters.some(({ text }) => /\bc\d/.test(text.en ?? ""));
   const isShown = ({ kind: name, from, to }: InFlight) => {
     if (!reaches(view, from, to)) return false;
-    if (kind.isQuiet(name)) return name === "Heartbeat" && /heartbeat/i.test(sentence);
+    if (kind.isQuiet({ kind: name, from, to })) return name === "Heartbeat" && /heartbeat/i.test(sentence);
     return isPlaying || (subject === "stage" && !(tour.name && name.startsWith("App")));
   };
   const flights = view.flights.filter(isShown);

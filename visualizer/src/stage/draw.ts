@@ -5,7 +5,7 @@ import { repeat } from "lit/directives/repeat.js";
 import type { Figure, KindOfWorld, MessageLook, Sign } from "../kinds/kind.js";
 import { Labels, widthOf } from "../labels.js";
 import { indexOf } from "../run.js";
-import { addressName, isClient } from "./figures.js";
+import { addressName, isClient, isGuest } from "./figures.js";
 import { type Layout, type Place, reaches, targetOf } from "./layout.js";
 
 export interface StageState {
@@ -48,7 +48,7 @@ export function drawStage(state: StageState): TemplateResult {
   const { places, islands, height } = state.layout;
   const labels = new Labels();
   const drawn = figures.map((figure) => machine(figure, places.get(figure.id)!, state, labels));
-  const flights = [...view.flights.filter((flight) => state.linger === 0 || flight.held || !kind.isQuiet(flight.kind)), ...lingering(state)];
+  const flights = [...view.flights.filter((flight) => state.linger === 0 || flight.held || !kind.isQuiet(flight)), ...lingering(state)];
   // Every label has its place before any line is drawn. A name is written once.
   const names = new Set<string>();
   const messages = flights.map((flight) => message(flight, state, labels, names));
@@ -70,9 +70,16 @@ export function drawStage(state: StageState): TemplateResult {
 
 /** Messages that have arrived, and are drawn on their way for a while. */
 function* lingering({ events, linger, view, kind }: StageState): Generator<InFlight> {
+  // A recorded program may send thousands of commands a second. Ten per link are enough to show the traffic.
+  const shown = new Set<string>();
   for (let at = indexOf(events, "at", view.now - linger); at < events.length && events[at]!.number < view.events; at++) {
     const event = events[at]!;
-    if (event.what !== "delivered" || kind.isQuiet(event.kind) || event.sent + linger <= view.now) continue;
+    if (event.what !== "delivered" || kind.isQuiet(event) || event.sent + linger <= view.now) continue;
+    if (isGuest(event.from) || isGuest(event.to)) {
+      const place = `${event.from} ${event.to} ${Math.floor((10 * event.sent) / linger)}`;
+      if (shown.has(place)) continue;
+      shown.add(place);
+    }
     yield { id: event.message, kind: event.kind, from: event.from, to: event.to, sent: event.sent, arrives: event.at, held: false, text: event.text };
   }
 }
@@ -179,7 +186,7 @@ function message(flight: InFlight, state: StageState, labels: Labels, names: Set
   const free = spots.map((share) => at(first + share * (last - first))).find(({ x, y }) => labels.claim(x + ux * 8, y + uy * 8, 24 + 18 * Math.abs(ux), 24 + 18 * Math.abs(uy)));
   if (state.isPicture && !state.isPlaying && !free) return undefined;
   const { x, y } = free ?? exact;
-  const classes = `message ${kind.isQuiet(flight.kind) ? "quiet" : ""} ${flight.held ? "held" : ""} ${look.filled ? "filled" : "hollow"} ${look.mark === "-" ? "no" : ""} ${state.chosen === id ? "chosen" : ""} ${state.hovered === id ? "hovered" : ""}`;
+  const classes = `message ${kind.isQuiet(flight) ? "quiet" : ""} ${flight.held ? "held" : ""} ${look.filled ? "filled" : "hollow"} ${look.mark === "-" ? "no" : ""} ${state.chosen === id ? "chosen" : ""} ${state.hovered === id ? "hovered" : ""}`;
   const name = state.name?.(flight.kind);
   const isRoutine = kind.linger > 0 && (isClient(flight.from) || isClient(flight.to));
   const font = Math.max(16, 12 * state.unit);
@@ -192,7 +199,7 @@ function message(flight: InFlight, state: StageState, labels: Labels, names: Set
     <g class=${classes} transform="translate(${x.toFixed(1)} ${y.toFixed(1)})" data-id=${id}>
     <title>${name ?? flight.kind} ${addressName(flight.from)} → ${addressName(flight.to)}: ${flight.text}</title>
     <circle class="reach" r="13" />
-    <g class="sign" transform="scale(${kind.isQuiet(flight.kind) || isRoutine ? 1 : 1.5})">${sign(look)}<path class="arrow" transform="matrix(${ux} ${uy} ${-uy} ${ux} 0 0)" d="M7 0H18M13 -5L18 0L13 5" /></g>
+    <g class="sign" transform="scale(${kind.isQuiet(flight) || isRoutine ? 1 : 1.5})">${sign(look)}<path class="arrow" transform="matrix(${ux} ${uy} ${-uy} ${ux} 0 0)" d="M7 0H18M13 -5L18 0L13 5" /></g>
     ${offset ? svg`<text class="label" x=${offset[0]} y=${offset[1]}>${name}</text>` : nothing}
   </g>`;
 }

@@ -9,9 +9,12 @@ export const FATES = { pending: "…", ok: "✓", refused: "✗", unknown: "?" }
 
 export const isClient = (id: string): boolean => id.startsWith("c");
 
+/** Whether an address is that of the user's program in a recorded run. */
+export const isGuest = (id: string): boolean => id === `c${GUESTS}`;
+
 /** What people call whoever the engine names `3` or `c1`. */
 export function addressName(id: string): string {
-  return id === `c${GUESTS}` ? "app" : /^\d/.test(id) ? `S${id}` : id;
+  return isGuest(id) ? "app" : /^\d/.test(id) ? `S${id}` : id;
 }
 
 export function figuresOf(kind: KindOfWorld, view: View, language: Language): Figure[] {
