@@ -12,7 +12,7 @@ use crate::runs::{Outcome, Runs, proved_nothing, show_progress, with_runs};
 use crate::signals::Signals;
 use crate::{arguments, junit};
 
-/// The lines of a failed run's output that a drill of several incidents shows.
+/// The lines of a failed or inconclusive run's output that a drill of several incidents shows.
 const SHOWN_LINES: usize = 5;
 
 pub(crate) async fn drill(
@@ -85,12 +85,11 @@ async fn perform(runs: &mut Runs, drill: &mut Drill, incidents: &[&'static str])
             output,
             ..
         } = runs.next().await?;
-        let mut failure = failure.or_else(|| world.drill_failure());
-        if let Some(text) = &mut failure {
-            let output = output.into_end(if incidents.len() > 1 { SHOWN_LINES } else { usize::MAX })?;
-            text.extend(output.lines().map(|line| format!("\n| {line}")));
-        }
-        drill.finished(&world, failure, || {
+        let last_lines = || -> Result<String, Error> {
+            let end = output.into_end(if incidents.len() > 1 { SHOWN_LINES } else { usize::MAX })?;
+            Ok(end.lines().flat_map(|line| ["\n| ", line]).collect())
+        };
+        let details = || {
             let report = Reporter::default()
                 .report(&world)
                 .unwrap_or_else(|error| error.to_string());
@@ -98,7 +97,19 @@ async fn perform(runs: &mut Runs, drill: &mut Drill, incidents: &[&'static str])
                 runs.command_line("drill", &["--incident", incidents[id as usize]]),
                 report,
             )
-        });
+        };
+        if let Some(failure) = failure.or_else(|| world.drill_failure()) {
+            drill.finished(&world, Some(failure + &last_lines()?), details);
+        } else if let Some(row) = drill.finished(&world, None, details)
+            && row.verdict == DrillVerdict::Inconclusive
+        {
+            // The program may have given up with an error message, but exit code 0.
+            let lines = last_lines()?;
+            if !lines.is_empty() {
+                show_progress("");
+                crate::eprint(&format!("{row}{lines}\n"));
+            }
+        }
     }
     show_progress("");
     Ok(())

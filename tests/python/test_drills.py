@@ -60,7 +60,8 @@ def test_the_command_gives_json_junit_and_a_line_that_repeats_a_failure(tmp_path
     assert again.endswith("drill: 0 passed, 1 failed\n")
 
 
-def test_a_drill_shows_the_output_of_a_program_that_hides_its_failure():
+@pytest.mark.parametrize(("idle", "verdict"), [("30s", "the program ended normally"), ("1ms", "1 inconclusive")])
+def test_a_drill_shows_the_output_of_a_program_that_hides_its_failure(idle, verdict):
     program = """
 import os, socket, time, urllib.request
 link = socket.create_connection(("127.0.0.1", int(os.environ["QUORATE_URL"].split(":")[2])), timeout=5)
@@ -71,11 +72,11 @@ try:
         time.sleep(0.02)
 except OSError:
     print("giving", "up")
-    urllib.request.urlopen(os.environ["QUORATE_CONTROL"] + "/advance", b'{"time": "30s"}')
+    urllib.request.urlopen(os.environ["QUORATE_CONTROL"] + "/advance", b'{"time": "%s"}')
 """
-    shown = quorate("drill", "redis", "--incident", "restart", "--", sys.executable, "-c", program).stdout
-    assert "the program reported no error" in shown
-    assert "| giving up" in shown
+    done = quorate("drill", "redis", "--incident", "restart", "--", sys.executable, "-c", program % idle)
+    assert verdict in done.stdout
+    assert "| giving up" in (done.stderr if "inconclusive" in verdict else done.stdout)
 
 
 @pytest.mark.parametrize(

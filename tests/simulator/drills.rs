@@ -139,15 +139,15 @@ fn a_program_that_hides_its_errors_fails_with_an_explanation() {
 #[test]
 fn a_strict_drill_blames_lost_writes_only_if_they_are_the_failure() {
     let (_, world) = drill(System::Sentinel, 1, &["split-brain"], 30, OnError::NextMachine);
-    let explain = |failure| {
+    let judge = |failure| {
         let row = Drill::new(&world).unwrap().finished(&world, failure, Default::default);
-        row.unwrap().explanation
+        row.unwrap()
     };
-    assert_eq!(
-        explain(world.run_failure(0, true)),
-        "recovered, but writes were lost or repeated"
-    );
-    assert!(explain(Some("the command failed".into())).ends_with("but still failed"));
+    let row = judge(world.run_failure(0, true));
+    assert!(row.to_string().contains(&world.findings().lost[0]), "{row}");
+    assert_eq!(row.explanation, "recovered, but writes were lost");
+    let row = judge(Some("the command failed".into()));
+    assert!(row.explanation.ends_with("but still failed"));
 }
 
 #[test]

@@ -282,9 +282,7 @@ impl World {
     /// Returns why a drill's run fails although its program has ended without an error.
     pub fn drill_failure(&self) -> Option<String> {
         let seconds = self.idle_time().filter(|idle| *idle >= MAX_IDLE)? / SECOND;
-        Some(format!(
-            "the program reported no error, but had not worked for {seconds}s"
-        ))
+        Some(format!("the program ended normally, but had not worked for {seconds}s"))
     }
 
     pub(super) fn start_due_drill(&mut self) {
@@ -355,24 +353,27 @@ impl World {
         );
         let error = recovery.and_then(|recovery| recovery.error.as_ref().or(guests.incident.as_ref()?.error.as_ref()));
         let downtime = recovery.and_then(Recovery::downtime);
-        let failure = failure.or_else(|| self.drill_failure());
+        let mut failure = failure.or_else(|| self.drill_failure());
         let counts = (system != System::Etcd).then(|| self.write_counts());
         let harm = counts.and_then(describe_write_counts);
-        let failed_for_writes = harm
-            .zip(failure.as_ref())
-            .is_some_and(|(harm, text)| text.contains(&harm));
+        let mut blamed = None;
+        if let Some((harm, text)) = harm.zip(failure.as_mut()).filter(|(harm, text)| text.contains(harm)) {
+            let found = self.findings();
+            blamed = Some(if found.lost.is_empty() { "repeated" } else { "lost" });
+            if let Some(example) = found.lost.first().or(found.repeated.first()) {
+                *text = text.replacen(&harm, &format!("{harm}; for example {example}"), 1);
+            }
+        }
         let unproven = if failure.is_some() {
             DrillVerdict::Failed
         } else {
             DrillVerdict::Inconclusive
         };
-        let (verdict, explanation) = match (recovery, error) {
-            (None, _) => (unproven, "ended before the incident began".into()),
-            (_, Some(error)) => (unproven, format!("the incident could not be carried out: {error}")),
-            _ if failed_for_writes && downtime.is_some() => {
-                (unproven, "recovered, but writes were lost or repeated".into())
-            }
-            (Some(recovery), _) if failure.is_some() || downtime.is_none() => (unproven, recovery.describe(system)),
+        let (verdict, explanation) = match (recovery, error, blamed) {
+            (None, ..) => (unproven, "ended before the incident began".into()),
+            (_, Some(error), _) => (unproven, format!("the incident could not be carried out: {error}")),
+            (.., Some(fate)) if downtime.is_some() => (unproven, format!("recovered, but writes were {fate}")),
+            (Some(recovery), ..) if failure.is_some() || downtime.is_none() => (unproven, recovery.describe(system)),
             _ if incident == "compaction" && guests.shared.listened_at.is_none() => (unproven, "had no watch".into()),
             _ => (DrillVerdict::Passed, String::new()),
         };
