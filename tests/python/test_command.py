@@ -397,6 +397,20 @@ def test_script_with_a_broken_rule_runs_or_suggests_the_lab():
     assert (ran.returncode, "quorate lab" in ran.stderr) in [(0, False), (2, True)]
 
 
+def test_lab_rereads_a_changed_file_and_keeps_a_deleted_one_and_a_pipe(tmp_path):
+    (tmp_path / "site").mkdir()
+    for name in ("site/index.html", "site/quorum-lab.js", "edited", "deleted"):
+        (tmp_path / name).write_text("old")
+    os.mkfifo(tmp_path / "pipe")
+    with started("lab", "--site", "site", "--port", "0", "edited", "deleted", "pipe", cwd=tmp_path) as process:
+        (tmp_path / "pipe").write_text("piped")
+        url = process.stdout.readline().strip()
+        (tmp_path / "edited").write_text("newer")
+        (tmp_path / "deleted").unlink()
+        request("GET", url)
+        assert [request("GET", f"{url}opened/{index}")[1] for index in range(3)] == ["newer", "old", "piped"]
+
+
 def test_lab_serves_only_the_site_and_the_given_files(tmp_path):
     site = tmp_path / "site"
     site.mkdir()

@@ -70,6 +70,23 @@ test("a test's run opens at its end, where the test has failed", async (t) => {
   assert.equal(await page.evaluate(() => globalThis.document.querySelector("quorum-lab").run.now), 4_000_000);
 });
 
+test("a reload shows the edited tour, and otherwise keeps the step", async (t) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const write = (text) => writeFileSync(join(folder, "tour.txt"), `raft\nsay en ${text}\nsay en The second step.\n`);
+  write("The first draft.");
+  const page = await opened(t, join(folder, "tour.txt"));
+  const shows = (text) => page.locator(".card", { hasText: text }).waitFor({ timeout: 120_000 });
+  await shows("The first draft.");
+  await page.locator(".card .primary").click();
+  await page.waitForURL(/step=2/u);
+  await page.reload();
+  await shows("The second step.");
+  write("The final text.");
+  await page.reload();
+  await shows("The final text.");
+});
+
 test("every lesson that breaks a rule runs", async (t) => {
   const page = await opened(t);
   await page.waitForFunction(() => globalThis.document.querySelector("quorum-lab").run, undefined, {
