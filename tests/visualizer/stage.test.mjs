@@ -137,6 +137,29 @@ for (const kind of ["sentinel", "cluster"]) {
   });
 }
 
+/** Returns the texts that the diagram of a recorded run shows when it opens. */
+async function diagramTexts(script) {
+  const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}`, width: 1400 });
+  await page.locator(".client .name").waitFor();
+  return lab(page, async (lab) => {
+    const texts = [];
+    CanvasRenderingContext2D.prototype.fillText = (text) => texts.push(text);
+    lab.requestUpdate();
+    await lab.updateComplete;
+    return texts;
+  });
+}
+
+test("a recorded run opens with the program's last command in view, however long ago it was", async () => {
+  const texts = await diagramTexts("sentinel\nat 11s guest 1 connect 1\nat 12s guest 1 write INCR%20n%0d%0a\nat 13s crash 1\nat 40s\n");
+  assert.ok(texts.includes("INCR n"), texts.join());
+});
+
+test("the diagram shows a recorded program's error reply beside its command", async () => {
+  const texts = await diagramTexts("sentinel\nat 11s guest 1 connect 2\nat 12s guest 1 write INCR%20n%0d%0a\nat 13s\n");
+  assert.ok(texts.includes("INCR n") && texts.some((text) => text.startsWith("READONLY")), texts.join());
+});
+
 test("a busy recorded program is drawn with few lines and messages", async () => {
   const writes = Array.from({ length: 200 }, (_, at) => `at ${12_000 + 5 * at}ms guest 1 write ${"INCR%20n%0d%0a".repeat(10)}\n`);
   const script = `sentinel\nat 11s guest 1 connect 1\n${writes.join("")}at 13s\n`;

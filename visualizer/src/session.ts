@@ -4,8 +4,8 @@ import type { KindOfWorld } from "./kinds/kind.js";
 import type { Look } from "./look.js";
 import { isCalm } from "./motion.js";
 import { type Lived, type Run, indexOf } from "./run.js";
-import type { Diagram } from "./spacetime.js";
-import { figuresOf } from "./stage/figures.js";
+import { type Diagram, PRESENT } from "./spacetime.js";
+import { figuresOf, isGuestRequest } from "./stage/figures.js";
 import { Tempo } from "./tempo.js";
 import type { Language } from "./texts.js";
 import { REVEALED, inLanguage } from "./narration.js";
@@ -89,6 +89,8 @@ export class Session {
   /** What ends the time for reading. */
   #reading = 0;
   readonly #tempo: Tempo;
+  /** In a recorded run, the time from the program's last request to the end. */
+  readonly #silence: { from: number; to: number } | undefined;
 
   /** Takes over the tour's run. */
   constructor(
@@ -99,6 +101,8 @@ export class Session {
     this.run = tour.run;
     this.#page = page;
     this.#tempo = new Tempo(kind, this.run);
+    const last = this.run.events.findLast((event) => event.what === "delivered" && isGuestRequest(event));
+    if (last && !tour.chapters[0]) this.#silence = { from: last.at, to: this.run.end };
   }
 
   close(): void {
@@ -227,9 +231,10 @@ export class Session {
     this.#stopReading();
   }
 
-  /** How much time the diagram holds. Where a tour tells of milliseconds, it shows those. */
+  /** How much time the diagram holds. Where a tour tells of milliseconds, it shows those. A paused recording reaches back to its program's last requests. */
   get span(): number {
     const usual = this.kind.pace * PICTURE;
+    if (!this.#isPlaying && this.#silence && this.run.now <= this.#silence.to) return Math.max(usual, (1.2 * (this.run.now - this.#silence.from)) / PRESENT);
     const [now, before] = [this.chapter, this.tour.chapters[this.place - 1]];
     if (this.#isPlaying || !now || now.branch !== before?.branch || now.moment.at !== this.run.now) return usual;
     const passed = now.moment.at - before.moment.at;

@@ -4,7 +4,7 @@ import type { KindOfWorld } from "./kinds/kind.js";
 import { Labels, widthOf } from "./labels.js";
 import type { Look, Size } from "./look.js";
 import { type Lived, indexOf } from "./run.js";
-import { FATES, addressName, isGuest } from "./stage/figures.js";
+import { FATES, addressName, involvesGuest, isGuestRequest } from "./stage/figures.js";
 
 export interface Diagram {
   readonly run: Lived;
@@ -132,7 +132,7 @@ export function paint(pen: Pen, { width, height }: Size, diagram: Diagram): void
 interface Sheet extends Diagram, ReturnType<typeof measure> {
   readonly pen: Pen;
   /** The labels, each by the left end of its baseline. */
-  readonly captions: { text: string; x: number; y: number }[];
+  readonly captions: { text: string; x: number; y: number; isError?: boolean }[];
   readonly height: number;
   /** The places of the first event in the picture, and of the first after it. */
   readonly first: number;
@@ -143,12 +143,12 @@ interface Sheet extends Diagram, ReturnType<typeof measure> {
 function drawCaptions({ pen, captions, look }: Sheet): void {
   const labels = new Labels();
   pen.textAlign = "left";
-  for (const { text, x, y } of captions) {
+  for (const { text, x, y, isError } of captions) {
     const width = widthOf(text, 11);
     if (!text || !labels.claim(x + width / 2, y, width + 4, ROW)) continue;
     pen.fillStyle = look.color("panel");
     pen.fillRect(x - 2, y - 11, width + 2, ROW);
-    pen.fillStyle = look.color("ink");
+    pen.fillStyle = look.color(isError ? "bad" : "ink");
     pen.fillText(text, x, y, width);
   }
 }
@@ -285,7 +285,9 @@ function drawMessages({ pen, captions, run, kind, span, hovered, to, y, places, 
   /** The height at which each name was last written. */
   const named = new Map<string, number>();
   /** The last command of the user's program in each row. A handshake often comes just before it. */
-  const commands = new Map<number, Extract<Event, { what: "delivered" }>>();
+  const commands = new Map<number, Delivered>();
+  /** The error reply in each row, unless another command follows it there. */
+  const errors = new Map<number, Delivered>();
   /** The row of the last line on each of that program's links. A busy program gets one line per row. */
   const drawnRows = new Map<string, number>();
   for (let at = first; at < events.length && events[at]!.at < to + span * REACH; at++) {
@@ -306,9 +308,12 @@ function drawMessages({ pen, captions, run, kind, span, hovered, to, y, places, 
       continue;
     }
     const isHovered = hovered === `#${event.message}`;
-    if (span > CLOSE && (isGuest(event.from) || isGuest(event.to))) {
+    if (span > CLOSE && involvesGuest(event)) {
       const [link, row] = [event.from + event.to, Math.floor((y(event.sent) - y(0)) / ROW)];
-      if (isGuest(event.from) && event.kind !== "Close") commands.set(row, event);
+      if (isGuestRequest(event)) {
+        commands.set(row, event);
+        errors.delete(row);
+      } else if (event.text.startsWith('!"')) errors.set(row, event);
       if (drawnRows.get(link) === row && !isHovered) continue;
       drawnRows.set(link, row);
     }
@@ -328,6 +333,11 @@ function drawMessages({ pen, captions, run, kind, span, hovered, to, y, places, 
       named.set(text, middle);
     }
     pen.globalAlpha = 1;
+  }
+  // An error stands below its line and a command above. Where they crowd, the errors are kept.
+  for (const error of [...errors.values()].reverse()) {
+    const text = short(error.text.replace(/^!"|"$/g, ""), 2 * LABEL);
+    captions.push({ text, x: places.get(error.to)! - 7 - widthOf(text, 11), y: y(error.sent) + ROW, isError: true });
   }
   for (const command of [...commands.values()].reverse()) {
     const text = short(command.text, 2 * LABEL);

@@ -3,7 +3,7 @@ import type { Event, MachineView, MemberView, View } from "quorate/sim/slim";
 import { html, nothing } from "lit";
 import { ref } from "lit/directives/ref.js";
 import type { Run } from "../run.js";
-import { isGuest } from "../stage/figures.js";
+import { involvesGuest } from "../stage/figures.js";
 import { texts } from "../texts.js";
 import type { Deed, Figure, KindOfWorld, MessageLook, Scene } from "./kind.js";
 import { onRing } from "./kind.js";
@@ -193,7 +193,7 @@ export const cluster: KindOfWorld = {
     return kind.endsWith("Reply") ? { sign: "circle", filled: true } : { sign: "triangle", filled: kind === "Write" };
   },
   name: (kind) => ({ VoteRequest: "FAILOVER_AUTH_REQUEST", Vote: "FAILOVER_AUTH_ACK", Fail: "FAIL", Update: "UPDATE", Takeover: "MFSTART", Migrate: "MIGRATE" })[kind] ?? kind,
-  isQuiet: ({ kind, from, to }) => !LOUD.has(kind) && !isGuest(from) && !isGuest(to),
+  isQuiet: (message) => !LOUD.has(message.kind) && !involvesGuest(message),
   tell(event: Event, language) {
     const t = say(language);
     if (event.what === "role") return event.role === "master" ? t.promoted(event.node) : event.role === "slave" ? t.demoted(event.node) : undefined;

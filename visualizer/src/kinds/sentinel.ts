@@ -4,7 +4,7 @@ import { html, nothing } from "lit";
 import type { Goal } from "../goals.js";
 import type { Run } from "../run.js";
 import { sentinelEvents } from "../sentinel-events.js";
-import { isGuest } from "../stage/figures.js";
+import { involvesGuest } from "../stage/figures.js";
 import { texts } from "../texts.js";
 import type { Deed, Figure, KindOfWorld, MessageLook, Scene } from "./kind.js";
 
@@ -198,7 +198,7 @@ export const sentinel: KindOfWorld = {
     return kind.endsWith("Reply") ? { sign: "circle", filled: true } : { sign: "triangle", filled: kind === "Write" };
   },
   name: (kind) => ({ Ask: "is-master-down", AskReply: "is-master-down reply", Slaveof: "REPLICAOF" })[kind] ?? kind,
-  isQuiet: ({ kind, from, to }) => !LOUD.has(kind) && !isGuest(from) && !isGuest(to),
+  isQuiet: (message) => !LOUD.has(message.kind) && !involvesGuest(message),
   tell(event: Event, language) {
     const t = say(language);
     if (event.what === "role") return event.role === "master" ? t.promoted(event.node) : event.role === "slave" ? t.demoted(event.node) : undefined;

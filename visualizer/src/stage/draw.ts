@@ -5,7 +5,7 @@ import { repeat } from "lit/directives/repeat.js";
 import type { Figure, KindOfWorld, MessageLook, Sign } from "../kinds/kind.js";
 import { Labels, widthOf } from "../labels.js";
 import { indexOf } from "../run.js";
-import { addressName, isClient, isGuest } from "./figures.js";
+import { addressName, involvesGuest, isClient } from "./figures.js";
 import { type Layout, type Place, reaches, targetOf } from "./layout.js";
 
 export interface StageState {
@@ -75,7 +75,7 @@ function* lingering({ events, linger, view, kind }: StageState): Generator<InFli
   for (let at = indexOf(events, "at", view.now - linger); at < events.length && events[at]!.number < view.events; at++) {
     const event = events[at]!;
     if (event.what !== "delivered" || kind.isQuiet(event) || event.sent + linger <= view.now) continue;
-    if (isGuest(event.from) || isGuest(event.to)) {
+    if (involvesGuest(event)) {
       const place = `${event.from} ${event.to} ${Math.floor((10 * event.sent) / linger)}`;
       if (shown.has(place)) continue;
       shown.add(place);

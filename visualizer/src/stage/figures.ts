@@ -12,6 +12,12 @@ export const isClient = (id: string): boolean => id.startsWith("c");
 /** Whether an address is that of the user's program in a recorded run. */
 export const isGuest = (id: string): boolean => id === `c${GUESTS}`;
 
+/** Whether a message comes from that program or goes to it. */
+export const involvesGuest = ({ from, to }: { from: string; to: string }): boolean => isGuest(from) || isGuest(to);
+
+/** Whether a message is one of that program's commands, or opens a connection for them. */
+export const isGuestRequest = ({ from, kind }: { from: string; kind: string }): boolean => isGuest(from) && kind !== "Close";
+
 /** What people call whoever the engine names `3` or `c1`. */
 export function addressName(id: string): string {
   return isGuest(id) ? "app" : /^\d/.test(id) ? `S${id}` : id;
