@@ -206,7 +206,7 @@ impl fmt::Display for Drill {
             .iter()
             .any(|row| row.verdict == DrillVerdict::Inconclusive && row.recovery_ms.is_none())
         {
-            f.write_str("\nA verdict needs a program that works for 30 seconds, and fails unless it works at its end")?;
+            f.write_str("\nFor a verdict, keep the program working for 30 seconds, and let it fail if it is stuck")?;
         }
         Ok(())
     }
