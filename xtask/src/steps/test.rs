@@ -421,6 +421,8 @@ fn on_recent_servers(purpose: Purpose) -> Vec<Step> {
     };
     let plans = |name| {
         let step = Step::new(Language::Python, name, Count::Pytest).after(&[SERVERS, PYTHON_WHEEL]);
+        // Beside the other steps on two slow cores, it needs nearly the default limit.
+        let step = step.within(Duration::from_secs(80 * 60));
         step.interop().run(pytest("tests/interop"))
     };
     let node = |name, folder| {
