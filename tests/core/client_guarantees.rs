@@ -1083,6 +1083,76 @@ fn an_idle_connection_that_does_not_answer_a_new_login_is_closed() {
     }
 }
 
+/// Answers `WAIT` with one replica.
+fn replicated(address: &str, command: &str) -> Option<String> {
+    match command.starts_with("WAIT") {
+        true => Some(":1\r\n".into()),
+        false => cluster(address, command),
+    }
+}
+
+/// Returns a client that has used `WAIT`, and has written since.
+fn with_unconfirmed_write(url: &str) -> Net {
+    let mut net = connected(url);
+    for command in ["SET bar 0", "WAIT 1 100", "SET bar 1"] {
+        net.submit(command);
+        assert!(net.settle(&mut replicated)[0].1.is_ok());
+    }
+    net
+}
+
+#[test]
+fn a_half_open_connection_is_closed_after_its_session_has_ended() {
+    let mut net = net("redis://a:1");
+    let session = net.client.session();
+    for argv in split(&["SET k 1", "WATCH k"]) {
+        net.client.submit_in(session, &argv, 0).unwrap();
+        net.settle(&mut cluster);
+    }
+    net.half_open.extend(net.links.keys());
+    net.client.end_session(session, 0).unwrap();
+    net.settle(&mut cluster);
+    assert_eq!(net.unanswered.len(), 1);
+    net.wait(30_000, &mut cluster);
+    assert_eq!((net.links.len(), net.client.next_tick_ms()), (0, None));
+}
+
+#[test]
+fn a_half_open_connection_is_closed_after_its_write_and_its_wait_have_timed_out() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = with_unconfirmed_write(url);
+        net.half_open.extend(net.links.keys());
+        net.submit("WAIT 1 100");
+        net.submit("SET bar 2");
+        assert_eq!(net.wait(120_000, &mut replicated).len(), 2, "{url}");
+        assert_eq!((net.unanswered.len(), net.client.next_tick_ms()), (0, None), "{url}");
+    }
+}
+
+#[test]
+fn a_wait_covers_the_writes_before_a_long_wait_that_was_cancelled() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = with_unconfirmed_write(url);
+        let wait = net.submit("WAIT 1 0");
+        net.wait(60_000, &mut server(|_, command| (command == "PING").then(|| OK.into())));
+        net.client.cancel(wait, net.now).unwrap();
+        // A timer runs before the next connection is established.
+        net.submit("GET bar");
+        let mut link = None;
+        while let Some(output) = net.client.poll() {
+            if let Output::Connect { link: new, .. } = output {
+                link = Some(new);
+            }
+        }
+        net.client.tick(net.now);
+        net.settle(&mut replicated);
+        net.links.insert(link.unwrap(), "a:1".into());
+        net.client.connected(link.unwrap(), net.now).unwrap();
+        net.submit("WAIT 1 0");
+        assert_eq!(results(net.wait(1_000, &mut replicated)), ["a", "1"], "{url}");
+    }
+}
+
 fn run_session(net: &mut Net, commands: &[&str]) {
     let session = net.client.session();
     for argv in split(commands) {

@@ -86,6 +86,8 @@ impl Run {
                     (9, Some(link)) => _ = client.received(link, NOTICES[choice % 4].as_bytes(), now),
                     (10, _) => client.credentials_failed("sealed", now),
                     (11, _) => self.is_silent = true,
+                    (18, Some(link)) => net.half_open.push(link),
+                    (19, _) => net.half_open.extend(net.links.keys()),
                     _ => self.restart_servers(),
                 }
                 return;
@@ -153,7 +155,7 @@ proptest! {
     fn every_request_ends_once_and_every_connection_is_accounted_for(
         url in prop::sample::select(&URLS[..]),
         has_provider: bool,
-        steps in prop::collection::vec((0..18_u8, 0..12_usize, 0..900_u64, servers()), 0..60),
+        steps in prop::collection::vec((0..20_u8, 0..12_usize, 0..900_u64, servers()), 0..60),
     ) {
         let mut config = Config::from_url(&format!("{url}&timeout_ms=3000")).unwrap().for_driver(1);
         config.explains_timeouts = true;
@@ -171,6 +173,14 @@ proptest! {
         prop_assert_eq!(&run.pending, &BTreeSet::new());
         prop_assert!(run.writes.values().all(|count| *count == 1), "{:?}", run.writes);
         prop_assert!(!run.writes.contains_key(""), "a placeholder was sent");
+
+        // A WAIT without a caller keeps the shared connection until another command needs that.
+        run.pending.extend([run.net.submit("DEL foo"), run.net.submit("DEL bar")]);
+        run.wait(60_000, Servers::Healthy);
+        let (mut lost, is_silent) = (run.net.unanswered.clone(), run.is_silent);
+        run.wait(60_000, Servers::Healthy);
+        lost.retain(|link| run.net.links.contains_key(link));
+        prop_assert!(lost.is_empty() || is_silent, "the half-open links {lost:?} stay open");
 
         run.restart_servers();
         run.wait(0, Servers::Down);

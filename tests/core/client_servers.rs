@@ -1,6 +1,6 @@
 //! A client of sentinels and of a cluster, whose servers are a function from a command to its reply.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use quorate::client::{Channels, Client, Config, ConnectOptions, Error, Event, Output};
 use quorate::cluster::RouteError;
@@ -14,6 +14,8 @@ pub(crate) struct Net {
     pub(crate) links: BTreeMap<u64, String>,
     /// The links on which nothing arrives.
     pub(crate) half_open: Vec<u64>,
+    /// Those of them on which the client has sent something, and which it has not closed.
+    pub(crate) unanswered: BTreeSet<u64>,
     /// What each server was asked for, greetings aside.
     pub(crate) asked: Vec<String>,
     /// The keys that are said to have changed.
@@ -43,6 +45,7 @@ impl Net {
             client: Client::new(Config::from_url(url).expect("a URL")),
             links: BTreeMap::new(),
             half_open: Vec::new(),
+            unanswered: BTreeSet::new(),
             asked: Vec::new(),
             changed: Vec::new(),
             now: 0,
@@ -86,6 +89,7 @@ impl Net {
                 None => {
                     let has_ended = |request: &u64| ended.iter().any(|(other, _)| other == request);
                     self.arguments.retain(|(request, _), _| !has_ended(request));
+                    self.unanswered.retain(|link| self.links.contains_key(link));
                     return ended;
                 }
                 Some(Output::Connect { link, address, tls }) => opened = Some((link, address.to_string(), tls)),
@@ -127,8 +131,10 @@ impl Net {
                     }
                 }
             }
-            if let Some((link, bytes)) = written.filter(|(link, _)| !self.half_open.contains(link)) {
-                self.serve(link, &bytes, answer);
+            match written {
+                Some((link, _)) if self.half_open.contains(&link) => _ = self.unanswered.insert(link),
+                Some((link, bytes)) => self.serve(link, &bytes, answer),
+                None => {}
             }
         }
     }

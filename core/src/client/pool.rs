@@ -208,6 +208,8 @@ impl Connections {
             self.shared = next;
             Purpose::Dedicated
         };
+        // It must not time out as idle before the next one is there to take over the record of its writes.
+        self.all[index].last_activity = now;
         (self.all[next].purpose, self.all[next].retries) = (purpose, core::mem::take(&mut self.all[index].retries));
         for (pending, bytes) in self.all[index].queue.take_unsent() {
             self.push(next, pending, now, |buffer| buffer.extend(bytes));

@@ -14,6 +14,7 @@ use super::large_values::References;
 use super::pool::Connections;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 use super::recovery::LOOKUP_INTERVAL_MS;
+use super::waits::SharedWaits;
 use crate::cluster::Address;
 
 /// The slowest upload that is not taken for a dead server: about 1 Mbit/s.
@@ -44,6 +45,7 @@ pub(super) struct Timers<'a> {
     pub(super) config: &'a Config,
     pub(super) cluster: Option<&'a Cluster>,
     pub(super) references: &'a References,
+    pub(super) waits: &'a SharedWaits,
     pub(super) last: LastChecks,
 }
 
@@ -130,11 +132,24 @@ impl Timers<'_> {
     }
 
     /// Returns when an idle connection is closed. The shared connection to each server stays open.
+    ///
+    /// A dedicated connection also counts as idle while it awaits only replies that no caller needs. They never come if
+    /// it is half-open, and it has no limit on silence.
     pub(super) fn idle_at(&self, connection: &Connection) -> Option<u64> {
         let is_unsubscribed = connection.is_subscriber() && connection.subscribed.is_empty();
         let is_surplus = connection.is_dedicated() || is_unsubscribed || connection.purpose == Purpose::Direct;
         let limit = self.config.idle_timeout_ms;
-        (is_surplus && connection.is_idle() && limit > 0).then(|| connection.last_activity.saturating_add(limit))
+        let is_abandoned = || connection.is_dedicated() && connection.is_blocked() && !self.has_caller(connection);
+        (is_surplus && limit > 0 && (connection.is_idle() || is_abandoned()))
+            .then(|| connection.last_activity.saturating_add(limit))
+    }
+
+    /// Returns whether a caller still waits for a reply on a connection.
+    pub(super) fn has_caller(&self, connection: &Connection) -> bool {
+        connection.queue.iter().any(|pending| match pending.kind {
+            RequestKind::Wait(send) => self.waits.has_caller(send),
+            _ => caller_request(self.cluster, connection, pending).request != INTERNAL,
+        })
     }
 
     /// Returns when this connection next needs a round of health checks.

@@ -153,7 +153,7 @@ impl SharedWaits {
             .filter_map(move |call| call.part_of(send).map(|_| call.pending.request))
     }
 
-    fn has_caller(&self, send: u64) -> bool {
+    pub(super) fn has_caller(&self, send: u64) -> bool {
         self.callers(send).next().is_some()
     }
 

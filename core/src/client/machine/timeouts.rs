@@ -74,6 +74,7 @@ impl Client {
             config: &self.config,
             cluster: self.cluster.as_ref(),
             references: &self.requests.references,
+            waits: &self.waits,
             last: self.last_checks,
         }
     }
@@ -97,7 +98,7 @@ impl Client {
                 self.unresponsive(index, self.explain_slow_handshake(index));
             }
             State::Ready | State::Draining if is_due(self.timers().silent_at(connection)) => self.handle_silence(index),
-            State::Ready if is_due(self.timers().idle_at(connection)) => self.close(index),
+            State::Ready | State::Draining if is_due(self.timers().idle_at(connection)) => self.close(index),
             _ => {}
         }
         if is_due(self.connections[index].queue.next_deadline()) {
@@ -234,7 +235,7 @@ impl Client {
         self.last_checks.health = self.now;
         for index in self
             .connections
-            .indexes(|connection| connection.is_retired && self.callers(connection).next().is_none())
+            .indexes(|connection| connection.is_retired && !self.timers().has_caller(connection))
         {
             self.close(index);
         }
@@ -271,7 +272,13 @@ impl Client {
     fn unresponsive(&mut self, index: usize, cause: String) {
         let connection = &self.connections[index];
         if connection.purpose == Purpose::HealthCheck {
-            let blocks = |other: &Connection| self.callers(other).any(|pending| pending.may_block);
+            let blocks = |other: &Connection| {
+                let mut requests = other
+                    .queue
+                    .iter()
+                    .map(|pending| caller_request(self.cluster.as_ref(), other, pending));
+                requests.any(|pending| pending.may_block && (pending.request != INTERNAL || pending.is_shared_wait()))
+            };
             for other in self
                 .connections
                 .indexes(|other| other.address == connection.address && other.is_blocked() && blocks(other))
@@ -280,15 +287,6 @@ impl Client {
             }
         }
         self.close_with_cause(index, cause);
-    }
-
-    /// Returns the requests on a connection that a caller still waits for.
-    fn callers<'a>(&'a self, connection: &'a Connection) -> impl Iterator<Item = PendingRequest> {
-        let requests = connection
-            .queue
-            .iter()
-            .map(|pending| caller_request(self.cluster.as_ref(), connection, pending));
-        requests.filter(|pending| pending.request != INTERNAL || pending.is_shared_wait())
     }
 
     fn tick_lookup(&mut self) {
