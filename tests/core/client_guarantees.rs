@@ -1130,6 +1130,18 @@ fn a_half_open_connection_is_closed_after_its_write_and_its_wait_have_timed_out(
 }
 
 #[test]
+fn a_wait_names_a_refused_login() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        let mut net = connected(url);
+        close_all(&mut net);
+        net.hello = "-WRONGPASS invalid username-password pair\r\n";
+        net.submit("WAIT 1 100");
+        let error = only_error(net.wait(1_000, &mut replicated));
+        assert!(error.to_string().contains("WRONGPASS"), "{url}: {error}");
+    }
+}
+
+#[test]
 fn a_wait_covers_the_writes_before_a_long_wait_that_was_cancelled() {
     for url in ["redis://a:1", "redis-cluster://a:1"] {
         let mut net = with_unconfirmed_write(url);

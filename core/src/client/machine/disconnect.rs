@@ -236,6 +236,11 @@ impl Client {
         let connection = &self.connections[index];
         let Some(cluster) = &mut self.cluster else { return };
         cluster.topology.refusal = Some(error.clone());
+        for pending in connection.queue.iter() {
+            if let RequestKind::Wait(send) = pending.kind {
+                self.waits.send_failed(send, &error);
+            }
+        }
         // Other parts of a split command may have run, which only the router knows.
         let sends = connection
             .queue
