@@ -6,13 +6,13 @@ use crate::client_failover_time::{election, lose};
 use crate::client_guarantees::{LOADING, connected, net, only_error, pipeline, results};
 use crate::client_servers::{cluster, sentinel};
 
-const URLS: [&str; 3] = [
+pub(crate) const URLS: [&str; 3] = [
     "redis://a:1?seed=1",
     "redis-cluster://a:1?seed=1",
     "redis-sentinel://s1,s2?master=orders",
 ];
 
-fn servers(address: &str, command: &str) -> Option<String> {
+pub(crate) fn servers(address: &str, command: &str) -> Option<String> {
     match address.starts_with('s') || command == "ROLE" {
         true => sentinel(address, command, "a:1"),
         false => cluster(address, command),

@@ -2,6 +2,7 @@
 //!
 //! A call starts once the earlier writes have ended, and goes to each primary that has [answered one](super::writes).
 //! Equal calls share a send. The commands behind it stay unsent, and move to another connection if it takes long.
+//! A call whose send never reached a socket starts again, because the primaries and the lost writes may have changed.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -19,6 +20,7 @@ use super::queue::{PendingRequest, RequestKind};
 use super::scan::ServerId;
 use super::writes::{Writes, is_same_server, sibling, writers};
 use crate::cluster::Address;
+use crate::random::Random;
 use crate::resp::{Value, write_command};
 use crate::sorted_map::SortedMap;
 
@@ -38,6 +40,16 @@ struct Wait {
     latest: Option<u64>,
     parts: Vec<Part>,
     error: Option<Result<Value, Error>>,
+    outage: Option<Outage>,
+}
+
+/// The latest failed attempt to connect for a call.
+#[derive(Clone, Debug)]
+struct Outage {
+    server: Address,
+    cause: Option<String>,
+    /// The end of the backoff, until the call has started again.
+    retry_at: Option<u64>,
 }
 
 #[derive(Clone, Debug)]
@@ -54,7 +66,37 @@ impl Wait {
     }
 
     fn is_complete(&self) -> bool {
-        self.error.is_some() || (self.latest.is_some() && self.parts.is_empty())
+        self.error.is_some() || (self.latest.is_some() && self.parts.is_empty() && self.restart_at().is_none())
+    }
+
+    /// Returns when it starts again. The other servers answer first, so that none is left blocked.
+    fn restart_at(&self) -> Option<u64> {
+        let is_waiting = self.parts.is_empty() && self.error.is_none();
+        self.outage.as_ref()?.retry_at.filter(|_| is_waiting)
+    }
+
+    fn restart_if_due(&mut self, now: u64) {
+        if self.restart_at().is_some_and(|at| at <= now)
+            && let Some(outage) = &mut self.outage
+        {
+            (outage.retry_at, self.latest) = (None, None);
+            self.counts.clear();
+        }
+    }
+
+    /// Records its timeout, and returns the error. `sends` has the connection of each send.
+    fn time_out(&self, cx: &mut Context<'_>, sends: &SortedMap<u64, usize>) -> Error {
+        let index = self.parts.iter().find_map(|part| sends.get(&part.send?));
+        let Connection { address, queue, .. } = &cx.connections[index.copied().unwrap_or(cx.connections.shared())];
+        let is_sent = index.is_some() && queue.fence().is_some_and(|send| queue.is_sent(send));
+        let (server, is_sent, cause) = match &self.outage {
+            Some(outage) if !is_sent || outage.retry_at.is_some() => (&outage.server, false, outage.cause.clone()),
+            _ => (address, is_sent, None),
+        };
+        let error = Error::timed_out(self.pending.name, server.clone(), is_sent);
+        let error = cx.config.with_cause(error, cause);
+        cx.outbox.record_timeout(Some(server), self.pending.name, &error);
+        error
     }
 }
 
@@ -105,6 +147,7 @@ impl SharedWaits {
             latest: None,
             parts: Vec::new(),
             error: None,
+            outage: None,
         });
         if cx.map().is_some_and(|map| map.nodes().is_empty()) {
             cx.refresh_map();
@@ -114,6 +157,12 @@ impl SharedWaits {
     pub(super) fn cancel(&mut self, request: u64) -> Option<PendingRequest> {
         let position = self.calls.iter().position(|call| call.pending.request == request)?;
         Some(self.calls.remove(position).pending)
+    }
+
+    pub(super) fn extend_deadlines(&mut self, until: u64) {
+        for call in &mut self.calls {
+            call.pending.deadline = call.pending.deadline.max(until);
+        }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -127,6 +176,7 @@ impl SharedWaits {
 
     /// Starts, sends and ends calls. Returns a connection to close, because it is blocked for no caller.
     pub(super) fn advance(&mut self, cx: &mut Context<'_>) -> Option<usize> {
+        self.calls.iter_mut().for_each(|call| call.restart_if_due(cx.now));
         self.start_ready(cx);
         self.finish(cx);
         for (&send, &index) in self.sends.iter() {
@@ -292,7 +342,7 @@ impl SharedWaits {
         let deadlines = self
             .calls
             .iter()
-            .map(|call| call.pending.deadline)
+            .map(|call| call.pending.deadline.min(call.restart_at().unwrap_or(u64::MAX)))
             .filter(|at| *at < u64::MAX);
         deadlines
             .chain(
@@ -360,6 +410,34 @@ impl SharedWaits {
         }
     }
 
+    /// Call this when a send was not written, and its server is to be tried again. The first retry has no backoff.
+    pub(super) fn retry(
+        &mut self,
+        cx: &Context<'_>,
+        random: &mut Random,
+        send: u64,
+        server: &Address,
+        cause: Option<&str>,
+    ) {
+        self.sends.remove(&send);
+        for call in self.calls.iter_mut().filter(|call| call.part_of(send).is_some()) {
+            call.parts.retain(|part| part.send != Some(send));
+            let waited_ms = cx.now.saturating_sub(call.pending.queued_at);
+            if call.pending.deadline == u64::MAX && call.outage.is_some() && cx.config.is_outage_too_long(waited_ms) {
+                call.pending.deadline = cx.now;
+            }
+            let backoff = call.pending.tries.checked_sub(1).map_or(0, |failures| {
+                random.backoff(cx.config.backoff_ms, cx.config.max_backoff_ms, failures)
+            });
+            call.pending.tries = call.pending.tries.saturating_add(1);
+            call.outage = Some(Outage {
+                server: server.clone(),
+                cause: cause.map(Into::into),
+                retry_at: Some(cx.now.saturating_add(backoff)),
+            });
+        }
+    }
+
     /// Call this before a socket is discarded.
     pub(super) fn socket_closed(&mut self, connections: &mut Connections, index: usize) {
         if Writes::is_lost_with(connections, index) {
@@ -380,8 +458,10 @@ impl SharedWaits {
         let error = Error::Unconfirmed(reason);
         let is_unconfirmed = self.writes.lose(connections, server, &error);
         for call in &mut self.calls {
+            // An unsent part may use the next socket, which does not cover even the confirmed writes.
+            let has_unsent = call.parts.iter().any(|part| part.send.is_none());
             let is_concerned = match call.links[..] {
-                [] => is_unconfirmed && self.writes.check(0).is_err(),
+                [] => (is_unconfirmed || has_unsent) && self.writes.check(0).is_err(),
                 _ => call.parts.iter().any(|part| part.server == *server),
             };
             if is_concerned {
@@ -391,9 +471,10 @@ impl SharedWaits {
     }
 
     fn finish(&mut self, cx: &mut Context<'_>) {
+        let now = cx.now;
         for call in self
             .calls
-            .extract_if(.., |call| call.is_complete() || call.pending.deadline <= cx.now)
+            .extract_if(.., |call| call.is_complete() || call.pending.deadline <= now)
         {
             let result = if call.is_complete() {
                 call.error.unwrap_or_else(|| {
@@ -411,11 +492,7 @@ impl SharedWaits {
                     })
                 })
             } else {
-                let sent = call.parts.iter().find_map(|part| self.sends.get(&part.send?));
-                let server = &cx.connections[sent.copied().unwrap_or(cx.connections.shared())].address;
-                let error = Error::timed_out(call.pending.name, server.clone(), sent.is_some());
-                cx.outbox.record_timeout(Some(server), call.pending.name, &error);
-                Err(error)
+                Err(call.time_out(cx, &self.sends))
             };
             if let Some(cluster) = &mut cx.cluster {
                 cluster.pipelines.finished(&call.pending);

@@ -196,7 +196,7 @@ impl Client {
         let config = config_for(connection.purpose, &self.config, self.sentinels.as_ref());
         let socket = &mut connection.socket;
         match socket.decoder.last().next() {
-            Some(reply) if reply.is_push() => self.maintenance.pushed(&mut context!(self), index),
+            Some(reply) if reply.is_push() => self.handle_notice(index),
             Some(reply) => {
                 let progress = socket.handshake.reply(&reply, config);
                 self.advance_handshake(index, progress);

@@ -111,7 +111,7 @@ impl Client {
         connection.failures = connection.failures.saturating_add(1);
         connection.is_owner_known = false;
         let (failures, is_retired) = (connection.failures.max(connection.peer_closes), connection.is_retired);
-        self.fail_lost_requests(index, will_reconnect && !is_retired, error);
+        self.fail_lost_requests(index, will_reconnect, error);
         match self.connections[index].purpose {
             Purpose::Session(_) => self.sessions.interrupt(&mut context!(self), index),
             Purpose::Subscriptions | Purpose::NodeEvents => resubscribe(&mut context!(self), index, was_established),
@@ -198,8 +198,9 @@ impl Client {
         self.connections[index].release_held_replies(&mut self.outbox);
         let connection = &mut self.connections[index];
         let is_session = matches!(connection.purpose, Purpose::Session(_));
+        let keeps_requests = will_reconnect && !is_session && !connection.is_retired;
         let stays = |pending: &PendingRequest, was_sent: bool| {
-            let can_stay = will_reconnect && !is_session && pending.request != INTERNAL;
+            let can_stay = keeps_requests && pending.request != INTERNAL;
             can_stay && (!was_sent || pending.survives_loss(&self.config))
         };
         let (first, count) = connection.queue.summarize_sent(|pending| stays(pending, true));
@@ -208,6 +209,13 @@ impl Client {
         let was_established = connection.is_established();
         self.outbox.record_retry(&address, first, count, cause.as_deref());
         for (pending, was_sent) in lost {
+            if let RequestKind::Wait(send) = pending.kind
+                && will_reconnect
+                && !was_sent
+            {
+                self.retry_wait(send, &address, cause.as_deref());
+                continue;
+            }
             let address = address.clone();
             let error = match error {
                 _ if was_sent => Error::unknown(pending.name, address),
@@ -219,6 +227,15 @@ impl Client {
             };
             self.fail(&pending, error);
         }
+    }
+
+    /// Lets the callers of a `WAIT` that was not written wait for their server, unless they are to fail fast.
+    fn retry_wait(&mut self, send: u64, server: &Address, cause: Option<&str>) {
+        match self.node_outage(server) {
+            Some(error) => self.waits.send_failed(send, &error),
+            None => self.waits.retry(&context!(self), &mut self.random, send, server, cause),
+        }
+        self.refresh_map();
     }
 
     /// Frees a health check's connection. The next round opens another if it is still needed.
@@ -263,15 +280,16 @@ impl Client {
         let connection = &mut self.connections[index];
         let Some(cluster) = &mut self.cluster else { return };
         connection.state = State::Disconnected { retry_at: self.now };
-        if let Some(cause) = connection.last_failure.take() {
-            cluster.record_failure(&connection.address, &cause, self.now);
+        let cause = connection.last_failure.take();
+        if let Some(cause) = &cause {
+            cluster.record_failure(&connection.address, cause, self.now);
         }
         let (lost, address) = (connection.queue.rewind(|_, _| false), connection.address.clone());
         let is_member = cluster.map().find_address(&connection.address).is_some();
         if connection.is_retired || connection.is_dedicated() || !(is_member || connection.skips_hello) {
             self.connections.release(index);
         }
-        self.report_lost_sends(&address, lost);
+        self.report_lost_sends(&address, lost, cause.as_deref());
     }
 
     /// Moves the retryable sends off a node's silent connection.
@@ -283,26 +301,38 @@ impl Client {
             |send: u64| send == MAP_REQUEST || cluster.request_of(send).is_some_and(PendingRequest::can_resend);
         let moved = queue.extract(|send, is_sent| !is_sent || can_resend(send.request));
         cluster.refresh(self.now);
-        self.report_lost_sends(&address, moved.into_iter().map(|(send, _)| (send, false)).collect());
+        self.report_lost_sends(
+            &address,
+            moved.into_iter().map(|(send, _)| (send, false)).collect(),
+            None,
+        );
     }
 
-    pub(super) fn report_lost_sends(&mut self, node: &Address, sends: Vec<(PendingRequest, bool)>) {
+    pub(super) fn report_lost_sends(
+        &mut self,
+        node: &Address,
+        sends: Vec<(PendingRequest, bool)>,
+        cause: Option<&str>,
+    ) {
         let mut has_lost_map = false;
         let mut resent = Vec::new();
         for (send, was_sent) in sends {
-            if !was_sent && send.request != INTERNAL {
-                self.fail_if_down(send.request, node);
+            if let RequestKind::Wait(send) = send.kind
+                && !was_sent
+            {
+                self.retry_wait(send, node, cause);
+                continue;
+            }
+            if !was_sent
+                && send.request != INTERNAL
+                && let Some(error) = self.node_outage(node)
+            {
+                self.give_up(send.request, error);
             }
             match (send.request, &mut self.cluster) {
                 (MAP_REQUEST, _) => has_lost_map = true,
-                (INTERNAL, _) | (_, None) => self.fail(
-                    &send,
-                    if was_sent {
-                        Error::unknown(send.name, node.clone())
-                    } else {
-                        Error::Unreachable(node.clone())
-                    },
-                ),
+                // Only a `WAIT` has callers to see this error, and it was sent.
+                (INTERNAL, _) | (_, None) => self.fail(&send, Error::unknown(send.name, node.clone())),
                 (id, Some(cluster)) => {
                     let name = cluster.lost(id, was_sent, &self.config, self.now);
                     resent.extend(name.filter(|_| was_sent || send.may_have_run));

@@ -60,7 +60,7 @@ impl Client {
             if let Purpose::Node { .. } = connection.purpose {
                 let node = connection.address.clone();
                 self.suspect_node(index);
-                self.report_lost_sends(&node, unsent);
+                self.report_lost_sends(&node, unsent, None);
             } else {
                 unsent.iter().for_each(|(pending, _)| self.fail(pending, error.clone()));
                 self.sessions.interrupt(&mut context!(self), index);
@@ -68,17 +68,11 @@ impl Client {
         }
     }
 
-    /// Fails the request of a send that was not written, if its node is down. An old map may have missed a failover.
-    pub(super) fn fail_if_down(&mut self, send: u64, node: &Address) {
-        if !self.outages.is_empty()
-            && let Some(error) = self.outages.refuse(&Target::Node(node.clone()), self.now)
-            && self
-                .cluster
-                .as_ref()
-                .is_some_and(|cluster| cluster.topology.is_recent(self.now))
-        {
-            self.give_up(send, error);
-        }
+    /// Returns the error for a cluster's node that is down, unless the map is so old that it may have missed a failover.
+    pub(super) fn node_outage(&mut self, node: &Address) -> Option<Error> {
+        let cluster = self.cluster.as_ref().filter(|_| !self.outages.is_empty())?;
+        let error = self.outages.refuse(&Target::Node(node.clone()), self.now)?;
+        cluster.topology.is_recent(self.now).then_some(error)
     }
 
     /// Ends the request of a send that has not run. Report the send's reply or loss to the router afterwards.

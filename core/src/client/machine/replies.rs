@@ -83,19 +83,28 @@ impl Client {
                 match self.subscriptions.received(&mut context!(self), index) {
                     Received::Message => return Processed::Message,
                     Received::Reply => return self.replied(index, is_error, is_null),
-                    Received::Other => self.maintenance.pushed(&mut context!(self), index),
+                    Received::Other => self.handle_notice(index),
                 }
             }
             _ if reply.is_push() => {
                 if let Some(cache) = &mut self.cache {
                     cache.pushed(&reply, &mut self.outbox);
                 }
-                self.maintenance.pushed(&mut context!(self), index);
+                self.handle_notice(index);
             }
             _ => return self.replied(index, is_error, is_null),
         }
         self.poll_router();
         Processed::Continue
+    }
+
+    /// Handles the decoder's last reply, which is a push, if it is a maintenance notice.
+    pub(super) fn handle_notice(&mut self, index: usize) {
+        let before = self.maintenance.min_deadline();
+        self.maintenance.pushed(&mut context!(self), index);
+        if self.maintenance.min_deadline() > before {
+            self.waits.extend_deadlines(self.maintenance.min_deadline());
+        }
     }
 
     fn send(&mut self, index: usize) -> Processed {
