@@ -1,4 +1,4 @@
-//! A `WAIT` outside a pipeline or session, whose server cannot be reached.
+//! `WAIT` when its server is down or replaced, or its connection lacks the earlier writes.
 
 use crate::client_failover_time::lose;
 use crate::client_guarantees::{net, only_error, results};
@@ -136,4 +136,109 @@ fn announced_maintenance_extends_the_deadline_of_a_wait() {
     assert_eq!(net.wait(5_000, &mut |_, _| None), []);
     net.client.received(1, b":1\r\n", net.now).unwrap();
     assert_eq!(results(net.settle(&mut up)), ["1"]);
+}
+
+/// Submits a `WAIT` that precedes all writes of its transaction, pipeline or session. Returns the code of a refusal.
+fn submit_leading_wait(net: &mut Net, form: &str) -> Result<(), &'static str> {
+    let commands = [vec!["GET", "bar"], vec!["WAIT", "1", "100"], vec!["DEL", "bar"]];
+    let result = match form {
+        "transaction" => net.client.submit_transaction(&commands, net.now).map(drop),
+        "pipeline" => net.client.submit_all(&commands, net.now).map(drop),
+        _ => {
+            let session = net.client.session();
+            [&["MULTI"][..], &commands[0], &commands[1], &["EXEC"]]
+                .into_iter()
+                .try_for_each(|argv| net.client.submit_in(session, argv, net.now).map(drop))
+        }
+    };
+    result.map_err(|error| error.code())
+}
+
+const REDIS_7_0: &str = "%2\r\n+server\r\n+redis\r\n+version\r\n+7.0.15\r\n";
+
+#[test]
+fn a_leading_wait_fails_if_the_earlier_writes_were_lost() {
+    for url in URLS {
+        for form in ["transaction", "pipeline", "session"] {
+            for loss in ["none", "before the call", "after the call"] {
+                let mut net = net(url);
+                net.hello = REDIS_7_0;
+                net.submit("SET bar 1");
+                net.settle(&mut up);
+                if loss == "before the call" {
+                    lose(&mut net, "a:1");
+                    net.settle(&mut up);
+                }
+                let refusal = submit_leading_wait(&mut net, form).err();
+                if loss == "after the call" {
+                    lose(&mut net, "a:1");
+                }
+                let ended = net.wait(1_000, &mut up);
+                let failure = ended.into_iter().find_map(|(_, result)| Some(result.err()?.code()));
+                let expected = (loss != "none").then_some("unknown_outcome");
+                assert_eq!(refusal.or(failure), expected, "{url}, {form}, {loss}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_transaction_refuses_a_wait_that_would_miss_the_writes_of_another_connection() {
+    for url in URLS {
+        let mut net = after(url, &["GET bar", "BLPOP bar 1"]);
+        assert_eq!(
+            submit_leading_wait(&mut net, "transaction"),
+            Err("invalid_argument"),
+            "{url}"
+        );
+        let mut net = after(url, &["BLPOP bar 1", "SET bar 1"]);
+        assert_eq!(submit_leading_wait(&mut net, "transaction"), Ok(()), "{url}");
+        assert_eq!(
+            submit_leading_wait(&mut net, "session"),
+            Err("invalid_argument"),
+            "{url}"
+        );
+        let without_key = net.client.submit_transaction(&[vec!["WAIT", "1", "0"]], net.now);
+        assert_eq!(without_key.is_err(), url.contains("cluster"), "{url}");
+    }
+}
+
+const DEMOTIONS: [&str; 2] = [
+    "-ERR WAIT cannot be used with replica instances.\r\n",
+    "-UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)\r\n",
+];
+
+/// Returns the result of a `WAIT` that `a:1` answers with `error`. In a cluster's next map, `c:1` has its slots.
+fn wait_with_error(url: &str, earlier: &[&str], error: &str) -> String {
+    let mut net = after(url, earlier);
+    net.submit("WAIT 1 100");
+    let ended = net.wait(3_000, &mut |address, command| match (address, command) {
+        ("a:1", "WAIT 1 100") => Some(error.into()),
+        (_, "CLUSTER SLOTS") => Some(up(address, command)?.replace("\na\r", "\nc\r")),
+        _ => up(address, command),
+    });
+    results(ended).concat()
+}
+
+#[test]
+fn a_wait_on_a_demoted_server_fails_only_for_that_servers_writes() {
+    for error in DEMOTIONS {
+        for url in URLS {
+            for earlier in [&["SET bar 1"][..], &["SET bar 1", "WAIT 1 100"]] {
+                assert_eq!(wait_with_error(url, earlier, error), "unknown_outcome", "{url}");
+            }
+        }
+        for earlier in [&["GET bar"][..], &["SET bar 1", "WAIT 1 100", "SET foo 1"]] {
+            assert_eq!(wait_with_error(URLS[1], earlier, error), "1", "{earlier:?}");
+        }
+    }
+}
+
+#[test]
+fn a_wait_returns_errors_that_no_failover_explains() {
+    assert!(wait_with_error(URLS[0], &["GET bar"], DEMOTIONS[0]).contains("cannot be used"));
+    for url in URLS {
+        let result = wait_with_error(url, &["SET bar 1"], "-NOPERM User replicator has no permissions\r\n");
+        assert!(result.contains("NOPERM"), "{url}: {result}");
+    }
 }

@@ -131,8 +131,8 @@ pub enum Error {
     /// `WAIT` or `WAITAOF` cannot confirm the earlier writes, for this reason.
     #[error("the earlier writes cannot be confirmed, and may be lost: {0}")]
     Unconfirmed(String),
-    /// `WAIT` or `WAITAOF` follows a write in a transaction, where the server would not count that write.
-    #[error("WAIT does not cover the writes of its own transaction; send it after EXEC")]
+    /// `WAIT` or `WAITAOF` is in a transaction, where the server would not count an earlier write.
+    #[error("WAIT in a transaction covers neither its writes nor those of other connections; send it after EXEC")]
     WaitInTransaction,
     /// [`Config::key_prefix`](super::Config::key_prefix) is set, and the keys of this command are not known.
     #[error(

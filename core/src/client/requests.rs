@@ -26,6 +26,8 @@ pub(super) struct Requests {
     pub(super) scripts: Scripts,
     pub(super) references: References,
     pub(super) node_lists: NodeLists,
+    /// The requests with a `WAIT` that precedes their own writes and so refers to the client's, with the time of each.
+    pub(super) leading_waits: BTreeMap<u64, u64>,
     pub(super) prefix: Option<KeyPrefix>,
     /// The timeout that the driver has set in place of the configured one.
     pub(super) timeout_ms: Option<u64>,
@@ -62,6 +64,7 @@ impl Requests {
     pub(super) fn may_replace_reply(&self, request: u64) -> bool {
         self.scripts.contains(request)
             || self.node_lists.contains_key(&request)
+            || self.leading_waits.contains_key(&request)
             || self.prefix.as_ref().is_some_and(|it| it.changes_reply(request))
     }
 
@@ -70,6 +73,7 @@ impl Requests {
         self.scripts.forget(request);
         self.references.remove(request);
         self.node_lists.remove(&request);
+        self.leading_waits.remove(&request);
         if let Some(prefix) = &mut self.prefix {
             prefix.forget(request);
         }

@@ -86,7 +86,7 @@ impl MovedKeys {
     }
 }
 
-fn keys_in<'a>(argv: &[&'a [u8]]) -> Vec<&'a [u8]> {
+pub(super) fn keys_in<'a>(argv: &[&'a [u8]]) -> Vec<&'a [u8]> {
     let positions = keys_of(argv).unwrap_or_default();
     positions
         .iter()
@@ -176,6 +176,11 @@ impl Sessions {
 
     pub(super) fn contains(&self, id: u64) -> bool {
         self.0.contains_key(&id)
+    }
+
+    /// Returns a session's connection, unless the session has written.
+    pub(super) fn connection_before_writes(&self, id: u64) -> Option<usize> {
+        self.0.get(&id).filter(|it| !it.has_written).map(|it| it.index)
     }
 
     /// Checks that a session accepts a command. Returns false for a `WAIT` that follows no write of the session, and so

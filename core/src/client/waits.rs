@@ -2,7 +2,7 @@
 //!
 //! A call starts once the earlier writes have ended, and goes to each primary that has [answered one](super::writes).
 //! Equal calls share a send. The commands behind it stay unsent, and move to another connection if it takes long.
-//! A call whose send never reached a socket starts again, because the primaries and the lost writes may have changed.
+//! A call whose send has reached no primary starts again, because the primaries and the lost writes may have changed.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -43,7 +43,7 @@ struct Wait {
     outage: Option<Outage>,
 }
 
-/// The latest failed attempt to connect for a call.
+/// A call's latest failed attempt to reach a primary.
 #[derive(Clone, Debug)]
 struct Outage {
     server: Address,
@@ -354,22 +354,34 @@ impl SharedWaits {
     }
 
     /// Handles the last reply of a connection, which answers a send.
-    pub(super) fn replied(&mut self, connections: &mut Connections, index: usize, send: u64) {
+    pub(super) fn replied(&mut self, cx: &mut Context<'_>, random: &mut Random, index: usize, send: u64) {
         self.sends.remove(&send);
-        let connection = &connections[index];
+        let connection = &cx.connections[index];
         let (server, reply) = (
             connection.address.clone(),
             connection.reply().map_or(Value::Null, |reply| reply.to_value()),
         );
-        let is_demoted = reply
-            .as_bytes()
-            .is_some_and(|error| error.windows(7).any(|word| word == b"replica"));
+        let error = String::from_utf8_lossy(reply.as_bytes().unwrap_or_default());
+        if error.starts_with("UNBLOCKED force") || error.contains("cannot be used with replica") {
+            self.primary_replaced(cx.connections, &server);
+            // Only a new slot map shows which primaries remain to be asked.
+            if cx.cluster.is_some() {
+                cx.refresh_map();
+                return self.retry(cx, random, send, &server, Some(&error));
+            }
+            for call in self.calls.iter_mut().filter(|call| call.part_of(send).is_some()) {
+                call.error
+                    .get_or_insert_with(|| self.writes.check(call.pending.queued_at).map(|()| reply.clone()));
+            }
+            return;
+        }
         let is_elsewhere = |other: &Connection| {
             other.socket.link != connection.socket.link
-                && connections.leads_to(other, &server)
+                && cx.connections.leads_to(other, &server)
                 && !is_same_server(connection, other)
         };
-        let mut loss = (is_demoted || writers(connections).any(is_elsewhere))
+        let mut loss = writers(cx.connections)
+            .any(is_elsewhere)
             .then(|| format!("{server} is not the primary that answered them"));
         let numbers = core::iter::once(&reply).chain(reply.items());
         let counts = Vec::from_iter(numbers.filter_map(|value| match value {
@@ -398,7 +410,7 @@ impl SharedWaits {
             }
         }
         if let Some(reason) = loss {
-            self.lose(connections, &server, reason);
+            self.lose(cx.connections, &server, reason);
         }
     }
 
@@ -410,7 +422,7 @@ impl SharedWaits {
         }
     }
 
-    /// Call this when a send was not written, and its server is to be tried again. The first retry has no backoff.
+    /// Lets the calls of a send that has reached no primary start again. The first retry has no backoff.
     pub(super) fn retry(
         &mut self,
         cx: &Context<'_>,
@@ -524,7 +536,7 @@ mod tests {
             fixture.now += MAX_DELAY_MS;
         }
         fixture.receive(0, ":2\r\n");
-        waits.replied(&mut fixture.connections, 0, 1);
+        waits.replied(&mut fixture.cx(), &mut Random::new(0), 0, 1);
         waits.advance(&mut fixture.cx());
         assert_eq!((fixture.outbox.count_outcomes(), waits.len()), (2, 1));
     }

@@ -195,6 +195,40 @@ impl Writes {
         latest > self.confirmed
     }
 
+    /// Fails unless a `WAIT` inside a transaction, where no barrier fits, covers the earlier writes to its server.
+    /// `slot` is that of the transaction's keys, and `session` the connection of its session.
+    pub(super) fn check_transaction(
+        &mut self,
+        cx: &Context<'_>,
+        slot: Option<u16>,
+        session: Option<usize>,
+    ) -> Result<(), Error> {
+        self.check(cx.now)?;
+        let (server, shared) = match &cx.cluster {
+            None => (Some(cx.config.servers.first().clone()), Some(cx.connections.shared())),
+            Some(cluster) => {
+                let slot = slot.or_else(|| (cluster.primaries().len() == 1).then_some(0));
+                let node = slot.and_then(|slot| cluster.owner_of(slot));
+                let shared = node.as_ref().and_then(|node| cx.connections.existing_node(node, false));
+                (node, shared)
+            }
+        };
+        // Behind another `WAIT`, it may still move to a new connection.
+        let index = session.or(shared.filter(|index| cx.connections[*index].queue.fence().is_none()));
+        let writes = index.map(|index| &cx.connections[index].socket.writes);
+        let covered = writes.map_or(0, |writes| writes.own.max(writes.covered));
+        let is_missed = |other: &Connection| {
+            let needs_barrier = other.socket.writes.latest() > covered && !other.socket.handshake.has_global_offset;
+            server
+                .as_ref()
+                .is_none_or(|server| needs_barrier && cx.connections.leads_to(other, server))
+        };
+        match writers(cx.connections).any(is_missed) {
+            true => Err(Error::WaitInTransaction),
+            false => Ok(()),
+        }
+    }
+
     /// Fails if the caller of a `WAIT` at this time may have made a lost write.
     pub(super) fn check(&mut self, called_at: u64) -> Result<(), Error> {
         self.loss

@@ -123,6 +123,30 @@ def test_a_wait_after_a_write_of_its_transaction_is_refused(redis):
     assert redis.get("n") is None
 
 
+def test_a_wait_in_a_transaction_never_counts_a_replica_without_the_write(server, redis, replica):
+    eventually("the replica has acknowledged", lambda: redis.transaction([["WAIT", 1, 0]]) == [1])
+    replica.process.send_signal(signal.SIGSTOP)
+    in_session(redis, ["INCR", "n"])
+    if info(server, "redis_version").startswith("7.0"):
+        assert redis.transaction([["WAIT", 1, 0]]) == [0]
+    else:
+        with pytest.raises(ClientError, match="after EXEC"):
+            redis.transaction([["WAIT", 1, 0]])
+    assert (redis.incr("n"), redis.transaction([["WAIT", 1, 0]])) == (2, [0])
+    server.call("CLIENT", "KILL", "TYPE", "normal")
+    redis.call("PING")
+    with pytest.raises(ClientError, match="cannot be confirmed"):
+        redis.transaction([["WAIT", 1, 0]])
+
+
+def test_a_wait_on_a_demoted_server_has_an_unknown_outcome(server, redis):
+    redis.incr("n")
+    server.call("REPLICAOF", "127.0.0.1", free_port())
+    with pytest.raises(ClientError, match="no longer a primary") as raised:
+        redis.call("WAIT", 1, 0)
+    assert raised.value.code == "unknown_outcome"
+
+
 def test_cluster_wait_goes_only_to_primaries_with_writes(tmp_path):
     with cluster(tmp_path, 15_000) as group, blocking.connect(f"redis-cluster://{group.owner(0).address}") as redis:
         assert redis.call("WAIT", 1, 10_000) == 1

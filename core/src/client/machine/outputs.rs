@@ -155,6 +155,11 @@ impl Client {
                 Output::Connect { link, address, tls }
             }
             Queued::Reply(request, reply) => {
+                if let Some(called_at) = self.requests.leading_waits.remove(&request)
+                    && let Err(error) = self.waits.writes.check(called_at)
+                {
+                    return self.borrow_as_output(Queued::Failed(request, error));
+                }
                 let reply = self.buffers.decode(&reply)?;
                 let mut changed = match self.requests.node_lists.remove(&request) {
                     Some(list) => Some(list_nodes(&reply, list, self.cluster.is_some())),

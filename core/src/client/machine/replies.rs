@@ -213,7 +213,7 @@ impl Client {
         match (first.kind, &mut self.cache) {
             (RequestKind::Ttl(read), Some(cache)) => cache.ttl_replied(read, socket.link, first.queued_at, &reply),
             (RequestKind::ServerId, _) => self.scans.identified(&mut self.connections, index),
-            (RequestKind::Wait(send), _) => self.waits.replied(&mut self.connections, index, send),
+            (RequestKind::Wait(send), _) => self.waits.replied(&mut context!(self), &mut self.random, index, send),
             (RequestKind::Barrier(latest), _) => socket.writes.barrier_replied(latest, error_text(&reply)),
             (RequestKind::PassStart(scan), _) => self.cluster_scans.pass_started(&context!(self), index, scan),
             (RequestKind::Login, _) if reply.is_error() => {

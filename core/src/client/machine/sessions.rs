@@ -97,6 +97,15 @@ impl Client {
             self.waits.submit(&mut context!(self), pending, &argv);
             return Ok(());
         }
+        if pending.binding == Binding::Connection
+            && let Some(index) = self.sessions.connection_before_writes(session)
+        {
+            let slot = self.connections[index].slot;
+            self.waits
+                .writes
+                .check_transaction(&context!(self), slot, Some(index))?;
+            self.requests.leading_waits.insert(pending.request, self.now);
+        }
         let Some(Place {
             index,
             position,

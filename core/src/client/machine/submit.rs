@@ -14,6 +14,7 @@ use crate::client::nodes::Nodes;
 use crate::client::outbox::Queued;
 use crate::client::pubsub::Channels;
 use crate::client::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
+use crate::client::session::keys_in;
 use crate::cluster::{Address, Binding, CommandTraits, ReadPolicy, Waits, key_slot};
 use crate::resp::{with_slices, write_command};
 
@@ -75,8 +76,14 @@ impl Client {
                 None
             }
             None if confirms_itself => {
-                if all_traits.iter().take_while(|traits| !traits.may_write).any(is_wait) {
+                let before_writes = all_traits.iter().take_while(|traits| !traits.may_write);
+                for (request, _) in requests
+                    .clone()
+                    .zip(before_writes)
+                    .filter(|(_, traits)| is_wait(traits))
+                {
                     self.waits.writes.check(now)?;
+                    self.requests.leading_waits.insert(request, now);
                 }
                 is_deferred = self.backlog.takes(&self.connections, requests.start);
                 (!is_deferred).then(|| self.connection_for_wait())
@@ -248,7 +255,8 @@ impl Client {
     /// that of `EXEC`; an `EXECABORT` error has the error that caused it appended. `now` is in milliseconds.
     ///
     /// # Errors
-    /// The same as for [`submit`](Self::submit). `WAIT` or `WAITAOF` after a write is refused with the code `invalid_argument`.
+    /// The same as for [`submit`](Self::submit). `WAIT` or `WAITAOF` is refused with the code `invalid_argument` if it
+    /// would miss an earlier write, and with `unknown_outcome` if one may be lost.
     pub fn submit_transaction<A: AsRef<[u8]>>(&mut self, commands: &[Vec<A>], now: u64) -> Result<u64, Error> {
         if self.requests.prefix.is_some() {
             return self.prefixed(commands, Submission::Transaction, |it, all| {
@@ -260,14 +268,19 @@ impl Client {
             .iter()
             .map(|argv| argv.iter().map(AsRef::as_ref).collect())
             .collect();
-        let (mut scans, mut may_write) = (Vec::new(), false);
+        let (mut scans, mut may_write, mut has_wait) = (Vec::new(), false, false);
         for (position, argv) in commands.iter().enumerate() {
             let traits = *self.check(argv)?;
             if may_write && traits.binding == Binding::Connection {
                 return Err(Error::WaitInTransaction);
             }
             may_write |= traits.may_write;
+            has_wait |= traits.binding == Binding::Connection;
             scans.extend((traits.binding == Binding::Cursor).then_some(position));
+        }
+        if has_wait {
+            let slot = commands.iter().find_map(|argv| Some(key_slot(keys_in(argv).first()?)));
+            self.waits.writes.check_transaction(&context!(self), slot, None)?;
         }
         for argv in &commands {
             self.invalidate_written(argv);
@@ -278,6 +291,9 @@ impl Client {
             skip: u32::try_from(commands.len() + 1).unwrap_or(u32::MAX),
             ..self.new_request(Some(0))
         };
+        self.requests
+            .leading_waits
+            .extend(has_wait.then_some((pending.request, now)));
         let begin = |at: usize| Some((at, self.scans.begin(pending.request, Some(at), &commands[at], false)?));
         let replaced: Vec<(usize, Vec<Vec<u8>>)> = scans.into_iter().filter_map(begin).collect();
         for (position, command) in &replaced {
