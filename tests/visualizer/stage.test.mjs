@@ -47,6 +47,16 @@ test("one button makes a split brain, and success is announced at the stage", as
   assert.match(await page.locator(".scene .success").innerText(), /two masters/);
 });
 
+test("a sentinel stops calling its master down when that answers again", async () => {
+  const script = "sentinel\nrules 4\nat 15s partition 4 | 1 2 3 5 6\nat 22s heal\nat 28s\n";
+  for (const [at, count] of [[21_000_000, 1], [28_000_000, 0]]) {
+    const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}&at=${at}`, still: true });
+    await press(page, "Quorum and majority");
+    assert.equal(await page.locator(".meter b").first().innerText(), String(count));
+    assert.equal(await page.locator(".figure", { hasText: "S1 is down" }).count(), count);
+  }
+});
+
 test("a line splits the network, a second cut keeps the first, and a client writes where it is dragged", async () => {
   const page = await browser.open({ still: true });
   const { x, y, height } = await figure(page, 1).boundingBox();

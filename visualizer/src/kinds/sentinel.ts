@@ -146,6 +146,11 @@ function nodeAt(address: { host: string } | null | undefined): string {
   return address ? `S${address.host.split(".").at(-1)}` : "-";
 }
 
+/** Returns whether a sentinel considers a master down now. `sDownSince` does not tell, because it is kept after a recovery. */
+export function isSubjectivelyDown({ instance }: { instance: { flags: readonly string[] } }): boolean {
+  return instance.flags.includes("s_down");
+}
+
 export const sentinel: KindOfWorld = {
   kind: "sentinel",
   story: "sentinel\nseed 7\nclients 2\nuntil converged == yes within 15s",
@@ -159,7 +164,7 @@ export const sentinel: KindOfWorld = {
     return [
       ...sentinels.map((machine, place): Figure => {
         const master = machine.status?.masters[0];
-        const isDown = master?.instance.sDownSince != null;
+        const isDown = master !== undefined && isSubjectivelyDown(master);
         // During a failover, `currentAddress` is already the promoted replica's, while the flag still describes the old master.
         const watched = nodeAt(isDown ? master.instance.address : master?.currentAddress);
         const epoch = machine.status?.currentEpoch ?? 0;
@@ -278,7 +283,7 @@ function isStuck({ view }: Run): boolean {
   const sentinels = view.machines.filter((machine): machine is Sentinel => machine.kind === "sentinel");
   const masters = sentinels.flatMap(({ up, status }) => (up && status ? status.masters : []));
   const isElected = masters.some(({ failoverState }) => !["none", "wait_start"].includes(failoverState));
-  return masters.some(({ instance }) => instance.oDownSince != null) && masters.length < (masters[0]?.majority ?? 0) && !isElected;
+  return masters.some(({ instance }) => instance.flags.includes("o_down")) && masters.length < (masters[0]?.majority ?? 0) && !isElected;
 }
 
 function factsOf(machine: MachineView, language: Language): [string, string][] {
@@ -289,7 +294,7 @@ function factsOf(machine: MachineView, language: Language): [string, string][] {
     return [
       [t.epoch, String(machine.status.currentEpoch)],
       [t.itsMaster, nodeAt(master.currentAddress)],
-      [t.isDown, master.instance.sDownSince == null ? t.nobody : nodeAt(master.instance.address)],
+      [t.isDown, isSubjectivelyDown(master) ? nodeAt(master.instance.address) : t.nobody],
       [t.vote, master.leader ? `S${nodeOf(master.leader)}` : t.nobody],
       [t.failover, master.failoverState],
     ];
@@ -321,7 +326,7 @@ function drawVotes({ view, language, hidesAnswer }: Scene) {
   const t = say(language);
   const sentinels = view.machines.filter((machine): machine is Sentinel => machine.kind === "sentinel");
   const masters = sentinels.flatMap(({ up, status }) => (up && status?.masters[0] ? [status.masters[0]] : []));
-  const down = masters.filter(({ instance }) => instance.sDownSince != null).length;
+  const down = masters.filter(isSubjectivelyDown).length;
   const epoch = Math.max(0, ...masters.map(({ leaderEpoch }) => leaderEpoch));
   const votes = new Map<string, number>();
   for (const { leader, leaderEpoch } of masters) if (leader && leaderEpoch === epoch) votes.set(leader, (votes.get(leader) ?? 0) + 1);

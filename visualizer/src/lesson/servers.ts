@@ -2,7 +2,7 @@
 import type { ClientView, InFlight, MachineView, MemberView, SentinelView, View } from "quorate/sim/slim";
 import type { Figure } from "../kinds/kind.js";
 import { nodesOf, say as raftWords } from "../kinds/raft.js";
-import { nodeOf } from "../kinds/sentinel.js";
+import { isSubjectivelyDown, nodeOf } from "../kinds/sentinel.js";
 import type { Size } from "../look.js";
 import { type RaftNode, isMember } from "../quorum.js";
 import type { Session } from "../session.js";
@@ -186,7 +186,7 @@ function sentinelNotes({ note }: Figure, { status }: SentinelView, { chapter }: 
   const led = masters.filter(({ failoverState }) => failoverState !== "none" && failoverState !== "wait_start");
   if (masters.length > 1)
     return [
-      t.mastersDown(masters.filter(({ instance }) => instance.sDownSince !== null).length),
+      t.mastersDown(masters.filter(isSubjectivelyDown).length),
       led[0] && `${t.elected}: ${led.map(({ name }) => name).join(" ")}`,
     ];
   const known = chapter!.details.includes("peers") && t.knows(master.sentinels.length);
