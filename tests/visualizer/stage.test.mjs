@@ -57,6 +57,13 @@ test("a sentinel stops calling its master down when that answers again", async (
   }
 });
 
+test("both clients stand beside the sentinels' master on a laptop's screen", async () => {
+  const page = await browser.open({ hash: "#view=sentinel", height: 720, still: true });
+  await says(page, "S1 is the master");
+  const replica = await figure(page, 2).boundingBox();
+  for (const id of ["c1", "c2"]) assert.ok((await figure(page, id).boundingBox()).x < replica.x, id);
+});
+
 test("a line splits the network, a second cut keeps the first, and a client writes where it is dragged", async () => {
   const page = await browser.open({ still: true });
   const { x, y, height } = await figure(page, 1).boundingBox();

@@ -126,8 +126,9 @@ function spotBeside(client: string, machine: string, points: ReadonlyMap<string,
     Math.abs(spot.x - area.x - area.width / 2) < area.width / 2 - 40 && spot.y > 32 && spot.y < area.height - 56 &&
     others.every(([id, other]) => !covers(spot, id, other) && (isClient(id) || distance(spot, other) >= distance(spot, home)));
   const middle = { x: area.x + area.width / 2, y: area.height / 2 };
-  for (const radius of [reach + 24, reach + 56, reach + 110]) {
-    const spots = Array.from({ length: 16 }, (_, at) => onRing(at, 16, radius)).map(({ x, y }) => ({ x: home.x + x, y: home.y + y }));
+  const rings = [16, 64].flatMap((count) => [24, 56, 110].map((gap) => ({ count, radius: reach + gap })));
+  for (const { count, radius } of rings) {
+    const spots = Array.from({ length: count }, (_, at) => onRing(at, count, radius)).map(({ x, y }) => ({ x: home.x + x, y: home.y + y }));
     const spot = spots.sort((a, b) => Math.round(distance(b, middle) - distance(a, middle))).find(isFree);
     if (spot) return spot;
   }
