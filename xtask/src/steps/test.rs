@@ -564,16 +564,16 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
 fn c(purpose: Purpose) -> Vec<Step> {
     let prefix = purpose.c_prefix();
     let out = target("consumer/c");
-    let tests = |name, flag| {
+    let tests = |name, arguments: &str| {
         Step::new(Language::C, name, Count::Lines)
             .needs(&[Tool::Cc, Tool::Cxx, Tool::PkgConfig, Tool::Cmake])
             .after(&[C_LIBRARY])
-            .exclusive("target/consumer/c")
-            .run(cmd(format!("bash tests/c/run.sh {prefix} {out} {flag}")))
+            .run(cmd(format!("bash tests/c/run.sh {prefix} {arguments}")))
     };
     vec![
-        tests("c tests", ""),
-        tests("c tests, valgrind", "--valgrind")
+        tests("c tests", &out).exclusive("target/consumer/c"),
+        // With its own folder it need not be exclusive, which would starve it at a low priority.
+        tests("c tests, valgrind", &format!("{out}-valgrind --valgrind"))
             .needs(&[Tool::Valgrind])
             .interop(),
         Step::new(Language::C, "c abi", Count::Pytest)
