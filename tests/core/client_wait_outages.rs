@@ -242,3 +242,15 @@ fn a_wait_returns_errors_that_no_failover_explains() {
         assert!(result.contains("NOPERM"), "{url}: {result}");
     }
 }
+
+#[test]
+fn a_failed_health_check_does_not_end_a_write_ahead_of_a_wait() {
+    for url in &URLS[..2] {
+        let mut net = after(url, &["SET bar 0", "WAIT 1 100"]);
+        let mut frozen = |_: &str, command: &str| command.is_empty().then(String::new);
+        net.submit("WAIT 1 0");
+        net.submit("SET bar 1");
+        assert_eq!(net.wait(59_999, &mut frozen), [], "{url}");
+        assert_eq!(net.wait(20_000, &mut frozen).len(), 2, "{url}");
+    }
+}

@@ -273,11 +273,14 @@ impl Client {
         let connection = &self.connections[index];
         if connection.purpose == Purpose::HealthCheck {
             let blocks = |other: &Connection| {
-                let mut requests = other
-                    .queue
-                    .iter()
-                    .map(|pending| caller_request(self.cluster.as_ref(), other, pending));
-                requests.any(|pending| pending.may_block && (pending.request != INTERNAL || pending.is_shared_wait()))
+                let requests = || {
+                    let all = other.queue.iter();
+                    all.map(|pending| caller_request(self.cluster.as_ref(), other, pending))
+                };
+                // A retired connection is kept for its writes' deadlines, also if a `WAIT` follows them.
+                let keeps_write =
+                    other.is_retired && requests().any(|it| it.request != INTERNAL && it.deadline < u64::MAX);
+                requests().any(|it| it.may_block && (it.request != INTERNAL || (it.is_shared_wait() && !keeps_write)))
             };
             for other in self
                 .connections
