@@ -182,17 +182,60 @@ fn a_leading_wait_fails_if_the_earlier_writes_were_lost() {
     }
 }
 
+/// Runs a transaction with a leading `WAIT`. Returns the number of barriers, and the code of its error.
+fn run_transaction(net: &mut Net, barrier_reply: &str) -> (usize, Option<&'static str>) {
+    submit_leading_wait(net, "transaction").unwrap();
+    let mut barriers = 0;
+    let mut ended = net.wait(1_000, &mut |address, command| {
+        if command.starts_with("FUNCTION RESTORE") {
+            barriers += 1;
+            return Some(barrier_reply.into());
+        }
+        up(address, command)
+    });
+    assert_eq!(ended.len(), 1);
+    (barriers, ended.remove(0).1.err().map(|error| error.code()))
+}
+
+const BARRIER_REPLIES: [(&str, Option<&str>); 2] = [("+OK\r\n", None), ("-NOPERM no\r\n", Some("unknown_outcome"))];
+
 #[test]
-fn a_transaction_refuses_a_wait_that_would_miss_the_writes_of_another_connection() {
+fn a_wait_in_a_transaction_covers_the_writes_of_another_connection() {
     for url in URLS {
-        let mut net = after(url, &["GET bar", "BLPOP bar 1"]);
-        assert_eq!(
-            submit_leading_wait(&mut net, "transaction"),
-            Err("invalid_argument"),
-            "{url}"
-        );
-        let mut net = after(url, &["BLPOP bar 1", "SET bar 1"]);
-        assert_eq!(submit_leading_wait(&mut net, "transaction"), Ok(()), "{url}");
+        for (reply, error) in BARRIER_REPLIES {
+            let mut net = after(url, &["GET bar", "BLPOP bar 1"]);
+            assert_eq!(run_transaction(&mut net, reply), (1, error), "{url}");
+            let mut net = after(url, &["BLPOP bar 1", "SET bar 1"]);
+            assert_eq!(run_transaction(&mut net, reply), (0, None), "{url}");
+        }
+    }
+}
+
+/// Sends a `WAIT` that its server leaves unanswered.
+fn block_in_wait(net: &mut Net, ms: u64) {
+    net.submit("WAIT 2 0");
+    let ended = net.wait(ms, &mut |address, command| match (address, command) {
+        ("a:1", "WAIT 2 0") => Some(String::new()),
+        _ => up(address, command),
+    });
+    assert_eq!(ended, []);
+}
+
+#[test]
+fn a_transaction_behind_a_blocked_wait_covers_that_connections_writes() {
+    for url in URLS {
+        for (reply, error) in BARRIER_REPLIES {
+            let mut net = after(url, &["SET bar 1"]);
+            block_in_wait(&mut net, 1);
+            assert_eq!(run_transaction(&mut net, reply), (1, error), "{url}");
+        }
+    }
+}
+
+#[test]
+fn a_wait_is_refused_where_it_is_known_to_miss_a_write_and_no_barrier_fits() {
+    for url in URLS {
+        let mut net = after(url, &["SET bar 1"]);
         assert_eq!(
             submit_leading_wait(&mut net, "session"),
             Err("invalid_argument"),
@@ -200,6 +243,8 @@ fn a_transaction_refuses_a_wait_that_would_miss_the_writes_of_another_connection
         );
         let without_key = net.client.submit_transaction(&[vec!["WAIT", "1", "0"]], net.now);
         assert_eq!(without_key.is_err(), url.contains("cluster"), "{url}");
+        let mut net = after(&format!("{url}&protocol=2"), &["SET bar 1"]);
+        assert_eq!(submit_leading_wait(&mut net, "session"), Ok(()), "{url}");
     }
 }
 
@@ -253,4 +298,17 @@ fn a_failed_health_check_does_not_end_a_write_ahead_of_a_wait() {
         assert_eq!(net.wait(59_999, &mut frozen), [], "{url}");
         assert_eq!(net.wait(20_000, &mut frozen).len(), 2, "{url}");
     }
+}
+
+#[test]
+fn the_time_that_a_wait_has_blocked_is_no_part_of_an_outage() {
+    let mut net = after(URLS[1], &["GET bar"]);
+    block_in_wait(&mut net, 70_000);
+    net.client.received(1, DEMOTIONS[1].as_bytes(), net.now).unwrap();
+    let ended = net.wait(1_000, &mut |address, command| match (address, command) {
+        ("a:1", "WAIT 2 0") => Some(DEMOTIONS[0].into()),
+        _ => up(address, command),
+    });
+    assert_eq!(ended, []);
+    assert_eq!(results(net.wait(2_000, &mut up)), ["1"]);
 }

@@ -11,6 +11,7 @@ use super::large_values::References;
 use super::nodes::NodeLists;
 use super::queue::INTERNAL;
 use super::scripts::Scripts;
+use super::writes::LeadingWait;
 use crate::cluster::{Address, CommandCache, CommandTraits};
 
 /// The most requests whose servers are remembered for a driver that does not ask for them.
@@ -26,8 +27,7 @@ pub(super) struct Requests {
     pub(super) scripts: Scripts,
     pub(super) references: References,
     pub(super) node_lists: NodeLists,
-    /// The requests with a `WAIT` that precedes their own writes and so refers to the client's, with the time of each.
-    pub(super) leading_waits: BTreeMap<u64, u64>,
+    pub(super) leading_waits: BTreeMap<u64, LeadingWait>,
     pub(super) prefix: Option<KeyPrefix>,
     /// The timeout that the driver has set in place of the configured one.
     pub(super) timeout_ms: Option<u64>,

@@ -19,7 +19,7 @@ use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
 use super::scan::ServerId;
 use super::writes::{Writes, is_same_server, sibling, writers};
-use crate::cluster::Address;
+use crate::cluster::{Address, Redirect};
 use crate::random::Random;
 use crate::resp::{Value, write_command};
 use crate::sorted_map::SortedMap;
@@ -40,16 +40,18 @@ struct Wait {
     latest: Option<u64>,
     parts: Vec<Part>,
     error: Option<Result<Value, Error>>,
-    outage: Option<Outage>,
+    retry: Option<Retry>,
+    /// When it was called, or last blocked on a primary.
+    outage_start: u64,
 }
 
 /// A call's latest failed attempt to reach a primary.
 #[derive(Clone, Debug)]
-struct Outage {
+struct Retry {
     server: Address,
     cause: Option<String>,
     /// The end of the backoff, until the call has started again.
-    retry_at: Option<u64>,
+    at: Option<u64>,
 }
 
 #[derive(Clone, Debug)]
@@ -72,14 +74,14 @@ impl Wait {
     /// Returns when it starts again. The other servers answer first, so that none is left blocked.
     fn restart_at(&self) -> Option<u64> {
         let is_waiting = self.parts.is_empty() && self.error.is_none();
-        self.outage.as_ref()?.retry_at.filter(|_| is_waiting)
+        self.retry.as_ref()?.at.filter(|_| is_waiting)
     }
 
     fn restart_if_due(&mut self, now: u64) {
         if self.restart_at().is_some_and(|at| at <= now)
-            && let Some(outage) = &mut self.outage
+            && let Some(retry) = &mut self.retry
         {
-            (outage.retry_at, self.latest) = (None, None);
+            (retry.at, self.latest) = (None, None);
             self.counts.clear();
         }
     }
@@ -89,8 +91,8 @@ impl Wait {
         let index = self.parts.iter().find_map(|part| sends.get(&part.send?));
         let Connection { address, queue, .. } = &cx.connections[index.copied().unwrap_or(cx.connections.shared())];
         let is_sent = index.is_some() && queue.fence().is_some_and(|send| queue.is_sent(send));
-        let (server, is_sent, cause) = match &self.outage {
-            Some(outage) if !is_sent || outage.retry_at.is_some() => (&outage.server, false, outage.cause.clone()),
+        let (server, is_sent, cause) = match &self.retry {
+            Some(retry) if !is_sent || retry.at.is_some() => (&retry.server, false, retry.cause.clone()),
             _ => (address, is_sent, None),
         };
         let error = Error::timed_out(self.pending.name, server.clone(), is_sent);
@@ -147,7 +149,8 @@ impl SharedWaits {
             latest: None,
             parts: Vec::new(),
             error: None,
-            outage: None,
+            retry: None,
+            outage_start: cx.now,
         });
         if cx.map().is_some_and(|map| map.nodes().is_empty()) {
             cx.refresh_map();
@@ -362,11 +365,17 @@ impl SharedWaits {
             connection.reply().map_or(Value::Null, |reply| reply.to_value()),
         );
         let error = String::from_utf8_lossy(reply.as_bytes().unwrap_or_default());
-        if error.starts_with("UNBLOCKED force") || error.contains("cannot be used with replica") {
+        let has_blocked = Redirect::parse(error.as_bytes()) == Some(Redirect::Unblocked);
+        if has_blocked || error.contains("cannot be used with replica") {
             self.primary_replaced(cx.connections, &server);
             // Only a new slot map shows which primaries remain to be asked.
             if cx.cluster.is_some() {
                 cx.refresh_map();
+                for call in &mut self.calls {
+                    if has_blocked && call.part_of(send).is_some() {
+                        call.outage_start = cx.now;
+                    }
+                }
                 return self.retry(cx, random, send, &server, Some(&error));
             }
             for call in self.calls.iter_mut().filter(|call| call.part_of(send).is_some()) {
@@ -434,18 +443,18 @@ impl SharedWaits {
         self.sends.remove(&send);
         for call in self.calls.iter_mut().filter(|call| call.part_of(send).is_some()) {
             call.parts.retain(|part| part.send != Some(send));
-            let waited_ms = cx.now.saturating_sub(call.pending.queued_at);
-            if call.pending.deadline == u64::MAX && call.outage.is_some() && cx.config.is_outage_too_long(waited_ms) {
+            let waited_ms = cx.now.saturating_sub(call.outage_start);
+            if call.pending.deadline == u64::MAX && call.retry.is_some() && cx.config.is_outage_too_long(waited_ms) {
                 call.pending.deadline = cx.now;
             }
             let backoff = call.pending.tries.checked_sub(1).map_or(0, |failures| {
                 random.backoff(cx.config.backoff_ms, cx.config.max_backoff_ms, failures)
             });
             call.pending.tries = call.pending.tries.saturating_add(1);
-            call.outage = Some(Outage {
+            call.retry = Some(Retry {
                 server: server.clone(),
                 cause: cause.map(Into::into),
-                retry_at: Some(cx.now.saturating_add(backoff)),
+                at: Some(cx.now.saturating_add(backoff)),
             });
         }
     }

@@ -37,6 +37,10 @@ impl SocketWrites {
         self.own.max(self.inherited)
     }
 
+    fn includes(&self, write: u64) -> bool {
+        self.own.max(self.covered) >= write
+    }
+
     pub(super) fn barrier_replied(&mut self, latest: u64, error: Option<&[u8]>) {
         self.refusal = error.map(|error| String::from_utf8_lossy(error).into_owned());
         self.covered = if error.is_none() { latest } else { self.covered };
@@ -47,6 +51,22 @@ impl SocketWrites {
         let refusal = self.refusal.as_deref().unwrap_or_default();
         (self.covered < required)
             .then(|| format!("they used several connections, which needs FUNCTION RESTORE: {refusal}"))
+    }
+}
+
+/// A `WAIT` that precedes the writes of its pipeline, transaction or session, and so refers to the client's.
+#[derive(Clone, Debug)]
+pub(super) struct LeadingWait {
+    called_at: u64,
+    /// The latest write that its transaction's socket must cover, or 0, and the reason why it did not.
+    required: u64,
+    gap: Option<String>,
+}
+
+impl LeadingWait {
+    /// Call this before its transaction's own writes are recorded.
+    pub(super) fn ran_on(&mut self, socket: &SocketWrites) {
+        self.gap = socket.gap(self.required).filter(|_| !socket.includes(self.required));
     }
 }
 
@@ -71,6 +91,25 @@ pub(super) struct Writes {
 /// Returns the connections that have answered writes.
 pub(super) fn writers(connections: &Connections) -> impl Iterator<Item = &Connection> {
     connections.iter().filter(|other| other.socket.writes.latest() > 0)
+}
+
+/// Returns the connection with the latest write to a transaction's server, unless every `WAIT` there covers it.
+/// Fails if there are writes and any of several servers may run the transaction.
+fn latest_writer<'a>(cx: &'a Context<'_>, slot: Option<u16>) -> Result<Option<&'a Connection>, Error> {
+    let server = match &cx.cluster {
+        None => Some(cx.config.servers.first().clone()),
+        Some(cluster) => slot
+            .or_else(|| (cluster.primaries().len() == 1).then_some(0))
+            .and_then(|slot| cluster.owner_of(slot)),
+    };
+    let mut writers = writers(cx.connections);
+    let Some(server) = server else {
+        return writers.next().map_or(Ok(None), |_| Err(Error::WaitInTransaction));
+    };
+    Ok(writers
+        .filter(|other| cx.connections.leads_to(other, &server))
+        .max_by_key(|other| other.socket.writes.latest())
+        .filter(|other| other.socket.handshake.has_global_offset != Some(true)))
 }
 
 pub(super) fn is_same_server(one: &Connection, other: &Connection) -> bool {
@@ -137,7 +176,7 @@ impl Writes {
             });
             let argv: [&[u8]; 3] = match known
                 .next()
-                .is_some_and(|other| other.socket.handshake.has_global_offset)
+                .is_some_and(|other| other.socket.handshake.has_global_offset == Some(true))
             {
                 true => [b"WAIT", b"0", b"0"],
                 false => [b"FUNCTION", b"RESTORE", NO_FUNCTIONS],
@@ -195,38 +234,52 @@ impl Writes {
         latest > self.confirmed
     }
 
-    /// Fails unless a `WAIT` inside a transaction, where no barrier fits, covers the earlier writes to its server.
-    /// `slot` is that of the transaction's keys, and `session` the connection of its session.
-    pub(super) fn check_transaction(
-        &mut self,
-        cx: &Context<'_>,
-        slot: Option<u16>,
-        session: Option<usize>,
-    ) -> Result<(), Error> {
-        self.check(cx.now)?;
-        let (server, shared) = match &cx.cluster {
-            None => (Some(cx.config.servers.first().clone()), Some(cx.connections.shared())),
-            Some(cluster) => {
-                let slot = slot.or_else(|| (cluster.primaries().len() == 1).then_some(0));
-                let node = slot.and_then(|slot| cluster.owner_of(slot));
-                let shared = node.as_ref().and_then(|node| cx.connections.existing_node(node, false));
-                (node, shared)
-            }
+    /// Queues a barrier ahead of a transaction, if its `WAIT` needs one. `slot` is that of its keys.
+    pub(super) fn cover_transaction(&mut self, cx: &mut Context<'_>, slot: Option<u16>) -> Result<LeadingWait, Error> {
+        let mut wait = self.leading_wait(cx.now)?;
+        let Some(writer) = latest_writer(cx, slot)? else {
+            return Ok(wait);
+        };
+        wait.required = writer.socket.writes.latest();
+        let server = writer.address.clone();
+        let index = match cx.cluster {
+            Some(_) => cx.connections.node(server, false, false),
+            None => cx.connections.shared(),
         };
         // Behind another `WAIT`, it may still move to a new connection.
-        let index = session.or(shared.filter(|index| cx.connections[*index].queue.fence().is_none()));
-        let writes = index.map(|index| &cx.connections[index].socket.writes);
-        let covered = writes.map_or(0, |writes| writes.own.max(writes.covered));
-        let is_missed = |other: &Connection| {
-            let needs_barrier = other.socket.writes.latest() > covered && !other.socket.handshake.has_global_offset;
-            server
-                .as_ref()
-                .is_none_or(|server| needs_barrier && cx.connections.leads_to(other, server))
-        };
-        match writers(cx.connections).any(is_missed) {
-            true => Err(Error::WaitInTransaction),
-            false => Ok(()),
+        let Connection { queue, socket, .. } = &cx.connections[index];
+        if queue.fence().is_some() || !socket.writes.includes(wait.required) {
+            self.cover(cx, index, true);
         }
+        Ok(wait)
+    }
+
+    /// Fails if a `WAIT` after a session's `MULTI`, where no barrier fits, is known to miss a write.
+    pub(super) fn check_session(&mut self, cx: &Context<'_>, index: usize) -> Result<LeadingWait, Error> {
+        let (wait, session) = (self.leading_wait(cx.now)?, &cx.connections[index]);
+        let is_missed = latest_writer(cx, session.slot)?.is_some_and(|Connection { socket, .. }| {
+            socket.handshake.has_global_offset == Some(false) && !session.socket.writes.includes(socket.writes.latest())
+        });
+        if is_missed {
+            Err(Error::WaitInTransaction)
+        } else {
+            Ok(wait)
+        }
+    }
+
+    pub(super) fn leading_wait(&mut self, called_at: u64) -> Result<LeadingWait, Error> {
+        self.check(called_at)?;
+        Ok(LeadingWait {
+            called_at,
+            required: 0,
+            gap: None,
+        })
+    }
+
+    /// Fails if the count in a `WAIT`'s reply does not hold for the earlier writes.
+    pub(super) fn check_reply(&mut self, wait: LeadingWait) -> Result<(), Error> {
+        self.check(wait.called_at)?;
+        wait.gap.map_or(Ok(()), |reason| Err(Error::Unconfirmed(reason)))
     }
 
     /// Fails if the caller of a `WAIT` at this time may have made a lost write.

@@ -127,16 +127,24 @@ def test_a_wait_in_a_transaction_never_counts_a_replica_without_the_write(server
     eventually("the replica has acknowledged", lambda: redis.transaction([["WAIT", 1, 0]]) == [1])
     replica.process.send_signal(signal.SIGSTOP)
     in_session(redis, ["INCR", "n"])
-    if info(server, "redis_version").startswith("7.0"):
-        assert redis.transaction([["WAIT", 1, 0]]) == [0]
-    else:
-        with pytest.raises(ClientError, match="after EXEC"):
-            redis.transaction([["WAIT", 1, 0]])
+    assert redis.transaction([["WAIT", 1, 0]]) == [0]
     assert (redis.incr("n"), redis.transaction([["WAIT", 1, 0]])) == (2, [0])
     server.call("CLIENT", "KILL", "TYPE", "normal")
     redis.call("PING")
     with pytest.raises(ClientError, match="cannot be confirmed"):
         redis.transaction([["WAIT", 1, 0]])
+
+
+@pytest.mark.parametrize("protocol", [2, 3])
+def test_a_wait_in_a_transaction_covers_a_write_on_any_connection(server, replica, protocol):
+    with blocking.connect(f"{server.url}?protocol={protocol}") as redis:
+        redis.rpush("jobs", 1)
+        for write in WRITES:
+            eventually("the replica has acknowledged", lambda: redis.transaction([["WAIT", 1, 0]]) == [1])
+            replica.process.send_signal(signal.SIGSTOP)
+            write(redis)
+            assert redis.transaction([["WAIT", 1, 0]]) == [0]
+            replica.process.send_signal(signal.SIGCONT)
 
 
 def test_a_wait_on_a_demoted_server_has_an_unknown_outcome(server, redis):

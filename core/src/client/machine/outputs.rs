@@ -155,8 +155,8 @@ impl Client {
                 Output::Connect { link, address, tls }
             }
             Queued::Reply(request, reply) => {
-                if let Some(called_at) = self.requests.leading_waits.remove(&request)
-                    && let Err(error) = self.waits.writes.check(called_at)
+                if let Some(wait) = self.requests.leading_waits.remove(&request)
+                    && let Err(error) = self.waits.writes.check_reply(wait)
                 {
                     return self.borrow_as_output(Queued::Failed(request, error));
                 }

@@ -195,6 +195,12 @@ impl Client {
         }
         // A script may fail after it has written.
         if !is_error || (first.has_user_errors && socket.queued.redirect(&reply, true).is_none()) {
+            if first.skip > 0 {
+                let request = caller_request(self.cluster.as_ref(), connection, &first).request;
+                if let Some(wait) = self.requests.leading_waits.get_mut(&request) {
+                    wait.ran_on(&connection.socket.writes);
+                }
+            }
             self.record_write(index);
         }
         if first.request == INTERNAL && self.internal_replied(index, first) {

@@ -100,11 +100,8 @@ impl Client {
         if pending.binding == Binding::Connection
             && let Some(index) = self.sessions.connection_before_writes(session)
         {
-            let slot = self.connections[index].slot;
-            self.waits
-                .writes
-                .check_transaction(&context!(self), slot, Some(index))?;
-            self.requests.leading_waits.insert(pending.request, self.now);
+            let wait = self.waits.writes.check_session(&context!(self), index)?;
+            self.requests.leading_waits.insert(pending.request, wait);
         }
         let Some(Place {
             index,

@@ -82,8 +82,8 @@ impl Client {
                     .zip(before_writes)
                     .filter(|(_, traits)| is_wait(traits))
                 {
-                    self.waits.writes.check(now)?;
-                    self.requests.leading_waits.insert(request, now);
+                    let wait = self.waits.writes.leading_wait(now)?;
+                    self.requests.leading_waits.insert(request, wait);
                 }
                 is_deferred = self.backlog.takes(&self.connections, requests.start);
                 (!is_deferred).then(|| self.connection_for_wait())
@@ -278,9 +278,10 @@ impl Client {
             has_wait |= traits.binding == Binding::Connection;
             scans.extend((traits.binding == Binding::Cursor).then_some(position));
         }
+        let mut wait = None;
         if has_wait {
             let slot = commands.iter().find_map(|argv| Some(key_slot(keys_in(argv).first()?)));
-            self.waits.writes.check_transaction(&context!(self), slot, None)?;
+            wait = Some(self.waits.writes.cover_transaction(&mut context!(self), slot)?);
         }
         for argv in &commands {
             self.invalidate_written(argv);
@@ -293,7 +294,7 @@ impl Client {
         };
         self.requests
             .leading_waits
-            .extend(has_wait.then_some((pending.request, now)));
+            .extend(wait.map(|wait| (pending.request, wait)));
         let begin = |at: usize| Some((at, self.scans.begin(pending.request, Some(at), &commands[at], false)?));
         let replaced: Vec<(usize, Vec<Vec<u8>>)> = scans.into_iter().filter_map(begin).collect();
         for (position, command) in &replaced {
