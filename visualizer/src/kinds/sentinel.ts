@@ -32,7 +32,7 @@ const say = texts(
     nobody: "none",
     ledger: "Acknowledged writes",
     ledgerHint: "Each square is an acknowledged write: filled when a replica has it, hollow while one server alone has it, red when that server was replaced, struck through when it is lost.",
-    some: (count: number, all: string, isRisky: boolean) => (isRisky ? `${count} of ${all}, from the first on that no replica has:` : `The latest ${count} of ${all}:`),
+    some: (count: number, all: string, isRisky: boolean) => (isRisky ? `${count} of ${all}, starting at the first that no replica has:` : `The latest ${count} of ${all}:`),
     acknowledged: "acknowledged",
     replicated: "on a replica",
     atRisk: "on one server alone",

@@ -45,6 +45,8 @@ export const stage = css`
   }
   .words { pointer-events: none; }
   .words text { fill: var(--ink); text-anchor: middle; dominant-baseline: central; }
+  .words .role, .words .note { paint-order: stroke; stroke: var(--panel); stroke-width: 7; stroke-linejoin: round; }
+  .stage:has(.island) .words :is(.role, .note) { stroke: var(--wash); }
   .words .name, .value { font-weight: 700; }
   .figure.leads:not(.client) .role { font-weight: 750; }
   .leads :is(.name, .value) { fill: var(--on-tone, var(--on-accent)); }
@@ -67,5 +69,6 @@ export const stage = css`
   @media (forced-colors: active) {
     .figure .body, .badge rect, .logs .entry { fill: Canvas; stroke: CanvasText; background: Canvas; color: CanvasText; }
     .figure .words text { fill: CanvasText; }
+    .stage .figure .words :is(.role, .note) { stroke: Canvas; }
   }
 `;
