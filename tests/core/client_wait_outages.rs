@@ -233,7 +233,7 @@ fn a_transaction_behind_a_blocked_wait_covers_that_connections_writes() {
 }
 
 #[test]
-fn a_wait_is_refused_where_it_is_known_to_miss_a_write_and_no_barrier_fits() {
+fn a_wait_is_refused_where_it_may_miss_a_write_and_no_barrier_fits() {
     for url in URLS {
         let mut net = after(url, &["SET bar 1"]);
         assert_eq!(
@@ -243,8 +243,17 @@ fn a_wait_is_refused_where_it_is_known_to_miss_a_write_and_no_barrier_fits() {
         );
         let without_key = net.client.submit_transaction(&[vec!["WAIT", "1", "0"]], net.now);
         assert_eq!(without_key.is_err(), url.contains("cluster"), "{url}");
+        assert!(
+            without_key
+                .err()
+                .is_none_or(|error| error.to_string().contains("no key"))
+        );
         let mut net = after(&format!("{url}&protocol=2"), &["SET bar 1"]);
-        assert_eq!(submit_leading_wait(&mut net, "session"), Ok(()), "{url}");
+        assert_eq!(
+            submit_leading_wait(&mut net, "session"),
+            Err("invalid_argument"),
+            "{url}"
+        );
     }
 }
 

@@ -132,7 +132,10 @@ pub enum Error {
     #[error("the earlier writes cannot be confirmed, and may be lost: {0}")]
     Unconfirmed(String),
     /// `WAIT` or `WAITAOF` is in a transaction, where the server would not count an earlier write.
-    #[error("WAIT in a transaction covers neither its writes nor those of other connections; send it after EXEC")]
+    #[error(
+        "WAIT or WAITAOF could miss a write of this transaction, one outside its session, \
+         or one to another shard if it has no key; send it after EXEC"
+    )]
     WaitInTransaction,
     /// [`Config::key_prefix`](super::Config::key_prefix) is set, and the keys of this command are not known.
     #[error(

@@ -48,8 +48,8 @@ pub(super) struct Handshake {
     /// Whether the server sends invalidations on this socket.
     pub(super) is_tracking: bool,
     pub(super) tracking_error: Option<String>,
-    /// Whether every command moves the offset for which `WAIT` waits, as before Redis 7.2. Only `HELLO` tells.
-    pub(super) has_global_offset: Option<bool>,
+    /// Whether every command moves the offset for which `WAIT` waits, as before Redis 7.2.
+    pub(super) has_global_offset: bool,
     /// The role that `HELLO` reported.
     pub(super) is_master: Option<bool>,
     /// The client's `credentials_version` when the handshake began.
@@ -213,7 +213,7 @@ impl Handshake {
             self.is_master = role.map(|(_, role)| role.as_bytes() == Some(b"master"));
             let version = reply.pairs().find(|(name, _)| name.as_bytes() == Some(b"version"));
             let version = version.and_then(|(_, version)| version.as_bytes()).unwrap_or_default();
-            self.has_global_offset = Some(version.starts_with(b"6.") || version.starts_with(b"7.0."));
+            self.has_global_offset = version.starts_with(b"6.") || version.starts_with(b"7.0.");
         }
         match (self.steps.is_empty(), self.must_fall_back) {
             (false, _) => HandshakeStatus::Waiting,

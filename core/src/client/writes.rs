@@ -109,7 +109,7 @@ fn latest_writer<'a>(cx: &'a Context<'_>, slot: Option<u16>) -> Result<Option<&'
     Ok(writers
         .filter(|other| cx.connections.leads_to(other, &server))
         .max_by_key(|other| other.socket.writes.latest())
-        .filter(|other| other.socket.handshake.has_global_offset != Some(true)))
+        .filter(|other| !other.socket.handshake.has_global_offset))
 }
 
 pub(super) fn is_same_server(one: &Connection, other: &Connection) -> bool {
@@ -176,7 +176,7 @@ impl Writes {
             });
             let argv: [&[u8]; 3] = match known
                 .next()
-                .is_some_and(|other| other.socket.handshake.has_global_offset == Some(true))
+                .is_some_and(|other| other.socket.handshake.has_global_offset)
             {
                 true => [b"WAIT", b"0", b"0"],
                 false => [b"FUNCTION", b"RESTORE", NO_FUNCTIONS],
@@ -254,12 +254,11 @@ impl Writes {
         Ok(wait)
     }
 
-    /// Fails if a `WAIT` after a session's `MULTI`, where no barrier fits, is known to miss a write.
+    /// Fails if a `WAIT` after a session's `MULTI`, where no barrier fits, may miss a write.
     pub(super) fn check_session(&mut self, cx: &Context<'_>, index: usize) -> Result<LeadingWait, Error> {
         let (wait, session) = (self.leading_wait(cx.now)?, &cx.connections[index]);
-        let is_missed = latest_writer(cx, session.slot)?.is_some_and(|Connection { socket, .. }| {
-            socket.handshake.has_global_offset == Some(false) && !session.socket.writes.includes(socket.writes.latest())
-        });
+        let is_missed = latest_writer(cx, session.slot)?
+            .is_some_and(|Connection { socket, .. }| !session.socket.writes.includes(socket.writes.latest()));
         if is_missed {
             Err(Error::WaitInTransaction)
         } else {
