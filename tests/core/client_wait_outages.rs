@@ -235,7 +235,7 @@ fn a_transaction_behind_a_blocked_wait_covers_that_connections_writes() {
 #[test]
 fn a_wait_is_refused_where_it_may_miss_a_write_and_no_barrier_fits() {
     for url in URLS {
-        let mut net = after(url, &["SET bar 1"]);
+        let mut net = after(url, &["BLPOP bar 1", "SET bar 1"]);
         assert_eq!(
             submit_leading_wait(&mut net, "session"),
             Err("invalid_argument"),
