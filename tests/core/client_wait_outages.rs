@@ -233,6 +233,28 @@ fn a_transaction_behind_a_blocked_wait_covers_that_connections_writes() {
 }
 
 #[test]
+fn a_refused_wait_names_only_the_cause_that_applies() {
+    let causes = ["its own transaction", "another shard", "outside its session"];
+    let url = URLS.iter().find(|url| url.contains("cluster")).unwrap();
+    for (cause, first) in causes
+        .into_iter()
+        .zip([["DEL", "bar"], ["ECHO", "bar"], ["GET", "bar"]])
+    {
+        let mut net = after(url, &["SET bar 1"]);
+        let session = net.client.session();
+        let refusal = [&["MULTI"][..], &first, &["WAIT", "1", "0"]]
+            .into_iter()
+            .find_map(|argv| net.client.submit_in(session, argv, net.now).err());
+        let message = refusal.unwrap().to_string();
+        assert_eq!(
+            Vec::from_iter(causes.into_iter().filter(|it| message.contains(it))),
+            [cause],
+            "{message}"
+        );
+    }
+}
+
+#[test]
 fn a_wait_is_refused_where_it_may_miss_a_write_and_no_barrier_fits() {
     for url in URLS {
         let mut net = after(url, &["BLPOP bar 1", "SET bar 1"]);

@@ -131,12 +131,17 @@ pub enum Error {
     /// `WAIT` or `WAITAOF` cannot confirm the earlier writes, for this reason.
     #[error("the earlier writes cannot be confirmed, and may be lost: {0}")]
     Unconfirmed(String),
-    /// `WAIT` or `WAITAOF` is in a transaction, where the server would not count an earlier write.
-    #[error(
-        "WAIT or WAITAOF could miss a write of this transaction, one outside its session, \
-         or one to another shard if it has no key; send it after EXEC"
-    )]
+    /// `WAIT` or `WAITAOF` follows a write in a transaction, and the server would not count that write.
+    #[error("WAIT or WAITAOF would miss a write of its own transaction; send it after EXEC")]
     WaitInTransaction,
+    /// `WAIT` or `WAITAOF` is in a cluster's transaction that may run on another shard than the earlier writes.
+    #[error(
+        "WAIT or WAITAOF could miss a write to another shard, because no key has selected its server; send it after EXEC"
+    )]
+    WaitWithoutKey,
+    /// `WAIT` or `WAITAOF` is in a session's transaction, and an earlier write used another connection.
+    #[error("WAIT or WAITAOF could miss an earlier write outside its session; send it after EXEC")]
+    WaitInSession,
     /// [`Config::key_prefix`](super::Config::key_prefix) is set, and the keys of this command are not known.
     #[error(
         "key_prefix cannot be applied to {0}, because its keys are not known; check its arguments, or use a client without a prefix"
@@ -188,7 +193,9 @@ impl Error {
             | Self::InvalidNode
             | Self::BlocksNode(_)
             | Self::UnknownKeys(_)
-            | Self::WaitInTransaction => "invalid_argument",
+            | Self::WaitInTransaction
+            | Self::WaitWithoutKey
+            | Self::WaitInSession => "invalid_argument",
             Self::ChangesConnection { .. } | Self::ChangesSession(_) => "changes_connection",
             Self::Full(_) => "full",
             Self::Unreachable(_) => "unreachable",

@@ -104,7 +104,7 @@ fn latest_writer<'a>(cx: &'a Context<'_>, slot: Option<u16>) -> Result<Option<&'
     };
     let mut writers = writers(cx.connections);
     let Some(server) = server else {
-        return writers.next().map_or(Ok(None), |_| Err(Error::WaitInTransaction));
+        return writers.next().map_or(Ok(None), |_| Err(Error::WaitWithoutKey));
     };
     Ok(writers
         .filter(|other| cx.connections.leads_to(other, &server))
@@ -259,11 +259,7 @@ impl Writes {
         let (wait, session) = (self.leading_wait(cx.now)?, &cx.connections[index]);
         let is_missed = latest_writer(cx, session.slot)?
             .is_some_and(|Connection { socket, .. }| !session.socket.writes.includes(socket.writes.latest()));
-        if is_missed {
-            Err(Error::WaitInTransaction)
-        } else {
-            Ok(wait)
-        }
+        if is_missed { Err(Error::WaitInSession) } else { Ok(wait) }
     }
 
     pub(super) fn leading_wait(&mut self, called_at: u64) -> Result<LeadingWait, Error> {
