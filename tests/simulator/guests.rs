@@ -84,6 +84,35 @@ fn a_protocol_error_closes_the_connection_after_earlier_replies() {
 }
 
 #[test]
+fn a_wait_in_a_transaction_counts_the_replicas_with_all_writes_before_multi() {
+    let mut world = World::from_script("sentinel").unwrap();
+    assert!(world.until("converged == yes", 60 * SECOND).unwrap());
+    let last_line = |world: &mut World, machine, commands: &str| {
+        let link = world.connect(machine).unwrap();
+        world.write(link, commands.as_bytes()).unwrap();
+        world.run_for(SECOND / 20);
+        let replies = std::iter::from_fn(|| world.poll_guests()).filter_map(|output| match output {
+            GuestOutput::Data(_, bytes) => String::from_utf8(bytes).ok(),
+            _ => None,
+        });
+        replies.collect::<String>().lines().last().unwrap().to_owned()
+    };
+    let wait = "MULTI\nWAIT 3 0\nEXEC\n";
+    assert!(last_line(&mut world, "2", wait).starts_with("-ERR WAIT cannot be used with replica"));
+
+    // The sentinels' messages would move the offset.
+    for action in ["crash 4", "crash 5", "crash 6"] {
+        world.act(action).unwrap();
+    }
+    world.run_for(2 * SECOND);
+    assert_eq!(last_line(&mut world, "1", wait), ":2");
+    world.act("partition 1 2 | 3").unwrap();
+    assert_eq!(last_line(&mut world, "1", "MULTI\nSET k v\nWAIT 3 0\nEXEC\n"), ":2");
+    world.run_for(2 * SECOND);
+    assert_eq!(last_line(&mut world, "1", wait), ":1");
+}
+
+#[test]
 fn a_partitioned_etcd_member_refuses_requests_that_require_a_leader() {
     let mut world = World::from_script("revision\nnodes 3\nrun 5s").unwrap();
     world.run();

@@ -148,6 +148,7 @@ def test_random_commands_get_the_same_bytes(real_port, protocol, templates):
         ["0 SUBSCRIBE a", "1 SSUBSCRIBE a", "2 CLIENT KILL TYPE pubsub SKIPME yes LADDR x", "2 PUBSUB NUMSUB a"],
         ["0 WATCH k", "1 WATCH k", "1 SET k v", "0 MULTI", "0 EXEC", "1 MULTI", "1 EXEC"],
         ["0 MULTI", "0 SSUBSCRIBE a", "0 SUBSCRIBE a", "0 EXEC", "1 PUBLISH a v"],
+        ["0 MULTI", "0 WAIT 1 0", "0 WAIT x 0", "0 WAIT 1 x", "0 WAIT 1 -1", "0 EXEC", "0 WAIT 1 x", "0 WAIT 1 -1"],
         ["0 BLPOP k 0", "1 BLPOP k 0", "2 RPUSH k a", "2 RPUSH k b"],
         ["0 BLMOVE a b LEFT LEFT 0", "1 BLPOP b 0", "2 MULTI", "2 RPUSH a x", "2 EXEC"],
         ["0 MULTI", "0 SAVE", "0 EXEC", "0 MULTI", "0 SHUTDOWN", "0 CLIENT INFO", "0 DISCARD", "0 COMMAND GETKEYS get"],

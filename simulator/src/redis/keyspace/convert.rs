@@ -75,6 +75,12 @@ pub(in crate::redis) fn timeout(word: &[u8]) -> Result<f64, &'static str> {
     (seconds >= 0.0).then_some(seconds).ok_or("ERR timeout is negative")
 }
 
+/// Parses a timeout in milliseconds.
+pub(in crate::redis) fn timeout_ms(word: &[u8]) -> Result<u64, &'static str> {
+    let ms = int(word).or(Err("ERR timeout is not an integer or out of range"))?;
+    u64::try_from(ms).or(Err("ERR timeout is negative"))
+}
+
 /// Returns true for the word `this`, and false for `other`.
 pub(super) fn either(word: &[u8], this: &str, other: &str) -> Result<bool, &'static str> {
     (is(word, this) || is(word, other))

@@ -36,7 +36,7 @@ use quorate::resp::Value;
 use serde::{Deserialize, Serialize};
 
 use collections::{Sequence, SortedMap};
-pub(super) use convert::{array, count, float, int, is, timeout, wrong_arity};
+pub(super) use convert::{array, count, float, int, is, timeout, timeout_ms, wrong_arity};
 pub(crate) use doubles::encode_reply;
 pub(super) use events::{Event, Executed};
 pub(super) use keys::check_flush_mode;

@@ -1,14 +1,16 @@
 //! The commands that make a guest wait: blocking pops, stream reads and `WAIT` (`blocked.c`). A blocked command is
 //! tried again until it has a reply.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use quorate::replication;
 use quorate::resp::{Bytes, Value};
 
 use super::session::CommandContext;
-use crate::redis::keyspace::{StreamRead, StreamWait, Table, int, timeout};
+use crate::redis::keyspace::{CommandResult, StreamRead, StreamWait, Table, int, timeout, timeout_ms};
 
 /// The state of a server when a command first ran. It is only valid while that command is blocked.
 #[derive(Clone, Debug, Default)]
@@ -27,7 +29,7 @@ impl CommandContext<'_, '_> {
         // The arity of each command was checked.
         let last = argv.len() - 1;
         match name {
-            "wait" => self.wait(int(&argv[1])?, int(&argv[2])?),
+            "wait" => self.wait(argv),
             "xread" | "xreadgroup" => self.read_streams(name, argv),
             "blpop" | "brpop" => self.pop(argv, last, 1..last, "list"),
             "bzpopmin" | "bzpopmax" => self.pop(argv, last, 1..last, "zset"),
@@ -40,18 +42,25 @@ impl CommandContext<'_, '_> {
         }
     }
 
+    /// Executes a queued `WAIT`, which never blocks. As in Redis 7.0, it covers all writes before `MULTI`, and no later one.
+    pub(super) fn wait_in_transaction(&self, argv: &[Bytes]) -> CommandResult {
+        self.check_wait(argv)?;
+        let server = &self.redis.running()?.server;
+        Ok(Value::Integer(
+            server.count_acknowledged(self.session.multi_offset).cast_signed(),
+        ))
+    }
+
     /// Returns whether the command has been blocked for `seconds`; 0 means no timeout.
-    fn has_waited(&mut self, seconds: f64) -> Result<bool, &'static str> {
+    fn has_waited(&mut self, seconds: f64) -> bool {
         let waited = self.now - *self.session.blocked.get_or_insert(self.now);
-        (seconds >= 0.0)
-            .then_some(seconds > 0.0 && waited as f64 >= seconds * 1e6)
-            .ok_or("ERR timeout is negative")
+        seconds > 0.0 && waited as f64 >= seconds * 1e6
     }
 
     /// Pops from the keys of type `kind`. `seconds` and `keys` are positions in `argv`.
     fn pop(&mut self, argv: &[Bytes], seconds: usize, keys: Range<usize>, kind: &str) -> Result<Option<Value>, String> {
         let is_new = self.session.blocked.is_none();
-        let expired = self.has_waited(timeout(&argv[seconds])?)?.then_some(Value::NullArray);
+        let expired = self.has_waited(timeout(&argv[seconds])?).then_some(Value::NullArray);
         let (table, now_ms) = self.table();
         let has_kind =
             |key: &Bytes| Some(table?.get(&key[..]).filter(|entry| entry.is_live(now_ms))?.type_name() == kind);
@@ -89,7 +98,7 @@ impl CommandContext<'_, '_> {
             Some(args) => self
                 .on_data(name, &Vec::from_iter(args.iter().map(Vec::as_slice)))
                 .map(Some),
-            None => Ok(self.has_waited(timeout_ms as f64 / 1e3)?.then_some(Value::NullArray)),
+            None => Ok(self.has_waited(timeout_ms as f64 / 1e3).then_some(Value::NullArray)),
         }
     }
 
@@ -99,19 +108,20 @@ impl CommandContext<'_, '_> {
         (table, self.redis.date_ms(self.now).cast_signed())
     }
 
-    fn wait(&mut self, replicas: i64, timeout_ms: i64) -> Result<Option<Value>, String> {
-        let (is_new, has_timed_out) = (
-            self.session.blocked.is_none(),
-            self.has_waited(timeout_ms as f64 / 1e3)?,
-        );
+    /// Returns the number of replicas and the timeout of a `WAIT`, or its error.
+    fn check_wait(&self, argv: &[Bytes]) -> Result<(i64, u64), String> {
+        if !self.redis.running()?.server.is_primary() {
+            return Err(format!("ERR {}", replication::Error::WaitOnReplica));
+        }
+        // The arity was checked.
+        Ok((int(&argv[1])?, timeout_ms(&argv[2])?))
+    }
+
+    fn wait(&mut self, argv: &[Bytes]) -> Result<Option<Value>, String> {
+        let (replicas, timeout_ms) = self.check_wait(argv)?;
+        let (is_new, has_timed_out) = (self.session.blocked.is_none(), self.has_waited(timeout_ms as f64 / 1e3));
         let clock = self.redis.clock_ms(self.now);
-        let primary = self
-            .redis
-            .process
-            .as_mut()
-            .map(|process| &mut process.server)
-            .filter(|server| server.is_primary());
-        let server = primary.ok_or("ERR WAIT cannot be used with replica instances.")?;
+        let server = &mut self.redis.running_mut()?.server;
         let have = server.count_acknowledged(self.session.offset).cast_signed();
         // Redis 7.0 does this after every command. Clients send `WAIT 0` for it, to cover their other connections.
         if replicas == 0 {

@@ -14,7 +14,7 @@ use super::operator::OPERATOR;
 use super::session::CommandContext;
 use crate::network::GUESTS;
 use crate::payload::Effects;
-use crate::redis::keyspace::{CommandResult, array, count, int, is, unsupported};
+use crate::redis::keyspace::{CommandResult, array, count, int, is, timeout_ms, unsupported};
 use crate::redis::payload::NO_REPLY;
 use crate::redis::{bulk, ok};
 use crate::time::{MILLISECOND, SECOND, Time};
@@ -185,8 +185,7 @@ impl CommandContext<'_, '_> {
         if !pauses_reads && !mode.is_some_and(|mode| is(mode, "write")) {
             return Err("ERR CLIENT PAUSE mode must be WRITE or ALL");
         }
-        let span_ms = int(span_ms).or(Err("ERR timeout is not an integer or out of range"))?;
-        let span_ms = u64::try_from(span_ms).or(Err("ERR timeout is negative"))?;
+        let span_ms = timeout_ms(span_ms)?;
         let admin = &mut self.redis.running_mut()?.admin;
         admin.pauses_reads = pauses_reads || admin.holds_reads(self.now);
         let ends = self.now.saturating_add(span_ms.saturating_mul(MILLISECOND));

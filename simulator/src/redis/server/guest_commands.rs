@@ -34,6 +34,7 @@ impl CommandContext<'_, '_> {
             Some(name) if is(name, "ssubscribe") => {
                 Err("ERR SSUBSCRIBE isn't allowed for a DENY BLOCKING client".into())
             }
+            Some(name) if is(name, "wait") => context.wait_in_transaction(argv).map(Some),
             _ => context.execute(argv).map(Some),
         });
         match reply {

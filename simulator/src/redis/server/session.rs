@@ -44,6 +44,8 @@ pub(super) struct Session {
     pub(super) blocked_at: super::blocking::BlockedAt,
     /// The replication offset after the connection's last write.
     pub(super) offset: u64,
+    /// The server's replication offset at the connection's last `MULTI`.
+    pub(super) multi_offset: u64,
 }
 
 /// The context of a running command. Its session is removed from the server meanwhile.
@@ -233,7 +235,10 @@ impl CommandContext<'_, '_> {
 
     fn dispatch(&mut self, info: &CommandInfo, argv: &[Bytes]) -> Result<Option<Value>, String> {
         match (info.name, &mut self.session.queued) {
-            ("multi", None) => self.session.queued = Some(Default::default()),
+            ("multi", None) => {
+                self.session.multi_offset = self.redis.running()?.server.history().offset;
+                self.session.queued = Some(Default::default());
+            }
             ("multi", _) => return Err("ERR MULTI calls can not be nested".into()),
             ("watch", Some(_)) => return Err("ERR WATCH inside MULTI is not allowed".into()),
             ("exec" | "discard", None) => return Err(format!("ERR {} without MULTI", info.name.to_uppercase())),

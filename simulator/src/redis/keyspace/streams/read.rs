@@ -30,7 +30,7 @@ pub(in crate::redis) struct StreamRead<'a> {
     limit: Option<usize>,
     no_ack: bool,
     /// The argument of `BLOCK`.
-    pub(in crate::redis) timeout_ms: Option<i64>,
+    pub(in crate::redis) timeout_ms: Option<u64>,
     /// Each key with its ID argument.
     streams: Vec<[&'a [u8]; 2]>,
 }
@@ -46,12 +46,7 @@ impl<'a> StreamRead<'a> {
             |option| format!("ERR The {option} option is only supported by XREADGROUP. You called XREAD instead.");
         loop {
             match (&args.split_off_first().ok_or(SYNTAX)?.to_ascii_lowercase()[..], args) {
-                (b"block", [ms, rest @ ..]) => {
-                    match int(ms).or(Err("ERR timeout is not an integer or out of range"))? {
-                        ..0 => return Err("ERR timeout is negative".into()),
-                        ms => (read.timeout_ms, args) = (Some(ms), rest),
-                    }
-                }
+                (b"block", [ms, rest @ ..]) => (read.timeout_ms, args) = (Some(timeout_ms(ms)?), rest),
                 (b"count", [limit, rest @ ..]) => {
                     (read.limit, args) = (Some(int(limit)?).filter(|limit| *limit > 0).map(saturate), rest);
                 }
