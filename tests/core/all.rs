@@ -5,6 +5,7 @@
 mod client;
 mod client_cache;
 mod client_cluster_scan;
+mod client_cluster_sessions;
 mod client_deployments;
 mod client_direct_sends;
 mod client_failover_time;

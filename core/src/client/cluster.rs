@@ -122,12 +122,17 @@ impl Cluster {
         self.map().node_for_slot(slot)?.address.clone()
     }
 
-    /// Returns the address of some node. The choice varies with `failures` and with the random seed.
-    pub(super) fn any_node(&self, failures: u32, seed: u64) -> Option<Address> {
-        let nodes = self.map().nodes().iter();
-        let known: Vec<&Address> = nodes.filter_map(|node| node.address.as_ref()).collect();
-        let index = seed.wrapping_add(failures.into()).checked_rem(known.len() as u64)?;
-        known.get(index as usize).map(|address| (*address).clone())
+    /// Returns the address of some node; for a session, a primary. The choice varies with the connection's failures
+    /// and with the random seed.
+    pub(super) fn any_node(&self, connection: &Connection, seed: u64) -> Option<Address> {
+        let mut known = connection.session().map_or_else(Vec::new, |_| self.primaries());
+        if known.is_empty() {
+            known.extend(self.map().nodes().iter().filter_map(|node| node.address.clone()));
+        }
+        let index = seed
+            .wrapping_add(connection.failures.into())
+            .checked_rem(known.len() as u64)?;
+        known.get(index as usize).cloned()
     }
 
     /// Returns the primaries that serve slots.

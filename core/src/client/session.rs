@@ -9,7 +9,7 @@ use super::context::Context;
 use super::error::Error;
 use super::outbox::{Queued, UNBOUNDED};
 use super::pool::Connections;
-use super::queue::{INTERNAL, PendingRequest};
+use super::queue::{INTERNAL, PendingRequest, RequestKind};
 use crate::cluster::{Address, Binding, CommandName, Redirect, key_slot, keys_of};
 use crate::resp::{Decoder, write_command};
 use crate::sorted_map::SortedMap;
@@ -102,6 +102,15 @@ struct OpeningTransaction {
     count: u32,
     keys: Vec<Vec<u8>>,
     is_complete: bool,
+    has_error: bool,
+}
+
+impl OpeningTransaction {
+    fn push(&mut self, argv: &[&[u8]]) {
+        write_command(argv, &mut self.bytes);
+        self.count += 1;
+        self.keys.extend(keys_in(argv).into_iter().map(<[u8]>::to_vec));
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -111,6 +120,12 @@ struct Session {
     has_written: bool,
     moved: Option<MovedKeys>,
     opening: Option<OpeningTransaction>,
+    /// The request with its first key, if earlier commands had already chosen a node. It follows `MOVED`.
+    late_key: Option<u64>,
+    /// The transaction that was open before its first key. Those commands are queued again on the key's node.
+    keyless: Option<OpeningTransaction>,
+    /// The latest request whose bytes include a `MULTI` that was already answered.
+    with_multi: Option<u64>,
     /// Its calls of `WAIT` that went to the shared connections.
     shared_waits: Vec<u64>,
 }
@@ -119,18 +134,31 @@ impl Session {
     fn record_opening(&mut self, pending: &mut PendingRequest, argv: &[&[u8]]) {
         if self.state.is_multi_deferred && pending.is_fence {
             self.opening = Some(OpeningTransaction::default());
+        } else if self.late_key == Some(pending.request) {
+            self.opening.clone_from(&self.keyless);
         }
         let Some(opening) = self.opening.as_mut().filter(|it| !it.is_complete) else {
             return;
         };
-        write_command(argv, &mut opening.bytes);
-        opening.count += 1;
-        opening.keys.extend(keys_in(argv).into_iter().map(<[u8]>::to_vec));
+        opening.push(argv);
         opening.is_complete = pending.name == "exec";
         pending.is_fence |= opening.is_complete;
         if pending.name == "discard" || pending.binding == Binding::Cursor {
             self.opening = None;
         }
+    }
+
+    fn record_keyless(&mut self, name: CommandName, argv: &[&[u8]]) {
+        match name {
+            _ if !self.state.is_in_multi => self.keyless = None,
+            "multi" => _ = self.keyless.get_or_insert_default(),
+            _ => self.keyless.get_or_insert_default().push(argv),
+        }
+    }
+
+    /// Returns the commands that must be queued again before a redirected request.
+    fn keyless_before(&self, request: u64) -> Option<&OpeningTransaction> {
+        self.keyless.as_ref().filter(|_| self.late_key == Some(request))
     }
 
     /// Takes another connection, and leaves its own to later sessions.
@@ -217,8 +245,11 @@ impl Sessions {
         let is_stateless = cx.cluster.is_some() && (state.is_clean() || state.is_multi_deferred);
         let can_move = is_stateless && connection.slot.is_none() && connection.queue.is_empty();
         if let Some(slot) = cx.cluster.as_ref().and_then(|_| Some(key_slot(keys_in(argv).first()?))) {
-            connection.slot.get_or_insert(slot);
             pending.is_fence = is_stateless && !session.has_written;
+            if connection.slot.is_none() && !can_move && !state.is_monitoring {
+                (session.late_key, pending.is_fence) = (Some(pending.request), true);
+            }
+            connection.slot.get_or_insert(slot);
             let node = connection.socket.link.map(|_| connection.address.clone());
             if can_move && node.is_some() && node != cx.owner_of(slot) {
                 session.change_connection(cx, None);
@@ -265,16 +296,24 @@ impl Sessions {
         let prefix = [("ASKING", asking), ("MULTI", follows_multi)]
             .into_iter()
             .filter(|(_, is_sent)| *is_sent);
-        let skip = prefix.clone().count() as u32;
+        if cx.cluster.is_some() && cx.connections[index].slot.is_none() {
+            session.record_keyless(pending.name, argv);
+        }
+        if follows_multi {
+            session.with_multi = Some(pending.request);
+        }
+        let keyless = session.keyless_before(pending.request).filter(|_| follows_multi);
+        let skip = prefix.clone().count() as u32 + keyless.map_or(0, |it| it.count);
         cx.connections
             .push(index, PendingRequest { skip, ..pending }, cx.now, |buffer| {
                 prefix.for_each(|(name, _)| write_command(&[name.as_bytes()], buffer));
+                buffer.extend(keyless.iter().flat_map(|it| &it.bytes));
                 write_command(argv, buffer);
             });
     }
 
     /// Handles `MOVED` or `ASK` for the first command of a connection. A session that has nothing on this node follows a
-    /// migration; any other ends.
+    /// migration, or goes to the node of a late first key; any other ends.
     pub(super) fn redirected(&mut self, cx: &mut Context<'_>, index: usize, first: PendingRequest, redirect: Redirect) {
         let is_ask = matches!(redirect, Redirect::Ask { .. });
         let connection = &mut cx.connections[index];
@@ -292,21 +331,30 @@ impl Sessions {
         else {
             return;
         };
-        let can_follow = first.is_fence && first.request != INTERNAL && first.tries < cx.config.max_redirects;
+        let (is_late, keyless) = (
+            session.late_key == Some(first.request),
+            session.keyless_before(first.request),
+        );
+        let (requeues, is_aborted) = (keyless.is_some(), keyless.is_some_and(|it| it.has_error));
+        let can_follow =
+            first.is_fence && first.request != INTERNAL && first.tries < cx.config.max_redirects && !is_aborted;
         let is_intact = !session.state.has_error && !session.state.is_broken;
         let opening = session
             .opening
-            .take()
+            .take_if(|_| is_ask || !is_late)
             .filter(|_| first.name == "exec" && is_ask && is_intact);
-        if !can_follow || (first.name == "exec" && opening.is_none()) || !(is_ask || session.moved.is_some()) {
+        if !can_follow || (first.name == "exec" && opening.is_none()) || !(is_ask || is_late || session.moved.is_some())
+        {
             let verb = if is_ask { "is migrating to" } else { "belongs to" };
             cx.refresh_map();
             return self.fail_moved(cx, index, &first, format!("slot {slot} {verb} {address}"));
         }
         commands.extend(connection.queue.take_unsent());
-        if first.skip > 0 {
+        if first.skip > 0 || !is_intact {
             // It may be inside the transaction.
             cx.connections.drain(index);
+        } else if requeues {
+            cx.push(index, PendingRequest::internal(RequestKind::Reset), &[b"DISCARD"]);
         }
         session.change_connection(cx, Some(address));
         session.moved = is_ask.then(|| {
@@ -327,6 +375,7 @@ impl Sessions {
         }
         for (pending, bytes) in commands {
             with_command(&bytes, |follows_multi, argv| {
+                let follows_multi = follows_multi || (requeues && pending.request == first.request);
                 self.send(cx, id, pending, follows_multi, argv);
             });
         }
@@ -366,6 +415,19 @@ impl Sessions {
     pub(super) fn command_failed(&mut self, connection: &Connection) {
         if let Some(session) = connection.session().and_then(|id| self.0.get_mut(&id)) {
             session.state.has_error = true;
+            session.keyless.iter_mut().for_each(|it| it.has_error = true);
+        }
+    }
+
+    /// Breaks a session whose `MULTI` was dropped with a cancelled command, because later ones would run at once.
+    pub(super) fn command_cancelled(&mut self, cx: &mut Context<'_>, index: usize, request: u64) {
+        let connection = &cx.connections[index];
+        self.command_failed(connection);
+        let (session, queue) = (connection.session().and_then(|id| self.0.get(&id)), &connection.queue);
+        if session.is_some_and(|it| it.with_multi == Some(request))
+            && !queue.iter().any(|pending| pending.skip > 0 && queue.is_sent(pending))
+        {
+            self.interrupt(cx, index);
         }
     }
 

@@ -146,6 +146,12 @@ def test_cluster_sessions_reuse_connections_and_follow_a_migration(group):
     run(source.address, MoveSlots([3_300], source.id))
 
 
+def test_a_cluster_sessions_transaction_may_begin_without_a_key(group):
+    for seed in range(1, 7):
+        with blocking.connect(f"{group.url}?seed={seed}") as redis, redis.session() as session:
+            assert session.transaction().publish("unheard", 1).incr("late").execute() == [0, seed]
+
+
 @pytest.mark.parametrize(("option", "maxclients"), [("?max_connections=3", 5), ("", 10)])
 def test_many_sessions_wait_for_a_connection(server, option, maxclients):
     async def work(redis):

@@ -51,7 +51,7 @@ impl Client {
             _ if connection.is_owner_known => {}
             (_, Some(cluster)) => {
                 let owner = connection.slot.and_then(|slot| cluster.owner_of(slot));
-                let Some(address) = owner.or_else(|| cluster.any_node(connection.failures, self.config.seed)) else {
+                let Some(address) = owner.or_else(|| cluster.any_node(connection, self.config.seed)) else {
                     self.connections[index].state = State::Resolving;
                     cluster.topology.add_waiting(index);
                     cluster.refresh(self.now);

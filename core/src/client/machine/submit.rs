@@ -506,8 +506,8 @@ impl Client {
         let index = connections
             .position(|connection| connection.cancel(request))
             .ok_or(unknown)?;
+        self.sessions.command_cancelled(&mut context!(self), index, request);
         let connection = &self.connections[index];
-        self.sessions.command_failed(connection);
         if connection.purpose == Purpose::Dedicated && connection.queue.has_in_flight() {
             self.close(index);
         }

@@ -1,0 +1,114 @@
+//! A cluster's session whose first commands have no key.
+
+use crate::client_guarantees::{connected, net, results};
+use crate::client_servers::{Answer, Net, cluster};
+
+/// `foo` belongs to `b`. A session without a key starts at `a`.
+fn servers(address: &str, command: &str) -> Option<String> {
+    match address {
+        _ if command == "BAD" => Some("-ERR unknown command\r\n".into()),
+        "a:1" if command.contains("foo") => Some("-MOVED 12182 b:1\r\n".into()),
+        _ => cluster(address, command),
+    }
+}
+
+/// Returns the results of a session's commands, and what `a` and `b` have received.
+fn run(commands: &str, is_pipelined: bool, answer: Answer<'_>) -> (Vec<String>, [String; 2]) {
+    let mut net = connected("redis-cluster://a:1?seed=2");
+    net.asked.clear();
+    let (session, mut replies) = (net.client.session(), Vec::new());
+    for command in commands.split(',') {
+        let argv = Vec::from_iter(command.split(' '));
+        net.client.submit_in(session, &argv, net.now).unwrap();
+        if !is_pipelined {
+            replies.extend(net.settle(answer));
+        }
+    }
+    replies.extend(net.settle(answer));
+    assert_eq!(replies.len(), commands.split(',').count());
+    (results(replies), ["a:1: ", "b:1: "].map(|node| received(&net, node)))
+}
+
+fn received(net: &Net, node: &str) -> String {
+    let asked = net.asked.iter().filter_map(|asked| asked.strip_prefix(node));
+    Vec::from_iter(asked.filter(|it| *it != "CLUSTER SLOTS")).join(",")
+}
+
+#[test]
+fn a_transaction_moves_whole_to_the_node_of_its_first_key() {
+    let transaction = "MULTI,PUBLISH c 1,PING,SET foo 1,EXEC";
+    for before in ["", "ECHO 1,", "MULTI,ECHO 1,EXEC,"] {
+        for is_pipelined in [false, true] {
+            let (_, [a, b]) = run(&format!("{before}{transaction}"), is_pipelined, &mut servers);
+            assert_eq!(b, transaction);
+            assert_eq!(a, format!("{before}{}", transaction.replace("EXEC", "DISCARD")));
+        }
+    }
+}
+
+#[test]
+fn the_first_key_may_follow_an_unanswered_or_failed_command() {
+    for (commands, is_pipelined) in [("PING,WATCH foo,GET foo", true), ("BAD,WATCH foo,GET foo", false)] {
+        assert_eq!(run(commands, is_pipelined, &mut servers).1[1], "WATCH foo,GET foo");
+    }
+}
+
+#[test]
+fn a_moved_transaction_follows_ask_with_all_its_commands() {
+    let transaction = "MULTI,PING,SET foo 1,EXEC";
+    for redirected in ["SET foo 1", "EXEC"] {
+        let mut at_target = Vec::new();
+        run(transaction, false, &mut |address, command| {
+            if address == "c:1" && !command.is_empty() {
+                at_target.push(command.to_owned());
+            }
+            match address == "b:1" && command == redirected {
+                true => Some("-ASK 12182 c:1\r\n".into()),
+                false => servers(address, command),
+            }
+        });
+        assert_eq!(at_target.join(","), format!("ASKING,{transaction}"));
+    }
+}
+
+#[test]
+fn a_session_with_an_earlier_key_or_a_failed_transaction_does_not_move() {
+    for commands in [
+        "WATCH bar,MULTI,PING,SET foo 1",
+        "MULTI,PING,GET bar,SET foo 1",
+        "MULTI,BAD,SET foo 1",
+    ] {
+        let (replies, [_, b]) = run(commands, false, &mut servers);
+        assert_eq!(
+            (replies.last().unwrap().as_str(), &*b),
+            ("session_lost", ""),
+            "{commands}"
+        );
+    }
+}
+
+#[test]
+fn no_write_runs_after_its_multi_was_cancelled_with_another_command() {
+    let mut net = connected("redis-cluster://a:1");
+    let session = net.client.session();
+    let [_, first, _] = [&["MULTI"][..], &["INCR", "foo"], &["DEL", "foo"]]
+        .map(|argv| net.client.submit_in(session, argv, net.now).unwrap());
+    net.client.cancel(first, net.now).unwrap();
+    assert!(results(net.settle(&mut servers)).contains(&"session_lost".into()));
+    assert_eq!(received(&net, "b:1: "), "");
+}
+
+#[test]
+fn a_session_without_a_key_goes_to_a_primary() {
+    let [a, r] = ["a", "r"].map(|host| format!("*3\r\n+{host}\r\n:1\r\n+{host}\r\n"));
+    for seed in 1..=2 {
+        let mut net = net(&format!("redis-cluster://a:1?seed={seed}"));
+        let session = net.client.session();
+        net.client.submit_in(session, &["FLUSHDB"], net.now).unwrap();
+        net.settle(&mut |address, command| match command {
+            "CLUSTER SLOTS" => Some(format!("*1\r\n*4\r\n:0\r\n:16383\r\n{a}{r}")),
+            _ => cluster(address, command),
+        });
+        assert_eq!(received(&net, "a:1: "), "FLUSHDB");
+    }
+}
