@@ -6,7 +6,7 @@ use crate::client_servers::{Answer, Net, cluster};
 /// `foo` belongs to `b`. A session without a key starts at `a`.
 fn servers(address: &str, command: &str) -> Option<String> {
     match address {
-        _ if command == "BAD" => Some("-ERR unknown command\r\n".into()),
+        _ if command.ends_with("BAD") => Some("-ERR syntax error\r\n".into()),
         "a:1" if command.contains("foo") => Some("-MOVED 12182 b:1\r\n".into()),
         _ => cluster(address, command),
     }
@@ -54,6 +54,12 @@ fn the_first_key_may_follow_an_unanswered_or_failed_command() {
 }
 
 #[test]
+fn an_error_before_a_pipelined_transaction_does_not_stop_it() {
+    let (_, [_, b]) = run("BAD,MULTI,SET foo 1,EXEC", true, &mut servers);
+    assert_eq!(b, "MULTI,SET foo 1,EXEC");
+}
+
+#[test]
 fn a_moved_transaction_follows_ask_with_all_its_commands() {
     let transaction = "MULTI,PING,SET foo 1,EXEC";
     for redirected in ["SET foo 1", "EXEC"] {
@@ -77,6 +83,7 @@ fn a_session_with_an_earlier_key_or_a_failed_transaction_does_not_move() {
         "WATCH bar,MULTI,PING,SET foo 1",
         "MULTI,PING,GET bar,SET foo 1",
         "MULTI,BAD,SET foo 1",
+        "MULTI,DISCARD BAD,SET foo 1",
     ] {
         let (replies, [_, b]) = run(commands, false, &mut servers);
         assert_eq!(

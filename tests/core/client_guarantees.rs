@@ -1210,6 +1210,29 @@ fn a_session_whose_last_command_was_cancelled_unsent_loses_its_connection() {
 }
 
 #[test]
+fn no_command_runs_behind_a_watch_or_transaction_boundary_that_was_cancelled_unsent() {
+    for url in ["redis://a:1", "redis-cluster://a:1"] {
+        for cancelled in ["WATCH k", "MULTI", "DISCARD", "EXEC", "PING"] {
+            for is_pipelined in [false, true] {
+                let mut net = connected(url);
+                let session = net.client.session();
+                let submit = |net: &mut Net, command| net.client.submit_in(session, &split(&[command])[0], 0).unwrap();
+                submit(&mut net, "GET k");
+                let request = submit(&mut net, cancelled);
+                let write = is_pipelined.then(|| submit(&mut net, "DEL k"));
+                net.client.cancel(request, net.now).unwrap();
+                if write.is_none() {
+                    submit(&mut net, "DEL k");
+                }
+                let is_lost = results(net.settle(&mut cluster)).contains(&"session_lost".into());
+                assert_eq!(is_lost, is_pipelined && cancelled != "PING", "{url} {cancelled}");
+                assert_eq!(net.asked.iter().any(|it| it.ends_with("DEL k")), !is_lost);
+            }
+        }
+    }
+}
+
+#[test]
 fn a_session_follows_ask_at_exec_only_if_it_began_with_the_transaction() {
     let mut servers = |address: &str, command: &str| match (address, command) {
         ("a:1", "EXEC") => Some("-ASK 5061 b:1\r\n".into()),

@@ -316,6 +316,13 @@ impl RequestQueue {
         self.next_deadline = deadlines.min().filter(|deadline| *deadline < u64::MAX);
     }
 
+    pub(super) fn find(&mut self, request: u64) -> Option<PendingRequest> {
+        let pending = self.index_of(request).map(|index| self.pending[index])?;
+        // `index_of` has removed its entry.
+        self.starts.insert(request, pending.start);
+        Some(pending)
+    }
+
     /// Cancels a request. If it is still unsent, it never will be sent. Returns whether it was found.
     pub(super) fn cancel(&mut self, request: u64) -> bool {
         self.index_of(request).map(|index| self.cancel_at(index)).is_some()

@@ -102,7 +102,6 @@ struct OpeningTransaction {
     count: u32,
     keys: Vec<Vec<u8>>,
     is_complete: bool,
-    has_error: bool,
 }
 
 impl OpeningTransaction {
@@ -124,8 +123,11 @@ struct Session {
     late_key: Option<u64>,
     /// The transaction that was open before its first key. Those commands are queued again on the key's node.
     keyless: Option<OpeningTransaction>,
-    /// The latest request whose bytes include a `MULTI` that was already answered.
-    with_multi: Option<u64>,
+    /// The first request of that transaction, and the latest request that has failed or was cancelled.
+    keyless_since: u64,
+    last_failed: u64,
+    /// Whether a command that should have ended a transaction has not run.
+    may_be_in_multi: bool,
     /// Its calls of `WAIT` that went to the shared connections.
     shared_waits: Vec<u64>,
 }
@@ -148,8 +150,11 @@ impl Session {
         }
     }
 
-    fn record_keyless(&mut self, name: CommandName, argv: &[&[u8]]) {
-        match name {
+    fn record_keyless(&mut self, pending: &PendingRequest, argv: &[&[u8]]) {
+        if self.keyless.is_none() {
+            self.keyless_since = pending.request;
+        }
+        match pending.name {
             _ if !self.state.is_in_multi => self.keyless = None,
             "multi" => _ = self.keyless.get_or_insert_default(),
             _ => self.keyless.get_or_insert_default().push(argv),
@@ -297,10 +302,7 @@ impl Sessions {
             .into_iter()
             .filter(|(_, is_sent)| *is_sent);
         if cx.cluster.is_some() && cx.connections[index].slot.is_none() {
-            session.record_keyless(pending.name, argv);
-        }
-        if follows_multi {
-            session.with_multi = Some(pending.request);
+            session.record_keyless(&pending, argv);
         }
         let keyless = session.keyless_before(pending.request).filter(|_| follows_multi);
         let skip = prefix.clone().count() as u32 + keyless.map_or(0, |it| it.count);
@@ -331,11 +333,9 @@ impl Sessions {
         else {
             return;
         };
-        let (is_late, keyless) = (
-            session.late_key == Some(first.request),
-            session.keyless_before(first.request),
-        );
-        let (requeues, is_aborted) = (keyless.is_some(), keyless.is_some_and(|it| it.has_error));
+        let is_late = session.late_key == Some(first.request);
+        let requeues = session.keyless_before(first.request).is_some();
+        let is_aborted = session.may_be_in_multi || (requeues && session.last_failed >= session.keyless_since);
         let can_follow =
             first.is_fence && first.request != INTERNAL && first.tries < cx.config.max_redirects && !is_aborted;
         let is_intact = !session.state.has_error && !session.state.is_broken;
@@ -411,24 +411,29 @@ impl Sessions {
         }
     }
 
-    /// Call this when a command has failed or was cancelled, so that its recorded effect may be missing.
-    pub(super) fn command_failed(&mut self, connection: &Connection) {
+    /// Call this when a command has failed, so that its recorded effect may be missing.
+    pub(super) fn command_failed(&mut self, connection: &Connection, pending: &PendingRequest) {
         if let Some(session) = connection.session().and_then(|id| self.0.get_mut(&id)) {
             session.state.has_error = true;
-            session.keyless.iter_mut().for_each(|it| it.has_error = true);
+            session.last_failed = session.last_failed.max(pending.request);
+            // A server that refuses `EXEC` still ends the transaction.
+            session.may_be_in_multi |=
+                pending.name == "discard" || (pending.name == "exec" && !connection.queue.is_sent(pending));
         }
     }
 
-    /// Breaks a session whose `MULTI` was dropped with a cancelled command, because later ones would run at once.
-    pub(super) fn command_cancelled(&mut self, cx: &mut Context<'_>, index: usize, request: u64) {
-        let connection = &cx.connections[index];
-        self.command_failed(connection);
-        let (session, queue) = (connection.session().and_then(|id| self.0.get(&id)), &connection.queue);
-        if session.is_some_and(|it| it.with_multi == Some(request))
-            && !queue.iter().any(|pending| pending.skip > 0 && queue.is_sent(pending))
-        {
-            self.interrupt(cx, index);
-        }
+    /// Call this before a request is cancelled. Returns whether its session must then be interrupted, because other
+    /// commands rely on a `WATCH`, `MULTI`, `EXEC` or `DISCARD` that will not be sent.
+    pub(super) fn prepare_cancel(&mut self, connection: &mut Connection, request: u64) -> bool {
+        let Some(pending) = connection.session().and_then(|_| connection.queue.find(request)) else {
+            return false;
+        };
+        self.command_failed(connection, &pending);
+        let queue = &connection.queue;
+        let has_multi = pending.skip > 0 && with_command(queue.bytes(&pending), |follows_multi, _| follows_multi);
+        let is_followed = queue.last().is_some_and(|last| last.request != request);
+        !queue.is_sent(&pending)
+            && (has_multi || (is_followed && matches!(pending.name, "watch" | "multi" | "exec" | "discard")))
     }
 
     /// Removes a session. Returns its connection, its state, and its requests elsewhere.
@@ -446,7 +451,7 @@ fn with_command<T>(bytes: &[u8], use_it: impl FnOnce(bool, &[&[u8]]) -> T) -> T 
     let mut commands =
         Vec::from_iter(commands.map(|command| Vec::from_iter(command.items().filter_map(|word| word.as_bytes()))));
     let argv = commands.pop().unwrap_or_default();
-    use_it(commands.last().is_some_and(|before| before[..] == [b"MULTI"]), &argv)
+    use_it(commands.iter().any(|before| before[..] == [b"MULTI"]), &argv)
 }
 
 #[cfg(test)]

@@ -267,7 +267,7 @@ impl Client {
         );
         let error = error_text(&reply).map(|text| String::from_utf8_lossy(text).into_owned());
         if let Outcome::NotAtomic(error) = outcome {
-            self.sessions.command_failed(connection);
+            self.sessions.command_failed(connection, &first);
             connection.pop();
             self.fail(&first, error);
             return Processed::Continue;
@@ -288,7 +288,7 @@ impl Client {
         }
         let connection = &mut self.connections[index];
         if error.is_some() {
-            self.sessions.command_failed(connection);
+            self.sessions.command_failed(connection, &first);
         }
         if first.pipeline().is_some() && (rejection.is_some() || !connection.held.is_empty()) {
             self.scans.answered(first.request, connection);

@@ -502,11 +502,16 @@ impl Client {
             self.poll_router();
             return Ok(());
         }
-        let mut connections = self.connections.iter_mut();
+        let (mut connections, mut ends_session) = (self.connections.iter_mut(), false);
         let index = connections
-            .position(|connection| connection.cancel(request))
+            .position(|connection| {
+                ends_session = self.sessions.prepare_cancel(connection, request);
+                connection.cancel(request)
+            })
             .ok_or(unknown)?;
-        self.sessions.command_cancelled(&mut context!(self), index, request);
+        if ends_session {
+            self.sessions.interrupt(&mut context!(self), index);
+        }
         let connection = &self.connections[index];
         if connection.purpose == Purpose::Dedicated && connection.queue.has_in_flight() {
             self.close(index);
