@@ -111,11 +111,85 @@ fn a_session_without_a_key_goes_to_a_primary() {
     for seed in 1..=2 {
         let mut net = net(&format!("redis-cluster://a:1?seed={seed}"));
         let session = net.client.session();
-        net.client.submit_in(session, &["FLUSHDB"], net.now).unwrap();
+        net.client.submit_in(session, &["ROLE"], net.now).unwrap();
         net.settle(&mut |address, command| match command {
             "CLUSTER SLOTS" => Some(format!("*1\r\n*4\r\n:0\r\n:16383\r\n{a}{r}")),
             _ => cluster(address, command),
         });
-        assert_eq!(received(&net, "a:1: "), "FLUSHDB");
+        assert_eq!(received(&net, "a:1: "), "ROLE");
     }
+}
+
+#[test]
+fn scripts_functions_and_flushes_before_the_first_key_reach_its_node() {
+    for first in ["SCRIPT LOAD x", "FUNCTION LOAD x", "FUNCTION DELETE x", "FLUSHDB"] {
+        for is_pipelined in [false, true] {
+            let commands = format!("ECHO 1,{first},ECHO 2,SCRIPT FLUSH,GET foo");
+            let (_, [a, b]) = run(&commands, is_pipelined, &mut servers);
+            assert_eq!(a.trim_end_matches(",GET foo"), commands.trim_end_matches(",GET foo"));
+            assert_eq!(b, format!("{first},SCRIPT FLUSH,GET foo"));
+        }
+    }
+}
+
+#[test]
+fn a_flush_after_a_key_or_in_a_transaction_stays_on_one_node() {
+    for commands in ["GET bar,FLUSHDB", "MULTI,FLUSHDB,EXEC"] {
+        assert_eq!(run(commands, true, &mut servers).1, [commands, ""]);
+    }
+}
+
+#[test]
+fn dbsize_and_wait_before_the_first_key_cover_every_primary() {
+    let (replies, _) = run(
+        "DBSIZE,FLUSHDB,WAIT 1 9",
+        true,
+        &mut |address, command| match command == "DBSIZE" || command.starts_with("WAIT") {
+            true => Some(if address == "a:1" { ":2\r\n" } else { ":1\r\n" }.into()),
+            false => servers(address, command),
+        },
+    );
+    assert_eq!(replies, ["3", "OK", "1"]);
+}
+
+#[test]
+fn no_write_overtakes_a_flush_that_a_node_has_not_answered() {
+    for ending in ["cancel", "timeout", "end"] {
+        let mut net = connected("redis-cluster://a:1?seed=2&timeout_ms=100");
+        let session = net.client.session();
+        let flush = net.client.submit_in(session, &["FLUSHDB"], net.now).unwrap();
+        let mut slow = |at: &str, command: &str| servers(at, command).filter(|_| (at, command) != ("b:1", "FLUSHDB"));
+        assert_eq!(net.settle(&mut slow), []);
+        net.now += 50;
+        net.client.submit_in(session, &["SET", "foo", "1"], net.now).unwrap();
+        assert_eq!(net.settle(&mut slow), []);
+        net.now += 50;
+        match ending {
+            "cancel" => net.client.cancel(flush, net.now).unwrap(),
+            "timeout" => net.client.tick(net.now),
+            _ => net.client.end_session(session, net.now).unwrap(),
+        }
+        let last = results(net.settle(&mut slow)).pop();
+        assert_eq!(last.as_deref(), (ending != "end").then_some("session_lost"));
+        assert!(!net.asked.iter().any(|asked| asked.contains("SET foo")));
+        assert_eq!(net.client.stats().in_flight, 0);
+    }
+}
+
+#[test]
+fn a_backlogged_session_ends_if_its_multi_is_cancelled() {
+    let mut net = net("redis-cluster://a:1");
+    let mut session = net.client.session();
+    let mut others = Vec::new();
+    for _ in 0..200 {
+        net.client.submit_in(session, &["PING"], net.now).unwrap();
+        others.push(std::mem::replace(&mut session, net.client.session()));
+    }
+    let [multi, _] =
+        [&["MULTI"][..], &["DEL", "foo"]].map(|argv| net.client.submit_in(session, argv, net.now).unwrap());
+    net.client.cancel(multi, net.now).unwrap();
+    for other in others {
+        net.client.end_session(other, net.now).unwrap();
+    }
+    assert_eq!(results(net.settle(&mut servers)), ["session_lost"]);
 }

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use super::connection::{Connection, State};
 use super::pool::Connections;
 use super::queue::{PendingRequest, command_size};
+use super::session::controls_transaction;
 
 /// The most entries of the table that wait for a socket before new callers join the backlog.
 const MAX_WAITING: usize = 128;
@@ -14,6 +15,8 @@ const MAX_WAITING: usize = 128;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Caller {
     pub(super) is_pipeline: bool,
+    /// Whether a command that later ones rely on was cancelled.
+    pub(super) lacks_command: bool,
     pub(super) commands: Vec<(PendingRequest, Vec<Vec<u8>>)>,
 }
 
@@ -57,7 +60,12 @@ impl Backlog {
 
     /// Cancels a request. Returns whether it was found.
     pub(super) fn cancel(&mut self, request: u64) -> bool {
-        self.owners.remove(&request).is_some()
+        let Some(caller) = self.owners.remove(&request).and_then(|id| self.callers.get_mut(&id)) else {
+            return false;
+        };
+        let index = caller.commands.partition_point(|(it, _)| it.request < request);
+        caller.lacks_command |= matches!(&caller.commands[index..], [(it, _), _, ..] if controls_transaction(it.name));
+        true
     }
 
     /// Removes a caller, and returns it with the commands that were not cancelled.
@@ -67,7 +75,9 @@ impl Backlog {
             self.deadlines.remove(&(pending.deadline, id));
             self.bytes -= command_size(argv);
         }
-        caller.commands.retain(|(pending, _)| self.cancel(pending.request));
+        caller
+            .commands
+            .retain(|(pending, _)| self.owners.remove(&pending.request).is_some());
         Some(caller)
     }
 

@@ -21,6 +21,9 @@ pub(super) enum RequestKind {
         /// Whether earlier commands of the pipeline have run.
         is_partly_done: bool,
     },
+    /// A session's command that the router sends to every shard. Here it is a fence that is never sent, and only keeps
+    /// the session's order.
+    Broadcast,
     /// `PTTL` of the key that this request reads for the cache.
     Ttl(u64),
     /// `INFO server`, which shows whether a scan's cursor belongs to this server.
@@ -275,11 +278,27 @@ impl RequestQueue {
         if self.cancelled > 0 {
             self.drop_cancelled();
         }
-        let fence = self.fence().map(|fence| fence.end);
+        let fence = self.fence().map(|fence| match fence.kind {
+            RequestKind::Broadcast => fence.start,
+            _ => fence.end,
+        });
         self.may_have_fence = fence.is_some();
         let from = (self.sent - self.start) as usize;
         self.sent = fence.unwrap_or(self.end());
         from..(self.sent - self.start) as usize
+    }
+
+    /// Takes the first request from its caller, but leaves it in the queue. Returns its command.
+    pub(super) fn detach_first(&mut self) -> Option<Vec<u8>> {
+        let first = self.pending.front_mut()?;
+        (first.request, first.deadline) = (INTERNAL, u64::MAX);
+        Some(self.bytes(self.first()?).to_vec())
+    }
+
+    /// Removes the first request, which is unsent.
+    pub(super) fn skip_first(&mut self) {
+        self.sent = self.first().map_or(self.sent, |first| first.end);
+        self.pop();
     }
 
     pub(super) fn fence(&self) -> Option<&PendingRequest> {

@@ -176,7 +176,7 @@ impl Routed {
         }
     }
 
-    fn router_request(&mut self, request: u64) -> Option<u64> {
+    pub(super) fn router_request(&mut self, request: u64) -> Option<u64> {
         self.router_mut();
         Some(self.router_requests.get(&request)?.0)
     }

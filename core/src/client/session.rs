@@ -4,13 +4,13 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::connection::{Connection, Purpose};
+use super::connection::{Connection, Purpose, State};
 use super::context::Context;
 use super::error::Error;
 use super::outbox::{Queued, UNBOUNDED};
 use super::pool::Connections;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
-use crate::cluster::{Address, Binding, CommandName, Redirect, key_slot, keys_of};
+use crate::cluster::{Address, Binding, CommandName, Redirect, key_slot, keys_of, spans_shards};
 use crate::resp::{Decoder, write_command};
 use crate::sorted_map::SortedMap;
 
@@ -86,6 +86,11 @@ impl MovedKeys {
     }
 }
 
+/// Returns whether the commands after this one must not run without it.
+pub(super) fn controls_transaction(name: CommandName) -> bool {
+    matches!(name, "watch" | "multi" | "exec" | "discard")
+}
+
 pub(super) fn keys_in<'a>(argv: &[&'a [u8]]) -> Vec<&'a [u8]> {
     let positions = keys_of(argv).unwrap_or_default();
     positions
@@ -128,8 +133,11 @@ struct Session {
     last_failed: u64,
     /// Whether a command that should have ended a transaction has not run.
     may_be_in_multi: bool,
-    /// Its calls of `WAIT` that went to the shared connections.
-    shared_waits: Vec<u64>,
+    /// Its requests that went to the shared connections.
+    shared_requests: Vec<u64>,
+    /// The one among them that its later commands wait for.
+    broadcast: Option<u64>,
+    has_broadcast_write: bool,
 }
 
 impl Session {
@@ -181,6 +189,15 @@ impl Session {
     }
 }
 
+/// Which connections carry a session's command.
+pub(super) enum Route {
+    Own,
+    /// A `WAIT` that follows no write of the session, and so refers to those of the client.
+    SharedWait,
+    /// The router's, after it has waited for its turn on this connection.
+    Broadcast(usize),
+}
+
 /// Where a session's command goes.
 pub(super) struct Place {
     pub(super) index: usize,
@@ -194,7 +211,8 @@ pub(super) struct Place {
 pub(super) struct Sessions(SortedMap<u64, Session>);
 
 impl Sessions {
-    pub(super) fn begin(&mut self, connections: &mut Connections, id: u64) {
+    /// Starts a session, and returns its connection.
+    pub(super) fn begin(&mut self, connections: &mut Connections, id: u64) -> usize {
         let index = connections.dedicated();
         let connection = &mut connections[index];
         (connection.purpose, connection.slot, connection.is_owner_known) = (Purpose::Session(id), None, false);
@@ -205,6 +223,7 @@ impl Sessions {
                 ..Session::default()
             },
         );
+        index
     }
 
     pub(super) fn contains(&self, id: u64) -> bool {
@@ -216,23 +235,63 @@ impl Sessions {
         self.0.get(&id).filter(|it| !it.has_written).map(|it| it.index)
     }
 
-    /// Checks that a session accepts a command. Returns false for a `WAIT` that follows no write of the session, and so
-    /// refers to those of the client.
-    pub(super) fn takes(
-        &mut self,
-        connections: &Connections,
-        id: u64,
-        pending: &PendingRequest,
-    ) -> Result<bool, Error> {
+    /// Checks that a session accepts a command, and chooses its connections.
+    pub(super) fn route(&mut self, cx: &Context<'_>, id: u64, pending: &PendingRequest) -> Result<Route, Error> {
         let session = self.0.get_mut(&id).ok_or(Error::UnknownSession(id))?;
+        let (connection, state) = (&cx.connections[session.index], session.state);
+        let has_no_node = cx.cluster.is_some() && connection.slot.is_none() && !state.is_monitoring;
         match pending.binding {
-            _ if session.state.is_broken => Err(Error::SessionLost(connections[session.index].address.clone())),
-            Binding::Connection if session.state.has_queued_write => Err(Error::WaitInTransaction),
-            Binding::Connection if !session.has_written && !session.state.is_in_multi => {
-                session.shared_waits.push(pending.request);
-                Ok(false)
+            _ if state.is_broken => Err(Error::SessionLost(connection.address.clone())),
+            Binding::Connection if state.has_queued_write => Err(Error::WaitInTransaction),
+            Binding::Connection if !session.has_written => match (state.is_in_multi, session.has_broadcast_write) {
+                (true, true) => Err(Error::WaitInTransaction),
+                (true, false) => Ok(Route::Own),
+                (false, true) => Ok(Route::Broadcast(session.index)),
+                (false, false) => {
+                    session.shared_requests.push(pending.request);
+                    Ok(Route::SharedWait)
+                }
+            },
+            _ if has_no_node && !state.is_in_multi && !session.may_be_in_multi && spans_shards(pending.name) => {
+                session.has_broadcast_write |= pending.may_write;
+                Ok(Route::Broadcast(session.index))
             }
-            _ => Ok(true),
+            _ => Ok(Route::Own),
+        }
+    }
+
+    /// Lets sessions go on whose broadcast has ended. Returns one whose turn has come, with its encoded command.
+    pub(super) fn next_broadcast(&mut self, cx: &mut Context<'_>) -> Option<(PendingRequest, Vec<u8>)> {
+        let routed = &mut cx.cluster.as_mut()?.routed;
+        for session in self.0.values_mut() {
+            session.broadcast.take_if(|it| routed.router_request(*it).is_none());
+            let connection = &mut cx.connections[session.index];
+            let is_ready = session.broadcast.is_none() && connection.state == State::Ready;
+            match connection
+                .queue
+                .first()
+                .filter(|first| is_ready && first.kind == RequestKind::Broadcast)
+            {
+                Some(&first) if first.request != INTERNAL => {
+                    session.shared_requests.push(first.request);
+                    session.broadcast = (first.binding != Binding::Connection).then_some(first.request);
+                    return Some((first, connection.queue.detach_first()?));
+                }
+                Some(_) => {
+                    connection.queue.skip_first();
+                    cx.connections.schedule(session.index);
+                }
+                None => {}
+            }
+        }
+        None
+    }
+
+    /// Call this when a request ends without a reply. A broadcast may still run, so later commands could overtake it.
+    pub(super) fn abandon_broadcast(&mut self, cx: &mut Context<'_>, request: u64) {
+        let session = self.0.values().find(|it| it.broadcast == Some(request));
+        if let Some(index) = session.map(|it| it.index) {
+            self.interrupt(cx, index);
         }
     }
 
@@ -432,19 +491,18 @@ impl Sessions {
         let queue = &connection.queue;
         let has_multi = pending.skip > 0 && with_command(queue.bytes(&pending), |follows_multi, _| follows_multi);
         let is_followed = queue.last().is_some_and(|last| last.request != request);
-        !queue.is_sent(&pending)
-            && (has_multi || (is_followed && matches!(pending.name, "watch" | "multi" | "exec" | "discard")))
+        !queue.is_sent(&pending) && (has_multi || (is_followed && controls_transaction(pending.name)))
     }
 
     /// Removes a session. Returns its connection, its state, and its requests elsewhere.
     pub(super) fn remove(&mut self, id: u64) -> Result<(usize, SessionState, Vec<u64>), Error> {
         let session = self.0.remove(&id).ok_or(Error::UnknownSession(id))?;
-        Ok((session.index, session.state, session.shared_waits))
+        Ok((session.index, session.state, session.shared_requests))
     }
 }
 
 /// Decodes a queued request. Passes on whether `MULTI` precedes its command, and that command.
-fn with_command<T>(bytes: &[u8], use_it: impl FnOnce(bool, &[&[u8]]) -> T) -> T {
+pub(super) fn with_command<T>(bytes: &[u8], use_it: impl FnOnce(bool, &[&[u8]]) -> T) -> T {
     let mut decoder = Decoder::new(UNBOUNDED);
     decoder.feed(bytes);
     let commands = decoder.poll_all().into_iter().flatten();

@@ -69,7 +69,7 @@ pub use command::{
     RequestPolicy, ResponsePolicy, keys_of,
 };
 #[cfg(feature = "client")]
-pub(crate) use command::{Binding, CommandCache, CommandTraits, Waits, is_node_local};
+pub(crate) use command::{Binding, CommandCache, CommandTraits, Waits, is_node_local, spans_shards};
 #[cfg(feature = "cluster")]
 pub use diff::{Change, Why};
 #[cfg(feature = "cluster")]

@@ -152,6 +152,15 @@ def test_a_cluster_sessions_transaction_may_begin_without_a_key(group):
             assert session.transaction().publish("unheard", 1).incr("late").execute() == [0, seed]
 
 
+def test_a_cluster_session_can_run_what_it_loaded_before_its_first_key(group):
+    for seed in range(1, 7):
+        library = f"#!lua name=early\nredis.register_function('seed', function() return {seed} end)"
+        with blocking.connect(f"{group.url}?seed={seed}") as redis, redis.session() as session:
+            digest = session.call("SCRIPT", "LOAD", f"return {seed}")
+            session.call("FUNCTION", "LOAD", "REPLACE", library)
+            assert session.call("EVALSHA", digest, 1, "late") == session.call("FCALL", "seed", 1, "late") == seed
+
+
 @pytest.mark.parametrize(("option", "maxclients"), [("?max_connections=3", 5), ("", 10)])
 def test_many_sessions_wait_for_a_connection(server, option, maxclients):
     async def work(redis):

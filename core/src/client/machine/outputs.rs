@@ -125,7 +125,7 @@ impl Client {
 
     /// Lets requests go on that have waited for others. Returns whether there is more to poll.
     fn resume(&mut self) -> bool {
-        let has_resumed = self.resume_pipeline();
+        let has_resumed = self.resume_broadcast() || self.resume_pipeline();
         if !self.outages.is_empty() {
             self.fail_unreachable();
         }
@@ -224,6 +224,7 @@ impl Client {
 
     /// Drops the state that is kept for the reply to a request that ends without one.
     pub(super) fn forget(&mut self, request: u64) {
+        self.sessions.abandon_broadcast(&mut context!(self), request);
         self.requests.forget(request);
         self.scans.forget(request);
         self.cluster_scans.forget(request);

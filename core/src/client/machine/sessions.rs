@@ -9,9 +9,10 @@ use crate::client::context::context;
 use crate::client::error::Error;
 use crate::client::key_prefix::Submission;
 use crate::client::queue::{PendingRequest, RequestKind, command_size};
-use crate::client::session::Place;
+use crate::client::session::{Place, Route, with_command};
 use crate::client::writes::is_needed_for_wait;
 use crate::cluster::{Binding, CommandTraits, Instead};
+use crate::resp::write_command;
 
 impl Client {
     /// Starts a session, and returns its ID. Commands that are [submitted in it](Self::submit_in) use a dedicated
@@ -75,9 +76,20 @@ impl Client {
         next.map(|(id, caller)| self.resume_caller(id, caller)).is_some()
     }
 
-    fn resume_caller(&mut self, id: u64, Caller { is_pipeline, commands }: Caller) {
+    fn resume_caller(
+        &mut self,
+        id: u64,
+        Caller {
+            is_pipeline,
+            lacks_command,
+            commands,
+        }: Caller,
+    ) {
         if !is_pipeline {
-            self.sessions.begin(&mut self.connections, id);
+            let index = self.sessions.begin(&mut self.connections, id);
+            if lacks_command {
+                self.sessions.interrupt(&mut context!(self), index);
+            }
         }
         let Some((first, _)) = commands.first() else { return };
         self.connections.grow_if_slow(first.queued_at, &self.config, self.now);
@@ -93,10 +105,32 @@ impl Client {
     }
 
     fn run_in(&mut self, session: u64, mut pending: PendingRequest, argv: Vec<&[u8]>) -> Result<(), Error> {
-        if !self.sessions.takes(&self.connections, session, &pending)? {
-            self.waits.submit(&mut context!(self), pending, &argv);
-            return Ok(());
+        match self.sessions.route(&context!(self), session, &pending)? {
+            Route::Own => return self.send_in(session, pending, argv),
+            Route::SharedWait => self.waits.submit(&mut context!(self), pending, &argv),
+            Route::Broadcast(index) => {
+                (pending.kind, pending.is_fence) = (RequestKind::Broadcast, true);
+                self.push(index, pending, |buffer| write_command(&argv, buffer));
+            }
         }
+        Ok(())
+    }
+
+    /// Passes a session's next broadcast to the router. Returns whether there was one.
+    pub(super) fn resume_broadcast(&mut self) -> bool {
+        let Some((mut pending, bytes)) = self.sessions.next_broadcast(&mut context!(self)) else {
+            return false;
+        };
+        (pending.kind, pending.is_fence) = (RequestKind::Command, false);
+        let result = with_command(&bytes, |_, argv| {
+            let traits = CommandTraits::of(argv);
+            self.dispatch(pending.with_traits(&traits), &traits, argv, None)
+        });
+        result.unwrap_or_else(|error| self.fail(&pending, error));
+        true
+    }
+
+    fn send_in(&mut self, session: u64, mut pending: PendingRequest, argv: Vec<&[u8]>) -> Result<(), Error> {
         if pending.binding == Binding::Connection
             && let Some(index) = self.sessions.connection_before_writes(session)
         {
@@ -142,8 +176,8 @@ impl Client {
             self.backlog.remove(session);
             return Ok(());
         }
-        let (index, state, waits) = self.sessions.remove(session)?;
-        waits.into_iter().for_each(|request| _ = self.waits.cancel(request));
+        let (index, state, shared) = self.sessions.remove(session)?;
+        shared.into_iter().for_each(|request| _ = self.cancel(request, now));
         let reset = state
             .reset_command()
             .filter(|_| is_needed_for_wait(&self.connections, index));

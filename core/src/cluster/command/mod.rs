@@ -17,7 +17,7 @@ pub use connection::Instead;
 pub(crate) use connection::{Waits, instead_of, waits_of};
 pub(super) use keys::known_keys;
 pub use keys::{KeyAccess, KeyPosition, KeysError, keys_of};
-pub(crate) use traits::{Binding, CommandTraits, implied_slot};
+pub(crate) use traits::{Binding, CommandTraits, implied_slot, spans_shards};
 #[cfg(feature = "client")]
 pub(crate) use {recent::CommandCache, traits::is_node_local};
 

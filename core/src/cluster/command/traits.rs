@@ -102,6 +102,18 @@ impl CommandTraits {
     }
 }
 
+/// Returns whether a command concerns the keys, scripts or functions of every shard.
+pub(crate) fn spans_shards(name: CommandName) -> bool {
+    matches!(
+        name.split_once('|').unwrap_or((name, "")),
+        ("dbsize" | "flushall" | "flushdb" | "keys" | "randomkey", _)
+            | (
+                "function" | "script",
+                "delete" | "exists" | "flush" | "kill" | "load" | "restore"
+            )
+    )
+}
+
 /// Returns the slot of a command without keys that only the slot's owner answers correctly.
 pub(crate) fn implied_slot<A: AsRef<[u8]>>(name: CommandName, argv: &[A]) -> Option<u16> {
     let mut arguments = argv.iter().skip(2).map(AsRef::as_ref);
