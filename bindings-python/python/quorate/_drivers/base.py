@@ -6,6 +6,7 @@ import math
 import os
 import socket
 from abc import ABC, abstractmethod
+from collections import deque
 from collections.abc import Callable, Iterable, Sequence
 from time import monotonic_ns
 from traceback import walk_tb
@@ -88,7 +89,7 @@ class SessionState:
         self.driver: Driver | None = None
         self.number = 0
         self.is_ended = False
-        self.requests: list[int] = []
+        self.requests: deque[int] = deque()
         self.lines: MessageQueue[str | bytes] | None = None
 
 
@@ -192,7 +193,9 @@ class Driver(ABC):
         elif session.driver is not self:
             raise ClientError("the session's connection was closed", "session_lost")
         request = self.machine.submit_in(session.number, argv, now)
-        session.requests = [*filter(self.pending.__contains__, session.requests), request]
+        while session.requests and session.requests[0] not in self.pending:
+            session.requests.popleft()
+        session.requests.append(request)
         self.pending[request] = waiter
         return (request,)
 
