@@ -4,6 +4,7 @@
 #[path = "client.rs"]
 mod client;
 mod client_cache;
+mod client_cluster_broadcasts;
 mod client_cluster_scan;
 mod client_cluster_sessions;
 mod client_deployments;

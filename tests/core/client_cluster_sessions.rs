@@ -133,8 +133,8 @@ fn scripts_functions_and_flushes_before_the_first_key_reach_its_node() {
 }
 
 #[test]
-fn a_flush_after_a_key_or_in_a_transaction_stays_on_one_node() {
-    for commands in ["GET bar,FLUSHDB", "MULTI,FLUSHDB,EXEC"] {
+fn kills_invalid_commands_and_later_flushes_stay_on_one_node() {
+    for commands in ["SCRIPT KILL", "KEYS,GET bar", "GET bar,FLUSHDB", "MULTI,FLUSHDB,EXEC"] {
         assert_eq!(run(commands, true, &mut servers).1, [commands, ""]);
     }
 }
@@ -142,14 +142,14 @@ fn a_flush_after_a_key_or_in_a_transaction_stays_on_one_node() {
 #[test]
 fn dbsize_and_wait_before_the_first_key_cover_every_primary() {
     let (replies, _) = run(
-        "DBSIZE,FLUSHDB,WAIT 1 9",
+        "DBSIZE,FLUSHDB,WAIT 1 9,GET bar",
         true,
         &mut |address, command| match command == "DBSIZE" || command.starts_with("WAIT") {
             true => Some(if address == "a:1" { ":2\r\n" } else { ":1\r\n" }.into()),
             false => servers(address, command),
         },
     );
-    assert_eq!(replies, ["3", "OK", "1"]);
+    assert_eq!(replies, ["3", "OK", "1", "a"]);
 }
 
 #[test]
@@ -192,4 +192,18 @@ fn a_backlogged_session_ends_if_its_multi_is_cancelled() {
         net.client.end_session(other, net.now).unwrap();
     }
     assert_eq!(results(net.settle(&mut servers)), ["session_lost"]);
+}
+
+#[test]
+fn a_session_goes_on_after_all_or_some_nodes_refuse_a_function() {
+    for (refusing, expected) in [("", "ERR exists"), ("b", "parts_failed")] {
+        let (replies, _) = run("FUNCTION LOAD x,GET foo", true, &mut |address, command| match command
+            == "FUNCTION LOAD x"
+            && address.starts_with(refusing)
+        {
+            true => Some("-ERR exists\r\n".into()),
+            false => servers(address, command),
+        });
+        assert!(replies[0].contains(expected) && replies[1] == "b", "{replies:?}");
+    }
 }

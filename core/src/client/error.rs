@@ -132,7 +132,7 @@ pub enum Error {
     #[error("the earlier writes cannot be confirmed, and may be lost: {0}")]
     Unconfirmed(String),
     /// `WAIT` or `WAITAOF` follows a write in a transaction, and the server would not count that write.
-    #[error("WAIT or WAITAOF would miss a write of its own transaction; send it after EXEC")]
+    #[error("WAIT or WAITAOF would miss a write of its own transaction or session; send it after EXEC")]
     WaitInTransaction,
     /// `WAIT` or `WAITAOF` is in a cluster's transaction that may run on another shard than the earlier writes.
     #[error(

@@ -10,6 +10,7 @@ use super::error::Error;
 use super::outbox::{Queued, UNBOUNDED};
 use super::pool::Connections;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
+use super::waits::SharedWaits;
 use crate::cluster::{Address, Binding, CommandName, Redirect, key_slot, keys_of, spans_shards};
 use crate::resp::{Decoder, write_command};
 use crate::sorted_map::SortedMap;
@@ -136,7 +137,7 @@ struct Session {
     /// Its requests that went to the shared connections.
     shared_requests: Vec<u64>,
     /// The one among them that its later commands wait for.
-    broadcast: Option<u64>,
+    broadcast: Option<PendingRequest>,
     has_broadcast_write: bool,
 }
 
@@ -236,10 +237,17 @@ impl Sessions {
     }
 
     /// Checks that a session accepts a command, and chooses its connections.
-    pub(super) fn route(&mut self, cx: &Context<'_>, id: u64, pending: &PendingRequest) -> Result<Route, Error> {
+    pub(super) fn route(
+        &mut self,
+        cx: &Context<'_>,
+        id: u64,
+        pending: &PendingRequest,
+        argv: &[&[u8]],
+    ) -> Result<Route, Error> {
         let session = self.0.get_mut(&id).ok_or(Error::UnknownSession(id))?;
         let (connection, state) = (&cx.connections[session.index], session.state);
         let has_no_node = cx.cluster.is_some() && connection.slot.is_none() && !state.is_monitoring;
+        let can_broadcast = has_no_node && !state.is_in_multi && !session.may_be_in_multi;
         match pending.binding {
             _ if state.is_broken => Err(Error::SessionLost(connection.address.clone())),
             Binding::Connection if state.has_queued_write => Err(Error::WaitInTransaction),
@@ -252,7 +260,7 @@ impl Sessions {
                     Ok(Route::SharedWait)
                 }
             },
-            _ if has_no_node && !state.is_in_multi && !session.may_be_in_multi && spans_shards(pending.name) => {
+            _ if can_broadcast && spans_shards(pending.name) && keys_of(argv).is_ok() => {
                 session.has_broadcast_write |= pending.may_write;
                 Ok(Route::Broadcast(session.index))
             }
@@ -261,10 +269,16 @@ impl Sessions {
     }
 
     /// Lets sessions go on whose broadcast has ended. Returns one whose turn has come, with its encoded command.
-    pub(super) fn next_broadcast(&mut self, cx: &mut Context<'_>) -> Option<(PendingRequest, Vec<u8>)> {
+    pub(super) fn next_broadcast(
+        &mut self,
+        cx: &mut Context<'_>,
+        waits: &SharedWaits,
+    ) -> Option<(PendingRequest, Vec<u8>)> {
         let routed = &mut cx.cluster.as_mut()?.routed;
         for session in self.0.values_mut() {
-            session.broadcast.take_if(|it| routed.router_request(*it).is_none());
+            session
+                .broadcast
+                .take_if(|it| routed.router_request(it.request).is_none() && !waits.contains(it.request));
             let connection = &mut cx.connections[session.index];
             let is_ready = session.broadcast.is_none() && connection.state == State::Ready;
             match connection
@@ -274,7 +288,7 @@ impl Sessions {
             {
                 Some(&first) if first.request != INTERNAL => {
                     session.shared_requests.push(first.request);
-                    session.broadcast = (first.binding != Binding::Connection).then_some(first.request);
+                    session.broadcast = Some(first);
                     return Some((first, connection.queue.detach_first()?));
                 }
                 Some(_) => {
@@ -287,10 +301,17 @@ impl Sessions {
         None
     }
 
+    /// Stops waiting for a request, if it is a broadcast. Returns it with its session's connection.
+    pub(super) fn end_broadcast(&mut self, request: u64) -> Option<(usize, PendingRequest)> {
+        let mut sessions = self.0.values_mut();
+        sessions.find_map(|session| Some((session.index, session.broadcast.take_if(|it| it.request == request)?)))
+    }
+
     /// Call this when a request ends without a reply. A broadcast may still run, so later commands could overtake it.
     pub(super) fn abandon_broadcast(&mut self, cx: &mut Context<'_>, request: u64) {
-        let session = self.0.values().find(|it| it.broadcast == Some(request));
-        if let Some(index) = session.map(|it| it.index) {
+        if let Some((index, broadcast)) = self.end_broadcast(request)
+            && broadcast.binding != Binding::Connection
+        {
             self.interrupt(cx, index);
         }
     }

@@ -168,6 +168,10 @@ impl SharedWaits {
         }
     }
 
+    pub(super) fn contains(&self, request: u64) -> bool {
+        self.calls.iter().any(|call| call.pending.request == request)
+    }
+
     pub(super) fn len(&self) -> usize {
         self.calls.len()
     }

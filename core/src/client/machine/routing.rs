@@ -12,7 +12,7 @@ use crate::client::outbox::Queued;
 use crate::client::queue::{PendingRequest, RequestKind, command_size};
 use crate::client::topology::{MAP_REQUEST, addresses, role_of};
 use crate::client::transaction::{Outcome, error_text};
-use crate::cluster::{Address, Binding, NodeRole, Redirect, RouteError, Router, RouterOutput};
+use crate::cluster::{Address, Binding, MergeError, NodeRole, Redirect, RouteError, Router, RouterOutput};
 use crate::resp::{Value, with_slices, write_command};
 
 impl Client {
@@ -141,11 +141,20 @@ impl Client {
                 self.push_bytes(index, pending, &bytes);
                 self.request_ttl(index, request);
             }
-            RouterOutput::Done { request, reply } => {
+            RouterOutput::Done { request, mut reply } => {
                 let Some(cluster) = &mut self.cluster else { return };
                 let Some(pending) = cluster.finish(request) else {
                     return;
                 };
+                if let Err(RouteError::Merge(MergeError::Failed { failed, parts })) = &reply
+                    && failed.iter().all(|part| part.error.is_some())
+                {
+                    // Every node has answered. If all refuse alike, that is the command's reply.
+                    self.sessions.end_broadcast(pending.request);
+                    if failed.len() == *parts && failed.iter().all(|part| part.error == failed[0].error) {
+                        reply = failed[0].error.clone().map_or(reply, Ok);
+                    }
+                }
                 match reply {
                     Ok(reply) => self.outbox.push(Queued::reply(pending.request, &reply)),
                     Err(error) => {

@@ -105,7 +105,7 @@ impl Client {
     }
 
     fn run_in(&mut self, session: u64, mut pending: PendingRequest, argv: Vec<&[u8]>) -> Result<(), Error> {
-        match self.sessions.route(&context!(self), session, &pending)? {
+        match self.sessions.route(&context!(self), session, &pending, &argv)? {
             Route::Own => return self.send_in(session, pending, argv),
             Route::SharedWait => self.waits.submit(&mut context!(self), pending, &argv),
             Route::Broadcast(index) => {
@@ -118,7 +118,7 @@ impl Client {
 
     /// Passes a session's next broadcast to the router. Returns whether there was one.
     pub(super) fn resume_broadcast(&mut self) -> bool {
-        let Some((mut pending, bytes)) = self.sessions.next_broadcast(&mut context!(self)) else {
+        let Some((mut pending, bytes)) = self.sessions.next_broadcast(&mut context!(self), &self.waits) else {
             return false;
         };
         (pending.kind, pending.is_fence) = (RequestKind::Command, false);

@@ -102,14 +102,15 @@ impl CommandTraits {
     }
 }
 
-/// Returns whether a command concerns the keys, scripts or functions of every shard.
+/// Returns whether a command concerns the keys, scripts or functions of every shard. `SCRIPT KILL` is left out,
+/// because on a shared connection it would wait behind its script.
 pub(crate) fn spans_shards(name: CommandName) -> bool {
     matches!(
         name.split_once('|').unwrap_or((name, "")),
         ("dbsize" | "flushall" | "flushdb" | "keys" | "randomkey", _)
             | (
                 "function" | "script",
-                "delete" | "exists" | "flush" | "kill" | "load" | "restore"
+                "delete" | "exists" | "flush" | "load" | "restore"
             )
     )
 }

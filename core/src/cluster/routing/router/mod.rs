@@ -1,5 +1,6 @@
 //! A cluster client as a state machine. It takes commands and replies, and emits sends, map refreshes and results.
 
+mod broadcasts;
 mod config;
 mod expiry;
 #[cfg(feature = "client")]
@@ -28,7 +29,7 @@ pub(crate) use scan::{cursor as scan_cursor, restart_cursor as scan_restart_curs
 use zones::Zones;
 
 use super::merge::merge;
-use super::plan::{PlanError, Scope, plan_for_slot};
+use super::plan::{PlanError, plan_for_slot};
 use super::read::{ReadPolicy, ReadRouter};
 use crate::added::{Added, Unhashed};
 use crate::cluster::address::Address;
@@ -405,9 +406,10 @@ impl Router {
         self.stale = false;
         self.zones.fill(&mut map);
         let changes = map.diff(&self.map);
-        self.map = map;
+        let before = core::mem::replace(&mut self.map, map);
         self.has_map = true;
         if !changes.is_empty() {
+            self.follow_failovers(&before);
             self.outputs.push_back(RouterOutput::Changed(changes));
             self.query_zones(now);
         }
@@ -614,7 +616,8 @@ impl Router {
             return;
         };
         let traits = request.traits();
-        let is_safe = request.readonly || (traits.is_idempotent && request.slot.is_none());
+        let is_safe =
+            request.readonly || ((traits.is_idempotent || traits.name == "script|load") && request.slot.is_none());
         let can_resend = traits.binding.survives_loss() && (is_safe || self.config.retry_writes);
         if (sent && !can_resend) || traits.binding == Binding::Connection {
             return match request.parts.len() {
@@ -720,7 +723,7 @@ impl Router {
             return;
         };
         let Some(slot) = state.slot else {
-            let any = request.plan.as_ref().is_some_and(|plan| plan.scope == Scope::AnyNode);
+            let any = self.may_use_any_primary(request, state);
             let planned_node = state.node.clone();
             // A command that any node can serve goes to a primary that is not avoided.
             let other = || {
@@ -816,6 +819,7 @@ impl Router {
                 if serves != Some(&address) {
                     let before = self.map.clone();
                     self.map.apply_moved(slot, &address);
+                    self.follow_failovers(&before);
                     self.outputs.push_back(RouterOutput::Changed(self.map.diff(&before)));
                 }
                 self.request_map(now);

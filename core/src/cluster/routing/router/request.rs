@@ -134,6 +134,10 @@ impl Requests {
         self.all.get(&id)
     }
 
+    pub(super) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Request> {
+        self.all.values_mut()
+    }
+
     pub(super) fn part_mut(&mut self, id: u64, part: usize) -> Option<&mut Part> {
         self.all.get_mut(&id)?.parts.get_mut(part)
     }
