@@ -17,9 +17,9 @@ pub use connection::Instead;
 pub(crate) use connection::{Waits, instead_of, waits_of};
 pub(super) use keys::known_keys;
 pub use keys::{KeyAccess, KeyPosition, KeysError, keys_of};
-pub(crate) use traits::{Binding, CommandTraits, implied_slot, spans_shards};
+pub(crate) use traits::{Binding, CommandTraits, implied_slot};
 #[cfg(feature = "client")]
-pub(crate) use {recent::CommandCache, traits::is_node_local};
+pub(crate) use {recent::CommandCache, traits::is_node_local, traits::spans_shards};
 
 /// A command's metadata, as reported by `COMMAND`. [`CommandInfo::find`] looks it up in a built-in table, without a
 /// server.

@@ -104,6 +104,7 @@ impl CommandTraits {
 
 /// Returns whether a command concerns the keys, scripts or functions of every shard. `SCRIPT KILL` is left out,
 /// because on a shared connection it would wait behind its script.
+#[cfg(feature = "client")]
 pub(crate) fn spans_shards(name: CommandName) -> bool {
     matches!(
         name.split_once('|').unwrap_or((name, "")),
