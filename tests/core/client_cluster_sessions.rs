@@ -207,3 +207,83 @@ fn a_session_goes_on_after_all_or_some_nodes_refuse_a_function() {
         assert!(replies[0].contains(expected) && replies[1] == "b", "{replies:?}");
     }
 }
+
+fn submit_all(net: &mut Net, session: u64, commands: &str) -> Vec<u64> {
+    let commands = commands.split(',').map(|command| Vec::from_iter(command.split(' ')));
+    Vec::from_iter(commands.map(|argv| net.client.submit_in(session, &argv, net.now).unwrap()))
+}
+
+#[test]
+fn a_pipelined_transaction_does_not_commit_without_a_cancelled_command() {
+    for (url, ahead) in [
+        ("redis://a:1", 0),
+        ("redis-cluster://a:1", 0),
+        ("redis-cluster://a:1", 200),
+    ] {
+        for (cancelled, commits) in [(1, true), (4, false)] {
+            let (mut net, mut others) = (net(url), Vec::new());
+            for nth in 0..ahead {
+                others.push(net.client.session());
+                submit_all(&mut net, others[nth], "PING");
+            }
+            let session = net.client.session();
+            let requests = submit_all(&mut net, session, "GET bar,PING,MULTI,DECR bar,INCR bar,EXEC");
+            net.client.cancel(requests[cancelled], net.now).unwrap();
+            for other in others {
+                net.client.end_session(other, net.now).unwrap();
+            }
+            assert_eq!(net.settle(&mut servers).len(), 5);
+            assert_eq!(received(&net, "a:1: ").contains("EXEC"), commits, "{url} {ahead}");
+        }
+    }
+}
+
+#[test]
+fn no_command_joins_a_transaction_whose_exec_was_cancelled() {
+    let mut net = connected("redis-cluster://a:1");
+    let session = net.client.session();
+    let exec = submit_all(&mut net, session, "MULTI,INCR bar,EXEC")[2];
+    net.client.cancel(exec, net.now).unwrap();
+    let refused = net.client.submit_in(session, &["GET", "bar"], net.now);
+    assert_eq!(refused.unwrap_err().code(), "session_lost");
+    submit_all(&mut net, session, "DISCARD,GET bar");
+    assert_eq!(results(net.settle(&mut servers)).last().unwrap(), "a");
+}
+
+#[test]
+fn cancelling_a_blocked_command_closes_its_sessions_connection() {
+    for (commands, is_closed) in [("BLPOP bar 0", true), ("MULTI,BLPOP bar 0", false), ("GET bar", false)] {
+        let mut net = connected("redis-cluster://a:1");
+        let mut slow = |at: &str, command: &str| servers(at, command).filter(|_| !command.contains("bar"));
+        let session = net.client.session();
+        let last = submit_all(&mut net, session, commands).pop().unwrap();
+        net.settle(&mut slow);
+        let links = net.links.len();
+        net.client.cancel(last, net.now).unwrap();
+        net.settle(&mut slow);
+        assert_eq!(net.links.len() < links, is_closed, "{commands}");
+    }
+}
+
+#[test]
+fn a_malformed_multi_or_discard_does_not_change_where_a_flush_goes() {
+    for (commands, at_b) in [
+        ("MULTI,DISCARD BAD,FLUSHDB,DISCARD", ""),
+        ("MULTI BAD,FLUSHDB", "FLUSHDB"),
+    ] {
+        assert_eq!(run(commands, true, &mut servers).1[1], at_b);
+    }
+}
+
+#[test]
+fn a_session_without_a_key_tries_each_primary() {
+    for (dead, expected) in [("a", "OK"), ("b", "OK"), ("", "session_lost")] {
+        let mut net = connected("redis-cluster://a:1?seed=2");
+        let session = net.client.session();
+        submit_all(&mut net, session, "PUBLISH c 1");
+        let replies = net.wait(1_000, &mut |at, command| {
+            servers(at, command).filter(|_| !at.starts_with(dead))
+        });
+        assert_eq!(results(replies), [expected]);
+    }
+}

@@ -47,12 +47,16 @@ impl Backlog {
         self.callers.get(&id).is_some_and(|caller| !caller.is_pipeline)
     }
 
-    pub(super) fn push(&mut self, id: u64, pending: PendingRequest, argv: &[&[u8]]) {
+    pub(super) fn push(&mut self, id: u64, mut pending: PendingRequest, argv: &[&[u8]]) {
         self.owners.insert(pending.request, id);
         self.deadlines.insert((pending.deadline, id));
         self.bytes += command_size(argv);
         let caller = self.callers.entry(id).or_default();
         caller.is_pipeline = pending.pipeline().is_some();
+        pending.is_in_multi = caller.commands.last().is_some_and(|(last, _)| {
+            let is_open = last.is_in_multi || (last.name == "multi" && self.owners.contains_key(&last.request));
+            is_open && !matches!(last.name, "exec" | "discard")
+        });
         caller
             .commands
             .push((pending, argv.iter().map(|word| word.to_vec()).collect()));
@@ -64,7 +68,8 @@ impl Backlog {
             return false;
         };
         let index = caller.commands.partition_point(|(it, _)| it.request < request);
-        caller.lacks_command |= matches!(&caller.commands[index..], [(it, _), _, ..] if controls_transaction(it.name));
+        let (cancelled, is_followed) = (&caller.commands[index].0, index + 1 < caller.commands.len());
+        caller.lacks_command |= cancelled.is_in_multi || (is_followed && controls_transaction(cancelled.name));
         true
     }
 

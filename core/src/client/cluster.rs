@@ -135,6 +135,17 @@ impl Cluster {
         known.get(index as usize).cloned()
     }
 
+    /// Returns whether a session that could not connect is free to try another primary. It has sent nothing, and has
+    /// neither a key nor an internal command for that node.
+    pub(super) fn has_other_node_for(&self, connection: &Connection) -> bool {
+        let queue = &connection.queue;
+        connection.session().is_some()
+            && connection.slot.is_none()
+            && !(connection.is_established() || queue.is_empty() || queue.has_in_flight())
+            && queue.iter().all(|pending| pending.request != INTERNAL)
+            && (connection.failures as usize) < self.primaries().len()
+    }
+
     /// Returns the primaries that serve slots.
     pub(super) fn primaries(&self) -> Vec<Address> {
         let shards = self.map().shards().iter();
@@ -168,11 +179,16 @@ impl Cluster {
             .then(|| self.routed.router().direct_node(argv, pending.needs_primary()))
             .flatten();
         let Some(index) = node.and_then(|node| connections.existing_node(node, false)) else {
+            let is_map_old = config.recovery.confirms_broadcasts && !self.topology.is_recent(now);
             self.submit(pending, command_size(argv), connections, now, |router| {
-                match pending.needs_primary() {
+                let request = match pending.needs_primary() {
                     true => router.submit_to_primary(argv, now),
                     false => router.submit(argv, now),
+                }?;
+                if is_map_old {
+                    router.confirm_nodes(request, now);
                 }
+                Ok(request)
             })?;
             return Ok(None);
         };

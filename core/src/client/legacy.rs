@@ -14,4 +14,5 @@ pub(super) const LEGACY: Recovery = Recovery {
     withdraws_sends: false,
     refreshes_map_on_timeout: false,
     follows_elections: false,
+    confirms_broadcasts: false,
 };

@@ -74,6 +74,8 @@ pub(super) struct PendingRequest {
     pub(super) has_user_errors: bool,
     /// Whether the commands behind it stay unsent until its reply, so that they can still move to another connection.
     pub(super) is_fence: bool,
+    /// Whether it follows its session's `MULTI`.
+    pub(super) is_in_multi: bool,
     /// Whether the command itself asks the server to wait, as `BLPOP` and `WAIT` do.
     pub(super) may_block: bool,
     /// Whether it was sent on an earlier socket, which was lost before the reply.
@@ -100,6 +102,7 @@ impl PendingRequest {
             may_write: false,
             has_user_errors: false,
             is_fence: false,
+            is_in_multi: false,
             may_block: false,
             may_have_run: false,
             has_references: false,
@@ -139,6 +142,11 @@ impl PendingRequest {
             has_references: self.has_references,
             ..Self::internal(RequestKind::Command)
         }
+    }
+
+    /// Returns whether the server may hold it until data arrives.
+    pub(super) fn waits_for_data(&self) -> bool {
+        self.may_block && !self.is_in_multi && self.binding != Binding::Connection
     }
 
     pub(super) fn is_shared_wait(&self) -> bool {

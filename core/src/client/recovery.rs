@@ -26,6 +26,8 @@ pub(super) struct Recovery {
     pub(super) refreshes_map_on_timeout: bool,
     /// Whether the client watches for the end of a failover, and then skips its backoff.
     pub(super) follows_elections: bool,
+    /// Whether a command for every shard or node makes the client check an old slot map.
+    pub(super) confirms_broadcasts: bool,
 }
 
 impl Default for Recovery {
@@ -42,6 +44,7 @@ impl Default for Recovery {
             withdraws_sends: true,
             refreshes_map_on_timeout: true,
             follows_elections: true,
+            confirms_broadcasts: true,
         }
     }
 }

@@ -134,6 +134,9 @@ struct Session {
     last_failed: u64,
     /// Whether a command that should have ended a transaction has not run.
     may_be_in_multi: bool,
+    /// Whether it was cancelled, so that the session accepts only another such command.
+    awaits_end: bool,
+    last_exec: u64,
     /// Its requests that went to the shared connections.
     shared_requests: Vec<u64>,
     /// The one among them that its later commands wait for.
@@ -199,6 +202,13 @@ pub(super) enum Route {
     Broadcast(usize),
 }
 
+pub(super) enum AfterCancel {
+    /// Other commands rely on one that will not be sent.
+    Interrupt,
+    /// The server could pop an element that no caller receives.
+    Close,
+}
+
 /// Where a session's command goes.
 pub(super) struct Place {
     pub(super) index: usize,
@@ -248,8 +258,9 @@ impl Sessions {
         let (connection, state) = (&cx.connections[session.index], session.state);
         let has_no_node = cx.cluster.is_some() && connection.slot.is_none() && !state.is_monitoring;
         let can_broadcast = has_no_node && !state.is_in_multi && !session.may_be_in_multi;
+        session.awaits_end &= !matches!(pending.name, "exec" | "discard");
         match pending.binding {
-            _ if state.is_broken => Err(Error::SessionLost(connection.address.clone())),
+            _ if state.is_broken || session.awaits_end => Err(Error::SessionLost(connection.address.clone())),
             Binding::Connection if state.has_queued_write => Err(Error::WaitInTransaction),
             Binding::Connection if !session.has_written => match (state.is_in_multi, session.has_broadcast_write) {
                 (true, true) => Err(Error::WaitInTransaction),
@@ -342,7 +353,14 @@ impl Sessions {
         }
         session.record_opening(pending, argv);
         session.has_written |= pending.may_write;
-        session.state.record(pending);
+        pending.is_in_multi = state.is_in_multi;
+        if pending.name == "exec" {
+            session.last_exec = pending.request;
+        }
+        // The server refuses these with arguments.
+        if argv.len() == 1 || !matches!(pending.name, "multi" | "discard") {
+            session.state.record(pending);
+        }
         session.state.is_multi_deferred =
             can_move && !state.is_multi_deferred && pending.name == "multi" && argv.len() == 1;
         if session.state.is_multi_deferred {
@@ -502,17 +520,19 @@ impl Sessions {
         }
     }
 
-    /// Call this before a request is cancelled. Returns whether its session must then be interrupted, because other
-    /// commands rely on a `WATCH`, `MULTI`, `EXEC` or `DISCARD` that will not be sent.
-    pub(super) fn prepare_cancel(&mut self, connection: &mut Connection, request: u64) -> bool {
-        let Some(pending) = connection.session().and_then(|_| connection.queue.find(request)) else {
-            return false;
-        };
+    /// Call this before a request is cancelled. Returns what must then happen to its session.
+    pub(super) fn prepare_cancel(&mut self, connection: &mut Connection, request: u64) -> Option<AfterCancel> {
+        let (id, pending) = (connection.session()?, connection.queue.find(request)?);
         self.command_failed(connection, &pending);
-        let queue = &connection.queue;
+        let (session, queue) = (self.0.get_mut(&id)?, &connection.queue);
+        if queue.is_sent(&pending) {
+            return pending.waits_for_data().then_some(AfterCancel::Close);
+        }
+        session.awaits_end |= pending.is_in_multi && matches!(pending.name, "exec" | "discard");
         let has_multi = pending.skip > 0 && with_command(queue.bytes(&pending), |follows_multi, _| follows_multi);
         let is_followed = queue.last().is_some_and(|last| last.request != request);
-        !queue.is_sent(&pending) && (has_multi || (is_followed && controls_transaction(pending.name)))
+        let is_needed = controls_transaction(pending.name) || (pending.is_in_multi && request < session.last_exec);
+        (has_multi || (is_followed && is_needed)).then_some(AfterCancel::Interrupt)
     }
 
     /// Removes a session. Returns its connection, its state, and its requests elsewhere.

@@ -111,9 +111,15 @@ impl Client {
         connection.failures = connection.failures.saturating_add(1);
         connection.is_owner_known = false;
         let (failures, is_retired) = (connection.failures.max(connection.peer_closes), connection.is_retired);
-        self.fail_lost_requests(index, will_reconnect, error);
+        let tries_other_node = self
+            .cluster
+            .as_ref()
+            .is_some_and(|it| it.has_other_node_for(connection));
+        if !tries_other_node {
+            self.fail_lost_requests(index, will_reconnect, error);
+        }
         match self.connections[index].purpose {
-            Purpose::Session(_) => self.sessions.interrupt(&mut context!(self), index),
+            Purpose::Session(_) if !tries_other_node => self.sessions.interrupt(&mut context!(self), index),
             Purpose::Subscriptions | Purpose::NodeEvents => resubscribe(&mut context!(self), index, was_established),
             Purpose::Shared | Purpose::Reader if was_established => self.isolate_first_read(index),
             Purpose::Dedicated if was_established && old.is_closed && old.pong_end == Some(old.decoder.offset()) => {

@@ -14,7 +14,7 @@ use crate::client::nodes::Nodes;
 use crate::client::outbox::Queued;
 use crate::client::pubsub::Channels;
 use crate::client::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
-use crate::client::session::keys_in;
+use crate::client::session::{AfterCancel, keys_in};
 use crate::cluster::{Address, Binding, CommandTraits, ReadPolicy, Waits, key_slot};
 use crate::resp::{with_slices, write_command};
 
@@ -502,15 +502,17 @@ impl Client {
             self.poll_router();
             return Ok(());
         }
-        let (mut connections, mut ends_session) = (self.connections.iter_mut(), false);
+        let (mut connections, mut after) = (self.connections.iter_mut(), None);
         let index = connections
             .position(|connection| {
-                ends_session = self.sessions.prepare_cancel(connection, request);
+                after = self.sessions.prepare_cancel(connection, request);
                 connection.cancel(request)
             })
             .ok_or(unknown)?;
-        if ends_session {
-            self.sessions.interrupt(&mut context!(self), index);
+        match after {
+            Some(AfterCancel::Interrupt) => self.sessions.interrupt(&mut context!(self), index),
+            Some(AfterCancel::Close) => self.close(index),
+            None => {}
         }
         let connection = &self.connections[index];
         if connection.purpose == Purpose::Dedicated && connection.queue.has_in_flight() {

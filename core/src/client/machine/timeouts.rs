@@ -142,7 +142,11 @@ impl Client {
             self.sessions.interrupt(&mut context!(self), index);
         }
         // Otherwise the server could pop an element for a caller that has timed out.
-        if self.connections[index].purpose == Purpose::Dedicated && expired.iter().any(|(_, sent)| *sent) {
+        let connection = &self.connections[index];
+        let may_pop = |pending: &PendingRequest| {
+            connection.purpose == Purpose::Dedicated || (connection.session().is_some() && pending.waits_for_data())
+        };
+        if expired.iter().any(|(pending, sent)| *sent && may_pop(pending)) {
             self.close(index);
         }
     }

@@ -88,7 +88,7 @@ impl CommandTraits {
             "" | "eval" | "eval_ro" | "evalsha" | "evalsha_ro" | "fcall" | "fcall_ro"
         );
         // The servers do not flag these as read-only.
-        let is_query = matches!(name, "ping" | "echo" | "time" | "info");
+        let is_query = matches!(name, "ping" | "echo" | "time" | "info" | "script|exists");
         Self {
             name,
             instead: instead_of(argv),

@@ -10,6 +10,9 @@ impl Router {
     /// Completes the requests whose deadline has been reached.
     pub(super) fn expire(&mut self, now: u64) {
         for id in self.requests.expired(now) {
+            if self.unconfirmed.remove(&id) {
+                self.finish_if_complete(id);
+            }
             let Some(request) = self.requests.get(id) else { continue };
             let (readonly, parts) = (request.readonly, request.parts.len());
             let mut done = request.parts.iter().any(Part::is_complete);

@@ -14,7 +14,7 @@ mod request;
 mod scan;
 mod zones;
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::vec::Vec;
 
 pub use config::RouterConfig;
@@ -101,7 +101,7 @@ struct Flight {
 /// ```
 #[pinned(
     "Router config map has_map reads random requests flights next avoided refreshing refreshed stale outputs nodes
-     answer_timeout_ms learning zones never_delays_redirects replicas"
+     answer_timeout_ms learning zones never_delays_redirects replicas unconfirmed"
 )]
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
@@ -131,6 +131,9 @@ pub struct Router {
     #[cfg_attr(feature = "serde", serde(skip))]
     never_delays_redirects: Unhashed<bool>,
     replicas: Added<replicas::Checks, 5>,
+    /// The broadcasts whose result waits for a map. Only a client's router has any, and it is never saved.
+    #[cfg_attr(feature = "serde", serde(skip))]
+    unconfirmed: Unhashed<BTreeSet<u64>>,
 }
 
 /// The default for [`Router::set_answer_timeout_ms`].
@@ -164,6 +167,7 @@ impl Router {
             zones: Added::default(),
             never_delays_redirects: Unhashed::default(),
             replicas: Added::default(),
+            unconfirmed: Unhashed::default(),
             config,
         })
     }
@@ -352,7 +356,8 @@ impl Router {
         }
         let number = flight.request;
         let request = self.requests.get(number)?;
-        if request.parts.len() != 1 || *request.scan || self.learning.is_own_query(number) {
+        let may_have_parts = request.parts.len() != 1 || self.unconfirmed.contains(&number);
+        if may_have_parts || *request.scan || self.learning.is_own_query(number) {
             return None;
         }
         let flight = self.flights.remove(&id)?;
@@ -409,10 +414,11 @@ impl Router {
         let before = core::mem::replace(&mut self.map, map);
         self.has_map = true;
         if !changes.is_empty() {
-            self.follow_failovers(&before);
+            self.update_broadcasts(&before, now);
             self.outputs.push_back(RouterOutput::Changed(changes));
             self.query_zones(now);
         }
+        self.release_broadcasts();
         self.begin_unplanned(now);
         for (request, part) in self.requests.waiting_for_map() {
             self.send_again(request, part, now);
@@ -426,6 +432,7 @@ impl Router {
         self.refreshing = false;
         self.stale = true;
         self.refreshed = Some(now);
+        self.release_broadcasts();
         for (request, part) in self.requests.waiting_for_map() {
             self.wait_for_map(request, part, now);
         }
@@ -819,7 +826,7 @@ impl Router {
                 if serves != Some(&address) {
                     let before = self.map.clone();
                     self.map.apply_moved(slot, &address);
-                    self.follow_failovers(&before);
+                    self.update_broadcasts(&before, now);
                     self.outputs.push_back(RouterOutput::Changed(self.map.diff(&before)));
                 }
                 self.request_map(now);
@@ -887,6 +894,12 @@ impl Router {
 
     fn complete_part(&mut self, id: u64, part: usize, reply: Option<Value>) {
         self.requests.set(id, part, PartState::Complete(reply));
+        if !self.unconfirmed.contains(&id) {
+            self.finish_if_complete(id);
+        }
+    }
+
+    fn finish_if_complete(&mut self, id: u64) {
         let Some(mut replies) = self.requests.replies(id) else {
             return;
         };

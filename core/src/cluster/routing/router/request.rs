@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use crate::added::Added;
 use crate::cluster::address::Address;
 use crate::cluster::command::CommandTraits;
-use crate::cluster::routing::plan::Plan;
+use crate::cluster::routing::plan::{self, Plan};
 use crate::hash::pinned;
 use crate::resp::Value;
 
@@ -29,7 +29,7 @@ pub(super) enum PartState {
 #[derive(Clone, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Part {
-    /// Indices into the command's arguments.
+    /// Indices into the command's arguments. A dropped part has none.
     pub(super) arguments: Vec<u32>,
     pub(super) slot: Option<u16>,
     /// The planned destination, which a part without keys is retried on.
@@ -134,8 +134,8 @@ impl Requests {
         self.all.get(&id)
     }
 
-    pub(super) fn iter_mut(&mut self) -> impl Iterator<Item = &mut Request> {
-        self.all.values_mut()
+    pub(super) fn iter_mut(&mut self) -> impl Iterator<Item = (&u64, &mut Request)> {
+        self.all.iter_mut()
     }
 
     pub(super) fn part_mut(&mut self, id: u64, part: usize) -> Option<&mut Part> {
@@ -159,6 +159,29 @@ impl Requests {
             request.open = parts.len();
             (request.plan, request.parts) = (Some(plan), parts);
             self.unplanned.remove(&id);
+        }
+    }
+
+    /// Adds a node to a broadcast, and returns the index of its part.
+    pub(super) fn add_part(&mut self, id: u64, planned: &plan::Part, node: Address) -> Option<usize> {
+        let request = self.all.get_mut(&id)?;
+        request.plan.as_mut()?.parts.push(planned.clone());
+        request
+            .parts
+            .push(Part::new(planned.arguments.clone(), None, Some(node)));
+        request.open += 1;
+        Some(request.parts.len() - 1)
+    }
+
+    /// Leaves a part out of a broadcast's result. The other parts keep their indexes.
+    pub(super) fn drop_part(&mut self, id: u64, index: usize) {
+        self.set(id, index, PartState::Complete(None));
+        if let Some(request) = self.all.get_mut(&id)
+            && let Some((plan, part)) = request.plan.as_mut().zip(request.parts.get_mut(index))
+        {
+            // Merging needs only the number of a broadcast's planned parts.
+            plan.parts.pop();
+            (part.node, part.arguments) = Default::default();
         }
     }
 
@@ -207,7 +230,8 @@ impl Requests {
             PartState::Complete(reply) => reply.take(),
             _ => None,
         };
-        Some(request.parts.iter_mut().map(reply).collect())
+        let parts = request.parts.iter_mut().filter(|part| !part.arguments.is_empty());
+        Some(parts.map(reply).collect())
     }
 
     /// Returns the parts that are due for a retry, in request order.
