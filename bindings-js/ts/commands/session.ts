@@ -1,5 +1,6 @@
 /** A session with command methods. */
 import type { CommandArgument } from "../argument.js";
+import { ClientError } from "../client/error.js";
 import { checkNoExtra } from "../client/options.js";
 import { type Script, type ScriptInput, scriptCommand } from "../client/script.js";
 import { ArgumentError } from "../error.js";
@@ -17,6 +18,8 @@ export class CommandSession<Text = string, Stored = void> extends Sender<Text, S
   readonly #submit: <T>(argv: CommandArgument[]) => Promise<T>;
   /** Whether `MULTI` was sent, and not yet `EXEC` or `DISCARD`. */
   #isQueueing = false;
+  /** Set if a batch has sent that `MULTI`. No other command may join its transaction. */
+  #batchState: "queueing" | "interrupted" | undefined;
 
   /** @internal */
   constructor(submit: <T>(argv: CommandArgument[]) => Promise<T>, confirmsSet: boolean) {
@@ -28,9 +31,11 @@ export class CommandSession<Text = string, Stored = void> extends Sender<Text, S
   /** Sends a command like `Redis.call`, and also accepts `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD`. */
   // A property, so that it works when it is destructured.
   readonly call = <T = Reply>(...argv: CommandArgument[]): Promise<T> => {
-    const reply = this.#submit<T>(argv);
     const first = text(argv[0] ?? "");
     const name = typeof first === "string" ? first.toUpperCase() : "";
+    if (this.#batchState === "interrupted" && name === "DISCARD") this.#batchState = undefined;
+    if (this.#batchState) return Promise.reject(this.#queueingError());
+    const reply = this.#submit<T>(argv);
     if (name === "EXEC" || name === "DISCARD" || name === "RESET") {
       this.#isQueueing = false;
     } else if (name === "MULTI" && !this.#isQueueing) {
@@ -76,31 +81,43 @@ export class CommandSession<Text = string, Stored = void> extends Sender<Text, S
 
   /** @internal */
   [SEND]<T>(argv: CommandArgument[]): Promise<T> {
-    this.#checkNotQueueing();
+    if (this.#isQueueing) throw this.#queueingError();
     return this.#submit(argv);
   }
 
   /** The reply `QUEUED` is not of a method's type, and could pass for a key's value. */
-  #checkNotQueueing(): void {
-    if (this.#isQueueing)
-      throw new ArgumentError("after MULTI the server only replies QUEUED; queue commands with call(), or use multi()");
+  #queueingError(): Error {
+    if (this.#batchState === "interrupted")
+      return new ClientError("session_lost", "the session's transaction was interrupted; start a new session");
+    if (this.#batchState) return new ArgumentError("the session's transaction is running; wait for its result first");
+    return new ArgumentError("after MULTI the server only replies QUEUED; queue commands with call(), or use multi()");
   }
 
   /** Waits for each reply: after a refused `MULTI`, commands that were sent with it would run on their own. */
   async #transact(commands: CommandArgument[][]): Promise<Reply[] | null> {
-    this.#checkNotQueueing();
+    if (this.#isQueueing) throw this.#queueingError();
     // The caller may reuse its buffers while the earlier commands wait.
     const copies = commands.map((argv) =>
       argv.map((argument) => (argument instanceof Uint8Array ? new Uint8Array(argument) : argument)),
     );
-    await this.call("MULTI");
+    this.#isQueueing = true;
+    this.#batchState = "queueing";
+    try {
+      await this.#submit(["MULTI"]);
+    } catch (error) {
+      this.#isQueueing = error instanceof ClientError ? error.mayBeDone : !(error instanceof ReplyError);
+      this.#batchState = this.#isQueueing ? "interrupted" : undefined;
+      throw error;
+    }
     try {
       for (const argv of copies) await this.#submit(argv);
     } catch (error) {
+      this.#batchState = undefined;
       // If this fails too, the connection is lost, and the first error says why.
       await this.call("DISCARD").catch(() => {});
       throw error;
     }
+    this.#batchState = undefined;
     return this.call<Reply[] | null>("EXEC");
   }
 }

@@ -485,7 +485,10 @@ class Session(AsyncCommands[String]):
     async def call(self, *argv: str | bytes | float) -> Any:
         """Sends a command like `Redis.call`, and also accepts ``WATCH``, ``UNWATCH``, ``MULTI``, ``EXEC`` and ``DISCARD``."""
         with MultiTracker(self, argv):
-            return await self._redis._execute(Driver.submit_in_session, (self._state, argv))
+            return await self._submit(argv)
+
+    def _submit(self, argv: Command) -> Any:
+        return self._redis._execute(Driver.submit_in_session, (self._state, argv))
 
     async def watch(self, *names: Argument) -> bool:
         """Makes the next transaction give `None` if one of these keys changes before it."""
@@ -497,7 +500,7 @@ class Session(AsyncCommands[String]):
 
     def transaction(self) -> Batch[list[Any] | None]:
         """Returns a `Batch` for a transaction on this connection. Its result is `None` if a watched key has changed."""
-        return self._redis._batch(lambda commands: run_async_transaction(self, commands))
+        return self._redis._batch(lambda commands: run_async_transaction(self, self._submit, commands))
 
 
 _MAX_BUSY_SECONDS = 0.002

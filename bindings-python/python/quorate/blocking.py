@@ -380,9 +380,11 @@ class Session(BlockingCommands[String]):
 
     def call(self, *argv: str | bytes | float) -> Any:
         """Sends a command like `Redis.call`, and also accepts ``WATCH``, ``UNWATCH``, ``MULTI``, ``EXEC`` and ``DISCARD``."""
-        state = self._state
         with MultiTracker(self, argv):
-            return self._redis._execute(Driver.submit_in_session, (state, argv), state)
+            return self._submit(argv)
+
+    def _submit(self, argv: Command) -> Any:
+        return self._redis._execute(Driver.submit_in_session, (self._state, argv), self._state)
 
     def watch(self, *names: Argument) -> bool:
         """Makes the next transaction give `None` if one of these keys changes before it."""
@@ -394,7 +396,7 @@ class Session(BlockingCommands[String]):
 
     def transaction(self) -> Batch[list[Any] | None]:
         """Returns a `Batch` for a transaction on this connection. Its result is `None` if a watched key has changed."""
-        return self._redis._batch(lambda commands: run_blocking_transaction(self, commands))
+        return self._redis._batch(lambda commands: run_blocking_transaction(self, self._submit, commands))
 
 
 class Messages(MessageQueue[Item]):

@@ -294,6 +294,31 @@ describe("command methods", { skip, timeout: 600_000 }, () => {
     });
   });
 
+  test("a concurrent call does not join a session's transaction", async (t) => {
+    const redis = await fresh(t, 3);
+    await redis.session(async (own) => {
+      const results = own.multi().incr("number").exec();
+      await assert.rejects(own.call("INCRBY", "number", 50), /transaction is running/);
+      assert.deepEqual(await results, [11]);
+      assert.equal(await own.incr("number"), 12);
+    });
+  });
+
+  test("no command joins a transaction whose MULTI has timed out", async (t) => {
+    const admin = await fresh(t, 3);
+    const url = new URL(servers[3].url);
+    url.searchParams.set("timeout_ms", "1000");
+    await open(t, url.href).session(async (own) => {
+      await own.get("number");
+      await admin.call("CLIENT", "PAUSE", 2500);
+      await assert.rejects(own.multi().incr("number").exec(), { code: "timed_out" });
+      await admin.call("PING");
+      await assert.rejects(own.call("INCR", "number"), { code: "session_lost" });
+      await own.call("DISCARD");
+      assert.equal(await own.incr("number"), 11);
+    });
+  });
+
   test("a session's transaction obeys WATCH, and is discarded after an error", async (t) => {
     const redis = await fresh(t, 3);
     await redis.session(async (own) => {

@@ -218,6 +218,38 @@ def test_a_session_refuses_methods_after_multi(redis: Any) -> None:
         assert own.get("number") == "11"
 
 
+def test_a_concurrent_call_does_not_join_a_sessions_transaction(servers: dict[int, int]) -> None:
+    async def run() -> None:
+        async with aio.connect(f"redis://127.0.0.1:{servers[3]}") as redis, redis.session() as own:
+            calls = own.transaction().call("SET", "number", 1).execute(), own.call("INCR", "number")
+            results, refused = await asyncio.gather(*calls, return_exceptions=True)
+            assert (results, refused.code) == (["OK"], "invalid_argument")
+            assert await own.incr("number") == 2
+
+    asyncio.run(run())
+
+
+@pytest.mark.parametrize("patience", [0.1, None], ids=["cancelled", "timed out"])
+def test_no_command_joins_an_interrupted_transaction(servers: dict[int, int], patience: float | None) -> None:
+    url = f"redis://127.0.0.1:{servers[3]}"
+
+    async def run() -> None:
+        async with aio.connect(url) as admin, aio.connect(f"{url}?timeout_ms=1000") as redis, redis.session() as own:
+            await own.set("number", 1)
+            await admin.call("CLIENT", "PAUSE", 2500)
+            with pytest.raises((TimeoutError, ClientError)):
+                await asyncio.wait_for(own.transaction().incr("number").execute(), patience)
+            await admin.ping()
+            for refused in (lambda: own.call("INCR", "number"), lambda: own.get("number"), lambda: own.call("EXEC")):
+                with pytest.raises(ClientError) as raised:
+                    await refused()
+                assert raised.value.code == "session_lost"
+            await own.call("DISCARD")
+            assert await own.incr("number") == 2
+
+    asyncio.run(run())
+
+
 def test_a_sessions_transaction_obeys_watch_and_is_discarded_after_an_error(redis: Any) -> None:
     with redis.session() as own:
         own.call("WATCH", "number")

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable
-from contextlib import suppress
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager, suppress
 from typing import Any, Generic, Self, TypeVar, cast
 
 from .._errors import ClientError, ReplyError
@@ -74,34 +74,55 @@ class BlockingPortedBatch(PortedCommands, BlockingBatch[Results]):
     """The batch of a client of ``from_url``."""
 
 
+@contextmanager
+def _queueing(session: Sender) -> Iterator[None]:
+    """Refuses the session's other commands meanwhile, and afterwards too if the transaction may have been left open."""
+    if session._is_queueing:
+        raise session._queueing_error()
+    session._is_queueing, session._batch_state = True, "queueing"
+    is_open = True
+    try:
+        yield
+        is_open = False
+    except (ClientError, ReplyError) as error:
+        is_open = isinstance(error, ClientError) and error.may_be_done
+        raise
+    finally:
+        session._is_queueing, session._batch_state = is_open, "interrupted" if is_open else None
+
+
 # Both wait for each reply: after a refused MULTI, commands that were sent with it would run on their own.
 
 
-async def run_async_transaction(session: Sender, commands: list[Command]) -> list[Any] | None:
-    if session._is_queueing:
-        raise session._queueing_error()
-    await session.call("MULTI")
+async def run_async_transaction(session: Sender, send: Callable[[Command], Any], commands: list[Command]) -> list[Any] | None:
+    has_begun = False
     try:
-        for argv in commands:
-            await session.call(*argv)
+        with _queueing(session):
+            await send(("MULTI",))
+            has_begun = True
+            for argv in commands:
+                await send(argv)
     except Exception:
-        with suppress(ClientError, ReplyError):
-            await session.call("DISCARD")
+        if has_begun:
+            with suppress(ClientError, ReplyError):
+                await session.call("DISCARD")
         raise
     replies: list[Any] | None = await session.call("EXEC")
     return replies
 
 
-def run_blocking_transaction(session: Sender, commands: list[Command]) -> list[Any] | None:
-    if session._is_queueing:
-        raise session._queueing_error()
-    session.call("MULTI")
+def run_blocking_transaction(session: Sender, send: Callable[[Command], Any], commands: list[Command]) -> list[Any] | None:
+    has_begun = False
     try:
-        for argv in commands:
-            session.call(*argv)
+        with _queueing(session):
+            send(("MULTI",))
+            has_begun = True
+            for argv in commands:
+                send(argv)
     except Exception:
-        with suppress(ClientError, ReplyError):
-            session.call("DISCARD")
+        if has_begun:
+            with suppress(ClientError, ReplyError):
+                session.call("DISCARD")
         raise
     replies: list[Any] | None = session.call("EXEC")
     return replies
