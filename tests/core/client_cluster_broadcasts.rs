@@ -177,3 +177,38 @@ fn script_queries_and_loads_are_resent_after_a_lost_connection() {
         );
     }
 }
+
+#[test]
+fn a_flush_keeps_its_place_in_a_pipeline_after_a_failover_or_a_new_shard() {
+    for hosts in ["ac", "abc"] {
+        for commands in [["GET foo", "FLUSHALL"], ["FLUSHALL", "SET foo 1"]] {
+            let mut net = idle("ab");
+            let argv = commands.map(|command| Vec::from_iter(command.split(' ')));
+            net.client.submit_all(&argv, net.now).unwrap();
+            net.wait(400, &mut |at, command| match (at, command) {
+                ("a:1", "CLUSTER SLOTS") if hosts == "ac" => Some("-ERR no map\r\n".into()),
+                ("b:1", "FLUSHALL") if hosts == "ac" => {
+                    Some("-READONLY You can't write against a read only replica.\r\n".into())
+                }
+                ("b:1", _) if command.contains("foo") => Some("-MOVED 12182 c:1\r\n".into()),
+                _ => sized(hosts, at, command),
+            });
+            let at_new = net.asked.iter().filter_map(|it| it.strip_prefix("c:1: "));
+            assert_eq!(Vec::from_iter(at_new.filter(|it| commands.contains(it))), commands);
+        }
+    }
+}
+
+#[test]
+fn a_pipeline_with_an_invalid_command_does_not_run_its_flush() {
+    for invalid in [&["RENAME", "foo", "bar"][..], &["GET"]] {
+        let mut net = idle("ab");
+        assert!(
+            net.client
+                .submit_all(&[vec!["FLUSHALL"], invalid.to_vec()], net.now)
+                .is_err()
+        );
+        assert_eq!(net.settle(&mut cluster), []);
+        assert!(!net.asked.iter().any(|it| it.ends_with("FLUSHALL")));
+    }
+}

@@ -3,7 +3,7 @@
 //! Such commands share a connection, so only three things can reorder them:
 //!
 //! - A blocking command has its own connection, and a module command waits until the router has looked up its keys.
-//!   These run alone: later commands are held back.
+//!   These run alone: later commands are held back. So does a command such as `FLUSHALL`, which concerns every key.
 //! - A read may go to a replica. In these pipelines, reads go to primaries.
 //! - A node may reject a command and accept a later one. If the later one is a read, it is repeated. If it is a write,
 //!   the rest of the pipeline fails.
@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::queue::{PendingRequest, command_size};
-use crate::cluster::Router;
+use crate::cluster::{Router, spans_shards};
 
 /// The placeholder send ID of a delayed command that has not succeeded yet.
 const UNFINISHED: u64 = u64::MAX;
@@ -118,7 +118,8 @@ impl Pipelines {
         let Some(pipeline) = pending.pipeline().and_then(|first| self.all.get_mut(&first)) else {
             return true;
         };
-        let runs_alone = pending.may_block || (pending.name.is_empty() && !router.has_learned(argv));
+        let runs_alone =
+            pending.may_block || spans_shards(pending.name) || (pending.name.is_empty() && !router.has_learned(argv));
         if pipeline.held_back.is_empty() {
             if pipeline.start(runs_alone) {
                 return true;

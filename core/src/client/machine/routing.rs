@@ -23,7 +23,7 @@ impl Client {
             true => self.route_admitted(pending, argv),
             false => {
                 self.connections.count_queued(command_size(argv));
-                Ok(())
+                cluster.routed.router().check_arguments(argv).map_err(Error::Cluster)
             }
         }
     }

@@ -5,8 +5,9 @@ use alloc::vec::Vec;
 
 use super::request::Part;
 use super::{NO_REQUEST, RouteError, Router};
-use crate::cluster::command::{CommandInfo, keys_of, known_keys};
-use crate::cluster::{Address, ReadPolicy, key_slot};
+use crate::cluster::command::{CommandInfo, KeysError, keys_of, known_keys};
+use crate::cluster::routing::plan::{PlanError, plan};
+use crate::cluster::{Address, ReadPolicy, ReadRouter, key_slot};
 
 /// A command that is sent once takes a request ID and then a send ID.
 pub(crate) const IDS_PER_COMMAND: u64 = 2;
@@ -68,6 +69,15 @@ impl Router {
         let mut request = self.request_for(argv)?;
         *request.primary_only = true;
         self.enqueue(request, now)
+    }
+
+    /// Rejects a command that no map could make valid.
+    pub(crate) fn check_arguments<A: AsRef<[u8]>>(&self, argv: &[A]) -> Result<(), RouteError> {
+        match plan(argv, &self.map, &mut ReadRouter::default()) {
+            Err(PlanError::Keys(KeysError::UnknownCommand)) => Ok(()),
+            Err(error @ (PlanError::Keys(_) | PlanError::CrossSlot { .. })) => Err(error.into()),
+            _ => Ok(()),
+        }
     }
 
     /// Returns whether a command that is not in the table can be planned without a `COMMAND INFO` query.
