@@ -119,6 +119,14 @@ fn planning_rejects_cross_slot_and_invalid_commands() {
 }
 
 #[test]
+fn mset_with_a_missing_value_is_not_split() {
+    assert_eq!(code("MSET foo 1 bar"), "wrong_arity");
+    assert_eq!(code("MSET foo 1 bar 2 {foo}3"), "wrong_arity");
+    let without_map = plan(&["MSET", "foo", "1", "bar"], &SlotMap::new(), &mut primary());
+    assert_eq!(without_map.expect_err("a missing value").code(), "wrong_arity");
+}
+
+#[test]
 fn keyless_commands_are_routed_by_their_request_policy() {
     assert_eq!(parts("DBSIZE"), ["aa: DBSIZE", "bb: DBSIZE", "cc: DBSIZE"]);
     assert_eq!(parts("SCRIPT FLUSH").len(), 7, "all nodes, replicas too");

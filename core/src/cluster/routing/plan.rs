@@ -260,6 +260,17 @@ fn split(
     map: &SlotMap,
     reads: &mut ReadRouter,
 ) -> Result<Vec<Part>, PlanError> {
+    let before_keys = keys.first().map_or(1, |key| key.index);
+    let each = (length - before_keys as usize) / keys.len().max(1);
+    // A server would refuse only the part that lacks a value, and run the others.
+    if before_keys as usize + each * keys.len() != length {
+        return Err(PlanError::Keys(KeysError::WrongArity {
+            name: command.name,
+            arity: command.arity,
+            found: length,
+        }));
+    }
+
     let groups = SlotGroups::new(slots);
     // Choose nodes in the order in which the slots first occur among the keys, because round-robin depends on the
     // order.
@@ -275,8 +286,6 @@ fn split(
     }
     order.sort_by_key(|(node, ..)| *node);
 
-    let before_keys = keys.first().map_or(1, |key| key.index);
-    let each = (length - before_keys as usize).div_ceil(keys.len().max(1));
     let parts = order.into_iter().map(|(node, slot, group)| {
         let members = groups.group(group.into());
         let mut arguments = Vec::with_capacity(before_keys as usize + members.len() * each);
