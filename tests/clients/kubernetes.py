@@ -61,7 +61,8 @@ class Resource:
                 self.acknowledged.add(name)
 
     def watch(self, version):
-        while True:
+        # A daemon thread could still be using OpenSSL when the exiting process frees it.
+        while threading.main_thread().is_alive():
             with contextlib.suppress(*FAILURES):
                 for line in request(self.port, "GET", f"{self.path}?watch=1&resourceVersion={version}", timeout=10):
                     event = json.loads(line)
@@ -107,9 +108,11 @@ def start(program, folder, port):
 
 
 def main():
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
+    with socket.socket() as reserved, tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
+        # The port stays bound without listening, so that a parallel run does not get it while the server starts.
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reserved.bind(("127.0.0.1", 0))
+        port = reserved.getsockname()[1]
         servers = [start(sys.argv[1], folder, port)]
         stack.callback(lambda: (servers[-1].kill(), servers[-1].wait()))
 
@@ -122,7 +125,7 @@ def main():
         eventually("kube-apiserver is ready", is_ready)
         direct, cached = resources = [Resource(port, name) for name in ("configmaps", "secrets")]
         for resource in resources:
-            threading.Thread(target=resource.watch, args=(resource.list()[1],), daemon=True).start()
+            threading.Thread(target=resource.watch, args=(resource.list()[1],)).start()
         end = time.monotonic() + WRITE_SECONDS
         for number in itertools.takewhile(lambda _: time.monotonic() < end, itertools.count()):
             resources[number % 2].create(f"object-{number}")

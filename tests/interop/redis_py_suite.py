@@ -57,9 +57,11 @@ def main(source: Path, file: str) -> int:
 @contextlib.contextmanager
 def real_server() -> Iterator[int]:
     """Runs `redis-server` on a free port, and yields the port."""
-    with socket.create_server((HOST, 0)) as probe:
-        port = probe.getsockname()[1]
-    with tempfile.TemporaryDirectory() as folder:
+    with socket.socket() as reserved, tempfile.TemporaryDirectory() as folder:
+        # The port stays bound without listening, so that no other program gets it while the server starts.
+        reserved.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reserved.bind((HOST, 0))
+        port = reserved.getsockname()[1]
         options = ["--bind", HOST, "--port", str(port), "--dir", folder, "--enable-debug-command", "yes"]
         server = subprocess.Popen(["redis-server", *options], stdout=subprocess.DEVNULL)
         try:
