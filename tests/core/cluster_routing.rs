@@ -127,6 +127,23 @@ fn mset_with_a_missing_value_is_not_split() {
 }
 
 #[test]
+fn wrong_arity_names_a_missing_value() {
+    let message = |line| plan(&words(line), &map(), &mut primary()).expect_err(line).to_string();
+    assert_eq!(
+        message("MSET foo 1 bar"),
+        "wrong number of arguments for mset: the last key lacks its value"
+    );
+    assert_eq!(
+        message("MSET foo"),
+        "wrong number of arguments for mset: arity is -3, found 2"
+    );
+    assert_eq!(
+        message("GET foo bar"),
+        "wrong number of arguments for get: arity is 2, found 3"
+    );
+}
+
+#[test]
 fn keyless_commands_are_routed_by_their_request_policy() {
     assert_eq!(parts("DBSIZE"), ["aa: DBSIZE", "bb: DBSIZE", "cc: DBSIZE"]);
     assert_eq!(parts("SCRIPT FLUSH").len(), 7, "all nodes, replicas too");

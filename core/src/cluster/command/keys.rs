@@ -1,5 +1,7 @@
 //! Finds the keys among a command's arguments (`getKeysFromCommandWithSpecs`), without a server.
 
+use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 
 #[cfg(feature = "serde")]
@@ -75,7 +77,7 @@ pub enum KeysError {
     #[error("unknown command")]
     UnknownCommand,
     /// The command has too few or too many arguments.
-    #[error("wrong number of arguments for {name}: arity is {arity}, found {found}")]
+    #[error("wrong number of arguments for {name}: {}", arity_problem(*.arity, *.found))]
     WrongArity {
         /// The command name, in lowercase.
         #[cfg_attr(feature = "serde", serde(deserialize_with = "by_name::name"))]
@@ -102,6 +104,14 @@ impl KeysError {
             Self::WrongArity { .. } => "wrong_arity",
             Self::InvalidArguments { .. } => "invalid_arguments",
         }
+    }
+}
+
+/// Explains a wrong number of arguments. One that meets a minimum is wrong only in an `MSET` that would be split.
+fn arity_problem(arity: i8, found: usize) -> String {
+    match arity < 0 && found >= usize::from(arity.unsigned_abs()) {
+        true => "the last key lacks its value".into(),
+        false => format!("arity is {arity}, found {found}"),
     }
 }
 
