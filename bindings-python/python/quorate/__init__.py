@@ -14,13 +14,21 @@ so they fit into any client, server, proxy or test, blocking or asynchronous.
 - `quorate.sim`: a deterministic simulator of these machines with disks, a network and clients.
 - `quorate.trace`: a checker for traces of any Raft implementation.
 
-Every exception that the package defines is a `quorate.Error` and has a stable ``code``.
+Each of these loads on first use. Every exception that the package defines is a `quorate.Error` and has a stable ``code``.
 """
 
-from . import client, cluster, raft, replication, resp, revision, sentinel, sim, trace
-from ._errors import Error
-from ._quorate import __version__
+from ._lazy import on_first_use
 
-Error.__module__ = __name__
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from . import client, cluster, raft, replication, resp, revision, sentinel, sim, trace
+    from ._errors import Error
+    from ._quorate import __version__
+else:
+    __getattr__, __dir__ = on_first_use(
+        globals(),
+        submodules=["client", "cluster", "raft", "replication", "resp", "revision", "sentinel", "sim", "trace"],
+        names={"quorate._errors": ["Error"], "quorate._quorate": ["__version__"]},
+    )
 
 __all__ = ["Error", "__version__", "client", "cluster", "raft", "replication", "resp", "revision", "sentinel", "sim", "trace"]

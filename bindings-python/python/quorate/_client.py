@@ -5,8 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
-from ._cluster import _set_state
-from ._sentinel import Address
+from . import _replies  # noqa: F401  # A client would otherwise load it during its first reply.
+from ._address import Address
+from ._pickles import set_state
 
 # Written as unions, because stubtest refuses an alias of one `Literal` with several values.
 Nodes: TypeAlias = Literal["all"] | Literal["primaries"] | Literal["replicas"]
@@ -65,7 +66,7 @@ class Connect:  # {@core client::Output::Connect}
 
 
 # Before Python 3.11.4, `dataclass` replaces a `__setstate__` that the class body defines.
-Connect.__setstate__ = _set_state  # type: ignore[attr-defined]
+Connect.__setstate__ = set_state  # type: ignore[attr-defined]
 
 
 @dataclass(frozen=True, slots=True)

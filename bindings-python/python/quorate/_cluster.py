@@ -4,21 +4,16 @@ from __future__ import annotations
 
 import enum
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 
+from ._address import Address
 from ._errors import ReplyError, RouteError
-from ._sentinel import Address
+from ._pickles import own_classes, publish, set_state
 from ._values import Value
 
 if TYPE_CHECKING:
     from ._quorate import Router, SlotMap
-
-
-def _set_state(self: Any, state: Sequence[Any]) -> None:
-    """Restores a pickled dataclass. Fields that an earlier release lacked get their defaults."""
-    for index, member in enumerate(fields(self)):
-        object.__setattr__(self, member.name, state[index] if index < len(state) else member.default)
 
 
 # ---- the map
@@ -425,8 +420,8 @@ class Send:  # {@members cluster::RouterOutput::Send}
 
 
 # Before Python 3.11.4, `dataclass` replaces a `__setstate__` that the class body defines.
-RouterConfig.__setstate__ = _set_state  # type: ignore[attr-defined]
-Send.__setstate__ = _set_state  # type: ignore[attr-defined]
+RouterConfig.__setstate__ = set_state  # type: ignore[attr-defined]
+Send.__setstate__ = set_state  # type: ignore[attr-defined]
 
 
 @dataclass(frozen=True, slots=True)
@@ -629,3 +624,6 @@ class Decision:  # {@members cluster::Decision}
 
     def __str__(self) -> str:
         return self.text
+
+
+publish("quorate.cluster", own_classes(globals()))

@@ -9,6 +9,7 @@ from typing import Any, Literal, NamedTuple, TypeAlias
 
 from . import _errors
 from ._errors import DiscoveryFailed
+from ._pickles import own_classes, publish
 from ._sentinel import Address, Close, Send, Trace
 
 __all__ = ["Close", "Send", "Trace"]
@@ -183,3 +184,6 @@ def failed(message: str, code: str, details: Mapping[str, Any]) -> DiscoveryFail
     name = "".join(word.capitalize() for word in code.split("_"))
     class_: type[DiscoveryFailed] = getattr(_errors, name, DiscoveryFailed)
     return class_(message, code, details)
+
+
+publish("quorate.sentinel.discovery", own_classes(globals()))

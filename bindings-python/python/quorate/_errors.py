@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING, Any, ClassVar
+from ._pickles import publish
 
+TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+    from typing import Any, ClassVar
+
     from ._cluster import PartFailure
 
 
@@ -627,3 +630,33 @@ class StaleToken(RevisionError):
 
     def __reduce__(self) -> tuple[Any, ...]:
         return type(self), (self.args[0], self._code, self.token, self.greatest)
+
+
+publish("quorate", [Error])
+publish("quorate.client", [ClientError])
+publish(
+    "quorate.cluster",
+    [
+        ClusterError,
+        KeysError,
+        MergeError,
+        NoPlurality,
+        PlanError,
+        RouteError,
+        TooManyRetries,
+        TopologyError,
+        UnknownOutcome,
+        UnknownSlot,
+    ],
+)
+publish("quorate.cluster.node", [BusError, NodeError])
+publish("quorate.cluster.planning", [PlanningError])
+publish("quorate.raft", [RaftError, *RaftError.__subclasses__()])
+publish("quorate.replication", [ReplicationError, *ReplicationError.__subclasses__()])
+publish("quorate.resp", [CommitError, EncodeError, PrefixError, ProtocolError, ReplyError, RequestError, UnbalancedQuotes])
+publish("quorate.revision", [RevisionError])
+publish("quorate.revision.client", [IdNotDue, StaleToken])
+publish("quorate.sentinel", [SentinelError, *SentinelError.__subclasses__()])
+publish("quorate.sentinel.discovery", [DiscoveryFailed, *DiscoveryFailed.__subclasses__()])
+publish("quorate.sim", [SimError])
+publish("quorate.trace", [TraceError])

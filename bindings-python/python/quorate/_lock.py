@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import math
 import os
 import threading
@@ -19,6 +18,9 @@ from ._drivers.constants import LOCK_EXTEND, LOCK_RELEASE, LOCK_STATE
 from ._errors import ClientError, ReplyError
 
 if TYPE_CHECKING:
+    # The methods of `AsyncLock` import it themselves, because `quorate.blocking` does not need it.
+    import asyncio
+
     from . import aio
     from .blocking import Redis
 
@@ -63,9 +65,12 @@ class _Lock:
     @property
     def token(self) -> str | None:
         """The random text that identifies the owner, from `acquire` until `release`. It is not a fencing token."""
-        with suppress(RuntimeError):
-            if (task := asyncio.current_task()) and task in self._task_tokens:
-                return self._task_tokens[task]
+        if self._task_tokens:
+            import asyncio
+
+            with suppress(RuntimeError):
+                if (task := asyncio.current_task()) and task in self._task_tokens:
+                    return self._task_tokens[task]
         return getattr(self._local, "token", None)
 
     def _released(self, token: str, reply: int) -> None:
@@ -121,6 +126,8 @@ class AsyncLock(_Lock):
 
         After an unknown outcome or a cancellation, the client sends a release.
         """
+        import asyncio
+
         token, deadline = os.urandom(16).hex(), self._deadline(blocking, blocking_timeout)
         while True:
             with self._releasing_on_failure(token):

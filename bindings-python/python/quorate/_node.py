@@ -5,13 +5,12 @@ from __future__ import annotations
 import enum
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Literal, TypeAlias
+from typing import Any, Literal, TypeAlias
 
+from ._pickles import own_classes, publish
+from ._quorate import BusMessage, BusNode
 from ._sentinel import Close as Close
 from ._sentinel import Trace as Trace
-
-if TYPE_CHECKING:
-    from ._quorate import BusMessage
 
 
 class Profile(enum.StrEnum):  # {@core cluster::node::Profile}
@@ -264,6 +263,10 @@ Body: TypeAlias = dict[str, Any]
 
 def message_again(data: bytes) -> BusMessage:
     """Restores a pickled message. Existing pickles refer to this function by name."""
-    from . import _quorate
+    return BusMessage.decode(data)
 
-    return _quorate.BusMessage.decode(data)
+
+publish("quorate.cluster.node", own_classes(globals()))
+# The extension module has one namespace, where Raft has these names.
+BusMessage.__name__ = BusMessage.__qualname__ = "Message"
+BusNode.__name__ = BusNode.__qualname__ = "Node"

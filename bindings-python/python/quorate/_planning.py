@@ -6,7 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, TypeAlias
 
-from ._sentinel import Address
+from ._address import Address
+from ._pickles import own_classes, publish
 
 if TYPE_CHECKING:
     from typing_extensions import deprecated
@@ -172,3 +173,6 @@ class NodeSlots:  # {@core cluster::planning::NodeSlots}
     owned slot. Slots that are not listed have no keys. Given `maps`, `fix` also moves the keys of any other listed slot
     back to its owner.
     """
+
+
+publish("quorate.cluster.planning", own_classes(globals()))

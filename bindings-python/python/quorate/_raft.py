@@ -7,6 +7,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
+from ._pickles import own_classes, publish
+
 if TYPE_CHECKING:
     from ._quorate import Entry, Message, Node, ReadyNode
 
@@ -790,3 +792,6 @@ class Status:  # {@core raft::Status}
 def again(class_: type[Node | ReadyNode], state: bytes) -> Node | ReadyNode:
     """Restores a pickled node. Existing pickles refer to this function by name."""
     return class_.from_state(state)
+
+
+publish("quorate.raft", own_classes(globals()))

@@ -7,6 +7,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
+from ._pickles import own_classes, publish
+
 
 class HistoryCause(enum.StrEnum):  # {@core replication::HistoryCause}
     """The reason why a server's replication ID changed."""
@@ -417,3 +419,6 @@ class Loss:  # {@core replication::Loss}
     def window_ms(self) -> int:
         """The milliseconds between the acknowledgements of the first and the last lost write."""
         return max(self.last_ack_ms - self.first_ack_ms, 0)
+
+
+publish("quorate.replication", own_classes(globals()))

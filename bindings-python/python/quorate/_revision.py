@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, is_dataclass
 from typing import Final, Literal, TypeAlias
 
 from ._errors import RevisionError
+from ._pickles import own_classes, publish
 
 Data: TypeAlias = bytes | bytearray | memoryview | str
 """A key or value as an argument. A `str` is encoded as UTF-8."""
@@ -749,3 +750,36 @@ ASKED: Final = Asked.ASKED
 
 RECORDS = tuple(name for name, value in globals().items() if isinstance(value, type) and is_dataclass(value))
 """The names of the dataclasses, which the extension module converts to and from the core's types."""
+
+
+publish(
+    "quorate.revision.client",
+    [
+        Answered,
+        Asked,
+        Call,
+        Changed,
+        Committed,
+        Conflict,
+        Elected,
+        EndWatch,
+        Ended,
+        Failed,
+        Held,
+        Leader,
+        LeaderKey,
+        NotLeader,
+        Proclaimed,
+        Progress,
+        Released,
+        Relisting,
+        RequestProgress,
+        Resigned,
+        Restarted,
+        SnowflakeConfig,
+        Started,
+        Unknown,
+        Watch,
+    ],
+)
+publish("quorate.revision", own_classes(globals()))

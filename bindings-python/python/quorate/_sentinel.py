@@ -5,19 +5,10 @@ from __future__ import annotations
 import enum
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Literal, NamedTuple, TypeAlias, TypedDict
+from typing import Any, Literal, TypeAlias, TypedDict
 
-
-class Address(NamedTuple):  # {@members sentinel::Address}
-    """The network address of a server or a sentinel. A plain ``(host, port)`` tuple is accepted wherever one is expected."""
-
-    host: str
-    """An IP address or a hostname."""
-    port: int  # {@core}
-    """The TCP port."""
-
-    def __str__(self) -> str:
-        return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
+from ._address import Address as Address
+from ._pickles import own_classes, publish
 
 
 class Profile(enum.StrEnum):  # {@core sentinel::Profile}
@@ -513,3 +504,6 @@ class Status(TypedDict):  # {@members sentinel::Status}
     """The time at which TILT mode began, or `None` outside TILT mode."""
     masters: list[MasterStatus]  # {@core}
     """The monitored masters, sorted by name."""
+
+
+publish("quorate.sentinel", own_classes(globals()))

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, Literal, NotRequired, TypeAlias, TypedDict
 
-from ._cluster import _set_state
+from ._pickles import own_classes, publish, set_state
 from ._sentinel import Status
 
 if TYPE_CHECKING:
@@ -148,7 +148,7 @@ class Report:  # {@core quorate_simulator::Report} `str(report)` has one line fo
         return self._text
 
 
-Report.__setstate__ = _set_state  # type: ignore[attr-defined]
+Report.__setstate__ = set_state  # type: ignore[attr-defined]
 
 
 # ---- views
@@ -642,3 +642,7 @@ def again(script: str) -> World:
     world = _quorate.World.from_script(script)
     world.run()
     return world
+
+
+_UNEXPORTED = (AnyMachineView, AnyRaftView, AnyServerView)
+publish("quorate.sim", (class_ for class_ in own_classes(globals()) if class_ not in _UNEXPORTED))

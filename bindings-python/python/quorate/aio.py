@@ -48,16 +48,27 @@ from ._drivers.observable import Observable
 from ._drivers.provider import AsyncProvider
 from ._drivers.settings import Settings
 from ._errors import ClientError, ReplyError
-from ._etcd.client import Etcd, lock
-from ._etcd.holders import IdWorker, Leader, Lease, Lock
-from ._etcd.transaction import Transaction
-from ._etcd.watch import Watch
+from ._lazy import on_first_use
 from ._lock import AsyncLock as RedisLock
 from ._lock import LockError, LockNotOwnedError
 from ._script import AsyncScript as Script
 
 if TYPE_CHECKING:
     from ._drivers.messages import TypedMessage
+    from ._etcd.client import Etcd, lock
+    from ._etcd.holders import IdWorker, Leader, Lease, Lock
+    from ._etcd.transaction import Transaction
+    from ._etcd.watch import Watch
+else:
+    __getattr__, __dir__ = on_first_use(
+        globals(),
+        names={
+            "quorate._etcd.client": ["Etcd", "lock"],
+            "quorate._etcd.holders": ["IdWorker", "Leader", "Lease", "Lock"],
+            "quorate._etcd.transaction": ["Transaction"],
+            "quorate._etcd.watch": ["Watch"],
+        },
+    )
 
 __all__ = [
     "Batch",

@@ -42,14 +42,23 @@ from ._drivers.observable import Observable
 from ._drivers.provider import Provider, is_async
 from ._drivers.settings import Settings
 from ._errors import ClientError, ReplyError
-from ._etcd.blocking import Etcd
-from ._etcd.blocking_handles import IdWorker, Leader, Lease, Lock, Transaction, Watch
+from ._lazy import on_first_use
 from ._lock import BlockingLock as RedisLock
 from ._lock import LockError, LockNotOwnedError
 from ._script import BlockingScript as Script
 
 if TYPE_CHECKING:
     from ._drivers.messages import TypedMessage
+    from ._etcd.blocking import Etcd
+    from ._etcd.blocking_handles import IdWorker, Leader, Lease, Lock, Transaction, Watch
+else:
+    __getattr__, __dir__ = on_first_use(
+        globals(),
+        names={
+            "quorate._etcd.blocking": ["Etcd"],
+            "quorate._etcd.blocking_handles": ["IdWorker", "Leader", "Lease", "Lock", "Transaction", "Watch"],
+        },
+    )
 
 __all__ = [
     "Batch",

@@ -29,8 +29,6 @@ from ._errors import ClientError
 from ._quorate import RedisClient as Client
 from ._quorate import command_name, script_hash
 
-ClientError.__module__ = __name__
-
 __all__ = [
     "AnyClientOutput",
     "Client",

@@ -159,9 +159,3 @@ __all__ = [
     "VoteResult",
     "WireError",
 ]
-
-# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
-for _class in list(globals().values()):
-    if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._raft"):
-        _class.__module__ = __name__
-del _class

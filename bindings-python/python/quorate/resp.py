@@ -45,6 +45,7 @@ from ._errors import (
     RequestError,
     UnbalancedQuotes,
 )
+from ._lazy import on_first_use
 from ._quorate import (
     Decoder,
     Encoder,
@@ -55,21 +56,15 @@ from ._quorate import (
     encode_pipeline,
     split_inline,
 )
-from ._values import (
-    NEED_MORE,
-    Attributed,
-    Kind,
-    Limits,
-    NeedMore,
-    Pairs,
-    Push,
-    Request,
-    RequestLimits,
-    Token,
-    Value,
-    Verbatim,
-    VerbatimStr,
-)
+from ._replies import NEED_MORE, NeedMore, Pairs, Push, Request, Verbatim, VerbatimStr
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from ._values import Attributed, Kind, Limits, RequestLimits, Token, Value
+else:
+    __getattr__, __dir__ = on_first_use(
+        globals(), names={"quorate._values": ["Attributed", "Kind", "Limits", "RequestLimits", "Token", "Value"]}
+    )
 
 __all__ = [
     "NEED_MORE",
@@ -101,27 +96,3 @@ __all__ = [
     "encode_pipeline",
     "split_inline",
 ]
-
-# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
-for _class in (
-    Attributed,
-    CommitError,
-    EncodeError,
-    Kind,
-    Limits,
-    NeedMore,
-    Pairs,
-    PrefixError,
-    ProtocolError,
-    Push,
-    ReplyError,
-    Request,
-    RequestError,
-    RequestLimits,
-    Token,
-    UnbalancedQuotes,
-    Verbatim,
-    VerbatimStr,
-):
-    _class.__module__ = __name__
-del _class

@@ -195,8 +195,8 @@ impl RedisClient {
             .map_err(|refused| error::ClientError::new_err((refused.to_string(), refused.code())))?;
         config.explains_timeouts = explains_timeouts;
         // `RandomState` would repeat its keys in a forked child.
-        let random = py.import("random")?.call_method0("SystemRandom")?;
-        let seed = random.call_method1("getrandbits", (64,))?.extract()?;
+        let random = py.import("os")?.call_method1("urandom", (8,))?;
+        let seed = u64::from_le_bytes(random.extract()?);
         let settings = Settings::new(encoding, errors, maps, sets, attributes);
         Ok(Self(Lock::new(Machine {
             client: client::Client::with_seed(config, seed),

@@ -73,7 +73,7 @@ impl<'py> IntoPyObject<'py> for &Address {
 pub(crate) fn address<'py>(py: Python<'py>, address: &cluster::Address) -> PyResult<Bound<'py, PyAny>> {
     static CLASS: pyo3::sync::PyOnceLock<Py<PyAny>> = pyo3::sync::PyOnceLock::new();
     let class = CLASS.get_or_try_init(py, || {
-        PyResult::Ok(py.import("quorate._sentinel")?.getattr("Address")?.unbind())
+        PyResult::Ok(py.import("quorate._address")?.getattr("Address")?.unbind())
     })?;
     class.bind(py).call1((&address.host, address.port))
 }

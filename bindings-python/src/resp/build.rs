@@ -10,7 +10,7 @@ use pyo3::prelude::*;
 use quorate::resp::{Batch, Kind, RawToken};
 
 use super::cache::Cache;
-use super::classes::Classes;
+use super::classes::{Classes, RareClasses};
 use super::number;
 use super::text::{self, Text};
 
@@ -223,7 +223,7 @@ impl Builder {
                         self.frames.push(frame);
                         continue;
                     }
-                    match self.finish(classes, frame, &mut next)? {
+                    match self.finish(py, classes, frame, &mut next)? {
                         Some(value) => value,
                         None => continue,
                     }
@@ -258,7 +258,7 @@ impl Builder {
                 let Some(frame) = self.frames.pop() else {
                     break;
                 };
-                match self.finish(classes, frame, &mut next)? {
+                match self.finish(py, classes, frame, &mut next)? {
                     Some(finished) => value = finished,
                     None => break,
                 }
@@ -348,7 +348,13 @@ impl Builder {
 
     /// Returns the Python object for a complete aggregate, or `None` for attributes, which wait for their value.
     #[inline]
-    fn finish(&mut self, classes: &Classes, frame: Frame, next: &mut usize) -> Result<Option<Object>, Raised> {
+    fn finish(
+        &mut self,
+        py: Python<'_>,
+        classes: &Classes,
+        frame: Frame,
+        next: &mut usize,
+    ) -> Result<Option<Object>, Raised> {
         if frame.streamed {
             // The end marker.
             *next += 1;
@@ -377,13 +383,17 @@ impl Builder {
                 Ok(None)
             }
             Shape::Attributed => {
+                let rare = RareClasses::get(py).map_err(|error| {
+                    error.restore(py);
+                    Raised
+                })?;
                 let value = self.values.pop().ok_or(Raised)?;
                 let attributes = self.map(classes, frame.base);
                 // SAFETY: the class, the value and the attributes are alive. The last two are owned, and released once.
                 unsafe {
                     let object = match &attributes {
                         Ok(attributes) => ffi::PyObject_CallFunctionObjArgs(
-                            classes.attributed.as_ptr(),
+                            rare.attributed.as_ptr(),
                             value.as_ptr(),
                             attributes.as_ptr(),
                             ptr::null_mut::<ffi::PyObject>(),

@@ -8,7 +8,7 @@ use pyo3::types::{PyList, PyType};
 use pyo3::{type_hint_identifier, type_hint_subscript};
 use quorate::resp;
 
-use crate::data::typed_result;
+use crate::data::{load, typed_result};
 use crate::error;
 
 /// The classes for values that have no matching built-in type.
@@ -17,14 +17,9 @@ pub(super) struct Classes {
     pub(super) push: Py<PyType>,
     pub(super) verbatim: Py<PyType>,
     pub(super) verbatim_str: Py<PyType>,
-    pub(super) attributed: Py<PyType>,
     pub(super) reply_error: Py<PyType>,
     pub(super) request: Py<PyType>,
-    pub(super) limits: Py<PyType>,
-    pub(super) request_limits: Py<PyType>,
     pub(super) need_more: Py<PyAny>,
-    kind: Py<PyType>,
-    token: Py<PyType>,
 }
 
 impl Classes {
@@ -32,23 +27,40 @@ impl Classes {
     #[inline]
     pub(super) fn get(py: Python<'_>) -> PyResult<&Self> {
         static CLASSES: PyOnceLock<Classes> = PyOnceLock::new();
-        CLASSES.get_or_try_init(py, || {
-            let values = py.import("quorate._values")?;
-            let errors = py.import("quorate._errors")?;
-            let class = |module: &Bound<'_, PyModule>, name| -> PyResult<Py<PyType>> {
-                Ok(module.getattr(name)?.cast_into::<PyType>()?.unbind())
-            };
+        cached(py, &CLASSES, |py| {
+            let replies = load(py, "quorate._replies")?;
             Ok(Self {
-                pairs: class(&values, "Pairs")?,
-                push: class(&values, "Push")?,
-                verbatim: class(&values, "Verbatim")?,
-                verbatim_str: class(&values, "VerbatimStr")?,
+                pairs: class(&replies, "Pairs")?,
+                push: class(&replies, "Push")?,
+                verbatim: class(&replies, "Verbatim")?,
+                verbatim_str: class(&replies, "VerbatimStr")?,
+                reply_error: class(&load(py, "quorate._errors")?, "ReplyError")?,
+                request: class(&replies, "Request")?,
+                need_more: replies.getattr("NEED_MORE")?.unbind(),
+            })
+        })
+    }
+}
+
+/// The classes that the default settings do not need. Their module is slow to import.
+pub(super) struct RareClasses {
+    pub(super) attributed: Py<PyType>,
+    limits: Py<PyType>,
+    request_limits: Py<PyType>,
+    kind: Py<PyType>,
+    token: Py<PyType>,
+}
+
+impl RareClasses {
+    /// Returns the classes. The first call imports their module.
+    pub(super) fn get(py: Python<'_>) -> PyResult<&Self> {
+        static CLASSES: PyOnceLock<RareClasses> = PyOnceLock::new();
+        cached(py, &CLASSES, |py| {
+            let values = load(py, "quorate._values")?;
+            Ok(Self {
                 attributed: class(&values, "Attributed")?,
-                reply_error: class(&errors, "ReplyError")?,
-                request: class(&values, "Request")?,
                 limits: class(&values, "Limits")?,
                 request_limits: class(&values, "RequestLimits")?,
-                need_more: values.getattr("NEED_MORE")?.unbind(),
                 kind: class(&values, "Kind")?,
                 token: class(&values, "Token")?,
             })
@@ -70,6 +82,25 @@ impl Classes {
     }
 }
 
+/// Returns the cell's value, which `make` provides at first. Unlike `get_or_try_init`, it holds no lock during `make`:
+/// a signal handler or a forked child would wait for that lock for ever.
+#[inline]
+fn cached<T>(
+    py: Python<'_>,
+    cell: &'static PyOnceLock<T>,
+    make: fn(Python<'_>) -> PyResult<T>,
+) -> PyResult<&'static T> {
+    if let Some(value) = cell.get(py) {
+        return Ok(value);
+    }
+    let value = make(py)?;
+    Ok(cell.get_or_init(py, || value))
+}
+
+fn class(module: &Bound<'_, PyAny>, name: &str) -> PyResult<Py<PyType>> {
+    Ok(module.getattr(name)?.cast_into::<PyType>()?.unbind())
+}
+
 /// `list[Token]`
 pub(crate) struct Tokens<'py>(pub(super) Bound<'py, PyList>);
 
@@ -84,7 +115,7 @@ typed_result!(
 
 impl<'py> Tokens<'py> {
     pub(super) fn of(py: Python<'py>, tokens: &[resp::Token]) -> PyResult<Self> {
-        let classes = Classes::get(py)?;
+        let classes = RareClasses::get(py)?;
         let tokens = tokens.iter().map(|token| classes.token(py, token));
         PyList::new(py, tokens.collect::<PyResult<Vec<_>>>()?).map(Self)
     }
@@ -131,22 +162,17 @@ impl RequestLimits<'_> {
 macro_rules! settings {
     ($type:ident, $class:ident, $name:literal) => {
         impl<'py> $type<'py> {
-            /// Returns the given settings, or the defaults.
-            pub(super) fn or_default(py: Python<'py>, given: Option<Self>) -> PyResult<Self> {
-                match given {
-                    Some(given) => Ok(given),
-                    None => Ok(Self(Classes::get(py)?.$class.bind(py).call0()?)),
-                }
-            }
-
             /// Returns the Python object.
             pub(super) fn unbind(self) -> Py<PyAny> {
                 self.0.unbind()
             }
 
-            /// Wraps a stored Python object.
-            pub(super) fn of(object: &Py<PyAny>, py: Python<'py>) -> Self {
-                Self(object.bind(py).clone())
+            /// Wraps a stored Python object, or creates the defaults if none was given.
+            pub(super) fn or_default(py: Python<'py>, given: Option<&Py<PyAny>>) -> PyResult<Self> {
+                match given {
+                    Some(given) => Ok(Self(given.bind(py).clone())),
+                    None => Ok(Self(RareClasses::get(py)?.$class.bind(py).call0()?)),
+                }
             }
         }
 
@@ -156,7 +182,7 @@ macro_rules! settings {
             const INPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._values", $name);
 
             fn extract(object: Borrowed<'_, 'py, PyAny>) -> PyResult<Self> {
-                if object.is_instance(Classes::get(object.py())?.$class.bind(object.py()))? {
+                if object.is_instance(RareClasses::get(object.py())?.$class.bind(object.py()))? {
                     Ok(Self(object.to_owned()))
                 } else {
                     Err(crate::data::wrong_type(&object, $name))

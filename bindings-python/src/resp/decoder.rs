@@ -47,7 +47,8 @@ use crate::lock::{Lock, Locked};
 #[pyclass(frozen, module = "quorate.resp")]
 pub(crate) struct Decoder {
     machine: Lock<Machine>,
-    limits: Py<PyAny>,
+    /// `None` stands for the defaults.
+    limits: Option<Py<PyAny>>,
     /// The only object here that may refer back to the decoder. The builder holds a second reference.
     reply_error: Option<Py<PyAny>>,
 }
@@ -87,11 +88,11 @@ impl Decoder {
         attributes: bool,
     ) -> PyResult<Self> {
         let reply_error = reply_error.map(|make| make.0);
-        let limits = Limits::or_default(py, limits)?;
+        let core_limits = limits.as_ref().map(Limits::to_core).transpose()?;
         let text = Text::optional(py, encoding, Some(errors))?;
         Ok(Self {
             machine: Lock::new(Machine {
-                core: resp::Decoder::new(limits.to_core()?),
+                core: resp::Decoder::new(core_limits.unwrap_or_default()),
                 builder: Builder::new(Shapes {
                     text,
                     reply_error: reply_error.as_ref().map(|make| make.clone_ref(py)),
@@ -104,7 +105,7 @@ impl Decoder {
                 loan: None,
                 last_leaf: None,
             }),
-            limits: limits.unbind(),
+            limits: limits.map(Limits::unbind),
             reply_error,
         })
     }
@@ -270,8 +271,8 @@ impl Decoder {
 
     /// The decoder's `Limits`.
     #[getter]
-    fn limits<'py>(&self, py: Python<'py>) -> Limits<'py> {
-        Limits::of(&self.limits, py)
+    fn limits<'py>(&self, py: Python<'py>) -> PyResult<Limits<'py>> {
+        Limits::or_default(py, self.limits.as_ref())
     }
 
     /// The `ProtocolError` that every poll raises until `reset`, or `None` if there is none.

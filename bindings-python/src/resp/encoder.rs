@@ -9,7 +9,7 @@ use pyo3::types::{PyBool, PyBytes, PyDict, PyFloat, PyFrozenSet, PyInt, PyList, 
 use pyo3::{ffi, intern, type_hint_identifier, type_hint_union};
 use quorate::resp::{self, Protocol};
 
-use super::classes::Classes;
+use super::classes::{Classes, RareClasses};
 use super::number;
 use crate::data::{self, Data};
 use crate::error::{self, EncodeError};
@@ -375,15 +375,6 @@ fn write_one<'py>(
             encoder.simple_error(raw)
         });
     }
-    if value.is_instance(classes.attributed.bind(py))? {
-        let attributes = value.getattr(intern!(py, "attributes"))?;
-        let items = pairs_of(&attributes, classes)?
-            .ok_or_else(|| data::wrong_type(&attributes, "a dict or Pairs as attributes"))?;
-        encoder.attributes((items.len() / 2) as u64).map_err(error::encode)?;
-        let value = value.getattr(intern!(py, "value"))?;
-        let items: Vec<_> = items.iter().chain([value]).collect();
-        return PyTuple::new(py, items).map(Some);
-    }
     if let Some(items) = pairs_of(value, classes)? {
         encoder.map((items.len() / 2) as u64).map_err(error::encode)?;
         return Ok(Some(items));
@@ -403,6 +394,14 @@ fn write_one<'py>(
         let items = PyTuple::new(py, value.try_iter()?.collect::<PyResult<Vec<_>>>()?)?;
         let count = items.len() as u64;
         (items, encoder.set(count))
+    } else if value.is_instance(RareClasses::get(py)?.attributed.bind(py))? {
+        let attributes = value.getattr(intern!(py, "attributes"))?;
+        let items = pairs_of(&attributes, classes)?
+            .ok_or_else(|| data::wrong_type(&attributes, "a dict or Pairs as attributes"))?;
+        encoder.attributes((items.len() / 2) as u64).map_err(error::encode)?;
+        let value = value.getattr(intern!(py, "value"))?;
+        let items: Vec<_> = items.iter().chain([value]).collect();
+        return PyTuple::new(py, items).map(Some);
     } else {
         return Err(PyTypeError::new_err(format!(
             "cannot encode a value of type {}",

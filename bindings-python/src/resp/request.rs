@@ -27,7 +27,8 @@ use crate::lock::{Lock, Locked};
 #[pyclass(frozen, module = "quorate.resp")]
 pub(crate) struct RequestDecoder {
     machine: Lock<Machine>,
-    limits: Py<PyAny>,
+    /// `None` stands for the defaults.
+    limits: Option<Py<PyAny>>,
 }
 
 struct Machine {
@@ -39,14 +40,14 @@ struct Machine {
 impl RequestDecoder {
     #[new]
     #[pyo3(signature = (*, limits=None))]
-    fn new(py: Python<'_>, limits: Option<RequestLimits<'_>>) -> PyResult<Self> {
-        let limits = RequestLimits::or_default(py, limits)?;
+    fn new(limits: Option<RequestLimits<'_>>) -> PyResult<Self> {
+        let core_limits = limits.as_ref().map(RequestLimits::to_core).transpose()?;
         Ok(Self {
             machine: Lock::new(Machine {
-                core: resp::RequestDecoder::new(limits.to_core()?),
+                core: resp::RequestDecoder::new(core_limits.unwrap_or_default()),
                 loan: None,
             }),
-            limits: limits.unbind(),
+            limits: limits.map(RequestLimits::unbind),
         })
     }
 
@@ -176,8 +177,8 @@ impl RequestDecoder {
 
     /// The `RequestLimits` that the decoder was created with.
     #[getter]
-    fn limits<'py>(&self, py: Python<'py>) -> RequestLimits<'py> {
-        RequestLimits::of(&self.limits, py)
+    fn limits<'py>(&self, py: Python<'py>) -> PyResult<RequestLimits<'py>> {
+        RequestLimits::or_default(py, self.limits.as_ref())
     }
 
     fn __repr__(&self, py: Python<'_>) -> PyResult<String> {

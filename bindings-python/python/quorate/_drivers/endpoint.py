@@ -11,8 +11,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import TypeAlias
 
+from .._address import Address
 from .._client import ConnectOptions
-from .._sentinel import Address
 from . import sockets
 
 AddressMap: TypeAlias = Callable[[Address], tuple[str, int] | None]

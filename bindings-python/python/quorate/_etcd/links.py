@@ -17,6 +17,7 @@ from contextlib import suppress
 from functools import cache, partial
 from typing import Any
 
+from .._address import Address
 from .._client import ConnectOptions
 from .._drivers import endpoint, sockets
 from .._drivers.connection import Lookup
@@ -24,7 +25,6 @@ from .._drivers.loop_connections import LoopConnection, SelectorConnection, Tran
 from .._drivers.reading import READ_SIZE, Source
 from .._drivers.tls import Tls
 from .._quorate import EtcdPools
-from .._sentinel import Address
 from .http import Endpoint
 
 _KEEPALIVE_MS = 15_000

@@ -25,6 +25,9 @@ A `Router` is a cluster client without the sockets: it follows redirects, retrie
 slot map. `ShardSubscriptions` does the same for sharded pub/sub. `quorate.aio` is built on them, and adds the sockets.
 """
 
+from typing import TYPE_CHECKING
+
+from .._address import Address
 from .._cluster import (
     AddressChanged,
     Asked,
@@ -75,6 +78,7 @@ from .._errors import (
     UnknownOutcome,
     UnknownSlot,
 )
+from .._lazy import on_first_use
 from .._quorate import (
     SLOTS,
     Part,
@@ -94,7 +98,11 @@ from .._quorate import (
     plan,
     tag_for_slot,
 )
-from .._sentinel import Address
+
+if TYPE_CHECKING:
+    from . import node, planning
+else:
+    __getattr__, __dir__ = on_first_use(globals(), submodules=["node", "planning"])
 
 __all__ = [
     "SLOTS",
@@ -164,11 +172,3 @@ __all__ = [
     "planning",
     "tag_for_slot",
 ]
-
-# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
-for _class in list(globals().values()):
-    if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._cluster"):
-        _class.__module__ = __name__
-del _class
-
-from . import node, planning  # noqa: E402

@@ -89,11 +89,3 @@ __all__ = [
     "Trace",
     "Unlinked",
 ]
-
-# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
-for _class in list(globals().values()):
-    if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._node"):
-        _class.__module__ = __name__
-for _class in (Message, Node):
-    _class.__name__ = _class.__qualname__ = _class.__name__.removeprefix("Bus")
-del _class

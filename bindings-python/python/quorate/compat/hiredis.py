@@ -14,10 +14,13 @@ and a push inside a reply is returned before that reply.
 
 from __future__ import annotations
 
-from typing import Any
-
+# A reader would otherwise load these during its first reply.
+from .. import _errors, _replies  # noqa: F401
 from .._quorate import Reader, pack_command
-from . import _clients
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from typing import Any
 
 __all__ = [
     "HiredisError",
@@ -47,7 +50,7 @@ class ReplyError(HiredisError):
     """An error reply from the server. It is returned instead of raised."""
 
 
-class PushNotification(list[Any]):
+class PushNotification(list["Any"]):
     """A RESP3 push: an out-of-band message from the server."""
 
 
@@ -60,6 +63,8 @@ def install() -> None:
     Issues a `RuntimeWarning` for valkey-py in that state, for connections that keep another parser, and for an
     unsupported version.
     """
+    from . import _clients
+
     _clients.install()
 
 
@@ -68,4 +73,6 @@ def is_active() -> bool:
 
     A connection that is given its own ``parser_class`` uses that class, and does not count.
     """
+    from . import _clients
+
     return _clients.is_active()

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any
-
 from . import hiredis
 from .hiredis import ProtocolError, ReplyError, pack_command
+
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from typing import Any
 
 __all__ = ["LibvalkeyError", "ProtocolError", "Reader", "ReplyError", "__version__", "pack_command"]
 

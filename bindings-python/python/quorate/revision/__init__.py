@@ -24,7 +24,10 @@ b'a'
 JSON gateway, so a short HTTP server can stand in for a cluster.
 """
 
+from typing import TYPE_CHECKING
+
 from .._errors import RevisionError
+from .._lazy import on_first_use
 from .._quorate import Auth, Namespace, Store, prefix_end, to_json
 from .._revision import (
     CompactionRequest,
@@ -64,6 +67,11 @@ from .._revision import (
     TxnResponse,
     WatchResponse,
 )
+
+if TYPE_CHECKING:
+    from . import client
+else:
+    __getattr__, __dir__ = on_first_use(globals(), submodules=["client"])
 
 __all__ = [
     "Auth",
@@ -110,11 +118,3 @@ __all__ = [
     "prefix_end",
     "to_json",
 ]
-
-# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
-for _class in list(globals().values()):
-    if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._revision"):
-        _class.__module__ = __name__
-del _class
-
-from . import client  # noqa: E402

@@ -86,9 +86,3 @@ __all__ = [
     "WatchTracker",
     "Worker",
 ]
-
-# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
-for _class in list(globals().values()):
-    if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._revision"):
-        _class.__module__ = __name__
-del _class

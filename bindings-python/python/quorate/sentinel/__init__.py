@@ -15,7 +15,10 @@ driver on asyncio.
 Clients find servers through sentinels with `quorate.sentinel.discovery`.
 """
 
+from typing import TYPE_CHECKING
+
 from .._errors import SentinelError, SettingError, UnknownLink
+from .._lazy import on_first_use
 from .._quorate import Sentinel, driver_directives, rewrite_config, script_paths
 from .._sentinel import (
     Address,
@@ -43,6 +46,11 @@ from .._sentinel import (
     Timing,
     Trace,
 )
+
+if TYPE_CHECKING:
+    from . import discovery
+else:
+    __getattr__, __dir__ = on_first_use(globals(), submodules=["discovery"])
 
 __all__ = [
     "Address",
@@ -78,11 +86,3 @@ __all__ = [
     "rewrite_config",
     "script_paths",
 ]
-
-# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
-for _class in list(globals().values()):
-    if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._sentinel"):
-        _class.__module__ = __name__
-del _class
-
-from . import discovery  # noqa: E402

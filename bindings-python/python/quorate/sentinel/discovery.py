@@ -95,9 +95,3 @@ __all__ = [
     "UnknownLink",
     "WrongRole",
 ]
-
-# Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
-for _class in list(globals().values()):
-    if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._discovery"):
-        _class.__module__ = __name__
-del _class

@@ -11,8 +11,23 @@ The pytest fixtures ``redis_server``, ``redis_sentinel``, ``redis_cluster``, ``r
 them. The marker ``drill`` runs a test once for each incident.
 """
 
-from ._drill import DrillError, DrillRow, drill
-from ._servers import Servers
-from ._storm import NoFaultsError, Trouble, storm
+from typing import TYPE_CHECKING
+
+from .._lazy import on_first_use
+from . import _clock  # noqa: F401  # It must load before a test replaces the clock.
+
+if TYPE_CHECKING:
+    from ._drill import DrillError, DrillRow, drill
+    from ._servers import Servers
+    from ._storm import NoFaultsError, Trouble, storm
+else:
+    __getattr__, __dir__ = on_first_use(
+        globals(),
+        names={
+            "quorate.testing._drill": ["DrillError", "DrillRow", "drill"],
+            "quorate.testing._servers": ["Servers"],
+            "quorate.testing._storm": ["NoFaultsError", "Trouble", "storm"],
+        },
+    )
 
 __all__ = ["DrillError", "DrillRow", "NoFaultsError", "Servers", "Trouble", "drill", "storm"]

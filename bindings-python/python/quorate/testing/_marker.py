@@ -1,18 +1,18 @@
 """The pytest marker ``drill``, which makes one test of each incident."""
 
+from __future__ import annotations
+
 import contextlib
 import shlex
-from collections.abc import Callable, Generator
-from typing import Any
+from collections.abc import Callable, Generator, Mapping
+from typing import TYPE_CHECKING, Any
 
 import pytest
 from _pytest.runner import runtestprotocol
 
-from .._quorate import Drill
-from ._drill import judge, plan_drill, select
-from ._runs import Limits, warn_of_missing_commands
-from ._servers import Servers, is_failure
-from ._watchdog import can_interrupt, interrupted
+if TYPE_CHECKING:
+    from .._quorate import Drill
+    from ._servers import Servers
 
 SYSTEMS = {
     "redis_server": "redis",
@@ -24,9 +24,9 @@ SYSTEMS = {
 PARAMETER = "quorate_incident"
 NO_FAULTS = "no-faults"
 
-STARTED = pytest.StashKey[list[Servers]]()
+STARTED = pytest.StashKey["list[Servers]"]()
 # The plan for each test, or `None` if it has failed without faults.
-PLANS = pytest.StashKey[dict[str, Drill | None]]()
+PLANS = pytest.StashKey["dict[str, Drill | None]"]()
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
@@ -36,6 +36,8 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
         return
     if len(systems) > 1:
         pytest.fail(f"a drill needs one kind of servers, found {' and '.join(systems)}", pytrace=False)
+    from ._drill import select
+
     metafunc.fixturenames.append(PARAMETER)
     metafunc.parametrize(PARAMETER, [NO_FAULTS, *select(systems[0], marker.args)])
 
@@ -66,7 +68,7 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
     marker, incident = item.get_closest_marker("drill"), parameters_of(item).get(PARAMETER)
     if marker and incident:
         runtest = item.runtest
-        item.runtest = lambda: run(item, runtest, incident, Limits(**marker.kwargs))  # type: ignore[method-assign]
+        item.runtest = lambda: run(item, runtest, incident, marker.kwargs)  # type: ignore[method-assign]
     elif marker:
         # A project may have its own marker of this name, so this is no error.
         item.warn(
@@ -79,8 +81,14 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, Any, None]:
         del item.runtest
 
 
-def run(item: pytest.Item, runtest: Callable[[], None], incident: str, limits: Limits) -> None:
+def run(item: pytest.Item, runtest: Callable[[], None], incident: str, options: Mapping[str, Any]) -> None:
+    from ._drill import judge, plan_drill
+    from ._runs import Limits, warn_of_missing_commands
+    from ._servers import is_failure
+    from ._watchdog import can_interrupt, interrupted
+
     __tracebackhide__ = True
+    limits = Limits(**options)
     servers, plans, key = item.stash[STARTED][0], plans_of(item), key_of(item)
     plan, failure = plans.setdefault(key, None), None
     try:

@@ -1,16 +1,26 @@
-"""The fixtures. pytest finds them by the package's entry point."""
+"""The fixtures. pytest finds them by the package's entry point.
+
+Every run of pytest loads this module and `_marker`, so they import the simulator only when a test needs it.
+"""
+
+from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import closing
+from typing import TYPE_CHECKING
 
 import pytest
 
 from . import _marker
 from ._marker import STARTED
-from ._servers import Servers
+
+if TYPE_CHECKING:
+    from ._servers import Servers
 
 
 def serve(system: str, request: pytest.FixtureRequest) -> Iterator[Servers]:
+    from ._servers import Servers
+
     marker = request.node.get_closest_marker("quorate")
     with closing(Servers(system, **(marker.kwargs if marker else {}))) as servers:
         _marker.plan_incident(request.node, servers)

@@ -1,13 +1,13 @@
 """One run of a scenario in a drill or a storm."""
 
 import inspect
-import time
 import warnings
 from collections.abc import Callable
 from dataclasses import dataclass
 
 from .._quorate import unsupported_warning
 from ..sim import Duration, World
+from ._clock import read_clock
 from ._servers import Servers, is_failure, microseconds
 from ._watchdog import Check, call_until
 
@@ -29,7 +29,6 @@ class Limits:
 
     def start(self, servers: Servers) -> Check:
         seconds = DEFAULT_SECONDS if self.timeout is None else microseconds(self.timeout) / 1e6
-        # Scenarios may replace `time.monotonic`, as freezegun does.
         deadline = read_clock() + seconds
 
         def check() -> str | None:
@@ -38,10 +37,6 @@ class Limits:
             return servers._listener.hang() if self.timeout is None else None
 
         return check
-
-
-def read_clock(clock: Callable[[], float] = time.monotonic) -> float:
-    return clock()
 
 
 def run_scenario(servers: Servers, scenario: Scenario, limits: Limits, faults: int = 0) -> BaseException | None:

@@ -13,8 +13,9 @@ from typing import Any
 
 from .._quorate import FaultSearch, applied_faults, can_replay, write_counts
 from ..sim import Duration, World
+from ._clock import read_clock
 from ._report import report
-from ._runs import Limits, Scenario, read_clock, run_scenario, warn_of_missing_commands
+from ._runs import Limits, Scenario, run_scenario, warn_of_missing_commands
 from ._servers import Servers
 
 Faults = list[list[tuple[int, str]]]

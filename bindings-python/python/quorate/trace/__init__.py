@@ -22,8 +22,6 @@ from .._quorate import check_trace
 
 __all__ = ["Cause", "Event", "Report", "TraceError", "Violation", "check"]
 
-TraceError.__module__ = __name__
-
 
 @dataclass(frozen=True, slots=True)
 class Event:

@@ -1,0 +1,320 @@
+"""Each subject loads on first use, and a program cannot tell when that was. Every test starts a new interpreter."""
+
+from __future__ import annotations
+
+import os
+import pickle
+import subprocess
+import sys
+import textwrap
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+import quorate
+from quorate import cluster, resp
+from quorate.cluster import node
+from quorate.testing import Servers
+
+SUBJECTS = ["client", "cluster", "raft", "replication", "resp", "revision", "sentinel", "sim", "trace"]
+NESTED = ["cluster.node", "cluster.planning", "revision.client", "sentinel.discovery"]
+MACHINES = {
+    f"quorate.{prefix}{name}"
+    for name in ("cluster", "raft", "replication", "revision", "sentinel", "sim", "trace")
+    for prefix in ("", "_")
+}
+LAZY_MODULES = [
+    "quorate",
+    "quorate.aio",
+    "quorate.blocking",
+    "quorate.cluster",
+    "quorate.compat",
+    "quorate.resp",
+    "quorate.revision",
+    "quorate.sentinel",
+    "quorate.testing",
+]
+needs_posix = pytest.mark.skipif(os.name != "posix", reason="needs fork and signal masks")
+
+
+def run(*parts: str) -> str:
+    """Runs a program, and returns its output."""
+    program = "\n".join(map(textwrap.dedent, parts))
+    result = subprocess.run([sys.executable, "-W", "error", "-c", program], capture_output=True, text=True, timeout=120)
+    assert (result.returncode, result.stderr) == (0, "")
+    return result.stdout
+
+
+def loaded_by(program: str) -> set[str]:
+    return set(run("import sys; _before = set(sys.modules)", program, "print(*set(sys.modules) - _before)").split())
+
+
+def first_bus_message(machine: node.Node) -> node.Message:
+    while outputs := machine.drain():
+        for output in outputs:
+            match output:
+                case node.Persist(ticket=ticket):
+                    machine.persisted(ticket)
+                case node.Connect(link=link):
+                    machine.connected(link, 100)
+                case node.Send(message=message):
+                    return message
+    raise AssertionError("the node has sent nothing")
+
+
+@pytest.fixture(scope="module")
+def url() -> Iterator[str]:
+    with Servers("redis") as servers:
+        yield f"redis://127.0.0.1:{servers.port}"
+
+
+# ---- what is loaded
+
+
+@pytest.mark.parametrize(
+    "program",
+    [
+        "import quorate",
+        r"""
+        from quorate.resp import NEED_MORE, Decoder, ReplyError, encode_command
+        encode_command("GET", "key")
+        decoder = Decoder()
+        assert decoder.poll() is NEED_MORE
+        decoder.feed(b"*2\r\n%1\r\n+a\r\n:1\r\n-ERR no\r\n")
+        assert decoder.poll() == [{b"a": 1}, ReplyError("ERR no")]
+        """,
+        """
+        from quorate.resp import RequestDecoder, encode
+        decoder = RequestDecoder()
+        decoder.feed(encode([b"PING"]))
+        assert decoder.poll() == [b"PING"]
+        """,
+        r"""
+        from quorate.compat import hiredis
+        reader = hiredis.Reader()
+        reader.feed(b"*1\r\n:1\r\n")
+        assert reader.gets() == [1]
+        """,
+    ],
+    ids=["package", "client", "server", "drop-in"],
+)
+def test_codec_loads_no_machine_and_no_slow_standard_module(program: str) -> None:
+    assert not loaded_by(program) & {*MACHINES, "quorate._client", "dataclasses", "inspect", "re", "typing"}
+
+
+def test_blocking_client_loads_no_other_subject_and_no_asyncio(url: str) -> None:
+    loaded = loaded_by(f"""
+        from quorate import blocking
+        with blocking.connect({url!r}) as redis, redis.lock("lock"):
+            assert redis.get("key") is None
+    """)
+    assert not loaded & {*MACHINES, "quorate._etcd", "quorate._values", "asyncio"}
+
+
+def test_asyncio_client_loads_no_other_subject(url: str) -> None:
+    loaded = loaded_by(f"""
+        import asyncio
+        from quorate import aio
+        async def main():
+            async with aio.connect({url!r}) as redis:
+                assert await redis.get("key") is None
+        asyncio.run(main())
+    """)
+    assert not loaded & {*MACHINES, "quorate._etcd", "quorate._values"}
+
+
+def test_calls_of_a_client_import_nothing(url: str) -> None:
+    """A signal handler may call the client while its thread is in the middle of any import."""
+    run(f"""
+        import sys
+        from quorate import blocking
+        before = set(sys.modules)
+        with blocking.connect({url!r}) as redis:
+            redis.hset("hash", "field", 1)
+            redis.pipeline([["HGETALL", "hash"], ["GET", "hash"]])
+            redis.nodes()
+            redis.stats()
+        assert not [name for name in set(sys.modules) - before if not name.startswith("encodings.")]
+    """)
+
+
+def test_unused_pytest_plugin_loads_no_simulator(tmp_path: Path) -> None:
+    (tmp_path / "test_other.py").write_text("def test_other(): pass\n")
+    loaded = loaded_by(f"import pytest; assert pytest.main(['-q', '-p', 'no:cacheprovider', {str(tmp_path)!r}]) == 0")
+    assert "quorate.testing._marker" in loaded
+    assert not loaded & {*MACHINES, "quorate._quorate", "quorate.testing._servers"}
+
+
+# ---- names
+
+
+@pytest.mark.parametrize("name", SUBJECTS + NESTED)
+def test_subject_is_an_attribute_of_the_package(name: str) -> None:
+    assert run(f"import quorate; print(quorate.{name}.__name__)") == f"quorate.{name}\n"
+
+
+@pytest.mark.parametrize("name", LAZY_MODULES)
+def test_unloaded_names_are_listed_and_exported(name: str) -> None:
+    run(f"""
+        import pydoc, {name} as module
+        assert set(module.__all__) <= set(dir(module))
+        assert not hasattr(module, "missing")
+        from {name} import *
+        assert set(module.__all__) <= set(globals())
+        assert pydoc.render_doc(module)
+    """)
+
+
+def test_loading_a_name_keeps_the_patch_of_another() -> None:
+    run("""
+        from unittest import mock
+        from quorate import resp
+        with mock.patch("quorate.resp.Limits") as patched:
+            assert resp.Token.__name__ == "Token" and resp.Limits is patched
+        assert resp.Limits().max_depth == 1024
+    """)
+
+
+@pytest.mark.parametrize("name", sorted(path.stem for path in Path(quorate.__file__).parent.glob("_[a-z]*.py")))
+def test_classes_have_their_public_names_before_their_public_module_is_imported(name: str) -> None:
+    run(f"""
+        import quorate.{name} as module
+        def names():
+            return {{name: repr(value) for name, value in vars(module).items() if isinstance(value, type)}}
+        before = names()
+        from quorate import *
+        {", ".join(NESTED)}
+        assert names() == before
+    """)
+
+
+@pytest.mark.parametrize("name", sorted({*SUBJECTS, *NESTED} - {"client"}))
+def test_exported_classes_name_a_public_module_that_has_them(name: str) -> None:
+    module = __import__(f"quorate.{name}", fromlist=["__all__"])
+    for value in (getattr(module, exported) for exported in module.__all__):
+        if isinstance(value, type):
+            assert "._" not in value.__module__
+            assert pickle.loads(pickle.dumps(value)) is value
+
+
+def test_object_from_rust_pickles_under_the_name_of_an_unloaded_module() -> None:
+    output = run("""
+        import pickle
+        from quorate.client import Client
+        address = Client("redis://127.0.0.1:1").first_address
+        print(type(address), b"quorate.sentinel" in pickle.dumps(address))
+    """)
+    assert output == "<class 'quorate.sentinel.Address'> True\n"
+
+
+def test_unpickled_objects_look_and_pickle_the_same() -> None:
+    machine = node.Node(node.Config(id="f" * 40, port=7000, seed=1), 0)
+    machine.command(["CLUSTER", "MEET", "127.0.0.1", 7001], 0)
+    machine.tick(100)
+    message = first_bus_message(machine)
+    for value in message, cluster.SlotMap(), resp.Limits(max_depth=3), resp.Attributed(1, {}), cluster.UnknownSlot("a", "b"):
+        data = pickle.dumps(value)
+        output = run(f"import pickle; value = pickle.loads({data!r}); print(type(value), pickle.dumps(value))")
+        assert output == f"{type(value)} {data!r}\n"
+
+
+def test_default_limits_are_those_of_the_classes() -> None:
+    assert resp.Decoder().limits == resp.Limits()
+    assert resp.Decoder().state_hash() == resp.Decoder(limits=resp.Limits()).state_hash()
+    assert resp.RequestDecoder().limits == resp.RequestLimits()
+    assert resp.RequestDecoder().state_hash() == resp.RequestDecoder(limits=resp.RequestLimits()).state_hash()
+
+
+def test_drills_read_the_clock_from_before_their_first_use() -> None:
+    run("""
+        import time
+        from unittest import mock
+        from quorate import testing
+        with mock.patch("time.monotonic", lambda: -1.0):
+            testing.drill
+            from quorate.testing._runs import read_clock
+            assert read_clock() > 0
+    """)
+
+
+# ---- threads, signals and fork
+
+FIRST_USES = r"""
+    import os, signal, sys, threading, time
+    import quorate
+    from quorate import resp
+
+    def attributed():
+        decoder = resp.Decoder(attributes=True)
+        decoder.feed(b"|1\r\n+a\r\n:1\r\n:2\r\n")
+        return type(decoder.poll())
+
+    def before_running(name, action):
+        # Calls `action` once, when the module is in `sys.modules` and still empty.
+        def hook(event, arguments):
+            if event == "exec" and name in sys.modules and pending:
+                pending.pop()()
+        pending = [action]
+        sys.addaudithook(hook)
+"""
+USES = {
+    "quorate.raft": "quorate.raft.Config",
+    "quorate._values": "attributed()",
+}
+
+
+def test_first_use_from_many_threads_at_once() -> None:
+    uses = [f"quorate.{name}.__all__" for name in SUBJECTS + NESTED]
+    uses += [f"__import__('quorate.{name}')" for name in [*NESTED, "compat.hiredis", "compat.libvalkey"]]
+    uses += ["attributed()", "resp.Limits", "resp.Decoder().limits", "__import__('quorate.blocking').blocking.Etcd"]
+    run(
+        FIRST_USES,
+        f"""
+        uses = {uses * 2!r}
+        barrier = threading.Barrier(len(uses))
+        def use(expression):
+            barrier.wait()
+            eval(expression)
+        sys.setswitchinterval(1e-5)
+        for expression in uses:
+            threading.Thread(target=use, args=[expression]).start()
+        """,
+    )
+
+
+@needs_posix
+@pytest.mark.parametrize("module", USES)
+def test_signal_handler_makes_the_same_first_use_that_it_interrupts(module: str) -> None:
+    run(
+        FIRST_USES,
+        f"""
+        seen = []
+        signal.signal(signal.SIGUSR1, lambda *_: seen.append({USES[module]}))
+        before_running({module!r}, lambda: signal.raise_signal(signal.SIGUSR1))
+        result = {USES[module]}
+        assert seen == [result]
+        assert not signal.pthread_sigmask(signal.SIG_BLOCK, [])
+        """,
+    )
+
+
+@needs_posix
+@pytest.mark.parametrize("module", USES)
+def test_child_makes_the_first_use_that_a_thread_had_begun_at_the_fork(module: str) -> None:
+    run(
+        FIRST_USES,
+        f"""
+        import warnings
+        warnings.simplefilter("ignore", DeprecationWarning)
+        loading, forking = threading.Event(), threading.Event()
+        os.register_at_fork(before=forking.set)
+        before_running({module!r}, lambda: (loading.set(), forking.wait()))
+        threading.Thread(target=lambda: {USES[module]}).start()
+        loading.wait()
+        if (child := os.fork()) == 0:
+            signal.alarm(60)
+            {USES[module]}, quorate.sim.World
+            os._exit(0)
+        assert os.waitpid(child, 0)[1] == 0
+        """,
+    )
