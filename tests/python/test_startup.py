@@ -102,6 +102,16 @@ def test_codec_loads_no_machine_and_no_slow_standard_module(program: str) -> Non
     assert not loaded_by(program) & {*MACHINES, "quorate._client", "dataclasses", "inspect", "re", "typing"}
 
 
+@pytest.mark.parametrize("module", ["resp", "compat.hiredis"])
+def test_complete_reply_needs_no_enum(module: str) -> None:
+    assert "enum" not in loaded_by(rf"""
+        import quorate.{module} as codec
+        parser = codec.Reader() if hasattr(codec, "Reader") else codec.Decoder()
+        parser.feed(b"*1\r\n:1\r\n")
+        assert (parser.gets() if hasattr(parser, "gets") else parser.poll()) == [1]
+    """)
+
+
 def test_blocking_client_loads_no_other_subject_and_no_asyncio(url: str) -> None:
     loaded = loaded_by(f"""
         from quorate import blocking
@@ -244,6 +254,8 @@ FIRST_USES = r"""
     import quorate
     from quorate import resp
 
+    shared = resp.Decoder()
+
     def attributed():
         decoder = resp.Decoder(attributes=True)
         decoder.feed(b"|1\r\n+a\r\n:1\r\n:2\r\n")
@@ -260,6 +272,7 @@ FIRST_USES = r"""
 USES = {
     "quorate.raft": "quorate.raft.Config",
     "quorate._values": "attributed()",
+    "quorate._need_more": "shared.poll()",
 }
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import enum
 import sys
 
 from ._pickles import own_classes, publish
@@ -20,27 +19,6 @@ else:
 
     def disjoint_base(class_: _T) -> _T:
         return class_
-
-
-class NeedMore(enum.Enum):
-    """The type of `NEED_MORE`, for annotations."""
-
-    NEED_MORE = "need_more"
-
-    def __bool__(self) -> bool:
-        return False
-
-    def __repr__(self) -> str:
-        return "NEED_MORE"
-
-    __str__ = __repr__
-
-
-NEED_MORE: Final = NeedMore.NEED_MORE
-"""The result of `poll` while no reply is complete: feed more bytes.
-
-It is a falsy singleton. Test for it with ``is``, because `None`, `0` and empty values are valid replies.
-"""
 
 
 class Pairs(list[tuple["Any", "Any"]]):

@@ -644,5 +644,5 @@ def again(script: str) -> World:
     return world
 
 
-_UNEXPORTED = (AnyMachineView, AnyRaftView, AnyServerView)
+_UNEXPORTED: tuple[type, ...] = (AnyMachineView, AnyRaftView, AnyServerView)
 publish("quorate.sim", (class_ for class_ in own_classes(globals()) if class_ not in _UNEXPORTED))

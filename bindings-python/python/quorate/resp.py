@@ -56,14 +56,19 @@ from ._quorate import (
     encode_pipeline,
     split_inline,
 )
-from ._replies import NEED_MORE, NeedMore, Pairs, Push, Request, Verbatim, VerbatimStr
+from ._replies import Pairs, Push, Request, Verbatim, VerbatimStr
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
+    from ._need_more import NEED_MORE, NeedMore
     from ._values import Attributed, Kind, Limits, RequestLimits, Token, Value
 else:
     __getattr__, __dir__ = on_first_use(
-        globals(), names={"quorate._values": ["Attributed", "Kind", "Limits", "RequestLimits", "Token", "Value"]}
+        globals(),
+        names={
+            "quorate._need_more": ["NEED_MORE", "NeedMore"],
+            "quorate._values": ["Attributed", "Kind", "Limits", "RequestLimits", "Token", "Value"],
+        },
     )
 
 __all__ = [

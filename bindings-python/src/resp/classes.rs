@@ -19,7 +19,6 @@ pub(super) struct Classes {
     pub(super) verbatim_str: Py<PyType>,
     pub(super) reply_error: Py<PyType>,
     pub(super) request: Py<PyType>,
-    pub(super) need_more: Py<PyAny>,
 }
 
 impl Classes {
@@ -36,7 +35,6 @@ impl Classes {
                 verbatim_str: class(&replies, "VerbatimStr")?,
                 reply_error: class(&load(py, "quorate._errors")?, "ReplyError")?,
                 request: class(&replies, "Request")?,
-                need_more: replies.getattr("NEED_MORE")?.unbind(),
             })
         })
     }
@@ -80,6 +78,16 @@ impl RareClasses {
             token.size,
         ))
     }
+}
+
+/// Returns `NEED_MORE`. The first call imports its module.
+#[inline]
+pub(super) fn need_more(py: Python<'_>) -> PyResult<Bound<'_, PyAny>> {
+    static VALUE: PyOnceLock<Py<PyAny>> = PyOnceLock::new();
+    let value = cached(py, &VALUE, |py| {
+        Ok(load(py, "quorate._need_more")?.getattr("NEED_MORE")?.unbind())
+    })?;
+    Ok(value.bind(py).clone())
 }
 
 /// Returns the cell's value, which `make` provides at first. Unlike `get_or_try_init`, it holds no lock during `make`:

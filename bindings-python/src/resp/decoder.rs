@@ -12,7 +12,7 @@ use pyo3::{type_hint_identifier, type_hint_subscript};
 use quorate::resp;
 
 use super::build::{Builder, Shapes, Source};
-use super::classes::{Classes, Limits, StickyError, Tokens};
+use super::classes::{Limits, StickyError, Tokens, need_more};
 use super::tail::{self, Loan};
 use super::text::Text;
 use crate::data::{Data, typed_result};
@@ -167,9 +167,10 @@ impl Decoder {
     /// Raises `ProtocolError` if the input is not RESP or exceeds a limit, and again at every call until `reset`.
     #[pyo3(signature = (*, decode=true))]
     fn poll<'py>(&self, py: Python<'py>, decode: bool) -> PyResult<Bound<'py, PyAny>> {
-        match self.machine(py)?.poll(py, decode)? {
+        let reply = self.machine(py)?.poll(py, decode)?;
+        match reply {
             Some(reply) => Ok(reply),
-            None => Ok(Classes::get(py)?.need_more.bind(py).clone()),
+            None => need_more(py),
         }
     }
 

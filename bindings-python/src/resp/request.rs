@@ -7,7 +7,7 @@ use pyo3::types::{PyBytes, PyList, PyMemoryView};
 use pyo3::{type_hint_identifier, type_hint_subscript};
 use quorate::resp;
 
-use super::classes::{Classes, RequestLimits};
+use super::classes::{Classes, RequestLimits, need_more};
 use super::tail::{self, Loan};
 use crate::data::{Data, typed_result};
 use crate::error;
@@ -89,9 +89,10 @@ impl RequestDecoder {
     ///
     /// Raises `RequestError` if the input is not a request or exceeds a limit, and again at every call until `reset`.
     fn poll<'py>(&self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
-        match self.machine(py)?.poll(py)? {
+        let request = self.machine(py)?.poll(py)?;
+        match request {
             Some(request) => Ok(request),
-            None => Ok(Classes::get(py)?.need_more.bind(py).clone()),
+            None => need_more(py),
         }
     }
 
@@ -117,7 +118,8 @@ impl RequestDecoder {
     }
 
     fn __next__<'py>(&self, py: Python<'py>) -> PyResult<OneRequest<'py>> {
-        match self.machine(py)?.poll(py)? {
+        let request = self.machine(py)?.poll(py)?;
+        match request {
             Some(request) => Ok(OneRequest(request)),
             None => Err(PyStopIteration::new_err(())),
         }
