@@ -1,12 +1,15 @@
 // Makes dist/ of ts/ and of what wasm-bindgen left in pkg/ (target web, with the reset function, without a default path):
-// JavaScript file by file, declarations, the WebAssembly as a file and, for the entries that need no init, as text.
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
+// JavaScript, declarations, the WebAssembly as a file and, for the entries that need no init, as text.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
-import { deflateRawSync } from "node:zlib";
-import { build, transformSync } from "esbuild";
+import { promisify } from "node:util";
+import { deflateRaw } from "node:zlib";
+import { build, transform } from "esbuild";
 import { addCommonJs } from "./commonjs.mjs";
+import { joinModules } from "./join.mjs";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
 const [ts, pkg, dist, tools] = ["ts", "pkg", "dist", "scripts/node_modules"].map((folder) => join(root, folder));
@@ -15,32 +18,51 @@ const entries = ["index", "slots", "resp", "client", "client-slim", "node", "etc
 const modules = ["quorate", "client", "cluster", "node", "gateway", "raft", "revision", "sentinel", "sim", "trace"];
 
 rmSync(dist, { recursive: true, force: true });
-execFileSync(process.execPath, [join(tools, "typescript/bin/tsc"), "-p", root], { stdio: "inherit" });
-for (const file of sources(ts)) write(join(dist, file.replace(/\.ts$/, ".js")), script(read(join(ts, file)), "ts"));
+await Promise.all([declare(), compile(), ...modules.map(embed)]);
 write(join(dist, "compat/redis-parser.cjs"), read(join(ts, "compat/redis-parser.cjs")));
-await build({ entryPoints: [join(ts, "inflate.ts")], outfile: join(dist, "inflate.js"), bundle: true, format: "esm", target: "es2022", logLevel: "warning" });
+await addFflate();
 write(join(dist, "LICENSE-fflate"), read(join(tools, "fflate/LICENSE")));
-for (const name of modules) embed(name);
 // Worlds of Raft alone, behind the same glue: for pages that have to load fast.
 writeFileSync(join(dist, "sim-raft.wasm"), readFileSync(join(root, "pkg/sim-raft/sim_bg.wasm")));
 for (const [folder, license] of [[root, "LICENSE-MIT"], [root, "LICENSE-APACHE"], [dist, "LICENSE-THIRD-PARTY"]]) {
   if (existsSync(join(root, "..", license))) write(join(folder, license), read(join(root, "..", license)));
 }
 prune();
-addCommonJs(dist, entries, modules);
+await addCommonJs(dist, entries, modules);
+
+/** Checks the types, and writes the declarations. */
+async function declare() {
+  const [status] = await once(spawn(process.execPath, [join(tools, "typescript/bin/tsc"), "-p", root], { stdio: "inherit" }), "exit");
+  if (status !== 0) fail("tsc failed");
+}
+
+/** Writes the ES modules. */
+async function compile() {
+  const scripts = await Promise.all(sources(ts).map(async (file) => [file.replaceAll(sep, "/").replace(/\.ts$/, ".js"), await script(read(join(ts, file)), "ts")]));
+  for (const [file, code] of await joinModules(new Map(scripts), entries.map((entry) => `${entry}.js`))) write(join(dist, file), code);
+}
+
+/** Defines the function `loadFflate`, which ts/inflate.ts declares. */
+async function addFflate() {
+  const stdin = { contents: 'export { inflateSync } from "fflate/browser";', resolveDir: dirname(tools) };
+  const { outputFiles } = await build({ stdin, bundle: true, format: "iife", globalName: "library", target: "es2022", write: false });
+  appendFileSync(join(dist, "inflate.js"), `function loadFflate() {\n${outputFiles[0].text}return library;\n}\n`);
+}
 
 /** Puts a module in: its glue, its bytes as a file and, for the entries that need no init, as text. */
-function embed(name) {
+async function embed(name) {
   const glue = read(join(pkg, `${name}.js`));
   const wasm = readFileSync(join(pkg, `${name}_bg.wasm`));
   if (!glue.includes("export function __wbg_instantiate")) fail(`pkg/${name}.js has no __wbg_instantiate: generate it with xtask/glue`);
   if (/new URL\(/.test(glue)) fail(`pkg/${name}.js loads a file of its own: run wasm-bindgen without a default module path`);
-  write(join(dist, `raw/${name}.js`), script(glue, "js"));
+  write(join(dist, `raw/${name}.js`), await script(glue, "js"));
   // Only a release is worth the slowest level.
-  const packed = deflateRawSync(wasm, { level: process.env.QUORATE_DIST ? 4 : 9 }).toString("base64");
-  write(join(dist, `embedded/${name}.js`), `import { unpack } from "../inflate.js";\nexport default () => unpack("${packed}", ${wasm.length});\n`);
+  const packed = (await promisify(deflateRaw)(wasm, { level: process.env.QUORATE_DIST ? 4 : 9, chunkSize: wasm.length })).toString("base64");
+  write(join(dist, `embedded/${name}.js`), `import { unpack } from "../inflate.js";\nexport const ${name} = () => unpack("${packed}", ${wasm.length});\n`);
+  // For bundlers, which drop the second export, and for tracers, which follow it: see ts/files.ts.
+  write(join(dist, `embedded/${name}.node.js`), `export { ${name} } from "./${name}.js";\nexport { ${name} as fromFile } from "../files.js";\n`);
   // Where no WebAssembly may be compiled while a program runs, it is compiled before, and an import gives the module.
-  write(join(dist, `embedded/${name}.workerd.js`), `import module from "../${name}.wasm";\nexport default () => module;\n`);
+  write(join(dist, `embedded/${name}.workerd.js`), `import module from "../${name}.wasm";\nexport const ${name} = () => module;\n`);
   writeFileSync(join(dist, `${name}.wasm`), wasm);
 }
 
@@ -49,8 +71,8 @@ function sources(folder) {
 }
 
 /** The comments stand in the declarations, where editors show them. */
-function script(source, loader) {
-  const { code } = transformSync(source, { loader, format: "esm", target: "es2022", treeShaking: true, legalComments: "none" });
+async function script(source, loader) {
+  const { code } = await transform(source, { loader, format: "esm", target: "es2022", treeShaking: true, legalComments: "none" });
   // esbuild keeps the comments of class members, whose tags are expanded only in the declarations.
   const bare = code.replace(/^ *\/\*\*[^]*?\*\/\n/gm, "");
   // dist/ has the glue in it, and pkg/ is beside ts/.

@@ -4,7 +4,7 @@
 // condition `node-addons`, which Jest sets and bundlers do not, and only after `module-sync` (Node) and `bun`.
 import { mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join, posix } from "node:path";
-import { transformSync } from "esbuild";
+import { transform } from "esbuild";
 
 /** Honours the export "module.exports", as Node does. Replaces esbuild's getters, on which `jest.spyOn` fails. */
 const ENTRY_FOOTER =
@@ -13,24 +13,26 @@ const ENTRY_FOOTER =
 const REAL_PROCESS = 'require("node:vm").runInThisContext("process")';
 
 /** Converts the ES modules in `dist`. The result shares their declarations and their WebAssembly files. */
-export function addCommonJs(dist, entries, modules) {
+export async function addCommonJs(dist, entries, modules) {
   const read = (file) => readFileSync(join(dist, file), "utf8");
   const write = (file, text) => {
     mkdirSync(dirname(join(dist, "cjs", file)), { recursive: true });
     writeFileSync(join(dist, "cjs", file), text);
   };
-  for (const file of readdirSync(dist, { recursive: true })) {
-    if (!/\.c?js$/.test(file) || file.startsWith("embedded") || file === "inflate.js") continue;
+  const convert = async (file) => {
     const source = read(file).replace(/from "#(\w+)"/g, `from "./${posix.relative(dirname(file), "embedded")}/$1.js"`);
     const footer = entries.includes(file.replace(/\.js$/, "")) ? ENTRY_FOOTER : "";
-    const { code } = transformSync(source, { format: "cjs", target: "es2022", banner: '"use strict";', footer });
-    write(file, dirname(file) === "client" ? code.replaceAll('require("node:process")', REAL_PROCESS) : code);
-  }
+    const { code } = await transform(source, { format: "cjs", target: "es2022", banner: '"use strict";', footer });
+    write(file, file === "node.js" ? code.replaceAll('loadBuiltin("node:process")', REAL_PROCESS) : code);
+  };
+  const isConverted = (file) =>
+    /\.c?js$/.test(file) && !file.startsWith("embedded") && !["files.js", "inflate.js"].includes(file);
+  await Promise.all(readdirSync(dist, { recursive: true }).filter(isConverted).map(convert));
   for (const name of modules) {
     // Unlike `require`, this is not affected by `jest.mock("fs")`.
     write(
       `embedded/${name}.js`,
-      `module.exports = () => process.getBuiltinModule("node:fs").readFileSync(__dirname + "/../../${name}.wasm");\n`,
+      `exports.${name} = () => process.getBuiltinModule("node:fs").readFileSync(__dirname + "/../../${name}.wasm");\n`,
     );
   }
   for (const entry of entries) {

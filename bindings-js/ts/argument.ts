@@ -1,6 +1,6 @@
 /** What may stand in a command, and what is sent for it: one rule for all that takes commands. */
-import { checkList } from "./check.js";
-import { ArgumentError, describe, isBytes } from "./error.js";
+import { type Data, checkList } from "./check.js";
+import { ArgumentError, checkData, describe, isBytes } from "./error.js";
 
 /**
  * An argument of a command. Text goes out as UTF-8, numbers in decimal without an exponent, which read back as the same double. A name that is no text
@@ -58,4 +58,14 @@ export function withoutExponent(value: number): string {
   if (size >= 1e-6 || size === 0) return value.toString();
   const [digits, exponent] = size.toString().split("e-") as [string, string];
   return `${value < 0 ? "-" : ""}0.${"0".repeat(Number(exponent) - 1)}${digits.replace(".", "")}`;
+}
+
+/** A list of strings and bytes, checked. Nothing of a caller's runs while they are put together. @internal */
+export function dataOf(args: Iterable<Data>, what: string): Data[] {
+  const all = checkList(args, what, "strings and Uint8Arrays");
+  for (let at = 0; at < all.length; at += 1) {
+    const each = all[at];
+    if (typeof each !== "string") checkData(each, `${what}[${at}]`);
+  }
+  return all;
 }

@@ -29,7 +29,7 @@ const BYTES = ["bytes"];
 const WORDS = ["channel", "message", "payload"];
 const LISTS = ["argv", "channels"];
 
-const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+const decoder = /* @__PURE__ */ new TextDecoder("utf-8", { ignoreBOM: true });
 
 /**
  * The calls into the module behind `raw`.

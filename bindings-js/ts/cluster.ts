@@ -10,7 +10,7 @@
 import "./inline.js";
 import * as client from "./cluster/client.js";
 import { carry } from "./cluster/wasm.js";
-import module from "#cluster";
+import { cluster as module } from "#cluster";
 
 export * from "./cluster/index.js";
 export * from "./errors.js";

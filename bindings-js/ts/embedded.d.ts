@@ -1,41 +1,31 @@
 /** The WebAssembly modules that the package carries: `imports` in package.json says where each runtime finds them. */
 declare module "#quorate" {
-  const module: () => BufferSource | WebAssembly.Module;
-  export default module;
+  export const quorate: () => BufferSource | WebAssembly.Module;
 }
 declare module "#client" {
-  const module: () => BufferSource | WebAssembly.Module;
-  export default module;
+  export const client: () => BufferSource | WebAssembly.Module;
 }
 declare module "#cluster" {
-  const module: () => BufferSource | WebAssembly.Module;
-  export default module;
+  export const cluster: () => BufferSource | WebAssembly.Module;
 }
 declare module "#node" {
-  const module: () => BufferSource | WebAssembly.Module;
-  export default module;
+  export const node: () => BufferSource | WebAssembly.Module;
 }
 declare module "#raft" {
-  const module: () => BufferSource | WebAssembly.Module;
-  export default module;
+  export const raft: () => BufferSource | WebAssembly.Module;
 }
 declare module "#revision" {
-  const module: () => BufferSource | WebAssembly.Module;
-  export default module;
+  export const revision: () => BufferSource | WebAssembly.Module;
 }
 declare module "#sentinel" {
-  const module: () => BufferSource | WebAssembly.Module;
-  export default module;
+  export const sentinel: () => BufferSource | WebAssembly.Module;
 }
 declare module "#sim" {
-  const module: () => BufferSource | WebAssembly.Module;
-  export default module;
+  export const sim: () => BufferSource | WebAssembly.Module;
 }
 declare module "#gateway" {
-  const module: () => BufferSource | WebAssembly.Module;
-  export default module;
+  export const gateway: () => BufferSource | WebAssembly.Module;
 }
 declare module "#trace" {
-  const module: () => BufferSource | WebAssembly.Module;
-  export default module;
+  export const trace: () => BufferSource | WebAssembly.Module;
 }

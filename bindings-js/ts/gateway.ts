@@ -4,7 +4,7 @@
  *
  * @module
  */
-import module from "#gateway";
+import { gateway as module } from "#gateway";
 import * as raw from "../pkg/gateway.js";
 import { callsOf } from "./call.js";
 import { checkText } from "./check.js";

@@ -1,5 +1,5 @@
 /** The instance starts from the WebAssembly that the package carries, when something of it is used first. */
-import module from "#quorate";
+import { quorate as module } from "#quorate";
 import { carry } from "./wasm.js";
 
 carry(module);

@@ -25,7 +25,10 @@ import { Redis } from "./client/redis.js";
 import type { BufferOptions, RedisOptions } from "./client/setup.js";
 import type { TypedMessage } from "./client/subscription.js";
 
-export { ArgumentError, ClientError, type Message, QuorateError, type Reply, ReplyError, type ReplyShape } from "./client/index.js";
+export { ArgumentError, QuorateError } from "./error.js";
+export { ClientError } from "./client/error.js";
+export { ReplyError } from "./resp/value.js";
+export type { Message, Reply, ReplyShape } from "./client/index.js";
 export type { ClientEvent, ClientStats, Credentials, EventLevel, Nodes } from "./client/index.js";
 export type { AddressMap } from "./client/connections.js";
 export type { CredentialProvider } from "./client/credentials.js";

@@ -1,8 +1,7 @@
 /** What goes into a module in one piece. */
-import { type CommandArgument, sentForAll } from "./argument.js";
+import { type CommandArgument, dataOf, sentForAll } from "./argument.js";
 import { type Data, checkList } from "./check.js";
 import { ArgumentError, describe, isBytes, isInstance } from "./error.js";
-import { checkData } from "./instance.js";
 import { Attributed, Pairs, Push, type Reply, ReplyError, Verbatim } from "./resp/value.js";
 import * as scratch from "./scratch.js";
 
@@ -38,16 +37,6 @@ function sizedAll(all: readonly Data[]): Uint8Array {
   return packed(() => {
     for (const each of all) scratch.putSized(each);
   });
-}
-
-/** A list of strings and bytes, checked. Nothing of a caller's runs while they are put together. */
-export function dataOf(args: Iterable<Data>, what: string): Data[] {
-  const all = checkList(args, what, "strings and Uint8Arrays");
-  for (let at = 0; at < all.length; at += 1) {
-    const each = all[at];
-    if (typeof each !== "string") checkData(each, `${what}[${at}]`);
-  }
-  return all;
 }
 
 /** What the module reads, and more than any sentinel answers. */

@@ -13,7 +13,7 @@
  *
  * @packageDocumentation
  */
-import module from "#trace";
+import { trace as module } from "#trace";
 import { instance } from "./trace/wasm.js";
 
 instance.startSync(module());

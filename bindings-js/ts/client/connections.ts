@@ -1,9 +1,8 @@
 /** The Node driver's sockets: TCP, TLS and Unix connections, and the reasons why they fail. */
 import { Buffer } from "node:buffer";
-import { connect as connectTcp, type OnRead, type Socket } from "node:net";
-import { nextTick } from "node:process";
-import { connect as connectTls } from "node:tls";
+import type { OnRead, Socket } from "node:net";
 import { ArgumentError } from "../error.js";
+import { loadTls, net, nextTick } from "./builtins.js";
 import type { ConnectWithOptions } from "./machine.js";
 import { checkFunction, checkOptions } from "./options.js";
 import type { Settings } from "./reports.js";
@@ -172,9 +171,10 @@ export class Connections {
 
   #createSocket(target: ConnectWithOptions, onread: OnRead): Socket {
     const { host, port, tls, options } = target;
-    if (options.isUnix) return connectTcp({ path: host, onread });
-    if (!tls) return connectTcp({ host, port, onread, autoSelectFamily: true }).setNoDelay(true);
-    return connectTls({ ...this.#tlsOf(target).forServer(host, port, options.tlsName), onread }).setNoDelay(true);
+    if (options.isUnix) return net.connect({ path: host, onread });
+    if (!tls) return net.connect({ host, port, onread, autoSelectFamily: true }).setNoDelay(true);
+    const tlsOptions = { ...this.#tlsOf(target).forServer(host, port, options.tlsName), onread };
+    return loadTls().connect(tlsOptions).setNoDelay(true);
   }
 
   #setKeepAlive(socket: Socket, target: ConnectWithOptions): void {

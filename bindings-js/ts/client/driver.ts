@@ -1,9 +1,9 @@
 /** Runs a {@link Client} on Node's event loop: moves its bytes, keeps its timer, and settles its callers' promises. */
-import { nextTick } from "node:process";
 import { clearTimeout, setImmediate, setTimeout } from "node:timers";
 import type { CommandArgument } from "../argument.js";
 import { type Reply, Verbatim } from "../resp/value.js";
 import { abortError, watch } from "./abort.js";
+import { nextTick } from "./builtins.js";
 import { Causes } from "./causes.js";
 import { type ConnectionOptions, Connections } from "./connections.js";
 import { type CredentialProvider, providerOf } from "./credentials.js";

@@ -1,5 +1,5 @@
 /** Starts the instance from the WebAssembly that the package carries, when it is first imported. */
-import module from "#client";
+import { client as module } from "#client";
 import { startSync } from "./wasm.js";
 
 startSync(module());

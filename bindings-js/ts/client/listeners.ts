@@ -1,7 +1,7 @@
 /** Delivers a client's events to the user's listeners and to `diagnostics_channel`. */
 import { channel } from "node:diagnostics_channel";
-import process from "node:process";
 import { checkWord } from "../check.js";
+import { process } from "./builtins.js";
 import { checkFunction } from "./options.js";
 import { type ClientEvent, type EventLevel, LEVELS } from "./reports.js";
 

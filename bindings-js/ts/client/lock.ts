@@ -1,9 +1,9 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /** The Redis lock. Its scripts and rules are in the core's `client::lock`. */
-import { performance } from "node:perf_hooks";
 import { setTimeout } from "node:timers";
 import type { CommandArgument } from "../argument.js";
 import { ArgumentError, isBytes } from "../error.js";
+import { performance } from "./builtins.js";
 import { LOCK_EXTEND, LOCK_RELEASE, LOCK_RETRY_MS, LOCK_STATE } from "./constants.js";
 import { ClientError } from "./error.js";
 import { checkNoExtra, checkOptions, nonNegative } from "./options.js";

@@ -1,6 +1,6 @@
 /** The queue between the Node driver and a reader of a subscription or monitor. */
-import { performance } from "node:perf_hooks";
 import { clearTimeout, setImmediate, setTimeout } from "node:timers";
+import { performance } from "./builtins.js";
 import { Backlog } from "./backlog.js";
 import { withBuffers } from "./buffers.js";
 import { ClientError } from "./error.js";

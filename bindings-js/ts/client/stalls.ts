@@ -1,6 +1,6 @@
 /** Notices that the event loop has been blocked. A server may have closed a connection meanwhile, and a write to it would have an unknown outcome. */
-import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers";
+import { performance } from "./builtins.js";
 
 const MAX_BUSY_MS = 250;
 const SAMPLE_INTERVAL_MS = 50;

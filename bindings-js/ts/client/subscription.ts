@@ -1,5 +1,5 @@
 /** A subscription of the Node driver, whose channels can be changed. */
-import { dataOf } from "../packed.js";
+import { dataOf } from "../argument.js";
 import type { Driver, Signals } from "./driver.js";
 import type { Channels, Message } from "./machine.js";
 import { Messages } from "./messages.js";

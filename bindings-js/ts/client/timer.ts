@@ -1,6 +1,6 @@
 /** The Node driver's clock and its one timer. */
-import { performance } from "node:perf_hooks";
 import { clearTimeout, setImmediate, setTimeout, type Timeout } from "node:timers";
+import { performance } from "./builtins.js";
 
 /** Node fires a longer timer after 1 ms. */
 const MAX_DELAY_MS = 2 ** 31 - 1;

@@ -1,7 +1,7 @@
 /** The Node driver's TLS settings, for the data servers or for the sentinels. */
-import { isIP } from "node:net";
-import { checkServerIdentity, createSecureContext } from "node:tls";
+import type { checkServerIdentity } from "node:tls";
 import { ArgumentError } from "../error.js";
+import { loadTls, net } from "./builtins.js";
 import { isRecord } from "./options.js";
 
 /** Options of `tls.connect` that would replace the connection, or take its data. */
@@ -57,10 +57,10 @@ export class TlsSettings {
     };
     if (this.requiredName !== undefined) delete options.servername;
     // SNI must not be an IP address (RFC 6066, section 3).
-    if (isIP(name) === 0) options.servername ??= name;
+    if (net.isIP(name) === 0) options.servername ??= name;
     // Without SNI, Node would compare the certificate with the host.
     if (!options.servername && name !== host) {
-      const check = (this.options.checkServerIdentity ?? checkServerIdentity) as typeof checkServerIdentity;
+      const check = (this.options.checkServerIdentity ?? loadTls().checkServerIdentity) as typeof checkServerIdentity;
       options.checkServerIdentity = (_: string, certificate: unknown) => check(name, certificate);
     }
     return options;
@@ -72,7 +72,7 @@ export class TlsSettings {
     const old = this.#context;
     if (old && Object.keys({ ...old.options, ...options }).every((name) => old.options[name] === options[name]))
       return old.secureContext;
-    this.#context = { options, secureContext: options.secureContext ?? createSecureContext(options) };
+    this.#context = { options, secureContext: options.secureContext ?? loadTls().createSecureContext(options) };
     return this.#context.secureContext;
   }
 }

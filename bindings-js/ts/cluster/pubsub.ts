@@ -2,7 +2,8 @@
 /** Sharded pub/sub across a cluster that changes. */
 import { ALL } from "../call.js";
 import { type Data } from "../check.js";
-import { dataOf, packed, packedArguments, putReply } from "../packed.js";
+import { dataOf } from "../argument.js";
+import { packed, packedArguments, putReply } from "../packed.js";
 import type { Reply } from "../resp/value.js";
 import * as scratch from "../scratch.js";
 import { ask, checkAddress, checkState, made, outputs } from "./call.js";

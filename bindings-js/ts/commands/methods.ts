@@ -16,10 +16,16 @@ type Pages = Record<string, (...parameters: unknown[]) => Promise<Record<string,
 
 /** The base class of clients and sessions. */
 export const Sender = class {} as new <Text, Stored>() => Commands<false, Text, Stored> & ScanIterators<Text>;
-/** The base class of builders. */
-export const Queue = class {} as new <Builder, Text, Stored>() => QueuedCommands<Builder, Text, Stored>;
+/** The base class of builders. Many programs have none, so the first one installs the methods. */
+export const Queue = class {
+  constructor() {
+    if (!hasQueueMethods) installQueueMethods();
+  }
+} as new <Builder, Text, Stored>() => QueuedCommands<Builder, Text, Stored>;
 
 const NO_OPTIONS = Object.freeze({});
+
+let hasQueueMethods = false;
 
 for (const [name, definition] of Object.entries(COMMANDS)) {
   const { convert } = definition;
@@ -41,19 +47,26 @@ for (const [name, definition] of Object.entries(COMMANDS)) {
       }
     },
   );
-  install(
-    Queue,
-    name,
-    function (this: { [QUEUE](argv: Argument[], convert?: Conversion): unknown }, ...given: unknown[]) {
-      return this[QUEUE](commandOf(name, definition, given), convert);
-    },
-  );
 }
 
 for (const [name, definition] of Object.entries(ITERATORS)) {
   install(Sender, name, function (this: Pages, ...given: unknown[]) {
     return pages(this, name, definition, given);
   });
+}
+
+function installQueueMethods(): void {
+  for (const [name, definition] of Object.entries(COMMANDS)) {
+    const { convert } = definition;
+    install(
+      Queue,
+      name,
+      function (this: { [QUEUE](argv: Argument[], convert?: Conversion): unknown }, ...given: unknown[]) {
+        return this[QUEUE](commandOf(name, definition, given), convert);
+      },
+    );
+  }
+  hasQueueMethods = true;
 }
 
 function install(

@@ -13,11 +13,11 @@
  */
 import { createRequire } from "node:module";
 import { cwd } from "node:process";
-import { type ProtocolError, QuorateError } from "../errors.js";
-import { ReplyError } from "../resp.js";
+import { type ProtocolError, QuorateError } from "../error.js";
+import "../inline.js";
 import { type Buffers, Reader } from "../resp/reader.js";
 import { Builder } from "../resp/tape.js";
-import { Verbatim, bigNumber } from "../resp/value.js";
+import { ReplyError, Verbatim, bigNumber } from "../resp/value.js";
 import { mapOf } from "../resp/shape.js";
 import { observed, usage } from "./active.js";
 import { isClient, noSuchParser, packageOf, resolveMain, usesRedisParser } from "./packages.js";

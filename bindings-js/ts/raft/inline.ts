@@ -1,5 +1,5 @@
 /** Starts the instance from the WebAssembly that the package carries, when it is first imported. */
-import module from "#raft";
+import { raft as module } from "#raft";
 import { startSync } from "./wasm.js";
 
 startSync(module());

@@ -1,5 +1,5 @@
 /** Starts the instance from the WebAssembly that the package carries, when it is first imported. */
-import module from "#sentinel";
+import { sentinel as module } from "#sentinel";
 import { startSync } from "./wasm.js";
 
 startSync(module());

@@ -1,5 +1,5 @@
 /** Starts the instance from the WebAssembly that the package carries, when it is first imported. */
-import module from "#sim";
+import { sim as module } from "#sim";
 import { startSync } from "./wasm.js";
 
 startSync(module());

@@ -1,6 +1,7 @@
 /** Serves a socket's HTTP/2 with `node:http2`. Each gRPC call is a connection to the world, with the frames of `docs/testing/reference/gateway.md`. */
 import { Buffer } from "node:buffer";
-import * as http2 from "node:http2";
+import type * as Http2 from "node:http2";
+import { createRequire } from "node:module";
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 
@@ -44,7 +45,7 @@ export class GrpcConnection {
         done();
       },
     });
-    const session = http2.performServerHandshake(this.#pipe, OPTIONS);
+    const session = loadHttp2().performServerHandshake(this.#pipe, OPTIONS);
     session.on("stream", (stream, headers) => new Call(stream, headers, connect));
     session.on("error", () => socket.end());
     session.on("close", () => socket.end());
@@ -65,13 +66,13 @@ export class GrpcConnection {
 }
 
 class Call implements Receiver {
-  readonly #stream: http2.ServerHttp2Stream;
+  readonly #stream: Http2.ServerHttp2Stream;
   readonly #link: Link;
   #unwritten = 0;
   #isFlushing = false;
   #hasStatus = false;
 
-  constructor(stream: http2.ServerHttp2Stream, headers: http2.Headers, connect: (receiver: Receiver) => Link) {
+  constructor(stream: Http2.ServerHttp2Stream, headers: Http2.Headers, connect: (receiver: Receiver) => Link) {
     this.#stream = stream;
     this.#link = connect(this);
     const fields = Object.entries(headers).filter(([name]) => !name.startsWith(":"));
@@ -105,7 +106,7 @@ class Call implements Receiver {
   }
 
   end(): void {
-    if (!this.#hasStatus) this.#stream.close(http2.constants.NGHTTP2_CANCEL);
+    if (!this.#hasStatus) this.#stream.close(loadHttp2().constants.NGHTTP2_CANCEL);
   }
 
   #writeData(data: Uint8Array): void {
@@ -140,4 +141,11 @@ class Call implements Receiver {
     frame.set(payload, PREFIX);
     this.#link.write(frame);
   }
+}
+
+let http2: typeof Http2 | undefined;
+
+/** Returns `node:http2`. It is loaded on first use, because only gRPC needs it. */
+function loadHttp2(): typeof Http2 {
+  return (http2 ??= createRequire("/")("node:http2") as typeof Http2);
 }

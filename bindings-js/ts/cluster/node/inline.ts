@@ -1,5 +1,5 @@
 /** Starts the instance from the WebAssembly that the package carries, when it is first imported. */
-import module from "#node";
+import { node as module } from "#node";
 import { startSync } from "./wasm.js";
 
 startSync(module());

@@ -1,0 +1,129 @@
+// What a process loads before its first result. Node spends more time on finding and linking a file than on running it.
+import assert from "node:assert/strict";
+import { execFile, execFileSync } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { after, test } from "node:test";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { Servers } from "quorate/testing";
+
+const TESTS = fileURLToPath(new URL("..", import.meta.url));
+const require = createRequire(import.meta.url);
+const servers = await Servers.start("redis");
+after(() => servers.close());
+
+/** The most files of the package that each entry may load. */
+const MAX_FILES = {
+  quorate: 21,
+  "quorate/resp": 16,
+  "quorate/node": 10,
+  "quorate/etcd": 20,
+  "quorate/testing": 11,
+  "quorate/compat/ioredis": 16,
+  "quorate/compat/redis": 16,
+};
+
+/** Runs `program` in a new process. Returns the package's files, Node's modules and the sizes of the WebAssembly that it loaded. */
+async function observe(program, flags = []) {
+  const source = `
+    const seen = { files: [], compiled: [], base64Decodings: 0 };
+    const inspector = new (process.getBuiltinModule("node:inspector").Session)();
+    inspector.connect();
+    inspector.on("Debugger.scriptParsed", ({ params }) => seen.files.push(...params.url.split("/quorate/dist/").slice(1)));
+    inspector.post("Debugger.enable");
+    WebAssembly.Module = new Proxy(WebAssembly.Module, {
+      construct: (Module, [bytes]) => (seen.compiled.push(bytes.byteLength), new Module(bytes)),
+    });
+    globalThis.atob = new Proxy(atob, { apply: (decode, _, [text]) => (seen.base64Decodings++, decode(text)) });
+    (async () => {
+      ${program};
+      console.log(JSON.stringify({ ...seen, builtins: process.moduleLoadList }));
+    })();`;
+  const { stdout } = await promisify(execFile)(process.execPath, [...flags, "--eval", source], {
+    cwd: TESTS,
+  });
+  const seen = JSON.parse(stdout);
+  assert.ok(seen.files.length > 0 && seen.builtins.includes("NativeModule fs"), "nothing was observed");
+  return seen;
+}
+
+function assertNotLoaded({ builtins }, names) {
+  assert.deepEqual(
+    names.filter((name) => builtins.includes(`NativeModule ${name}`)),
+    [],
+  );
+}
+
+for (const [type, load] of [
+  ["module", "await import"],
+  ["commonjs", "require"],
+]) {
+  test(`the first reply needs only the client's WebAssembly, and no TLS: ${type}`, async () => {
+    const seen = await observe(
+      `const redis = (${load}("quorate/node")).connect("${servers.url}"); await redis.ping(); redis.close()`,
+      [`--input-type=${type}`],
+    );
+    assert.deepEqual(seen.compiled, [statSync(require.resolve("quorate/client.wasm")).size]);
+    assertNotLoaded(seen, ["tls", "http2", "zlib"]);
+    assert.ok(seen.files.length <= MAX_FILES["quorate/node"], seen.files.join(" "));
+  });
+}
+
+for (const [entry, limit] of Object.entries(MAX_FILES)) {
+  test(`${entry} loads few files, and neither TLS nor HTTP`, async () => {
+    const seen = await observe(`await import("${entry}")`);
+    assert.ok(seen.files.length <= limit, `${seen.files.length} files: ${seen.files.join(" ")}`);
+    assertNotLoaded(seen, ["tls", "http", "http2"]);
+  });
+}
+
+// Without addons, Node selects the same modules as a bundler.
+test("Node unpacks embedded WebAssembly natively", async () => {
+  const program = 'new (await import("quorate/resp")).Decoder()';
+  const native = await observe(program, ["--no-addons"]);
+  assert.deepEqual([native.compiled.length, native.base64Decodings], [1, 0]);
+  const portable = await observe(`delete process.getBuiltinModule; ${program}`, ["--no-addons"]);
+  assert.deepEqual([portable.compiled, portable.base64Decodings], [native.compiled, 1]);
+});
+
+test("a deployment without the .wasm files uses the embedded copies", (t) => {
+  const project = mkdtempSync(join(tmpdir(), "quorate-traced-"));
+  t.after(() => rmSync(project, { recursive: true }));
+  const filter = (path) => !path.endsWith(".wasm");
+  cpSync(dirname(require.resolve("quorate/package.json")), join(project, "node_modules/quorate"), {
+    recursive: true,
+    filter,
+  });
+  const source = 'console.log((await import("quorate/client")).scriptHash(""))';
+  const output = execFileSync(process.execPath, ["--input-type=module", "--eval", source], {
+    cwd: project,
+    encoding: "utf8",
+  });
+  assert.equal(output, "da39a3ee5e6b4b0d3255bfef95601890afd80709\n");
+});
+
+test("a tracer finds the module that reads the .wasm files, and a bundle does not have it", async () => {
+  const { build } = createRequire(new URL("../../bindings-js/package.json", import.meta.url))("esbuild");
+  const stdin = { contents: 'export * from "quorate/node";', resolveDir: TESTS };
+  const options = { bundle: true, platform: "node", conditions: [], format: "cjs", metafile: true, write: false };
+  const { metafile } = await build({ stdin, ...options });
+  const has = ({ inputs }) => Object.keys(inputs).some((path) => path.endsWith("/dist/files.js"));
+  assert.deepEqual([metafile, ...Object.values(metafile.outputs)].map(has), [true, false]);
+});
+
+test("joining files renames no exported class or function", async () => {
+  const { exports } = JSON.parse(readFileSync(require.resolve("quorate/package.json"), "utf8"));
+  for (const entry of [
+    ...Object.keys(exports).filter((path) => path.endsWith("slim")),
+    "./node",
+    "./etcd",
+    "./testing",
+  ]) {
+    for (const [name, value] of Object.entries(await import(`quorate${entry.slice(1)}`))) {
+      if (typeof value === "function") assert.equal(value.name, name, entry);
+    }
+  }
+});
