@@ -73,7 +73,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 --version   first set the version of all packages
   bench [SUITE] [--json]        Benchmark Quorate against other libraries. Runs all suites, or one of: client, cluster,
                                 drop-ins, etcd, failover, growth, raft, raft-kv, resharding, resp, revision,
-                                sentinel, server, simulator, slots, testing, visualizer.
+                                sentinel, server, simulator, slots, startup, testing, visualizer.
                                 --json      print one JSON object per result instead of a table
   conformance raft|sentinel|revision PATH...
                                 Replay etcd-io/raft's test scripts, or recordings of real sentinels or etcd, from the

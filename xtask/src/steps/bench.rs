@@ -45,6 +45,8 @@ const SUITES: &[(&str, &[Language])] = &[
     // JavaScript runs the simulator as WebAssembly. Python runs the same native code as Rust.
     ("simulator", &[Language::Rust, Language::JavaScript]),
     ("slots", &[Language::Rust, Language::Python, Language::JavaScript]),
+    // One program starts the processes of all languages.
+    (STARTUP, &[]),
     ("testing", &[Language::Python]),
     ("visualizer", &[Language::JavaScript]),
 ];
@@ -53,11 +55,12 @@ const CLIENT: &str = "client";
 const DROP_INS: &str = "drop-ins";
 const FAILOVER: &str = "failover";
 const SERVER: &str = "server";
+const STARTUP: &str = "startup";
 /// Runs a program beside real servers, each side on a core of its own.
 const WITH_SERVERS: &str = "python3 benches/servers.py --pin";
 const PYTHON_PEERS: &str = "benches/python/requirements.txt";
 /// The suites that need neither the Rust benchmarks nor the workloads that those generate.
-const WITHOUT_RUST: [&str; 5] = ["etcd", "growth", "raft-kv", "resharding", SERVER];
+const WITHOUT_RUST: [&str; 6] = ["etcd", "growth", "raft-kv", "resharding", SERVER, STARTUP];
 /// The timeout for all suites of one language.
 const LIMIT: Duration = Duration::from_secs(2 * 60 * 60);
 /// The columns of the table. Times are nanoseconds for one `unit` of work.
@@ -125,7 +128,8 @@ fn benches(suites: &[&str]) -> Vec<Step> {
     }
     let (environment, has_failover) = (target("consumer/bench"), suites.contains(&FAILOVER));
     let python = format!("{environment}/bin/python");
-    if has_failover || suites.contains(&SERVER) || !wanted(Language::Python).is_empty() {
+    let has_startup = suites.contains(&STARTUP);
+    if has_failover || has_startup || suites.contains(&SERVER) || !wanted(Language::Python).is_empty() {
         built.push("wheel for benches");
         steps.extend([
             Step::build(Language::Python, "peers of python")
@@ -139,7 +143,7 @@ fn benches(suites: &[&str]) -> Vec<Step> {
         ]);
     }
     built.extend(suites.contains(&SERVER).then_some(COMMAND));
-    if has_failover || !wanted(Language::JavaScript).is_empty() {
+    if has_failover || has_startup || !wanted(Language::JavaScript).is_empty() {
         built.extend([test::NODE_PACKAGE, "peers of node"]);
         steps.push(npm_tools("peers of node", "benches/js"));
     }
@@ -188,6 +192,15 @@ fn benches(suites: &[&str]) -> Vec<Step> {
                 .exclusive("the machine")
                 .within(LIMIT)
                 .run(cmd(format!("{python} benches/failover/run.py {rust_benches}"))),
+        );
+    }
+    if has_startup {
+        steps.push(
+            Step::build(Language::Python, "startup bench")
+                .needs(&[Tool::Node, Tool::Redis])
+                .after(&built)
+                .exclusive("the machine")
+                .run(cmd(format!("{python} benches/startup/run.py"))),
         );
     }
     if suites.contains(&"etcd") {
