@@ -67,6 +67,8 @@ mod added;
 pub mod client;
 #[cfg(feature = "resp")]
 pub mod cluster;
+#[doc(hidden)]
+pub mod collections;
 mod hash;
 #[cfg(feature = "resp")]
 mod host;
@@ -85,6 +87,4 @@ pub mod saved;
 mod secrets;
 #[cfg(feature = "sentinel")]
 pub mod sentinel;
-mod sort;
-mod sorted_map;
 pub mod text;

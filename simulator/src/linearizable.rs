@@ -5,11 +5,12 @@
 //! because linearizability is local. Whenever no operation is in flight, the earlier history is replaced by the set of
 //! states that the register may have, so that searches stay short. Only writes with an unknown outcome are carried on.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
+
+use quorate::collections::{SharedSort, SortedMap, SortedSet};
 
 use crate::hash::optional;
 use crate::invariant::{Found, Invariant};
@@ -37,7 +38,7 @@ struct Register {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct History {
     operations: Vec<Operation>,
-    registers: BTreeMap<String, Register>,
+    registers: SortedMap<String, Register>,
     stamp: u64,
 }
 
@@ -254,8 +255,8 @@ struct Search<'a> {
     window: &'a [&'a Operation],
     /// Whether to collect every possible final state, instead of stopping at the first valid order.
     all: bool,
-    states: BTreeSet<State>,
-    tried: BTreeSet<(Vec<u64>, String)>,
+    states: SortedSet<State>,
+    tried: SortedSet<(Vec<u64>, String)>,
     /// The used writes of the start that `tried` belongs to.
     used: Vec<u64>,
     examined: usize,
@@ -267,8 +268,8 @@ impl<'a> Search<'a> {
         Self {
             window,
             all,
-            states: BTreeSet::new(),
-            tried: BTreeSet::new(),
+            states: SortedSet::new(),
+            tried: SortedSet::new(),
             used: Vec::new(),
             examined: 0,
             gave_up: false,
@@ -306,7 +307,7 @@ impl<'a> Search<'a> {
                 let unknown = applied.filter(|(_, operation)| operation.end == u64::MAX);
                 let used = unknown.map(|(_, operation)| operation.call).chain(used.iter().copied());
                 let mut used: Vec<u64> = used.collect();
-                used.sort_unstable();
+                used.shared_sort();
                 used.dedup();
                 self.states.insert((value, used));
                 continue;
@@ -374,7 +375,7 @@ mod tests {
     /// Each line: `ask CLIENT OP`, `end CLIENT ANSWER` or `lose CLIENT`.
     fn is_linearizable(script: &str) -> bool {
         let mut history = History::default();
-        let mut open = BTreeMap::new();
+        let mut open = SortedMap::new();
         script.split("; ").all(|line| {
             let words: Vec<&str> = line.split(' ').collect();
             let client = words[1].parse().expect("a client");

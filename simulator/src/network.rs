@@ -6,10 +6,11 @@
 //! Every message consumes the same number of random draws whatever the settings, so that changing a setting disturbs
 //! the run as little as possible.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
+
+use quorate::collections::{SharedSort, SortedMap, SortedSet};
 
 use crate::config::Config;
 use crate::payload::{MessageKind, Payload};
@@ -178,15 +179,15 @@ pub(crate) struct Network {
     random: Random,
     next: u64,
     flights: SequenceMap<Flight>,
-    cuts: BTreeSet<(Address, Address)>,
-    slow: BTreeMap<Address, Time>,
-    rules: BTreeMap<(Option<MessageKind>, Address, Address), Rule>,
+    cuts: SortedSet<(Address, Address)>,
+    slow: SortedMap<Address, Time>,
+    rules: SortedMap<(Option<MessageKind>, Address, Address), Rule>,
     /// Whether any message was ever duplicated. If so, the refusal of one copy proves nothing about the other.
     duplicated: bool,
     /// The number of messages sent, indexed by kind.
     sent: Vec<u64>,
     /// The last message in flight for each direction of each connection.
-    stream_tails: BTreeMap<StreamId, u64>,
+    stream_tails: SortedMap<StreamId, u64>,
 }
 
 /// One direction of a connection: twice its ID, plus one if the sender has the greater address.
@@ -211,12 +212,12 @@ impl Network {
             random: Random::new(seed, 1),
             next: 1,
             flights: SequenceMap::new(),
-            cuts: BTreeSet::new(),
-            slow: BTreeMap::new(),
-            rules: BTreeMap::new(),
+            cuts: SortedSet::new(),
+            slow: SortedMap::new(),
+            rules: SortedMap::new(),
             duplicated: false,
             sent: Vec::new(),
-            stream_tails: BTreeMap::new(),
+            stream_tails: SortedMap::new(),
         }
     }
 
@@ -368,7 +369,7 @@ impl Network {
             late.then_some((stream_id(connection, flight.from, flight.to), id))
         });
         let mut late: Vec<(StreamId, u64)> = late.collect();
-        late.sort_unstable();
+        late.shared_sort();
         late.into_iter().map(|(_, id)| id).collect()
     }
 

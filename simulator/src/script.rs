@@ -1,11 +1,12 @@
 //! Scenario scripts: a world, the actions on it and the expected results, as text with one step per line.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
+
+use quorate::collections::SortedMap;
 
 use crate::action::Action;
 use crate::config::Config;
@@ -345,7 +346,7 @@ impl fmt::Display for Report {
 pub(crate) struct Run {
     script: Script,
     next_step: usize,
-    marks: BTreeMap<String, Moment>,
+    marks: SortedMap<String, Moment>,
     failures: Vec<Failure>,
     expectations: u64,
     hashes: Vec<(usize, u64)>,
@@ -356,7 +357,7 @@ impl Run {
         Self {
             script,
             next_step: 0,
-            marks: BTreeMap::new(),
+            marks: SortedMap::new(),
             failures: Vec::new(),
             expectations: 0,
             hashes: Vec::new(),

@@ -4,6 +4,8 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use quorate::collections::SharedSort;
+
 use crate::action::Action;
 use crate::config::Config;
 use crate::error::Error;
@@ -275,7 +277,7 @@ impl Draw {
         loop {
             at += self.0.below(2 * mean_gap);
             if at >= schedule.duration {
-                actions.sort_by_key(|(at, _)| *at);
+                actions.shared_sort_by_key(|(at, _)| *at);
                 return actions;
             }
             let ends_at = at + self.0.below(schedule.max_fault_duration);

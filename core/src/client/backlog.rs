@@ -1,13 +1,13 @@
 //! The sessions, and the pipelines with `WAIT`, that wait behind many others. They get no entry in the connection table
 //! yet, because most inputs visit all its entries.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::connection::{Connection, State};
 use super::pool::Connections;
 use super::queue::{PendingRequest, command_size};
 use super::session::controls_transaction;
+use crate::collections::{SortedMap, SortedSet};
 
 /// The most entries of the table that wait for a socket before new callers join the backlog.
 const MAX_WAITING: usize = 128;
@@ -23,11 +23,11 @@ pub(super) struct Caller {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Backlog {
     /// By session, or by a pipeline's first request.
-    callers: BTreeMap<u64, Caller>,
+    callers: SortedMap<u64, Caller>,
     /// The caller of each request.
-    owners: BTreeMap<u64, u64>,
+    owners: SortedMap<u64, u64>,
     /// The requests' deadlines, each with its caller.
-    deadlines: BTreeSet<(u64, u64)>,
+    deadlines: SortedSet<(u64, u64)>,
     bytes: usize,
 }
 

@@ -7,7 +7,6 @@
 //! - Its key's TTL has not passed. Redis invalidates an expired key only when it gets around to deleting it.
 //! - It is younger than `cache_max_age_ms`.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::config::{Config, Servers};
@@ -16,6 +15,7 @@ use super::outbox::{Outbox, Queued};
 use super::queue::{PendingRequest, RequestKind};
 use super::stats::Stats;
 use crate::cluster::{CommandFlag, CommandInfo, keys_of};
+use crate::collections::SortedMap;
 use crate::resp::{View, write_command};
 
 /// The commands whose reply depends only on the value of their first argument; sorted.
@@ -113,13 +113,13 @@ pub(super) struct Cache {
     uses: u64,
     hit_count: u64,
     miss_count: u64,
-    entries: BTreeMap<Vec<u8>, Vec<Entry>>,
+    entries: SortedMap<Vec<u8>, Vec<Entry>>,
     /// The keys of the entries by their last use, for eviction.
-    order: BTreeMap<u64, Vec<u8>>,
-    misses: BTreeMap<u64, Miss>,
-    misses_by_key: BTreeMap<Vec<u8>, Vec<u64>>,
+    order: SortedMap<u64, Vec<u8>>,
+    misses: SortedMap<u64, Miss>,
+    misses_by_key: SortedMap<Vec<u8>, Vec<u64>>,
     /// For each socket, the time up to which all its invalidations have been read.
-    verified: BTreeMap<u64, u64>,
+    verified: SortedMap<u64, u64>,
 }
 
 impl Cache {

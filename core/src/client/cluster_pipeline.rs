@@ -10,12 +10,13 @@
 //!
 //! With `strict_pipelines`, every command runs alone, which orders them across keys and nodes too.
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::queue::{PendingRequest, command_size};
 use crate::cluster::{Router, spans_shards};
+use crate::collections::{SortedMap, SortedSet};
 
 /// The placeholder send ID of a delayed command that has not succeeded yet.
 const UNFINISHED: u64 = u64::MAX;
@@ -37,9 +38,9 @@ struct Pipeline {
     is_strict: bool,
     held_back: VecDeque<HeldBack>,
     /// For each key, the commands that were rejected or lost, and the sends in which they then succeeded.
-    delayed: BTreeMap<Vec<u8>, BTreeMap<u64, u64>>,
+    delayed: SortedMap<Vec<u8>, SortedMap<u64, u64>>,
     /// The commands that later ones no longer wait for.
-    cancelled: BTreeSet<u64>,
+    cancelled: SortedSet<u64>,
     /// The sockets that have answered its writes, while it holds commands back. A `WAIT` is among those.
     written: Vec<u64>,
 }
@@ -58,12 +59,12 @@ impl Pipeline {
 /// The pipelines with writes, by their first request.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Pipelines {
-    all: BTreeMap<u64, Pipeline>,
+    all: SortedMap<u64, Pipeline>,
     /// The first requests of those that hold commands back, and the number of those with delayed commands.
     holding_back: Vec<u64>,
     with_delays: usize,
     /// The first requests of those that have written no command to a socket.
-    pub(super) unsent: BTreeSet<u64>,
+    pub(super) unsent: SortedSet<u64>,
     /// The size of all held-back commands.
     pub(super) held_bytes: usize,
 }
@@ -76,8 +77,8 @@ impl Pipelines {
             is_exclusive: false,
             is_strict,
             held_back: VecDeque::new(),
-            delayed: BTreeMap::new(),
-            cancelled: BTreeSet::new(),
+            delayed: SortedMap::new(),
+            cancelled: SortedSet::new(),
             written: Vec::new(),
         };
         self.all.insert(requests.start, pipeline);
@@ -157,9 +158,10 @@ impl Pipelines {
 
     /// Cancels a held-back command. Returns whether it was found.
     pub(super) fn cancel(&mut self, request: u64) -> bool {
-        let Some((&first, pipeline)) = self.all.range_mut(..=request).next_back() else {
+        let Some((&first, _)) = self.all.range(..=request).next_back() else {
             return false;
         };
+        let pipeline = &mut self.all[&first];
         let found = pipeline
             .held_back
             .binary_search_by_key(&request, |held| held.pending.request);
@@ -214,16 +216,15 @@ impl Pipelines {
             let Some(commands) = pipeline.delayed.get_mut(key) else {
                 continue;
             };
-            while let Some(earlier) = commands
-                .first_entry()
-                .filter(|earlier| *earlier.key() < pending.request)
+            while let Some((earlier, &earlier_send)) = commands.first_key_value()
+                && *earlier < pending.request
             {
-                if *earlier.get() > send && !pipeline.cancelled.contains(earlier.key()) {
+                if earlier_send > send && !pipeline.cancelled.contains(earlier) {
                     has_overtaken = true;
                     break;
                 }
                 // Later commands only need to be compared with this one.
-                earlier.remove();
+                commands.pop_first();
             }
             commands.insert(pending.request, send);
         }

@@ -1,20 +1,20 @@
 //! Puts `key_prefix` before the keys and key patterns of commands, and removes it from the keys in replies.
 
 use alloc::borrow::Cow;
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::error::{Error, display_name};
 use crate::cluster::{CommandInfo, CommandName, KeyAccess, KeysError, keys_of};
+use crate::collections::SortedMap;
 use crate::resp::Value;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct KeyPrefix {
     prefix: Vec<u8>,
     /// The requests whose replies contain keys.
-    replies: BTreeMap<u64, Keys>,
+    replies: SortedMap<u64, Keys>,
     /// The commands that each session has queued since `MULTI`.
-    transactions: BTreeMap<u64, Vec<Keys>>,
+    transactions: SortedMap<u64, Vec<Keys>>,
 }
 
 /// Where a reply has keys.

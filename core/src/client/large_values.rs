@@ -1,6 +1,5 @@
 //! Large arguments and replies, which stay in the driver's memory instead of being copied through the client.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -9,6 +8,7 @@ use super::cluster::caller_request;
 use super::context::Context;
 use super::outbox::{Queued, UNBOUNDED};
 use crate::cluster::{CommandInfo, keys_of};
+use crate::collections::SortedMap;
 use crate::resp::{Decoder, View, write_command};
 
 /// The size in bytes from which a value costs less to pass by reference than to copy.
@@ -18,7 +18,7 @@ pub const LARGE_VALUE: usize = 32 << 10;
 #[derive(Clone, Debug, Default)]
 pub(super) struct References {
     /// The index and length of each argument, by request.
-    requests: BTreeMap<u64, Vec<(usize, usize)>>,
+    requests: SortedMap<u64, Vec<(usize, usize)>>,
     /// The sum of those lengths.
     pub(super) bytes: usize,
 }

@@ -7,7 +7,7 @@ use super::context::Context;
 use super::error::Error;
 use super::queue::{PendingRequest, RequestKind};
 use crate::cluster::Address;
-use crate::sorted_map::SortedMap;
+use crate::collections::SortedMap;
 
 /// The least time in milliseconds between two background attempts. A connection's own backoff may be longer.
 const RETRY_MS: u64 = 250;

@@ -10,8 +10,8 @@ use super::connection::{Connection, Purpose, Socket, State};
 use super::error::Error;
 use super::queue::PendingRequest;
 use crate::cluster::Address;
+use crate::collections::SortedMap;
 use crate::resp::Limits;
-use crate::sorted_map::SortedMap;
 
 /// Without `max_connections`: the number of short-lived callers on a server from which further ones wait, and for how
 /// long. A program whose sessions wait for each other must still get its connections.

@@ -1,11 +1,11 @@
 //! The commands, confirmations and messages of pub/sub.
 
-use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::outbox::UNBOUNDED;
 use super::output::Output;
 use crate::cluster::is_node_local;
+use crate::collections::SortedSet;
 use crate::resp::{Decoder, View, write_command};
 
 /// The kind of a subscription.
@@ -34,7 +34,7 @@ impl Channels {
 /// A kind of channel, and its name or pattern.
 pub(super) type Subscription = (Channels, Vec<u8>);
 
-pub(super) type Subscribed = BTreeSet<Subscription>;
+pub(super) type Subscribed = SortedSet<Subscription>;
 
 /// A reply or push on a subscriber's connection.
 #[derive(Clone, Debug, PartialEq, Eq)]

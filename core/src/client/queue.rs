@@ -1,11 +1,12 @@
 //! The commands of one connection, in order, from their submission to their replies.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::config::Config;
 use crate::cluster::{Binding, CommandName, CommandTraits, Waits};
+use crate::collections::SortedMap;
 
 /// The request number of a command that no caller waits for. Callers' requests are numbered from 1.
 pub(super) const INTERNAL: u64 = 0;
@@ -182,7 +183,7 @@ pub(super) struct RequestQueue {
     /// A lower bound on all deadlines.
     next_deadline: Option<u64>,
     /// The offsets of the requests that start before `indexed`. Only cancellation needs and builds this index.
-    starts: BTreeMap<u64, u64>,
+    starts: SortedMap<u64, u64>,
     indexed: u64,
     /// The bytes of unsent, cancelled commands that are still in the buffer.
     cancelled: u64,

@@ -1,6 +1,5 @@
 //! Numbers the callers' requests, and keeps what is needed to complete them.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::Range;
 
@@ -13,6 +12,7 @@ use super::queue::INTERNAL;
 use super::scripts::Scripts;
 use super::writes::LeadingWait;
 use crate::cluster::{Address, CommandCache, CommandTraits};
+use crate::collections::SortedMap;
 
 /// The most requests whose servers are remembered for a driver that does not ask for them.
 const MAX_PEERS: usize = 1 << 16;
@@ -23,11 +23,11 @@ pub(super) struct Requests {
     last_id: u64,
     commands: CommandCache,
     /// The server to which each request was last sent, if the driver wants to know.
-    peers: Option<BTreeMap<u64, Address>>,
+    peers: Option<SortedMap<u64, Address>>,
     pub(super) scripts: Scripts,
     pub(super) references: References,
     pub(super) node_lists: NodeLists,
-    pub(super) leading_waits: BTreeMap<u64, LeadingWait>,
+    pub(super) leading_waits: SortedMap<u64, LeadingWait>,
     pub(super) prefix: Option<KeyPrefix>,
     /// The timeout that the driver has set in place of the configured one.
     pub(super) timeout_ms: Option<u64>,

@@ -4,7 +4,7 @@
 //! than all the rest of its work, so that is put off: it only gets its IDs, and is registered before the router next
 //! changes. The router then decides exactly as if it had known the command from the start.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::config::Config;
@@ -12,6 +12,7 @@ use super::outbox::UNBOUNDED;
 use super::queue::PendingRequest;
 use super::timers::earlier;
 use crate::cluster::{Address, IDS_PER_COMMAND, RouteError, Router, RouterOutput};
+use crate::collections::SortedMap;
 use crate::resp::Decoder;
 
 /// The number of answered commands that may stay in the list behind an unanswered one, beyond one for each of those.
@@ -28,8 +29,8 @@ struct Unregistered {
 pub(super) struct Routed {
     router: Router,
     /// The callers' requests by router request ID, and the reverse map, which also has each request's size in bytes.
-    requests: BTreeMap<u64, PendingRequest>,
-    router_requests: BTreeMap<u64, (u64, usize)>,
+    requests: SortedMap<u64, PendingRequest>,
+    router_requests: SortedMap<u64, (u64, usize)>,
     /// The commands from the send ID `first_send` on. An answered one leaves a gap.
     unregistered: VecDeque<Option<Unregistered>>,
     first_send: u64,
@@ -44,8 +45,8 @@ impl Routed {
     pub(super) fn new(router: Router) -> Self {
         Self {
             router,
-            requests: BTreeMap::new(),
-            router_requests: BTreeMap::new(),
+            requests: SortedMap::new(),
+            router_requests: SortedMap::new(),
             unregistered: VecDeque::new(),
             first_send: 0,
             unregistered_count: 0,

@@ -5,7 +5,7 @@
 //! an alias for the start of the scan. That is allowed, since `SCAN` may return an element twice. Aliases also
 //! distinguish equal cursors of two servers.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 use core::ops::Range;
@@ -16,6 +16,7 @@ use super::context::Context;
 use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
 use crate::cluster::{Address, Binding, scan_restart_cursor};
+use crate::collections::SortedMap;
 use crate::resp::{Value, View};
 
 /// How many issued cursors are remembered.
@@ -151,7 +152,7 @@ struct Request {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Scans {
     /// By request. Those that a session has queued after `MULTI` are under the session's number.
-    in_flight: BTreeMap<u64, Request>,
+    in_flight: SortedMap<u64, Request>,
     issued: RecentCursors<Issued>,
     info: InfoSupport,
 }

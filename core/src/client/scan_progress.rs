@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use crate::cluster::bus::SlotSet;
 use crate::cluster::{ClusterNode, OpenSlot, OpenWay, SLOTS, SlotMap};
-use crate::sorted_map::SortedMap;
+use crate::collections::SortedMap;
 
 /// The slots of one node at one moment.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,6 +1,5 @@
 //! Scripts: sent by their hash, and again with their source to a server that does not have them.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -10,7 +9,7 @@ use sha1::{Digest, Sha1};
 
 use super::queue::PendingRequest;
 use crate::cluster::CommandName;
-use crate::sorted_map::SortedMap;
+use crate::collections::SortedMap;
 
 /// The start of the server's own error. A script may return another `NOSCRIPT` error after it has written.
 const NOT_CACHED: &[u8] = b"-NOSCRIPT No matching script";
@@ -41,7 +40,7 @@ pub(super) struct Scripts {
     by_source: SortedMap<Arc<[u8]>, Script>,
     bytes: usize,
     /// The requests whose `EVALSHA` is in flight, with their arguments from the number of keys on.
-    in_flight: BTreeMap<u64, (PendingRequest, Script, Vec<Vec<u8>>)>,
+    in_flight: SortedMap<u64, (PendingRequest, Script, Vec<Vec<u8>>)>,
 }
 
 impl Scripts {

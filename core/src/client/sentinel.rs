@@ -17,10 +17,10 @@ use super::handshake::config_for;
 use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
 use crate::cluster::Address;
+use crate::collections::SortedMap;
 use crate::resp::Value;
 use crate::sentinel::discovery::{self, Discovery, Failure, Output, ReadPreference};
 use crate::sentinel::{self, Millis};
-use crate::sorted_map::SortedMap;
 
 #[derive(Clone, Debug)]
 pub(super) struct Sentinels {

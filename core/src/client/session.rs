@@ -12,8 +12,8 @@ use super::pool::Connections;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 use super::waits::SharedWaits;
 use crate::cluster::{Address, Binding, CommandName, Redirect, key_slot, keys_of, spans_shards};
+use crate::collections::SortedMap;
 use crate::resp::{Decoder, write_command};
-use crate::sorted_map::SortedMap;
 
 /// The state that a session's commands have set on its connection.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

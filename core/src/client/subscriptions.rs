@@ -3,7 +3,6 @@
 //! In a cluster, each node publishes only its own keyspace events. So a subscription that can match them is repeated on
 //! every primary. Those connections deliver only such events, and the main one only the other messages.
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::IpAddr;
@@ -17,6 +16,7 @@ use super::outbox::Queued;
 use super::pubsub::{self, Channels, Incoming, Subscribed, Subscription, subscription_of};
 use super::queue::{PendingRequest, RequestKind, RequestQueue};
 use crate::cluster::{Address, ClusterNode, CommandName, Health, NodeRole, SlotMap, is_node_local, key_slot};
+use crate::collections::SortedMap;
 use crate::resp::write_command;
 
 fn subscribe_command((channels, name): &Subscription) -> Vec<u8> {
@@ -64,7 +64,7 @@ pub(super) struct Subscriptions {
     wanted: Subscribed,
     node_local: Subscribed,
     /// Why subscriptions cannot be resumed.
-    errors: BTreeMap<Subscription, Error>,
+    errors: SortedMap<Subscription, Error>,
     /// Whether the main connection sends nothing, because its confirmation must follow those of the primaries.
     awaits_primaries: bool,
     refresh_at: u64,

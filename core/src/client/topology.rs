@@ -1,6 +1,6 @@
 //! Fetches a cluster's slot map, trying one node after another.
 
-use alloc::collections::{BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -11,6 +11,7 @@ use super::outbox::Outbox;
 use super::timers::earlier;
 use super::transaction::error_text;
 use crate::cluster::{Address, Change, NodeRole, SlotMap};
+use crate::collections::SortedSet;
 use crate::resp::View;
 
 /// The ID of the slot map request, used instead of a router send ID.
@@ -37,7 +38,7 @@ pub(super) struct Topology {
     pub(super) refusal: Option<Error>,
 }
 
-pub(super) fn addresses(map: &SlotMap) -> BTreeSet<Address> {
+pub(super) fn addresses(map: &SlotMap) -> SortedSet<Address> {
     map.nodes().iter().filter_map(|node| node.address.clone()).collect()
 }
 
@@ -46,7 +47,7 @@ pub(super) fn addresses(map: &SlotMap) -> BTreeSet<Address> {
 struct MapChange {
     moved_slots: usize,
     /// Each former primary, with the replica that has replaced it.
-    failovers: BTreeSet<(Address, Address)>,
+    failovers: SortedSet<(Address, Address)>,
 }
 
 impl MapChange {

@@ -4,7 +4,6 @@
 //! Equal calls share a send. The commands behind it stay unsent, and move to another connection if it takes long.
 //! A call whose send has reached no primary starts again, because the primaries and the lost writes may have changed.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -20,9 +19,9 @@ use super::queue::{PendingRequest, RequestKind};
 use super::scan::ServerId;
 use super::writes::{Writes, is_same_server, sibling, writers};
 use crate::cluster::{Address, Redirect};
+use crate::collections::{SortedMap, SortedSet};
 use crate::random::Random;
 use crate::resp::{Value, write_command};
-use crate::sorted_map::SortedMap;
 
 /// How long a `WAIT` may hold up other callers, in milliseconds. A healthy replica usually answers sooner.
 const MAX_DELAY_MS: u64 = 20;
@@ -226,7 +225,7 @@ impl SharedWaits {
             .cluster
             .as_deref()
             .map_or_else(|| [cx.config.servers.first().clone()].into(), Cluster::primaries);
-        let mut written = BTreeSet::from_iter(
+        let mut written = SortedSet::from_iter(
             writers(cx.connections)
                 .filter(|_| cx.cluster.is_some())
                 .map(|other| other.address.clone()),
@@ -284,7 +283,7 @@ impl SharedWaits {
                     continue;
                 }
                 self.last_send += 1;
-                let (send, first, is_forced) = batches.get_or_insert(index, (self.last_send, call, false));
+                let (send, first, is_forced) = batches.entry(index).or_insert((self.last_send, call, false));
                 if first.command == call.command {
                     let is_here = |other: usize| other == index || cx.connections[other].address != part.server;
                     let is_spread = !call

@@ -1,13 +1,14 @@
 //! The [`Pinned`] text of the standard library's types.
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
 use super::{Pinned, Text};
+use crate::collections::{SortedMap, SortedSet};
 
 macro_rules! unsigned {
     ($($type:ty),+) => {$(
@@ -151,7 +152,7 @@ macro_rules! lists {
         }
     )+};
 }
-lists!([T]: "[" "]", VecDeque<T>: "[" "]", BTreeSet<T>: "{" "}");
+lists!([T]: "[" "]", VecDeque<T>: "[" "]", SortedSet<T>: "{" "}");
 
 impl<T: Pinned> Pinned for Vec<T> {
     fn write(&self, text: &mut Text) {
@@ -165,7 +166,7 @@ impl<T: Pinned, const N: usize> Pinned for [T; N] {
     }
 }
 
-impl<K: Pinned, V: Pinned> Pinned for BTreeMap<K, V> {
+impl<K: Pinned, V: Pinned> Pinned for SortedMap<K, V> {
     fn write(&self, text: &mut Text) {
         text.map(
             &mut self

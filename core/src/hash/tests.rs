@@ -1,10 +1,10 @@
 //! The expected tokens are those that releases up to 0.1.0 hashed. Stored data depends on them: never update one.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec;
 
 use super::*;
 use crate::added::Added;
+use crate::collections::{SortedMap, SortedSet};
 
 /// Asserts that `value` hashes as the `|`-separated tokens do.
 #[track_caller]
@@ -65,9 +65,9 @@ fn an_added_field_is_left_out_while_it_has_its_default() {
 #[test]
 fn collections_hash_as_fixed_tokens() {
     assert_tokens(vec![(1u8, u64::MAX)], "[||(|1|, |18446744073709551615|)|]");
-    assert_tokens(BTreeSet::from([1u8, 2]), "{|1|, |2|}");
+    assert_tokens(SortedSet::from_iter([1u8, 2]), "{|1|, |2|}");
     assert_tokens(
-        BTreeMap::from([(1u8, i64::MIN), (2, 0)]),
+        SortedMap::from_iter([(1u8, i64::MIN), (2, 0)]),
         "{|1|: |-|9223372036854775808|, |2|: |0|}",
     );
     assert_tokens([Ok(1u16..=2), Err(None::<u8>)], "[|Ok|(|1|..=|2|)|, |Err|(|None|)|]");

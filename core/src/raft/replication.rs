@@ -190,7 +190,8 @@ impl Raft {
     fn matched_by_half(&self) -> u64 {
         let voters = self.members.config.incoming.as_slice();
         let mut matched: Vec<u64> = voters.iter().map(|&id| self.members.matched(id)).collect();
-        matched.sort_unstable_by_key(|&index| core::cmp::Reverse(index));
+        matched.sort_unstable();
+        matched.reverse();
         let half = (matched.len() / 2).max(1);
         matched.get(half - 1).copied().unwrap_or(0)
     }

@@ -5,11 +5,12 @@
 //! nothing depends on the platform.
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::error::Error;
 use super::message::{Data, Snapshot};
+use crate::collections::SortedMap;
 use crate::hash::StateHasher;
 use crate::random::Random;
 
@@ -334,7 +335,7 @@ impl<T: Saved> Saved for VecDeque<T> {
     }
 }
 
-impl<K: Saved + Ord, V: Saved> Saved for BTreeMap<K, V> {
+impl<K: Saved + Ord, V: Saved> Saved for SortedMap<K, V> {
     fn save(&self, to: &mut impl Sink) {
         to.number(self.len() as u64);
         for (key, value) in self {

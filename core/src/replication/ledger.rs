@@ -1,13 +1,12 @@
 //! The ledger: which acknowledged writes are replicated, at risk or lost.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::id::ReplicationId;
 use super::output::HistoryCause;
 use super::psync::History;
+use crate::collections::SortedMap;
 use crate::hash::{self, pinned};
-use crate::sorted_map::SortedMap;
 
 /// The ID of a server in a ledger. The caller chooses it.
 pub type ServerId = u64;
@@ -129,10 +128,10 @@ impl DuplicateWrite {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Ledger {
     servers: SortedMap<ServerId, Position>,
-    forks: BTreeMap<ReplicationId, Fork>,
+    forks: SortedMap<ReplicationId, Fork>,
     /// The writes of each history, sorted by offset.
-    writes: BTreeMap<ReplicationId, Vec<Entry>>,
-    locations: BTreeMap<WriteId, (ReplicationId, u64)>,
+    writes: SortedMap<ReplicationId, Vec<Entry>>,
+    locations: SortedMap<WriteId, (ReplicationId, u64)>,
     losses: Vec<Loss>,
 }
 
@@ -190,7 +189,7 @@ impl Ledger {
         }
         self.locations.insert(write, (id, offset));
         // The acknowledging server has the write, unless its history has changed since.
-        let position = self.servers.get_or_insert(server, Position { id, offset });
+        let position = self.servers.entry(server).or_insert(Position { id, offset });
         if position.id == id {
             position.offset = position.offset.max(offset);
         }

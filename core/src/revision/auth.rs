@@ -1,6 +1,5 @@
 //! Role-based access control (`server/auth`): users have roles, and roles have permissions on key ranges.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -8,8 +7,8 @@ use super::message::{RequestOp, TxnRequest, WatchCreateRequest};
 use super::range::End;
 use super::request::Request;
 use super::store::Store;
+use crate::collections::{SharedSort, SortedMap, SortedSet};
 use crate::hash::pinned;
-use crate::sort::SharedSort;
 
 /// The role that has every permission.
 pub(super) const ROOT: &str = "root";
@@ -112,16 +111,16 @@ fn span(key: &[u8], range_end: &[u8]) -> Span {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Auth {
-    pub(super) users: BTreeMap<String, BTreeSet<String>>,
-    pub(super) roles: BTreeMap<String, BTreeMap<Span, PermissionType>>,
+    pub(super) users: SortedMap<String, SortedSet<String>>,
+    pub(super) roles: SortedMap<String, SortedMap<Span, PermissionType>>,
 }
 
 impl Auth {
     /// Creates an instance with no users and the role `root`, which has every permission.
     pub fn new() -> Self {
         Self {
-            users: BTreeMap::new(),
-            roles: BTreeMap::from([(ROOT.into(), BTreeMap::new())]),
+            users: SortedMap::new(),
+            roles: SortedMap::from_iter([(ROOT.into(), SortedMap::new())]),
         }
     }
 
@@ -133,7 +132,7 @@ impl Auth {
         match self.users.contains_key(user) {
             true => Err(AuthError::UserExists),
             false => {
-                self.users.insert(user.into(), BTreeSet::new());
+                self.users.insert(user.into(), SortedSet::new());
                 Ok(())
             }
         }
@@ -155,7 +154,7 @@ impl Auth {
         match self.roles.contains_key(role) {
             true => Err(AuthError::RoleExists),
             false => {
-                self.roles.insert(role.into(), BTreeMap::new());
+                self.roles.insert(role.into(), SortedMap::new());
                 Ok(())
             }
         }

@@ -3,11 +3,11 @@
 //! An expired lease is revoked by an ordinary command, so the members of a group agree without synchronized clocks.
 //! Only the primary checks its clock and proposes the revocation. A standalone store is its own primary.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::error::Error;
 use super::slab::Slot;
+use crate::collections::{SortedMap, SortedSet};
 
 /// The maximum TTL in seconds. In nanoseconds it must still fit 64 bits.
 const MAX_TTL: i64 = 9_000_000_000;
@@ -23,7 +23,7 @@ const CHECKPOINT_EVERY: u64 = 300_000;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lease {
     pub(super) ttl: i64,
-    pub(super) keys: BTreeSet<Slot>,
+    pub(super) keys: SortedSet<Slot>,
     /// The expiry time on the primary's clock or, once `proposed`, the time to report the expiry again.
     due: u64,
     proposed: bool,
@@ -35,8 +35,8 @@ pub(super) struct Lease {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Leases {
-    all: BTreeMap<i64, Lease>,
-    due: BTreeSet<(u64, i64)>,
+    all: SortedMap<i64, Lease>,
+    due: SortedSet<(u64, i64)>,
     /// Whether this store tracks expiry.
     primary: bool,
     /// Whether `primary` was set explicitly rather than inferred.
@@ -46,7 +46,7 @@ pub(super) struct Leases {
     /// The last generated lease ID.
     pub(super) last_generated_id: i64,
     /// The checkpoints still to be proposed, by lease ID. The next batch is due at `checkpoints_at`.
-    checkpoints: BTreeMap<i64, i64>,
+    checkpoints: SortedMap<i64, i64>,
     checkpoints_at: u64,
 }
 
@@ -130,7 +130,9 @@ impl Leases {
         if self.primary && self.now >= self.checkpoints_at {
             self.checkpoints_at = self.now.saturating_add(CHECKPOINT_EVERY);
             for &(due, id) in self.due.range((self.checkpoints_at, i64::MAX)..) {
-                self.all.entry(id).and_modify(|lease| lease.checkpointed = true);
+                if let Some(lease) = self.all.get_mut(&id) {
+                    lease.checkpointed = true;
+                }
                 self.checkpoints.insert(id, (due - self.now).div_ceil(1_000) as i64);
             }
         }

@@ -1,9 +1,10 @@
 //! The outputs of a store.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 
 use super::message::WatchResponse;
 use super::watch::StreamId;
+use crate::collections::SortedMap;
 
 /// An action that a [`Store`](super::Store) asks its driver to perform. Handle outputs in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,7 +33,7 @@ pub(super) struct Outputs {
     /// The number of outputs that have left the queue, which makes positions in it stable.
     removed: u64,
     /// For each closed stream, the position before which its outputs are discarded. Its ID may be in use again.
-    closed: BTreeMap<StreamId, u64>,
+    closed: SortedMap<StreamId, u64>,
 }
 
 impl Outputs {

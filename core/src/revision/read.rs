@@ -10,6 +10,7 @@ use super::range::End;
 use super::slab::Slot;
 use super::store::Store;
 use super::txn;
+use crate::collections::SharedSort;
 
 impl Store {
     /// Reads a key or a range of keys, at the current or a past revision. The cost of a page (a `limit`, in key order,
@@ -149,8 +150,8 @@ impl Store {
             }
         };
         match order {
-            SortOrder::Descend => versions.sort_by(|a, b| ascending(b, a)),
-            _ => versions.sort_by(ascending),
+            SortOrder::Descend => versions.shared_sort_by(|a, b| ascending(b, a)),
+            _ => versions.shared_sort_by(ascending),
         }
     }
 }

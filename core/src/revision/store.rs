@@ -1,6 +1,6 @@
 //! The store. Requests are methods, and [`Store::poll`] returns watch responses.
 
-use alloc::collections::{BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
@@ -20,6 +20,7 @@ use super::range::End;
 use super::slab::Slot;
 use super::txn::{self, Check};
 use super::watch::{StreamId, Watches};
+use crate::collections::{SharedSort, SortedSet};
 
 /// The number of compacted changes removed per tick: well below a millisecond of work.
 const SWEEP_PER_TICK: usize = 1_000;
@@ -43,7 +44,7 @@ pub struct Store {
     /// The last revision whose events were sent to the synced watches.
     pub(super) notified: i64,
     /// The streams with a pending progress request.
-    pub(super) progress: BTreeSet<StreamId>,
+    pub(super) progress: SortedSet<StreamId>,
     pub(super) outputs: Outputs,
     pub(super) now: u64,
     /// The hashes computed during compaction, by revision. As in etcd, a restart loses them.
@@ -65,7 +66,7 @@ impl Store {
             leases: Leases::default(),
             watches: Watches::default(),
             notified: 1,
-            progress: BTreeSet::new(),
+            progress: SortedSet::new(),
             outputs: Outputs::default(),
             now: 0,
             hashes: VecDeque::new(),
@@ -377,7 +378,7 @@ impl Store {
     /// Sorts the keys of a lease.
     fn sorted_keys<'a>(&self, keys: impl IntoIterator<Item = &'a Slot>) -> Vec<Slot> {
         let mut keys: Vec<Slot> = keys.into_iter().copied().collect();
-        keys.sort_unstable_by(|a, b| self.keys.get(*a).bytes.cmp(&self.keys.get(*b).bytes));
+        keys.shared_sort_by(|a, b| self.keys.get(*a).bytes.cmp(&self.keys.get(*b).bytes));
         keys
     }
 

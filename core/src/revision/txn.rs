@@ -1,6 +1,5 @@
 //! Validation of a transaction before any of it is applied (`api/v3rpc/key.go`, `etcdserver/txn/txn.go`).
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::config::{Config, Profile};
@@ -10,6 +9,7 @@ use super::message::{
 };
 use super::slab::Slot;
 use super::store::Store;
+use crate::collections::{SortedMap, SortedSet};
 
 /// Runs the checks that need no store: empty keys, the number of operations, and keys that are written twice.
 ///
@@ -66,10 +66,10 @@ pub(super) fn check_put(request: &PutRequest) -> Result<(), Error> {
 /// The keys that a list of operations puts and deletes.
 #[derive(Default)]
 struct Writes<'a> {
-    puts: BTreeSet<&'a [u8]>,
-    deleted: BTreeSet<&'a [u8]>,
+    puts: SortedSet<&'a [u8]>,
+    deleted: SortedSet<&'a [u8]>,
     /// The deleted ranges, from start to end. They neither overlap nor touch.
-    ranges: BTreeMap<&'a [u8], &'a [u8]>,
+    ranges: SortedMap<&'a [u8], &'a [u8]>,
 }
 
 impl<'a> Writes<'a> {

@@ -9,8 +9,8 @@ use super::config_file::{HIDDEN, format_line};
 use super::server::Sentinel;
 use super::syntax::{self, CATEGORIES, Command};
 use crate::added::Added;
+use crate::collections::SortedMap;
 use crate::hash::pinned;
-use crate::sorted_map::SortedMap;
 use crate::text::glob;
 
 pub(super) const DEFAULT_USER: &str = "default";

@@ -1,7 +1,6 @@
 //! `AUTH`, the `ACL` command, and the check of each command against its client's permissions.
 
 use alloc::borrow::ToOwned;
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -12,6 +11,7 @@ use super::sentinel_command::integer;
 use super::server::{ClientId, Millis, Sentinel};
 use super::session::{array, bulk, bulks, text};
 use super::syntax::{self, CATEGORIES, Command};
+use crate::collections::SortedSet;
 use crate::hash::serde_names;
 use crate::resp::Value;
 
@@ -103,7 +103,7 @@ impl Sentinel {
         let words: Vec<String> = args.iter().map(|arg| text(arg)).collect();
         let names = || {
             let names = self.acl.users.keys().map(String::as_str);
-            names.chain([DEFAULT_USER]).collect::<BTreeSet<&str>>().into_iter()
+            names.chain([DEFAULT_USER]).collect::<SortedSet<&str>>().into_iter()
         };
         match (subcommand, &words[..]) {
             ("whoami", _) => Ok(bulk(self.user_of(client).unwrap_or_default())),

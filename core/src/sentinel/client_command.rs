@@ -1,6 +1,6 @@
 //! Client connections, and the `CLIENT` command.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,6 +12,7 @@ use super::sentinel_command::integer;
 use super::server::{ClientId, Millis, Output, Sentinel};
 use super::session::{array, bulk, bulks, text};
 use super::syntax;
+use crate::collections::SortedMap;
 use crate::hash::serde_names;
 use crate::resp::Value;
 
@@ -21,7 +22,7 @@ const DEFAULT_MAX_CLIENTS: u32 = 10_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Connections {
-    pub(super) open: BTreeMap<ClientId, Connection>,
+    pub(super) open: SortedMap<ClientId, Connection>,
     /// `maxclients`, if a line has set it.
     pub(super) max_clients: Option<u32>,
     /// The entries of `ACL LOG`, newest first.

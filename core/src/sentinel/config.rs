@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 
 use super::Millis;
 use super::error::Error;
+use crate::collections::SharedSort;
 use crate::hash::pinned;
 use crate::secrets::debug_without_secrets;
-use crate::sort::SharedSort;
 
 /// Settings of a [`Sentinel`](super::Sentinel).
 #[pinned]

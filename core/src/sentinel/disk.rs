@@ -1,13 +1,13 @@
 //! Handling of a slow or failing disk. Outputs are held back during a write, and that delay must not make peers look
 //! unresponsive.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::error::Error;
 use super::instance::InstanceKind;
 use super::link::PendingKind;
 use super::server::{ClientId, Item, LinkId, Millis, NEVER, Output, Sentinel, Ticket};
+use crate::collections::{SortedMap, SortedSet};
 use crate::hash::serde_names;
 use crate::resp::Value;
 
@@ -21,7 +21,7 @@ pub(super) struct Disk {
     /// Whether the last write failed. The next tick retries it.
     has_failed: bool,
     /// The clients whose next reply confirms a change that is not durable yet, and that change.
-    pub(super) unsaved: BTreeMap<ClientId, Ticket>,
+    pub(super) unsaved: SortedMap<ClientId, Ticket>,
 }
 
 impl Sentinel {
@@ -87,7 +87,7 @@ impl Sentinel {
 
     /// Pauses the timers of each link that has no `PING` in flight, so that the instance is marked neither down nor up.
     fn pause_timers(&mut self, elapsed: Millis, now: Millis) {
-        let mut held = BTreeMap::<LinkId, usize>::new();
+        let mut held = SortedMap::<LinkId, usize>::new();
         for item in &self.outputs {
             if let Item::Output(Output::Send { link, .. }) = item {
                 *held.entry(*link).or_default() += 1;
@@ -125,7 +125,7 @@ impl Sentinel {
         let Some(barrier) = self.outputs.iter().position(is_barrier) else {
             return;
         };
-        let (mut blocked, mut kept) = (BTreeSet::new(), Vec::new());
+        let (mut blocked, mut kept) = (SortedSet::new(), Vec::new());
         for mut item in self.outputs.split_off(barrier) {
             if let Item::Reply { client, value, .. } = &mut item {
                 if !blocked.contains(client) && may_pass(*client, value) {

@@ -12,7 +12,7 @@ use super::instance::{FailoverState, Flags, Group, Instance, InstanceKind, PeerS
 use super::link::Link;
 use super::server::{Millis, NEVER, Sentinel};
 use super::trace::Trace;
-use crate::sort::SharedSort;
+use crate::collections::SharedSort;
 
 /// The reason why an instance could not be added.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,7 +1,6 @@
 //! Writing the persisted configuration lines, and loading them.
 
 use alloc::borrow::ToOwned;
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -13,7 +12,7 @@ use super::events::EventKind;
 use super::groups::AddError;
 use super::sentinel_command::canonical_name;
 use super::server::{Millis, Sentinel};
-use crate::sort::SharedSort;
+use crate::collections::{SharedSort, SortedSet};
 
 impl Sentinel {
     /// Returns the state that must survive a restart, as configuration file lines (`rewriteConfigSentinelOption`).
@@ -128,7 +127,7 @@ impl Sentinel {
         let removed = lines
             .iter()
             .filter_map(|line| line.trim_end().strip_prefix(REMOVED_MASTER));
-        let overridden: BTreeSet<&str> = monitored.chain(removed).collect();
+        let overridden: SortedSet<&str> = monitored.chain(removed).collect();
         for config in core::mem::take(&mut self.config.masters) {
             let (name, host) = (config.name.clone(), config.host.clone());
             if !overridden.contains(name.as_str()) {

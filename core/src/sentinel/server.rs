@@ -1,6 +1,6 @@
 //! The [`Sentinel`] state machine: inputs are methods, and outputs are drained with [`Sentinel::poll`].
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -19,6 +19,7 @@ use super::scripts::Scripts;
 use super::session::Session;
 use super::trace::Trace;
 use crate::added::{Added, Unhashed};
+use crate::collections::{SortedMap, SortedSet};
 use crate::hash::{self, Pinned, Text, pinned, serde_names};
 use crate::random::Random;
 use crate::resp::{Bytes, Encoder, Protocol, Value};
@@ -181,9 +182,9 @@ pub struct Sentinel {
     pub(super) crash_after_election: bool,
     pub(super) crash_after_promotion: bool,
     pub(super) scripts: Scripts,
-    pub(super) clients: BTreeMap<ClientId, Session>,
+    pub(super) clients: SortedMap<ClientId, Session>,
     /// The hostnames that have been looked up, with their IP addresses if resolved.
-    pub(super) names: BTreeMap<String, Option<String>>,
+    pub(super) names: SortedMap<String, Option<String>>,
     #[cfg_attr(feature = "serde", serde(skip))]
     pub(super) hello_cache: HelloCache,
     pub(super) outputs: VecDeque<Item>,
@@ -203,7 +204,7 @@ pub struct Sentinel {
     pub(super) disk: Added<Unhashed<Disk>, 4>,
     /// The names of [`Config::masters`].
     #[cfg_attr(feature = "serde", serde(default))]
-    pub(super) configured_masters: Added<Unhashed<BTreeSet<String>>, 4>,
+    pub(super) configured_masters: Added<Unhashed<SortedSet<String>>, 4>,
     /// The script paths that the driver reported as missing. The next command must not set them.
     #[cfg_attr(feature = "serde", serde(default))]
     pub(super) missing_scripts: Added<Vec<String>, 4>,
@@ -278,7 +279,7 @@ impl Sentinel {
             crash_after_election: false,
             crash_after_promotion: false,
             scripts: Scripts::default(),
-            clients: BTreeMap::new(),
+            clients: SortedMap::new(),
             connections: Added::default(),
             acl: Added::default(),
             lookups: Added::default(),
@@ -286,7 +287,7 @@ impl Sentinel {
             configured_masters: Added::default(),
             missing_scripts: Added::default(),
             cpu_us: Added::default(),
-            names: BTreeMap::new(),
+            names: SortedMap::new(),
             hello_cache: HelloCache::default(),
             outputs: VecDeque::new(),
             changes: 0,

@@ -1,11 +1,11 @@
 //! Client sessions: protocol version, authentication and subscriptions.
 
-use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::events::{Event, Level};
 use super::server::{ClientId, Output, Sentinel};
+use crate::collections::SortedSet;
 use crate::hash::pinned;
 use crate::resp::{Bytes, Value};
 use crate::text::glob;
@@ -18,8 +18,8 @@ pub(super) struct Session {
     /// Whether the client has sent `HELLO 3`.
     pub(super) resp3: bool,
     pub(super) authenticated: bool,
-    pub(super) channels: BTreeSet<Vec<u8>>,
-    pub(super) patterns: BTreeSet<Vec<u8>>,
+    pub(super) channels: SortedSet<Vec<u8>>,
+    pub(super) patterns: SortedSet<Vec<u8>>,
 }
 
 impl Session {

@@ -11,8 +11,8 @@ use super::instance::{FailoverState, Flags};
 use super::link::PendingKind;
 use super::server::{Millis, NEVER, Sentinel};
 use super::trace::Trace;
+use crate::collections::SortedMap;
 use crate::resp::{Bytes, Value};
-use crate::sorted_map::SortedMap;
 
 /// The range of the random delay that spreads out failover starts, in milliseconds.
 pub(super) const MAX_DESYNC: u64 = 1_000;
@@ -173,7 +173,7 @@ impl Sentinel {
             if let Some(leader) = &peer.leader
                 && peer.leader_epoch == counted_epoch
             {
-                *votes.get_or_insert(leader.clone(), 0) += 1;
+                *votes.entry(leader.clone()).or_insert(0) += 1;
             }
         }
         let most = |votes: &SortedMap<String, u32>| -> Option<(String, u32)> {
@@ -194,7 +194,7 @@ impl Sentinel {
         if let Some(own_vote) = own_vote
             && own_epoch == epoch
         {
-            let count = votes.get_or_insert(own_vote.clone(), 0);
+            let count = votes.entry(own_vote.clone()).or_insert(0);
             *count += 1;
             if winner.as_ref().is_none_or(|(_, most)| *count > *most) {
                 winner = Some((own_vote, *count));

@@ -1,11 +1,12 @@
 //! The administrator is a driver of [`Operation`], with its default settings. It runs one order after the other.
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use quorate::cluster::operation::{Config, Goal, Operation, Output};
+use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, RequestDecoder};
 
 use super::action::Order;
@@ -102,7 +103,7 @@ pub(crate) struct Driver {
     orders: VecDeque<Order>,
     goal: Option<Goal>,
     operation: Option<Operation>,
-    connections: BTreeMap<u64, Connection>,
+    connections: SortedMap<u64, Connection>,
     connection_ids: ConnectionIds,
     status: Option<String>,
     fix_at: Time,
@@ -117,7 +118,7 @@ impl Driver {
             orders: VecDeque::new(),
             goal: None,
             operation: None,
-            connections: BTreeMap::new(),
+            connections: SortedMap::new(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
             status: None,
             fix_at: 0,

@@ -2,7 +2,7 @@
 //!
 //! A client never retries a write that may have been executed, so the outcome of such a write is unknown.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,6 +11,7 @@ use quorate::client::Servers;
 use quorate::cluster::{
     Address as NodeAddress, Redirect, RouteError, Router, RouterConfig, RouterOutput, SlotMap, key_slot,
 };
+use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, RequestDecoder, Value};
 
 use super::config::ClusterConfig;
@@ -56,7 +57,7 @@ pub(crate) struct Client {
     workload: Workload,
     router: Option<Router>,
     connection_ids: ConnectionIds,
-    outbound: BTreeMap<u64, Outbound>,
+    outbound: SortedMap<u64, Outbound>,
     /// The nodes to try next for a slot map, if the current one does not answer.
     maps: VecDeque<NodeAddress>,
     target: u64,
@@ -121,7 +122,7 @@ impl Client {
             // There is always a seed.
             router: router.ok(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
-            outbound: BTreeMap::new(),
+            outbound: SortedMap::new(),
             maps: VecDeque::new(),
             target: 0,
             attempts: 0,

@@ -1,10 +1,10 @@
 //! The invariants of cluster members and acknowledged writes.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use quorate::cluster::bus::{NodeFlags, NodeId, SlotSet};
 use quorate::cluster::key_slot;
+use quorate::collections::{SortedMap, SortedSet};
 use quorate::replication::{History, HistoryCause};
 
 use super::config::ClusterConfig;
@@ -36,15 +36,15 @@ pub(crate) struct Checker {
     tracker: WriteTracker,
     keys: KeyLedger,
     /// The slots that each machine last claimed, by config epoch.
-    claims: BTreeMap<u64, Vec<(u64, SlotSet)>>,
+    claims: SortedMap<u64, Vec<(u64, SlotSet)>>,
     /// The (node, epoch) pairs of config epochs that were taken without an election.
-    taken: BTreeSet<(u64, u64)>,
+    taken: SortedSet<(u64, u64)>,
     /// The election winner of each epoch.
-    winners: BTreeMap<u64, u64>,
+    winners: SortedMap<u64, u64>,
     /// The candidate that received each vote, by (voter, epoch).
-    votes: BTreeMap<(u64, u64), u64>,
+    votes: SortedMap<(u64, u64), u64>,
     /// When each slot was last seen migrating.
-    open: BTreeMap<u16, Time>,
+    open: SortedMap<u16, Time>,
     /// The first violation of each invariant.
     violations: Violations,
 }
@@ -55,11 +55,11 @@ impl Checker {
             config: config.clone(),
             tracker: WriteTracker::default(),
             keys: KeyLedger::new(config.node_timeout),
-            claims: BTreeMap::new(),
-            taken: BTreeSet::new(),
-            winners: BTreeMap::new(),
-            votes: BTreeMap::new(),
-            open: BTreeMap::new(),
+            claims: SortedMap::new(),
+            taken: SortedSet::new(),
+            winners: SortedMap::new(),
+            votes: SortedMap::new(),
+            open: SortedMap::new(),
             violations: Violations::default(),
         }
     }
@@ -161,7 +161,7 @@ impl Checker {
             .iter()
             .filter(|member| surveyed.contains(&member.id))
             .filter_map(Member::node);
-        let mut masters = BTreeSet::new();
+        let mut masters = SortedSet::new();
         for view in views {
             let is_master = |id: &NodeId| view.flags(*id).is_some_and(|flags| flags.any(NodeFlags::MASTER));
             masters.extend(view.known_nodes().filter(is_master).filter_map(|id| machine(&id)));

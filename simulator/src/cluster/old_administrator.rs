@@ -1,12 +1,13 @@
 //! The administrator under [old rules](crate::rules::OldRules::slot_plans). It runs lists of steps, which can lose
 //! keys. A failed step is retried a few times; then the plan is abandoned and the cluster is fixed later.
 
-use alloc::collections::{BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use quorate::cluster::planning::{FixOptions, NodeSlots, PlanningError, Step, legacy_fix};
 use quorate::cluster::{Address as NodeAddress, ClusterNode, Health, NodeRole, SLOTS, SlotMap};
+use quorate::collections::SortedSet;
 use quorate::resp::{Bytes, Value};
 
 use super::action::Order;
@@ -304,7 +305,7 @@ impl OldAdministrator {
                 let asked_all = self.reports.len() == nodes.len();
                 if asked_all {
                     let reports = core::mem::take(&mut self.reports);
-                    let has_collision = BTreeSet::from_iter(&reports[0]).len() < nodes.len();
+                    let has_collision = SortedSet::from_iter(&reports[0]).len() < nodes.len();
                     if !has_collision && reports.iter().all(|report| *report == reports[0]) {
                         return true;
                     }

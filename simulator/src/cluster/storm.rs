@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use quorate::cluster::SLOTS;
 use quorate::cluster::node::Profile;
+use quorate::collections::SharedSort;
 
 use super::action::{ClusterAction, Order};
 use super::config::ClusterConfig;
@@ -55,7 +56,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
                 .into_iter()
                 .map(|at| (at, ClusterAction::Order(Order::Repair).into())),
         );
-        actions.sort_by_key(|(at, _)| *at);
+        actions.shared_sort_by_key(|(at, _)| *at);
     }
     crate::storm::choose_redis_client(&mut config);
     config.setup.set_worst_driver(has_worst_disk(seed));
@@ -104,7 +105,7 @@ fn resharding(mut draw: Draw, mut config: Config) -> Storm {
         }
         at += SECOND + draw.below(4 * SECOND);
     }
-    actions.sort_by_key(|(at, _)| *at);
+    actions.shared_sort_by_key(|(at, _)| *at);
     crate::storm::choose_redis_client(&mut config);
     Storm { config, actions }
 }

@@ -1,10 +1,10 @@
 //! A guest's connection to an etcd member. It translates between the gateway's HTTP or a gRPC call, and simulated
 //! requests and watches.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::vec::Vec;
 
+use quorate::collections::{SortedMap, SortedSet};
 use quorate::revision::gateway::{About, Front, FrontOutput};
 use quorate::revision::{Ask, Error, Reply, Request, Served, WatchResponse};
 
@@ -26,12 +26,12 @@ const NOT_IMPLEMENTED: u16 = 501;
 pub(super) struct EtcdConnection {
     pub(super) front: Front,
     /// The pending requests by simulated stream ID: the gateway's stream ID, the request, and its deadline.
-    calls: BTreeMap<u64, (u32, Request, Time)>,
+    calls: SortedMap<u64, (u32, Request, Time)>,
     /// The calls that wait until the member has a leader. If their client leaves first, they are never executed.
     held: Vec<u64>,
     /// The simulated and the gateway's ID of the watch stream. `cancelled` has the IDs of its cancelled watches.
     watch: Option<(u64, u32)>,
-    cancelled: BTreeSet<i64>,
+    cancelled: SortedSet<i64>,
 }
 
 impl EtcdConnection {

@@ -4,6 +4,8 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use quorate::collections::SharedSort;
+
 use crate::kind::Kind;
 use crate::network::GUESTS;
 use crate::random::Random;
@@ -52,7 +54,7 @@ impl World {
             let [begins, ends] = self.fault_on(node, &mut random);
             Vec::from([(from, begins), (until, ends)])
         }));
-        faults.sort();
+        faults.shared_sort();
         faults
     }
 

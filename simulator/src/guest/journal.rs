@@ -2,11 +2,11 @@
 
 mod forget;
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use quorate::collections::{SharedSort, SortedMap, SortedSet};
 use quorate::resp::Bytes;
 
 use super::action::Escaped;
@@ -114,16 +114,16 @@ struct Client {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Journal {
     /// The commands that have neither got a reply nor changed any data.
-    open: BTreeMap<Write, Request>,
-    writes: BTreeMap<Write, (Request, Outcome)>,
+    open: SortedMap<Write, Request>,
+    writes: SortedMap<Write, (Request, Outcome)>,
     /// The number of unanswered writes. While there is none, a write that changes nothing cannot be a retry.
     unanswered: usize,
-    clients: BTreeMap<u64, Client>,
+    clients: SortedMap<u64, Client>,
     late: Vec<String>,
     redirected: Vec<String>,
-    unsupported: BTreeSet<String>,
+    unsupported: SortedSet<String>,
     /// The number of forgotten writes that each write stands for.
-    merged: BTreeMap<Write, u64>,
+    merged: SortedMap<Write, u64>,
     /// The number of entries that were dropped from `late` and `redirected`.
     omitted: u64,
     /// The number of entries that were left when the journal last forgot some, if it ever did.
@@ -227,8 +227,8 @@ impl Journal {
             ..Findings::default()
         };
         let mut writes = Vec::from_iter(&self.writes);
-        writes.sort_by_key(|(_, (request, _))| request.at);
-        let mut retriable: BTreeMap<_, Vec<&Request>> = BTreeMap::new();
+        writes.shared_sort_by_key(|(_, (request, _))| request.at);
+        let mut retriable: SortedMap<_, Vec<&Request>> = SortedMap::new();
         for (write, (request, outcome)) in writes {
             let (kept, remark) = match *outcome {
                 Outcome::Unchanged { missed: Some(missed) } => (

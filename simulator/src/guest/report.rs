@@ -7,6 +7,8 @@ use alloc::vec::Vec;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
+use quorate::collections::SharedSort;
+
 use super::journal::{Findings, seconds};
 use crate::action::Action;
 use crate::redis::Write;
@@ -130,7 +132,7 @@ impl World {
         };
         let promotions = shared.promotions.iter().filter(|(at, _)| *at > shared.started_at);
         lines.extend(promotions.map(|(at, node)| (*at, format!("(machine {node} becomes {role})"))));
-        lines.sort_by_key(|(at, _)| *at);
+        lines.shared_sort_by_key(|(at, _)| *at);
         let describe = |(at, text)| format!("at {} {text}", seconds(shared.elapsed(at)));
         (count, lines.into_iter().map(describe).collect())
     }

@@ -1,9 +1,10 @@
 //! Actions that wait for a time, or for one of the guests' requests.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+
+use quorate::collections::SortedMap;
 
 use crate::action::Action;
 use crate::error::Error;
@@ -36,8 +37,8 @@ struct Entry {
 pub(super) struct Schedule {
     entries: Vec<Entry>,
     /// The pending entries' indexes, by the number of their request or by their time.
-    by_request: BTreeMap<u64, Vec<usize>>,
-    by_time: BTreeMap<Time, Vec<usize>>,
+    by_request: SortedMap<u64, Vec<usize>>,
+    by_time: SortedMap<Time, Vec<usize>>,
 }
 
 impl Schedule {
@@ -53,12 +54,12 @@ impl Schedule {
 
     /// Removes some entries that are due, and returns their indexes.
     fn take_due(&mut self, now: Time, requests: u64) -> Option<Vec<usize>> {
-        while let Some(waiting) = self.by_request.first_entry().filter(|first| *first.key() <= requests) {
-            for index in waiting.remove() {
+        while let Some((_, waiting)) = self.by_request.pop_first_if(|count| *count <= requests) {
+            for index in waiting {
                 self.start_timer(index, now);
             }
         }
-        Some(self.by_time.first_entry().filter(|first| *first.key() <= now)?.remove())
+        Some(self.by_time.pop_first_if(|due| *due <= now)?.1)
     }
 }
 

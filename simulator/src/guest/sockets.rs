@@ -1,7 +1,8 @@
 //! The failures of guests' sockets, which a listener asks about and carries out.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
+
+use quorate::collections::{SortedMap, SortedSet};
 
 use super::connections::network_id;
 use crate::time::{SECOND, Time};
@@ -9,11 +10,11 @@ use crate::world::World;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sockets {
-    pub(super) half_open: BTreeSet<u64>,
-    pub(super) resets: BTreeSet<u64>,
+    pub(super) half_open: SortedSet<u64>,
+    pub(super) resets: SortedSet<u64>,
     pub(super) readdressed: Vec<u64>,
     /// Since when each connection has been above its soft output limit.
-    pub(super) above_soft_limit: BTreeMap<u64, Time>,
+    pub(super) above_soft_limit: SortedMap<u64, Time>,
 }
 
 impl World {

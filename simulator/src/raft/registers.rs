@@ -1,8 +1,9 @@
 //! Registers as the replicated state machine, and the handling of client requests.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+
+use quorate::collections::{SortedMap, SortedSet};
 
 use super::config::{RaftConfig, Reads};
 use super::payload::Payload;
@@ -17,7 +18,7 @@ pub(crate) struct Registers {
     /// Whether client sessions detect repeated requests.
     sessions: bool,
     /// The client and serial number of each request that is waiting to be applied.
-    waiting: BTreeSet<(u64, u64)>,
+    waiting: SortedSet<(u64, u64)>,
 }
 
 impl Registers {
@@ -63,7 +64,7 @@ impl Replicated for Registers {
         self.waiting.clear();
     }
 
-    fn values(&self) -> BTreeMap<String, String> {
+    fn values(&self) -> SortedMap<String, String> {
         self.store.values().clone()
     }
 
@@ -78,7 +79,7 @@ impl RaftMachine {
         let registers = Registers {
             store: Store::default(),
             sessions: config.sessions,
-            waiting: BTreeSet::new(),
+            waiting: SortedSet::new(),
         };
         Self::with(registers, id, seed, config)
     }

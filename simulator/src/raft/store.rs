@@ -1,11 +1,12 @@
 //! The state machine that the group replicates: named registers, and a session for each client (§6.3 of Ongaro's
 //! dissertation).
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
+
+use quorate::collections::SortedMap;
 
 use crate::hash::{Hasher, hash};
 use crate::operation::Op;
@@ -61,11 +62,11 @@ impl fmt::Display for Outcome {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Store {
-    values: BTreeMap<String, String>,
+    values: SortedMap<String, String>,
     /// The sum of the hashes of all registers and sessions, which a write updates without reading the others.
     sum: u64,
     /// The serial number and the result of each client's last operation.
-    sessions: BTreeMap<u64, (u64, String)>,
+    sessions: SortedMap<u64, (u64, String)>,
 }
 
 impl Store {
@@ -125,7 +126,7 @@ impl Store {
         self.values.get(key).cloned().unwrap_or_default()
     }
 
-    pub(crate) fn values(&self) -> &BTreeMap<String, String> {
+    pub(crate) fn values(&self) -> &SortedMap<String, String> {
         &self.values
     }
 

@@ -1,6 +1,5 @@
 //! A server's dataset: its keys, and the writes that produced them.
 
-use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -10,6 +9,7 @@ use super::keyspace::{Changes, CommandResult, Db, Impact, Table, Transfer};
 use super::{Write, write_name, write_named};
 use crate::rules::OldRules;
 use quorate::cluster::key_slot;
+use quorate::collections::SortedMap;
 use quorate::resp::Bytes;
 use quorate::saved;
 use rpds::{RedBlackTreeMapSync as Map, RedBlackTreeSetSync as Set};
@@ -25,7 +25,7 @@ pub(crate) struct Data {
     /// The same pairs, ordered by key.
     writes_by_key: Set<(Arc<str>, Write)>,
     /// The keys of guests, by database number.
-    pub(super) tables: BTreeMap<u8, Table>,
+    pub(super) tables: SortedMap<u8, Table>,
 }
 
 /// A key that a write added or removed, given by its slot.
@@ -128,7 +128,9 @@ impl Data {
     /// Deletes a key and its writes.
     fn delete(&mut self, key: &[u8]) -> impl Iterator<Item = KeyChange> + use<> {
         let count = self.count(key);
-        self.tables.entry(0).and_modify(|table| table.remove(key));
+        if let Some(table) = self.tables.get_mut(&0) {
+            table.remove(key);
+        }
         self.tables.retain(|_, table| !table.is_empty());
         let name: Arc<str> = String::from_utf8_lossy(key).into();
         self.keys.remove_mut(&name);

@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use quorate::cluster::node::{ClusterState, Node};
 use quorate::cluster::{Asked, CommandFlag, CommandInfo, Decision, decide, key_slot};
+use quorate::collections::SharedSort;
 use quorate::resp::Bytes;
 
 use super::{Data, keys_in};
@@ -39,7 +40,7 @@ pub(crate) fn check_routing(node: &Node, data: &Data, commands: &[&[Bytes]], ask
         return Ok(());
     };
     let mut distinct = keys.clone();
-    distinct.sort_unstable();
+    distinct.shared_sort();
     distinct.dedup();
     let asked = Asked {
         keys: keys.len() as u32,

@@ -1,11 +1,11 @@
 //! Runs the real [`quorate::client::Client`] in a world (`client whole`). The world supplies only connections and time.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use quorate::client::{self, Output, Servers};
 use quorate::cluster::{Address as NodeAddress, RouteError};
+use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 
 use super::payload::{Body, Payload};
@@ -136,8 +136,8 @@ pub(crate) struct WholeClient {
     workload: Workload,
     config: client::Config,
     /// The main client under `None`, and one client for each node that a script addressed directly.
-    clients: BTreeMap<Option<u64>, client::Client>,
-    outbound: BTreeMap<u64, Outbound>,
+    clients: SortedMap<Option<u64>, client::Client>,
+    outbound: SortedMap<u64, Outbound>,
     connection_ids: ConnectionIds,
     target: u64,
     /// The number of sends since the last operation started.
@@ -157,9 +157,9 @@ impl WholeClient {
         (config.connect_timeout_ms, config.silence_ms, config.timeout_ms) = (timeout_ms, timeout_ms, 8 * timeout_ms);
         Self {
             workload: Workload::new(id, world),
-            clients: BTreeMap::from([(None, new_client(config.clone(), world))]),
+            clients: SortedMap::from_iter([(None, new_client(config.clone(), world))]),
             config,
-            outbound: BTreeMap::new(),
+            outbound: SortedMap::new(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
             target: 0,
             attempts: 0,

@@ -1,12 +1,12 @@
 //! The replicated state machine of an etcd member: its store, and the requests that await a reply.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
+use quorate::collections::SortedMap;
 use quorate::revision::{Config, KeyValue, Profile, RangeRequest, Request, Store};
 use quorate::saved;
 
@@ -40,7 +40,7 @@ pub(crate) struct Keys {
     /// Whether all comparisons of a short log cover the whole store.
     is_thorough: bool,
     /// The client and stream that await each request, by request number.
-    waiting: BTreeMap<u64, (Address, u64)>,
+    waiting: SortedMap<u64, (Address, u64)>,
     /// The revision up to which the store shares its values with the reference store.
     shared_revision: i64,
     /// The last request number assigned on this member.
@@ -61,7 +61,7 @@ impl Keys {
             is_leader: false,
             config,
             is_thorough,
-            waiting: BTreeMap::new(),
+            waiting: SortedMap::new(),
             shared_revision: 0,
             last: node << 48,
         }
@@ -194,7 +194,7 @@ impl Replicated for Keys {
         self.waiting.clear();
     }
 
-    fn values(&self) -> BTreeMap<String, String> {
+    fn values(&self) -> SortedMap<String, String> {
         let all = RangeRequest {
             key: Vec::from([0]),
             range_end: Vec::from([0]),

@@ -2,11 +2,11 @@
 //!
 //! A client never retries a write, so the outcome of an unanswered one is unknown.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use quorate::client::Servers;
 use quorate::cluster::Address as NodeAddress;
+use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, Value};
 use quorate::sentinel::discovery::{Config as DiscoveryConfig, Discovery, Output, ReadPreference};
 use quorate::sentinel::{Address as CoreAddress, LinkId, Millis};
@@ -49,7 +49,7 @@ pub(crate) struct Client {
     workload: Workload,
     discovery: Option<Discovery>,
     connection_ids: ConnectionIds,
-    outbound: BTreeMap<u64, Outbound>,
+    outbound: SortedMap<u64, Outbound>,
     /// The connection to the master, once discovery has resolved it.
     master: Option<u64>,
     is_resolving: bool,
@@ -94,7 +94,7 @@ impl Client {
             // The discovery's settings are valid for any world settings.
             discovery: discovery.ok(),
             connection_ids: ConnectionIds::of(Address::Client(id)),
-            outbound: BTreeMap::new(),
+            outbound: SortedMap::new(),
             master: None,
             is_resolving: false,
             target: 0,

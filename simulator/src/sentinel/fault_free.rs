@@ -1,7 +1,8 @@
 //! Detects false alarms: tracks whether a sentinel has had any reason to consider an instance down.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 
+use quorate::collections::SortedMap;
 use quorate::sentinel::{EventKind, LinkId};
 
 use crate::time::{MILLISECOND, Time};
@@ -19,7 +20,7 @@ pub(super) struct FaultFree {
     /// The longest wait for a reply that cannot lead to `+sdown`.
     max_wait: Time,
     /// When the unanswered requests of each link were sent. Connecting counts as one.
-    sent: BTreeMap<LinkId, VecDeque<Time>>,
+    sent: SortedMap<LinkId, VecDeque<Time>>,
     ticked: Time,
 }
 
@@ -27,7 +28,7 @@ impl FaultFree {
     pub(super) fn new(down_after: Time, now: Time) -> Option<Self> {
         (down_after >= MIN_DOWN_AFTER).then(|| Self {
             max_wait: down_after / 4,
-            sent: BTreeMap::new(),
+            sent: SortedMap::new(),
             ticked: now,
         })
     }

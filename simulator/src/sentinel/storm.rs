@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
+use quorate::collections::SharedSort;
 use quorate::sentinel::Profile;
 
 use super::action::SentinelAction;
@@ -42,7 +43,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
     // Chosen without a random draw, so that the other seeds keep their storms.
     if seed.is_multiple_of(12) {
         actions.extend(deployment(&mut draw, &config));
-        actions.sort_by_key(|(at, _)| *at);
+        actions.shared_sort_by_key(|(at, _)| *at);
     }
     crate::storm::choose_redis_client(&mut config);
     config.setup.set_worst_driver(seed.is_multiple_of(6));

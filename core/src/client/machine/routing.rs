@@ -361,7 +361,7 @@ impl Client {
             return self.query_next_node();
         };
         let waiting = cluster.topology.take_waiting();
-        let gone = &addresses(cluster.map()) - &addresses(&map);
+        let gone = Vec::from_iter(addresses(cluster.map()).difference(&addresses(&map)).cloned());
         let replaced = cluster.topology.compare(&map, &connection.address, &mut self.outbox);
         cluster.routed.router_mut().topology(map, self.now);
         self.answer_node_lists(index);

@@ -1,6 +1,5 @@
 //! Acts on the timers that are due.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 
@@ -16,6 +15,7 @@ use crate::client::sentinel::millis;
 use crate::client::subscriptions::is_subscribed;
 use crate::client::timers::{Timers, earlier};
 use crate::cluster::Address;
+use crate::collections::SortedSet;
 use crate::resp::write_command;
 
 impl Client {
@@ -244,7 +244,7 @@ impl Client {
             self.close(index);
         }
         let blocked = self.connections.iter().filter(|connection| connection.is_blocked());
-        let mut servers: BTreeSet<Address> = blocked.map(|connection| connection.address.clone()).collect();
+        let mut servers: SortedSet<Address> = blocked.map(|connection| connection.address.clone()).collect();
         for index in self
             .connections
             .indexes(|connection| connection.purpose == Purpose::HealthCheck)

@@ -14,10 +14,10 @@ use super::peer::{Peer, PeerIndex, SlotTable};
 use super::trace::Trace;
 use crate::cluster::bus::{Body, BusError, Message, MessageFlags, NodeFlags, NodeId, SlotSet};
 use crate::cluster::{Address, Owner, SLOTS, SlotMap, SlotServing, key_slot};
+use crate::collections::SortedMap;
 use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::Value;
-use crate::sorted_map::SortedMap;
 
 /// A Unix time or a duration, in milliseconds. The clock may jump.
 pub type Millis = u64;

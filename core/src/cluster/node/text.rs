@@ -10,8 +10,8 @@ use super::output::ClusterState;
 use super::peer::PeerIndex;
 use crate::cluster::SLOTS;
 use crate::cluster::bus::{MessageKind, NodeFlags};
+use crate::collections::SharedSort;
 use crate::resp::Value;
-use crate::sort::SharedSort;
 
 impl Node {
     /// Returns the text of `CLUSTER NODES`, sorted by node ID.

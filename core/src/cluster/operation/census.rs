@@ -1,7 +1,6 @@
 //! Finds stray keys: those that a primary holds outside its own slots. A failover during a move leaves them behind,
 //! often without an open slot.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -16,6 +15,7 @@ use super::task::{Kind, Task};
 use crate::cluster::bus::SlotSet;
 use crate::cluster::planning::Servers;
 use crate::cluster::{OpenWay, SLOTS, key_slot};
+use crate::collections::SortedMap;
 use crate::resp::Value;
 
 /// Up to this size, listing a database's keys is cheaper than a count for each slot.
@@ -27,7 +27,7 @@ pub(super) struct Census {
     fingerprint: u64,
     links: Vec<u64>,
     /// The number of stray keys, by slot and link.
-    pub(super) strays: BTreeMap<(u16, u64), u64>,
+    pub(super) strays: SortedMap<(u16, u64), u64>,
 }
 
 /// A query of one primary's database.
@@ -88,7 +88,7 @@ impl Planner {
         }) {
             return true;
         }
-        let strays = BTreeMap::new();
+        let strays = SortedMap::new();
         self.census = Some(Census {
             fingerprint,
             links,

@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use super::obstacle::{Obstacle, require_success};
 use super::{Cause, Output};
 use crate::cluster::Address;
+use crate::collections::SortedMap;
 use crate::resp::{Decoder, Value, write_command};
-use crate::sorted_map::SortedMap;
 
 /// A connection to a node. While it lasts, the node has not restarted, and no other has taken its address.
 #[derive(Clone, Debug, PartialEq, Eq)]

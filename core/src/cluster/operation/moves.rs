@@ -1,6 +1,5 @@
 //! Chooses the slots that a goal moves, and tracks which have arrived.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -13,7 +12,7 @@ use super::survey::Survey;
 use super::{Cause, Goal};
 use crate::cluster::planning::{self, Balance, PlanningError, SlotMove};
 use crate::cluster::{Shard, SlotMap};
-use crate::sort::SharedSort;
+use crate::collections::{SharedSort, SortedSet};
 
 /// Slots that are to end in one shard. Their sources are looked up anew for each batch.
 #[derive(Clone)]
@@ -108,7 +107,7 @@ impl Planner {
         match &self.goal {
             Goal::MoveSlots { slots, to } => {
                 let to = primary(to)?;
-                let owned = BTreeSet::from_iter(slots.iter().copied()).into_iter();
+                let owned = SortedSet::from_iter(slots.iter().copied()).into_iter();
                 let moves = owned.filter_map(|slot| Some(slot_move(slot, survey.owner(slot)?, to)));
                 Ok(moves.filter(|one| one.from != one.to).collect())
             }

@@ -19,7 +19,7 @@ use super::transfer::Drained;
 use super::{Cause, Config, Goal, Report};
 use crate::cluster::OpenWay;
 use crate::cluster::bus::SlotSet;
-use crate::sorted_map::SortedMap;
+use crate::collections::SortedMap;
 
 #[derive(Clone)]
 pub(super) struct Planner {

@@ -1,6 +1,5 @@
 //! Brings every slot to one owner that all nodes know, and that has all its keys.
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -17,7 +16,7 @@ use super::task::Kind;
 use super::transfer::{MAX_OPEN_SLOTS, first_batch};
 use crate::cluster::planning::PlanningError;
 use crate::cluster::{ClusterNode, NodeRole, OpenWay, SLOTS};
-use crate::sorted_map::SortedMap;
+use crate::collections::{SortedMap, SortedSet};
 
 /// How long gossip may take to correct a node's view.
 const GOSSIP_MS: u64 = 1_000;
@@ -187,7 +186,8 @@ impl Planner {
                 slots: Vec::new(),
             };
             repairs
-                .get_or_insert((action, from.id(), to.id()), repair)
+                .entry((action, from.id(), to.id()))
+                .or_insert(repair)
                 .slots
                 .push(slot);
         };
@@ -215,7 +215,7 @@ impl Planner {
             .iter()
             .flat_map(|census| census.strays.keys())
             .map(|(slot, _)| *slot);
-        for slot in survey.open_slots().chain(strays).collect::<BTreeSet<u16>>() {
+        for slot in survey.open_slots().chain(strays).collect::<SortedSet<u16>>() {
             if let Some(owner) = survey.owner(slot)
                 && let Some((action, from, to)) = self.repair_of(survey, owner, slot)?
             {

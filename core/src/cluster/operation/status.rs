@@ -9,8 +9,8 @@ use super::connections::{Peer, Pipeline};
 use super::obstacle::{Obstacle, require_success, text};
 use crate::cluster::planning::{FINAL_STATES, Servers, field};
 use crate::cluster::{Address, ClusterNode, NodeRole, OpenWay, SlotMap, SlotRange};
+use crate::collections::SharedSort;
 use crate::resp::Value;
-use crate::sort::SharedSort;
 
 /// The default of `cluster-node-timeout`, for servers that forbid `CONFIG`.
 pub(super) const DEFAULT_NODE_TIMEOUT_MS: u64 = 15_000;

@@ -10,9 +10,8 @@ use super::obstacle::{Obstacle, Wait};
 use super::status::{DEFAULT_NODE_TIMEOUT_MS, Status};
 use crate::cluster::planning::Servers;
 use crate::cluster::{Address, ClusterNode, SLOTS};
+use crate::collections::{SharedSort, SortedMap};
 use crate::hash::StateHasher;
-use crate::sort::SharedSort;
-use crate::sorted_map::SortedMap;
 
 const TIMEOUT_MS: u64 = 3_000;
 
@@ -69,7 +68,7 @@ impl Surveyor {
         let mut missing = SortedMap::new();
         for (address, hostname) in given.chain(known).chain(listed) {
             if self.answers.get(address).is_none() && self.failures.get(address).is_none() {
-                missing.get_or_insert(address, hostname);
+                missing.entry(address).or_insert(hostname);
             }
         }
         for (&address, hostname) in missing.iter() {
@@ -84,7 +83,7 @@ impl Surveyor {
     fn members(&self) -> (Vec<Address>, Vec<ClusterNode>) {
         let mut by_id = SortedMap::new();
         for (_, status) in self.answers.iter() {
-            by_id.get_or_insert(status.id(), status);
+            by_id.entry(status.id()).or_insert(status);
         }
         let known = self.known.iter().filter_map(|(_, node)| by_id.get(&&*node.id).copied());
         let seeds = self.seeds.iter().filter_map(|seed| self.answers.get(seed));

@@ -10,7 +10,7 @@ use super::survey::{
 };
 use super::{PlanningError, Step, refuse_duplicates, with_databases};
 use crate::cluster::{SLOTS, SlotMap};
-use crate::sorted_map::SortedMap;
+use crate::collections::SortedMap;
 
 /// The options for planning a cluster repair with [`try_fix`].
 #[derive(Clone, Copy, Debug, Default)]
@@ -222,7 +222,8 @@ fn plan_slots(nodes: &[NodeSlots], databases: Databases, options: &FixOptions<'_
         counts[target] += usize::from(!owners.contains(&target));
         let is_probed = may_lack_primary && owners.is_empty() && (!open || is_open_to_missing_peer[usize::from(slot)]);
         claimed
-            .get_or_insert(target, Vec::new())
+            .entry(target)
+            .or_insert(Vec::new())
             .extend(claim(slot, owners, target, nodes, is_probed));
         gathered.extend(gather(slot, owners, target, nodes, survey));
     }

@@ -12,11 +12,11 @@ mod rebalance;
 mod reshard;
 mod survey;
 
-use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::address::Address;
+use crate::collections::SortedSet;
 
 pub use create::{Creation, Meeting, create};
 pub use databases::with_databases;
@@ -201,7 +201,7 @@ impl PlanningError {
 
 /// Fails if two nodes have the same address after normalization, or the same non-empty ID.
 fn refuse_duplicates<'a>(nodes: impl Iterator<Item = (&'a Address, &'a str)>) -> Result<(), PlanningError> {
-    let mut seen = BTreeSet::new();
+    let mut seen = SortedSet::new();
     for (address, name) in nodes {
         let is_new = seen.insert((crate::host::normalized(&address.host), Some(address.port)))
             && (name.is_empty() || seen.insert((name.into(), None)));

@@ -1,6 +1,5 @@
 //! The steps that move slots key by key.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -9,6 +8,7 @@ use super::primaries::{Primary, find, primaries};
 use super::{PlanningError, Step};
 use crate::cluster::address::Address;
 use crate::cluster::map::{ClusterNode, OpenWay, SlotMap};
+use crate::collections::SortedMap;
 
 /// The move of one slot from one primary to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -145,7 +145,7 @@ pub(super) fn check_moves(
     primaries: &[Primary<'_>],
     moves: &[SlotMove],
 ) -> Result<Vec<CheckedMove>, PlanningError> {
-    let mut moved: BTreeMap<u16, usize> = BTreeMap::new();
+    let mut moved: SortedMap<u16, usize> = SortedMap::new();
     let mut checked = Vec::with_capacity(moves.len());
     let mut counts: Vec<usize> = primaries.iter().map(|primary| primary.slots.len()).collect();
     let mut is_emptied = alloc::vec![false; primaries.len()];

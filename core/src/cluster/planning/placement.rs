@@ -1,14 +1,14 @@
 //! Spreads the nodes of a new cluster's shards over hosts. `hosts` has a number for the host of each node, and a replica
 //! is a pair of node indices: its own and its primary's.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::cluster::address::Address;
+use crate::collections::SortedMap;
 use crate::host::normalized;
 use crate::random::Random;
-use crate::sorted_map::SortedMap;
 
 /// The penalty for a replica on its primary's host. Replicas that only share a host with each other cost 1 each.
 const BESIDE_PRIMARY: u32 = 10_000;
@@ -17,7 +17,7 @@ const SWAPS_PER_NODE: usize = 500;
 /// Numbers the hosts in the order of their names, and returns the number of each node's host.
 pub(super) fn host_numbers(nodes: &[Address]) -> Vec<usize> {
     let names: Vec<String> = nodes.iter().map(|node| normalized(&node.host)).collect();
-    let mut numbers = BTreeMap::new();
+    let mut numbers = SortedMap::new();
     for name in &names {
         numbers.insert(name, 0);
     }
@@ -125,7 +125,7 @@ impl<'a> Layout<'a> {
 
     /// Returns the first replica of the offending group at `position`.
     fn offender(&self, position: usize) -> usize {
-        let group = self.offenders.key_at(position);
+        let group = self.offenders.keys().nth(position);
         group.and_then(|group| self.members(*group).min()).unwrap_or(0)
     }
 

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::PlanningError;
 use crate::cluster::map::{ClusterNode, Health, SlotMap};
 use crate::cluster::{Address, SLOTS};
-use crate::sort::SharedSort;
+use crate::collections::SharedSort;
 
 /// A primary with its slots, in order.
 pub(super) struct Primary<'a> {

@@ -7,7 +7,7 @@ use super::primaries::{find, primaries, require_healthy};
 use super::{PlanningError, SlotMove};
 use crate::cluster::SLOTS;
 use crate::cluster::map::SlotMap;
-use crate::sort::SharedSort;
+use crate::collections::SharedSort;
 
 /// The settings for rebalancing a cluster.
 #[derive(Clone, Debug, PartialEq)]

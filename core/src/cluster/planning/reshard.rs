@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::primaries::{Primary, find, primaries, require_healthy};
 use super::{PlanningError, SlotMove};
 use crate::cluster::map::SlotMap;
-use crate::sort::SharedSort;
+use crate::collections::SharedSort;
 
 /// Chooses `slots` slots to move to the primary `to`, as `redis-cli --cluster reshard` does. Each source in `from`
 /// contributes in proportion to its slot count, lowest slots first. Nodes are given by ID. If `from` is empty, all

@@ -1,6 +1,5 @@
 //! The input of a repair: each primary's report of its slots, and the check for missing primaries.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,7 +7,7 @@ use alloc::vec::Vec;
 use super::PlanningError;
 use crate::cluster::map::{ClusterNode, NodeRole, OpenWay, SlotMap};
 use crate::cluster::{Address, SLOTS};
-use crate::sort::SharedSort;
+use crate::collections::{SharedSort, SortedMap, SortedSet};
 
 /// One primary's report of its own slots, as input for a repair.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -111,8 +110,8 @@ pub(super) fn owners_by_slot(nodes: &[NodeSlots]) -> Vec<Vec<usize>> {
 }
 
 /// Returns, for each slot with keys, the indexes of the nodes that have some.
-pub(super) fn holders_by_slot(nodes: &[NodeSlots]) -> BTreeMap<u16, Vec<usize>> {
-    let mut holders = BTreeMap::<u16, Vec<usize>>::new();
+pub(super) fn holders_by_slot(nodes: &[NodeSlots]) -> SortedMap<u16, Vec<usize>> {
+    let mut holders = SortedMap::<u16, Vec<usize>>::new();
     for (index, node) in nodes.iter().enumerate() {
         for (slot, _) in node.keys.iter().filter(|(_, count)| *count > 0) {
             holders.entry(*slot).or_default().push(index);
@@ -139,7 +138,7 @@ pub(super) fn without_replicas(nodes: &[NodeSlots], maps: &[SlotMap]) -> Vec<Nod
 /// Refuses a repair that a missing primary's keys may not survive: it would drop them on its return, or clients would
 /// not find them.
 pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) -> Result<(), PlanningError> {
-    let names: BTreeSet<&str> = nodes.iter().map(|node| node.name.as_str()).collect();
+    let names: SortedSet<&str> = nodes.iter().map(|node| node.name.as_str()).collect();
     let is_missing = |name: &str| !names.contains(name);
     let refuse = |name: &String| Err(PlanningError::PrimaryUnreachable(name.clone()));
     let owners = owners_by_slot(nodes);
@@ -149,8 +148,8 @@ pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) ->
     let demoted = listed
         .clone()
         .filter(|node| node.myself && node.role == NodeRole::Replica);
-    let demoted: BTreeSet<&String> = demoted.map(|node| &node.id).collect();
-    let missing: BTreeSet<String> = listed
+    let demoted: SortedSet<&String> = demoted.map(|node| &node.id).collect();
+    let missing: SortedSet<String> = listed
         .filter(|node| node.role == NodeRole::Primary && is_missing(&node.name()) && !demoted.contains(&node.id))
         .map(ClusterNode::name)
         .collect();
@@ -185,7 +184,7 @@ pub(super) fn refuse_missing_primaries(nodes: &[NodeSlots], maps: &[SlotMap]) ->
 /// Refuses a repair while a replaced primary still claims its successor's slots. Its keys are outdated, however many
 /// it has, and it gives way by itself.
 pub(super) fn refuse_unfinished_failover(nodes: &[NodeSlots], maps: &[SlotMap]) -> Result<(), PlanningError> {
-    let rivals = BTreeSet::from_iter(owners_by_slot(nodes).into_iter().filter(|owners| owners.len() > 1));
+    let rivals = SortedSet::from_iter(owners_by_slot(nodes).into_iter().filter(|owners| owners.len() > 1));
     let mut listed = maps.iter().flat_map(SlotMap::nodes);
     let is_rival = |name: &String| rivals.iter().flatten().any(|index| nodes[*index].name == *name);
     match listed.find(|node| node.role == NodeRole::Replica && is_rival(&node.id)) {

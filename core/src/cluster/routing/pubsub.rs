@@ -1,11 +1,12 @@
 //! Tracks sharded pub/sub subscriptions, and moves them when their slots move.
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use crate::cluster::address::Address;
 use crate::cluster::key_slot;
 use crate::cluster::map::SlotMap;
+use crate::collections::{SortedMap, SortedSet};
 use crate::hash::{self, pinned};
 use crate::resp::Value;
 
@@ -98,9 +99,9 @@ struct Channel {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct ShardSubscriptions {
     map: SlotMap,
-    channels: BTreeMap<Vec<u8>, Channel>,
+    channels: SortedMap<Vec<u8>, Channel>,
     /// The `SUNSUBSCRIBE`s that await a reply, by node and channel.
-    unsubscribing: BTreeSet<(Address, Vec<u8>)>,
+    unsubscribing: SortedSet<(Address, Vec<u8>)>,
     outputs: VecDeque<SubscriptionOutput>,
 }
 
@@ -123,7 +124,7 @@ impl ShardSubscriptions {
 
     /// Unsubscribes from channels.
     pub fn unsubscribe<C: AsRef<[u8]>>(&mut self, channels: &[C]) {
-        let mut unsubscribing = BTreeMap::new();
+        let mut unsubscribing = SortedMap::new();
         for channel in channels {
             let channel = channel.as_ref();
             if let Some(Channel { node: Some(node), .. }) = self.channels.remove(channel) {
@@ -241,8 +242,8 @@ impl ShardSubscriptions {
 
     /// Subscribes each channel on the node that serves its slot, with one command per node and slot.
     fn reconcile(&mut self) {
-        let mut unsubscribing: BTreeMap<(Address, u16), Vec<Vec<u8>>> = BTreeMap::new();
-        let mut subscribing: BTreeMap<(Address, u16), Vec<Vec<u8>>> = BTreeMap::new();
+        let mut unsubscribing: SortedMap<(Address, u16), Vec<Vec<u8>>> = SortedMap::new();
+        let mut subscribing: SortedMap<(Address, u16), Vec<Vec<u8>>> = SortedMap::new();
         for (name, channel) in &mut self.channels {
             let slot = key_slot(name);
             let node = self.map.node_for_slot(slot).and_then(|node| node.address.clone());

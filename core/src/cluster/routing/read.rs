@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use crate::added::Added;
 use crate::cluster::map::{ClusterNode, Health, Shard, SlotMap};
+use crate::collections::SortedMap;
 use crate::hash::pinned;
 use crate::random::Random;
-use crate::sorted_map::SortedMap;
 
 /// The policy for choosing which node of a shard serves a read. Reads from replicas may return stale data, and each
 /// connection to a replica must send `READONLY` once.
@@ -146,7 +146,7 @@ impl ReadRouter {
         if indices.is_empty() {
             return None;
         }
-        let turn = self.turns.get_or_insert(key, *self.first_turn);
+        let turn = self.turns.entry(key).or_insert(*self.first_turn);
         let index = indices[*turn as usize % indices.len()];
         *turn = turn.wrapping_add(1);
         Some(index)

@@ -1,7 +1,6 @@
 //! Parses `CLUSTER SLOTS` and `CLUSTER SHARDS`, in RESP2 or RESP3.
 
 use alloc::borrow::Cow;
-use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
@@ -14,6 +13,7 @@ use super::value::Reply;
 use crate::cluster::SLOTS;
 use crate::cluster::address::{Address, number, port_or};
 use crate::cluster::map::{ClusterNode, Health, NodeRole, Shard, SlotMap};
+use crate::collections::SortedMap;
 
 impl SlotMap {
     /// Parses the reply to `CLUSTER SLOTS`. `asked` is the address of the queried node. It replaces empty hosts and
@@ -120,7 +120,7 @@ pub(super) type NodeIndices = HashMap<String, u16, FixedState>;
 struct Known {
     nodes: NodeIndices,
     /// Shard indices by the primary's node index.
-    shards: BTreeMap<u16, u16>,
+    shards: SortedMap<u16, u16>,
 }
 
 impl Known {

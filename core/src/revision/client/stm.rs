@@ -1,12 +1,13 @@
 //! Software transactional memory (STM): optimistic transactions that are retried on conflict (`concurrency/stm.go`).
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::call::{CallFailure, Caller};
 use super::output::Output;
 use super::stm_ranges::{Ranges, unchanged, within};
 use crate::added::Added;
+use crate::collections::SortedMap;
 use crate::hash::{self, pinned};
 use crate::revision::error::{Error, ErrorClass};
 use crate::revision::message::{
@@ -75,14 +76,14 @@ pub enum Read {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Stm {
     isolation: Isolation,
-    reads: BTreeMap<Vec<u8>, Option<KeyValue>>,
+    reads: SortedMap<Vec<u8>, Option<KeyValue>>,
     /// The values that a failed commit prefetched for the next attempt.
-    prefetched: BTreeMap<Vec<u8>, Option<KeyValue>>,
+    prefetched: SortedMap<Vec<u8>, Option<KeyValue>>,
     prefetched_at: i64,
     /// The revision of the first read; 0 before it.
     revision: i64,
     /// The buffered writes: a value with its lease, or `None` for a deletion.
-    writes: BTreeMap<Vec<u8>, Option<(Vec<u8>, i64)>>,
+    writes: SortedMap<Vec<u8>, Option<(Vec<u8>, i64)>>,
     /// The key being fetched.
     pending_key: Option<Vec<u8>>,
     committing: bool,
@@ -97,11 +98,11 @@ impl Stm {
     pub fn new(isolation: Isolation) -> Self {
         Self {
             isolation,
-            reads: BTreeMap::new(),
-            prefetched: BTreeMap::new(),
+            reads: SortedMap::new(),
+            prefetched: SortedMap::new(),
             prefetched_at: 0,
             revision: 0,
-            writes: BTreeMap::new(),
+            writes: SortedMap::new(),
             pending_key: None,
             committing: false,
             caller: Caller::default(),
@@ -150,7 +151,7 @@ impl Stm {
             return None;
         }
         let read = within(&self.reads, key, range_end).filter(|(key, _)| !self.ranges.is_deleted(key));
-        let mut found: BTreeMap<_, _> = read.map(|(key, kv)| (key, kv.as_ref().map(|kv| &*kv.value))).collect();
+        let mut found: SortedMap<_, _> = read.map(|(key, kv)| (key, kv.as_ref().map(|kv| &*kv.value))).collect();
         found.extend(
             within(&self.writes, key, range_end).map(|(key, put)| (key, put.as_ref().map(|(value, _)| &**value))),
         );

@@ -1,8 +1,8 @@
 //! The ranges that a transaction has read and deleted.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
+use crate::collections::SortedMap;
 use crate::hash::pinned;
 use crate::revision::range::{End, contains};
 use crate::revision::{Compare, CompareResult, CompareTarget, DeleteRangeRequest, RequestOp};
@@ -30,7 +30,7 @@ impl Ranges {
     }
 
     /// Returns the delete operations, split around keys written later: etcd rejects a put inside a deleted range.
-    pub(super) fn deletions<T>(&self, writes: &BTreeMap<Vec<u8>, T>) -> impl Iterator<Item = RequestOp> {
+    pub(super) fn deletions<T>(&self, writes: &SortedMap<Vec<u8>, T>) -> impl Iterator<Item = RequestOp> {
         let mut pieces = Vec::new();
         for (key, range_end) in &self.deleted {
             let mut from = key.clone();
@@ -69,7 +69,7 @@ pub(super) fn unchanged((key, range_end): &Range, revision: i64) -> Compare {
 }
 
 pub(super) fn within<'a, T>(
-    map: &'a BTreeMap<Vec<u8>, T>,
+    map: &'a SortedMap<Vec<u8>, T>,
     key: &[u8],
     range_end: &[u8],
 ) -> impl Iterator<Item = (&'a Vec<u8>, &'a T)> {

@@ -3,13 +3,14 @@
 //! It tracks the next revision that it needs, and advances only after it has emitted a complete revision. If the server
 //! has compacted that revision, it lists the keys and reports the diff. It never skips changes silently.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::call::{CallFailure, Caller};
 use super::output::{Failure, Output, RelistReason};
 use crate::added::Added;
+use crate::collections::{SharedSort, SortedMap};
 use crate::hash::{self, pinned};
 use crate::revision::error::{Error, ErrorClass};
 use crate::revision::message::{
@@ -17,7 +18,6 @@ use crate::revision::message::{
 };
 use crate::revision::range::start_key;
 use crate::revision::request::{Request, Response};
-use crate::sort::SharedSort;
 
 /// Settings of a [`WatchTracker`].
 #[pinned]
@@ -80,7 +80,7 @@ pub struct WatchTracker {
     next: i64,
     cluster: u64,
     /// The mod revision of each key.
-    known: BTreeMap<Arc<[u8]>, i64>,
+    known: SortedMap<Arc<[u8]>, i64>,
     /// The events of a fragmented response that is still incomplete.
     fragments: Vec<Event>,
     last_activity: u64,
@@ -122,7 +122,7 @@ impl WatchTracker {
             phase: Phase::Listing,
             next: 0,
             cluster: 0,
-            known: BTreeMap::new(),
+            known: SortedMap::new(),
             fragments: Vec::new(),
             last_activity: 0,
             as_of: 0,

@@ -4,7 +4,7 @@
 //! timestamp that the holder may use in an ID. It is written before any such ID is generated, and only while the number
 //! is held. The next holder starts after that timestamp, so IDs are unique despite clock skew and pauses.
 
-use alloc::collections::{BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::vec::Vec;
 
@@ -12,6 +12,7 @@ use super::call::{CallFailure, Caller};
 use super::output::{Failure, Output};
 use super::session::{Session, SessionConfig};
 use super::snowflake::{IdError, Snowflake, SnowflakeConfig, max_value};
+use crate::collections::SortedSet;
 use crate::hash::pinned;
 use crate::revision::{Compare, CompareResult, CompareTarget, DeleteRangeRequest, KeyValue, PutRequest, RangeRequest};
 use crate::revision::{Request, RequestOp, Response, ResponseOp, TxnRequest, TxnResponse, prefix_end};
@@ -268,7 +269,7 @@ impl Worker {
     }
 
     fn choose(&mut self, taken: &[KeyValue], now: u64) {
-        let taken: BTreeSet<&[u8]> = taken.iter().map(|kv| &*kv.key).collect();
+        let taken: SortedSet<&[u8]> = taken.iter().map(|kv| &*kv.key).collect();
         let mut numbers = 0..=max_value(self.ids.config.worker_bits) as u32;
         let Some(number) = numbers.find(|number| !taken.contains(&*self.key("number", number))) else {
             return self.leave(Output::Failed(Failure::NoNumber), now);

@@ -5,7 +5,6 @@ mod keep_alives;
 mod stalls;
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -14,6 +13,7 @@ use super::machine::{ClusterClient, Stream};
 use super::members::{probe, shows_health};
 use super::message::{Attempt, Incoming, Message, OperationId, Outcome};
 use super::{IdMap, sorted};
+use crate::collections::SortedSet;
 use crate::revision::{self, ErrorClass, Namespace, PutRequest, Request, Response, StreamId, WatchResponse, retry};
 
 /// A write goes only to a member that showed a quorum at most this many milliseconds ago. On a member that is frozen or
@@ -33,10 +33,10 @@ pub(super) struct Calls {
     /// The number of watches that were sent, but are not created yet.
     opening: u32,
     /// The calls that can be sent as soon as there is a member, a token and room.
-    waiting: BTreeSet<(Priority, OperationId)>,
-    timers: BTreeSet<(u64, OperationId)>,
+    waiting: SortedSet<(Priority, OperationId)>,
+    timers: SortedSet<(u64, OperationId)>,
     /// The keep-alives in flight that have no copy yet, by the time at which they were sent.
-    uncopied: BTreeSet<(u64, OperationId)>,
+    uncopied: SortedSet<(u64, OperationId)>,
 }
 
 /// The receiver of a call's result.

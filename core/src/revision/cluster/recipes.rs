@@ -3,7 +3,7 @@
 mod health;
 mod wait_limit;
 
-use alloc::collections::{BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::calls::Owner;
@@ -11,6 +11,7 @@ use super::error::Error;
 use super::machine::{ClusterClient, Phase};
 use super::message::{Message, OperationId, Outcome, Output};
 use super::{IdMap, sorted};
+use crate::collections::SortedSet;
 use crate::revision::client::{Call, CallFailure, Client, EndReason, Failure, Output as Event, Session};
 use crate::revision::{
     Compare, KeyValue, LeaseRevokeRequest, Namespace, RangeRequest, RangeResponse, Request, Response, WatchResponse,
@@ -26,7 +27,7 @@ const MAX_CALLS: usize = 4;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Recipes {
     all: IdMap<Running>,
-    timers: BTreeSet<(u64, OperationId)>,
+    timers: SortedSet<(u64, OperationId)>,
 }
 
 #[derive(Clone, Debug)]

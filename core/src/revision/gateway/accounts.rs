@@ -4,7 +4,6 @@
 
 pub(super) mod alarms;
 
-use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -13,6 +12,7 @@ use super::about::About;
 use super::document::{Json, UnknownNames};
 use super::fields::Fields;
 use super::status::ErrorStatus;
+use crate::collections::SortedMap;
 use crate::revision::auth::ROOT;
 use crate::revision::{
     Ask, Auth, AuthError, Error, PermissionType, Profile, Reply, Request, Served, Store, TxnRequest, WatchResponse,
@@ -29,7 +29,7 @@ pub struct Accounts {
     auth: Auth,
     enabled: bool,
     /// Each user's password, and the value of `changes` when it was set, from which the token is derived.
-    passwords: BTreeMap<String, (String, u64)>,
+    passwords: SortedMap<String, (String, u64)>,
     changes: u64,
     alarms: Alarms,
     is_legacy: bool,

@@ -1,6 +1,6 @@
 //! A [`ClusterClient`] that speaks the JSON gateway or gRPC. The driver supplies the HTTP client.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,6 +12,7 @@ use super::fields::Fields;
 use super::grpc::client::Call;
 use super::limits::{LONG_RESPONSE, MAX_RESPONSE};
 use super::text::{Envelope, WATCH};
+use crate::collections::SortedMap;
 use crate::revision::StreamId;
 use crate::revision::cluster::{Attempt, ClusterClient, Incoming, Message, Output, Secret};
 
@@ -29,10 +30,10 @@ const MAX_BROWSER_WATCHES: usize = 5;
 pub struct HttpClient {
     client: ClusterClient,
     is_browser: bool,
-    exchanges: BTreeMap<StreamId, Exchange>,
+    exchanges: SortedMap<StreamId, Exchange>,
     /// The gRPC calls in flight, and whether all requests are such.
     #[cfg(feature = "grpc")]
-    calls: BTreeMap<StreamId, Call>,
+    calls: SortedMap<StreamId, Call>,
     #[cfg(feature = "grpc")]
     is_grpc: bool,
     /// The streams to abort because a watch ended before its HTTP response did.
@@ -97,9 +98,9 @@ impl HttpClient {
         Self {
             client,
             is_browser: false,
-            exchanges: BTreeMap::new(),
+            exchanges: SortedMap::new(),
             #[cfg(feature = "grpc")]
-            calls: BTreeMap::new(),
+            calls: SortedMap::new(),
             #[cfg(feature = "grpc")]
             is_grpc: false,
             aborted: VecDeque::new(),

@@ -1,7 +1,7 @@
 //! One client connection. It translates between HTTP or gRPC and [`Ask`] and [`Reply`] messages.
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -14,6 +14,7 @@ use super::limits::MAX_TEXT;
 use super::service::{Service, Step};
 use super::status::ErrorStatus;
 use super::text::{KEEP_ALIVE, Served, WATCH, read_request, read_watch, with_short_nested_headers};
+use crate::collections::SortedMap;
 use crate::revision::client::Output;
 use crate::revision::{Ask, Error, Profile, Reply, Request, Response, WatchResponse};
 
@@ -65,7 +66,7 @@ struct Exchange {
     /// Whether a chunked response has started.
     is_streaming: bool,
     /// The calls that await a reply, by stream.
-    calls: BTreeMap<u32, Pending>,
+    calls: SortedMap<u32, Pending>,
     watch: Option<u32>,
     is_paused: bool,
     service: Option<Box<Service>>,

@@ -1,7 +1,7 @@
 //! The gateway as one machine that handles connections and bytes.
 
 use alloc::boxed::Box;
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -10,6 +10,7 @@ use super::limits::{LONG_PIPELINE, MAX_PIPELINED, check_nesting};
 use super::standalone::Standalone;
 use super::status::ErrorStatus;
 use super::upstream::Upstream;
+use crate::collections::{SortedMap, SortedSet};
 use crate::revision::Ask;
 use crate::revision::proxy::Proxy;
 use crate::revision::{Profile, Store};
@@ -50,9 +51,9 @@ pub enum Output {
 #[derive(Clone, Debug)]
 pub struct Gateway {
     backend: Backend,
-    fronts: BTreeMap<LinkId, Front>,
+    fronts: SortedMap<LinkId, Front>,
     /// The next tick of each front that has a timer.
-    timers: BTreeSet<(u64, LinkId)>,
+    timers: SortedSet<(u64, LinkId)>,
     sockets: Sockets,
 }
 
@@ -115,8 +116,8 @@ impl Gateway {
     fn with_backend(backend: Backend) -> Self {
         Self {
             backend,
-            fronts: BTreeMap::new(),
-            timers: BTreeSet::new(),
+            fronts: SortedMap::new(),
+            timers: SortedSet::new(),
             sockets: Sockets::default(),
         }
     }

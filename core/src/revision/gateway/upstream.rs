@@ -2,7 +2,6 @@
 
 mod slow;
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -14,6 +13,7 @@ use super::limits::{LONG_RESPONSE, MAX_RESPONSE};
 use super::server::{LinkId, Output, Sockets};
 use super::status::ErrorStatus;
 use super::text::{KEEP_ALIVE, Served, WATCH, write};
+use crate::collections::{SortedMap, SortedSet};
 use crate::revision::proxy::{self, Proxy};
 use crate::revision::{Ask, Error, Profile, Reply, Request, StreamId, WatchCreateRequest, WatchResponse};
 
@@ -33,11 +33,11 @@ pub(super) struct Upstream {
     /// The proxy's own client URL, if known, and the members' URLs.
     pub(super) url: Option<String>,
     pub(super) member_urls: Vec<String>,
-    links: BTreeMap<LinkId, Link>,
-    by_stream: BTreeMap<StreamId, LinkId>,
-    idle: BTreeSet<(u32, LinkId)>,
+    links: SortedMap<LinkId, Link>,
+    by_stream: SortedMap<StreamId, LinkId>,
+    idle: SortedSet<(u32, LinkId)>,
     /// For each member that has been reached: why its gateway cannot be used, or `None` if it has answered.
-    problems: BTreeMap<u32, Option<&'static str>>,
+    problems: SortedMap<u32, Option<&'static str>>,
     next_check: Option<u64>,
 }
 
@@ -63,10 +63,10 @@ impl Upstream {
             proxy,
             url: None,
             member_urls: Vec::new(),
-            links: BTreeMap::new(),
-            by_stream: BTreeMap::new(),
-            idle: BTreeSet::new(),
-            problems: BTreeMap::new(),
+            links: SortedMap::new(),
+            by_stream: SortedMap::new(),
+            idle: SortedSet::new(),
+            problems: SortedMap::new(),
             next_check: None,
         }
     }

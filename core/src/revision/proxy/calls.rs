@@ -1,10 +1,11 @@
 //! Request forwarding. A failed request is retried on the next member if that cannot apply it twice.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::String;
 
 use super::Proxy;
 use super::cache::Entry;
+use crate::collections::SortedMap;
 use crate::hash::pinned;
 use crate::revision::{
     Ask, Error, ErrorClass, RangeRequest, Reply, Request, RequestOp, Response, SortOrder, SortTarget, StreamId,
@@ -18,9 +19,9 @@ const IDLE_MS: u64 = 60_000;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Calls {
     /// The pending calls on each upstream stream, oldest first.
-    waiting: BTreeMap<StreamId, VecDeque<Call>>,
+    waiting: SortedMap<StreamId, VecDeque<Call>>,
     /// The shared keep-alive stream of each auth token.
-    keep_alive_streams: BTreeMap<String, StreamId>,
+    keep_alive_streams: SortedMap<String, StreamId>,
 }
 
 #[pinned("Call client ask tries since")]

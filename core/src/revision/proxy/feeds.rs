@@ -1,13 +1,14 @@
 //! A feed is an upstream watch that any number of client watches share. After a failure it resumes on another member.
 //! If it cannot, its clients are notified.
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Proxy;
 use super::watchers::WatchKey;
 use crate::added::Unhashed;
+use crate::collections::{SortedMap, SortedSet};
 use crate::hash::pinned;
 use crate::revision::{Ask, Event, ResponseHeader, StreamId, WatchCreateRequest, WatchResponse};
 
@@ -19,9 +20,9 @@ const RETRY_MS: u64 = 100;
 #[pinned("Feeds all of")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Feeds {
-    pub(super) all: BTreeMap<u64, Feed>,
+    pub(super) all: SortedMap<u64, Feed>,
     /// The feed IDs of each subject, oldest first.
-    by_subject: BTreeMap<Subject, BTreeSet<u64>>,
+    by_subject: SortedMap<Subject, SortedSet<u64>>,
 }
 
 impl Feeds {
@@ -57,7 +58,7 @@ pub(super) struct Feed {
     subject: Subject,
     stream: StreamId,
     phase: Phase,
-    watchers: BTreeSet<WatchKey>,
+    watchers: SortedSet<WatchKey>,
     /// All events with revisions in `from..next`. For a feed that starts at the current revision, both are 0 until the
     /// member reports that revision.
     pub(super) window: VecDeque<Event>,
@@ -119,7 +120,7 @@ impl Proxy {
         if subject.token.is_empty() && *self.has_no_auth {
             return self.join(name, subject, start);
         }
-        let newest = self.feeds.by_subject.get(subject).and_then(BTreeSet::last).copied();
+        let newest = self.feeds.by_subject.get(subject).and_then(SortedSet::last).copied();
         let is_shared = |id: &u64| {
             let feed = self.feeds.all.get(id).filter(|feed| feed.created.is_none());
             subject.token.is_empty() && feed.is_some_and(|feed| feed.serves(start, self.header.revision))
@@ -140,10 +141,9 @@ impl Proxy {
     }
 
     fn attach(&mut self, name: WatchKey, id: u64, start: i64) {
-        self.feeds
-            .all
-            .entry(id)
-            .and_modify(|feed| _ = feed.watchers.insert(name));
+        if let Some(feed) = self.feeds.all.get_mut(&id) {
+            feed.watchers.insert(name);
+        }
         if let Some(watcher) = self.watcher(name) {
             (watcher.feed, watcher.next) = (id, start);
         }
@@ -171,7 +171,7 @@ impl Proxy {
             subject: subject.clone(),
             stream: self.open(&subject.token, Some(id)),
             phase: Phase::Down,
-            watchers: BTreeSet::new(),
+            watchers: SortedSet::new(),
             window: VecDeque::new(),
             from: start,
             next: start,
@@ -282,7 +282,9 @@ impl Proxy {
                 false => self.serve(name),
             }
         }
-        self.feeds.all.entry(id).and_modify(Feed::trim);
+        if let Some(feed) = self.feeds.all.get_mut(&id) {
+            feed.trim();
+        }
         // Merge this feed into an older one once it has caught up.
         if self
             .feeds
@@ -353,6 +355,8 @@ impl Proxy {
         self.close(lost);
         let stream = self.open(&token, Some(id));
         self.set_timeout(stream, RETRY_MS * u64::from(failures));
-        self.feeds.all.entry(id).and_modify(|feed| feed.stream = stream);
+        if let Some(feed) = self.feeds.all.get_mut(&id) {
+            feed.stream = stream;
+        }
     }
 }

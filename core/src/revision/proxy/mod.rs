@@ -33,12 +33,13 @@ mod feeds;
 mod pause;
 mod watchers;
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{Ask, Reply, ResponseHeader, StreamId};
 use crate::added::Unhashed;
+use crate::collections::{SortedMap, SortedSet};
 use crate::hash::pinned;
 
 /// Settings of a [`Proxy`].
@@ -103,12 +104,12 @@ pub struct Proxy {
     /// The header with the highest revision seen so far.
     header: ResponseHeader,
     last_id: u64,
-    upstreams: BTreeMap<StreamId, Upstream>,
+    upstreams: SortedMap<StreamId, Upstream>,
     /// The deadline of each upstream stream.
-    deadlines: BTreeSet<(u64, StreamId)>,
+    deadlines: SortedSet<(u64, StreamId)>,
     calls: calls::Calls,
     feeds: feeds::Feeds,
-    clients: BTreeMap<StreamId, watchers::Client>,
+    clients: SortedMap<StreamId, watchers::Client>,
     /// The clients whose next queued watch may be created.
     ready: Vec<StreamId>,
     cache: cache::Cache,
@@ -136,11 +137,11 @@ impl Proxy {
             member: 0,
             header: ResponseHeader::default(),
             last_id: 0,
-            upstreams: BTreeMap::new(),
-            deadlines: BTreeSet::new(),
+            upstreams: SortedMap::new(),
+            deadlines: SortedSet::new(),
             calls: calls::Calls::default(),
             feeds: feeds::Feeds::default(),
-            clients: BTreeMap::new(),
+            clients: SortedMap::new(),
             ready: Vec::new(),
             cache: cache::Cache::default(),
             outputs: VecDeque::new(),

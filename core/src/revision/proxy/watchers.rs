@@ -1,12 +1,12 @@
 //! Client watches. Each is a cursor into a feed, with its own ID, filters and start revision.
 
-use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::Proxy;
 use super::feeds::Subject;
 use super::pause::Pause;
 use crate::added::Added;
+use crate::collections::SortedMap;
 use crate::hash::pinned;
 use crate::revision::watch_delivery::split_into_fragments;
 use crate::revision::{
@@ -19,7 +19,7 @@ pub(super) type WatchKey = (StreamId, i64);
 #[pinned("Client watchers next_id queue unconfirmed asks_progress pause")]
 #[derive(Clone, Debug, Default)]
 pub(super) struct Client {
-    watchers: BTreeMap<i64, Watcher>,
+    watchers: SortedMap<i64, Watcher>,
     next_id: i64,
     /// Watches that wait for the previous one to be confirmed: clients match confirmations to requests by order.
     queue: alloc::collections::VecDeque<(Subject, WatchCreateRequest)>,

@@ -15,10 +15,10 @@ use super::round::{Round, Rounds};
 use super::selection::{self, Candidate, ReadPreference, RoundRobin};
 use crate::added::{Added, Unhashed};
 use crate::cluster::Redirect;
+use crate::collections::SortedMap;
 use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Bytes, Value};
-use crate::sorted_map::SortedMap;
 
 /// A state machine that finds the primary and its replicas through sentinels. See the [module](super) for the contract.
 #[pinned(

@@ -6,8 +6,8 @@ use super::super::Address;
 use super::NodeRole;
 use super::config::{Config, Stale};
 use super::replies::Instance;
+use crate::collections::SharedSort;
 use crate::hash::pinned;
-use crate::sort::SharedSort;
 
 /// The kind of server that a request asks for.
 #[pinned]

@@ -3,6 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use quorate::collections::SharedSort;
 use quorate::resp::Value;
 
 use super::convert::*;
@@ -90,7 +91,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, all: &[&[u8]]) -> Result<Option<V
             let limit = int(limit)?;
             let most = zero_as_unlimited(saturate(limit.saturating_abs()));
             let mut found = Vec::from_iter(find(list?, value, limit >= 0, usize::MAX).take(most));
-            found.sort_unstable();
+            found.shared_sort();
             let list = db.open::<List>(key)?;
             let removed = found.iter().rev().filter_map(|index| list.remove(*index)).count();
             db.changes(removed)

@@ -32,6 +32,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Deref;
 
+use quorate::collections::SharedSort;
 use quorate::resp::Value;
 use serde::{Deserialize, Serialize};
 
@@ -222,7 +223,7 @@ impl<'a> Db<'a> {
     /// Returns the keys that have not expired, in order.
     fn keys(&self) -> Vec<&[u8]> {
         let mut keys = Vec::from_iter(self.table.live_keys(self.now_ms, 0));
-        keys.sort();
+        keys.shared_sort();
         keys
     }
 

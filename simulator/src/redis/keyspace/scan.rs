@@ -4,6 +4,7 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use quorate::collections::SharedSort;
 use quorate::resp::Value;
 use quorate::text::glob;
 
@@ -63,7 +64,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
         .map(|(name, _)| position(name))
         .filter(|position| *position >= cursor)
         .collect();
-    positions.sort_unstable();
+    positions.shared_sort();
     positions.dedup();
     let next = positions.get(limit.max(all.len() / PAGES)).copied();
     let page = all

@@ -4,6 +4,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use quorate::collections::SharedSort;
+
 use super::convert::*;
 use super::{CommandResult, Db, Hash, Item, List, Object, Text, WRONG_TYPE};
 
@@ -98,7 +100,9 @@ fn select<'a>(db: &'a Db<'_>, key: &[u8], options: &Options<'_>) -> Result<Vec<&
         if options.descending {
             elements.reverse();
         }
-        elements.sort_by_cached_key(|element| weight(element));
+        let mut weighted = Vec::from_iter(elements.iter().map(|element| (weight(element), *element)));
+        weighted.shared_sort_by_key(|(weight, _)| *weight);
+        elements = weighted.iter().map(|(_, element)| *element).collect();
     } else if !keeps_order {
         let score = |element| match weight(element) {
             None | Some([]) => Ok((0.0, element)),
@@ -106,7 +110,7 @@ fn select<'a>(db: &'a Db<'_>, key: &[u8], options: &Options<'_>) -> Result<Vec<&
         };
         let scored: Result<Vec<_>, _> = elements.into_iter().map(score).collect();
         let mut scored = scored.or(Err("ERR One or more scores can't be converted into double"))?;
-        scored.sort_by(|(a, first), (b, second)| a.total_cmp(b).then_with(|| first.cmp(second)));
+        scored.shared_sort_by(|(a, first), (b, second)| a.total_cmp(b).then_with(|| first.cmp(second)));
         elements = scored.into_iter().map(|(_, element)| element).collect();
     }
     // A set has no order to reverse, unless its result is stored: then it is sorted as text.

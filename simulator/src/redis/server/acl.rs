@@ -1,10 +1,10 @@
 //! A server's users, and the `ACL` command.
 
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use quorate::collections::SortedMap;
 use quorate::resp::Value;
 
 use super::Redis;
@@ -21,7 +21,7 @@ use crate::redis::{bulk, ok, text};
 #[derive(Clone, Debug, Default)]
 pub(super) struct Users {
     /// The default user is here only once it has rules.
-    by_name: BTreeMap<Vec<u8>, User>,
+    by_name: SortedMap<Vec<u8>, User>,
     /// Whether a user was ever set.
     pub(super) are_in_use: bool,
 }
@@ -106,7 +106,7 @@ impl CommandContext<'_, '_> {
         Ok(bulk(&String::from_iter(digits)))
     }
 
-    fn users(&self) -> Result<BTreeMap<Vec<u8>, User>, &'static str> {
+    fn users(&self) -> Result<SortedMap<Vec<u8>, User>, &'static str> {
         let mut users = self.redis.running()?.admin.users.by_name.clone();
         users.extend(self.redis.user(DEFAULT_USER).map(|user| (DEFAULT_USER.into(), user)));
         Ok(users)

@@ -37,11 +37,12 @@ mod session;
 mod stats;
 mod user;
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Write as _;
 
+use quorate::collections::{SortedMap, SortedSet};
 use quorate::replication::{Config as ServerConfig, History, ReplicationId, Server, Stored};
 use quorate::resp::{Bytes, RequestDecoder};
 
@@ -95,11 +96,11 @@ struct Link {
 struct Process {
     server: Server,
     run_id: String,
-    peers: BTreeMap<u64, Peer>,
+    peers: SortedMap<u64, Peer>,
     /// Additional state for the peers that are guests.
-    guests: BTreeMap<u64, session::Session>,
+    guests: SortedMap<u64, session::Session>,
     /// The guests that watch keys.
-    watchers: BTreeSet<u64>,
+    watchers: SortedSet<u64>,
     schedule: schedule::Schedule,
     subscribers: pubsub::Subscribers,
     admin: admin::Admin,

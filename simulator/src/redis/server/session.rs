@@ -1,12 +1,13 @@
 //! The server's side of a guest connection: command order, transactions and blocking (`processCommand`, `multi.c`,
 //! `blocked.c`).
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use quorate::cluster::{CommandFlag, CommandInfo};
+use quorate::collections::{SortedMap, SortedSet};
 use quorate::replication::Access;
 use quorate::resp::{Bytes, Value};
 
@@ -33,11 +34,11 @@ pub(super) struct Session {
     pub(super) asking: bool,
     pub(super) readonly: bool,
     /// The subscribed channels, patterns and shard channels, in that order.
-    pub(super) subscribed: [BTreeSet<Vec<u8>>; 3],
+    pub(super) subscribed: [SortedSet<Vec<u8>>; 3],
     /// The commands queued since `MULTI`, and whether any was rejected.
     pub(super) queued: Option<(Vec<Vec<Bytes>>, bool)>,
     /// The watched keys with their databases, and whether each existed at `WATCH`.
-    pub(super) watched: BTreeMap<(u8, Vec<u8>), bool>,
+    pub(super) watched: SortedMap<(u8, Vec<u8>), bool>,
     pub(super) is_touched: bool,
     /// The time since which the first command has been blocked.
     pub(super) blocked: Option<Time>,

@@ -1,11 +1,12 @@
 //! Statistics of guests' commands, and the slow log (`slowlog.c`). In simulated time, only `DEBUG SLEEP` takes any.
 
-use alloc::collections::{BTreeMap, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use quorate::cluster::{CommandFlag, CommandInfo};
+use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, Value};
 
 use super::catalog::find_command;
@@ -39,9 +40,9 @@ pub(super) struct Counters {
     pub(super) expired_keys: u64,
     pub(super) hits: u64,
     pub(super) misses: u64,
-    pub(super) commands: BTreeMap<&'static str, Calls>,
+    pub(super) commands: SortedMap<&'static str, Calls>,
     /// The number of error replies, by code.
-    pub(super) errors: BTreeMap<String, u64>,
+    pub(super) errors: SortedMap<String, u64>,
 }
 
 /// The statistics of one command.

@@ -1,7 +1,6 @@
 //! Runs a [`Proxy`] as a client process.
 
-use alloc::collections::BTreeSet;
-
+use quorate::collections::SortedSet;
 use quorate::revision::proxy::{Config, Output, Proxy};
 use quorate::revision::{Ask, Reply};
 
@@ -21,7 +20,7 @@ pub(super) struct Relay {
     /// Added to the proxy's stream IDs to get the world's.
     first: u64,
     /// The streams on which clients watch.
-    pub(super) watches: BTreeSet<u64>,
+    pub(super) watches: SortedSet<u64>,
 }
 
 impl Relay {
@@ -37,7 +36,7 @@ impl Relay {
         Self {
             proxy,
             first,
-            watches: BTreeSet::new(),
+            watches: SortedSet::new(),
         }
     }
 

@@ -7,9 +7,9 @@ use super::{RouteError, Router};
 use crate::cluster::command::{CommandInfo, KeyPosition, KeysError};
 use crate::cluster::routing::plan::{Plan, PlanError, plan, plan_known};
 use crate::cluster::routing::read::ReadRouter;
+use crate::collections::SortedMap;
 use crate::hash::pinned;
 use crate::resp::Value;
-use crate::sorted_map::SortedMap;
 
 /// The capacity of the cache of learned commands, which is more than any application uses.
 const MAX_LEARNED: usize = 1_000;

@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 use super::{Flight, NO_REQUEST, Router, RouterOutput};
 use crate::added::Added;
 use crate::cluster::address::Address;
+use crate::collections::SortedMap;
 use crate::hash::pinned;
 use crate::resp::write_command;
-use crate::sorted_map::SortedMap;
 
 /// A check that runs more than this many milliseconds late means that the client stalled, not the nodes. Their replies
 /// may be waiting, so the check is postponed by the same time.
@@ -102,7 +102,7 @@ impl Router {
                 continue;
             }
             let last_reply = self.nodes.last_reply.get(&flight.node).copied().unwrap_or(0);
-            let (_, longest) = pending.get_or_insert(&flight.node, (since.max(last_reply), Some(0)));
+            let (_, longest) = pending.entry(&flight.node).or_insert((since.max(last_reply), Some(0)));
             *longest = longest.and_then(|longest| Some(longest.max(waits?)));
         }
         // Forget the last replies of idle nodes, and the reconnects that precede every send in flight.

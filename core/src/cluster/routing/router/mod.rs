@@ -14,7 +14,7 @@ mod request;
 mod scan;
 mod zones;
 
-use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
+use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 pub use config::RouterConfig;
@@ -37,11 +37,10 @@ use crate::cluster::command::{Binding, CommandInfo, KeysError, Waits, implied_sl
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::redirect::Redirect;
 use crate::cluster::{SLOTS, key_slot};
+use crate::collections::{SharedSort, SortedMap, SortedSet};
 use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Value, write_command};
-use crate::sort::SharedSort;
-use crate::sorted_map::SortedMap;
 
 /// The request ID of a send that no request waits for. Real IDs start at 1.
 const NO_REQUEST: u64 = 0;
@@ -112,7 +111,7 @@ pub struct Router {
     reads: ReadRouter,
     random: Random,
     requests: Requests,
-    flights: BTreeMap<u64, Flight>,
+    flights: SortedMap<u64, Flight>,
     next: u64,
     /// The unreachable nodes, each with the time until which it is avoided.
     avoided: SortedMap<Address, u64>,
@@ -133,7 +132,7 @@ pub struct Router {
     replicas: Added<replicas::Checks, 5>,
     /// The broadcasts whose result waits for a map. Only a client's router has any, and it is never saved.
     #[cfg_attr(feature = "serde", serde(skip))]
-    unconfirmed: Unhashed<BTreeSet<u64>>,
+    unconfirmed: Unhashed<SortedSet<u64>>,
 }
 
 /// The default for [`Router::set_answer_timeout_ms`].
@@ -154,7 +153,7 @@ impl Router {
             reads: ReadRouter::new(config.reads.clone(), config.seed),
             random: Random::new(config.seed),
             requests: Requests::default(),
-            flights: BTreeMap::new(),
+            flights: SortedMap::new(),
             next: 1,
             avoided: SortedMap::new(),
             refreshing: false,

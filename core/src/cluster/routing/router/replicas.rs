@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use super::{NO_REQUEST, Router};
 use crate::cluster::{Address, ReadPolicy, Shard};
+use crate::collections::SortedMap;
 use crate::hash::pinned;
 use crate::resp::Value;
-use crate::sorted_map::SortedMap;
 
 const CHECK_INTERVAL_MS: u64 = 1_000;
 const MAX_MAP_AGE_MS: u64 = 10_000;
@@ -69,7 +69,8 @@ impl Router {
             return;
         }
         let mut reads = Vec::new();
-        for (_, flight) in self.flights.range_mut(send..) {
+        for later in Vec::from_iter(self.flights.range(send..).map(|(later, _)| *later)) {
+            let flight = &mut self.flights[&later];
             let is_read = self
                 .requests
                 .get(flight.request)

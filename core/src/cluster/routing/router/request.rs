@@ -1,12 +1,12 @@
 //! Pending requests, the state of their parts, and indexes of the waiting parts.
 
-use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use crate::added::Added;
 use crate::cluster::address::Address;
 use crate::cluster::command::CommandTraits;
 use crate::cluster::routing::plan::{self, Plan};
+use crate::collections::{SharedSort, SortedMap, SortedSet};
 use crate::hash::pinned;
 use crate::resp::Value;
 
@@ -115,14 +115,14 @@ impl Request {
 #[derive(Clone, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub(super) struct Requests {
-    all: BTreeMap<u64, Request>,
+    all: SortedMap<u64, Request>,
     /// The parts that await a retry, as (time, request, part).
-    waiting: BTreeSet<(u64, u64, usize)>,
-    waiting_for_map: BTreeSet<(u64, usize)>,
+    waiting: SortedSet<(u64, u64, usize)>,
+    waiting_for_map: SortedSet<(u64, usize)>,
     /// Requests without a plan.
-    unplanned: BTreeSet<u64>,
+    unplanned: SortedSet<u64>,
     /// The requests with a deadline, as (time, request).
-    deadlines: Added<BTreeSet<(u64, u64)>>,
+    deadlines: Added<SortedSet<(u64, u64)>>,
 }
 
 impl Requests {
@@ -238,7 +238,7 @@ impl Requests {
     pub(super) fn due(&self, now: u64) -> Vec<(u64, usize)> {
         let due = self.waiting.range(..=(now, u64::MAX, usize::MAX));
         let mut due: Vec<(u64, usize)> = due.map(|&(_, id, part)| (id, part)).collect();
-        due.sort_unstable();
+        due.shared_sort();
         due
     }
 

@@ -9,9 +9,9 @@ use super::Router;
 use crate::cluster::address::Address;
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::routing::read::ReadPolicy;
+use crate::collections::SortedMap;
 use crate::hash::pinned;
 use crate::resp::Value;
-use crate::sorted_map::SortedMap;
 
 /// The zones that nodes reported. The zone is empty if a node has none or does not support zones.
 #[pinned("Zones said")]

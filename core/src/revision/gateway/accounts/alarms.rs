@@ -1,10 +1,10 @@
 //! The alarm of a full database, and the requests that it refuses (`applierV3Capped` in etcd's `apply` package).
 
-use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::collections::SortedSet;
 use crate::revision::gateway::document::{Json, UnknownNames};
 use crate::revision::gateway::fields::Fields;
 use crate::revision::gateway::status::ErrorStatus;
@@ -12,7 +12,7 @@ use crate::revision::{Error, InvalidMessage, Profile, Request, RequestOp, Store,
 
 /// The IDs of the members that have raised `NOSPACE`.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Alarms(pub(super) BTreeSet<u64>);
+pub(crate) struct Alarms(pub(super) SortedSet<u64>);
 
 impl Alarms {
     /// Serves `/v3/maintenance/alarm`.

@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use quorate::collections::SharedSort;
 use quorate::resp::Value;
 
 use super::super::convert::*;
@@ -159,7 +160,7 @@ impl<'a> Search<'a> {
         // A count without `ANY` asks for the nearest.
         if let Some(descending) = self.descending.or((self.limit.is_some() && !self.any).then_some(false)) {
             let sign = if descending { -1.0 } else { 1.0 };
-            found.sort_by(|a, b| (sign * a.distance).total_cmp(&(sign * b.distance)));
+            found.shared_sort_by(|a, b| (sign * a.distance).total_cmp(&(sign * b.distance)));
         }
         found.truncate(limit);
         found

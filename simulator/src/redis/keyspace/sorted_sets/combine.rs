@@ -1,10 +1,11 @@
 //! Unions, intersections and differences of sorted sets. A plain set counts as one whose scores are 1.
 
 use alloc::boxed::Box;
-use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+
+use quorate::collections::{SharedSort, SortedMap};
 
 use super::super::convert::*;
 use super::super::{CommandResult, Db, Item, Object, WRONG_TYPE};
@@ -15,7 +16,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, target: Option<&[u8]>, args: &[&[
     let mut request = Request::parse(db, name, args)?;
     if !name.starts_with("zdiff") {
         // Redis adds scores in this order, which decides their rounding.
-        request.sources.sort_by_key(Source::len);
+        request.sources.shared_sort_by_key(Source::len);
     }
     let mut members = match name {
         "zunion" | "zunionstore" => request.union(),
@@ -23,7 +24,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, target: Option<&[u8]>, args: &[&[
         _ => request.intersection(),
     };
     // Adding zero makes -0 equal to 0.
-    members.sort_by(|(a, first), (b, second)| (a + 0.0).total_cmp(&(b + 0.0)).then_with(|| first.cmp(second)));
+    members.shared_sort_by(|(a, first), (b, second)| (a + 0.0).total_cmp(&(b + 0.0)).then_with(|| first.cmp(second)));
     Ok(match target {
         Some(key) => db.store(key, members.len(), SortedSet::from_iter(members)),
         None if name == "zintercard" => count(members.len()),
@@ -79,12 +80,12 @@ impl<'a> Request<'a> {
     }
 
     fn union(&self) -> Vec<Member> {
-        let mut scores = BTreeMap::new();
+        let mut scores = SortedMap::new();
         for (score, member) in self.sources.iter().flat_map(Source::members) {
-            let total = scores.entry(member);
-            total
-                .and_modify(|total| *total = (self.aggregate)(*total, score))
-                .or_insert(score);
+            match scores.get_mut(member) {
+                Some(total) => *total = (self.aggregate)(*total, score),
+                None => _ = scores.insert(member, score),
+            }
         }
         scores
             .into_iter()
