@@ -1,6 +1,7 @@
-//! The [`macro@pinned`] attribute, which decouples the stored names of a type from its Rust names. Internal to the
-//! `quorate` crate.
+//! The [`macro@pinned`] attribute, which decouples the stored names of a type from its Rust names, and a compact derive
+//! of `Deserialize`. Internal to the `quorate` crate.
 
+mod deserialize;
 mod names;
 
 use proc_macro2::{Span, TokenStream};
@@ -31,6 +32,16 @@ pub fn pinned(argument: proc_macro::TokenStream, item: proc_macro::TokenStream) 
 pub fn serde_names(argument: proc_macro::TokenStream, item: proc_macro::TokenStream) -> proc_macro::TokenStream {
     let renamed = with_stored_names(argument.into(), item.clone().into());
     or_compile_error(renamed.map(|(item, _)| item.into_token_stream()), item)
+}
+
+/// Derives serde's `Deserialize` for an enum or a struct with named fields, through the core's module `de`.
+///
+/// It knows the options `rename`, `rename_all = "snake_case"`, `alias`, `default` and `skip`, and refuses others.
+/// `#[fields_in(Wrapper)]` on a struct reads each field of type `T` as the newtype `Wrapper<T>`.
+#[proc_macro_derive(Deserialize, attributes(serde, fields_in))]
+pub fn derive_deserialize(item: proc_macro::TokenStream) -> proc_macro::TokenStream {
+    let expanded = deserialize::expand(item.into());
+    expanded.unwrap_or_else(Error::into_compile_error).into()
 }
 
 fn or_compile_error(expanded: Result<TokenStream>, item: proc_macro::TokenStream) -> proc_macro::TokenStream {
@@ -110,7 +121,7 @@ fn keep_serde_names(item: &mut DeriveInput, names: &[Names]) {
             for (variant, names) in data.variants.iter_mut().zip(names) {
                 if variant.ident != names.name {
                     let name = if snake_case {
-                        names.in_snake_case()
+                        names::snake_case(&names.name)
                     } else {
                         names.name.clone()
                     };

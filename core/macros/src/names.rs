@@ -17,18 +17,18 @@ impl Names {
             fields: idents.map(Ident::to_string).collect(),
         }
     }
+}
 
-    /// Returns the name as serde's `rename_all = "snake_case"` spells it.
-    pub(crate) fn in_snake_case(&self) -> String {
-        let mut name = String::new();
-        for letter in self.name.chars() {
-            if letter.is_uppercase() && !name.is_empty() {
-                name.push('_');
-            }
-            name.push(letter.to_ascii_lowercase());
+/// Returns a variant's name as serde's `rename_all = "snake_case"` spells it.
+pub(crate) fn snake_case(variant: &str) -> String {
+    let mut name = String::new();
+    for letter in variant.chars() {
+        if letter.is_uppercase() && !name.is_empty() {
+            name.push('_');
         }
-        name
+        name.push(letter.to_ascii_lowercase());
     }
+    name
 }
 
 /// Returns the Rust names of a type whose names are all public.

@@ -9,7 +9,7 @@ use crate::sentinel::discovery::Failure;
 
 /// The reason why a request failed without a reply, or why an input was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
     /// The settings lack a sentinel or seed address, or the master name.

@@ -10,7 +10,7 @@ use crate::resp::{Decoder, View, write_command};
 
 /// The kind of a subscription.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Channels {
     /// A subscription to one channel (`SUBSCRIBE`).
     Named,

@@ -9,7 +9,7 @@ use crate::hash::pinned;
 /// A node's host and client port. The host is an IP address or a host name, without brackets.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Address {
     /// The IP address or host name.
     pub host: String,

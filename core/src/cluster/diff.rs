@@ -12,7 +12,7 @@ use crate::hash::pinned;
 /// The reason why slots changed owner.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Why {
     /// A replica of the same shard was promoted.
     Failover,
@@ -27,7 +27,7 @@ pub enum Why {
 /// A difference between two slot maps. A node is identified by its ID, or by its address if it has no ID.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Change {
     /// A range of slots changed owner.

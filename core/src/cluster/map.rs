@@ -14,7 +14,7 @@ use crate::hash::{Pinned, Text, pinned};
 /// A node's role in its shard.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum NodeRole {
     /// The node serves its shard's slots.
     Primary,
@@ -25,7 +25,7 @@ pub enum NodeRole {
 /// A node's health, as seen by the queried node.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Health {
     /// No failure is reported for the node.
     Online,
@@ -40,7 +40,7 @@ pub enum Health {
 /// A cluster node, as described by `CLUSTER SLOTS`, `SHARDS` or `NODES`. `CLUSTER NODES` fills in the most fields.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct ClusterNode {
     /// The node ID, 40 hex digits. Empty if the reply had none, as from servers before 4.0.
     pub id: String,
@@ -115,7 +115,7 @@ impl ClusterNode {
 /// A primary and its replicas, as indices into [`SlotMap::nodes`].
 #[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Shard {
     /// The node index of the primary, if one is known.
     pub primary: Option<u16>,
@@ -126,7 +126,7 @@ pub struct Shard {
 /// A slot that the queried node is migrating or importing.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct OpenSlot {
     /// The hash slot, from 0 to 16383.
     pub slot: u16,
@@ -139,7 +139,7 @@ pub struct OpenSlot {
 /// The direction of a slot migration, as seen by the queried node.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum OpenWay {
     /// The queried node is the source (`MIGRATING`).
     Migrating,
@@ -150,7 +150,7 @@ pub enum OpenWay {
 /// A range of consecutive slots that one shard serves.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct SlotRange {
     /// The range of slots, inclusive.
     pub slots: RangeInclusive<u16>,
@@ -160,7 +160,7 @@ pub struct SlotRange {
 
 /// A summary of which slots are assigned and served.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Coverage {
     /// The number of slots that are assigned to a shard.
     pub assigned: u16,
@@ -409,7 +409,7 @@ impl SlotMap {
 /// The serialized form of a map, with ranges instead of the table.
 #[cfg(feature = "serde")]
 #[crate::hash::serde_names("Saved nodes shards ranges open")]
-#[derive(serde::Serialize, serde::Deserialize)]
+#[derive(serde::Serialize, crate::de::Deserialize)]
 struct Saved {
     nodes: Vec<ClusterNode>,
     shards: Vec<Shard>,

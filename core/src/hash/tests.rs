@@ -17,7 +17,7 @@ fn assert_tokens(value: impl Pinned, tokens: &str) {
 }
 
 #[pinned("Link id since")]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Connection {
     number: u64,
     opened_at: Added<Option<u64>>,
@@ -26,7 +26,7 @@ struct Connection {
 #[pinned("Idle, UnderWay since, Done")]
 #[cfg_attr(
     feature = "serde",
-    derive(serde::Serialize, serde::Deserialize),
+    derive(serde::Serialize, crate::de::Deserialize),
     serde(rename_all = "snake_case")
 )]
 enum Phase {

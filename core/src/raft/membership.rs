@@ -66,7 +66,7 @@ impl fmt::Display for IdSet {
 ///
 /// `Display` uses etcd's format.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Membership {
     /// The voters; in a joint configuration, those of the incoming half.
     pub incoming: IdSet,
@@ -205,7 +205,7 @@ impl MembershipError {
 /// ```
 #[serde_names("Members config progress window")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Members {
     pub(super) config: Membership,
     /// Sorted by node ID.

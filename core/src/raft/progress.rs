@@ -9,7 +9,7 @@ use crate::hash::serde_names;
 
 /// The mode in which a leader replicates to a member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum ProgressState {
     /// One append at a time, until the leader finds the last index at which the logs match.
     Probe,
@@ -25,7 +25,7 @@ pub enum ProgressState {
      commit_group"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Progress {
     /// The highest index that the member is known to have (`matchIndex`).
     pub matched: u64,
@@ -217,7 +217,7 @@ impl fmt::Display for Progress {
 /// The limits on unacknowledged appends to one member.
 #[serde_names("Window messages bytes")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Window {
     pub(super) messages: usize,
     /// 0 for no limit.
@@ -227,7 +227,7 @@ pub(super) struct Window {
 /// The unacknowledged appends to one member, each as its last index and its payload size.
 #[serde_names("Inflights window bytes messages")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Inflights {
     window: Window,
     bytes: u64,

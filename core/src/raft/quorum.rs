@@ -7,7 +7,7 @@ use crate::collections::SharedSort;
 
 /// The result of a vote so far.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum VoteResult {
     /// Undecided: the result depends on outstanding votes.
     Pending,

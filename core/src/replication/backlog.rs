@@ -13,7 +13,7 @@ use crate::hash::{Pinned, Text, serde_names};
 /// blocks, so a real server may keep up to one block more.
 #[serde_names("Backlog size first bytes digest")]
 #[derive(Clone, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Backlog {
     size: u64,
     /// The offset of the oldest byte, or of the next byte if the backlog is empty.

@@ -10,7 +10,7 @@ use crate::secrets::debug_without_secrets;
 /// empty string counts as unset.
 #[pinned]
 #[derive(Clone, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct Config {
     /// The port on which the server listens, which it reports to its primary. Default 6379.
     pub port: u16,

@@ -13,7 +13,7 @@ use crate::host::same_host;
 /// A failover in progress.
 #[pinned("Failover to until_ms force")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Failover {
     /// The target replica, or `None` for the first one that catches up.
     to: Option<PrimaryAddress>,

@@ -16,7 +16,7 @@ pub type WriteId = u64;
 
 /// The durability of an acknowledged write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum WriteStatus {
     /// More than one server has the write, and no server's history forked off before it.
     Replicated {
@@ -34,7 +34,7 @@ pub enum WriteStatus {
 
 /// The reason why an acknowledged write could still be lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Risk {
     /// Only one server has the write.
     OneCopy,
@@ -46,7 +46,7 @@ pub enum Risk {
 /// A group of acknowledged writes of one history that were lost at the same moment.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Loss {
     /// The replication ID under which the writes were made.
     pub history: ReplicationId,
@@ -76,7 +76,7 @@ impl Loss {
 
 /// The number of acknowledged writes, by status.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Counts {
     /// The total number of acknowledged writes.
     pub acknowledged: u64,
@@ -125,7 +125,7 @@ impl DuplicateWrite {
 /// ```
 #[pinned("Ledger servers forks writes places losses")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Ledger {
     servers: SortedMap<ServerId, Position>,
     forks: SortedMap<ReplicationId, Fork>,
@@ -137,7 +137,7 @@ pub struct Ledger {
 
 #[pinned("Position id offset")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Position {
     id: ReplicationId,
     offset: u64,
@@ -146,7 +146,7 @@ struct Position {
 /// The point at which a history forked from its parent.
 #[pinned("Fork parent shared")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Fork {
     parent: ReplicationId,
     /// The last offset that both share.
@@ -155,7 +155,7 @@ struct Fork {
 
 #[pinned("Entry offset write acked_ms lost_ms")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Entry {
     offset: u64,
     write: WriteId,

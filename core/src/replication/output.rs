@@ -12,7 +12,7 @@ use crate::hash::pinned;
 /// An action that the caller must carry out for a replication server, or an event that it may observe.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     // ---- towards this server's replicas
@@ -123,7 +123,7 @@ pub enum Output {
 /// The reason why a server's replication ID changed.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum HistoryCause {
     /// The server was promoted. It keeps its data, and the new history forks from the old one.
     Promoted,
@@ -139,7 +139,7 @@ pub enum HistoryCause {
 /// The framing of a snapshot on the wire.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Framing {
     /// A length prefix: `$`, the length in decimal and CR LF, followed by the snapshot.
     Length,
@@ -169,7 +169,7 @@ impl Framing {
 /// The queue of outputs that are not polled yet.
 #[pinned("Outbox trace queue")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Outbox {
     pub(super) trace: bool,
     queue: VecDeque<Output>,

@@ -17,7 +17,7 @@ use crate::resp::write_command;
 /// The synchronization state of a replica, as its primary sees it.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum ReplicaState {
     /// The connection has not sent `PSYNC` or `SYNC` yet, and may be an ordinary client.
     Handshake,
@@ -46,7 +46,7 @@ impl ReplicaState {
 /// A connected replica, as its primary sees it.
 #[pinned("Replica id ip port eof psync2 state ack_offset ack_s held snapshot_offset starts_on_ack heard_s used_sync")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Replica {
     /// The ID of the replica's connection.
     pub id: ReplicaId,
@@ -93,7 +93,7 @@ impl Replica {
 /// All replicas of a server.
 #[pinned("Replicas list good snapshot selected none_since_s loops")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Replicas {
     /// In the order in which they were attached.
     list: Vec<Replica>,
@@ -111,7 +111,7 @@ pub(super) struct Replicas {
 /// The snapshot in progress. There is at most one at a time.
 #[pinned("Snapshot diskless taken")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Snapshot {
     diskless: bool,
     taken: bool,

@@ -9,7 +9,7 @@ use crate::hash::pinned;
 /// A server's position in the replication history: its replication IDs and offset.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct History {
     /// The current replication ID (`master_replid`).
     pub id: ReplicationId,
@@ -22,7 +22,7 @@ pub struct History {
 /// A server's previous replication ID, and the offset at which the current history forked from it.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct SecondId {
     /// The previous replication ID (`master_replid2`).
     pub id: ReplicationId,
@@ -49,7 +49,7 @@ impl History {
 /// The arguments of a replica's `PSYNC id offset` command.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct PsyncRequest {
     /// The replica's replication ID. Absent (`?`) to request a full resynchronization.
     pub id: Option<ReplicationId>,
@@ -91,7 +91,7 @@ impl PsyncRequest {
 /// The way in which a replica is resynchronized.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Resync {
     /// A partial resynchronization: the replica receives the missing bytes from the backlog.
     Partial {
@@ -112,7 +112,7 @@ pub enum Resync {
 /// The reason why a replica needs a full resynchronization.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,
@@ -136,7 +136,7 @@ pub enum FullReason {
 /// The data that a replica loses in a full resynchronization: the bytes in its history that the primary does not have.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Discarded {
     /// The replica loses nothing: it had no data, or the primary has all of it.
     Nothing,

@@ -20,7 +20,7 @@ const MAX_LINE: usize = 1_024;
 /// The address of a primary.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct PrimaryAddress {
     /// The primary's IP address or hostname.
     pub host: String,
@@ -31,7 +31,7 @@ pub struct PrimaryAddress {
 /// The state of a replica's link to its primary (`repl_state`).
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum LinkState {
     /// The server has no primary.
     #[default]
@@ -79,7 +79,7 @@ impl LinkState {
 /// A replica's link to its primary.
 #[pinned("Link primary state attempt line transfer_s heard_s transfer stream cached down_since_s closed database")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Link {
     pub(super) primary: Option<PrimaryAddress>,
     pub(super) state: LinkState,

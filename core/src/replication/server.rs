@@ -24,7 +24,7 @@ const CRON_MS: u64 = 1_000;
 
 /// The replication state that survives a restart in a snapshot (`repl-id` and `repl-offset` of an RDB file).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Stored {
     /// The replication ID of the stored data.
     pub id: ReplicationId,
@@ -34,7 +34,7 @@ pub struct Stored {
 
 /// The kind of data access that a client's command needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Access {
     /// The command only reads data.
     Read,
@@ -45,7 +45,7 @@ pub enum Access {
 /// The replication logic of one Redis server, as a state machine without IO. See the [module](super) for the contract.
 #[pinned("Server config now_ms random history backlog replicas link waits out cron_at_ms failover version")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Server {
     pub(super) config: Config,
     pub(super) now_ms: u64,

@@ -15,7 +15,7 @@ const MARK: usize = 40;
 /// A snapshot transfer from the primary.
 #[pinned("Transfer history end loading")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Transfer {
     history: Option<(ReplicationId, u64)>,
     end: Option<End>,
@@ -25,7 +25,7 @@ pub(super) struct Transfer {
 /// The way to detect the end of a snapshot.
 #[pinned("Bytes, Mark mark tail")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum End {
     /// The number of bytes that remain.
     Bytes(u64),

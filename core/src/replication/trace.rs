@@ -11,7 +11,7 @@ use crate::hash::pinned;
 /// A diagnostic event from a replication server.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,

@@ -12,7 +12,7 @@ use crate::hash::pinned;
 /// The clients that are blocked in `WAIT`.
 #[pinned("Waits waiting")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Waits {
     /// Newest first, as in the server's list. Replies are sent in this order.
     waiting: Vec<Wait>,
@@ -20,7 +20,7 @@ pub(super) struct Waits {
 
 #[pinned("Wait client offset replicas deadline_ms")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Wait {
     client: ClientId,
     offset: u64,

@@ -8,7 +8,7 @@ use crate::hash::serde_names;
 
 /// The kind of a RESP decoding error. Each has a stable [`code`](Self::code), which is the same in every binding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum ErrorKind {
     /// The byte is not a RESP type byte.
@@ -113,7 +113,7 @@ const EXCERPT: usize = 24;
 /// [`Decoder::reset`](super::Decoder::reset).
 #[serde_names("Error kind offset limit found_len found")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Error {
     /// The kind of error.
     pub kind: ErrorKind,

@@ -17,7 +17,7 @@ use crate::hash::{Pinned, Text};
 /// they have the same type and content. Maps must have the same order, and doubles are compared bit for bit, so `NaN`
 /// equals itself and `-0` differs from `0`. `Display` prints the canonical text that all languages share.
 #[non_exhaustive]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Value {
     /// A simple string, such as `OK`. It must not contain line breaks.
     SimpleString(Bytes),
@@ -60,7 +60,7 @@ pub enum Value {
 
 /// A value with its attributes.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Attributed {
     /// The attributes, as key-value pairs in wire order.
     pub attributes: PairList,

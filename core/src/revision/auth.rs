@@ -29,7 +29,7 @@ pub enum PermissionType {
 
 /// An error from a permission check, or from a change to users or roles. The texts are etcd's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum AuthError {
     /// None of the user's roles permits the request.
@@ -109,7 +109,7 @@ fn span(key: &[u8], range_end: &[u8]) -> Span {
 /// ```
 #[pinned("Auth users roles")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Auth {
     pub(super) users: SortedMap<String, SortedSet<String>>,
     pub(super) roles: SortedMap<String, SortedMap<Span, PermissionType>>,

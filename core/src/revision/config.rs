@@ -2,7 +2,7 @@
 
 /// The etcd version whose behaviour the store follows where versions differ.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[non_exhaustive]
 pub enum Profile {
@@ -52,7 +52,7 @@ impl Profile {
 
 /// Settings of a [`Store`](super::Store).
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct Config {
     /// The etcd version whose behaviour the store follows. Default [`Profile::Latest`].
     pub profile: Profile,

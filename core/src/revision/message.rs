@@ -17,11 +17,10 @@ macro_rules! messages {
         $(#[$doc])+
         #[pinned]
         #[derive(Clone, Debug, Default, PartialEq, Eq)]
-        #[cfg_attr(feature = "serde", derive(serde::Deserialize), serde(default))]
+        #[cfg_attr(feature = "serde", derive(crate::de::Deserialize), serde(default), fields_in(json::Wrapped))]
         pub struct $name {
             $(
                 $(#[$field_doc])+
-                #[cfg_attr(feature = "serde", serde(deserialize_with = "json::deserialize"))]
                 $(#[cfg_attr(feature = "serde", serde(rename = $rename))])?
                 $(#[cfg_attr(feature = "serde", serde(alias = $json_name))])?
                 pub $field: $type,

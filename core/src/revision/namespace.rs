@@ -31,7 +31,7 @@ use crate::hash::serde_names;
 /// ```
 #[serde_names("Namespace prefix")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Namespace {
     prefix: Vec<u8>,
 }

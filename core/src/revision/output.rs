@@ -8,7 +8,7 @@ use crate::collections::SortedMap;
 
 /// An action that a [`Store`](super::Store) asks its driver to perform. Handle outputs in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     /// Send a response on a watch stream.

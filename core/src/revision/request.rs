@@ -17,7 +17,7 @@ macro_rules! requests {
         /// Any key-value, lease or hash request of etcd's API.
         #[pinned]
         #[derive(Clone, Debug, PartialEq, Eq)]
-        #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+        #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
         #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
         #[non_exhaustive]
         pub enum Request { $($(#[$doc])+ $name($request),)+ }
@@ -25,7 +25,7 @@ macro_rules! requests {
         /// The response to a [`Request`]. Its variant has the same name as the request's.
         #[pinned]
         #[derive(Clone, Debug, PartialEq, Eq)]
-        #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+        #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
         #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
         #[non_exhaustive]
         pub enum Response { $($(#[$doc])+ $name($response),)+ }

@@ -274,6 +274,20 @@ impl ser::SerializeMap for &mut Writer<'_> {
     }
 }
 
+/// Reads a nested value, enforcing the depth limit. A function with a closure would be compiled twice for each type.
+macro_rules! nested {
+    ($outer:expr, |$reader:ident| $read:expr) => {{
+        if $outer.depth == MAX_DEPTH {
+            return Err(Malformed);
+        }
+        $outer.depth += 1;
+        let $reader = &mut *$outer;
+        let value = $read;
+        $outer.depth -= 1;
+        value
+    }};
+}
+
 /// The deserializer. It never reads past the end of its input.
 pub(super) struct Reader<'a> {
     rest: &'a [u8],
@@ -333,19 +347,8 @@ impl<'a> Reader<'a> {
         core::str::from_utf8(self.bytes()?).map_err(|_| Malformed)
     }
 
-    /// Reads a nested value, enforcing the depth limit.
-    fn nested<T>(&mut self, read: impl FnOnce(&mut Self) -> Result<T>) -> Result<T> {
-        if self.depth == MAX_DEPTH {
-            return Err(Malformed);
-        }
-        self.depth += 1;
-        let value = read(self);
-        self.depth -= 1;
-        value
-    }
-
     fn values<V: Visitor<'a>>(&mut self, remaining: u64, visitor: V) -> Result<V::Value> {
-        self.nested(|reader| visitor.visit_seq(Values { reader, remaining }))
+        nested!(self, |reader| visitor.visit_seq(Values { reader, remaining }))
     }
 }
 
@@ -415,7 +418,7 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
     fn deserialize_option<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value> {
         match self.number()? {
             0 => visitor.visit_none(),
-            _ => self.nested(|reader| visitor.visit_some(reader)),
+            _ => nested!(self, |reader| visitor.visit_some(reader)),
         }
     }
 
@@ -431,7 +434,7 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
         if self.absent.contains(&name) {
             return visitor.visit_unit();
         }
-        self.nested(|reader| visitor.visit_newtype_struct(reader))
+        nested!(self, |reader| visitor.visit_newtype_struct(reader))
     }
 
     fn deserialize_seq<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value> {
@@ -449,7 +452,7 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
 
     fn deserialize_map<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value> {
         let remaining = self.number()?;
-        self.nested(|reader| visitor.visit_map(Values { reader, remaining }))
+        nested!(self, |reader| visitor.visit_map(Values { reader, remaining }))
     }
 
     fn deserialize_struct<V: Visitor<'a>>(
@@ -467,7 +470,7 @@ impl<'a> Deserializer<'a> for &mut Reader<'a> {
         _: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value> {
-        self.nested(|reader| visitor.visit_enum(reader))
+        nested!(self, |reader| visitor.visit_enum(reader))
     }
 
     fn deserialize_identifier<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value> {
@@ -493,7 +496,10 @@ impl<'a> SeqAccess<'a> for Values<'_, 'a> {
             return Ok(None);
         }
         self.remaining -= 1;
-        seed.deserialize(&mut *self.reader).map(Some)
+        match seed.deserialize(&mut *self.reader) {
+            Ok(value) => Ok(Some(value)),
+            Err(error) => Err(error),
+        }
     }
 }
 

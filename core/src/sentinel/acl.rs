@@ -18,7 +18,7 @@ pub(super) const DEFAULT_USER: &str = "default";
 /// The access rules that [`Config`](super::Config) does not hold.
 #[pinned("Acl users persists_requirepass")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Acl {
     /// The default user is here only if it differs from what `requirepass` implies.
     pub(super) users: SortedMap<String, User>,
@@ -28,7 +28,7 @@ pub(super) struct Acl {
 
 #[pinned("User is_enabled has_nopass passwords commands channels keys selectors")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct User {
     pub(super) is_enabled: bool,
     pub(super) has_nopass: bool,

@@ -21,7 +21,7 @@ const MAX_DENIALS: usize = 128;
 /// An entry of `ACL LOG`.
 #[serde_names("Denial reason object user count at")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Denial {
     reason: String,
     object: String,

@@ -20,7 +20,7 @@ const DEFAULT_MAX_CLIENTS: u32 = 10_000;
 
 #[serde_names("Connections open max_clients denials")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Connections {
     pub(super) open: SortedMap<ClientId, Connection>,
     /// `maxclients`, if a line has set it.
@@ -37,7 +37,7 @@ impl Connections {
 
 #[serde_names("Connection address name user opened_at active_at last_command skipped_replies is_killed")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Connection {
     /// The client's `host:port`. Empty unless the driver has reported it.
     address: String,

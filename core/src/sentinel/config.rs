@@ -14,7 +14,7 @@ use crate::secrets::debug_without_secrets;
 /// Settings of a [`Sentinel`](super::Sentinel).
 #[pinned]
 #[derive(Clone, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Config {
     /// The sentinel's permanent run ID: 40 lower-case hexadecimal digits. A `sentinel myid` line overrides it.
     pub id: String,
@@ -133,7 +133,7 @@ pub(super) fn is_run_id(text: &str) -> bool {
 /// The rules for epochs and votes: those of Redis, or stricter ones that avoid its known races.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Profile {
     /// The behaviour of Redis: votes are requested and counted in the current epoch, which all masters share.
@@ -151,7 +151,7 @@ pub enum Profile {
 /// Settings for one monitored master.
 #[pinned]
 #[derive(Clone, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct MasterConfig {
     /// The master name, by which all sentinels and clients refer to it. It must not contain spaces or commas.
     pub name: String,
@@ -234,7 +234,7 @@ impl MasterConfig {
 /// Periods and timeouts in milliseconds. In Redis they are constants that only `SENTINEL DEBUG` can change.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Timing {
     /// The maximum interval between PINGs to an instance (`ping-period`). Default 1,000 ms.
     pub ping: Millis,

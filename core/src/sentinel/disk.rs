@@ -14,7 +14,7 @@ use crate::resp::Value;
 /// The progress of writes.
 #[serde_names("Disk blocked_at has_failed unsaved")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Disk {
     /// The number of durable changes at the end of the last tick, if a write was outstanding then.
     blocked_at: Option<Ticket>,

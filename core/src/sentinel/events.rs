@@ -7,7 +7,7 @@ use crate::hash::pinned;
 /// An event as a real sentinel publishes it. The name of its kind is the channel, and its message is the payload.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Event {
     /// The type of the event, such as `+sdown`.
     pub kind: EventKind,
@@ -22,7 +22,7 @@ pub struct Event {
 /// The log level of an event. Warnings run the master's notification script, and debug events are not published.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Level {
     /// The debug level: logged, but not published.
@@ -44,7 +44,7 @@ macro_rules! kinds {
         /// replicas and sentinels. Script events describe the script instead.
         #[pinned]
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+        #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
         #[non_exhaustive]
         pub enum EventKind {
             $($(#[$doc])* #[cfg_attr(feature = "serde", serde(rename = $text))] $name,)*

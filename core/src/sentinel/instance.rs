@@ -12,7 +12,7 @@ use crate::hash::pinned;
 /// The kind of a monitored instance, according to the sentinel's configuration.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum InstanceKind {
     /// A monitored master.
@@ -37,7 +37,7 @@ impl InstanceKind {
 /// The role that an instance reports in INFO.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Role {
     /// The instance reports `role:master`.
@@ -136,7 +136,7 @@ impl BitOrAssign for Flags {
 /// The stage of a failover that this sentinel runs.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum FailoverState {
     /// No failover is in progress.
@@ -177,7 +177,7 @@ impl FailoverState {
      failover_state_change failover_start failover_delay_told promoted answered"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Group {
     /// The settings. The current address is in the master instance, not here.
     pub(super) config: MasterConfig,
@@ -228,7 +228,7 @@ impl Group {
      reboot_since info_refresh info role_reported role_reported_time replica peer"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Instance {
     /// A unique number. Unlike the instance's index, it is never reused.
     pub(super) serial: u64,
@@ -279,7 +279,7 @@ impl Instance {
      reconf_sent_time"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct ReplicaState {
     pub(super) priority: u32,
     pub(super) offset: u64,
@@ -295,7 +295,7 @@ pub(super) struct ReplicaState {
 /// The latest reports from another sentinel.
 #[pinned("PeerState last_hello last_down_reply leader leader_epoch")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct PeerState {
     pub(super) last_hello: Millis,
     pub(super) last_down_reply: Millis,

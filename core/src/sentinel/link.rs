@@ -17,7 +17,7 @@ use crate::resp::{Bytes, Value};
 /// The purpose of a connection to a monitored instance.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum LinkKind {
     /// A connection for commands and their replies.
@@ -32,7 +32,7 @@ pub enum LinkKind {
      command_since pubsub_since pubsub_activity last_reconnect resolving"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Link {
     /// The number of instances that use this link, or 0 if the slot is free.
     pub(super) users: u32,
@@ -92,7 +92,7 @@ impl Link {
 /// A command awaiting its reply.
 #[pinned("Pending kind owner serial")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Pending {
     pub(super) kind: PendingKind,
     /// The index and serial number of the instance that it was sent for. They detect an instance removed since.
@@ -103,7 +103,7 @@ pub(super) struct Pending {
 /// The handler for a reply.
 #[pinned("Ping, Info, Hello, Ask, Ignore")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum PendingKind {
     Ping,
     Info,

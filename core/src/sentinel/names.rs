@@ -28,7 +28,7 @@ type Command = Vec<Vec<u8>>;
 /// The lookups in flight.
 #[serde_names("Lookups started waiting")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Lookups {
     started: SortedMap<String, Millis>,
     /// For each waiting client, the hostname that its first command needs, and its queued commands.

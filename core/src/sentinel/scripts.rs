@@ -24,7 +24,7 @@ const MAX_TRIES: u32 = 10;
 /// The queued and running scripts, oldest first.
 #[pinned("Scripts queue next")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Scripts {
     pub(super) queue: VecDeque<Script>,
     next: ScriptId,
@@ -38,7 +38,7 @@ impl Scripts {
 
 #[pinned("Script argv tries start run killed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Script {
     pub(super) argv: Vec<String>,
     pub(super) tries: u32,

@@ -45,7 +45,7 @@ pub(super) const NEVER: Millis = i64::MIN / 4;
 /// An action for the driver to carry out, or a notification for it.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     /// A request to open a connection. Commands for it follow immediately: buffer them until it is established. Report
@@ -131,7 +131,7 @@ pub enum Output {
 
 /// The exit status of a script.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ScriptExit {
     /// An exit with this code: 0 is success, 1 requests a retry, and any other code fails without a retry.
@@ -150,7 +150,7 @@ pub enum ScriptExit {
      lookups disk configured_masters missing_scripts cpu_us"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Sentinel {
     pub(super) config: Config,
     pub(super) current_epoch: u64,
@@ -216,7 +216,7 @@ pub struct Sentinel {
 /// An entry of the output queue.
 #[serde_names("Output, Barrier, Reply client value resp3")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum Item {
     Output(Output),
     /// Later entries must wait until this change is durable.

@@ -13,7 +13,7 @@ use crate::text::glob;
 /// Per-client state, kept only once it differs from the default.
 #[pinned("Session resp3 authenticated channels patterns")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Session {
     /// Whether the client has sent `HELLO 3`.
     pub(super) resp3: bool,

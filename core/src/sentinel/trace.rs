@@ -10,7 +10,7 @@ use crate::hash::pinned;
 /// sentinels by run ID. Times are in milliseconds.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 #[allow(
     missing_docs,
@@ -83,7 +83,7 @@ pub enum Trace {
 /// The reason why an instance is subjectively down (`sentinelCheckSubjectivelyDown`). Times are in milliseconds.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[allow(missing_docs, reason = "the field names are self-explanatory")]
 pub enum DownReason {
     /// The instance has given no valid PING reply for longer than the limit.
@@ -97,7 +97,7 @@ pub enum DownReason {
 /// The reason why a replica is not eligible for promotion (`sentinelSelectSlave`). Times are in milliseconds.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[allow(missing_docs, reason = "the field names are self-explanatory")]
 pub enum ReplicaRefusal {
     /// The replica is down.
@@ -118,7 +118,7 @@ pub enum ReplicaRefusal {
 /// The reason why reconfiguring a misconfigured replica is postponed.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum RepairDelay {
     /// The master is down, does not report the master role, or has no recent INFO reply.
     MasterNotSane,
@@ -133,7 +133,7 @@ pub enum RepairDelay {
 /// The reason why a hello message was ignored (`sentinelProcessHelloMessage`).
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum HelloRefusal {
     /// The hello came from this sentinel itself.
     Own,

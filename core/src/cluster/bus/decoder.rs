@@ -10,7 +10,7 @@ use crate::hash::pinned;
 /// An incremental decoder for the bytes of one cluster bus connection.
 #[pinned("BusDecoder buffer start limit failed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct BusDecoder {
     buffer: Vec<u8>,
     /// The offset of the next message in `buffer`.

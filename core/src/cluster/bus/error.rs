@@ -5,7 +5,7 @@ use crate::hash::pinned;
 /// An error in decoding a cluster bus message.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum BusError {
     /// The message does not begin with `RCmb`. A server closes the connection.

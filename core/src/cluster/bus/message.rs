@@ -12,7 +12,7 @@ use crate::hash::{Pinned, Text, pinned};
 /// A message of the cluster bus.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Message {
     /// The sender's identity and state.
     pub header: Header,
@@ -23,7 +23,7 @@ pub struct Message {
 /// The header of every cluster bus message: the sender's identity and state.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Header {
     /// The sender's client port. It is the TLS port if the bus uses TLS.
     pub port: u16,
@@ -80,7 +80,7 @@ impl Header {
 /// The type and content of a cluster bus message.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Body {
     /// `PING`: a heartbeat, which the receiver answers with a pong.
@@ -163,7 +163,7 @@ impl Body {
 
 /// A cluster bus message type, with its number on the wire.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 #[repr(u16)]
 #[non_exhaustive]
@@ -229,7 +229,7 @@ impl MessageKind {
 /// The content of a ping, pong or meet.
 #[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Ping {
     /// The sender's view of some other nodes.
     pub gossip: Vec<Gossip>,
@@ -240,7 +240,7 @@ pub struct Ping {
 /// A gossip entry: the sender's view of another node.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Gossip {
     /// The ID of the described node.
     pub node: NodeId,
@@ -265,7 +265,7 @@ pub struct Gossip {
 /// A ping extension: optional data that not every server version sends.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Extension {
     /// The extension type: [`HOSTNAME`](Self::HOSTNAME), or a type that a later version added.
     pub kind: u16,

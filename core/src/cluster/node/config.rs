@@ -10,7 +10,7 @@ use crate::hash::pinned;
 /// The server whose rules a node follows where Redis and Valkey differ.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Profile {
     /// Redis 7.0.15. Failure reports from masters without slots count towards the quorum, although those masters do not
@@ -27,7 +27,7 @@ pub enum Profile {
 /// The settings of a cluster [`Node`](super::Node). Names follow `redis.conf`, without the prefix `cluster-`.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Config {
     /// The server whose rules apply where Redis and Valkey differ. Default [`Profile::Redis`].
     pub profile: Profile,

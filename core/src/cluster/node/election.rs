@@ -9,7 +9,7 @@ use crate::hash::pinned;
 /// This node's latest or scheduled election.
 #[pinned("Election time votes sent rank epoch reason shard_rank")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Election {
     /// The start time, or 0 if there has been no election.
     pub(super) time: Millis,

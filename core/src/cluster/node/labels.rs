@@ -17,7 +17,7 @@ use crate::hash::pinned;
 /// A node's identifiers other than its node ID.
 #[pinned("Labels shard human_name")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Labels {
     pub(super) shard: Option<NodeId>,
     human_name: String,

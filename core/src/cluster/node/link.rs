@@ -14,7 +14,7 @@ const MAX_WAITING: usize = 1_024;
 
 #[pinned("Link peer inbound created up peer_ip own_ip decoder waiting")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Link {
     /// The peer at the other end, if known.
     pub(super) peer: Option<PeerIndex>,

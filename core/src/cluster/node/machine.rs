@@ -31,7 +31,7 @@ pub type Ticket = u64;
 /// The state of a replica's replication link to its master. Ignored on a master.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum ReplicationLink {
     /// The replication link is up.
@@ -53,7 +53,7 @@ pub enum ReplicationLink {
      manual offset replication replicating todo sent received outputs mark queued next_ticket waiting"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Node {
     pub(super) config: Config,
     pub(super) random: Random,
@@ -107,7 +107,7 @@ pub struct Node {
 /// Work deferred to the end of an input (`clusterBeforeSleep`).
 #[pinned("Todo manual_failover failover update_state save fsync")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Todo {
     pub(super) manual_failover: bool,
     pub(super) failover: bool,
@@ -119,7 +119,7 @@ pub(super) struct Todo {
 /// An entry of the output queue.
 #[pinned("Output, Persist fsync")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[allow(
     clippy::large_enum_variant,
     reason = "nearly all of them are outputs, and boxing each would cost more"

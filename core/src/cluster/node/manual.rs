@@ -15,7 +15,7 @@ const TIMEOUT: Millis = 5_000;
 
 #[pinned("ManualFailover end replica offset can_start")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct ManualFailover {
     /// The deadline, or 0 if no manual failover is in progress.
     pub(super) end: Millis,

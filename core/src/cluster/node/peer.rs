@@ -20,7 +20,7 @@ pub(super) type PeerIndex = usize;
      reads_extensions labels"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Peer {
     pub(super) id: NodeId,
     pub(super) created: Millis,

@@ -17,7 +17,7 @@ const BUS_PORT_OFFSET: u16 = 10_000;
 /// The address at which the other nodes reach the first node of a new cluster. `CLUSTER MEET` takes an IP address and
 /// connects to the bus port.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct Meeting {
     /// The first node's IP address. Required if its host is a name.
     pub ip: Option<String>,
@@ -28,7 +28,7 @@ pub struct Meeting {
 
 /// The assignment of roles and slots in a new cluster. Nodes are indices into the list that was planned for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Creation {
     /// The node index of each primary, with its range of slots.
     pub primaries: Vec<(usize, RangeInclusive<u16>)>,

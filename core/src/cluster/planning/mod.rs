@@ -32,7 +32,7 @@ pub use {fix::fix, fix::fix_with_databases, fix::try_fix, migrate::migrate, move
 
 /// One step of a plan. Run the steps in order, and wait for each to complete before starting the next.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Step {
     /// Send a command to a node. The reply must not be an error.

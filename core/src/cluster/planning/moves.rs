@@ -12,7 +12,7 @@ use crate::collections::SortedMap;
 
 /// The move of one slot from one primary to another.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct SlotMove {
     /// The hash slot, from 0 to 16383.
     pub slot: u16,

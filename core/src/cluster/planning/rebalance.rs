@@ -11,7 +11,7 @@ use crate::collections::SharedSort;
 
 /// The settings for rebalancing a cluster.
 #[derive(Clone, Debug, PartialEq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Balance {
     /// The weights of primaries, by node ID. An unlisted primary has weight 1. A primary with weight 0 gives up all its
     /// slots.

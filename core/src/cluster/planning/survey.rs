@@ -11,7 +11,7 @@ use crate::collections::{SharedSort, SortedMap, SortedSet};
 
 /// One primary's report of its own slots, as input for a repair.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct NodeSlots {
     /// The node's address.
     pub address: Address,

@@ -13,7 +13,7 @@ use crate::resp::Value;
 /// An output of [`ShardSubscriptions`]. Carry out the outputs in order.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum SubscriptionOutput {
     /// Send `SSUBSCRIBE` with these channels, all of one slot, to a node.
@@ -54,7 +54,7 @@ pub enum SubscriptionOutput {
 
 #[pinned("Wanted, Asked, Confirmed")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum ChannelState {
     /// No `SSUBSCRIBE` was sent yet.
     Wanted,
@@ -66,7 +66,7 @@ enum ChannelState {
 
 #[pinned("Channel node standing")]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Channel {
     node: Option<Address>,
     state: ChannelState,
@@ -96,7 +96,7 @@ struct Channel {
 /// ```
 #[pinned("ShardSubscriptions map channels leaving outputs")]
 #[derive(Clone, Debug, Default)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct ShardSubscriptions {
     map: SlotMap,
     channels: SortedMap<Vec<u8>, Channel>,

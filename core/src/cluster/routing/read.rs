@@ -13,7 +13,7 @@ use crate::random::Random;
 /// connection to a replica must send `READONLY` once.
 #[pinned]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum ReadPolicy {
     /// Read from the primary. A replica is only used if the shard has no primary with a known address.
@@ -39,7 +39,7 @@ pub enum ReadPolicy {
 /// Chooses nodes for reads according to a policy. It is deterministic: the same seed and calls give the same choices.
 #[pinned("ReadRouter policy random turns latencies first_turn")]
 #[derive(Clone, Debug, Default)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct ReadRouter {
     policy: ReadPolicy,
     random: Random,

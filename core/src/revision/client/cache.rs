@@ -14,7 +14,7 @@ use crate::revision::watch::StreamId;
 
 /// Settings of a [`WatchCache`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct CacheConfig {
     /// The key range to cache, and the settings of its watch.
     pub tracker: TrackerConfig,
@@ -43,7 +43,7 @@ const MAX_IDLE_MS: u64 = 1_000;
 /// keys do not change.
 #[serde_names("WatchCache window tracker store refresh")]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct WatchCache {
     window: i64,
     tracker: WatchTracker,
@@ -58,7 +58,7 @@ const REFRESH_POLL_MS: u64 = 100;
 /// The state of a request to catch up with etcd's current revision.
 #[pinned("Refresh caller wanted output")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Refresh {
     caller: Caller,
     /// The revision to reach, and the time of the next progress request.

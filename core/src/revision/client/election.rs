@@ -21,7 +21,7 @@ use crate::revision::request::{Request, Response};
 /// A candidate in a named leader election. It is driven like a [`Mutex`](super::Mutex).
 #[pinned("Election name place caller outputs")]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Election {
     name: Vec<u8>,
     pub(super) entry: QueueEntry,
@@ -209,7 +209,7 @@ impl Election {
 /// A client that follows the leader of an election without being a candidate.
 #[pinned("Observer prefix leader known caller outputs silence failed")]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Observer {
     prefix: Vec<u8>,
     leader: Option<KeyValue>,

@@ -36,7 +36,7 @@ use crate::revision::request::{Request, Response};
 /// call [`session_ended`](Self::session_ended) on each when the session ends.
 #[pinned("Mutex place")]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Mutex {
     pub(super) entry: QueueEntry,
 }
@@ -166,7 +166,7 @@ impl Mutex {
 /// ones.
 #[serde_names("Fence greatest")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Fence {
     greatest: i64,
 }

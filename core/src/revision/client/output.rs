@@ -12,7 +12,7 @@ use crate::revision::message::{Event, KeyValue, LeaderKey, WatchCreateRequest};
 /// recipes. The others are events of specific recipes.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Output {
     /// Send a request to etcd, and pass its result to `answer`.
@@ -116,7 +116,7 @@ pub enum Output {
 /// The reason that a session ended.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum EndReason {
     /// The application closed the session.
@@ -130,7 +130,7 @@ pub enum EndReason {
 /// The reason that a watch tracker lists all its keys.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum RelistReason {
     /// The tracker is starting.
@@ -147,7 +147,7 @@ pub enum RelistReason {
 /// The reason that a client recipe failed.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Failure {
     /// The session's lease has expired, and the client lost its lock or its position in the queue. The text is that of

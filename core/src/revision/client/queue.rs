@@ -29,7 +29,7 @@ const FIRST_CALL_ID: u64 = 1 << 48;
 /// An output of a queue entry.
 #[pinned("Call, Watch, EndWatch, First token revision, Left, Failed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum Step {
     Call(Call),
     Watch(WatchCreateRequest),
@@ -46,7 +46,7 @@ pub(super) enum Step {
 /// Whether the request that creates the key also reads the head of the queue. Locks do this; elections do not.
 #[pinned("Yes, No")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum ReadHead {
     Yes,
     No,
@@ -54,7 +54,7 @@ pub(super) enum ReadHead {
 
 #[pinned("Out, Joining, Saying, Looking, Waiting, Confirming, First, Leaving, Finding")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Phase {
     /// Not in the queue.
     Out,
@@ -79,7 +79,7 @@ enum Phase {
 /// The action to take once the request in flight completes.
 #[pinned("Nothing, Leave, Join")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Next {
     #[default]
     Nothing,
@@ -102,7 +102,7 @@ pub(super) enum ValueUpdate {
      session"
 )]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct QueueEntry {
     prefix: Vec<u8>,
     pub(super) key: Vec<u8>,

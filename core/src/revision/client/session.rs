@@ -13,7 +13,7 @@ use crate::revision::request::{Request, Response};
 /// Settings of a [`Session`].
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct SessionConfig {
     /// The lease TTL in seconds. Default 60.
     pub ttl_s: i64,
@@ -37,7 +37,7 @@ impl Default for SessionConfig {
 
 #[pinned("New, Granting, Alive, Revoking, Over")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Phase {
     New,
     Granting,
@@ -50,7 +50,7 @@ enum Phase {
 /// finishes with [`Output::Ended`], or with [`Output::Failed`] if the server rejects it.
 #[pinned("Session config phase lease ttl_ms asked heard caller outputs untimed")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Session {
     config: SessionConfig,
     phase: Phase,

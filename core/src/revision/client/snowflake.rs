@@ -7,7 +7,7 @@ use crate::hash::pinned;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(
     feature = "serde",
-    derive(serde::Serialize, serde::Deserialize),
+    derive(serde::Serialize, crate::de::Deserialize),
     serde(rename_all = "snake_case")
 )]
 pub enum WhenBehind {
@@ -24,7 +24,7 @@ pub enum WhenBehind {
 /// Settings of a [`Snowflake`]. All generators of one kind of ID must use the same epoch and bit widths.
 #[pinned]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 #[non_exhaustive]
 pub struct SnowflakeConfig {
     /// The Unix time in milliseconds from which timestamps count. Default the start of 2020.
@@ -104,7 +104,7 @@ impl IdError {
 /// ```
 #[pinned("Snowflake config worker last_ms sequence clock_ms")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Snowflake {
     pub(super) config: SnowflakeConfig,
     pub(super) worker: u32,

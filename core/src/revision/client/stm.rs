@@ -20,7 +20,7 @@ use crate::revision::request::{Request, Response};
 /// The isolation level of an STM transaction.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[cfg_attr(feature = "serde", serde(rename_all = "snake_case"))]
 pub enum Isolation {
     /// All reads see one revision. The commit conflicts if any key read or written has changed since.
@@ -36,7 +36,7 @@ pub enum Isolation {
 
 /// The result of a read in an STM transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Read {
     /// The key's value; `None` if the key does not exist.
     Value(Option<Vec<u8>>),
@@ -73,7 +73,7 @@ pub enum Read {
 /// ```
 #[pinned("Stm isolation reads fetched fetched_at revision writes asked committing caller outputs ranges")]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Stm {
     isolation: Isolation,
     reads: SortedMap<Vec<u8>, Option<KeyValue>>,

@@ -12,7 +12,7 @@ pub(super) type Range = (Vec<u8>, Vec<u8>);
 
 #[pinned("Ranges read deleted asked")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Ranges {
     /// The ranges read, each with the revision that it was read at.
     pub(super) read: Vec<(Range, i64)>,

@@ -22,7 +22,7 @@ use crate::revision::request::{Request, Response};
 /// Settings of a [`WatchTracker`].
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct TrackerConfig {
     /// The key to watch, or the start of the range. A range with an empty start begins at the first key.
     pub key: Vec<u8>,
@@ -52,7 +52,7 @@ impl Default for TrackerConfig {
 
 #[pinned("Listing, Opening, Live, Checking, Down, Over")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Phase {
     Listing,
     /// Waiting for the server to confirm the watch.
@@ -72,7 +72,7 @@ enum Phase {
      quiet_from owed was_silent"
 )]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct WatchTracker {
     config: TrackerConfig,
     phase: Phase,

@@ -12,7 +12,7 @@ const MAX_BACKOFF_MS: u64 = 5_000;
 /// The timer after which a client that waits on a watch reads the state again.
 #[serde_names("Silence patience_ms now look_at wait")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Watchdog {
     timeout_ms: Option<u64>,
     /// The latest known time, for inputs that carry none.

@@ -22,7 +22,7 @@ const ROUND_TRIP_MS: u64 = 10;
 
 #[pinned("Idle, Looking, Claiming, Claimed, Held, Leaving")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Phase {
     Idle,
     /// Waiting for the lease, or for the list of taken numbers.
@@ -55,7 +55,7 @@ enum Phase {
 /// ```
 #[pinned("Worker name phase session ids token clock ahead_ms reserved_ms wanted_ms reserves_at caller outputs")]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Worker {
     name: Vec<u8>,
     phase: Phase,

@@ -9,7 +9,7 @@ use crate::hash::pinned;
 /// Settings of a [`Discovery`](super::Discovery).
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct Config {
     /// The master name under which the sentinels monitor the primary.
     pub name: String,
@@ -60,7 +60,7 @@ pub struct Config {
 /// The policy for reading from replicas that have lost their link to the primary, and so may have stale data.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Stale {
     /// Use a stale replica only if no other permitted server is available, as happens during a failover.
     #[default]

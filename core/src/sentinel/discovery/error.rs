@@ -9,7 +9,7 @@ use crate::hash::pinned;
 /// The reason why a discovery request found no server.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Failure {
     /// No sentinel could be reached or answered in time. Either the network or all sentinels are down.
@@ -90,7 +90,7 @@ impl Failure {
 
 /// The reason why a discovery rejected an input. Its state is unchanged.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 #[non_exhaustive]
 pub enum Error {
     /// A setting is invalid or out of range.

@@ -15,7 +15,7 @@ pub const CHANNELS: [&str; 1] = ["+switch-master"];
 /// The subscriptions and their reconnect schedule.
 #[pinned("Listening listeners next_at attempts")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Listening {
     listeners: Vec<Listener>,
     /// The earliest time of the next connection attempt.
@@ -26,7 +26,7 @@ pub(super) struct Listening {
 
 #[pinned("Listener link sentinel give_up_at")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Listener {
     link: LinkId,
     sentinel: Address,

@@ -26,7 +26,7 @@ use crate::resp::{Bytes, Value};
      replica_turns any_turns out first_turn review promotions"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Discovery {
     pub(super) config: Config,
     pub(super) random: Random,
@@ -57,7 +57,7 @@ pub struct Discovery {
 /// The current use of a connection.
 #[pinned("Ask, Listen, Probe, Handed address role preference")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum Link {
     /// The current round's queries to a sentinel.
     Ask,
@@ -75,7 +75,7 @@ pub(super) enum Link {
 
 #[pinned("Request id preference is_check give_up_at probe failure")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Request {
     id: RequestId,
     pub(super) preference: ReadPreference,
@@ -97,7 +97,7 @@ impl Request {
 /// An attempt to connect to a candidate server and verify its role.
 #[pinned("Probe link candidate give_up_at asked rest")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Probe {
     link: LinkId,
     candidate: Candidate,
@@ -109,7 +109,7 @@ struct Probe {
 
 #[pinned("Nothing, Role, Info")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Sent {
     Nothing,
     Role,

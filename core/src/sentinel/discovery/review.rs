@@ -10,7 +10,7 @@ const MAX_DOUBLINGS: u32 = 3;
 
 #[serde_names("Review due_at return_at attempts")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Review {
     /// While the primary is down, a reader returns to its stale replica after each review. So they are rare.
     due_at: Millis,

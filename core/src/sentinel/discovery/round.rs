@@ -21,7 +21,7 @@ const MAX_UNCONFIRMED_SENTINELS: usize = 4;
 /// The known sentinels and the schedule of rounds.
 #[pinned("Rounds sentinels current next_at failed trust")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Rounds {
     /// The sentinels in query order. The last one to answer comes first.
     pub(super) sentinels: Vec<Address>,
@@ -37,7 +37,7 @@ pub(super) struct Rounds {
 /// Tracks whether the sentinels' answers led to usable servers.
 #[serde_names("Trust is_answer_untested misleading has_legacy_rules")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Trust {
     /// Whether the servers reported by the first sentinel are still being probed.
     is_answer_untested: bool,
@@ -53,7 +53,7 @@ pub(super) struct Trust {
      refused"
 )]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Round {
     /// The sentinels left to query, the current one first.
     order: VecDeque<Address>,
@@ -75,7 +75,7 @@ pub(super) struct Round {
 
 #[pinned("Address, Sentinels, Replicas, Slaves")]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 enum Query {
     Address,
     Sentinels,

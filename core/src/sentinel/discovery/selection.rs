@@ -12,7 +12,7 @@ use crate::hash::pinned;
 /// The kind of server that a request asks for.
 #[pinned]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum ReadPreference {
     /// Only the primary.
     #[default]
@@ -34,7 +34,7 @@ impl ReadPreference {
 /// A server that may be tried.
 #[pinned("Candidate address role stale")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Candidate {
     pub(super) address: Address,
     pub(super) role: NodeRole,

@@ -10,7 +10,7 @@ use crate::hash::pinned;
 /// [`set_answer_timeout_ms`](super::Router::set_answer_timeout_ms).
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize), serde(default))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize), serde(default))]
 pub struct RouterConfig {
     /// The nodes from which to fetch the first slot map. At least one is required.
     pub seeds: Vec<Address>,

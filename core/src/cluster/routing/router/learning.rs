@@ -17,7 +17,7 @@ const MAX_LEARNED: usize = 1_000;
 /// A command's metadata from `COMMAND INFO`.
 #[pinned("Learned is_readonly first last step")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Learned {
     is_readonly: bool,
     /// The key positions: first, last (from the end if negative) and step. There are no keys if `first` is 0.
@@ -28,7 +28,7 @@ struct Learned {
 
 #[pinned("Learning is_on known asked is_new")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Learning {
     pub(super) is_on: bool,
     /// The learned commands, by lowercase name.

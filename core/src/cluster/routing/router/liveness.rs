@@ -17,7 +17,7 @@ const STALL_MS: u64 = 1_000;
 /// Per-node state that is not in the map: liveness and reconnects.
 #[pinned("Nodes heard silent renewed look_at")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Liveness {
     /// The time of each node's last reply.
     last_reply: SortedMap<Address, u64>,

@@ -48,7 +48,7 @@ const NO_REQUEST: u64 = 0;
 /// A send that is in flight.
 #[pinned("Flight request part node skip wanted replies sent_at waits given_up")]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 struct Flight {
     request: u64,
     part: usize,
@@ -103,7 +103,7 @@ struct Flight {
      answer_timeout_ms learning zones never_delays_redirects replicas unconfirmed"
 )]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Router {
     config: RouterConfig,
     map: SlotMap,

@@ -16,7 +16,7 @@ pub(super) type Checks = SortedMap<Address, Check>;
 
 #[pinned("Check send valid_until is_stale")]
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Check {
     send: u64,
     valid_until: u64,

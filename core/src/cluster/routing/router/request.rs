@@ -13,7 +13,7 @@ use crate::resp::Value;
 /// The state of one part of a request.
 #[pinned("Sent, Waiting, WaitingForMap, Over")]
 #[derive(Clone, Debug, PartialEq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) enum PartState {
     /// In flight.
     Sent,
@@ -27,7 +27,7 @@ pub(super) enum PartState {
 
 #[pinned("Part arguments slot node state redirects retries last send")]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Part {
     /// Indices into the command's arguments. A dropped part has none.
     pub(super) arguments: Vec<u32>,
@@ -68,7 +68,7 @@ impl Part {
 
 #[pinned("Request commands readonly slot plan parts open deadline scan primary_only")]
 #[derive(Clone, Debug)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Request {
     /// The commands: one, or those of a transaction.
     pub(super) commands: Vec<Vec<Vec<u8>>>,
@@ -113,7 +113,7 @@ impl Request {
 /// The pending requests, with indexes that avoid scanning thousands of them.
 #[pinned("Requests all waiting waiting_for_map unplanned deadlines")]
 #[derive(Clone, Debug, Default)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Requests {
     all: SortedMap<u64, Request>,
     /// The parts that await a retry, as (time, request, part).

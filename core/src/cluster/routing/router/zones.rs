@@ -16,7 +16,7 @@ use crate::resp::Value;
 /// The zones that nodes reported. The zone is empty if a node has none or does not support zones.
 #[pinned("Zones said")]
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub(super) struct Zones {
     reported: SortedMap<Address, String>,
 }
