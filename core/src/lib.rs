@@ -74,6 +74,8 @@ mod de;
 mod hash;
 #[cfg(feature = "resp")]
 mod host;
+#[cfg(any(feature = "raft", feature = "grpc"))]
+mod protobuf;
 #[cfg(feature = "raft")]
 pub mod raft;
 mod random;

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use sha1::{Digest, Sha1};
+use sha1_smol::Sha1;
 
 use super::queue::PendingRequest;
 use crate::cluster::CommandName;
@@ -20,7 +20,7 @@ const NOT_CACHED: &[u8] = b"-NOSCRIPT No matching script";
 /// assert_eq!(quorate::client::script_hash(b"return 1"), "e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
 /// ```
 pub fn script_hash(source: &[u8]) -> String {
-    format!("{:x}", Sha1::digest(source))
+    format!("{}", Sha1::from(source).digest())
 }
 
 /// The most bytes of sources that are remembered, beside the latest one.

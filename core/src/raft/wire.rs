@@ -12,6 +12,8 @@ use super::message::{
     ConfChange, ConfChangeKind, ConfChangeSingle, ConfChangeTransition, ConfChangeV2, ConfState, Entry, EntryKind,
     HardState, Message, MessageKind, Snapshot, SnapshotMetadata,
 };
+pub use crate::protobuf::WireError;
+use crate::protobuf::{Field, Reader, write_varint};
 
 /// The variant of the Raft wire format: that of etcd or that of raft-rs.
 ///
@@ -22,7 +24,7 @@ use super::message::{
 /// Both carry every field that members exchange. One that etcd or raft-rs lacks is written only if it is set, under a
 /// number from 1001 to 1004, which they skip.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Dialect {
     /// etcd-io/raft: `vote` is field 13, [`AddLearnerNode`](ConfChangeKind::AddLearnerNode) is 3.
     #[default]
@@ -38,23 +40,6 @@ const PRIORITY: u64 = 1002;
 const REQUEST_SNAPSHOT: u64 = 1003;
 const VOTE: u64 = 1004;
 
-/// An error in decoding the Raft wire format.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, thiserror::Error)]
-#[error("at byte {offset}: expected {expected}")]
-pub struct WireError {
-    /// The byte offset of the error, from the start of the message or of the nested message that contains it.
-    pub offset: usize,
-    /// A description of the data expected at that offset.
-    pub expected: &'static str,
-}
-
-impl WireError {
-    /// Returns the stable error code, which is the same in every binding.
-    pub fn code(&self) -> &'static str {
-        "invalid_wire"
-    }
-}
-
 // ---- encoding
 
 struct Writer(Vec<u8>);
@@ -64,12 +49,8 @@ impl Writer {
         Self(Vec::new())
     }
 
-    fn varint(&mut self, mut value: u64) {
-        while value >= 0x80 {
-            self.0.push(value as u8 | 0x80);
-            value >>= 7;
-        }
-        self.0.push(value as u8);
+    fn varint(&mut self, value: u64) {
+        write_varint(&mut self.0, value);
     }
 
     fn number(&mut self, field: u64, value: u64) {
@@ -238,85 +219,6 @@ pub fn encode_change_v2(change: &ConfChangeV2) -> Vec<u8> {
 }
 
 // ---- decoding
-
-/// A decoded field: its field number, and a varint or length-delimited value.
-enum Field<'a> {
-    Number(u64, u64),
-    Bytes(u64, &'a [u8]),
-}
-
-struct Reader<'a> {
-    bytes: &'a [u8],
-    at: usize,
-    /// The offsets of the last field's tag and of its value.
-    field_at: usize,
-    value_at: usize,
-}
-
-impl<'a> Reader<'a> {
-    fn new(bytes: &'a [u8]) -> Self {
-        Self {
-            bytes,
-            at: 0,
-            field_at: 0,
-            value_at: 0,
-        }
-    }
-
-    fn error(&self, expected: &'static str) -> WireError {
-        WireError {
-            offset: self.at,
-            expected,
-        }
-    }
-
-    fn varint(&mut self) -> Result<u64, WireError> {
-        let mut value = 0u64;
-        for shift in (0..70).step_by(7) {
-            let byte = *self.bytes.get(self.at).ok_or(self.error("a complete varint"))?;
-            if shift == 63 && byte > 1 {
-                return Err(self.error("a 64-bit varint"));
-            }
-            self.at += 1;
-            value |= u64::from(byte & 0x7f) << shift;
-            if byte < 0x80 {
-                return Ok(value);
-            }
-        }
-        Err(self.error("a 64-bit varint"))
-    }
-
-    fn take(&mut self, len: u64) -> Result<&'a [u8], WireError> {
-        let end = usize::try_from(len).ok().and_then(|len| self.at.checked_add(len));
-        let bytes = end
-            .and_then(|end| self.bytes.get(self.at..end))
-            .ok_or(self.error("as many bytes as declared"))?;
-        self.at += bytes.len();
-        Ok(bytes)
-    }
-
-    /// Returns the next field. Skips fixed-width fields, which these messages do not use.
-    fn field(&mut self) -> Result<Option<Field<'a>>, WireError> {
-        while self.at < self.bytes.len() {
-            self.field_at = self.at;
-            let tag = self.varint()?;
-            let number = tag >> 3;
-            self.value_at = self.at;
-            match tag & 7 {
-                0 => return Ok(Some(Field::Number(number, self.varint()?))),
-                2 => {
-                    let len = self.varint()?;
-                    self.value_at = self.at;
-                    return Ok(Some(Field::Bytes(number, self.take(len)?)));
-                }
-                1 => drop(self.take(8)?),
-                5 => drop(self.take(4)?),
-                _ => return Err(self.error("a known wire type")),
-            }
-        }
-        Ok(None)
-    }
-}
 
 macro_rules! fields {
     ($bytes:expr, $reader:ident, { $($pattern:pat $(if $guard:expr)? => $action:expr),+ $(,)? }) => {

@@ -27,7 +27,7 @@ use lua_types::{LuaError, LuaValue, LuaVersion};
 use lua_vm::debug::{LuaDebug, get_info, get_stack};
 use quorate::resp::{Bytes, Value};
 use scoped_tls_hkt::scoped_thread_local;
-use sha1::{Digest, Sha1};
+use sha1_smol::Sha1;
 
 use super::text;
 use api::{Api, Lua, Returns, Table, until_nul};
@@ -93,7 +93,7 @@ pub(super) fn run(invocation: &Invocation<'_>, settings: &mut Settings, host: &m
 
 /// Returns the SHA-1 digest of `bytes` in lower-case hexadecimal.
 pub(super) fn sha1_hex(bytes: &[u8]) -> String {
-    format!("{:x}", Sha1::digest(bytes))
+    format!("{}", Sha1::from(bytes).digest())
 }
 
 /// Calls `body` with a new interpreter that has no libraries.

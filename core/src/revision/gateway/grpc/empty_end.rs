@@ -5,41 +5,25 @@
 
 use alloc::vec::Vec;
 
-use prost::Message;
-
+use super::schema::{self, declare};
 use super::wire::decode;
 use crate::revision::{InvalidMessage, Request, RequestOp, retry};
 
-#[derive(Message)]
-#[prost(skip_debug)]
-struct Range {
-    #[prost(bytes = "vec", optional, tag = 2)]
-    range_end: Option<Vec<u8>>,
-}
-
-#[derive(Message)]
-#[prost(skip_debug)]
-struct Compare {
-    #[prost(bytes = "vec", optional, tag = 64)]
-    range_end: Option<Vec<u8>>,
-}
-
-#[derive(Message)]
-#[prost(skip_debug)]
-struct Operation {
-    #[prost(message, optional, tag = 1)]
-    range: Option<Range>,
-}
-
-#[derive(Message)]
-#[prost(skip_debug)]
-struct Txn {
-    #[prost(message, repeated, tag = 1)]
-    compare: Vec<Compare>,
-    #[prost(message, repeated, tag = 2)]
-    success: Vec<Operation>,
-    #[prost(message, repeated, tag = 3)]
-    failure: Vec<Operation>,
+declare! {
+    Range {
+        2 range_end: Option<Vec<u8>>;
+    }
+    Compare {
+        64 range_end: Option<Vec<u8>>;
+    }
+    Operation {
+        1 range: Option<Range>;
+    }
+    Txn {
+        1 compare: Vec<Compare>;
+        2 success: Vec<Operation>;
+        3 failure: Vec<Operation>;
+    }
 }
 
 /// Makes those ranges of a read open-ended whose end is present and empty in `bytes`, the request's encoding.

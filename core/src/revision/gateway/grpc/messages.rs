@@ -6,8 +6,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use prost::{Message, Oneof};
-
+use super::schema::{self, declare, oneof};
 use crate::revision::{
     CompareResult, CompareTarget, EventType, InvalidMessage, SortOrder, SortTarget, WatchFilter, message,
 };
@@ -19,14 +18,10 @@ pub(super) trait Convert<P>: Sized {
     fn from_proto(proto: P) -> Result<Self, InvalidMessage>;
 }
 
-/// Declares messages that have the names and fields of the store's. Each field has its number and its protobuf type.
+/// Declares messages that have the names and fields of the store's. Each field has its number.
 macro_rules! messages {
-    ($($name:ident { $($tag:tt $field:ident: [$($kind:tt)+] $type:ty;)* })+) => {$(
-        #[derive(Clone, Message)]
-        #[prost(skip_debug)]
-        pub(super) struct $name {
-            $(#[prost($($kind)+, tag = $tag)] $field: $type,)*
-        }
+    ($($(#[$attribute:meta])* $name:ident { $($number:literal $field:ident: $type:ty;)* })+) => {$(
+        declare!($(#[$attribute])* $name { $($number $field: $type;)* });
 
         impl Convert<$name> for message::$name {
             fn to_proto(&self) -> $name {
@@ -42,201 +37,193 @@ macro_rules! messages {
 }
 
 messages! {
+    #[derive(Clone)]
     ResponseHeader {
-        1 cluster_id: [uint64] u64;
-        2 member_id: [uint64] u64;
-        3 revision: [int64] i64;
-        4 raft_term: [uint64] u64;
+        1 cluster_id: u64;
+        2 member_id: u64;
+        3 revision: i64;
+        4 raft_term: u64;
     }
+    #[derive(Clone)]
     KeyValue {
-        1 key: [bytes = "vec"] Vec<u8>;
-        2 create_revision: [int64] i64;
-        3 mod_revision: [int64] i64;
-        4 version: [int64] i64;
-        5 value: [bytes = "vec"] Vec<u8>;
-        6 lease: [int64] i64;
+        1 key: Vec<u8>;
+        2 create_revision: i64;
+        3 mod_revision: i64;
+        4 version: i64;
+        5 value: Vec<u8>;
+        6 lease: i64;
     }
     Event {
-        1 kind: [int32] i32;
-        2 kv: [message, optional] Option<KeyValue>;
-        3 prev_kv: [message, optional] Option<KeyValue>;
+        1 kind: i32;
+        2 kv: Option<KeyValue>;
+        3 prev_kv: Option<KeyValue>;
     }
     RangeRequest {
-        1 key: [bytes = "vec"] Vec<u8>;
-        2 range_end: [bytes = "vec"] Vec<u8>;
-        3 limit: [int64] i64;
-        4 revision: [int64] i64;
-        5 sort_order: [int32] i32;
-        6 sort_target: [int32] i32;
-        7 serializable: [bool] bool;
-        8 keys_only: [bool] bool;
-        9 count_only: [bool] bool;
-        10 min_mod_revision: [int64] i64;
-        11 max_mod_revision: [int64] i64;
-        12 min_create_revision: [int64] i64;
-        13 max_create_revision: [int64] i64;
+        1 key: Vec<u8>;
+        2 range_end: Vec<u8>;
+        3 limit: i64;
+        4 revision: i64;
+        5 sort_order: i32;
+        6 sort_target: i32;
+        7 serializable: bool;
+        8 keys_only: bool;
+        9 count_only: bool;
+        10 min_mod_revision: i64;
+        11 max_mod_revision: i64;
+        12 min_create_revision: i64;
+        13 max_create_revision: i64;
     }
     RangeResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 kvs: [message, repeated] Vec<KeyValue>;
-        3 more: [bool] bool;
-        4 count: [int64] i64;
+        1 header: Option<ResponseHeader>;
+        2 kvs: Vec<KeyValue>;
+        3 more: bool;
+        4 count: i64;
     }
     PutRequest {
-        1 key: [bytes = "vec"] Vec<u8>;
-        2 value: [bytes = "vec"] Vec<u8>;
-        3 lease: [int64] i64;
-        4 prev_kv: [bool] bool;
-        5 ignore_value: [bool] bool;
-        6 ignore_lease: [bool] bool;
+        1 key: Vec<u8>;
+        2 value: Vec<u8>;
+        3 lease: i64;
+        4 prev_kv: bool;
+        5 ignore_value: bool;
+        6 ignore_lease: bool;
     }
     PutResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 prev_kv: [message, optional] Option<KeyValue>;
+        1 header: Option<ResponseHeader>;
+        2 prev_kv: Option<KeyValue>;
     }
     DeleteRangeRequest {
-        1 key: [bytes = "vec"] Vec<u8>;
-        2 range_end: [bytes = "vec"] Vec<u8>;
-        3 prev_kv: [bool] bool;
+        1 key: Vec<u8>;
+        2 range_end: Vec<u8>;
+        3 prev_kv: bool;
     }
     DeleteRangeResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 deleted: [int64] i64;
-        3 prev_kvs: [message, repeated] Vec<KeyValue>;
+        1 header: Option<ResponseHeader>;
+        2 deleted: i64;
+        3 prev_kvs: Vec<KeyValue>;
     }
     TxnRequest {
-        1 compare: [message, repeated] Vec<Compare>;
-        2 success: [message, repeated] Vec<RequestOp>;
-        3 failure: [message, repeated] Vec<RequestOp>;
+        1 compare: Vec<Compare>;
+        2 success: Vec<RequestOp>;
+        3 failure: Vec<RequestOp>;
     }
     TxnResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 succeeded: [bool] bool;
-        3 responses: [message, repeated] Vec<ResponseOp>;
+        1 header: Option<ResponseHeader>;
+        2 succeeded: bool;
+        3 responses: Vec<ResponseOp>;
     }
     CompactionRequest {
-        1 revision: [int64] i64;
-        2 physical: [bool] bool;
+        1 revision: i64;
+        2 physical: bool;
     }
     CompactionResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
+        1 header: Option<ResponseHeader>;
     }
     HashKvRequest {
-        1 revision: [int64] i64;
+        1 revision: i64;
     }
     HashKvResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 hash: [uint32] u32;
-        3 compact_revision: [int64] i64;
+        1 header: Option<ResponseHeader>;
+        2 hash: u32;
+        3 compact_revision: i64;
     }
     LeaseGrantRequest {
-        1 ttl: [int64] i64;
-        2 id: [int64] i64;
+        1 ttl: i64;
+        2 id: i64;
     }
     LeaseGrantResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 id: [int64] i64;
-        3 ttl: [int64] i64;
+        1 header: Option<ResponseHeader>;
+        2 id: i64;
+        3 ttl: i64;
     }
     LeaseRevokeRequest {
-        1 id: [int64] i64;
+        1 id: i64;
     }
     LeaseRevokeResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
+        1 header: Option<ResponseHeader>;
     }
     LeaseKeepAliveRequest {
-        1 id: [int64] i64;
+        1 id: i64;
     }
     LeaseKeepAliveResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 id: [int64] i64;
-        3 ttl: [int64] i64;
+        1 header: Option<ResponseHeader>;
+        2 id: i64;
+        3 ttl: i64;
     }
     LeaseTimeToLiveRequest {
-        1 id: [int64] i64;
-        2 keys: [bool] bool;
+        1 id: i64;
+        2 keys: bool;
     }
     LeaseTimeToLiveResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 id: [int64] i64;
-        3 ttl: [int64] i64;
-        4 granted_ttl: [int64] i64;
-        5 keys: [bytes = "vec", repeated] Vec<Vec<u8>>;
+        1 header: Option<ResponseHeader>;
+        2 id: i64;
+        3 ttl: i64;
+        4 granted_ttl: i64;
+        5 keys: Vec<Vec<u8>>;
     }
     LeaseLeasesRequest {}
     LeaseStatus {
-        1 id: [int64] i64;
+        1 id: i64;
     }
     LeaseLeasesResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 leases: [message, repeated] Vec<LeaseStatus>;
+        1 header: Option<ResponseHeader>;
+        2 leases: Vec<LeaseStatus>;
     }
     WatchCreateRequest {
-        1 key: [bytes = "vec"] Vec<u8>;
-        2 range_end: [bytes = "vec"] Vec<u8>;
-        3 start_revision: [int64] i64;
-        4 progress_notify: [bool] bool;
-        5 filters: [int32, repeated] Vec<i32>;
-        6 prev_kv: [bool] bool;
-        7 watch_id: [int64] i64;
-        8 fragment: [bool] bool;
+        1 key: Vec<u8>;
+        2 range_end: Vec<u8>;
+        3 start_revision: i64;
+        4 progress_notify: bool;
+        5 filters: Vec<i32>;
+        6 prev_kv: bool;
+        7 watch_id: i64;
+        8 fragment: bool;
     }
     WatchResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 watch_id: [int64] i64;
-        3 created: [bool] bool;
-        4 canceled: [bool] bool;
-        5 compact_revision: [int64] i64;
-        6 cancel_reason: [string] String;
-        7 fragment: [bool] bool;
-        11 events: [message, repeated] Vec<Event>;
+        1 header: Option<ResponseHeader>;
+        2 watch_id: i64;
+        3 created: bool;
+        4 canceled: bool;
+        5 compact_revision: i64;
+        6 cancel_reason: String;
+        7 fragment: bool;
+        11 events: Vec<Event>;
     }
+    #[derive(Clone)]
     LeaderKey {
-        1 name: [bytes = "vec"] Vec<u8>;
-        2 key: [bytes = "vec"] Vec<u8>;
-        3 rev: [int64] i64;
-        4 lease: [int64] i64;
+        1 name: Vec<u8>;
+        2 key: Vec<u8>;
+        3 rev: i64;
+        4 lease: i64;
     }
 }
 
-/// The field that etcd 3.6 added to `HashKVResponse`.
-#[derive(Clone, Message)]
-#[prost(skip_debug)]
-pub(super) struct HashRevision {
-    #[prost(int64, tag = 4)]
-    pub(super) hash_revision: i64,
+declare! {
+    /// The field that etcd 3.6 added to `HashKVResponse`.
+    HashRevision {
+        4 hash_revision: i64;
+    }
 }
 
 // ---- messages with alternatives
 
-#[derive(Clone, Message)]
-#[prost(skip_debug)]
-pub(super) struct Compare {
-    #[prost(int32, tag = 1)]
-    result: i32,
-    #[prost(int32, tag = 2)]
-    target: i32,
-    #[prost(bytes = "vec", tag = 3)]
-    key: Vec<u8>,
-    #[prost(oneof = "Operand", tags = "4, 5, 6, 7, 8")]
-    operand: Option<Operand>,
-    #[prost(bytes = "vec", tag = 64)]
-    range_end: Vec<u8>,
+declare! {
+    Compare {
+        1 result: i32;
+        2 target: i32;
+        3 key: Vec<u8>;
+        4..=8 operand: Option<Operand>;
+        64 range_end: Vec<u8>;
+    }
 }
 
-#[derive(Clone, Oneof)]
-#[prost(skip_debug)]
-enum Operand {
-    #[prost(int64, tag = 4)]
-    Version(i64),
-    #[prost(int64, tag = 5)]
-    Create(i64),
-    #[prost(int64, tag = 6)]
-    Mod(i64),
-    #[prost(bytes = "vec", tag = 7)]
-    Value(Vec<u8>),
-    #[prost(int64, tag = 8)]
-    Lease(i64),
+oneof! {
+    Operand {
+        4 Version(i64),
+        5 Create(i64),
+        6 Mod(i64),
+        7 Value(Vec<u8>),
+        8 Lease(i64),
+    }
 }
 
 impl Convert<Compare> for message::Compare {
@@ -277,21 +264,11 @@ impl Convert<Compare> for message::Compare {
     }
 }
 
-/// Declares the operation of a transaction, or its result. prost's limit on nesting bounds the recursion.
+/// Declares the operation of a transaction, or its result. The decoder's limit on nesting bounds the recursion.
 macro_rules! operations {
-    ($name:ident($oneof:ident = $path:tt) { $($tag:tt $variant:ident($type:ident),)+ } else $missing:expr) => {
-        #[derive(Clone, Message)]
-        #[prost(skip_debug)]
-        pub(super) struct $name {
-            #[prost(oneof = $path, tags = "1, 2, 3, 4")]
-            operation: Option<$oneof>,
-        }
-
-        #[derive(Clone, Oneof)]
-        #[prost(skip_debug)]
-        enum $oneof {
-            $(#[prost(message, tag = $tag)] $variant(Box<$type>),)+
-        }
+    ($name:ident($oneof:ident) { $($number:literal $variant:ident($type:ident),)+ } else $missing:expr) => {
+        declare!($name { 1..=4 operation: Option<$oneof>; });
+        oneof!($oneof { $($number $variant(Box<$type>),)+ });
 
         impl Convert<$name> for message::$name {
             #[allow(unreachable_patterns, reason = "only a request can be empty")]
@@ -314,7 +291,7 @@ macro_rules! operations {
 }
 
 operations! {
-    RequestOp(RequestKind = "RequestKind") {
+    RequestOp(RequestKind) {
         1 Range(RangeRequest),
         2 Put(PutRequest),
         3 DeleteRange(DeleteRangeRequest),
@@ -323,7 +300,7 @@ operations! {
 }
 
 operations! {
-    ResponseOp(ResponseKind = "ResponseKind") {
+    ResponseOp(ResponseKind) {
         1 Range(RangeResponse),
         2 Put(PutResponse),
         3 DeleteRange(DeleteRangeResponse),
@@ -331,29 +308,22 @@ operations! {
     } else Self::Range(message::RangeResponse::default())
 }
 
-#[derive(Clone, Message)]
-#[prost(skip_debug)]
-pub(super) struct WatchRequest {
-    #[prost(oneof = "WatchAction", tags = "1, 2, 3")]
-    pub(super) action: Option<WatchAction>,
+declare! {
+    WatchRequest {
+        1..=3 action: Option<WatchAction>;
+    }
+    WatchCancelRequest {
+        1 watch_id: i64;
+    }
+    WatchProgressRequest {}
 }
 
-#[derive(Clone, Oneof)]
-#[prost(skip_debug)]
-pub(super) enum WatchAction {
-    #[prost(message, tag = 1)]
-    Create(WatchCreateRequest),
-    #[prost(message, tag = 2)]
-    Cancel(WatchCancelRequest),
-    #[prost(message, tag = 3)]
-    Progress(()),
-}
-
-#[derive(Clone, Message)]
-#[prost(skip_debug)]
-pub(super) struct WatchCancelRequest {
-    #[prost(int64, tag = 1)]
-    pub(super) watch_id: i64,
+oneof! {
+    WatchAction {
+        1 Create(WatchCreateRequest),
+        2 Cancel(WatchCancelRequest),
+        3 Progress(WatchProgressRequest),
+    }
 }
 
 // ---- fields

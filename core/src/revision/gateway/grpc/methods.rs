@@ -4,9 +4,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use prost::Message;
-
 use super::messages::{self, Convert};
+use super::schema::Message;
 use super::transcoding::{self, Transcode};
 use super::wire::{decode, encode};
 use crate::revision::gateway::document::Json;
@@ -35,7 +34,7 @@ macro_rules! store_methods {
         /// Returns a request's method and its message.
         pub(super) fn encode_request(request: &Request) -> (&'static str, Vec<u8>) {
             match request {
-                $(Request::$variant(request) => ($path, encode::<messages::$request>(&request.to_proto())),)+
+                $(Request::$variant(request) => ($path, encode(&Convert::<messages::$request>::to_proto(request))),)+
             }
         }
 
@@ -47,7 +46,7 @@ macro_rules! store_methods {
 
         pub(super) fn encode_response(response: &Response) -> Vec<u8> {
             match response {
-                $(Response::$variant(response) => encode::<messages::$response>(&response.to_proto()),)+
+                $(Response::$variant(response) => encode(&Convert::<messages::$response>::to_proto(response)),)+
             }
         }
     };

@@ -33,7 +33,7 @@
 // Design decisions:
 // - A gRPC call reaches a server as a connection of its own, with frames. So a gateway, a world and their bindings have
 //   no further inputs, and scripts record calls like any other bytes.
-// - The messages are declared for prost's derive macros, so no build needs `protoc`. Those of Auth, Cluster,
+// - The messages are declared in Rust, so no build needs `protoc` or a derive macro. Those of Auth, Cluster,
 //   Maintenance, Lock and Election are converted to the gateway's JSON, which the proxy forwards.
 
 pub(super) mod client;
@@ -42,6 +42,7 @@ mod frame;
 mod gzip;
 mod messages;
 mod methods;
+mod schema;
 pub(super) mod server;
 mod transcoding;
 mod wire;

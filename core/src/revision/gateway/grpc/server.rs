@@ -5,11 +5,10 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use prost::Message;
-
 use super::frame::{self, Frame, FrameDecoder, Splitter};
 use super::messages::{self, Convert, HashRevision, WatchAction, WatchRequest};
 use super::methods::{self, JSON_METHODS, JsonMethod, RequestDecoder};
+use super::schema;
 use super::transcoding::{SnapshotResponse, Transcode};
 use super::{empty_end, gzip, wire};
 use crate::revision::gateway::document::Json;
@@ -174,7 +173,7 @@ impl Call {
         }
         let data = match (message, self.method) {
             (Outgoing::Watch(response), _) if self.has_paused && !response.fragment => encode_in_pieces(response),
-            (Outgoing::Watch(response), _) => wire::encode::<messages::WatchResponse>(&response.to_proto()),
+            (Outgoing::Watch(response), _) => wire::encode(&Convert::<messages::WatchResponse>::to_proto(response)),
             (Outgoing::Response(request, response), _) => match (response, hash_revision(request, response, profile)) {
                 (Response::HashKv(response), Some(revision)) => encode_hash(response, revision),
                 _ => methods::encode_response(response),
@@ -230,7 +229,7 @@ fn decode(method: Method, bytes: &[u8], profile: Profile) -> Result<Option<Input
         Method::Watch => Input::Watch(match wire::decode::<WatchRequest>(bytes)?.action {
             Some(WatchAction::Create(request)) => Ask::Watch(Convert::from_proto(request)?),
             Some(WatchAction::Cancel(request)) => Ask::Cancel(request.watch_id),
-            Some(WatchAction::Progress(())) => Ask::Progress,
+            Some(WatchAction::Progress(_)) => Ask::Progress,
             // etcd ignores a request that it does not know.
             None => return Ok(None),
         }),
@@ -251,7 +250,7 @@ fn encode_in_pieces(response: &WatchResponse) -> Vec<u8> {
             cancel_reason: response.cancel_reason.clone(),
             ..*response
         };
-        data.extend(wire::encode::<messages::WatchResponse>(&piece.to_proto()));
+        data.extend(wire::encode(&Convert::<messages::WatchResponse>::to_proto(&piece)));
     };
     for (index, pair) in response.events.windows(2).enumerate() {
         size += pair[0].approximate_size();
@@ -266,8 +265,9 @@ fn encode_in_pieces(response: &WatchResponse) -> Vec<u8> {
 
 /// Encodes the hash with its revision. In protobuf, concatenated messages merge.
 fn encode_hash(response: &crate::revision::HashKvResponse, hash_revision: i64) -> Vec<u8> {
-    let mut message = Convert::<messages::HashKvResponse>::to_proto(response).encode_to_vec();
-    message.extend(HashRevision { hash_revision }.encode_to_vec());
+    let mut message = Vec::new();
+    schema::append(&Convert::<messages::HashKvResponse>::to_proto(response), &mut message);
+    schema::append(&HashRevision { hash_revision }, &mut message);
     [&[0][..], &(message.len() as u32).to_be_bytes(), &message].concat()
 }
 

@@ -4,9 +4,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use prost::Message;
-
 use super::messages::{Convert, KeyValue, LeaderKey, ResponseHeader};
+use super::schema::{self, Message, declare};
 use crate::revision::gateway::document::Json;
 use crate::revision::gateway::fields::Fields;
 use crate::revision::{InvalidMessage, message};
@@ -25,18 +24,13 @@ trait Field: Sized {
     fn read(json: Json<'_>, name: &str) -> Result<Self, InvalidMessage>;
 }
 
-/// Declares messages. Each field has its number and its protobuf type, then its JSON name if that differs, and for an
-/// enum the names of its variants. Methods whose messages have the same fields share one declaration.
+/// Declares messages. Each field has its number, then its JSON name if that differs, and for an enum the names of its
+/// variants. Methods whose messages have the same fields share one declaration.
 macro_rules! messages {
     ($($(#[$doc:meta])* $name:ident {
-        $($tag:tt $field:ident: [$($kind:tt)+] $type:ty $(= $json:literal)? $(=> $variants:expr)?;)*
+        $($number:literal $field:ident: $type:ty $(= $json:literal)? $(=> $variants:expr)?;)*
     })+) => {$(
-        $(#[$doc])*
-        #[derive(Clone, Message)]
-        #[prost(skip_debug)]
-        pub(super) struct $name {
-            $(#[prost($($kind)+, tag = $tag)] pub(super) $field: $type,)*
-        }
+        declare!($(#[$doc])* $name { $($number $field: $type;)* });
 
         impl Transcode for $name {
             fn to_json(&self) -> Fields {
@@ -61,185 +55,185 @@ messages! {
     Empty {}
     /// Every response that has only a header.
     HeaderResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
+        1 header: Option<ResponseHeader>;
     }
     NameRequest {
-        1 name: [string] String;
+        1 name: String;
     }
     RoleRequest {
-        1 role: [string] String;
+        1 role: String;
     }
     PasswordRequest {
-        1 name: [string] String;
-        2 password: [string] String;
+        1 name: String;
+        2 password: String;
     }
     AuthenticateResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 token: [string] String;
+        1 header: Option<ResponseHeader>;
+        2 token: String;
     }
     AuthStatusResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 enabled: [bool] bool;
-        3 auth_revision: [uint64] u64 = "authRevision";
+        1 header: Option<ResponseHeader>;
+        2 enabled: bool;
+        3 auth_revision: u64 = "authRevision";
     }
     UserAddOptions {
-        1 no_password: [bool] bool;
+        1 no_password: bool;
     }
     UserAddRequest {
-        1 name: [string] String;
-        2 password: [string] String;
-        3 options: [message, optional] Option<UserAddOptions>;
+        1 name: String;
+        2 password: String;
+        3 options: Option<UserAddOptions>;
     }
     UserGrantRoleRequest {
-        1 user: [string] String;
-        2 role: [string] String;
+        1 user: String;
+        2 role: String;
     }
     UserRevokeRoleRequest {
-        1 name: [string] String;
-        2 role: [string] String;
+        1 name: String;
+        2 role: String;
     }
     UsersResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 users: [string, repeated] Vec<String>;
+        1 header: Option<ResponseHeader>;
+        2 users: Vec<String>;
     }
     RolesResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 roles: [string, repeated] Vec<String>;
+        1 header: Option<ResponseHeader>;
+        2 roles: Vec<String>;
     }
     Permission {
-        1 kind: [int32] i32 = "permType" => ["READ", "WRITE", "READWRITE"];
-        2 key: [bytes = "vec"] Vec<u8>;
-        3 range_end: [bytes = "vec"] Vec<u8>;
+        1 kind: i32 = "permType" => ["READ", "WRITE", "READWRITE"];
+        2 key: Vec<u8>;
+        3 range_end: Vec<u8>;
     }
     RoleGetResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 perm: [message, repeated] Vec<Permission>;
+        1 header: Option<ResponseHeader>;
+        2 perm: Vec<Permission>;
     }
     RoleGrantPermissionRequest {
-        1 name: [string] String;
-        2 perm: [message, optional] Option<Permission>;
+        1 name: String;
+        2 perm: Option<Permission>;
     }
     RoleRevokePermissionRequest {
-        1 role: [string] String;
-        2 key: [bytes = "vec"] Vec<u8>;
-        3 range_end: [bytes = "vec"] Vec<u8>;
+        1 role: String;
+        2 key: Vec<u8>;
+        3 range_end: Vec<u8>;
     }
     Member {
-        1 id: [uint64] u64 = "ID";
-        2 name: [string] String;
-        3 peer_urls: [string, repeated] Vec<String> = "peerURLs";
-        4 client_urls: [string, repeated] Vec<String> = "clientURLs";
-        5 is_learner: [bool] bool = "isLearner";
+        1 id: u64 = "ID";
+        2 name: String;
+        3 peer_urls: Vec<String> = "peerURLs";
+        4 client_urls: Vec<String> = "clientURLs";
+        5 is_learner: bool = "isLearner";
     }
     MemberAddRequest {
-        1 peer_urls: [string, repeated] Vec<String> = "peerURLs";
-        2 is_learner: [bool] bool = "isLearner";
+        1 peer_urls: Vec<String> = "peerURLs";
+        2 is_learner: bool = "isLearner";
     }
     MemberAddResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 member: [message, optional] Option<Member>;
-        3 members: [message, repeated] Vec<Member>;
+        1 header: Option<ResponseHeader>;
+        2 member: Option<Member>;
+        3 members: Vec<Member>;
     }
     MemberIdRequest {
-        1 id: [uint64] u64 = "ID";
+        1 id: u64 = "ID";
     }
     MemberUpdateRequest {
-        1 id: [uint64] u64 = "ID";
-        2 peer_urls: [string, repeated] Vec<String> = "peerURLs";
+        1 id: u64 = "ID";
+        2 peer_urls: Vec<String> = "peerURLs";
     }
     MemberListRequest {
-        1 linearizable: [bool] bool;
+        1 linearizable: bool;
     }
     MembersResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 members: [message, repeated] Vec<Member>;
+        1 header: Option<ResponseHeader>;
+        2 members: Vec<Member>;
     }
     AlarmRequest {
-        1 action: [int32] i32 => ["GET", "ACTIVATE", "DEACTIVATE"];
-        2 member_id: [uint64] u64 = "memberID";
-        3 alarm: [int32] i32 => ["NONE", "NOSPACE", "CORRUPT"];
+        1 action: i32 => ["GET", "ACTIVATE", "DEACTIVATE"];
+        2 member_id: u64 = "memberID";
+        3 alarm: i32 => ["NONE", "NOSPACE", "CORRUPT"];
     }
     AlarmMember {
-        1 member_id: [uint64] u64 = "memberID";
-        2 alarm: [int32] i32 => ["NONE", "NOSPACE", "CORRUPT"];
+        1 member_id: u64 = "memberID";
+        2 alarm: i32 => ["NONE", "NOSPACE", "CORRUPT"];
     }
     AlarmResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 alarms: [message, repeated] Vec<AlarmMember>;
+        1 header: Option<ResponseHeader>;
+        2 alarms: Vec<AlarmMember>;
     }
     StatusResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 version: [string] String;
-        3 db_size: [int64] i64 = "dbSize";
-        4 leader: [uint64] u64;
-        5 raft_index: [uint64] u64 = "raftIndex";
-        6 raft_term: [uint64] u64 = "raftTerm";
-        7 raft_applied_index: [uint64] u64 = "raftAppliedIndex";
-        8 errors: [string, repeated] Vec<String>;
-        9 db_size_in_use: [int64] i64 = "dbSizeInUse";
-        10 is_learner: [bool] bool = "isLearner";
-        11 storage_version: [string] String = "storageVersion";
-        12 db_size_quota: [int64] i64 = "dbSizeQuota";
-        13 downgrade_info: [message, optional] Option<DowngradeInfo> = "downgradeInfo";
+        1 header: Option<ResponseHeader>;
+        2 version: String;
+        3 db_size: i64 = "dbSize";
+        4 leader: u64;
+        5 raft_index: u64 = "raftIndex";
+        6 raft_term: u64 = "raftTerm";
+        7 raft_applied_index: u64 = "raftAppliedIndex";
+        8 errors: Vec<String>;
+        9 db_size_in_use: i64 = "dbSizeInUse";
+        10 is_learner: bool = "isLearner";
+        11 storage_version: String = "storageVersion";
+        12 db_size_quota: i64 = "dbSizeQuota";
+        13 downgrade_info: Option<DowngradeInfo> = "downgradeInfo";
     }
     DowngradeInfo {
-        1 enabled: [bool] bool;
-        2 target_version: [string] String = "targetVersion";
+        1 enabled: bool;
+        2 target_version: String = "targetVersion";
     }
     HashResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 hash: [uint32] u32;
+        1 header: Option<ResponseHeader>;
+        2 hash: u32;
     }
     SnapshotResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 remaining_bytes: [uint64] u64;
-        3 blob: [bytes = "vec"] Vec<u8>;
-        4 version: [string] String;
+        1 header: Option<ResponseHeader>;
+        2 remaining_bytes: u64;
+        3 blob: Vec<u8>;
+        4 version: String;
     }
     MoveLeaderRequest {
-        1 target_id: [uint64] u64 = "targetID";
+        1 target_id: u64 = "targetID";
     }
     DowngradeRequest {
-        1 action: [int32] i32 => ["VALIDATE", "ENABLE", "CANCEL"];
-        2 version: [string] String;
+        1 action: i32 => ["VALIDATE", "ENABLE", "CANCEL"];
+        2 version: String;
     }
     DowngradeResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 version: [string] String;
+        1 header: Option<ResponseHeader>;
+        2 version: String;
     }
     LockRequest {
-        1 name: [bytes = "vec"] Vec<u8>;
-        2 lease: [int64] i64;
+        1 name: Vec<u8>;
+        2 lease: i64;
     }
     LockResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 key: [bytes = "vec"] Vec<u8>;
+        1 header: Option<ResponseHeader>;
+        2 key: Vec<u8>;
     }
     UnlockRequest {
-        1 key: [bytes = "vec"] Vec<u8>;
+        1 key: Vec<u8>;
     }
     CampaignRequest {
-        1 name: [bytes = "vec"] Vec<u8>;
-        2 lease: [int64] i64;
-        3 value: [bytes = "vec"] Vec<u8>;
+        1 name: Vec<u8>;
+        2 lease: i64;
+        3 value: Vec<u8>;
     }
     CampaignResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 leader: [message, optional] Option<LeaderKey>;
+        1 header: Option<ResponseHeader>;
+        2 leader: Option<LeaderKey>;
     }
     ProclaimRequest {
-        1 leader: [message, optional] Option<LeaderKey>;
-        2 value: [bytes = "vec"] Vec<u8>;
+        1 leader: Option<LeaderKey>;
+        2 value: Vec<u8>;
     }
     LeaderRequest {
-        1 name: [bytes = "vec"] Vec<u8>;
+        1 name: Vec<u8>;
     }
     LeaderResponse {
-        1 header: [message, optional] Option<ResponseHeader>;
-        2 kv: [message, optional] Option<KeyValue>;
+        1 header: Option<ResponseHeader>;
+        2 kv: Option<KeyValue>;
     }
     ResignRequest {
-        1 leader: [message, optional] Option<LeaderKey>;
+        1 leader: Option<LeaderKey>;
     }
 }
 

@@ -4,26 +4,32 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
-use prost::Message;
 
+use super::schema::{self, Message};
 use crate::revision::InvalidMessage;
 
 const ESCAPED: &AsciiSet = &CONTROLS.add(b'%');
 
 /// Encodes a message with its length prefix, without compression.
-pub(super) fn encode<M: Message>(message: &M) -> Vec<u8> {
-    let length = message.encoded_len();
+pub(super) fn encode(message: &dyn Message) -> Vec<u8> {
+    let length = schema::length_of(message);
     let mut bytes = Vec::with_capacity(5 + length);
     bytes.push(0);
     bytes.extend((length as u32).to_be_bytes());
-    // A vector grows, so this cannot fail.
-    _ = message.encode(&mut bytes);
+    schema::append(message, &mut bytes);
     bytes
 }
 
 /// Decodes a message without its length prefix.
 pub(super) fn decode<M: Message + Default>(bytes: &[u8]) -> Result<M, InvalidMessage> {
-    M::decode(bytes).map_err(|error| InvalidMessage::of(&error))
+    let mut message = M::default();
+    merge(&mut message, bytes)?;
+    Ok(message)
+}
+
+fn merge(message: &mut dyn Message, bytes: &[u8]) -> Result<(), InvalidMessage> {
+    schema::merge(message, bytes, 0)
+        .map_err(|expected| InvalidMessage::of(&format_args!("failed to decode Protobuf message: expected {expected}")))
 }
 
 pub(super) fn escape_status(message: &str) -> String {
