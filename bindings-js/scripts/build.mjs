@@ -9,6 +9,7 @@ import { promisify } from "node:util";
 import { deflateRaw } from "node:zlib";
 import { build, transform } from "esbuild";
 import { addCommonJs } from "./commonjs.mjs";
+import { modulesForNode } from "./from-file.mjs";
 import { joinModules } from "./join.mjs";
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), "..");
@@ -59,8 +60,7 @@ async function embed(name) {
   // Only a release is worth the slowest level.
   const packed = (await promisify(deflateRaw)(wasm, { level: process.env.QUORATE_DIST ? 4 : 9, chunkSize: wasm.length })).toString("base64");
   write(join(dist, `embedded/${name}.js`), `import { unpack } from "../inflate.js";\nexport const ${name} = () => unpack("${packed}", ${wasm.length});\n`);
-  // For bundlers, which drop the second export, and for tracers, which follow it: see ts/files.ts.
-  write(join(dist, `embedded/${name}.node.js`), `export { ${name} } from "./${name}.js";\nexport { ${name} as fromFile } from "../files.js";\n`);
+  for (const [file, code] of modulesForNode(name)) write(join(dist, "embedded", file), code);
   // Where no WebAssembly may be compiled while a program runs, it is compiled before, and an import gives the module.
   write(join(dist, `embedded/${name}.workerd.js`), `import module from "../${name}.wasm";\nexport const ${name} = () => module;\n`);
   writeFileSync(join(dist, `${name}.wasm`), wasm);

@@ -25,8 +25,7 @@ export async function addCommonJs(dist, entries, modules) {
     const { code } = await transform(source, { format: "cjs", target: "es2022", banner: '"use strict";', footer });
     write(file, file === "node.js" ? code.replaceAll('loadBuiltin("node:process")', REAL_PROCESS) : code);
   };
-  const isConverted = (file) =>
-    /\.c?js$/.test(file) && !file.startsWith("embedded") && !["files.js", "inflate.js"].includes(file);
+  const isConverted = (file) => /\.c?js$/.test(file) && !file.startsWith("embedded") && file !== "inflate.js";
   await Promise.all(readdirSync(dist, { recursive: true }).filter(isConverted).map(convert));
   for (const name of modules) {
     // Unlike `require`, this is not affected by `jest.mock("fs")`.

@@ -93,8 +93,9 @@ async function bundle(home, modules, homes) {
 function restoreDeclarations(code) {
   const classes = new Set(Array.from(code.matchAll(/^var (\w+) = class _\1\b/gm), ([, name]) => name));
   const named = code.replace(/\b_(\w+)/g, (word, name) => (classes.has(name) ? name : word));
+  const declared = named.replace(/^var (\w+) = class \1\b/gm, "class $1");
   // An enum reads its own variable before that is initialized.
-  return named.replace(/^var (?!\w+ = \/\* @__PURE__ \*\/ \(\()/gm, "let ");
+  return declared.replace(/^var (?!\w+ = \/\* @__PURE__ \*\/ \(\()/gm, "let ");
 }
 
 function resolve(importer, path) {

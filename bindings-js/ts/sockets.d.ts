@@ -131,7 +131,6 @@ declare module "node:fs" {
   export function mkdtempSync(prefix: string): string;
   export function writeFileSync(path: string, text: string): void;
   export function readFileSync(path: string, encoding: "utf8"): string;
-  export function readFileSync(url: URL): Uint8Array<ArrayBuffer>;
   export function statSync(path: string, options: { throwIfNoEntry: false }): { isDirectory(): boolean } | undefined;
 }
 declare module "node:os" {

@@ -108,10 +108,26 @@ test("a deployment without the .wasm files uses the embedded copies", (t) => {
 test("a tracer finds the module that reads the .wasm files, and a bundle does not have it", async () => {
   const { build } = createRequire(new URL("../../bindings-js/package.json", import.meta.url))("esbuild");
   const stdin = { contents: 'export * from "quorate/node";', resolveDir: TESTS };
-  const options = { bundle: true, platform: "node", conditions: [], format: "cjs", metafile: true, write: false };
-  const { metafile } = await build({ stdin, ...options });
-  const has = ({ inputs }) => Object.keys(inputs).some((path) => path.endsWith("/dist/files.js"));
-  assert.deepEqual([metafile, ...Object.values(metafile.outputs)].map(has), [true, false]);
+  const has = ({ inputs }) => Object.keys(inputs).some((path) => path.endsWith("/client.file.js"));
+  // Bun's bundler sets `node-addons` even for browsers, and tracers set `module-sync`.
+  for (const conditions of [[], ["node-addons"], ["module-sync"]]) {
+    const options = { bundle: true, platform: "node", conditions, format: "cjs", metafile: true, write: false };
+    const { metafile } = await build({ stdin, ...options });
+    assert.deepEqual([metafile, ...Object.values(metafile.outputs)].map(has), [true, false], conditions.join());
+  }
+});
+
+test("a bundle that is built with Node's own conditions has the embedded copy", async (t) => {
+  const { build } = createRequire(new URL("../../bindings-js/package.json", import.meta.url))("esbuild");
+  const folder = mkdtempSync(join(tmpdir(), "quorate-bundled-"));
+  t.after(() => rmSync(folder, { recursive: true }));
+  const contents = 'import { scriptHash } from "quorate/client"; console.log(scriptHash("").length);';
+  const options = { bundle: true, platform: "node", conditions: ["module-sync", "node-addons"] };
+  for (const [format, name] of Object.entries({ esm: "bundle.mjs", cjs: "bundle.cjs" })) {
+    const outfile = join(folder, name);
+    await build({ stdin: { contents, resolveDir: TESTS }, format, outfile, ...options });
+    assert.equal(execFileSync(process.execPath, [outfile], { encoding: "utf8" }), "40\n");
+  }
 });
 
 test("joining files renames no exported class or function", async () => {
