@@ -2,6 +2,16 @@
 
 use pico_args::Arguments;
 
+use crate::board::Progress;
+
+/// Takes `--verbose`.
+pub(crate) fn progress(args: &mut Arguments) -> Progress {
+    match args.contains("--verbose") {
+        true => Progress::Verbose,
+        false => Progress::Brief,
+    }
+}
+
 /// Removes an option and its value, which must be one of `choices`.
 pub(crate) fn choice(args: &mut Arguments, name: &'static str, choices: &[&str]) -> Result<Option<String>, String> {
     let refuse = |found: &str| format!("{name} takes one of {}, found {found}", choices.join(", "));

@@ -1,7 +1,7 @@
 //! `cargo xtask`: sets up, builds, packages, tests, benchmarks and demonstrates the project.
 //!
-//! Each command is a list of steps (`steps/`), which `plan` runs. Every command line is printed before it runs, in a
-//! form that can be pasted into a shell at the project's root. `demo` prints only the commands that fail.
+//! Each command is a list of steps (`steps/`), which `plan` runs. A command line that fails is printed in a form that
+//! can be pasted into a shell at the project's root. `--verbose` prints each one before it runs.
 
 mod args;
 mod board;
@@ -9,6 +9,7 @@ mod cmd;
 mod commands;
 mod cutter;
 mod env;
+mod exec;
 mod ffi_header;
 mod plan;
 mod platform;
@@ -38,11 +39,12 @@ const USAGE: &str = "usage: cargo xtask COMMAND
   docs [--no-serve]             Build the manual, the four API references and Quorum Lab as a site in dist/site, and
                                 serve it on this machine until Ctrl-C.
                                 --no-serve  start no web server, and exit when done
-  test [--quick] [--only GROUP | --step NAME...]
+  test [--quick] [--only GROUP | --step NAME...] [--verbose]
                                 Run the tests.
                                 --quick     only the rules and the corpus: no servers, browsers, packaging or linters
                                 --only      run one group: rust, python, js, c or live
                                 --step      run the named step and its dependencies; may be repeated
+                                --verbose   print every command
   interop                       Run the long tests: the live tests of Python and Node on recent servers, drills, the C
                                 tests under valgrind, the comparison of cluster plans with redis-cli, and installs from
                                 a fresh clone.
@@ -50,7 +52,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 examples/sentinel. Requires tclsh.
   interop redis-py PATH         Run the command tests of the redis-py source tree at PATH against a real and a
                                 simulated server, and list the differences.
-  dist [--only PART | --lab | --check]
+  dist [--only PART | --lab | --check] [--verbose]
                                 Build the release artifacts: dist/*.whl, dist/*.tgz, dist/c, dist/command,
                                 dist/visualizer and dist/reference.
                                 --only      build one part: python, js, c, command, visualizer, reference, or wheels
@@ -58,6 +60,7 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 --lab       build only dist/lab: the simulator for browsers, with safety rules that
                                             can be disabled for teaching
                                 --check     also run the package tests on the artifacts, and build and test dist/site
+                                --verbose   print every command
   release [--tag TAG] [--platform NAME]
                                 Build and test the files to publish, in dist/release: the sdist, the npm packages, the
                                 crates and the Lab's site.

@@ -1,13 +1,14 @@
-//! Runs steps in parallel lanes. Each command is printed before it runs, and a failed step's output is shown in full.
+//! Runs steps in parallel lanes. A failed step's command and output are shown in full.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Condvar, LazyLock, Mutex, MutexGuard, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use crate::board::{Board, Progress, Ran};
+use crate::board::{Board, Progress};
 use crate::cutter::cut;
 use crate::env::{self, Tool};
+use crate::exec::{Ran, exec};
 use crate::report::Tally;
 use crate::server::Server;
 use crate::step::{Language, Step, Work};
@@ -149,12 +150,20 @@ pub(crate) fn with_dependencies(steps: &[Step], wanted: impl Fn(&Step) -> bool) 
     names
 }
 
+/// Says what a plan does, about how long that takes from a clean clone, and whether it changes the Rust toolchain.
+pub(crate) fn announce(activity: &str, minutes: u32, steps: &[Step]) {
+    println!("{activity}. On two cores, the first run takes about {minutes} minutes.");
+    if steps.iter().any(|step| step.needs.contains(&Tool::Wasm)) && !Tool::Wasm.is_installed() {
+        println!("This adds the target wasm32-unknown-unknown to your Rust toolchain, with rustup.");
+    }
+}
+
 /// Installs the tools of a plan that is of no use in part.
 ///
 /// # Errors
 /// A tool is still missing. The message says how to install it.
 pub(crate) fn require_tools(steps: &[Step]) -> Result<(), String> {
-    let missing = provide_tools(steps, &Board::new(Progress::Brief));
+    let missing = provide_tools(steps, &Board::new(Progress::Brief, steps.len()));
     let lines = Vec::from_iter(
         missing
             .iter()
@@ -172,7 +181,8 @@ fn provide_tools(steps: &[Step], board: &Board) -> BTreeMap<Tool, String> {
     env::provide(&tools.copied().collect(), |cmd| {
         // Printed in brief mode too, because it changes the machine.
         board.log("set-up", &format!("$ {cmd}"));
-        let ran = board.track("set-up", || board.exec("set-up", cmd, Instant::now() + INSTALL_TIMEOUT));
+        let on_line = |line: &str| board.note_output("set-up", line);
+        let ran = board.track("set-up", || exec(cmd, Instant::now() + INSTALL_TIMEOUT, &on_line));
         if !ran.success {
             board.print(&ran.output);
         }
@@ -182,7 +192,7 @@ fn provide_tools(steps: &[Step], board: &Board) -> BTreeMap<Tool, String> {
 /// Installs the tools that the steps need, then runs the steps.
 pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
     let start = Instant::now();
-    let board = Board::new(progress);
+    let board = Board::new(progress, steps.len());
     let order: Vec<&'static str> = steps.iter().map(|step| step.name).collect();
     let queue = Queue {
         state: Mutex::new(State {
@@ -195,7 +205,7 @@ pub(crate) fn run(steps: Vec<Step>, progress: Progress) -> Outcome {
         changed: Condvar::new(),
     };
     thread::scope(|scope| {
-        scope.spawn(|| board.heartbeat());
+        scope.spawn(|| board.report());
         let missing = provide_tools(&queue.lock().waiting, &board);
         // If a lane panics, steps that have not started stay in the queue and are not reported as passed.
         let _ = thread::scope(|lanes| {
@@ -305,6 +315,7 @@ fn lane(queue: &Queue, board: &Board, missing: &BTreeMap<Tool, String>) {
             done
         };
         state.done.push(done);
+        board.count_finished();
         queue.changed.notify_all();
     }
 }
@@ -396,7 +407,7 @@ fn perform(step: &Step, board: &Board) -> Done {
                 };
                 last_command = format!("$ {cmd}");
                 board.command(step.name, &last_command);
-                board.exec(step.name, &cmd, deadline)
+                exec(&cmd, deadline, &|line| board.note_output(step.name, line))
             }
             Work::Act(description, act) => {
                 last_command = format!("# {description}");

@@ -88,7 +88,7 @@ pub(crate) fn bench(mut args: Arguments) -> Result<bool, String> {
     steps.extend(command());
     steps.extend(benches);
     let steps = plan::select(steps, |step| names.contains(&step.name));
-    let progress = if json { Progress::Stderr } else { Progress::Stdout };
+    let progress = if json { Progress::Stderr } else { Progress::Verbose };
     let outcome = plan::run(steps, progress);
 
     let mut rows = Vec::new();

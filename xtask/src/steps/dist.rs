@@ -9,15 +9,18 @@ use std::fs;
 use pico_args::Arguments;
 
 use super::packages::{
-    C_LIBRARY, COMMAND_LAB, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, WHEEL_LAB, command, cross, javascript,
-    packages, visualizer, wheel_lab,
+    C_LIBRARY, COMMAND_LAB, LAB, NPM_PACKAGE, Purpose, VISUALIZER, WHEEL, WHEEL_LAB, absolute, command, cross,
+    javascript, packages, visualizer, wheel_lab,
 };
-use super::{manual, site, test};
+use super::{manual, site, target, test};
 use crate::args;
 use crate::board::Progress;
+use crate::cmd::cmd;
+use crate::env::Tool;
 use crate::plan::{self, Outcome};
 use crate::platform::PLATFORMS;
-use crate::step::Step;
+use crate::report::Count;
+use crate::step::{Language, Step};
 
 pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
     let only = args::choice(
@@ -27,6 +30,7 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
     )?;
     let lab_only = args.contains("--lab");
     let check = args.contains("--check");
+    let progress = args::progress(&mut args);
     args::end(args)?;
     if check && (only.is_some() || lab_only) {
         return Err("--check tests all packages together: leave out --only and --lab".into());
@@ -53,7 +57,10 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
         None => true,
     });
 
-    let outcome = plan::run(steps, Progress::Stdout);
+    if only.is_none() && !lab_only && !check {
+        plan::announce("Building the release packages", 15, &steps);
+    }
+    let outcome = plan::run(steps, progress);
     match check {
         true => {
             print_sizes(&outcome);
@@ -72,6 +79,7 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
 pub(crate) fn prepare(args: Arguments) -> Result<bool, String> {
     args::end(args)?;
     let steps = plan::select(javascript(Purpose::Source), |step| step.name == NPM_PACKAGE);
+    plan::announce("Building the npm package", 5, &steps);
     plan::require_tools(&steps)?;
     Ok(plan::run(steps, Progress::Brief).succeeded())
 }
@@ -87,6 +95,7 @@ pub(super) fn steps(with_tests: bool) -> Vec<Step> {
     steps.extend(manual::reference(Purpose::Release));
     if with_tests {
         steps.extend(site::checks());
+        steps.push(native_sizes());
     }
     steps.extend(command());
     // The wheel is installed and inspected only once it is complete.
@@ -95,6 +104,16 @@ pub(super) fn steps(with_tests: bool) -> Vec<Step> {
     }
     steps.push(wheel_lab());
     steps
+}
+
+/// Returns the step that measures the generated code of the large crates, and the client-only C library.
+fn native_sizes() -> Step {
+    let test = cmd("node --test --test-reporter=spec tests/packaging/native-sizes.mjs");
+    Step::new(Language::Rust, "native sizes", Count::Node)
+        .needs(&[Tool::Node, Tool::Cc])
+        .after(&[C_LIBRARY])
+        .exclusive(Purpose::Source.resource())
+        .run(test.env("CARGO_TARGET_DIR", absolute(&target("native"))))
 }
 
 /// Prints the sizes that the budget tests measured; see `tests/packaging/budgets.mjs`.

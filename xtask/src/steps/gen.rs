@@ -40,7 +40,7 @@ pub(crate) fn r#gen(mut args: Arguments) -> Result<bool, String> {
     }
     let mut steps = vec![generator(), docs_generator(), python_tools()];
     steps.extend(if check { checks() } else { writes() });
-    Ok(plan::run(steps, Progress::Stdout).succeeded())
+    Ok(plan::run(steps, Progress::Brief).succeeded())
 }
 
 fn writes() -> Vec<Step> {

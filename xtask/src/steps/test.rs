@@ -28,6 +28,7 @@ pub(crate) fn test(mut args: Arguments) -> Result<bool, String> {
     let names: Vec<&str> = steps.iter().map(|step| step.name).collect();
     let named: Vec<String> =
         std::iter::from_fn(|| args::choice(&mut args, "--step", &names).transpose()).collect::<Result<_, _>>()?;
+    let progress = args::progress(&mut args);
     args::end(args)?;
     let language = match only.as_deref() {
         Some("rust") => Some(Language::Rust),
@@ -42,17 +43,25 @@ pub(crate) fn test(mut args: Arguments) -> Result<bool, String> {
         Some(language) => step.language == language,
         None => only.is_none() || step.live,
     });
-    Ok(run(steps))
+    match (is_quick, only.is_none() && named.is_empty()) {
+        (true, true) => plan::announce("Running the quick tests", 6, &steps),
+        (false, true) => plan::announce("Running all tests", 30, &steps),
+        (_, false) => {}
+    }
+    Ok(run(steps, progress))
 }
 
 /// `cargo xtask interop`: the tests that would make `test` too long, or an outside suite.
 pub(crate) fn interop(args: Arguments) -> Result<bool, String> {
-    match &args::rest(args)?[..] {
-        [] => Ok(run(plan::select(steps(), |step| step.is_interop))),
-        [suite, source] if suite == "sentinel" => Ok(run(sentinel_suite(source))),
-        [suite, source] if suite == "redis-py" => Ok(run(redis_py_suite(source))),
-        _ => Err("interop takes no arguments, `sentinel PATH` or `redis-py PATH`; PATH is a source tree".into()),
-    }
+    let steps = match &args::rest(args)?[..] {
+        [] => plan::select(steps(), |step| step.is_interop),
+        [suite, source] if suite == "sentinel" => sentinel_suite(source),
+        [suite, source] if suite == "redis-py" => redis_py_suite(source),
+        _ => {
+            return Err("interop takes no arguments, `sentinel PATH` or `redis-py PATH`; PATH is a source tree".into());
+        }
+    };
+    Ok(run(steps, Progress::Verbose))
 }
 
 fn sentinel_suite(source: &str) -> Vec<Step> {
@@ -83,8 +92,8 @@ fn redis_py_suite(source: &str) -> Vec<Step> {
 }
 
 /// Returns whether no test failed.
-fn run(steps: Vec<Step>) -> bool {
-    let outcome = plan::run(steps, Progress::Stdout);
+fn run(steps: Vec<Step>, progress: Progress) -> bool {
+    let outcome = plan::run(steps, progress);
     outcome.print();
     // Skips do not fail the run. With CI=true, they have already been counted as failures.
     outcome.total().failed == 0

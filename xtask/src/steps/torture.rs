@@ -31,7 +31,7 @@ pub(crate) fn steps() -> Vec<Step> {
 pub(crate) fn soak(arguments: Vec<String>) -> Result<bool, String> {
     let mut steps = installed(Purpose::Trial);
     steps.push(workers());
-    if !plan::run(plan::select(steps, |step| step.name == WORKERS), Progress::Stdout).succeeded() {
+    if !plan::run(plan::select(steps, |step| step.name == WORKERS), Progress::Brief).succeeded() {
         return Ok(false);
     }
     let line = arguments.into_iter().fold(runner(), Cmd::arg);

@@ -23,6 +23,10 @@ use crate::step::{Language, Step};
 
 const PURPOSE: Purpose = Purpose::Demo;
 
+/// The rounded build times of the page and of the whole demo, from `docs/performance.md`.
+const PAGE_MINUTES: u32 = 3;
+const MINUTES: u32 = 6;
+
 /// Replies of a real server, and the commands that it was sent.
 const RECORDINGS: &str = "tests/corpus/recordings";
 
@@ -48,7 +52,8 @@ pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
         false => (Replies::Recorded, "recorded replies"),
     };
     let server = (!args.contains("--no-serve")).then(WebServer::default);
-    let verbose = args.contains("--verbose");
+    let progress = args::progress(&mut args);
+    let verbose = progress == Progress::Verbose;
     let lab_only = args.contains("--lab");
     args::end(args)?;
     if lab_only && matches!(replies, Replies::Live) {
@@ -61,10 +66,13 @@ pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
     }
     if lab_only {
         steps.retain(|step| !step.is_background);
+        plan::announce("Building Quorum Lab", PAGE_MINUTES, &steps);
         plan::require_tools(&steps)?;
+    } else {
+        let activity = format!("Building Quorum Lab (about {PAGE_MINUTES} minutes), then the demo in four languages");
+        plan::announce(&activity, MINUTES, &steps);
     }
-    println!("Building Quorum Lab. The first build takes a few minutes.");
-    let outcome = plan::run(steps, if verbose { Progress::Stdout } else { Progress::Brief });
+    let outcome = plan::run(steps, progress);
 
     let succeeded = match lab_only {
         true => outcome.succeeded(),
