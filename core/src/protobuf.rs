@@ -25,6 +25,7 @@ pub(crate) enum Field<'a> {
     Number(u64, u64),
     Bytes(u64, &'a [u8]),
     /// A value of 4 or 8 bytes, which no known field has.
+    #[cfg_attr(not(feature = "grpc"), expect(dead_code, reason = "only gRPC checks its number"))]
     Fixed(u64),
 }
 

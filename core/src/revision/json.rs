@@ -24,13 +24,17 @@ pub(super) trait Field: Sized {
     fn is_default(&self) -> bool;
 }
 
-/// Deserializes a field. In human-readable formats, `null` means the default value.
-pub(super) fn deserialize<'de, T: Field + Default, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
-    if !deserializer.is_human_readable() {
-        return T::read(deserializer);
+/// Deserializes a field of a message. In human-readable formats, `null` means the default value.
+pub(super) struct Nullable<T>(pub(super) T);
+
+impl<'de, T: Field + Default> Deserialize<'de> for Nullable<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        if !deserializer.is_human_readable() {
+            return T::read(deserializer).map(Self);
+        }
+        let value: Option<Wrapped<T>> = Deserialize::deserialize(deserializer)?;
+        Ok(Self(value.map(|value| value.0).unwrap_or_default()))
     }
-    let value: Option<Wrapped<T>> = Deserialize::deserialize(deserializer)?;
-    Ok(value.map(|value| value.0).unwrap_or_default())
 }
 
 pub(super) fn is_default<T: Field>(field: &T) -> bool {

@@ -17,7 +17,7 @@ macro_rules! messages {
         $(#[$doc])+
         #[pinned]
         #[derive(Clone, Debug, Default, PartialEq, Eq)]
-        #[cfg_attr(feature = "serde", derive(crate::de::Deserialize), serde(default), fields_in(json::Wrapped))]
+        #[cfg_attr(feature = "serde", derive(crate::de::Deserialize), serde(default), fields_in(json::Nullable))]
         pub struct $name {
             $(
                 $(#[$field_doc])+

@@ -13,7 +13,7 @@ use serde::Deserialize;
 use serde::de::{self, DeserializeOwned, DeserializeSeed, IgnoredAny, IntoDeserializer, Unexpected, Visitor};
 
 use super::text::InvalidMessage;
-use crate::revision::json::{self, Field};
+use crate::revision::json::{Field, Nullable};
 use crate::revision::{CompareResult, Profile, SortOrder, SortTarget, WatchFilter};
 
 /// The maximum nesting of the objects and lists of a message. Unknown fields do not count.
@@ -123,7 +123,8 @@ impl<'a> Json<'a> {
     /// Decodes a [`field`](Self::field) with the same encoding as in typed messages.
     pub(super) fn get<T: Field + Default>(self, name: &str) -> Result<T, InvalidMessage> {
         let budget = Cell::new(self.item_budget());
-        Ok(json::deserialize(Reader::new(self.field(name), &budget)).map_err(|error| error.at(name))?)
+        let value = Nullable::deserialize(Reader::new(self.field(name), &budget));
+        Ok(value.map_err(|error| error.at(name))?.0)
     }
 
     /// Returns the items of a list, or none for any other value.

@@ -94,10 +94,11 @@ pub(super) fn read_request(path: &str, body: &[u8], unknown: UnknownNames) -> Re
 
 /// Parses a client's message on a watch stream.
 pub(super) fn read_watch(body: &[u8], unknown: UnknownNames) -> Result<Ask, InvalidMessage> {
-    #[derive(Default, Deserialize)]
+    #[derive(Default, crate::de::Deserialize)]
     #[serde(default)]
+    #[fields_in(json::Nullable)]
     struct Cancel {
-        #[serde(alias = "watchId", deserialize_with = "json::deserialize")]
+        #[serde(alias = "watchId")]
         watch_id: i64,
     }
     #[derive(Default, Deserialize)]
