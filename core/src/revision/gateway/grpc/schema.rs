@@ -161,7 +161,7 @@ pub(super) fn append(message: &dyn Message, bytes: &mut Vec<u8>) {
 /// Merges encoded fields into a message that is nested `depth` deep.
 pub(super) fn merge(message: &mut dyn Message, bytes: &[u8], depth: u32) -> Result<(), Expected> {
     if depth > MAX_DEPTH {
-        return Err("messages that are nested at most 100 deep");
+        return Err("a recursion of at most 100 messages");
     }
     let mut reader = Reader::new(bytes);
     while let Some(field) = reader.field().map_err(|error| error.expected)? {
