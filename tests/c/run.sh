@@ -58,8 +58,12 @@ arguments() {
 mode() {
     local mode=$1 compiler=$2 flags=$3 libraries=$4 program quick=""
     shift 4
-    # Under valgrind each byte costs: splits into single bytes, and all worlds but the first of each kind, have been through the other modes.
-    [ "$mode" = valgrind ] && quick=--quick
+    # One mode has the splits into single bytes and all worlds. In a full sweep, only valgrind's is too slow for them.
+    case $mode in
+    c99) ;;
+    valgrind) quick=--quick ;;
+    *) [ -n "${QUORATE_FULL:-}" ] || quick=--quick ;;
+    esac
     for program in $programs; do
         # The words of flags and arguments are meant to be split.
         # shellcheck disable=SC2046,SC2086
@@ -144,7 +148,10 @@ if have pkg-config; then
         "$(pkg-config --libs quorate-client) -Wl,-rpath,$prefix/lib"
     check client-only-exports bash -c "nm -D --defined-only '$prefix/lib/libquorate-client.so' >'$out/client-exports' &&
         ! grep -E ' quorate_(sentinel|replication|raft|revision|sim|trace)_' '$out/client-exports'"
-    mode c99-static "$cc" "-std=c99 $include" "$static"
+    # A static link is slow, so outside a full sweep it has one program of each subject.
+    subjects="api client cluster_node raft sentinel replication revision sim trace"
+    [ -n "${QUORATE_FULL:-}" ] && subjects=$programs
+    programs=$subjects mode c99-static "$cc" "-std=c99 $include" "$static"
     # shellcheck disable=SC2086
     check wholly-static bash -c "$cc -std=c99 -static $include '$here/decoder.c' -o '$out/wholly-static' $static -lm && '$out/wholly-static'"
     check client-only-static bash -c "$cc -std=c99 -static $include '$here/decoder.c' -o '$out/client-only-static' \

@@ -146,8 +146,8 @@ export function quote(bytes) {
 /** The ways in which input is cut. */
 function* splits(bytes) {
   yield [bytes];
-  // In the quick tests, long inputs come in larger pieces.
-  const scale = globalThis.process?.env.QUORATE_QUICK ? 1 + Math.floor(bytes.length / 500) : 1;
+  // Outside a full sweep, long inputs come in larger pieces.
+  const scale = globalThis.process?.env.QUORATE_FULL ? 1 : 1 + Math.floor(bytes.length / 500);
   for (const size of [scale, 7 * scale]) {
     const pieces = [];
     for (let at = 0; at < bytes.length; at += size) pieces.push(bytes.subarray(at, at + size));

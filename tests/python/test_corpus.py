@@ -41,7 +41,7 @@ def test_case(case: Case) -> None:
 
 
 def pieces(data: bytes, size: int) -> Iterator[bytes]:
-    if "QUORATE_QUICK" in os.environ:
+    if "QUORATE_FULL" not in os.environ:
         size *= 1 + len(data) // 500  # long inputs come in larger pieces
     return (data[start : start + (size or len(data))] for start in range(0, len(data), size or len(data) or 1))
 

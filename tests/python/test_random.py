@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import os
 import random
 from typing import Any
 
@@ -107,7 +108,7 @@ def test_resp2_round_trip(seed: int) -> None:
         assert repr(again) == repr(found)
 
 
-@pytest.mark.parametrize("seed", range(20))
+@pytest.mark.parametrize("seed", range(20 if "QUORATE_FULL" in os.environ else 3))
 def test_corrupt_input_has_the_same_outcome_however_it_is_split(seed: int) -> None:
     source = Source(seed)
     for _ in range(60):

@@ -5,7 +5,9 @@ from __future__ import annotations
 import copy
 import functools
 import json
+import os
 import pickle
+import re
 import signal
 import sys
 import threading
@@ -375,6 +377,13 @@ def variants(value: Any, types_: tuple[Any, ...]) -> list[Any]:
     return [type_ for type_ in types_ if value["kind"] in get_args(hints(type_)["kind"])]
 
 
+def one_of_each_shape(records: list[Any]) -> list[Any]:
+    """Leaves out the records that differ from another only in their numbers, except in a full sweep."""
+    if "QUORATE_FULL" in os.environ:
+        return records
+    return list({re.sub("[0-9]+", "0", repr(record)): record for record in records}.values())
+
+
 def test_views_match_their_type_annotations() -> None:
     """Every part of every type was seen, so none of them says what there is not."""
     seen: set[tuple[str, str]] = set()
@@ -399,8 +408,8 @@ def test_views_match_their_type_annotations() -> None:
 
     def all_shown(world: World) -> None:
         shown(world.view(), View)
-        shown(world.events(), list[sim.Event])
-        shown(world.history(), list[sim.Operation])
+        shown(one_of_each_shape(world.events()), list[sim.Event])
+        shown(one_of_each_shape(world.history()), list[sim.Operation])
         shown(world.violations(), list[sim.Violation])
 
     world = World("raft", spares=1, seed=2, clients=2, loss=0.1, disk="5ms", snapshot_every=20)

@@ -1,5 +1,5 @@
 //! Storms: worlds, faults and clients drawn from seeds. Everything holds, and in the calm everything comes right.
-//! How many of each kind is what a quarter of a minute has room for; `cargo xtask soak KIND` goes on from there.
+//! `cargo xtask soak KIND` runs more of them.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -7,30 +7,44 @@ use std::thread;
 
 use quorate_simulator::{Kind, Storm, World};
 
+/// The options that a storm derives from its seed's remainders repeat after 60 seeds, and some start at seed 25.
+const EVERY_OPTION: u64 = 90;
+
+/// Returns the number of seeds: `all` in a full sweep, and otherwise `sample`.
+fn sweep(all: u64, sample: u64) -> u64 {
+    match std::env::var_os("QUORATE_FULL") {
+        Some(_) => all,
+        None => sample,
+    }
+}
+
 #[test]
 fn raft_storms_violate_no_invariant() {
-    break_nothing(Kind::Raft, 2_000);
+    break_nothing(Kind::Raft, sweep(2_000, 600));
 }
 
 #[test]
 fn sentinel_storms_violate_no_invariant() {
-    break_nothing(Kind::Sentinel, 600);
+    break_nothing(Kind::Sentinel, sweep(600, EVERY_OPTION));
 }
 
 #[test]
 fn cluster_storms_violate_no_invariant() {
-    break_nothing(Kind::Cluster, 400);
+    break_nothing(Kind::Cluster, sweep(400, EVERY_OPTION));
 }
 
 #[test]
 fn etcd_storms_violate_no_invariant() {
-    break_nothing(Kind::Revision, 1_000);
+    break_nothing(Kind::Revision, sweep(1_000, 240));
 }
 
 /// Clients of the core's own machine, over sentinels and over clusters. What they say is not done is in no server.
 #[test]
 fn full_client_storms_violate_no_invariant_and_apply_no_refused_write() {
-    for (kind, seeds) in [(Kind::Sentinel, 300), (Kind::Cluster, 200)] {
+    for (kind, seeds) in [
+        (Kind::Sentinel, sweep(300, EVERY_OPTION)),
+        (Kind::Cluster, sweep(200, EVERY_OPTION)),
+    ] {
         break_nothing_with(kind, seeds, |storm| {
             storm.config.set("client", "whole").expect("a setting");
         });
@@ -86,10 +100,10 @@ fn storms_on_unusual_deployments_violate_no_invariant() {
     for (kind, seeds, words) in [
         (
             Kind::Sentinel,
-            120,
+            sweep(120, 30),
             &["replica-announce-ip node-", "stream-transactions 1", "flushconfig"][..],
         ),
-        (Kind::Cluster, 60, &["repair"]),
+        (Kind::Cluster, sweep(60, 15), &["repair"]),
     ] {
         break_nothing_with(kind, seeds, |storm| *storm = Storm::new(kind, 12 * storm.config.seed));
         let script = |seed: u64| Storm::new(kind, 12 * seed).run().expect("a valid config").script;

@@ -46,8 +46,8 @@ const USAGE: &str = "usage: cargo xtask COMMAND
                                 --step      run the named step and its dependencies; may be repeated
                                 --verbose   print every command
   interop                       Run the long tests: the live tests of Python and Node on recent servers, drills, the C
-                                tests under valgrind, the comparison of cluster plans with redis-cli, and installs from
-                                a fresh clone.
+                                tests under valgrind, the comparison of cluster plans with redis-cli, installs from a
+                                fresh clone, and the full sweeps of which `test` runs samples.
   interop sentinel PATH         Run the Sentinel tests of the Redis or Valkey source tree at PATH against
                                 examples/sentinel. Requires tclsh.
   interop redis-py PATH         Run the command tests of the redis-py source tree at PATH against a real and a

@@ -50,6 +50,8 @@ pub(crate) struct Step {
     pub(crate) in_real_time: bool,
     /// Whether `cargo xtask interop` runs it, and `cargo xtask test` only by its name.
     pub(crate) is_interop: bool,
+    /// Whether it runs samples of long sweeps. `cargo xtask interop` runs it again, with the full sweeps.
+    pub(crate) is_sampled: bool,
     /// Whether it waits for all steps without this flag, because their load would make it fail.
     pub(crate) runs_last: bool,
     pub(crate) count: Count,
@@ -78,6 +80,7 @@ impl Step {
             exclusive: None,
             in_real_time: false,
             is_interop: false,
+            is_sampled: false,
             runs_last: false,
             count,
             limit: LIMIT,
@@ -133,6 +136,21 @@ impl Step {
 
     pub(crate) fn interop(mut self) -> Self {
         self.is_interop = true;
+        self
+    }
+
+    pub(crate) fn sampled(mut self) -> Self {
+        self.is_sampled = true;
+        self
+    }
+
+    /// Sets an environment variable for all its commands.
+    pub(crate) fn env(mut self, name: &str, value: &str) -> Self {
+        for work in &mut self.work {
+            if let Work::Run(cmd) = work {
+                *cmd = cmd.clone().env(name, value);
+            }
+        }
         self
     }
 

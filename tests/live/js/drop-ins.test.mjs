@@ -63,7 +63,8 @@ describe("drop-ins", { skip }, () => {
   });
 
   for (const [client, protocols] of [["ioredis4", [2]], ["ioredis", [2]], ["ioredis6", [2, 3]], ["iovalkey", [2]], ["redis5.0", [2, 3]], ["redis5.8", [2, 3]], ["redis5", [2, 3]], ["redis", [2, 3]]]) {
-    for (const over of ["server", "cluster", "sentinel"]) {
+    const isSampled = !process.env.QUORATE_FULL && !["ioredis6", "redis"].includes(client);
+    for (const over of isSampled ? ["server"] : ["server", "cluster", "sentinel"]) {
       test(`${client} over a ${over}`, async () => {
         for (const protocol of protocols) {
           const options = { client, over, port: ports[over], protocol };

@@ -11,6 +11,7 @@ from quorate.sim import World
 
 # Set QUORATE_SEEDS for a longer comparison.
 SEEDS = range(int(os.environ.get("QUORATE_SEEDS", "1")))
+COUNT = 5_000 if "QUORATE_FULL" in os.environ else 1_500
 CLEAR = ("SELECT 12", "FLUSHDB", "SELECT 11", "FLUSHDB")
 
 
@@ -62,7 +63,7 @@ def connect(port, protocol):
         twin.clear()
 
 
-def random_commands(templates, words, seed, count=5_000):
+def random_commands(templates, words, seed, count=COUNT):
     """Fills in templates, which are separated by commas. A word of `words` stands for one of its alternatives.
 
     Alternatives are separated by spaces; within one, `_` is a space. Some commands run while a key is watched.

@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from guest_twin import SEEDS, compare, random_commands
+from guest_twin import COUNT, SEEDS, compare, random_commands
 
 pytestmark = [pytest.mark.server("Redis server v=7.0"), pytest.mark.parametrize("seed", SEEDS)]
 
@@ -54,7 +54,7 @@ def normalize(command, reply):
 
 
 def test_streams_and_consumer_groups(port, protocol, seed):
-    compare(port, protocol, random_commands(TEMPLATES, WORDS, f"{protocol} {seed}", 15_000), normalize)
+    compare(port, protocol, random_commands(TEMPLATES, WORDS, f"{protocol} {seed}", 3 * COUNT), normalize)
 
 
 def test_approximate_trimming_removes_whole_nodes(port, protocol, seed):

@@ -3,7 +3,7 @@
 
 use super::packages::Purpose;
 use super::target;
-use super::test::{NODE_PACKAGE, PYTHON_WHEEL, pytest, tested_python};
+use super::test::{NODE_PACKAGE, PYTHON_WHEEL, pytest, test_build, tested_python};
 use crate::cmd::cmd;
 use crate::env::Tool;
 use crate::report::Count;
@@ -30,7 +30,7 @@ pub(crate) fn steps() -> Vec<Step> {
             .needs(&[Tool::Etcd, Tool::Haproxy, Tool::Node, Tool::OpenSsl])
             .after(&[PYTHON_WHEEL, NODE_PACKAGE])
             .exclusive("target")
-            .run(Purpose::Trial.cargo("build --test live --bin failover-tokio -p quorate-live")),
+            .run(test_build("build --test live --bin failover-tokio")),
         Step::new(Language::Python, "etcd failover checker", Count::Pytest)
             .after(&[PYTHON_WHEEL])
             .run(pytest("tests/failover")),

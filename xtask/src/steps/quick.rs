@@ -16,8 +16,6 @@ const SLOW_RUST: &str = "client_cluster_scan:: client_direct_sends:: client_rand
     linear:: properties:: raft_fuzz:: revision_model:: revision_pages:: slots:: loses_its_last_slot \
     a_snapshot_may_overtake_entries a_cache_ends_up a_response_of_any_size";
 const SLOW_PYTHON: &str = "python/test_sim.py::test_views_";
-/// Makes the corpus runners feed long inputs in larger pieces.
-const QUICK: &str = "QUORATE_QUICK";
 /// The files of `tests/python` and `tests/js` that run the corpus or drive a machine.
 const PYTHON_FILES: &str = "client cluster_router corpus corpus_routing discovery raft replication revision \
     saved_states sentinel sim stored";
@@ -61,14 +59,10 @@ fn python() -> [Step; 2] {
         Step::new(Language::Python, "python tests", Count::Pytest)
             .after(&[PYTEST, WHEEL])
             .run(install_wheel(&python, PURPOSE))
-            .run(
-                files
-                    .fold(
-                        cmd(&python).words("-m pytest -q -rs --deselect").arg(SLOW_PYTHON),
-                        Cmd::arg,
-                    )
-                    .env(QUICK, "1"),
-            ),
+            .run(files.fold(
+                cmd(&python).words("-m pytest -q -rs --deselect").arg(SLOW_PYTHON),
+                Cmd::arg,
+            )),
     ]
 }
 
@@ -76,11 +70,7 @@ fn node() -> Step {
     let files = NODE_FILES.split(' ').map(|name| format!("tests/js/{name}.test.mjs"));
     Step::new(Language::JavaScript, "node tests", Count::Node)
         .after(&[NODE_PACKAGE])
-        .run(
-            PURPOSE
-                .with_dist_env(files.fold(cmd("node --test --test-reporter=spec"), Cmd::arg))
-                .env(QUICK, "1"),
-        )
+        .run(PURPOSE.with_dist_env(files.fold(cmd("node --test --test-reporter=spec"), Cmd::arg)))
 }
 
 fn c() -> Step {

@@ -54,7 +54,7 @@ pub(crate) fn test(mut args: Arguments) -> Result<bool, String> {
 /// `cargo xtask interop`: the tests that would make `test` too long, or an outside suite.
 pub(crate) fn interop(args: Arguments) -> Result<bool, String> {
     let steps = match &args::rest(args)?[..] {
-        [] => plan::select(steps(), |step| step.is_interop),
+        [] => interop_steps(),
         [suite, source] if suite == "sentinel" => sentinel_suite(source),
         [suite, source] if suite == "redis-py" => redis_py_suite(source),
         _ => {
@@ -62,6 +62,16 @@ pub(crate) fn interop(args: Arguments) -> Result<bool, String> {
         }
     };
     Ok(run(steps, Progress::Verbose))
+}
+
+fn interop_steps() -> Vec<Step> {
+    let in_full = |step: Step| match step.is_sampled {
+        true => step.env("QUORATE_FULL", "1"),
+        false => step,
+    };
+    plan::select(steps().into_iter().map(in_full).collect(), |step| {
+        step.is_interop || step.is_sampled
+    })
 }
 
 fn sentinel_suite(source: &str) -> Vec<Step> {
@@ -246,7 +256,13 @@ fn rules(purpose: Purpose) -> Vec<Step> {
 }
 
 /// The crates whose tests need only a compiler.
-const PACKAGES: &str = "--no-fail-fast -p quorate-conformance -p quorate-example -p quorate-http2 -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-raft-progress -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio -p quorate-trace";
+const PACKAGES: &str = "-p quorate-cluster-node-example -p quorate-conformance -p quorate-example -p quorate-http2 -p quorate-live -p quorate-macros -p quorate-raft-example -p quorate-raft-progress -p quorate-sentinel-example -p quorate-mixed -p quorate-simulator -p quorate-simulator-tests -p quorate-soak -p quorate-tests -p quorate-tokio -p quorate-trace";
+
+/// Returns a cargo command for [`PACKAGES`]. Selecting them all gives their dependencies one set of features, so that
+/// each is compiled once. The command must include a test target, because the tests' dependencies add features.
+pub(super) fn test_build(words: &str) -> Cmd {
+    Purpose::Trial.cargo(&format!("{words} {PACKAGES}"))
+}
 
 /// Returns the steps that run the libraries' unit tests, and the core's own examples and tests. Unit tests need a
 /// second build of their library, so it is unoptimized.
@@ -298,7 +314,8 @@ fn rust() -> Vec<Step> {
         other_unit_tests,
         Step::new(Language::Rust, "rust tests", Count::Cargo)
             .exclusive("target")
-            .run(Purpose::Trial.cargo(&format!("test {PACKAGES}"))),
+            .sampled()
+            .run(test_build("test --no-fail-fast")),
         Step::new(Language::Rust, "clippy", Count::One)
             .needs(&[Tool::Clippy])
             .exclusive("target/check")
@@ -312,13 +329,9 @@ fn rust() -> Vec<Step> {
         Step::new(Language::Rust, "one build of the core", Count::One)
             .needs(&[Tool::Python])
             .run(
-                [
-                    PACKAGES.trim_start_matches("--no-fail-fast "),
-                    "-p quorate-live",
-                    "-p quorate-c",
-                ]
-                .into_iter()
-                .fold(cmd("python3 tests/packaging/shared_build.py"), Cmd::arg),
+                [PACKAGES, "-p quorate-c"]
+                    .into_iter()
+                    .fold(cmd("python3 tests/packaging/shared_build.py"), Cmd::arg),
             ),
         Step::new(Language::Rust, "rustdoc", Count::One)
             .exclusive("target/check")
@@ -327,8 +340,8 @@ fn rust() -> Vec<Step> {
             ),
         Step::build(Language::Rust, "rust live tests")
             .exclusive("target")
-            .run(Purpose::Trial.cargo(
-                "build --bins -p quorate-raft-example -p quorate-sentinel-example -p quorate-cluster-node-example",
+            .run(test_build(
+                "build --test live --bin raft-node --bin sentinel-node --bin cluster-node",
             ))
             .run(live("--no-run")),
         Step::new(Language::Rust, "rust live", Count::Cargo)
@@ -349,8 +362,7 @@ fn rust() -> Vec<Step> {
 
 /// Returns the command for the core's tests against real servers, which also start the example programs.
 fn live(flag: &str) -> Cmd {
-    Purpose::Trial
-        .cargo(&format!("test -p quorate-live --test live {flag}"))
+    test_build(&format!("test --test live {flag}"))
         .env("QUORATE_EXAMPLES", absolute(&Purpose::Trial.built()))
         .env("QUORATE_COUNTS_SKIPS", "1")
 }
@@ -489,13 +501,14 @@ fn python(purpose: Purpose) -> Vec<Step> {
     let (python, workers) = (tested_python(), plan::cores().min(8));
     let step = |name, count| Step::new(Language::Python, name, count).after(&[PYTHON_WHEEL]);
     vec![
-        step("python tests", Count::Pytest).run(pytest(&format!(
+        step("python tests", Count::Pytest).sampled().run(pytest(&format!(
             "-n {workers} --dist worksteal tests/python --ignore {LEAKS} --ignore {LISTENERS}"
         ))),
         // These count the whole process's memory. In a worker, another thread fills the queue of tests at any time.
         step("python leaks", Count::Pytest).run(pytest(LEAKS)),
         step("listeners", Count::Pytest).after(&[NODE_PACKAGE]).run(pytest(LISTENERS)),
         step("python live", Count::Pytest)
+            .sampled()
             .after(&[NODE_PACKAGE, C_LIBRARY])
             .live()
             .uses(&[Tool::Etcd, Tool::Twemproxy])
@@ -536,7 +549,7 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
             .run(purpose.with_dist_env(cmd(line)))
     };
     vec![
-        step("node tests", Count::Node, "node tests/js/run.mjs js").after(&[LAB]),
+        step("node tests", Count::Node, "node tests/js/run.mjs js").after(&[LAB]).sampled(),
         step("packaging", Count::Node, "node tests/js/run.mjs packaging"),
         step("browser", Count::Node, "node tests/js/run.mjs browser").needs(&[Tool::Chromium]),
         step(
@@ -565,6 +578,7 @@ fn javascript(purpose: Purpose) -> Vec<Step> {
         .needs(&[Tool::Chromium])
         .after(&[VISUALIZER, PYTHON_WHEEL]),
         step("node live", Count::Node, "node tests/js/run.mjs live/js")
+            .sampled()
             .live()
             .uses(&[Tool::Etcd]),
     ]
@@ -580,7 +594,7 @@ fn c(purpose: Purpose) -> Vec<Step> {
             .run(cmd(format!("bash tests/c/run.sh {prefix} {arguments}")))
     };
     vec![
-        tests("c tests", &out).exclusive("target/consumer/c"),
+        tests("c tests", &out).exclusive("target/consumer/c").sampled(),
         // With its own folder it need not be exclusive, which would starve it at a low priority.
         tests("c tests, valgrind", &format!("{out}-valgrind --valgrind"))
             .needs(&[Tool::Valgrind])

@@ -4,7 +4,7 @@
 use super::consumer::C_TOOLS;
 use super::packages::{C_LIBRARY, Purpose};
 use super::target;
-use super::test::{NODE_PACKAGE, PYTHON_WHEEL, installed, pytest, tested_python};
+use super::test::{NODE_PACKAGE, PYTHON_WHEEL, installed, pytest, test_build, tested_python};
 use crate::board::Progress;
 use crate::cmd::{Cmd, cmd};
 use crate::env::Tool;
@@ -49,8 +49,7 @@ fn workers() -> Step {
         .needs(&[Tool::Libuv, Tool::OpenSsl, Tool::Node, Tool::Redis])
         .after(&[PYTHON_WHEEL, NODE_PACKAGE, C_LIBRARY])
         .exclusive("target")
-        // With the test, the dependencies have the features that they are already compiled with.
-        .run(Purpose::Trial.cargo("build --test live --bin torture-tokio -p quorate-live"))
+        .run(test_build("build --test live --bin torture-tokio"))
 }
 
 fn runner() -> Cmd {
