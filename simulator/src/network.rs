@@ -6,6 +6,7 @@
 //! Every message consumes the same number of random draws whatever the settings, so that changing a setting disturbs
 //! the run as little as possible.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
@@ -186,8 +187,9 @@ pub(crate) struct Network {
     duplicated: bool,
     /// The number of messages sent, indexed by kind.
     sent: Vec<u64>,
-    /// The last message in flight for each direction of each connection.
-    stream_tails: SortedMap<StreamId, u64>,
+    /// The last message in flight for each direction of each connection. It changes with every message, which a
+    /// B-tree handles faster.
+    stream_tails: BTreeMap<StreamId, u64>,
 }
 
 /// One direction of a connection: twice its ID, plus one if the sender has the greater address.
@@ -217,7 +219,7 @@ impl Network {
             rules: SortedMap::new(),
             duplicated: false,
             sent: Vec::new(),
-            stream_tails: SortedMap::new(),
+            stream_tails: BTreeMap::new(),
         }
     }
 

@@ -1,5 +1,6 @@
 //! Validation of a transaction before any of it is applied (`api/v3rpc/key.go`, `etcdserver/txn/txn.go`).
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::config::{Config, Profile};
@@ -66,7 +67,8 @@ pub(super) fn check_put(request: &PutRequest) -> Result<(), Error> {
 /// The keys that a list of operations puts and deletes.
 #[derive(Default)]
 struct Writes<'a> {
-    puts: SortedSet<&'a [u8]>,
+    /// Most transactions have a put, and a small B-tree is a single allocation.
+    puts: BTreeSet<&'a [u8]>,
     deleted: SortedSet<&'a [u8]>,
     /// The deleted ranges, from start to end. They neither overlap nor touch.
     ranges: SortedMap<&'a [u8], &'a [u8]>,
