@@ -16,15 +16,9 @@ fn storm(seeds: std::ops::Range<u64>, is_ours: &[bool]) {
     storm_of(seeds, Group::of(is_ours, is_ours.len()));
 }
 
-/// Runs every third seed, or all in a full sweep.
 fn storm_of(seeds: std::ops::Range<u64>, group: Group<'_>) -> Outcome {
-    let step = if std::env::var_os("QUORATE_FULL").is_some() {
-        1
-    } else {
-        3
-    };
     let mut all = Outcome::default();
-    for seed in seeds.step_by(step) {
+    for seed in seeds {
         match run(seed, group) {
             Ok(outcome) => all.add(outcome),
             Err(what) => panic!("{what}"),
