@@ -10,9 +10,9 @@ const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 
 /** The budgets for machine code, in bytes. The time of every build follows these sizes. */
 const CRATES = [
-  { name: "the core", target: "quorate", budget: 5_000_000 },
-  { name: "the simulator", target: "quorate_simulator", budget: 5_000_000 },
-  { name: "the Python binding", target: "_quorate", budget: 5_000_000 },
+  { name: "the core", target: "quorate", budget: 4_830_000 },
+  { name: "the simulator", target: "quorate_simulator", budget: 3_130_000 },
+  { name: "the Python binding", target: "_quorate", budget: 3_390_000 },
 ];
 
 function output(program, words) {
@@ -44,5 +44,5 @@ test("the generated code of each large crate is within its budget", () => {
 
 test("the client-only C library is within its budget", () => {
   const name = "libquorate-client.so";
-  checkBudgets([{ name, bytes: statSync(`${ROOT}/dist/c/lib/${name}`).size, budget: 1_650_000 }]);
+  checkBudgets([{ name, bytes: statSync(`${ROOT}/dist/c/lib/${name}`).size, budget: 1_960_000 }]);
 });

@@ -19,13 +19,12 @@ pub(crate) mod storm;
 pub(crate) mod view;
 mod world;
 
-use alloc::collections::VecDeque;
+use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt::{self, Write as _};
 
-use quorate::collections::SortedMap;
 use quorate::raft::{
     ConfChangeKind, ConfChangeSingle, ConfChangeTransition, ConfChangeV2, ConfState, Data, Entry, EntryKind,
     Error as RaftError, HardState, Membership, Message, MessageKind, Node, ReadOnly, Role, Snapshot, SnapshotMetadata,
@@ -70,7 +69,7 @@ pub(crate) trait Replicated: Clone + fmt::Debug {
     fn crash(&mut self);
 
     /// Returns the stored values by key.
-    fn values(&self) -> SortedMap<String, String>;
+    fn values(&self) -> BTreeMap<String, String>;
 
     /// Writes the state as text, for state hashes.
     fn describe(&self, into: &mut String);

@@ -1,9 +1,10 @@
 //! Registers as the replicated state machine, and the handling of client requests.
 
+use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use quorate::collections::{SortedMap, SortedSet};
+use quorate::collections::SortedSet;
 
 use super::config::{RaftConfig, Reads};
 use super::payload::Payload;
@@ -64,7 +65,7 @@ impl Replicated for Registers {
         self.waiting.clear();
     }
 
-    fn values(&self) -> SortedMap<String, String> {
+    fn values(&self) -> BTreeMap<String, String> {
         self.store.values().clone()
     }
 

@@ -1,6 +1,7 @@
 //! The state machine that the group replicates: named registers, and a session for each client (§6.3 of Ongaro's
 //! dissertation).
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -62,7 +63,7 @@ impl fmt::Display for Outcome {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Store {
-    values: SortedMap<String, String>,
+    values: BTreeMap<String, String>,
     /// The sum of the hashes of all registers and sessions, which a write updates without reading the others.
     sum: u64,
     /// The serial number and the result of each client's last operation.
@@ -126,7 +127,7 @@ impl Store {
         self.values.get(key).cloned().unwrap_or_default()
     }
 
-    pub(crate) fn values(&self) -> &SortedMap<String, String> {
+    pub(crate) fn values(&self) -> &BTreeMap<String, String> {
         &self.values
     }
 

@@ -1,9 +1,9 @@
 //! The view of a Raft node.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::collections::SortedMap;
 use quorate::raft::{ConfState, Entry, EntryKind, HardState, Status};
 
 use super::disk::Write;
@@ -49,7 +49,7 @@ pub struct RaftView {
     /// The membership that the node knows.
     pub members: MembersView,
     /// The values in the state machine, by key.
-    pub values: SortedMap<String, String>,
+    pub values: BTreeMap<String, String>,
     /// The disk writes in flight, oldest first.
     pub writes: Vec<WriteView>,
     /// The reason why the node is fenced and rejects all input, if it is.
@@ -210,7 +210,7 @@ impl<S: Replicated> RaftMachine<S> {
             progress: Vec::new(),
             transferee: 0,
             members: MembersView::of(&stored.snapshot.metadata.conf_state),
-            values: SortedMap::new(),
+            values: BTreeMap::new(),
             writes: Vec::new(),
             fenced: None,
         }

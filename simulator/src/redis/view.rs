@@ -1,9 +1,9 @@
 //! Views of simulated Redis servers.
 
+use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use quorate::collections::SortedMap;
 use quorate::replication::{Ledger, WriteStatus};
 
 use super::{Redis, role_name, write_name};
@@ -39,7 +39,7 @@ pub struct ServerView {
     /// The number of inbound connections.
     pub connections: usize,
     /// The keys and values that the simulated clients wrote.
-    pub values: SortedMap<String, String>,
+    pub values: BTreeMap<String, String>,
     /// The client writes in the dataset, sorted by client and then by age, oldest first. Only the last 64 are listed.
     pub writes: Vec<WrittenView>,
     /// The total number of client writes in the dataset.

@@ -1,5 +1,6 @@
 //! The replicated state machine of an etcd member: its store, and the requests that await a reply.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -194,7 +195,7 @@ impl Replicated for Keys {
         self.waiting.clear();
     }
 
-    fn values(&self) -> SortedMap<String, String> {
+    fn values(&self) -> BTreeMap<String, String> {
         let all = RangeRequest {
             key: Vec::from([0]),
             range_end: Vec::from([0]),

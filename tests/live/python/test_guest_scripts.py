@@ -9,6 +9,7 @@ import socket
 import struct
 
 import pytest
+from guest_twin import COUNT
 from quorate.resp import NEED_MORE, Decoder, encode_command
 from quorate.sim import World
 
@@ -368,7 +369,7 @@ EXPRESSIONS = {
 @pytest.mark.parametrize("name", EXPRESSIONS)
 def test_random_input(compare, protocol, name):
     chance = random.Random(protocol)
-    compare(("EVAL", f"{SHOW} return show({{{EXPRESSIONS[name](chance)}}})", 0) for _ in range(1_000))
+    compare(("EVAL", f"{SHOW} return show({{{EXPRESSIONS[name](chance)}}})", 0) for _ in range(COUNT // 5))
 
 
 def test_random_replies(compare, protocol):
