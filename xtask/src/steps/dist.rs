@@ -58,7 +58,7 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
     });
 
     if only.is_none() && !lab_only && !check {
-        plan::announce("Building the release packages", 15, &steps);
+        plan::announce("Building the release packages", "well over 10 minutes", &steps);
     }
     let outcome = plan::run(steps, progress);
     match check {
@@ -79,7 +79,7 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
 pub(crate) fn prepare(args: Arguments) -> Result<bool, String> {
     args::end(args)?;
     let steps = plan::select(javascript(Purpose::Source), |step| step.name == NPM_PACKAGE);
-    plan::announce("Building the npm package", 5, &steps);
+    plan::announce("Building the npm package", "up to 7 minutes", &steps);
     plan::require_tools(&steps)?;
     Ok(plan::run(steps, Progress::Brief).succeeded())
 }

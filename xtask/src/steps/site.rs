@@ -37,7 +37,7 @@ pub(crate) fn docs(mut args: Arguments) -> Result<bool, String> {
     steps.extend(site(purpose, DEMO_PAGE));
     steps.extend(server.iter().map(|server| server.step(FOLDER).after(&[SITE])));
     let steps = plan::select(steps, |step| [SITE, SERVE].contains(&step.name));
-    plan::announce(&format!("Building the site in {FOLDER}"), 10, &steps);
+    plan::announce(&format!("Building the site in {FOLDER}"), "several minutes", &steps);
     plan::require_tools(&steps)?;
     let outcome = plan::run(steps, Progress::Brief);
     if let (Some(server), Some(address)) = (&server, outcome.output(SERVE)) {

@@ -44,8 +44,8 @@ pub(crate) fn test(mut args: Arguments) -> Result<bool, String> {
         None => only.is_none() || step.live,
     });
     match (is_quick, only.is_none() && named.is_empty()) {
-        (true, true) => plan::announce("Running the quick tests", 6, &steps),
-        (false, true) => plan::announce("Running all tests", 30, &steps),
+        (true, true) => plan::announce("Running the quick tests", "up to 10 minutes", &steps),
+        (false, true) => plan::announce("Running all tests", "about 45 minutes", &steps),
         (_, false) => {}
     }
     Ok(run(steps, progress))

@@ -24,8 +24,8 @@ use crate::step::{Language, Step};
 const PURPOSE: Purpose = Purpose::Demo;
 
 /// The rounded build times of the page and of the whole demo, from `docs/performance.md`.
-const PAGE_MINUTES: u32 = 3;
-const MINUTES: u32 = 6;
+const PAGE_DURATION: &str = "about 4 minutes";
+const DURATION: &str = "about 8 minutes";
 
 /// Replies of a real server, and the commands that it was sent.
 const RECORDINGS: &str = "tests/corpus/recordings";
@@ -66,11 +66,11 @@ pub(crate) fn demo(mut args: Arguments) -> Result<bool, String> {
     }
     if lab_only {
         steps.retain(|step| !step.is_background);
-        plan::announce("Building Quorum Lab", PAGE_MINUTES, &steps);
+        plan::announce("Building Quorum Lab", PAGE_DURATION, &steps);
         plan::require_tools(&steps)?;
     } else {
-        let activity = format!("Building Quorum Lab (about {PAGE_MINUTES} minutes), then the demo in four languages");
-        plan::announce(&activity, MINUTES, &steps);
+        let activity = format!("Building Quorum Lab ({PAGE_DURATION}), then the demo in four languages");
+        plan::announce(&activity, DURATION, &steps);
     }
     let outcome = plan::run(steps, progress);
 
