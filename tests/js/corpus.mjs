@@ -146,8 +146,8 @@ export function quote(bytes) {
 /** The ways in which input is cut. */
 function* splits(bytes) {
   yield [bytes];
-  // Outside a full sweep, long inputs come in larger pieces.
-  const scale = globalThis.process?.env.QUORATE_FULL ? 1 : 1 + Math.floor(bytes.length / 500);
+  // In Node, long inputs come in larger pieces outside a full sweep. A browser has no later sweep, so it runs them all.
+  const scale = globalThis.process && !process.env.QUORATE_FULL ? 1 + Math.floor(bytes.length / 500) : 1;
   for (const size of [scale, 7 * scale]) {
     const pieces = [];
     for (let at = 0; at < bytes.length; at += size) pieces.push(bytes.subarray(at, at + size));

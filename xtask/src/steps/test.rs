@@ -65,13 +65,12 @@ pub(crate) fn interop(args: Arguments) -> Result<bool, String> {
 }
 
 fn interop_steps() -> Vec<Step> {
-    let in_full = |step: Step| match step.is_sampled {
+    let is_wanted = |step: &Step| step.is_interop || step.is_sampled;
+    let in_full = |step: Step| match is_wanted(&step) {
         true => step.env("QUORATE_FULL", "1"),
         false => step,
     };
-    plan::select(steps().into_iter().map(in_full).collect(), |step| {
-        step.is_interop || step.is_sampled
-    })
+    plan::select(steps().into_iter().map(in_full).collect(), is_wanted)
 }
 
 fn sentinel_suite(source: &str) -> Vec<Step> {
