@@ -786,7 +786,7 @@ mod tests {
             include_str!("../../core/src/replication/error.rs"),
             include_str!("../../core/src/cluster/topology/error.rs"),
             include_str!("../../core/src/cluster/merge.rs"),
-            include_str!("../../core/src/cluster/command/keys.rs"),
+            include_str!("../../core/src/command/keys.rs"),
             include_str!("../../core/src/cluster/routing/plan.rs"),
             include_str!("../../core/src/cluster/routing/merge.rs"),
             include_str!("../../core/src/cluster/routing/router/output.rs"),

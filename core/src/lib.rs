@@ -69,6 +69,8 @@ pub mod client;
 pub mod cluster;
 #[doc(hidden)]
 pub mod collections;
+#[cfg(feature = "cluster")]
+mod command;
 #[cfg(feature = "serde")]
 mod de;
 mod hash;

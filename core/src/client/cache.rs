@@ -14,8 +14,8 @@ use super::context::Context;
 use super::outbox::{Outbox, Queued};
 use super::queue::{PendingRequest, RequestKind};
 use super::stats::Stats;
-use crate::cluster::{CommandFlag, CommandInfo, keys_of};
 use crate::collections::SortedMap;
+use crate::command::{CommandFlag, CommandInfo, keys_of};
 use crate::resp::{View, write_command};
 
 /// The commands whose reply depends only on the value of their first argument; sorted.

@@ -15,7 +15,8 @@ use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
 use super::routed::Routed;
 use super::timers::earlier;
 use super::topology::{MAP_REQUEST, Topology};
-use crate::cluster::{Address, Binding, CommandName, MergeError, PlanError, RouteError, Router, RouterConfig, SlotMap};
+use crate::cluster::{Address, MergeError, PlanError, RouteError, Router, RouterConfig, SlotMap};
+use crate::command::{Binding, CommandName};
 use crate::resp::{Value, with_slices, write_command};
 
 #[derive(Clone, Debug)]

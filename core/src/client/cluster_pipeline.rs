@@ -15,8 +15,9 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::queue::{PendingRequest, command_size};
-use crate::cluster::{Router, spans_shards};
+use crate::cluster::Router;
 use crate::collections::{SortedMap, SortedSet};
+use crate::command::spans_shards;
 
 /// The placeholder send ID of a delayed command that has not succeeded yet.
 const UNFINISHED: u64 = u64::MAX;

@@ -8,7 +8,8 @@ use super::error::Error;
 use super::maintenance::EndpointType;
 use super::recovery::Recovery;
 use super::url::UrlError;
-use crate::cluster::{Address, CommandTraits, Instead, ReadPolicy, Waits};
+use crate::cluster::{Address, ReadPolicy};
+use crate::command::{CommandTraits, Instead, Waits};
 use crate::resp::Limits;
 use crate::secrets::debug_without_secrets;
 

@@ -66,7 +66,7 @@ pub(super) mod fixture {
     use super::*;
     use crate::client::connection::{Purpose, State};
     use crate::client::queue::RequestKind;
-    use crate::cluster::CommandTraits;
+    use crate::command::CommandTraits;
 
     pub(crate) struct Fixture {
         config: Config,

@@ -3,7 +3,8 @@
 use alloc::boxed::Box;
 use alloc::string::String;
 
-use crate::cluster::{Address, Instead, RouteError};
+use crate::cluster::{Address, RouteError};
+use crate::command::Instead;
 use crate::resp;
 use crate::sentinel::discovery::Failure;
 

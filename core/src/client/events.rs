@@ -4,7 +4,8 @@ use alloc::string::String;
 use core::fmt;
 
 use super::error::display_name;
-use crate::cluster::{Address, CommandName};
+use crate::cluster::Address;
+use crate::command::CommandName;
 
 /// What an [`Event`] reports. Each kind lists the fields that it sets.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

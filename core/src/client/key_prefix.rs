@@ -4,8 +4,8 @@ use alloc::borrow::Cow;
 use alloc::vec::Vec;
 
 use super::error::{Error, display_name};
-use crate::cluster::{CommandInfo, CommandName, KeyAccess, KeysError, keys_of};
 use crate::collections::SortedMap;
+use crate::command::{CommandInfo, CommandName, KeyAccess, KeysError, keys_of};
 use crate::resp::Value;
 
 #[derive(Clone, Debug, Default)]

@@ -3,7 +3,7 @@
 use alloc::string::String;
 
 use super::error::display_name;
-use crate::cluster::CommandInfo;
+use crate::command::CommandInfo;
 
 /// The first words of the errors of Redis and Valkey.
 const ERROR_CODES: &str = "ASK BUSY BUSYGROUP BUSYKEY CLUSTERDOWN CROSSSLOT DENIED ERR EXECABORT INVALIDOBJ IOERR LOADING \

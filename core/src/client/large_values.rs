@@ -7,8 +7,8 @@ use core::ops::Range;
 use super::cluster::caller_request;
 use super::context::Context;
 use super::outbox::{Queued, UNBOUNDED};
-use crate::cluster::{CommandInfo, keys_of};
 use crate::collections::SortedMap;
+use crate::command::{CommandInfo, keys_of};
 use crate::resp::{Decoder, View, write_command};
 
 /// The size in bytes from which a value costs less to pass by reference than to copy.

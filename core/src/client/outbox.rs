@@ -12,7 +12,8 @@ use super::error::Error;
 use super::events::{Event, EventKind, Level};
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 use super::stats::Stats;
-use crate::cluster::{Address, CommandName, Redirect};
+use crate::cluster::{Address, Redirect};
+use crate::command::CommandName;
 use crate::resp::{Encoder, Limits, Value};
 
 /// An output that owns its data. These are emitted before any connection is processed.

@@ -10,7 +10,8 @@ use alloc::vec::Vec;
 use super::connection::Connection;
 use super::outbox::{Outbox, Queued};
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
-use crate::cluster::{Binding, Redirect};
+use crate::cluster::Redirect;
+use crate::command::Binding;
 
 #[derive(Clone, Debug)]
 pub(super) struct HeldReply {

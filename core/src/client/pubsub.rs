@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use super::outbox::UNBOUNDED;
 use super::output::Output;
-use crate::cluster::is_node_local;
 use crate::collections::SortedSet;
+use crate::command::is_node_local;
 use crate::resp::{Decoder, View, write_command};
 
 /// The kind of a subscription.

@@ -5,8 +5,8 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use super::config::Config;
-use crate::cluster::{Binding, CommandName, CommandTraits, Waits};
 use crate::collections::SortedMap;
+use crate::command::{Binding, CommandName, CommandTraits, Waits};
 
 /// The request number of a command that no caller waits for. Callers' requests are numbered from 1.
 pub(super) const INTERNAL: u64 = 0;

@@ -11,8 +11,9 @@ use super::nodes::NodeLists;
 use super::queue::INTERNAL;
 use super::scripts::Scripts;
 use super::writes::LeadingWait;
-use crate::cluster::{Address, CommandCache, CommandTraits};
+use crate::cluster::Address;
 use crate::collections::SortedMap;
+use crate::command::{CommandCache, CommandTraits};
 
 /// The most requests whose servers are remembered for a driver that does not ask for them.
 const MAX_PEERS: usize = 1 << 16;

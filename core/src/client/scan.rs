@@ -15,8 +15,9 @@ use super::connection::{Connection, Purpose};
 use super::context::Context;
 use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
-use crate::cluster::{Address, Binding, scan_restart_cursor};
+use crate::cluster::{Address, scan_restart_cursor};
 use crate::collections::SortedMap;
+use crate::command::Binding;
 use crate::resp::{Value, View};
 
 /// How many issued cursors are remembered.

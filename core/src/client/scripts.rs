@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use sha1_smol::Sha1;
 
 use super::queue::PendingRequest;
-use crate::cluster::CommandName;
 use crate::collections::SortedMap;
+use crate::command::CommandName;
 
 /// The start of the server's own error. A script may return another `NOSCRIPT` error after it has written.
 const NOT_CACHED: &[u8] = b"-NOSCRIPT No matching script";

@@ -11,8 +11,9 @@ use super::outbox::{Queued, UNBOUNDED};
 use super::pool::Connections;
 use super::queue::{INTERNAL, PendingRequest, RequestKind};
 use super::waits::SharedWaits;
-use crate::cluster::{Address, Binding, CommandName, Redirect, key_slot, keys_of, spans_shards};
+use crate::cluster::{Address, Redirect, key_slot};
 use crate::collections::SortedMap;
+use crate::command::{Binding, CommandName, keys_of, spans_shards};
 use crate::resp::{Decoder, write_command};
 
 /// The state that a session's commands have set on its connection.

@@ -15,8 +15,9 @@ use super::events::{Event, EventKind, Level};
 use super::outbox::Queued;
 use super::pubsub::{self, Channels, Incoming, Subscribed, Subscription, subscription_of};
 use super::queue::{PendingRequest, RequestKind, RequestQueue};
-use crate::cluster::{Address, ClusterNode, CommandName, Health, NodeRole, SlotMap, is_node_local, key_slot};
+use crate::cluster::{Address, ClusterNode, Health, NodeRole, SlotMap, key_slot};
 use crate::collections::SortedMap;
+use crate::command::{CommandName, is_node_local};
 use crate::resp::write_command;
 
 fn subscribe_command((channels, name): &Subscription) -> Vec<u8> {

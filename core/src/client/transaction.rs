@@ -4,7 +4,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::Error;
-use crate::cluster::{CommandName, Redirect};
+use crate::cluster::Redirect;
+use crate::command::CommandName;
 use crate::resp::{Value, View};
 
 /// Returns the text of an error reply.

@@ -5,6 +5,7 @@ use alloc::string::String;
 use core::fmt;
 
 use crate::hash::pinned;
+use crate::text::number;
 
 /// A node's host and client port. The host is an IP address or a host name, without brackets.
 #[pinned]
@@ -85,19 +86,4 @@ impl fmt::Display for Address {
             false => write!(f, "{}:{}", self.host, self.port),
         }
     }
-}
-
-/// Parses an unsigned decimal number. Returns `None` unless `text` is all digits and the value fits in `T`.
-pub(super) fn number<T: TryFrom<u64>>(text: &[u8]) -> Option<T> {
-    if text.is_empty() || text.len() > 20 {
-        return None;
-    }
-    let mut number = 0_u64;
-    for &digit in text {
-        if !digit.is_ascii_digit() {
-            return None;
-        }
-        number = number.checked_mul(10)?.checked_add(u64::from(digit - b'0'))?;
-    }
-    T::try_from(number).ok()
 }

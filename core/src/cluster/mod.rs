@@ -37,8 +37,6 @@
 mod address;
 #[cfg(feature = "cluster")]
 pub mod bus;
-#[cfg(feature = "cluster")]
-mod command;
 pub mod crc16;
 #[cfg(feature = "cluster")]
 mod diff;
@@ -62,14 +60,12 @@ mod tag;
 #[cfg(feature = "cluster")]
 mod topology;
 
-pub use address::Address;
 #[cfg(feature = "cluster")]
-pub use command::{
+pub use crate::command::{
     BeginSearch, CommandFlag, CommandInfo, CommandName, FindKeys, Instead, KeyAccess, KeyPosition, KeySpec, KeysError,
     RequestPolicy, ResponsePolicy, keys_of,
 };
-#[cfg(feature = "client")]
-pub(crate) use command::{Binding, CommandCache, CommandTraits, Waits, is_node_local, spans_shards};
+pub use address::Address;
 #[cfg(feature = "cluster")]
 pub use diff::{Change, Why};
 #[cfg(feature = "cluster")]

@@ -3,7 +3,8 @@
 use core::fmt;
 
 use super::SLOTS;
-use super::address::{Address, number, port_or};
+use super::address::{Address, port_or};
+use crate::text::number;
 
 /// The starts of the rejections of Redis 7.0 to 8.8 and Valkey 9.1. A script's first write on a replica adds its line.
 const SERVER_TEXTS: [&str; 8] = [

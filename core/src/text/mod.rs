@@ -87,3 +87,19 @@ impl NotText {
         Self { line }
     }
 }
+
+/// Parses an unsigned decimal number. Returns `None` unless `text` is all digits and the value fits in `T`.
+#[cfg(feature = "resp")]
+pub(crate) fn number<T: TryFrom<u64>>(text: &[u8]) -> Option<T> {
+    if text.is_empty() || text.len() > 20 {
+        return None;
+    }
+    let mut number = 0_u64;
+    for &digit in text {
+        if !digit.is_ascii_digit() {
+            return None;
+        }
+        number = number.checked_mul(10)?.checked_add(u64::from(digit - b'0'))?;
+    }
+    T::try_from(number).ok()
+}

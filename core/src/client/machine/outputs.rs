@@ -16,7 +16,8 @@ use crate::client::outbox::{Queued, UNBOUNDED, encoded};
 use crate::client::output::Output;
 use crate::client::pubsub;
 use crate::client::queue::INTERNAL;
-use crate::cluster::{Address, CommandTraits};
+use crate::cluster::Address;
+use crate::command::CommandTraits;
 use crate::resp::{Decoder, View, with_slices};
 
 /// The data that the last output borrows.

@@ -281,7 +281,7 @@ impl Client {
         let waited_ms = self.now.saturating_sub(first.queued_at);
         let is_replica = redirect.as_ref().is_some_and(Redirect::is_replica_error);
         let rejection = redirect.filter(|redirect| {
-            first.binding.survives(redirect, waited_ms) && first.tries < self.max_tries(index, redirect)
+            redirect.allows_resend(first.binding, waited_ms) && first.tries < self.max_tries(index, redirect)
         });
         if is_replica && self.connections[index].purpose == Purpose::Dedicated {
             self.connections.drain(index);

@@ -12,7 +12,8 @@ use crate::client::outbox::Queued;
 use crate::client::queue::{PendingRequest, RequestKind, command_size};
 use crate::client::topology::{MAP_REQUEST, addresses, role_of};
 use crate::client::transaction::{Outcome, error_text};
-use crate::cluster::{Address, Binding, MergeError, NodeRole, Redirect, RouteError, Router, RouterOutput};
+use crate::cluster::{Address, MergeError, NodeRole, Redirect, RouteError, Router, RouterOutput};
+use crate::command::Binding;
 use crate::resp::{Value, with_slices, write_command};
 
 impl Client {

@@ -11,7 +11,7 @@ use crate::client::key_prefix::Submission;
 use crate::client::queue::{PendingRequest, RequestKind, command_size};
 use crate::client::session::{Place, Route, with_command};
 use crate::client::writes::is_needed_for_wait;
-use crate::cluster::{Binding, CommandTraits, Instead};
+use crate::command::{Binding, CommandTraits, Instead};
 use crate::resp::write_command;
 
 impl Client {

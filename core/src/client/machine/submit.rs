@@ -15,7 +15,8 @@ use crate::client::outbox::Queued;
 use crate::client::pubsub::Channels;
 use crate::client::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
 use crate::client::session::{AfterCancel, keys_in};
-use crate::cluster::{Address, Binding, CommandTraits, ReadPolicy, Waits, key_slot};
+use crate::cluster::{Address, ReadPolicy, key_slot};
+use crate::command::{Binding, CommandTraits, Waits};
 use crate::resp::{with_slices, write_command};
 
 impl Client {

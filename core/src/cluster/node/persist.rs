@@ -8,8 +8,8 @@ use super::error::Error;
 use super::machine::Node;
 use super::peer::PeerIndex;
 use crate::cluster::SLOTS;
-use crate::cluster::address::number;
 use crate::cluster::bus::{NodeFlags, NodeId};
+use crate::text::number;
 
 impl Node {
     pub(super) fn load(&mut self, text: &str) -> Result<(), Error> {

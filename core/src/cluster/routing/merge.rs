@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::plan::{Plan, Scope};
-use crate::cluster::command::ResponsePolicy;
+use crate::command::ResponsePolicy;
 use crate::hash::pinned;
 use crate::resp::Value;
 

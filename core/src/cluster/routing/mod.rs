@@ -4,6 +4,7 @@ mod merge;
 mod plan;
 mod pubsub;
 mod read;
+mod resend;
 mod router;
 mod serve;
 

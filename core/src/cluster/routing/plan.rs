@@ -3,14 +3,16 @@
 use alloc::vec::Vec;
 
 use super::read::ReadRouter;
-#[cfg(feature = "serde")]
-use crate::cluster::command::by_name;
-use crate::cluster::command::{
-    CommandInfo, CommandName, FindKeys, KeyPosition, KeysError, RequestPolicy, ResponsePolicy, known_keys,
-};
+use crate::cluster::SLOTS;
 use crate::cluster::map::SlotMap;
 use crate::cluster::slots::{SlotGroups, key_slot, key_slots};
+#[cfg(feature = "serde")]
+use crate::command::by_name;
+use crate::command::{
+    CommandInfo, CommandName, FindKeys, KeyPosition, KeysError, RequestPolicy, ResponsePolicy, known_keys,
+};
 use crate::hash::pinned;
+use crate::text::number;
 
 /// The reason why a command cannot be routed.
 #[pinned]
@@ -319,4 +321,19 @@ fn primaries(map: &SlotMap) -> Vec<u16> {
 fn all_nodes(map: &SlotMap) -> Vec<u16> {
     let reachable = |index: &u16| map.node(*index).is_some_and(|node| node.address.is_some());
     (0..map.nodes().len() as u16).filter(reachable).collect()
+}
+
+/// Returns the slot of a command without keys that only the slot's owner answers correctly.
+pub(super) fn implied_slot<A: AsRef<[u8]>>(name: CommandName, argv: &[A]) -> Option<u16> {
+    let mut arguments = argv.iter().skip(2).map(AsRef::as_ref);
+    match name {
+        "cluster|countkeysinslot" | "cluster|flushslot" | "cluster|getkeysinslot" => {
+            number(arguments.next()?).filter(|slot| *slot < SLOTS)
+        }
+        "pubsub|shardnumsub" => {
+            let slot = key_slot(arguments.next()?);
+            arguments.all(|channel| key_slot(channel) == slot).then_some(slot)
+        }
+        _ => None,
+    }
 }

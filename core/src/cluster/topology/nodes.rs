@@ -7,8 +7,9 @@ use alloc::vec::Vec;
 use super::error::{Location, TopologyError};
 use super::reply::{NodeIndices, claim};
 use crate::cluster::SLOTS;
-use crate::cluster::address::{Address, number, port_or};
+use crate::cluster::address::{Address, port_or};
 use crate::cluster::map::{ClusterNode, Health, NodeRole, OpenSlot, OpenWay, Shard, SlotMap};
+use crate::text::number;
 
 /// A longer chain of replicas counts as a cycle, which can occur during a failover. Servers shorten chains at once.
 const MAX_CHAIN: usize = 64;

@@ -11,9 +11,10 @@ use hashbrown::hash_map::Entry;
 use super::error::{Location, TopologyError};
 use super::value::Reply;
 use crate::cluster::SLOTS;
-use crate::cluster::address::{Address, number, port_or};
+use crate::cluster::address::{Address, port_or};
 use crate::cluster::map::{ClusterNode, Health, NodeRole, Shard, SlotMap};
 use crate::collections::SortedMap;
+use crate::text::number;
 
 impl SlotMap {
     /// Parses the reply to `CLUSTER SLOTS`. `asked` is the address of the queried node. It replaces empty hosts and

@@ -261,7 +261,7 @@ fn extend_table(described: &[Described]) {
     commands.extend(CommandInfo::ALL);
     commands.sort_by_key(|command| command.name);
     commands.dedup_by_key(|command| command.name);
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../core/src/cluster/command/table.rs");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../core/src/command/table.rs");
     std::fs::write(path, source(&commands)).expect("the table is written");
 }
 

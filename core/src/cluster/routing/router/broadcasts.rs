@@ -11,7 +11,7 @@ impl Router {
     /// that later commands neither wait nor overtake it. Health checks, reports and kills need no new map.
     #[cfg(feature = "client")]
     pub(crate) fn confirm_nodes(&mut self, id: u64, now: u64) {
-        use crate::cluster::ResponsePolicy::{OneSucceeded, Special};
+        use crate::command::ResponsePolicy::{OneSucceeded, Special};
 
         let request = self.requests.get(id).filter(|request| request.commands.len() == 1);
         if request.and_then(|request| request.plan.as_ref()).is_some_and(|plan| {

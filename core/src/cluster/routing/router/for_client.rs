@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use super::request::Part;
 use super::{NO_REQUEST, RouteError, Router};
-use crate::cluster::command::{CommandInfo, KeysError, keys_of, known_keys};
 use crate::cluster::routing::plan::{PlanError, plan};
 use crate::cluster::{Address, ReadPolicy, ReadRouter, key_slot};
+use crate::command::{CommandInfo, KeysError, keys_of, known_keys};
 
 /// A command that is sent once takes a request ID and then a send ID.
 pub(crate) const IDS_PER_COMMAND: u64 = 2;

@@ -4,10 +4,10 @@ use alloc::vec::Vec;
 
 use super::request::Request;
 use super::{RouteError, Router};
-use crate::cluster::command::{CommandInfo, KeyPosition, KeysError};
 use crate::cluster::routing::plan::{Plan, PlanError, plan, plan_known};
 use crate::cluster::routing::read::ReadRouter;
 use crate::collections::SortedMap;
+use crate::command::{CommandInfo, KeyPosition, KeysError};
 use crate::hash::pinned;
 use crate::resp::Value;
 

@@ -29,15 +29,15 @@ pub(crate) use scan::{cursor as scan_cursor, restart_cursor as scan_restart_curs
 use zones::Zones;
 
 use super::merge::merge;
-use super::plan::{PlanError, plan_for_slot};
+use super::plan::{PlanError, implied_slot, plan_for_slot};
 use super::read::{ReadPolicy, ReadRouter};
 use crate::added::{Added, Unhashed};
 use crate::cluster::address::Address;
-use crate::cluster::command::{Binding, CommandInfo, KeysError, Waits, implied_slot, instead_of, keys_of, waits_of};
 use crate::cluster::map::{Health, NodeRole, SlotMap};
 use crate::cluster::redirect::Redirect;
 use crate::cluster::{SLOTS, key_slot};
 use crate::collections::{SharedSort, SortedMap, SortedSet};
+use crate::command::{Binding, CommandInfo, KeysError, Waits, instead_of, keys_of, waits_of};
 use crate::hash::{self, pinned};
 use crate::random::Random;
 use crate::resp::{Value, write_command};
@@ -809,10 +809,7 @@ impl Router {
         let Some(redirect) = redirect.map(|redirect| redirect.seen_at(&flight.node)) else {
             return self.complete_part(request, part, Some(reply));
         };
-        if !traits()
-            .binding
-            .survives(&redirect, now.saturating_sub(*flight.sent_at))
-        {
+        if !redirect.allows_resend(traits().binding, now.saturating_sub(*flight.sent_at)) {
             if flight.waits.is_dedicated() {
                 self.request_map(now);
             }

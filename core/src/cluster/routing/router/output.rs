@@ -4,10 +4,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::cluster::address::Address;
-use crate::cluster::command::Instead;
 use crate::cluster::diff::Change;
 use crate::cluster::routing::merge::MergeError;
 use crate::cluster::routing::plan::PlanError;
+use crate::command::Instead;
 use crate::hash::pinned;
 use crate::resp::Value;
 

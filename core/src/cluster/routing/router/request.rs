@@ -4,9 +4,9 @@ use alloc::vec::Vec;
 
 use crate::added::Added;
 use crate::cluster::address::Address;
-use crate::cluster::command::CommandTraits;
 use crate::cluster::routing::plan::{self, Plan};
 use crate::collections::{SharedSort, SortedMap, SortedSet};
+use crate::command::CommandTraits;
 use crate::hash::pinned;
 use crate::resp::Value;
 

@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 
 use super::request::Request;
 use crate::cluster::SLOTS;
-use crate::cluster::address::number;
 use crate::cluster::map::SlotMap;
 use crate::collections::SortedSet;
 use crate::resp::Value;
+use crate::text::number;
 
 const SLOT_BITS: u32 = SLOTS.trailing_zeros();
 

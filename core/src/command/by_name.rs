@@ -7,16 +7,11 @@ use serde::ser::Serializer;
 
 use super::{CommandInfo, CommandName};
 
-pub(in crate::cluster) fn serialize<S: Serializer>(
-    command: &&'static CommandInfo,
-    serializer: S,
-) -> Result<S::Ok, S::Error> {
+pub(crate) fn serialize<S: Serializer>(command: &&'static CommandInfo, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(command.name)
 }
 
-pub(in crate::cluster) fn deserialize<'de, D: Deserializer<'de>>(
-    deserializer: D,
-) -> Result<&'static CommandInfo, D::Error> {
+pub(crate) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<&'static CommandInfo, D::Error> {
     let name = String::deserialize(deserializer)?;
     if name.is_empty() {
         return Ok(&CommandInfo::UNKNOWN);
@@ -28,6 +23,6 @@ pub(in crate::cluster) fn deserialize<'de, D: Deserializer<'de>>(
 }
 
 /// Deserializes a command, and returns only its name.
-pub(in crate::cluster) fn name<'de, D: Deserializer<'de>>(deserializer: D) -> Result<CommandName, D::Error> {
+pub(crate) fn name<'de, D: Deserializer<'de>>(deserializer: D) -> Result<CommandName, D::Error> {
     deserialize(deserializer).map(|command| command.name)
 }

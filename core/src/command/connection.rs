@@ -177,7 +177,7 @@ mod tests {
     use alloc::vec::Vec;
 
     use super::*;
-    use crate::cluster::CommandInfo;
+    use crate::command::CommandInfo;
 
     #[test]
     fn the_table_is_sorted() {

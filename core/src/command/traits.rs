@@ -2,11 +2,6 @@
 
 use super::connection::{Instead, Waits, instead_of, waits_of};
 use super::{CommandFlag, CommandInfo, CommandName};
-use crate::cluster::address::number;
-use crate::cluster::{Redirect, SLOTS, key_slot};
-
-/// A rejection that took longer has ended a command that was blocked, in milliseconds.
-const PROMPT_REPLY_MS: u64 = 1_000;
 
 /// The context on which a command's meaning depends, beside its arguments and the data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -27,22 +22,6 @@ impl Binding {
     /// Returns whether the command keeps its meaning if it is sent again after a lost connection.
     pub(crate) fn survives_loss(self) -> bool {
         matches!(self, Self::None | Self::Cursor)
-    }
-
-    /// Returns whether it keeps its meaning if it is sent again after a rejection that took `waited_ms`.
-    pub(crate) fn survives(self, rejection: &Redirect, waited_ms: u64) -> bool {
-        match self {
-            Self::Connection => false,
-            Self::Moment => match rejection {
-                Redirect::Unblocked => false,
-                // These also end a blocked command.
-                Redirect::Moved { .. } | Redirect::Ask { .. } | Redirect::ClusterDown | Redirect::Redirect { .. } => {
-                    waited_ms < PROMPT_REPLY_MS
-                }
-                _ => true,
-            },
-            Self::None | Self::Node | Self::Cursor => true,
-        }
     }
 }
 
@@ -114,21 +93,6 @@ pub(crate) fn spans_shards(name: CommandName) -> bool {
                 "delete" | "exists" | "flush" | "load" | "restore"
             )
     )
-}
-
-/// Returns the slot of a command without keys that only the slot's owner answers correctly.
-pub(crate) fn implied_slot<A: AsRef<[u8]>>(name: CommandName, argv: &[A]) -> Option<u16> {
-    let mut arguments = argv.iter().skip(2).map(AsRef::as_ref);
-    match name {
-        "cluster|countkeysinslot" | "cluster|flushslot" | "cluster|getkeysinslot" => {
-            number(arguments.next()?).filter(|slot| *slot < SLOTS)
-        }
-        "pubsub|shardnumsub" => {
-            let slot = key_slot(arguments.next()?);
-            arguments.all(|channel| key_slot(channel) == slot).then_some(slot)
-        }
-        _ => None,
-    }
 }
 
 /// Returns whether a channel, or one that a pattern may match, has keyspace events. Each node publishes only its own.

@@ -1,7 +1,7 @@
 //! Command metadata: which arguments are keys, how they are accessed, and how a cluster routes the command.
 
 #[cfg(feature = "serde")]
-pub(super) mod by_name;
+pub(crate) mod by_name;
 mod connection;
 mod keys;
 #[cfg(feature = "client")]
@@ -15,9 +15,9 @@ use crate::hash::pinned;
 
 pub use connection::Instead;
 pub(crate) use connection::{Waits, instead_of, waits_of};
-pub(super) use keys::known_keys;
+pub(crate) use keys::known_keys;
 pub use keys::{KeyAccess, KeyPosition, KeysError, keys_of};
-pub(crate) use traits::{Binding, CommandTraits, implied_slot};
+pub(crate) use traits::{Binding, CommandTraits};
 #[cfg(feature = "client")]
 pub(crate) use {recent::CommandCache, traits::is_node_local, traits::spans_shards};
 
@@ -243,7 +243,7 @@ static LETTERS: [u16; 27] = {
 };
 
 /// A command name in the tables' format: lowercase, with a subcommand after a `|`.
-pub(super) struct Folded {
+pub(crate) struct Folded {
     bytes: [u8; Self::LONGEST],
     len: usize,
 }
@@ -253,7 +253,7 @@ impl Folded {
     const LONGEST: usize = 32;
 
     /// Returns `None` if the name is longer than `LONGEST`.
-    pub(super) fn new(name: &[u8], sub: Option<&[u8]>) -> Option<Self> {
+    pub(crate) fn new(name: &[u8], sub: Option<&[u8]>) -> Option<Self> {
         let mut bytes = [0; Self::LONGEST];
         bytes.get_mut(..name.len())?.copy_from_slice(name);
         let mut len = name.len();
@@ -267,7 +267,7 @@ impl Folded {
         Some(Self { bytes, len })
     }
 
-    pub(super) fn as_bytes(&self) -> &[u8] {
+    pub(crate) fn as_bytes(&self) -> &[u8] {
         self.bytes.get(..self.len).unwrap_or_default()
     }
 }
@@ -277,7 +277,7 @@ impl CommandInfo {
     pub const ALL: &'static [Self] = table::COMMANDS;
 
     /// The fallback for a command that is not in the table. It is assumed to write.
-    pub(super) const UNKNOWN: Self = Self {
+    pub(crate) const UNKNOWN: Self = Self {
         name: "",
         arity: -1,
         flags: CommandFlag::Write as u32,
@@ -287,7 +287,7 @@ impl CommandInfo {
     };
 
     /// The fallback for a read-only command that is not in the table.
-    pub(super) const UNKNOWN_READ: Self = Self {
+    pub(crate) const UNKNOWN_READ: Self = Self {
         flags: CommandFlag::Readonly as u32,
         ..Self::UNKNOWN
     };

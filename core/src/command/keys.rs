@@ -137,7 +137,7 @@ pub fn keys_of<A: AsRef<[u8]>>(argv: &[A]) -> Result<Vec<KeyPosition>, KeysError
 }
 
 /// Like [`keys_of`], for a command that was already looked up.
-pub(in crate::cluster) fn known_keys<A: AsRef<[u8]>>(
+pub(crate) fn known_keys<A: AsRef<[u8]>>(
     info: &'static CommandInfo,
     argv: &[A],
 ) -> Result<Vec<KeyPosition>, KeysError> {
@@ -241,7 +241,7 @@ fn spec_keys<A: AsRef<[u8]>>(spec: &KeySpec, argv: &[A], keys: &mut Vec<KeyPosit
         }
         FindKeys::KeyNum { number, first, step } => {
             let argument = argv.get(begin + usize::from(number))?.as_ref();
-            let count = crate::cluster::address::number::<u32>(argument)?;
+            let count = crate::text::number::<u32>(argument)?;
             (begin + usize::from(first), count as usize, step)
         }
         FindKeys::Unknown => return Some(()),
