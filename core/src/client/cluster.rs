@@ -7,13 +7,12 @@ use alloc::vec::Vec;
 
 use super::cluster_pipeline::Pipelines;
 use super::config::{Config, Servers};
-use super::connection::{Connection, Purpose};
+use super::connection::{Connection, Purpose, earlier};
 use super::error::Error;
 use super::outbox::{Outbox, Queued};
 use super::pool::Connections;
 use super::queue::{INTERNAL, PendingRequest, RequestKind, command_size};
 use super::routed::Routed;
-use super::timers::earlier;
 use super::topology::{MAP_REQUEST, Topology};
 use crate::cluster::{Address, MergeError, PlanError, RouteError, Router, RouterConfig, SlotMap};
 use crate::command::{Binding, CommandName};

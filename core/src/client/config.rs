@@ -3,9 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::endpoint::AddressMapping;
+use super::address_map::AddressMapping;
+use super::endpoint_type::EndpointType;
 use super::error::Error;
-use super::maintenance::EndpointType;
 use super::recovery::Recovery;
 use super::url::UrlError;
 use crate::cluster::{Address, ReadPolicy};

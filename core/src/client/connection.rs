@@ -11,9 +11,9 @@ use super::pipeline::HeldReply;
 use super::pubsub::Subscribed;
 use super::queue::{INTERNAL, PendingRequest, RequestQueue};
 use super::retries::Retries;
-use super::scan::ServerId;
+use super::server_id::ServerId;
+use super::socket_writes::SocketWrites;
 use super::transaction::QueuedReplies;
-use super::writes::SocketWrites;
 use crate::cluster::Address;
 use crate::resp::{Decoder, Limits, View};
 
@@ -344,5 +344,15 @@ fn explain_tls_failure(cause: Option<&str>) -> String {
     match ["closed", "reset", "eof"].iter().any(|word| words.contains(word)) {
         true => format!("{cause} (before TLS was established; the server may be full, or not use TLS)"),
         false => cause.into(),
+    }
+}
+
+/// Returns the earlier of two timers. Drivers query the next timer after every read, and an iterator costs about twice
+/// as much.
+#[inline(always)]
+pub(super) fn earlier(one: Option<u64>, other: Option<u64>) -> Option<u64> {
+    match (one, other) {
+        (Some(one), Some(other)) => Some(one.min(other)),
+        _ => one.or(other),
     }
 }

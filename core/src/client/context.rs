@@ -4,7 +4,7 @@ use super::cluster::Cluster;
 use super::config::Config;
 use super::outbox::Outbox;
 use super::pool::Connections;
-use super::queue::PendingRequest;
+use super::queue::{PendingRequest, RequestKind};
 use crate::cluster::{Address, SlotMap};
 use crate::resp::write_command;
 
@@ -42,6 +42,14 @@ impl Context<'_> {
             .push(index, pending, self.now, |buffer| buffer.extend_from_slice(bytes));
     }
 
+    /// Asks a connection's server for its `run_id`, once on each socket.
+    pub(super) fn request_server_id(&mut self, index: usize) {
+        if !core::mem::replace(&mut self.connections[index].socket.server_id.is_requested, true) {
+            let pending = PendingRequest::internal(RequestKind::ServerId);
+            self.push(index, pending, &[b"INFO", b"server"]);
+        }
+    }
+
     pub(super) fn map(&self) -> Option<&SlotMap> {
         self.cluster.as_deref().map(Cluster::map)
     }
@@ -65,7 +73,6 @@ pub(super) mod fixture {
 
     use super::*;
     use crate::client::connection::{Purpose, State};
-    use crate::client::queue::RequestKind;
     use crate::command::CommandTraits;
 
     pub(crate) struct Fixture {

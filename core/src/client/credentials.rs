@@ -11,6 +11,7 @@ use super::connection::{Purpose, State};
 use super::context::Context;
 use super::events::{Event, EventKind, Level};
 use super::handshake::auth_command;
+use super::handshake::is_wrong_password;
 use super::outbox::Queued;
 use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
@@ -35,11 +36,6 @@ pub(super) struct Provider {
     is_same_user: bool,
     /// Whether an open connection has refused the last answer.
     was_refused: bool,
-}
-
-/// Returns whether an error reply says that a password is wrong.
-pub(super) fn is_wrong_password(error: &[u8]) -> bool {
-    error.starts_with(b"WRONGPASS") || error.starts_with(b"ERR invalid password")
 }
 
 /// The cause of a delay while the provider has not answered.

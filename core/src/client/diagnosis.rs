@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::config::{Config, Servers};
-use super::connection::{Connection, Purpose};
+use super::connection::{Connection, Purpose, earlier};
 use super::context::Context;
 use super::credentials::NO_ANSWER_YET;
 use super::error::Error;
@@ -15,7 +15,6 @@ use super::outbox::Outbox;
 use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
 use super::sentinel::Sentinels;
-use super::timers::earlier;
 use crate::cluster::Address;
 use crate::resp::{View, write_command};
 

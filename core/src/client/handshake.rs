@@ -7,8 +7,6 @@ use alloc::vec::Vec;
 
 use super::config::Config;
 use super::connection::Purpose;
-use super::credentials::is_wrong_password;
-use super::sentinel::Sentinels;
 use crate::resp::{View, with_slices, write_command};
 
 /// The command that a reply answers.
@@ -253,10 +251,7 @@ pub(super) fn auth_command(config: &Config) -> Option<Vec<&[u8]>> {
     )
 }
 
-/// Returns the settings for a connection's server: sentinels have their own.
-pub(super) fn config_for<'a>(purpose: Purpose, config: &'a Config, sentinels: Option<&'a Sentinels>) -> &'a Config {
-    match sentinels {
-        Some(sentinels) if purpose.is_sentinel() => &sentinels.config,
-        _ => config,
-    }
+/// Returns whether an error reply says that a password is wrong.
+pub(super) fn is_wrong_password(error: &[u8]) -> bool {
+    error.starts_with(b"WRONGPASS") || error.starts_with(b"ERR invalid password")
 }

@@ -103,6 +103,7 @@
 // - Connections keep the announced address; `endpoint.rs` maps it when a socket is opened. Redirects, slot maps and
 //   sentinels' answers compare equal without being mapped back.
 
+mod address_map;
 mod addresses;
 mod backlog;
 mod cache;
@@ -116,6 +117,7 @@ mod credentials;
 mod diagnosis;
 mod election;
 mod endpoint;
+mod endpoint_type;
 mod error;
 mod events;
 mod handshake;
@@ -142,7 +144,9 @@ mod scan;
 mod scan_progress;
 mod scripts;
 mod sentinel;
+mod server_id;
 mod session;
+mod socket_writes;
 mod stats;
 mod subscriptions;
 pub mod telemetry;
@@ -154,15 +158,16 @@ mod url_options;
 mod waits;
 mod writes;
 
+pub use address_map::AddressMapping;
 pub use addresses::Attempts;
 pub use config::{Config, Servers};
-pub use endpoint::{AddressMapping, ConnectOptions};
+pub use endpoint::ConnectOptions;
+pub use endpoint_type::EndpointType;
 pub use error::Error;
 pub use events::{Event, EventKind, Level};
 pub use labels::{command_name, is_server_error_code};
 pub use large_values::LARGE_VALUE;
 pub use machine::Client;
-pub use maintenance::EndpointType;
 pub use nodes::Nodes;
 pub use output::Output;
 pub use pubsub::Channels;

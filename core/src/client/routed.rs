@@ -8,9 +8,9 @@ use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
 use super::config::Config;
+use super::connection::earlier;
 use super::outbox::UNBOUNDED;
 use super::queue::PendingRequest;
-use super::timers::earlier;
 use crate::cluster::{Address, IDS_PER_COMMAND, RouteError, Router, RouterOutput};
 use crate::collections::SortedMap;
 use crate::resp::Decoder;

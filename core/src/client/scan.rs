@@ -27,37 +27,6 @@ const MAX_CURSORS: usize = 1024;
 /// integers.
 const ALIAS_BITS: Range<u32> = 44..53;
 
-/// The `run_id` of a socket's server.
-#[derive(Clone, Debug, Default)]
-pub(super) struct ServerId {
-    is_requested: bool,
-    run_id: Option<Vec<u8>>,
-}
-
-impl ServerId {
-    /// Asks a connection's server for its `run_id`, once on each socket.
-    pub(super) fn request(cx: &mut Context<'_>, index: usize) {
-        if !core::mem::replace(&mut cx.connections[index].socket.server_id.is_requested, true) {
-            cx.push(
-                index,
-                PendingRequest::internal(RequestKind::ServerId),
-                &[b"INFO", b"server"],
-            );
-        }
-    }
-
-    /// Returns whether two sockets are known to lead to different processes.
-    pub(super) fn differs(&self, other: &Self) -> bool {
-        self.run_id.is_some() && other.run_id.is_some() && self.run_id != other.run_id
-    }
-
-    /// Reads the reply to `INFO server`.
-    fn replied(&mut self, reply: &View<'_>) {
-        let mut lines = reply.as_bytes().unwrap_or_default().split(|byte| *byte == b'\n');
-        self.run_id = lines.find_map(|line| line.strip_prefix(b"run_id:")).map(<[u8]>::to_vec);
-    }
-}
-
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Server {
     address: Address,
@@ -235,16 +204,16 @@ impl Scans {
     pub(super) fn identify_server(&self, cx: &mut Context<'_>, index: usize) {
         let speaks_resp3 = !cx.config.resp2 && cx.connections.iter().all(|other| !other.skips_hello);
         match self.info {
-            _ if !matches!(cx.config.servers, Servers::One(_)) => ServerId::request(cx, index),
+            _ if !matches!(cx.config.servers, Servers::One(_)) => cx.request_server_id(index),
             // If the server closes the connection on `HELLO`, the queued `INFO` is dropped.
-            InfoSupport::Unknown if speaks_resp3 => ServerId::request(cx, index),
-            InfoSupport::Answered => ServerId::request(cx, index),
+            InfoSupport::Unknown if speaks_resp3 => cx.request_server_id(index),
+            InfoSupport::Answered => cx.request_server_id(index),
             InfoSupport::Closes => cx.connections[index].socket.server_id.is_requested = true,
             _ if cx.connections.iter().any(|other| other.purpose == Purpose::Probe) => {}
             _ => {
                 let probe = cx.connections.existing_or_new(None, Purpose::Probe);
                 cx.connections[probe].skips_hello = true;
-                ServerId::request(cx, probe);
+                cx.request_server_id(probe);
             }
         }
     }

@@ -13,7 +13,6 @@ use super::context::Context;
 use super::credentials::NO_ANSWER_YET;
 use super::error::Error;
 use super::events::{Event, EventKind, Level};
-use super::handshake::config_for;
 use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
 use crate::cluster::Address;
@@ -259,5 +258,13 @@ impl Sentinels {
         let failure = self.discovery.failure_of(*request).cloned();
         let refusal = self.refusal.clone().map(|(refusal, _)| refusal);
         refusal.or_else(|| Some(self.no_master_error(failure?)))
+    }
+}
+
+/// Returns the settings for a connection's server: sentinels have their own.
+pub(super) fn config_for<'a>(purpose: Purpose, config: &'a Config, sentinels: Option<&'a Sentinels>) -> &'a Config {
+    match sentinels {
+        Some(sentinels) if purpose.is_sentinel() => &sentinels.config,
+        _ => config,
     }
 }

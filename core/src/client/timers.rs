@@ -9,6 +9,7 @@ use alloc::vec::Vec;
 
 use super::cluster::{Cluster, caller_request};
 use super::config::{Config, Servers};
+use super::connection::earlier;
 use super::connection::{Connection, Purpose, State};
 use super::large_values::References;
 use super::pool::Connections;
@@ -19,16 +20,6 @@ use crate::cluster::Address;
 
 /// The slowest upload that is not taken for a dead server: about 1 Mbit/s.
 const MIN_UPLOAD_BYTES_PER_MS: u64 = 131;
-
-/// Returns the earlier of two timers. Drivers query the next timer after every read, and an iterator costs about twice
-/// as much.
-#[inline(always)]
-pub(super) fn earlier(one: Option<u64>, other: Option<u64>) -> Option<u64> {
-    match (one, other) {
-        (Some(one), Some(other)) => Some(one.min(other)),
-        _ => one.or(other),
-    }
-}
 
 /// How long a replaced server has to answer in any case, in milliseconds. A manual failover holds commands, and answers
 /// them with redirects at about the time that the other nodes learn of it.

@@ -5,10 +5,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::config::Config;
+use super::connection::earlier;
 use super::error::Error;
 use super::events::{Event, EventKind, Level};
 use super::outbox::Outbox;
-use super::timers::earlier;
 use super::transaction::error_text;
 use crate::cluster::{Address, Change, NodeRole, SlotMap};
 use crate::collections::SortedSet;

@@ -3,9 +3,9 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
+use super::address_map::AddressMapping;
 use super::config::{Config, Servers};
-use super::endpoint::AddressMapping;
-use super::maintenance::EndpointType;
+use super::endpoint_type::EndpointType;
 use super::url::{UrlError, address, decoded, decoded_optional};
 use crate::cluster::{Address, ReadPolicy};
 use crate::resp::split_inline;

@@ -16,7 +16,6 @@ use super::error::Error;
 use super::outbox::Queued;
 use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
-use super::scan::ServerId;
 use super::writes::{Writes, is_same_server, sibling, writers};
 use crate::cluster::{Address, Redirect};
 use crate::collections::{SortedMap, SortedSet};
@@ -299,7 +298,7 @@ impl SharedWaits {
         for (&index, &(send, call, is_forced)) in batches.iter() {
             // A name may lead to another server by the time that a second connection is needed.
             if self.writes.latest() > 0 && matches!(cx.config.servers, Servers::One(_)) {
-                ServerId::request(cx, index);
+                cx.request_server_id(index);
             }
             required.insert(send, self.writes.cover(cx, index, is_forced));
             let pending = PendingRequest {

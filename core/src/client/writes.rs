@@ -1,6 +1,5 @@
 //! Records which sockets have answered writes, because a server's `WAIT` covers only those of its own connection.
 
-use alloc::format;
 use alloc::string::String;
 
 use super::connection::{Connection, Purpose, State};
@@ -8,6 +7,7 @@ use super::context::Context;
 use super::error::Error;
 use super::pool::Connections;
 use super::queue::{PendingRequest, RequestKind};
+use super::socket_writes::SocketWrites;
 use crate::cluster::Address;
 
 /// A dump of no functions. Restoring it changes nothing but is replicated, so a `WAIT` after it covers all that the
@@ -17,42 +17,6 @@ const NO_FUNCTIONS: &[u8] = b"\x0a\x00\x5d\x9b\x5c\x40\x0f\x7f\xa2\xda";
 /// For how long after the last write a loss fails every `WAIT`, in milliseconds. The client cannot tell its callers
 /// apart, and each of them may have made a lost write.
 const CALLERS_MS: u64 = 2_000;
-
-/// Writes are numbered from 1, in the order of their replies.
-#[derive(Clone, Debug, Default)]
-pub(super) struct SocketWrites {
-    /// The latest write on this socket, and the latest on a closed one to the same process.
-    own: u64,
-    inherited: u64,
-    /// The latest write on any socket before this one's barrier.
-    covered: u64,
-    /// The error with which the server has refused a barrier.
-    refusal: Option<String>,
-    /// The request of its latest write.
-    pub(super) last_request: u64,
-}
-
-impl SocketWrites {
-    fn latest(&self) -> u64 {
-        self.own.max(self.inherited)
-    }
-
-    fn includes(&self, write: u64) -> bool {
-        self.own.max(self.covered) >= write
-    }
-
-    pub(super) fn barrier_replied(&mut self, latest: u64, error: Option<&[u8]>) {
-        self.refusal = error.map(|error| String::from_utf8_lossy(error).into_owned());
-        self.covered = if error.is_none() { latest } else { self.covered };
-    }
-
-    /// Returns the reason why a `WAIT` on this socket does not cover the write `required` of another.
-    pub(super) fn gap(&self, required: u64) -> Option<String> {
-        let refusal = self.refusal.as_deref().unwrap_or_default();
-        (self.covered < required)
-            .then(|| format!("they used several connections, which needs FUNCTION RESTORE: {refusal}"))
-    }
-}
 
 /// A `WAIT` that precedes the writes of its pipeline, transaction or session, and so refers to the client's.
 #[derive(Clone, Debug)]

@@ -13,11 +13,11 @@ use crate::client::credentials::is_other_user;
 use crate::client::endpoint::Endpoint;
 use crate::client::error::Error;
 use crate::client::events::{Event, EventKind, Level};
-use crate::client::handshake::{Handshake, HandshakeStatus, config_for};
+use crate::client::handshake::{Handshake, HandshakeStatus};
 use crate::client::outbox::Queued;
 use crate::client::pool::Admission;
 use crate::client::queue::PendingRequest;
-use crate::client::sentinel::{Discovered, Sentinels, millis};
+use crate::client::sentinel::{Discovered, Sentinels, config_for, millis};
 use crate::sentinel::discovery::Failure;
 
 impl Client {

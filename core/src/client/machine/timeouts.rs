@@ -5,15 +5,14 @@ use alloc::string::{String, ToString};
 
 use super::Client;
 use crate::client::cluster::caller_request;
-use crate::client::connection::{Connection, Purpose, State};
+use crate::client::connection::{Connection, Purpose, State, earlier};
 use crate::client::context::context;
 use crate::client::diagnosis::Diagnosis;
 use crate::client::error::Error;
-use crate::client::handshake::config_for;
 use crate::client::queue::{INTERNAL, PendingRequest, RequestKind};
-use crate::client::sentinel::millis;
+use crate::client::sentinel::{config_for, millis};
 use crate::client::subscriptions::is_subscribed;
-use crate::client::timers::{Timers, earlier};
+use crate::client::timers::Timers;
 use crate::cluster::Address;
 use crate::collections::SortedSet;
 use crate::resp::write_command;
