@@ -793,7 +793,7 @@ mod tests {
             include_str!("../../core/src/cluster/planning/mod.rs"),
             include_str!("../../core/src/cluster/node/error.rs"),
             include_str!("../../core/src/cluster/bus/error.rs"),
-            include_str!("../../core/src/client/error.rs"),
+            include_str!("../../core/src/client/reports/error.rs"),
             include_str!("../../core/src/revision/error.rs"),
             include_str!("../../core/src/revision/client/output.rs"),
             include_str!("../../simulator/src/error.rs"),

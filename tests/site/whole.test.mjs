@@ -44,7 +44,7 @@ for (const [language, folder] of Object.entries({ Python: "python", JavaScript: 
 }
 
 test("the bindings' references list the URL options that the core reads", () => {
-  const source = readFileSync(new URL("../../core/src/client/url_options.rs", import.meta.url), "utf8");
+  const source = readFileSync(new URL("../../core/src/client/settings/url_options.rs", import.meta.url), "utf8");
   // The credentials have their own place in a URL. As options, they are only accepted for other clients' URLs.
   const options = [...source.matchAll(/^ +"(?!username|password)(\w+)" => self\./gm)].map(([, name]) => name);
   assert.ok(options.includes("cache_stale_ms"));

@@ -1,10 +1,10 @@
 //! The view of a client that its parts work with. No part sees another, except for those listed here.
 
-use super::cluster::Cluster;
-use super::config::Config;
-use super::outbox::Outbox;
-use super::pool::Connections;
-use super::queue::{PendingRequest, RequestKind};
+use super::cluster::state::Cluster;
+use super::connections::command_queue::{PendingRequest, RequestKind};
+use super::connections::pending_outputs::Outbox;
+use super::connections::pool::Connections;
+use super::settings::config::Config;
 use crate::cluster::{Address, SlotMap};
 use crate::resp::write_command;
 
@@ -72,7 +72,7 @@ pub(super) mod fixture {
     use alloc::vec::Vec;
 
     use super::*;
-    use crate::client::connection::{Purpose, State};
+    use crate::client::connections::connection::{Purpose, State};
     use crate::command::CommandTraits;
 
     pub(crate) struct Fixture {

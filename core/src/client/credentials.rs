@@ -6,15 +6,14 @@
 use alloc::format;
 use alloc::vec::Vec;
 
-use super::config::Config;
-use super::connection::{Purpose, State};
+use super::connections::command_queue::{PendingRequest, RequestKind};
+use super::connections::connection::{Purpose, State};
+use super::connections::handshake::{auth_command, is_wrong_password};
+use super::connections::pending_outputs::Queued;
+use super::connections::pool::Connections;
 use super::context::Context;
-use super::events::{Event, EventKind, Level};
-use super::handshake::auth_command;
-use super::handshake::is_wrong_password;
-use super::outbox::Queued;
-use super::pool::Connections;
-use super::queue::{PendingRequest, RequestKind};
+use super::reports::events::{Event, EventKind, Level};
+use super::settings::config::Config;
 use crate::resp::write_command;
 
 /// The shortest time between two renewals in milliseconds, however short the lifetime is.

@@ -3,9 +3,9 @@
 use super::read;
 
 const SOURCES: [&str; 3] = [
-    "core/src/client/lock.rs",
+    "core/src/client/requests/lock.rs",
     "core/src/client/subscriptions.rs",
-    "core/src/client/telemetry.rs",
+    "core/src/client/reports/telemetry.rs",
 ];
 const NOTICE: &str = "Generated from core/src/client by `cargo xtask gen`. Do not edit.";
 

@@ -6,18 +6,18 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::Client;
-use crate::client::config::Config;
-use crate::client::connection::{Purpose, State};
+use crate::client::connections::command_queue::PendingRequest;
+use crate::client::connections::connection::{Purpose, State};
+use crate::client::connections::endpoint::Endpoint;
+use crate::client::connections::handshake::{Handshake, HandshakeStatus};
+use crate::client::connections::pending_outputs::Queued;
+use crate::client::connections::pool::Admission;
 use crate::client::context::{Context, context};
 use crate::client::credentials::is_other_user;
-use crate::client::endpoint::Endpoint;
-use crate::client::error::Error;
-use crate::client::events::{Event, EventKind, Level};
-use crate::client::handshake::{Handshake, HandshakeStatus};
-use crate::client::outbox::Queued;
-use crate::client::pool::Admission;
-use crate::client::queue::PendingRequest;
-use crate::client::sentinel::{Discovered, Sentinels, config_for, millis};
+use crate::client::failover::sentinel::{Discovered, Sentinels, config_for, millis};
+use crate::client::reports::error::Error;
+use crate::client::reports::events::{Event, EventKind, Level};
+use crate::client::settings::config::Config;
 use crate::sentinel::discovery::Failure;
 
 impl Client {

@@ -7,13 +7,13 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::Client;
-use crate::client::connection::{Purpose, Socket, State};
+use crate::client::cluster::slot_map_refresh::MAP_REQUEST;
+use crate::client::connections::command_queue::{INTERNAL, PendingRequest, RequestKind};
+use crate::client::connections::connection::{Purpose, Socket, State};
+use crate::client::connections::pending_outputs::Queued;
 use crate::client::context::context;
-use crate::client::error::Error;
-use crate::client::outbox::Queued;
-use crate::client::queue::{INTERNAL, PendingRequest, RequestKind};
+use crate::client::reports::error::Error;
 use crate::client::subscriptions::resubscribe;
-use crate::client::topology::MAP_REQUEST;
 use crate::cluster::Address;
 
 impl Client {

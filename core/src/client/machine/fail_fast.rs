@@ -3,11 +3,11 @@
 //! A write that is split over a cluster's nodes ends as it would at its deadline.
 
 use super::Client;
-use crate::client::connection::{Purpose, Socket};
+use crate::client::connections::command_queue::{INTERNAL, PendingRequest, RequestKind};
+use crate::client::connections::connection::{Purpose, Socket};
 use crate::client::context::context;
-use crate::client::error::Error;
-use crate::client::outages::Target;
-use crate::client::queue::{INTERNAL, PendingRequest, RequestKind};
+use crate::client::failover::outages::Target;
+use crate::client::reports::error::Error;
 use crate::cluster::Address;
 
 impl Client {

@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 
 use super::Client;
-use crate::client::error::Error;
-use crate::client::key_prefix::Submission;
+use crate::client::reports::error::Error;
+use crate::client::requests::key_prefix::Submission;
 
 impl Client {
     /// Calls `submit` with the prefixed commands. Meanwhile the client has no prefix, so `submit` can be the same input.

@@ -4,15 +4,15 @@ use alloc::string::{String, ToString};
 use core::ops::Range;
 
 use super::Client;
-use crate::client::cluster::caller_request;
-use crate::client::connection::{Purpose, State};
+use crate::client::cluster::state::caller_request;
+use crate::client::connections::command_queue::{INTERNAL, PendingRequest, RequestKind};
+use crate::client::connections::connection::{Purpose, State};
+use crate::client::connections::pending_outputs::Queued;
+use crate::client::connections::pipeline_order::Retry;
+use crate::client::connections::transaction::{Outcome, error_text};
 use crate::client::context::context;
-use crate::client::error::Error;
-use crate::client::outbox::Queued;
-use crate::client::pipeline::Retry;
-use crate::client::queue::{INTERNAL, PendingRequest, RequestKind};
+use crate::client::reports::error::Error;
 use crate::client::subscriptions::{Received, move_subscription};
-use crate::client::transaction::{Outcome, error_text};
 use crate::cluster::Redirect;
 
 /// The result of one step of [`Client::process`].

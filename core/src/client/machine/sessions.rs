@@ -3,14 +3,14 @@
 use alloc::vec::Vec;
 
 use super::Client;
-use crate::client::backlog::Caller;
-use crate::client::connection::{Purpose, State};
+use crate::client::connections::command_queue::{PendingRequest, RequestKind, command_size};
+use crate::client::connections::connection::{Purpose, State};
 use crate::client::context::context;
-use crate::client::error::Error;
-use crate::client::key_prefix::Submission;
-use crate::client::queue::{PendingRequest, RequestKind, command_size};
-use crate::client::session::{Place, Route, with_command};
-use crate::client::writes::is_needed_for_wait;
+use crate::client::reports::error::Error;
+use crate::client::requests::key_prefix::Submission;
+use crate::client::sessions::backlog::Caller;
+use crate::client::sessions::session::{Place, Route, with_command};
+use crate::client::waits::writes::is_needed_for_wait;
 use crate::command::{Binding, CommandTraits, Instead};
 use crate::resp::write_command;
 

@@ -1,0 +1,521 @@
+//! The commands of one connection, in order, from their submission to their replies.
+
+use alloc::collections::VecDeque;
+use alloc::vec::Vec;
+use core::ops::Range;
+
+use crate::client::settings::config::Config;
+use crate::collections::SortedMap;
+use crate::command::{Binding, CommandName, CommandTraits, Waits};
+
+/// The request number of a command that no caller waits for. Callers' requests are numbered from 1.
+pub(crate) const INTERNAL: u64 = 0;
+
+/// The purpose of a request, beyond returning a reply to its caller.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RequestKind {
+    Command,
+    /// A command of a pipeline that writes, so that its order matters.
+    Pipeline {
+        /// The pipeline's first request.
+        first: u64,
+        /// Whether earlier commands of the pipeline have run.
+        is_partly_done: bool,
+    },
+    /// A session's command that the router sends to every shard. Here it is a fence that is never sent, and only keeps
+    /// the session's order.
+    Broadcast,
+    /// `PTTL` of the key that this request reads for the cache.
+    Ttl(u64),
+    /// `INFO server`, which shows whether a scan's cursor belongs to this server.
+    ServerId,
+    /// `CLUSTER NODES`, ahead of this request's first `SCAN` of a node.
+    PassStart(u64),
+    /// `CLUSTER NODES`, which also lists the primaries without slots.
+    Members,
+    /// `UNWATCH` or `DISCARD` after the end of a session.
+    Reset,
+    /// `AUTH` after a change of credentials.
+    Login,
+    /// A subscription that is restored on a new connection, or an unsubscribe from one that is no longer wanted.
+    Resubscribe,
+    /// `PING`, which checks that the server is alive.
+    Ping,
+    /// `CLUSTER INFO` or `ROLE` to a replica whose primary has failed.
+    Election,
+    /// The question to a sentinel of who the master is.
+    Survey,
+    /// `WAIT` or `WAITAOF` for one or more callers, with the ID of this send.
+    Wait(u64),
+    /// Makes a later `WAIT` cover the client's writes up to this number, whichever connections they used.
+    Barrier(u64),
+}
+
+/// A command that has no reply yet.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PendingRequest {
+    /// The caller's request ID, or [`INTERNAL`]. On a cluster node's connection it is the router's send ID.
+    pub(crate) request: u64,
+    /// The range of its bytes, counted from the first byte that the queue ever held.
+    pub(crate) start: u64,
+    pub(crate) end: u64,
+    /// `u64::MAX` for none.
+    pub(crate) deadline: u64,
+    pub(crate) queued_at: u64,
+    /// The number of replies that precede the final one, as in a transaction.
+    pub(crate) skip: u32,
+    /// The number of times that a server has rejected it.
+    pub(crate) tries: u32,
+    pub(crate) name: CommandName,
+    pub(crate) kind: RequestKind,
+    /// These four are from the [command table](CommandTraits).
+    pub(crate) binding: Binding,
+    pub(crate) is_idempotent: bool,
+    pub(crate) may_write: bool,
+    pub(crate) has_user_errors: bool,
+    /// Whether the commands behind it stay unsent until its reply, so that they can still move to another connection.
+    pub(crate) is_fence: bool,
+    /// Whether it follows its session's `MULTI`.
+    pub(crate) is_in_multi: bool,
+    /// Whether the command itself asks the server to wait, as `BLPOP` and `WAIT` do.
+    pub(crate) may_block: bool,
+    /// Whether it was sent on an earlier socket, which was lost before the reply.
+    pub(crate) may_have_run: bool,
+    /// Whether its bytes lack arguments that the driver holds.
+    pub(crate) has_references: bool,
+}
+
+impl PendingRequest {
+    /// Returns a request without a caller or a deadline.
+    pub(crate) fn internal(kind: RequestKind) -> Self {
+        Self {
+            request: INTERNAL,
+            start: 0,
+            end: 0,
+            deadline: u64::MAX,
+            queued_at: 0,
+            skip: 0,
+            tries: 0,
+            name: "",
+            kind,
+            binding: Binding::None,
+            is_idempotent: false,
+            may_write: false,
+            has_user_errors: false,
+            is_fence: false,
+            is_in_multi: false,
+            may_block: false,
+            may_have_run: false,
+            has_references: false,
+        }
+    }
+
+    /// Fills in the command's properties from the command table.
+    pub(crate) fn with_traits(self, traits: &CommandTraits) -> Self {
+        Self {
+            name: traits.name,
+            binding: traits.binding,
+            is_idempotent: traits.is_idempotent,
+            may_write: traits.may_write,
+            has_user_errors: traits.has_user_errors,
+            may_block: traits.waits != Waits::No,
+            ..self
+        }
+    }
+
+    /// Returns whether it can be retried after it may have run. A read in a pipeline cannot, since it could then see
+    /// the writes that follow it.
+    pub(crate) fn can_resend(&self) -> bool {
+        self.is_idempotent && !matches!(self.kind, RequestKind::Pipeline { .. })
+    }
+
+    /// Returns whether it is sent again after its connection was lost in flight.
+    pub(crate) fn survives_loss(&self, config: &Config) -> bool {
+        self.can_resend() || (config.retry_writes && self.binding.survives_loss())
+    }
+
+    /// Returns the entry of a node's queue for one of its sends.
+    pub(crate) fn as_send(&self, send: u64) -> Self {
+        Self {
+            request: send,
+            may_write: self.may_write,
+            has_user_errors: self.has_user_errors,
+            has_references: self.has_references,
+            ..Self::internal(RequestKind::Command)
+        }
+    }
+
+    /// Returns whether the server may hold it until data arrives.
+    pub(crate) fn waits_for_data(&self) -> bool {
+        self.may_block && !self.is_in_multi && self.binding != Binding::Connection
+    }
+
+    pub(crate) fn is_shared_wait(&self) -> bool {
+        matches!(self.kind, RequestKind::Wait(_))
+    }
+
+    /// Returns whether a cluster's replica must not answer it. A replica would miss a pipeline's writes, and does not
+    /// know the cursors of other nodes.
+    pub(crate) fn needs_primary(&self) -> bool {
+        self.pipeline().is_some() || self.binding == Binding::Cursor
+    }
+
+    pub(crate) fn pipeline(&self) -> Option<u64> {
+        match self.kind {
+            RequestKind::Pipeline { first, .. } => Some(first),
+            _ => None,
+        }
+    }
+}
+
+/// How many answered bytes may stay at the front of the buffer, and how much capacity an empty one keeps.
+const SLACK: usize = 64 << 10;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RequestQueue {
+    pending: VecDeque<PendingRequest>,
+    /// The encoded commands. They are kept until their replies arrive, since they may be retried.
+    buffer: Vec<u8>,
+    /// The offset of the buffer's first byte.
+    start: u64,
+    /// The offset up to which bytes were passed to the driver.
+    sent: u64,
+    /// A lower bound on all deadlines.
+    next_deadline: Option<u64>,
+    /// The offsets of the requests that start before `indexed`. Only cancellation needs and builds this index.
+    starts: SortedMap<u64, u64>,
+    indexed: u64,
+    /// The bytes of unsent, cancelled commands that are still in the buffer.
+    cancelled: u64,
+    /// Whether a request may be a fence.
+    may_have_fence: bool,
+    /// Whether an unsent command may have references.
+    pub(crate) has_references: bool,
+}
+
+/// Returns the encoded size of a command in bytes.
+pub(crate) fn command_size<A: AsRef<[u8]>>(argv: &[A]) -> usize {
+    let header = |count: usize| count.max(1).ilog10() as usize + 4;
+    let lengths = argv.iter().map(|argument| argument.as_ref().len());
+    header(argv.len()) + lengths.map(|length| header(length) + length + 2).sum::<usize>()
+}
+
+impl RequestQueue {
+    /// Appends a command, which `write` encodes, and returns its size.
+    pub(crate) fn push(&mut self, pending: PendingRequest, write: impl FnOnce(&mut Vec<u8>)) -> usize {
+        let start = self.end();
+        write(&mut self.buffer);
+        let end = self.end();
+        if pending.deadline < self.next_deadline.unwrap_or(u64::MAX) {
+            self.next_deadline = Some(pending.deadline);
+        }
+        self.has_references |= pending.has_references;
+        self.may_have_fence |= pending.is_fence;
+        self.pending.push_back(PendingRequest { start, end, ..pending });
+        (end - start) as usize
+    }
+
+    fn end(&self) -> u64 {
+        self.start + self.buffer.len() as u64
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.pending.is_empty()
+    }
+
+    pub(crate) fn first(&self) -> Option<&PendingRequest> {
+        self.pending.front()
+    }
+
+    pub(crate) fn last(&self) -> Option<&PendingRequest> {
+        self.pending.back()
+    }
+
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &PendingRequest> {
+        self.pending.iter()
+    }
+
+    /// Iterates over the sent requests from this index of the buffer on.
+    pub(crate) fn starting_at(&self, index: usize) -> impl Iterator<Item = &PendingRequest> {
+        let offset = self.start + index as u64;
+        let first = self.pending.partition_point(|pending| pending.start < offset);
+        self.pending.range(first..).take_while(|pending| self.is_sent(pending))
+    }
+
+    pub(crate) fn next_deadline(&self) -> Option<u64> {
+        self.next_deadline.filter(|_| !self.is_empty())
+    }
+
+    /// Returns the number of bytes of commands without a reply.
+    pub(crate) fn waiting(&self) -> usize {
+        self.first().map_or(0, |first| (self.end() - first.start) as usize)
+    }
+
+    /// Returns whether a command was passed to the driver, and so may have run.
+    pub(crate) fn is_sent(&self, pending: &PendingRequest) -> bool {
+        pending.start < self.sent
+    }
+
+    pub(crate) fn has_in_flight(&self) -> bool {
+        self.first().is_some_and(|first| self.is_sent(first))
+    }
+
+    /// Returns the name of the first sent request that `select` accepts, and the number of such requests.
+    pub(crate) fn summarize_sent(&self, select: impl Fn(&PendingRequest) -> bool) -> (CommandName, usize) {
+        let selected = || {
+            self.pending
+                .range(..self.count_sent())
+                .filter(|pending| select(pending))
+        };
+        (selected().next().map_or("", |first| first.name), selected().count())
+    }
+
+    fn count_sent(&self) -> usize {
+        self.pending.partition_point(|pending| self.is_sent(pending))
+    }
+
+    pub(crate) fn bytes(&self, pending: &PendingRequest) -> &[u8] {
+        self.slice((pending.start - self.start) as usize..(pending.end - self.start) as usize)
+    }
+
+    pub(crate) fn slice(&self, range: Range<usize>) -> &[u8] {
+        self.buffer.get(range).unwrap_or_default()
+    }
+
+    /// Marks the commands up to the first fence as sent, and returns the range of those that were not.
+    pub(crate) fn send(&mut self) -> Range<usize> {
+        if self.cancelled > 0 {
+            self.drop_cancelled();
+        }
+        let fence = self.fence().map(|fence| match fence.kind {
+            RequestKind::Broadcast => fence.start,
+            _ => fence.end,
+        });
+        self.may_have_fence = fence.is_some();
+        let from = (self.sent - self.start) as usize;
+        self.sent = fence.unwrap_or(self.end());
+        from..(self.sent - self.start) as usize
+    }
+
+    /// Takes the first request from its caller, but leaves it in the queue. Returns its command.
+    pub(crate) fn detach_first(&mut self) -> Option<Vec<u8>> {
+        let first = self.pending.front_mut()?;
+        (first.request, first.deadline) = (INTERNAL, u64::MAX);
+        Some(self.bytes(self.first()?).to_vec())
+    }
+
+    /// Removes the first request, which is unsent.
+    pub(crate) fn skip_first(&mut self) {
+        self.sent = self.first().map_or(self.sent, |first| first.end);
+        self.pop();
+    }
+
+    pub(crate) fn fence(&self) -> Option<&PendingRequest> {
+        self.may_have_fence
+            .then(|| self.iter().find(|pending| pending.is_fence))?
+    }
+
+    pub(crate) fn has_unsent(&self) -> bool {
+        self.sent < self.end()
+    }
+
+    /// Removes the unsent requests, apart from those that concern this socket. Returns them with their commands.
+    pub(crate) fn take_unsent(&mut self) -> Vec<(PendingRequest, Vec<u8>)> {
+        self.drop_cancelled();
+        let stays = |pending: &PendingRequest| matches!(pending.kind, RequestKind::Login | RequestKind::ServerId);
+        let unsent = self
+            .pending
+            .range(self.count_sent()..)
+            .filter(|pending| !stays(pending));
+        let taken = unsent.map(|pending| (*pending, self.bytes(pending).to_vec())).collect();
+        self.retain(self.count_sent(), stays);
+        taken
+    }
+
+    /// Replaces the deadline of each caller's request.
+    pub(crate) fn change_deadlines(&mut self, deadline: &dyn Fn(&PendingRequest) -> u64) {
+        let requests = self.pending.iter_mut().filter(|pending| pending.request != INTERNAL);
+        requests.for_each(|pending| pending.deadline = deadline(pending));
+        self.find_next_deadline();
+    }
+
+    fn find_next_deadline(&mut self) {
+        let deadlines = self.pending.iter().map(|pending| pending.deadline);
+        self.next_deadline = deadlines.min().filter(|deadline| *deadline < u64::MAX);
+    }
+
+    pub(crate) fn find(&mut self, request: u64) -> Option<PendingRequest> {
+        let pending = self.index_of(request).map(|index| self.pending[index])?;
+        // `index_of` has removed its entry.
+        self.starts.insert(request, pending.start);
+        Some(pending)
+    }
+
+    /// Cancels a request. If it is still unsent, it never will be sent. Returns whether it was found.
+    pub(crate) fn cancel(&mut self, request: u64) -> bool {
+        self.index_of(request).map(|index| self.cancel_at(index)).is_some()
+    }
+
+    /// Cancels a request only if it is still unsent. Returns whether it did.
+    pub(crate) fn cancel_unsent(&mut self, request: u64) -> bool {
+        let index = self
+            .index_of(request)
+            .filter(|index| !self.is_sent(&self.pending[*index]));
+        index.map(|index| self.cancel_at(index)).is_some()
+    }
+
+    fn cancel_at(&mut self, index: usize) {
+        self.abandon(index);
+        // In batches, so that cancelling all commands costs no more than submitting them.
+        if self.cancelled > 0 && 2 * self.cancelled >= self.end() - self.sent {
+            self.drop_cancelled();
+        }
+    }
+
+    /// Detaches a request from its caller. A sent one stays queued to consume its reply; an unsent one gets a deadline
+    /// of 0, which marks it for removal.
+    fn abandon(&mut self, index: usize) {
+        let is_sent = self.is_sent(&self.pending[index]);
+        let pending = &mut self.pending[index];
+        (pending.request, pending.deadline) = (INTERNAL, if is_sent { u64::MAX } else { 0 });
+        if !is_sent {
+            self.cancelled += pending.end - pending.start;
+        }
+    }
+
+    fn index_of(&mut self, request: u64) -> Option<usize> {
+        let new = self.pending.partition_point(|pending| pending.start < self.indexed);
+        let new = self
+            .pending
+            .range(new..)
+            .map(|pending| (pending.request, pending.start));
+        self.starts.extend(new);
+        self.indexed = self.end();
+        let start = self.starts.remove(&request)?;
+        let index = self.pending.partition_point(|pending| pending.start < start);
+        (self.pending.get(index)?.request == request).then_some(index)
+    }
+
+    fn drop_cancelled(&mut self) {
+        self.retain(self.count_sent(), |pending| {
+            pending.request != INTERNAL || pending.deadline > 0
+        });
+        self.cancelled = 0;
+    }
+
+    /// Removes the first request after its final reply.
+    pub(crate) fn pop(&mut self) {
+        let Some(first) = self.pending.pop_front() else { return };
+        if self.starts.len() > 2 * self.pending.len() {
+            (self.starts, self.indexed) = Default::default();
+        }
+        if self.pending.is_empty() {
+            self.start = self.end();
+            self.buffer.clear();
+            self.buffer.shrink_to(SLACK);
+            self.pending.shrink_to(SLACK / 8);
+            self.next_deadline = None;
+        } else {
+            let done = (first.end - self.start) as usize;
+            if done >= SLACK && done >= self.buffer.len() / 2 {
+                self.buffer.drain(..done);
+                self.start = first.end;
+            }
+        }
+    }
+
+    /// Removes and returns all requests.
+    pub(crate) fn clear(&mut self) -> VecDeque<PendingRequest> {
+        core::mem::take(self).pending
+    }
+
+    /// Marks the requests that `keep` accepts as unsent. Removes the others, and returns them with whether they had
+    /// been sent.
+    pub(crate) fn rewind(&mut self, keep: impl Fn(&PendingRequest, bool) -> bool) -> Vec<(PendingRequest, bool)> {
+        let in_flight = self.count_sent();
+        for pending in self.pending.range_mut(..in_flight) {
+            pending.may_have_run = true;
+            self.has_references |= pending.has_references;
+        }
+        let sent = core::mem::take(&mut self.sent);
+        let removed = self.retain(0, |pending| keep(pending, pending.start < sent));
+        self.sent = self.first().map_or(self.end(), |first| first.start);
+        let removed = removed.into_iter().map(|pending| (pending, pending.start < sent));
+        removed.collect()
+    }
+
+    /// Cancels the callers' requests that `select` accepts, given whether they were sent. Returns copies of them with
+    /// their encoded commands.
+    pub(crate) fn extract(&mut self, select: impl Fn(&PendingRequest, bool) -> bool) -> Vec<(PendingRequest, Vec<u8>)> {
+        let mut extracted = Vec::new();
+        for index in 0..self.pending.len() {
+            let pending = self.pending[index];
+            let is_sent = self.is_sent(&pending);
+            if pending.request != INTERNAL && select(&pending, is_sent) {
+                let may_have_run = pending.may_have_run || is_sent;
+                extracted.push((
+                    PendingRequest {
+                        may_have_run,
+                        ..pending
+                    },
+                    self.bytes(&pending).to_vec(),
+                ));
+                self.abandon(index);
+            }
+        }
+        extracted
+    }
+
+    /// Sets the deadline to `now` for callers' requests that have none and whose `queued_at` is too old.
+    pub(super) fn expire_stalled(&mut self, is_too_old: impl Fn(u64) -> bool, now: u64) {
+        for pending in &mut self.pending {
+            if pending.request != INTERNAL && pending.deadline == u64::MAX && is_too_old(pending.queued_at) {
+                pending.deadline = now;
+                self.next_deadline = Some(self.next_deadline.map_or(now, |next| next.min(now)));
+            }
+        }
+    }
+
+    /// Cancels the requests whose deadline has passed. Returns them with whether they had been sent.
+    pub(crate) fn expire(&mut self, now: u64) -> Vec<(PendingRequest, bool)> {
+        let sent = self.count_sent();
+        let mut expired = Vec::new();
+        for index in 0..sent {
+            if self.pending[index].deadline <= now {
+                expired.push((self.pending[index], true));
+                self.abandon(index);
+            }
+        }
+        let unsent = self.retain(sent, |pending| pending.deadline > now);
+        expired.extend(unsent.into_iter().map(|pending| (pending, false)));
+        self.find_next_deadline();
+        expired
+    }
+
+    /// Removes the requests from `from` on that `keep` rejects, with their bytes, and returns them.
+    fn retain(&mut self, from: usize, keep: impl Fn(&PendingRequest) -> bool) -> Vec<PendingRequest> {
+        if self.pending.iter().skip(from).all(&keep) {
+            return Vec::new();
+        }
+        let rest = self.pending.split_off(from);
+        let at = rest
+            .front()
+            .map_or(self.buffer.len(), |first| (first.start - self.start) as usize);
+        let bytes = self.buffer.split_off(at);
+        let base = self.end();
+        self.indexed = self.indexed.min(base);
+        let mut removed = Vec::new();
+        for pending in rest {
+            self.starts.remove(&pending.request);
+            if keep(&pending) {
+                let range = (pending.start - base) as usize..(pending.end - base) as usize;
+                self.push(pending, |buffer| {
+                    buffer.extend_from_slice(bytes.get(range).unwrap_or_default());
+                });
+            } else {
+                removed.push(pending);
+            }
+        }
+        removed
+    }
+}

@@ -1,0 +1,118 @@
+//! Scripts: sent by their hash, and again with their source to a server that does not have them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use sha1_smol::Sha1;
+
+use crate::client::connections::command_queue::PendingRequest;
+use crate::collections::SortedMap;
+use crate::command::CommandName;
+
+/// The start of the server's own error. A script may return another `NOSCRIPT` error after it has written.
+const NOT_CACHED: &[u8] = b"-NOSCRIPT No matching script";
+
+/// Returns the SHA-1 hash by which servers know a script, in lower-case hexadecimal.
+///
+/// ```
+/// assert_eq!(quorate::client::script_hash(b"return 1"), "e0e1f9fabfc9d4800c877a703b823ac0578ff8db");
+/// ```
+pub fn script_hash(source: &[u8]) -> String {
+    format!("{}", Sha1::from(source).digest())
+}
+
+/// The most bytes of sources that are remembered, beside the latest one.
+const MAX_BYTES: usize = 4 << 20;
+/// The approximate size of a remembered script without its source.
+const OVERHEAD: usize = 200;
+
+#[derive(Clone, Debug)]
+pub(crate) struct Script {
+    pub(crate) hash: Arc<[u8]>,
+    source: Arc<[u8]>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Scripts {
+    by_hash: SortedMap<Arc<[u8]>, Script>,
+    by_source: SortedMap<Arc<[u8]>, Script>,
+    bytes: usize,
+    /// The requests whose `EVALSHA` is in flight, with their arguments from the number of keys on.
+    in_flight: SortedMap<u64, (PendingRequest, Script, Vec<Vec<u8>>)>,
+}
+
+impl Scripts {
+    /// Returns the script of a command. A source is hashed only the first time.
+    pub(crate) fn find(&mut self, name: CommandName, argument: &[u8]) -> Option<Script> {
+        match name {
+            "eval" | "eval_ro" => self
+                .by_source
+                .get(argument)
+                .cloned()
+                .or_else(|| Some(self.add(argument))),
+            "evalsha" | "evalsha_ro" => self.by_hash.get(argument).cloned(),
+            _ => None,
+        }
+    }
+
+    fn add(&mut self, source: &[u8]) -> Script {
+        if self.bytes > MAX_BYTES {
+            (self.by_hash, self.by_source, self.bytes) = Default::default();
+        }
+        self.bytes += OVERHEAD + source.len();
+        let script = Script {
+            hash: script_hash(source).as_bytes().into(),
+            source: source.into(),
+        };
+        self.by_hash.insert(script.hash.clone(), script.clone());
+        self.by_source.insert(script.source.clone(), script.clone());
+        script
+    }
+
+    pub(crate) fn sent(&mut self, pending: PendingRequest, script: Script, arguments: Vec<Vec<u8>>) {
+        self.in_flight.insert(pending.request, (pending, script, arguments));
+    }
+
+    pub(crate) fn contains(&self, request: u64) -> bool {
+        self.in_flight.contains_key(&request)
+    }
+
+    pub(crate) fn forget(&mut self, request: u64) {
+        self.in_flight.remove(&request);
+    }
+
+    /// Returns the `EVAL` that replaces a request, if its encoded reply says that the server lacks the script.
+    pub(crate) fn replied(&mut self, request: u64, reply: &[u8]) -> Option<(PendingRequest, Vec<Vec<u8>>)> {
+        let (pending, script, mut argv) = self
+            .in_flight
+            .remove(&request)
+            .filter(|_| reply.starts_with(NOT_CACHED))?;
+        let name = if pending.may_write { "EVAL" } else { "EVAL_RO" };
+        argv.splice(..0, [name.into(), script.source.to_vec()]);
+        Some((pending, argv))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::client::context::fixture::request;
+
+    #[test]
+    fn a_script_in_flight_keeps_its_source_when_the_registry_is_emptied() {
+        let mut scripts = Scripts::default();
+        let hash = scripts.find("eval", b"return 1").expect("a script").hash;
+        let script = scripts.find("evalsha", &hash).expect("it is known");
+        scripts.sent(request(1, "EVALSHA_RO").0, script, [b"0".into()].into());
+        for byte in *b"ab" {
+            scripts.find("eval", &[byte].repeat(MAX_BYTES));
+        }
+        assert!(scripts.find("evalsha", &hash).is_none());
+        assert_eq!(
+            scripts.replied(1, NOT_CACHED).expect("a command").1.join(&b' '),
+            b"EVAL_RO return 1 0"
+        );
+    }
+}

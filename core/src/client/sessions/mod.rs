@@ -1,0 +1,6 @@
+//! Connections that are reserved for one caller, as `WATCH` needs, and the callers that wait for one.
+//!
+//! It may import `waits`, and what that may.
+
+pub(super) mod backlog;
+pub(super) mod session;
