@@ -2,10 +2,10 @@
 
 use alloc::vec::Vec;
 
-use super::config::Profile;
 use super::error::Error;
 use super::history::Version;
 use super::message::{HashKvRequest, HashKvResponse};
+use super::profile::Profile;
 use super::range::End;
 use super::slab::Slot;
 use super::store::Store;

@@ -64,10 +64,13 @@
 //   but repeated range reads three times as slow.
 // - A client's cache is a store too. All clients share one `Output`, so one driver loop serves them.
 
+mod apply;
 mod auth;
 pub mod client;
 pub mod cluster;
 mod config;
+#[cfg(feature = "gateway")]
+mod document;
 mod error;
 #[cfg(feature = "gateway")]
 pub mod gateway;
@@ -84,6 +87,7 @@ mod mirror;
 mod namespace;
 mod order;
 mod output;
+mod profile;
 pub mod proxy;
 mod range;
 mod read;
@@ -99,7 +103,7 @@ mod watch;
 mod watch_delivery;
 
 pub use auth::{Auth, AuthError, PermissionType};
-pub use config::{Config, Profile};
+pub use config::Config;
 pub use error::{Error, ErrorClass};
 #[cfg(feature = "gateway")]
 pub use gateway::{InvalidMessage, Served};
@@ -113,9 +117,10 @@ pub use message::{
 };
 pub use namespace::Namespace;
 pub use output::Output;
+pub use profile::Profile;
 pub use range::prefix_end;
 pub use request::{Request, Response};
 pub use snapshot::InvalidSnapshot;
 pub use store::Store;
+pub use stream::StreamId;
 pub use stream::{Ask, Reply};
-pub use watch::StreamId;

@@ -3,7 +3,7 @@
 use alloc::collections::VecDeque;
 
 use super::message::WatchResponse;
-use super::watch::StreamId;
+use super::stream::StreamId;
 use crate::collections::SortedMap;
 
 /// An action that a [`Store`](super::Store) asks its driver to perform. Handle outputs in order.

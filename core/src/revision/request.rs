@@ -1,19 +1,19 @@
 //! One enum for all requests, used for Raft log entries and by clients.
 
-use super::error::Error;
 #[cfg(feature = "gateway")]
-use super::gateway::{self, InvalidMessage};
+use super::document;
+#[cfg(feature = "gateway")]
+use super::document::{InvalidMessage, Json};
 use super::message::{
     CompactionRequest, CompactionResponse, DeleteRangeRequest, DeleteRangeResponse, HashKvRequest, HashKvResponse,
     LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveRequest, LeaseKeepAliveResponse, LeaseLeasesRequest,
     LeaseLeasesResponse, LeaseRevokeRequest, LeaseRevokeResponse, LeaseTimeToLiveRequest, LeaseTimeToLiveResponse,
     PutRequest, PutResponse, RangeRequest, RangeResponse, TxnRequest, TxnResponse,
 };
-use super::store::Store;
 use crate::hash::pinned;
 
 macro_rules! requests {
-    ($($(#[$doc:meta])+ $name:ident($request:ty) -> $response:ty = $path:literal $(| $also:literal)*, |$store:ident, $of:ident, $now:ident| $apply:expr;)+) => {
+    ($($(#[$doc:meta])+ $name:ident($request:ty) -> $response:ty = $path:literal $(| $also:literal)*;)+) => {
         /// Any key-value, lease or hash request of etcd's API.
         #[pinned]
         #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,7 +43,7 @@ macro_rules! requests {
             #[cfg(feature = "gateway")]
             pub fn from_json(path: &str, body: &[u8]) -> Option<Result<Self, InvalidMessage>> {
                 match path {
-                    $($path $(| $also)* => Some(gateway::read(body).map(Self::$name)),)+
+                    $($path $(| $also)* => Some(document::read(body).map(Self::$name)),)+
                     _ => None,
                 }
             }
@@ -52,7 +52,7 @@ macro_rules! requests {
             #[cfg(feature = "gateway")]
             pub(super) fn from_lenient_json(path: &str, body: &[u8]) -> Option<Result<Self, InvalidMessage>> {
                 match path {
-                    $($path $(| $also)* => Some(gateway::Json::read_leniently(body).map(Self::$name)),)+
+                    $($path $(| $also)* => Some(Json::read_leniently(body).map(Self::$name)),)+
                     _ => None,
                 }
             }
@@ -60,12 +60,12 @@ macro_rules! requests {
             /// Returns the JSON body to send to [`path`](Self::path).
             #[cfg(feature = "gateway")]
             pub fn to_json(&self) -> alloc::string::String {
-                match self { $(Self::$name(request) => gateway::write(request),)+ }
+                match self { $(Self::$name(request) => document::write(request),)+ }
             }
 
             /// Decodes the gateway's JSON response to this request.
             #[cfg(feature = "gateway")]
-            pub(super) fn answer(&self, body: gateway::Json<'_>) -> Result<Response, InvalidMessage> {
+            pub(super) fn answer(&self, body: Json<'_>) -> Result<Response, InvalidMessage> {
                 match self { $(Self::$name(_) => body.read().map(Response::$name),)+ }
             }
         }
@@ -73,23 +73,7 @@ macro_rules! requests {
         #[cfg(feature = "gateway")]
         impl Response {
             pub(super) fn to_json(&self) -> alloc::string::String {
-                match self { $(Self::$name(response) => gateway::write(response),)+ }
-            }
-        }
-
-        impl Store {
-            /// Applies any request, as a member of a Raft group does with a committed log entry. `now`, in
-            /// milliseconds, affects only leases, and only the primary expires them
-            /// ([`set_primary`](Store::set_primary)).
-            ///
-            /// # Errors
-            /// The errors of the method for that kind of request.
-            pub fn apply(&mut self, request: &Request, now: u64) -> Result<Response, Error> {
-                match request { $(Request::$name($of) => {
-                    let ($store, $now) = (&mut *self, now);
-                    let _ = $now;
-                    $apply.map(Response::$name)
-                })+ }
+                match self { $(Self::$name(response) => document::write(response),)+ }
             }
         }
     };
@@ -97,28 +81,25 @@ macro_rules! requests {
 
 requests! {
     /// Reads a key or a range of keys.
-    Range(RangeRequest) -> RangeResponse = "/v3/kv/range", |store, request, now| store.range(request);
+    Range(RangeRequest) -> RangeResponse = "/v3/kv/range";
     /// Writes a key.
-    Put(PutRequest) -> PutResponse = "/v3/kv/put", |store, request, now| store.put(request);
+    Put(PutRequest) -> PutResponse = "/v3/kv/put";
     /// Deletes a key or a range of keys.
-    DeleteRange(DeleteRangeRequest) -> DeleteRangeResponse = "/v3/kv/deleterange", |store, request, now| store.delete_range(request);
+    DeleteRange(DeleteRangeRequest) -> DeleteRangeResponse = "/v3/kv/deleterange";
     /// Runs a transaction.
-    Txn(TxnRequest) -> TxnResponse = "/v3/kv/txn", |store, request, now| store.txn(request);
+    Txn(TxnRequest) -> TxnResponse = "/v3/kv/txn";
     /// Compacts the history.
-    Compact(CompactionRequest) -> CompactionResponse = "/v3/kv/compaction", |store, request, now| store.compact(request);
+    Compact(CompactionRequest) -> CompactionResponse = "/v3/kv/compaction";
     /// Grants a lease.
-    LeaseGrant(LeaseGrantRequest) -> LeaseGrantResponse = "/v3/lease/grant", |store, request, now| store.grant(request, now);
+    LeaseGrant(LeaseGrantRequest) -> LeaseGrantResponse = "/v3/lease/grant";
     /// Revokes a lease.
-    LeaseRevoke(LeaseRevokeRequest) -> LeaseRevokeResponse = "/v3/lease/revoke" | "/v3/kv/lease/revoke", |store, request, now| store.lease_revoke(request);
+    LeaseRevoke(LeaseRevokeRequest) -> LeaseRevokeResponse = "/v3/lease/revoke" | "/v3/kv/lease/revoke";
     /// Gets a lease's remaining TTL. The primary serves it locally, without the Raft log.
-    LeaseTimeToLive(LeaseTimeToLiveRequest) -> LeaseTimeToLiveResponse = "/v3/lease/timetolive" | "/v3/kv/lease/timetolive",
-        |store, request, now| Ok(store.lease_time_to_live(request, now));
+    LeaseTimeToLive(LeaseTimeToLiveRequest) -> LeaseTimeToLiveResponse = "/v3/lease/timetolive" | "/v3/kv/lease/timetolive";
     /// Lists all leases. The primary serves it locally, without the Raft log.
-    LeaseLeases(LeaseLeasesRequest) -> LeaseLeasesResponse = "/v3/lease/leases" | "/v3/kv/lease/leases",
-        |store, _request, now| Ok(store.lease_leases());
+    LeaseLeases(LeaseLeasesRequest) -> LeaseLeasesResponse = "/v3/lease/leases" | "/v3/kv/lease/leases";
     /// Gets the hash of the stored keys and their history.
-    HashKv(HashKvRequest) -> HashKvResponse = "/v3/maintenance/hashkv", |store, request, now| store.hash_kv(request);
+    HashKv(HashKvRequest) -> HashKvResponse = "/v3/maintenance/hashkv";
     /// Renews a lease. The primary serves it locally, without the Raft log.
-    LeaseKeepAlive(LeaseKeepAliveRequest) -> LeaseKeepAliveResponse = "/v3/lease/keepalive",
-        |store, request, now| Ok(store.lease_keep_alive(request.id, now));
+    LeaseKeepAlive(LeaseKeepAliveRequest) -> LeaseKeepAliveResponse = "/v3/lease/keepalive";
 }

@@ -4,7 +4,7 @@ use alloc::collections::VecDeque;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::config::{Config, Profile};
+use super::config::Config;
 use super::error::Error;
 use super::history::{AtCompaction, History, Links, Version};
 use super::index::Keys;
@@ -16,10 +16,12 @@ use super::message::{
     RequestOp, ResponseHeader, ResponseOp, TxnRequest, TxnResponse,
 };
 use super::output::{Output, Outputs};
+use super::profile::Profile;
 use super::range::End;
 use super::slab::Slot;
+use super::stream::StreamId;
 use super::txn::{self, Check};
-use super::watch::{StreamId, Watches};
+use super::watch::Watches;
 use crate::collections::{SharedSort, SortedSet};
 
 /// The number of compacted changes removed per tick: well below a millisecond of work.

@@ -8,6 +8,9 @@ use super::message::{ResponseHeader, WatchCreateRequest, WatchResponse};
 use super::request::{Request, Response};
 use crate::hash::pinned;
 
+/// The ID of a watch stream, usually one per client connection. The caller chooses it.
+pub type StreamId = u64;
+
 /// A message from a client on a stream. The first message opens the stream.
 #[pinned]
 #[derive(Clone, Debug, PartialEq, Eq)]

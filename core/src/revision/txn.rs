@@ -3,11 +3,12 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use super::config::{Config, Profile};
+use super::config::Config;
 use super::error::Error;
 use super::message::{
     Compare, CompareResult, CompareTarget, PutRequest, RangeRequest, RequestOp, SortOrder, SortTarget, TxnRequest,
 };
+use super::profile::Profile;
 use super::slab::Slot;
 use super::store::Store;
 use crate::collections::{SortedMap, SortedSet};

@@ -11,10 +11,8 @@ use hashbrown::HashMap;
 use super::message::{WatchCreateRequest, WatchFilter};
 use super::range::{End, prefix_end};
 use super::slab::{Slab, Slot};
+use super::stream::StreamId;
 use crate::collections::{SortedMap, SortedSet};
-
-/// The ID of a watch stream, usually one per client connection. The caller chooses it.
-pub type StreamId = u64;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Watch {

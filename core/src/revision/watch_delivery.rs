@@ -3,14 +3,15 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::config::Profile;
 use super::error::Error;
 use super::message::{Event, EventType, KeyValue, ResponseHeader, WatchCreateRequest, WatchResponse};
 use super::output::Output;
+use super::profile::Profile;
 use super::range::{End, contains};
 use super::slab::Slot;
 use super::store::Store;
-use super::watch::{StreamId, Watch};
+use super::stream::StreamId;
+use super::watch::Watch;
 
 /// The maximum number of keys and versions that a watch visits to catch up without searching the log.
 const MAX_INDEXED_STEPS: usize = 4_096;

@@ -10,7 +10,7 @@ use crate::revision::message::{WatchCreateRequest, WatchResponse};
 use crate::revision::output::Output as News;
 use crate::revision::request::{Request, Response};
 use crate::revision::store::Store;
-use crate::revision::watch::StreamId;
+use crate::revision::stream::StreamId;
 
 /// Settings of a [`WatchCache`].
 #[derive(Clone, Debug, PartialEq, Eq)]

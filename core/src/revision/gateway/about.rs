@@ -6,10 +6,10 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::accounts::alarms::Alarms;
-use super::document::Json;
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use super::text::Served;
+use crate::revision::document::Json;
 use crate::revision::{Error, HashKvRequest, Store};
 
 /// etcd's default `--quota-backend-bytes`. It is reported, and not enforced.

@@ -9,11 +9,11 @@ use alloc::vec::Vec;
 
 use self::alarms::Alarms;
 use super::about::About;
-use super::document::{Json, UnknownNames};
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use crate::collections::SortedMap;
 use crate::revision::auth::ROOT;
+use crate::revision::document::{Json, UnknownNames};
 use crate::revision::{
     Ask, Auth, AuthError, Error, PermissionType, Profile, Reply, Request, Served, Store, TxnRequest, WatchResponse,
 };

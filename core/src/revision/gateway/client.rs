@@ -6,7 +6,6 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::document::Json;
 use super::fields::Fields;
 #[cfg(feature = "grpc")]
 use super::grpc::client::Call;
@@ -15,6 +14,7 @@ use super::text::{Envelope, WATCH};
 use crate::collections::SortedMap;
 use crate::revision::StreamId;
 use crate::revision::cluster::{Attempt, ClusterClient, Incoming, Message, Output, Secret};
+use crate::revision::document::Json;
 
 /// The number of characters of a foreign response that an error quotes.
 const MAX_QUOTED: usize = 200;

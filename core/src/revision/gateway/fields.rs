@@ -4,8 +4,8 @@ use alloc::string::String;
 
 use serde_json::{Map, Value};
 
-use super::text::write;
 use crate::revision::ResponseHeader;
+use crate::revision::document::write;
 use crate::revision::json::{Field, Wrapped};
 
 #[derive(Clone, Debug, Default)]

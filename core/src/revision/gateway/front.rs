@@ -6,7 +6,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::document::UnknownNames;
 #[cfg(feature = "grpc")]
 use super::grpc::server::Call;
 use super::http::{Body, Head, Method, Piece, Reader};
@@ -16,6 +15,7 @@ use super::status::ErrorStatus;
 use super::text::{KEEP_ALIVE, Served, WATCH, read_request, read_watch, with_short_nested_headers};
 use crate::collections::SortedMap;
 use crate::revision::client::Output;
+use crate::revision::document::UnknownNames;
 use crate::revision::{Ask, Error, Profile, Reply, Request, Response, WatchResponse};
 
 /// The unsent bytes at which a JSON watch is paused.

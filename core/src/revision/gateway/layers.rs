@@ -3,8 +3,8 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::document::UnknownNames;
-use super::text::{InvalidMessage, WATCH, canonical, read_watch};
+use super::text::{WATCH, canonical, read_watch};
+use crate::revision::document::{InvalidMessage, UnknownNames};
 use crate::revision::{Ask, Auth, AuthError, Namespace, Profile, Request, Store, WatchResponse};
 
 /// Parses a key-value, lease or watch request from its path and body.

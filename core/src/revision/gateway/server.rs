@@ -1,12 +1,12 @@
 //! The gateway as one machine that handles connections and bytes.
 
 use alloc::boxed::Box;
-use alloc::collections::VecDeque;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::front::{Front, FrontOutput};
 use super::limits::{LONG_PIPELINE, MAX_PIPELINED, check_nesting};
+use super::sockets::{LinkId, Output, Sockets};
 use super::standalone::Standalone;
 use super::status::ErrorStatus;
 use super::upstream::Upstream;
@@ -14,34 +14,6 @@ use crate::collections::{SortedMap, SortedSet};
 use crate::revision::Ask;
 use crate::revision::proxy::Proxy;
 use crate::revision::{Profile, Store};
-
-/// The ID of a connection, chosen by the gateway.
-pub type LinkId = u32;
-
-/// An action that a [`Gateway`] asks its driver to perform. Handle outputs in order.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Output {
-    /// Connect to a member, then call [`Gateway::connected`] or [`Gateway::closed`]. Only a proxy emits this.
-    Connect {
-        /// The ID of the new connection.
-        link: LinkId,
-        /// The member's index, from 0.
-        member: u32,
-    },
-    /// Write bytes to a connection. If a client's send buffer grows too large, close the connection: the client can
-    /// resume its watch after reconnecting.
-    Send {
-        /// The connection ID.
-        link: LinkId,
-        /// The bytes to write.
-        bytes: Vec<u8>,
-    },
-    /// Close a connection after writing all its pending bytes.
-    Close {
-        /// The connection ID.
-        link: LinkId,
-    },
-}
 
 /// An HTTP server for etcd's JSON gateway, without sockets. It serves a local store or proxies a cluster.
 ///
@@ -61,35 +33,6 @@ pub struct Gateway {
 enum Backend {
     Store(Box<Standalone>),
     Proxy(Box<Upstream>),
-}
-
-#[derive(Clone, Debug, Default)]
-pub(super) struct Sockets {
-    last: LinkId,
-    pub(super) outputs: VecDeque<Output>,
-}
-
-impl Sockets {
-    fn next_link(&mut self) -> LinkId {
-        self.last = self.last.wrapping_add(1);
-        self.last
-    }
-
-    pub(super) fn connect(&mut self, member: u32) -> LinkId {
-        let link = self.next_link();
-        self.outputs.push_back(Output::Connect { link, member });
-        link
-    }
-
-    pub(super) fn send(&mut self, link: LinkId, bytes: Vec<u8>) {
-        match self.outputs.back_mut() {
-            Some(Output::Send {
-                link: last,
-                bytes: pending,
-            }) if *last == link => pending.extend(bytes),
-            _ => self.outputs.push_back(Output::Send { link, bytes }),
-        }
-    }
 }
 
 impl Gateway {

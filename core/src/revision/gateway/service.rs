@@ -4,13 +4,15 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::document::Json;
 use super::fields::Fields;
 use super::status::ErrorStatus;
 use super::text::streamed;
 use crate::revision::client::{Call, CallFailure, Client, Election, LeaderKey, Mutex, Observer, Output};
-use crate::revision::{DeleteRangeRequest, LeaseGrantRequest, RangeRequest, Request, Response, ResponseHeader};
-use crate::revision::{Error, ErrorClass, SortOrder, SortTarget, prefix_end};
+use crate::revision::document::Json;
+use crate::revision::{
+    DeleteRangeRequest, Error, ErrorClass, LeaseGrantRequest, RangeRequest, Request, Response, ResponseHeader,
+    SortOrder, SortTarget, prefix_end,
+};
 
 /// An output of a service.
 #[derive(Clone, Debug)]

@@ -4,7 +4,8 @@ use alloc::string::{String, ToString};
 
 use serde::Serialize;
 
-use super::text::{InvalidMessage, Served, write};
+use super::text::Served;
+use crate::revision::document::{InvalidMessage, write};
 use crate::revision::{AuthError, Error, Profile};
 
 /// A gRPC error status.

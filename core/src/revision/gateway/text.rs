@@ -1,4 +1,4 @@
-//! etcd's JSON gateway without HTTP: encoding and decoding of bodies, and serving them from a store.
+//! etcd's JSON gateway without HTTP: encoding and decoding of bodies.
 //!
 //! Each kind of request is sent by `POST` to its own path (listed in `rpc.proto`). Watch and keep-alive responses are
 //! streams with one message per line.
@@ -8,43 +8,20 @@
 
 use alloc::borrow::Cow;
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::String;
 
-use serde::de::{DeserializeOwned, IgnoredAny};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 
-use super::about::About;
-use super::document::{Json, UnknownNames};
 use super::fields::Fields;
 use super::limits;
 use super::status::ErrorStatus;
 use crate::revision::client::{Call, CallFailure};
+use crate::revision::document::{InvalidMessage, Json, UnknownNames, write};
 use crate::revision::error::{Error, ErrorClass};
 use crate::revision::message::{Compare, ResponseOp, TxnResponse, WatchCreateRequest, WatchResponse};
 use crate::revision::request::{Request, Response};
-use crate::revision::store::Store;
-use crate::revision::watch::StreamId;
 use crate::revision::{Ask, Profile, json};
-
-/// The error for text that is not a valid message of etcd's JSON gateway.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("invalid etcd gateway message: {reason}")]
-pub struct InvalidMessage {
-    /// A description of the problem.
-    pub reason: String,
-}
-
-impl InvalidMessage {
-    /// Returns the stable error code, which is the same in every binding.
-    pub fn code(&self) -> &'static str {
-        "invalid_message"
-    }
-
-    pub(super) fn of(error: &dyn core::fmt::Display) -> Self {
-        let reason = error.to_string();
-        Self { reason }
-    }
-}
 
 /// The HTTP status and body of a gateway response.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -53,15 +30,6 @@ pub struct Served {
     pub status: u16,
     /// The JSON response body.
     pub body: String,
-}
-
-pub(in crate::revision) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, InvalidMessage> {
-    Json::parse(body)?.read()
-}
-
-pub(in crate::revision) fn write(message: &impl Serialize) -> String {
-    // Serializing these message types cannot fail.
-    serde_json::to_string(message).unwrap_or_default()
 }
 
 pub(super) const WATCH: &str = "/v3/watch";
@@ -119,59 +87,6 @@ pub(super) fn read_watch(body: &[u8], unknown: UnknownNames) -> Result<Ask, Inva
         _ => {
             let reason = "expected a create_request, a cancel_request or a progress_request".into();
             Err(InvalidMessage { reason })
-        }
-    }
-}
-
-impl Store {
-    /// Handles a `POST` of `body` to `path` as etcd's gateway does, so that a store can replace a cluster for an etcd
-    /// client, with or without an HTTP server. Use [`serve_watch`](Self::serve_watch) for watches. Locks, elections and
-    /// users need a [`Gateway`](super::Gateway). `now` is in milliseconds.
-    ///
-    /// Requests over 1.5 MiB are rejected, as in etcd by default; [`apply`](Self::apply) has no limit. Granting a lease
-    /// here marks the store as standalone, as [`lease_grant`](Self::lease_grant) does.
-    ///
-    /// ```
-    /// use quorate::revision::{Config, Store};
-    ///
-    /// let mut store = Store::new(Config::default());
-    /// let put = store.serve("/v3/kv/put", br#"{"key": "Zm9v", "value": "YmFy"}"#, 0);
-    /// assert_eq!(put.body, r#"{"header":{"revision":"2"}}"#);
-    /// assert_eq!(store.serve("/v3/kv/put", b"{}", 0).status, 400);
-    /// ```
-    pub fn serve(&mut self, path: &str, body: &[u8], now: u64) -> Served {
-        Served::of(self.answer_text(&canonical(path), body, now), self.config.profile)
-    }
-
-    fn answer_text(&mut self, path: &str, body: &[u8], now: u64) -> Result<String, ErrorStatus> {
-        let Some(request) = read_request(path, body, UnknownNames::of(self.config.profile))? else {
-            return About::standalone(self, "http://localhost:2379").answer(self, path, body, None);
-        };
-        let response = with_short_nested_headers(self.apply(&request, now)?);
-        if matches!(response, Response::LeaseGrant(_)) {
-            self.mark_standalone();
-        }
-        Ok(request.write_answer(&response, self.config.profile))
-    }
-
-    /// Handles a client's JSON message on a `/v3/watch` stream: a `create_request`, `cancel_request` or
-    /// `progress_request`. Responses come from [`poll`](Self::poll); encode them with [`WatchResponse::to_json`].
-    ///
-    /// # Errors
-    /// [`InvalidMessage`].
-    pub fn serve_watch(&mut self, stream: StreamId, body: &[u8]) -> Result<(), InvalidMessage> {
-        read_watch(body, UnknownNames::of(self.config.profile)).map(|ask| self.handle_watch_message(stream, &ask))
-    }
-
-    pub(super) fn handle_watch_message(&mut self, stream: StreamId, ask: &Ask) {
-        match ask {
-            Ask::Watch(request) => self.watch(stream, request),
-            Ask::Cancel(id) => _ = self.cancel_watch(stream, *id),
-            Ask::Progress => self.request_progress(stream),
-            Ask::Close => self.close_stream(stream),
-            Ask::Pause => self.pause_stream(stream),
-            Ask::Resume => self.resume_stream(stream),
-            Ask::Call(_) | Ask::Other { .. } => {}
         }
     }
 }

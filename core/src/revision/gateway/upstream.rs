@@ -10,10 +10,11 @@ use serde_json::Value;
 use super::fragments::Fragments;
 use super::http::{self, Body, Head, Malformed, Piece, Reader};
 use super::limits::{LONG_RESPONSE, MAX_RESPONSE};
-use super::server::{LinkId, Output, Sockets};
+use super::sockets::{LinkId, Output, Sockets};
 use super::status::ErrorStatus;
-use super::text::{KEEP_ALIVE, Served, WATCH, write};
+use super::text::{KEEP_ALIVE, Served, WATCH};
 use crate::collections::{SortedMap, SortedSet};
+use crate::revision::document::write;
 use crate::revision::proxy::{self, Proxy};
 use crate::revision::{Ask, Error, Profile, Reply, Request, StreamId, WatchCreateRequest, WatchResponse};
 

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::collections::SortedSet;
-use crate::revision::gateway::document::{Json, UnknownNames};
+use crate::revision::document::{Json, UnknownNames};
 use crate::revision::gateway::fields::Fields;
 use crate::revision::gateway::status::ErrorStatus;
 use crate::revision::{Error, InvalidMessage, Profile, Request, RequestOp, Store, TxnRequest, txn};

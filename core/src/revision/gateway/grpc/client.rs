@@ -10,7 +10,7 @@ use super::methods::{self, JSON_METHODS, JsonMethod};
 use super::transcoding::{AuthenticateResponse, PasswordRequest};
 use super::wire;
 use crate::revision::cluster::{Incoming, Message, Secret};
-use crate::revision::gateway::document::Json;
+use crate::revision::document::Json;
 use crate::revision::gateway::limits::{LONG_RESPONSE, MAX_RESPONSE};
 use crate::revision::gateway::text::canonical;
 use crate::revision::{InvalidMessage, Profile, Request};

@@ -8,7 +8,7 @@ use super::messages::{self, Convert};
 use super::schema::Message;
 use super::transcoding::{self, Transcode};
 use super::wire::{decode, encode};
-use crate::revision::gateway::document::Json;
+use crate::revision::document::Json;
 use crate::revision::{InvalidMessage, Request, Response};
 
 pub(super) const WATCH: &str = "/etcdserverpb.Watch/Watch";

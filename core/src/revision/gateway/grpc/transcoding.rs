@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::messages::{Convert, KeyValue, LeaderKey, ResponseHeader};
 use super::schema::{self, Message, declare};
-use crate::revision::gateway::document::Json;
+use crate::revision::document::Json;
 use crate::revision::gateway::fields::Fields;
 use crate::revision::{InvalidMessage, message};
 

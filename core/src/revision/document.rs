@@ -9,12 +9,40 @@ use alloc::string::{String, ToString};
 use core::cell::Cell;
 use core::{fmt, iter};
 
-use serde::Deserialize;
 use serde::de::{self, DeserializeOwned, DeserializeSeed, IgnoredAny, IntoDeserializer, Unexpected, Visitor};
+use serde::{Deserialize, Serialize};
 
-use super::text::InvalidMessage;
-use crate::revision::json::{Field, Nullable};
-use crate::revision::{CompareResult, Profile, SortOrder, SortTarget, WatchFilter};
+use super::json::{Field, Nullable};
+use super::{CompareResult, Profile, SortOrder, SortTarget, WatchFilter};
+
+/// The error for text that is not a valid message of etcd's JSON gateway.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("invalid etcd gateway message: {reason}")]
+pub struct InvalidMessage {
+    /// A description of the problem.
+    pub reason: String,
+}
+
+impl InvalidMessage {
+    /// Returns the stable error code, which is the same in every binding.
+    pub fn code(&self) -> &'static str {
+        "invalid_message"
+    }
+
+    pub(super) fn of(error: &dyn core::fmt::Display) -> Self {
+        let reason = error.to_string();
+        Self { reason }
+    }
+}
+
+pub(super) fn read<T: DeserializeOwned>(body: &[u8]) -> Result<T, InvalidMessage> {
+    Json::parse(body)?.read()
+}
+
+pub(super) fn write(message: &impl Serialize) -> String {
+    // Serializing these message types cannot fail.
+    serde_json::to_string(message).unwrap_or_default()
+}
 
 /// The maximum nesting of the objects and lists of a message. Unknown fields do not count.
 const MAX_DEPTH: u32 = 128;
