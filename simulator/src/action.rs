@@ -5,14 +5,10 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::cluster::action::ClusterAction;
-use crate::kind::{Kind, of_any_kind};
-use crate::network::{Address, Rule, Selector};
+use crate::kind::{Deed, Kind};
+use crate::network::{Address, Rule, Selector, node_number};
 use crate::operation::Op;
 use crate::payload::MessageKind;
-use crate::raft::action::RaftAction;
-use crate::revision::action::RevisionAction;
-use crate::sentinel::action::SentinelAction;
 use crate::time::{Time, parse_time, print_time};
 
 /// A fault or command that is applied to a world of any kind. `Display` and [`Action::parse`] use the script syntax:
@@ -111,51 +107,9 @@ pub enum Action {
     Shorthand(String),
 }
 
-/// An action that is specific to one kind of world.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Deed {
-    /// An action on a member of a Raft group.
-    Raft(RaftAction),
-    /// An action on a Redis server or a sentinel.
-    Sentinel(SentinelAction),
-    /// An action on a Redis Cluster.
-    Cluster(ClusterAction),
-    /// An action on an etcd member or one of its clients.
-    Revision(RevisionAction),
-}
-
-impl Deed {
-    fn parse(kind: Kind, words: &[&str]) -> Option<Result<Self, String>> {
-        match kind {
-            Kind::Raft => RaftAction::parse(words).map(|action| action.map(Self::Raft)),
-            _ if !cfg!(feature = "all-kinds") => None,
-            Kind::Sentinel => SentinelAction::parse(words).map(|action| action.map(Self::Sentinel)),
-            Kind::Cluster => ClusterAction::parse(words).map(|action| action.map(Self::Cluster)),
-            Kind::Revision => RevisionAction::parse(words).map(|action| action.map(Self::Revision)),
-        }
-    }
-
-    /// Returns the action's target, or `None` if it goes to the last client, which acts as the administrator.
-    pub(crate) fn address(&self) -> Option<Address> {
-        match self {
-            Self::Raft(action) => Some(Address::Node(action.node())),
-            Self::Sentinel(action) => Some(Address::Node(action.node())),
-            Self::Cluster(action) => action.node().map(Address::Node),
-            Self::Revision(action) => Some(action.address()),
-        }
-    }
-}
-
 impl From<Deed> for Action {
     fn from(deed: Deed) -> Self {
         Self::Deed(deed)
-    }
-}
-
-impl fmt::Display for Deed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        of_any_kind!(self, action => action.fmt(f), otherwise Ok(()))
     }
 }
 
@@ -165,7 +119,7 @@ impl Action {
     /// # Errors
     /// A message that names the expected and the actual text.
     pub fn parse(kind: Kind, text: &str) -> Result<Self, String> {
-        Self::parse_plain(kind, text).or_else(|error| crate::shorthand::parse(kind, text).unwrap_or(Err(error)))
+        Self::parse_plain(kind, text).or_else(|error| crate::shorthand_syntax::parse(kind, text).unwrap_or(Err(error)))
     }
 
     pub(crate) fn parse_plain(kind: Kind, text: &str) -> Result<Self, String> {
@@ -282,11 +236,6 @@ fn usage(kind: Kind, name: &str) -> String {
     }
 }
 
-/// Parses a machine's number, as `3` or `S3`.
-pub(crate) fn node_number(word: &str) -> Option<u64> {
-    word.strip_prefix(['S', 's']).unwrap_or(word).parse().ok()
-}
-
 pub(crate) fn node(word: &str) -> Result<u64, String> {
     node_number(word).ok_or_else(|| format!("expected a node, found {word:?}"))
 }
@@ -300,7 +249,7 @@ pub(crate) fn op(word: &str) -> Result<Op, String> {
     Op::parse(word).ok_or_else(|| format!("expected x=1, x+=1 or x?, found {word:?}"))
 }
 
-fn address(word: &str) -> Result<Address, String> {
+pub(crate) fn address(word: &str) -> Result<Address, String> {
     Address::parse(word).ok_or_else(|| format!("expected a node such as 3 or a client such as c3, found {word:?}"))
 }
 

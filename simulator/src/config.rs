@@ -3,12 +3,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::cluster::config::ClusterConfig;
 use crate::error::Error;
 use crate::kind::{Kind, Setup};
-use crate::raft::config::RaftConfig;
 use crate::rules::OldRules;
-use crate::sentinel::config::SentinelConfig;
 use crate::settings::{number, settings, share, switch, time};
 use crate::time::{MILLISECOND, Time};
 
@@ -53,7 +50,7 @@ settings! {
     }
     and {
         /// The kind of the machines, and their settings.
-        setup: Setup = Setup::Raft(RaftConfig::default());
+        setup: Setup = Setup::default_raft();
     }
 }
 
@@ -61,37 +58,6 @@ impl Config {
     /// Returns the default settings for a world of the given kind.
     pub fn of(kind: Kind) -> Self {
         kind.config()
-    }
-
-    /// Returns the settings for a Raft group with `nodes` members.
-    pub fn raft(nodes: u64) -> Self {
-        RaftConfig {
-            nodes,
-            ..RaftConfig::default()
-        }
-        .into()
-    }
-
-    /// Returns the settings for `groups` replication groups of `servers` servers each, monitored by `sentinels`
-    /// sentinels.
-    pub fn sentinel(groups: u64, servers: u64, sentinels: u64) -> Self {
-        SentinelConfig {
-            groups,
-            servers,
-            sentinels,
-            ..SentinelConfig::default()
-        }
-        .into()
-    }
-
-    /// Returns the settings for a Redis Cluster of `masters` masters with `replicas` replicas each.
-    pub fn cluster(masters: u64, replicas: u64) -> Self {
-        ClusterConfig {
-            masters,
-            replicas,
-            ..ClusterConfig::default()
-        }
-        .into()
     }
 
     /// Returns the number of clients that act on their own.
@@ -184,4 +150,20 @@ const TIMES: [fn(&Config) -> Time; 8] = [
     |config| config.disk_jitter,
     |config| config.think,
     |config| config.timeout,
+];
+
+/// The settings that the `set` action can change during a run.
+pub(crate) const RUNTIME_SETTINGS: [&str; 12] = [
+    "timers",
+    "latency",
+    "jitter",
+    "loss",
+    "duplicates",
+    "reordering",
+    "reordering-delay",
+    "disk",
+    "disk-jitter",
+    "think",
+    "client-timeout",
+    "retries",
 ];

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::payload::Payload;
+use crate::kind::Payload;
 use crate::raft::view::EntryView;
 use crate::world::World;
 use crate::{raft, redis};

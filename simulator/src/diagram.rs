@@ -5,8 +5,8 @@ use alloc::string::{String, ToString};
 use alloc::vec;
 use alloc::vec::Vec;
 
+use crate::drawing::Drawing;
 use crate::event::{Event, What};
-use crate::kind::Drawing;
 use crate::network::Address;
 use crate::time::Time;
 

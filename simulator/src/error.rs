@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use crate::engine::RUNTIME_SETTINGS;
+use crate::config::RUNTIME_SETTINGS;
 use crate::kind::Kind;
 
 /// The reason why the simulator rejected a call. The world is unchanged, except that an action which a machine refused

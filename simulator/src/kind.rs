@@ -1,5 +1,5 @@
 //! The kinds of world. Each kind has a folder such as `raft`, a variant in each enum of this file, and variants in
-//! [`Payload`](crate::payload::Payload), [`Action`](crate::Action) and [`StateView`](crate::StateView). All other code
+//! [`Payload`](crate::kind::Payload), [`Action`](crate::Action) and [`StateView`](crate::StateView). All other code
 //! is shared.
 //!
 //! Most of a kind's code is reachable only through its [`Scene`]. Without the feature `all-kinds`, only Raft's scene is
@@ -8,24 +8,37 @@
 use alloc::boxed::Box;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use core::fmt;
 
-use quorate::revision::Profile;
-
-use crate::cluster;
+use crate::cluster::action::ClusterAction;
 use crate::cluster::config::ClusterConfig;
+use crate::cluster::view::MemberView;
 use crate::config::Config;
+use crate::drawing::Drawing;
 use crate::error::Error;
 use crate::invariant::Invariant;
-use crate::raft;
+use crate::network::Address;
+use crate::payload::MessageKind;
+use crate::raft::action::RaftAction;
 use crate::raft::config::RaftConfig;
-use crate::revision;
+use crate::raft::view::RaftView;
+use crate::redis::view::ServerView;
+use crate::revision::action::RevisionAction;
 use crate::revision::config::{RevisionConfig, RevisionExtras};
+use crate::revision::view::StoreView;
 use crate::rules::{self, RULES_VERSION};
 use crate::scene::Scene;
-use crate::sentinel;
+use crate::sentinel::action::SentinelAction;
 use crate::sentinel::config::SentinelConfig;
-use crate::storm::Storm;
+use crate::sentinel::view::SentinelView;
+use crate::storm_faults::Storm;
 use crate::time::Time;
+use crate::{cluster, raft, redis, revision, sentinel};
+use quorate::revision::Profile;
+
+// The types that the accessors of `Scene` return.
+pub(crate) use crate::raft::Group as RaftGroup;
+pub(crate) use crate::redis::{Redis, Write};
 
 /// Evaluates one expression for whichever kind `$value` holds. Without `all-kinds`, kinds other than Raft are never
 /// constructed, and give `otherwise`.
@@ -44,7 +57,6 @@ macro_rules! of_any_kind {
         }
     };
 }
-pub(crate) use of_any_kind;
 
 /// The kind of a world: the system that it simulates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -185,20 +197,6 @@ impl Kind {
     }
 }
 
-/// The style of a kind's diagrams.
-pub(crate) struct Drawing {
-    /// Returns the character for a machine's lane, given its role. The role is `""` right after a start.
-    pub(crate) lane: fn(&str) -> char,
-    /// Returns the label of an arrow, given the message's kind and text.
-    pub(crate) label: fn(&str, &str) -> String,
-    /// Returns whether messages of a kind are counted instead of drawn.
-    pub(crate) is_counted_only: fn(&str) -> bool,
-    /// The caption for the count of such messages.
-    pub(crate) counted_caption: &'static str,
-    /// Returns whether a machine's reports on a channel are marked in its lane. Those that repeat its replies are not.
-    pub(crate) is_marked: fn(&str) -> bool,
-}
-
 /// The kind of a world's machines, and their settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
@@ -268,6 +266,10 @@ const PROFILES: [(&str, Profile); 5] = [
 ];
 
 impl Setup {
+    pub(crate) fn default_raft() -> Self {
+        Self::Raft(RaftConfig::default())
+    }
+
     fn has_servers(&self) -> bool {
         matches!(self.kind(), Kind::Sentinel | Kind::Cluster)
     }
@@ -492,4 +494,167 @@ pub(crate) fn scene(config: &Config) -> Box<dyn Scene> {
         },
         _ => Box::new(raft::Group::new(config, &RaftConfig::default())),
     }
+}
+
+/// An action that is specific to one kind of world.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Deed {
+    /// An action on a member of a Raft group.
+    Raft(RaftAction),
+    /// An action on a Redis server or a sentinel.
+    Sentinel(SentinelAction),
+    /// An action on a Redis Cluster.
+    Cluster(ClusterAction),
+    /// An action on an etcd member or one of its clients.
+    Revision(RevisionAction),
+}
+
+impl Deed {
+    pub(crate) fn parse(kind: Kind, words: &[&str]) -> Option<Result<Self, String>> {
+        match kind {
+            Kind::Raft => RaftAction::parse(words).map(|action| action.map(Self::Raft)),
+            _ if !cfg!(feature = "all-kinds") => None,
+            Kind::Sentinel => SentinelAction::parse(words).map(|action| action.map(Self::Sentinel)),
+            Kind::Cluster => ClusterAction::parse(words).map(|action| action.map(Self::Cluster)),
+            Kind::Revision => RevisionAction::parse(words).map(|action| action.map(Self::Revision)),
+        }
+    }
+
+    /// Returns the action's target, or `None` if it goes to the last client, which acts as the administrator.
+    pub(crate) fn address(&self) -> Option<Address> {
+        match self {
+            Self::Raft(action) => Some(Address::Node(action.node())),
+            Self::Sentinel(action) => Some(Address::Node(action.node())),
+            Self::Cluster(action) => action.node().map(Address::Node),
+            Self::Revision(action) => Some(action.address()),
+        }
+    }
+}
+
+impl fmt::Display for Deed {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        of_any_kind!(self, action => action.fmt(f), otherwise Ok(()))
+    }
+}
+
+/// The protocol state of a machine. When serialized, its fields are merged into those of the machine, and `kind` names
+/// the variant.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize))]
+#[cfg_attr(feature = "serde", serde(tag = "kind", rename_all = "kebab-case"))]
+#[non_exhaustive]
+pub enum StateView {
+    /// A member of a Raft group.
+    Raft(Box<RaftView>),
+    /// A Redis server in a replication group.
+    Server(Box<ServerView>),
+    /// A sentinel.
+    Sentinel(Box<SentinelView>),
+    /// A node of a Redis Cluster.
+    Member(Box<MemberView>),
+    /// An etcd member.
+    Store(Box<StoreView>),
+}
+
+/// The contents of a message.
+#[derive(Debug)]
+pub(crate) enum Payload {
+    Raft(raft::payload::Payload),
+    Redis(redis::payload::Payload),
+    Revision(revision::payload::Payload),
+}
+
+impl Payload {
+    pub(crate) fn kind(&self) -> MessageKind {
+        match self {
+            Self::Raft(payload) => payload.kind(),
+            Self::Redis(payload) => payload.kind(),
+            Self::Revision(payload) => payload.kind(),
+        }
+    }
+
+    /// Returns whether the sender gets a delivery report, as from a transport that sends large messages separately.
+    pub(crate) fn is_reported(&self) -> bool {
+        match self {
+            Self::Raft(payload) => payload.is_reported(),
+            Self::Redis(_) | Self::Revision(_) => false,
+        }
+    }
+
+    /// Returns the ID of the message's connection, or `None` for a datagram.
+    pub(crate) fn connection(&self) -> Option<u64> {
+        match self {
+            Self::Raft(_) => None,
+            _ if !cfg!(feature = "all-kinds") => None,
+            Self::Redis(payload) => Some(payload.connection),
+            Self::Revision(payload) => Some(payload.stream),
+        }
+    }
+
+    /// Returns the reply that the sender gets if the receiver is down.
+    pub(crate) fn reset(&self) -> Option<Self> {
+        match self {
+            Self::Raft(_) => None,
+            _ if !cfg!(feature = "all-kinds") => None,
+            Self::Redis(payload) => payload.reset().map(Self::Redis),
+            Self::Revision(payload) => payload.reset().map(Self::Revision),
+        }
+    }
+}
+
+/// Written out so that a Raft-only build does not link the code that clones other payloads.
+impl Clone for Payload {
+    fn clone(&self) -> Self {
+        match self {
+            Self::Raft(payload) => Self::Raft(payload.clone()),
+            _ if !cfg!(feature = "all-kinds") => unreachable!(),
+            Self::Redis(payload) => Self::Redis(payload.clone()),
+            Self::Revision(payload) => Self::Revision(payload.clone()),
+        }
+    }
+}
+
+impl fmt::Display for Payload {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Raft(payload) => payload.fmt(f),
+            _ if !cfg!(feature = "all-kinds") => Ok(()),
+            Self::Redis(payload) => payload.fmt(f),
+            Self::Revision(payload) => payload.fmt(f),
+        }
+    }
+}
+
+/// What the machines have reported during one input, for the invariants of their kind.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Facts {
+    pub(crate) raft: Vec<raft::Fact>,
+    pub(crate) redis: Vec<redis::Fact>,
+    pub(crate) sentinel: Vec<sentinel::Fact>,
+    pub(crate) cluster: Vec<cluster::Fact>,
+    pub(crate) revision: Vec<revision::Fact>,
+}
+
+impl Facts {
+    pub(crate) fn clear(&mut self) {
+        self.raft.clear();
+        self.redis.clear();
+        self.sentinel.clear();
+        self.cluster.clear();
+        self.revision.clear();
+    }
+
+    /// Records that a client has given up a write, which it began at `since`, after too many redirects.
+    pub(crate) fn add_too_many_redirects(&mut self, write: redis::Write, slot: u16, since: Time) {
+        self.cluster
+            .push(cluster::Fact::TooManyRedirects { write, slot, since });
+    }
+}
+
+/// Returns the name of a message kind. Their numbers are unique across all kinds of world.
+pub(crate) fn message_name(kind: MessageKind) -> Option<&'static str> {
+    raft::payload::name(kind)
+        .or_else(|| revision::payload::name(kind))
+        .or_else(|| redis::payload::name(kind))
 }

@@ -88,11 +88,14 @@ extern crate alloc;
 extern crate std;
 
 mod action;
+mod answers;
 mod checkpoint;
 mod cluster;
 mod config;
 mod contents;
 mod diagram;
+mod drawing;
+mod effects;
 mod engine;
 mod error;
 mod event;
@@ -101,6 +104,7 @@ mod hash;
 mod invariant;
 mod kind;
 mod linearizable;
+mod machine_view;
 mod message;
 mod network;
 mod operation;
@@ -117,8 +121,11 @@ mod scene;
 mod script;
 mod sentinel;
 mod sequence_map;
+#[cfg(feature = "serde")]
+mod serialize;
 mod settings;
 mod shorthand;
+mod shorthand_syntax;
 mod sorted;
 mod stamp;
 mod storm;
@@ -127,7 +134,7 @@ mod time;
 mod view;
 mod world;
 
-pub use action::{Action, Deed};
+pub use action::Action;
 pub use cluster::action::{ClusterAction, Order};
 #[cfg(feature = "broken-rules")]
 pub use cluster::config::BrokenCluster;
@@ -139,15 +146,27 @@ pub use error::Error;
 pub use event::{Event, What};
 pub use guest::action::GuestAction;
 #[cfg(feature = "all-kinds")]
-pub use guest::{connections::GuestOutput, faults::Fault, journal::Findings, schedule::Plan, setting::GuestSetting};
+pub use guest::connections::GuestOutput;
+#[cfg(feature = "all-kinds")]
+pub use guest::faults::Fault;
+#[cfg(feature = "all-kinds")]
+pub use guest::journal::Findings;
+#[cfg(feature = "all-kinds")]
+pub use guest::schedule::Plan;
+#[cfg(feature = "all-kinds")]
+pub use guest::setting::GuestSetting;
 #[cfg(feature = "all-kinds")]
 pub use guest::{
     drill::Drill, drill::DrillRow, drill::DrillVerdict, search::FaultSearch, search::SearchRun, search::Verdict,
     system::System,
 };
 pub use invariant::{Invariant, Violation};
+pub use kind::Deed;
+pub use kind::StateView;
 pub use kind::{Kind, Setup};
+pub use machine_view::{ClientView, MachineView};
 pub use network::{Address, Loss, Rule, Selector};
+pub use network::{RuleView, Slow};
 pub use operation::{Fate, Op, Operation};
 pub use payload::MessageKind;
 pub use raft::action::RaftAction;
@@ -169,9 +188,10 @@ pub use sentinel::action::SentinelAction;
 pub use sentinel::config::BrokenSentinel;
 pub use sentinel::config::SentinelConfig;
 pub use sentinel::view::SentinelView;
-pub use storm::{Outcome as StormOutcome, Storm, storm};
+pub use storm::{Outcome as StormOutcome, storm};
+pub use storm_faults::Storm;
 pub use time::{MILLISECOND, SECOND, Time, parse_time, print_time};
-pub use view::{ClientView, Link, MachineView, RuleView, Slow, StateView, View};
+pub use view::{Link, View};
 pub use world::{Done, InFlight, Moment, World};
 
 #[cfg(doctest)]

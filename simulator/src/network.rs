@@ -14,11 +14,11 @@ use core::fmt;
 use quorate::collections::{SharedSort, SortedMap, SortedSet};
 
 use crate::config::Config;
-use crate::payload::{MessageKind, Payload};
+use crate::kind::Payload;
+use crate::payload::MessageKind;
 use crate::random::Random;
 use crate::sequence_map::SequenceMap;
 use crate::time::{Time, print_time};
-use crate::view::{RuleView, Slow};
 
 /// The sender or receiver of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -37,7 +37,7 @@ impl Address {
     pub(crate) fn parse(text: &str) -> Option<Self> {
         match text.strip_prefix('c') {
             Some(client) => client.parse().ok().map(Self::Client),
-            None => crate::action::node_number(text).map(Self::Node),
+            None => node_number(text).map(Self::Node),
         }
     }
 }
@@ -485,4 +485,33 @@ impl Sent {
             loss: Some(loss),
         }
     }
+}
+
+/// A rule that is in effect on a link.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize))]
+pub struct RuleView {
+    /// The rule's effect: drop, hold or delay.
+    pub rule: Rule,
+    /// The kind of message that it affects. If absent, it affects all kinds.
+    pub kind: Option<MessageKind>,
+    /// The sender.
+    pub from: Address,
+    /// The receiver.
+    pub to: Address,
+}
+
+/// A slowdown of all messages from and to one address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize))]
+pub struct Slow {
+    /// The slow machine or client.
+    pub address: Address,
+    /// The extra delay of each message, in microseconds.
+    pub by: Time,
+}
+
+/// Parses a machine's number, as `3` or `S3`.
+pub(crate) fn node_number(word: &str) -> Option<u64> {
+    word.strip_prefix(['S', 's']).unwrap_or(word).parse().ok()
 }

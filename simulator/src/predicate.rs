@@ -5,10 +5,10 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::action::node_number;
+use crate::answers::{list, or_none, yes_or_no};
 use crate::kind::Kind;
 use crate::message::Message;
-use crate::network::{Address, Selector};
+use crate::network::{Address, Selector, node_number};
 use crate::operation::Fate;
 use crate::payload::MessageKind;
 use crate::world::World;
@@ -155,7 +155,7 @@ const QUESTIONS: [(&str, usize); 13] = [
     ("sent", 1),
 ];
 
-fn answer(world: &World, words: &[&str]) -> Option<String> {
+pub(crate) fn answer(world: &World, words: &[&str]) -> Option<String> {
     let engine = &world.engine;
     let named = |kind: &[&str]| match kind {
         ["*"] => Some(None),
@@ -215,22 +215,4 @@ fn answer(world: &World, words: &[&str]) -> Option<String> {
         }
         _ => return engine.scene.answer_question(words),
     })
-}
-
-pub(crate) fn yes_or_no(yes: bool) -> String {
-    if yes { "yes" } else { "no" }.to_string()
-}
-
-/// Formats an answer, or returns `none`.
-pub(crate) fn or_none(answer: Option<impl ToString>) -> String {
-    answer.map_or_else(|| "none".to_string(), |answer| answer.to_string())
-}
-
-/// Joins the items with spaces, or returns `none` if there are no items.
-pub(crate) fn list(items: impl Iterator<Item = String>) -> String {
-    let items: Vec<String> = items.collect();
-    match items.as_slice() {
-        [] => "none".to_string(),
-        items => items.join(" "),
-    }
 }

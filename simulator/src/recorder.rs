@@ -5,8 +5,8 @@
 
 use alloc::vec::Vec;
 
+use crate::effects::Effects;
 use crate::event::{Event, What};
-use crate::payload::Effects;
 use crate::time::Time;
 
 /// The number of recorded events at which the older half is dropped.

@@ -9,17 +9,16 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::action::Deed;
 use crate::config::Config;
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::invariant::Violations;
+use crate::kind::{Deed, Payload, RaftGroup, Redis, StateView, Write};
+use crate::machine_view::ClientView;
 use crate::network::Address;
 use crate::operation::{Op, Operation};
-use crate::payload::{Effects, Payload};
-use crate::raft;
 use crate::random::Random;
 use crate::time::Time;
-use crate::view::{ClientView, StateView};
 
 /// The context that machines and clients get with each input.
 #[derive(Clone, Copy)]
@@ -33,7 +32,7 @@ pub(crate) struct Context<'a> {
 /// The machines and clients of a world. Both are numbered from 1, and the engine passes only valid numbers.
 pub(crate) trait Scene: CloneScene + Send + Sync {
     /// Returns the Raft group, in a Raft world.
-    fn raft(&self) -> Option<&raft::Group> {
+    fn raft(&self) -> Option<&RaftGroup> {
         None
     }
 
@@ -41,12 +40,12 @@ pub(crate) trait Scene: CloneScene + Send + Sync {
     fn reconfigure(&mut self, _: &Config) {}
 
     /// Returns the Redis servers, if there are any.
-    fn servers(&self) -> &[crate::redis::Redis] {
+    fn servers(&self) -> &[Redis] {
         &[]
     }
 
     #[cfg(feature = "all-kinds")]
-    fn servers_mut(&mut self) -> &mut [crate::redis::Redis] {
+    fn servers_mut(&mut self) -> &mut [Redis] {
         &mut []
     }
 
@@ -132,7 +131,7 @@ pub(crate) trait Scene: CloneScene + Send + Sync {
     // ---- bounding the memory of a world that cannot be replayed
 
     /// Drops all records of the other Redis writes. Keys and values stay.
-    fn retain_writes(&mut self, _is_kept: &dyn Fn(crate::redis::Write) -> bool) {}
+    fn retain_writes(&mut self, _is_kept: &dyn Fn(Write) -> bool) {}
 
     /// Drops old Raft entries, and the checkers' records of them.
     fn compact_logs(&mut self) {}

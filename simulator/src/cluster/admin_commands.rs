@@ -10,7 +10,7 @@ use quorate::saved;
 
 use super::Fact;
 use super::member::Member;
-use crate::payload::Effects;
+use crate::effects::Effects;
 use crate::redis::{Data, Redis, error, ok};
 use crate::time::{MILLISECOND, Time};
 
@@ -87,7 +87,7 @@ impl Member {
             [b"EXEC"] => match watches.remove(&connection)? {
                 Watch { deletes: false, .. } => error("EXECABORT Transaction discarded because of previous errors."),
                 Watch { key, value, .. } if value == Some(redis.data().dump(&key).0) => {
-                    effects.cluster.push(deleted(redis.data(), &key, true));
+                    effects.facts.cluster.push(deleted(redis.data(), &key, true));
                     redis.drop_key(&key, now, effects);
                     array([Value::Integer(1)].into())
                 }

@@ -14,8 +14,8 @@ use super::config::ClusterConfig;
 use super::member::Member;
 use super::old_administrator::OldAdministrator;
 use super::{Fact, address, machine_at};
+use crate::effects::Effects;
 use crate::network::{Address, ConnectionIds};
-use crate::payload::Effects;
 use crate::redis::payload::{Body, Payload};
 use crate::redis::{encode, send};
 use crate::rules::OldRules;
@@ -260,7 +260,7 @@ impl Connection {
             return held.push(argv);
         }
         if argv.get(1).is_some_and(|word| **word == *b"SETSLOT") {
-            effects.cluster.push(Fact::SetsSlot {
+            effects.facts.cluster.push(Fact::SetsSlot {
                 node: self.node,
                 argv: argv.clone(),
             });

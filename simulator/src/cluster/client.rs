@@ -17,15 +17,15 @@ use quorate::resp::{Bytes, RequestDecoder, Value};
 use super::config::ClusterConfig;
 use super::{address, machine_at};
 use crate::config::Config;
+use crate::effects::Effects;
 use crate::event::What;
+use crate::machine_view::ClientView;
 use crate::network::{Address, ConnectionIds};
 use crate::operation::{Fate, Op, Operation};
-use crate::payload::Effects;
 use crate::redis::payload::{Body, Payload};
 use crate::redis::{AnyClient, RedisClient, Workload, command, send};
 use crate::scene::Context;
 use crate::time::{MILLISECOND, Time};
-use crate::view::ClientView;
 
 /// The consumer of an expected reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -207,7 +207,7 @@ impl Client {
             Err(RouteError::Unknown) => Fate::Unknown,
             Err(error) => {
                 if matches!(error, RouteError::TooManyRedirects(_)) {
-                    effects.cluster.push(self.workload.too_many_redirects());
+                    self.workload.report_too_many_redirects(effects);
                 }
                 Fate::Refused
             }

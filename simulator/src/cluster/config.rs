@@ -7,10 +7,10 @@ use quorate::cluster::SLOTS;
 use quorate::cluster::bus::NodeId;
 use quorate::cluster::node::{Config as NodeConfig, Profile};
 
-use super::name;
 use crate::config::Config;
 use crate::error::Error;
 use crate::kind::Setup;
+use crate::redis::node_id::name;
 use crate::redis::{SERVER_PORT, Settings, host};
 use crate::settings::{number, settings, switch, time};
 use crate::time::{MILLISECOND, SECOND, Time};
@@ -295,6 +295,18 @@ mod profile {
             Profile::Valkey => "valkey",
         }
         .to_string()
+    }
+}
+
+impl Config {
+    /// Returns the settings for a Redis Cluster of `masters` masters with `replicas` replicas each.
+    pub fn cluster(masters: u64, replicas: u64) -> Self {
+        ClusterConfig {
+            masters,
+            replicas,
+            ..ClusterConfig::default()
+        }
+        .into()
     }
 }
 

@@ -7,14 +7,15 @@ use quorate::cluster::key_slot;
 use quorate::collections::{SortedMap, SortedSet};
 use quorate::replication::{History, HistoryCause};
 
+use super::Fact;
 use super::config::ClusterConfig;
 use super::key_ledger::{KeyLedger, Machines};
 use super::member::{MAX_TICK_GAP, Member};
-use super::{Fact, machine};
+use crate::effects::Effects;
 use crate::invariant::{Found, Invariant, Violations};
 use crate::message::Message;
 use crate::network::Address;
-use crate::payload::Effects;
+use crate::redis::node_id::machine;
 use crate::redis::{self, Redis, Write, WriteTracker, write_name};
 use crate::time::{MILLISECOND, SECOND, Time, print_time};
 
@@ -97,7 +98,7 @@ impl Checker {
         if let Some(node) = member.and_then(Member::node) {
             self.open.extend(node.migrating_slots().map(|(slot, _)| (slot, now)));
         }
-        for fact in &effects.redis {
+        for fact in &effects.facts.redis {
             match fact {
                 redis::Fact::Executed { write, .. } => {
                     if let Some(member) = member {
@@ -117,14 +118,14 @@ impl Checker {
                 _ => {}
             }
         }
-        if !effects.redis.is_empty()
+        if !effects.facts.redis.is_empty()
             && let Some((nodes, message)) = self.tracker.record(node, effects, servers, now)
         {
             self.violations
                 .add(Found::new(Invariant::LedgerTruth, &nodes, 0, 0, message));
         }
         let machines = Machines { servers, members };
-        for fact in &effects.cluster {
+        for fact in &effects.facts.cluster {
             match fact {
                 Fact::Voted { epoch, to } => self.voted(node, *epoch, *to),
                 Fact::Won { epoch } => self.won(node, *epoch),

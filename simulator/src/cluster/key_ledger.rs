@@ -9,10 +9,10 @@ use quorate::cluster::key_slot;
 use quorate::collections::SortedMap;
 use quorate::resp::Bytes;
 
-use super::machine;
 use super::member::Member;
 use crate::invariant::{Found, Invariant};
 use crate::message::Message;
+use crate::redis::node_id::machine;
 use crate::redis::{Redis, Write, text, write_name};
 use crate::time::Time;
 

@@ -17,16 +17,15 @@ use super::admin_commands::{Watch, deleted};
 use super::config::ClusterConfig;
 use super::last_heard::LastHeard;
 use super::migration::Migration;
-use super::serving;
-use super::{Fact, machine, name};
+use super::{Fact, serving};
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::event::What;
 use crate::hash::optional;
-use crate::network::GUESTS;
-use crate::network::{Address, ConnectionIds};
-use crate::payload::Effects;
+use crate::network::{Address, ConnectionIds, GUESTS};
 use crate::random::Random;
 use crate::redis::gate::{self, Gate};
+use crate::redis::node_id::{machine, name};
 use crate::redis::payload::{Body, MESSAGE, Payload, kind_of};
 use crate::redis::worst_disk::WorstDisk;
 use crate::redis::{KeyChange, Redis, Subscription, command, error, host, host_of, node_at, ok, send, text};
@@ -150,9 +149,9 @@ impl Member {
         let config = self.config.node(self.id, self.name, seed);
         let node = match redis.file() {
             Some(file) => Node::restore(config, &self.read(file), clock).inspect(|node| {
-                effects.cluster.extend(misread(file, node).map(Fact::Broken));
+                effects.facts.cluster.extend(misread(file, node).map(Fact::Broken));
                 if self.worst_disk.is_some() {
-                    effects.cluster.extend(self.lost_epoch(node).map(Fact::Broken));
+                    effects.facts.cluster.extend(self.lost_epoch(node).map(Fact::Broken));
                 }
             }),
             None => Node::new(config, clock),
@@ -274,7 +273,7 @@ impl Member {
         };
         for &ticket in tickets {
             if let Err(error) = process.node.persisted(ticket) {
-                effects.cluster.push(Fact::Broken(error.to_string()));
+                effects.facts.cluster.push(Fact::Broken(error.to_string()));
             }
         }
     }
@@ -327,7 +326,7 @@ impl Member {
         match result {
             // Late input for a link that the node has closed.
             Ok(()) | Err(NodeError::UnknownLink(_)) => {}
-            Err(error) => effects.cluster.push(Fact::Broken(error.to_string())),
+            Err(error) => effects.facts.cluster.push(Fact::Broken(error.to_string())),
         }
         if let Some(before) = master_epoch {
             self.record_bump(before, effects);
@@ -339,7 +338,7 @@ impl Member {
     /// crash may keep the epoch and lose the trace.
     fn record_bump(&self, before: u64, effects: &mut Effects) {
         if let Some((epoch, _)) = self.claim().filter(|(epoch, _)| *epoch > before) {
-            effects.cluster.push(Fact::BumpedEpoch { epoch });
+            effects.facts.cluster.push(Fact::BumpedEpoch { epoch });
         }
     }
 
@@ -596,7 +595,7 @@ impl Member {
                 if header.flags.any(NodeFlags::MASTER) && claims != (self.claimed.0, &self.claimed.1) {
                     self.claimed = (header.config_epoch, header.slots.clone());
                     let (epoch, slots) = self.claimed.clone();
-                    effects.cluster.push(Fact::Claimed { epoch, slots });
+                    effects.facts.cluster.push(Fact::Claimed { epoch, slots });
                 }
                 if let Some((connection, to)) = process.links.get(&link) {
                     let body = Body::Bus(Box::new(message), self.last_heard.clone());
@@ -635,6 +634,7 @@ impl Member {
             Output::SlotsLost { slots } => {
                 let lost = redis.data().keys().filter(|key| slots.contains(key_slot(key)));
                 effects
+                    .facts
                     .cluster
                     .extend(lost.map(|key| deleted(redis.data(), key, false)));
                 redis.drop_keys(|key| slots.contains(key_slot(key)), now, effects);
@@ -695,7 +695,7 @@ impl Member {
                     effects,
                 );
                 let (epoch, to) = (*epoch, machine(to).unwrap_or(0));
-                effects.cluster.push(Fact::Voted { epoch, to });
+                effects.facts.cluster.push(Fact::Voted { epoch, to });
             }
             Trace::VoteRefused { to, reason } => {
                 self.emit(
@@ -707,12 +707,12 @@ impl Member {
             Trace::ElectionWon { epoch, votes } => {
                 self.won = *epoch;
                 self.emit("wins", || alloc::format!("epoch {epoch} by {votes} votes"), effects);
-                effects.cluster.push(Fact::Won { epoch: *epoch });
+                effects.facts.cluster.push(Fact::Won { epoch: *epoch });
             }
             Trace::ConfigEpochChanged { epoch, .. } => {
                 self.emit("epoch", || epoch.to_string(), effects);
                 if self.won != *epoch {
-                    effects.cluster.push(Fact::BumpedEpoch { epoch: *epoch });
+                    effects.facts.cluster.push(Fact::BumpedEpoch { epoch: *epoch });
                 }
             }
             Trace::SlotsMoved { to, epoch, count } => {

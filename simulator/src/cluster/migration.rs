@@ -8,8 +8,8 @@ use alloc::string::String;
 use quorate::resp::{Bytes, Value};
 
 use super::member::Member;
+use crate::effects::Effects;
 use crate::network::Address;
-use crate::payload::Effects;
 use crate::redis::payload::{Body, kind_of};
 use crate::redis::{Redis, error, keys_in, node_at, ok, send, text};
 use crate::time::Time;

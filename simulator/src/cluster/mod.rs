@@ -24,11 +24,12 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use quorate::cluster::Address;
-use quorate::cluster::bus::{NodeId, SlotSet};
+use quorate::cluster::bus::SlotSet;
 use quorate::resp::Bytes;
 
-use crate::redis::{SERVER_PORT, host, node_at, run_id};
+use crate::redis::{SERVER_PORT, host, node_at};
 use crate::time::Time;
+
 pub(crate) use scene::ClusterScene;
 
 /// An observation about the cluster, for the invariant checker.
@@ -56,19 +57,6 @@ pub(crate) enum Fact {
     },
     /// A node misread its own `nodes.conf`, or received an invalid input.
     Broken(String),
-}
-
-/// Returns a machine's node ID. `since` is the start at which it last lost its `nodes.conf`, or 0.
-fn name(node: u64, since: u64) -> NodeId {
-    NodeId::parse(&run_id(node, since)).unwrap_or(NodeId::NULL)
-}
-
-/// Returns the machine with the given node ID.
-pub(crate) fn machine(id: &NodeId) -> Option<u64> {
-    let text = id.text();
-    let number = |digits| u64::from_str_radix(text.get(digits)?, 16).ok();
-    let (node, since) = (number(0..4)?, number(4..8)?);
-    (name(node, since) == *id).then_some(node)
 }
 
 /// Returns the address at which clients reach a machine.

@@ -13,8 +13,8 @@ use quorate::resp::{Bytes, Value};
 use super::action::Order;
 use super::config::ClusterConfig;
 use super::{Fact, address, machine_at, old_plans};
+use crate::effects::Effects;
 use crate::network::{Address, ConnectionIds};
-use crate::payload::Effects;
 use crate::redis::payload::{Body, Payload};
 use crate::redis::{command, send};
 use crate::scene::Context;
@@ -385,7 +385,7 @@ impl OldAdministrator {
             if self.plan_fix().is_err() {
                 return;
             }
-            effects.cluster.push(Fact::Reassigns {
+            effects.facts.cluster.push(Fact::Reassigns {
                 slots: inconsistent.iter().copied().filter(|slot| owners(slot) == 0).collect(),
                 surveyed: self
                     .survey

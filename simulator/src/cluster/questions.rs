@@ -9,11 +9,11 @@ use quorate::cluster::node::{ClusterState, Node};
 use quorate::cluster::{SLOTS, key_slot};
 use quorate::collections::SortedSet;
 
-use super::machine;
 use super::member::Member;
 use super::scene::ClusterScene;
-use crate::action::node_number;
-use crate::predicate::{list, or_none, yes_or_no};
+use crate::answers::{list, or_none, yes_or_no};
+use crate::network::node_number;
+use crate::redis::node_id::machine;
 use crate::redis::{self, Redis};
 
 /// The name and argument count of each question.

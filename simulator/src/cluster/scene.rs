@@ -13,19 +13,19 @@ use super::client::Client;
 use super::config::ClusterConfig;
 use super::invariants::Checker;
 use super::member::Member;
-use crate::action::Deed;
 use crate::config::Config;
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::invariant::Violations;
+use crate::kind::{Deed, Payload, StateView};
+use crate::machine_view::ClientView;
 use crate::network::Address;
 use crate::operation::{Op, Operation};
-use crate::payload::{Effects, Payload};
 use crate::random::Random;
 use crate::redis::{AnyClient, Redis, RedisClient, WholeClient, text};
 use crate::scene::{Context, Scene};
 use crate::sentinel::action::SentinelAction;
 use crate::time::Time;
-use crate::view::{ClientView, StateView};
 
 #[derive(Clone, Debug)]
 pub(crate) struct ClusterScene {
@@ -135,7 +135,7 @@ impl ClusterScene {
     fn name(&self, word: &str) -> String {
         let node = word
             .strip_prefix('@')
-            .and_then(|node| self.member(crate::action::node_number(node)?));
+            .and_then(|node| self.member(crate::network::node_number(node)?));
         node.map_or_else(|| word.to_string(), |member| member.name.to_string())
     }
 }

@@ -14,8 +14,7 @@ use crate::config::Config;
 use crate::kind::Setup;
 use crate::network::{Address, Rule};
 use crate::sentinel::action::SentinelAction;
-use crate::storm::{Draw, Fault, FaultSchedule, Storm};
-use crate::storm_faults::{crash, cut, drift, intercept, pause, slow, slow_disk};
+use crate::storm_faults::{Draw, Fault, FaultSchedule, Storm, crash, cut, drift, intercept, pause, slow, slow_disk};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The time before the first fault. Masters wait two seconds after a start before they serve.
@@ -58,7 +57,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
         );
         actions.shared_sort_by_key(|(at, _)| *at);
     }
-    crate::storm::choose_redis_client(&mut config);
+    crate::storm_faults::choose_redis_client(&mut config);
     config.setup.set_worst_driver(has_worst_disk(seed));
     Storm { config, actions }
 }
@@ -106,7 +105,7 @@ fn resharding(mut draw: Draw, mut config: Config) -> Storm {
         at += SECOND + draw.below(4 * SECOND);
     }
     actions.shared_sort_by_key(|(at, _)| *at);
-    crate::storm::choose_redis_client(&mut config);
+    crate::storm_faults::choose_redis_client(&mut config);
     Storm { config, actions }
 }
 

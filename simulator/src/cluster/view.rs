@@ -7,10 +7,10 @@ use quorate::cluster::bus::SlotSet;
 use quorate::cluster::node::{ClusterState, Node};
 
 use super::invariants::Checker;
-use super::machine;
 use super::member::Member;
 use super::questions::open_slots;
 use crate::redis::Redis;
+use crate::redis::node_id::machine;
 use crate::redis::view::ServerView;
 use crate::time::Time;
 

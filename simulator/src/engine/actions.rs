@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use super::Engine;
 use crate::action::Action;
+use crate::config::RUNTIME_SETTINGS;
 use crate::error::Error;
 use crate::event::What;
 use crate::network::{Address, GUESTS, Loss, Rule, Selector};
@@ -320,19 +321,3 @@ impl Engine {
 
 /// The time until a dropped message of a connection is retransmitted.
 const RETRANSMISSION: Time = 200_000;
-
-/// The settings that the `set` action can change during a run.
-pub(crate) const RUNTIME_SETTINGS: [&str; 12] = [
-    "timers",
-    "latency",
-    "jitter",
-    "loss",
-    "duplicates",
-    "reordering",
-    "reordering-delay",
-    "disk",
-    "disk-jitter",
-    "think",
-    "client-timeout",
-    "retries",
-];

@@ -4,8 +4,8 @@ use alloc::string::{String, ToString};
 
 use super::Engine;
 use crate::event::What;
+use crate::kind::Payload;
 use crate::network::{Address, Flight, GUESTS, Loss};
-use crate::payload::Payload;
 use crate::queue::Task;
 use crate::recorder::Recorder;
 use crate::scene::Context;

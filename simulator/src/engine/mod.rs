@@ -49,7 +49,7 @@ pub(crate) struct Engine {
     sleepers: alloc::collections::BTreeMap<Address, Time>,
     /// The number of violations that were already recorded as events.
     recorded_violations: usize,
-    pub(crate) named: crate::shorthand::Named,
+    pub(crate) named: crate::shorthand_syntax::Named,
 }
 
 /// Builds the context that machines and clients get with each input. A macro borrows only the fields that it uses.
@@ -71,8 +71,6 @@ mod interruptions;
 mod machines;
 mod messages;
 mod queries;
-
-pub(crate) use actions::RUNTIME_SETTINGS;
 
 impl Engine {
     pub(crate) fn new(config: Config, recorder: &mut Recorder) -> Result<Self, Error> {

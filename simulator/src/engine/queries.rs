@@ -6,9 +6,9 @@ use core::fmt::Write as _;
 
 use super::Engine;
 use crate::hash::Hasher;
+use crate::machine_view::MachineView;
 use crate::network::{Address, GUESTS};
 use crate::queue::Task;
-use crate::view::MachineView;
 
 impl Engine {
     pub(crate) fn node_count(&self) -> u64 {

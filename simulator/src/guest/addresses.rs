@@ -8,13 +8,7 @@ use alloc::vec::Vec;
 use quorate::collections::SortedMap;
 use quorate::resp::{Bytes, Value};
 
-use super::action::GuestAction;
-use super::setting::GuestSetting;
-use crate::action::Action;
-use crate::error::Error;
-use crate::kind::Kind;
 use crate::redis::{SERVER_PORT, bulk, error, host, node_at, text};
-use crate::world::World;
 
 const LOOPBACK: &str = "127.0.0.1";
 /// The simulated ports of servers and of sentinels.
@@ -34,7 +28,7 @@ pub(super) fn names_machines(command: &str) -> bool {
 
 /// The real address of each machine.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Ports {
+pub(crate) struct Ports {
     pub(super) numbers: Vec<u16>,
     /// Their host, if it is not 127.0.0.1.
     pub(super) host: Option<String>,
@@ -185,7 +179,7 @@ impl RecordedPorts {
     }
 
     /// Returns whether a write completes one of [`ADDRESS_WORDS`].
-    fn may_name_port(&mut self, link: u64, bytes: &[u8]) -> bool {
+    pub(super) fn may_name_port(&mut self, link: u64, bytes: &[u8]) -> bool {
         let joined = self.partial_words.remove(&link).map(|before| [&before, bytes].concat());
         let bytes = joined.as_deref().unwrap_or(bytes);
         if !bytes.ends_with(b"\n") {
@@ -197,23 +191,6 @@ impl RecordedPorts {
             candidates.any(|part| part.eq_ignore_ascii_case(word))
         };
         ADDRESS_WORDS.iter().any(occurs)
-    }
-}
-
-impl World {
-    /// Adds the announced ports to the script, if a write may name one of them. Other scripts stay free of them.
-    pub(super) fn record_ports(&mut self, link: u64, bytes: &[u8]) -> Result<(), Error> {
-        if self.kind() == Kind::Revision {
-            return Ok(());
-        }
-        let is_opened = (1..=self.engine.guests.last).contains(&link);
-        let shared = &mut self.engine.guests.shared;
-        let (announced, recorded) = (&shared.ports.numbers, &mut shared.recorded_ports);
-        if !is_opened || announced.is_empty() || *announced == recorded.ports || !recorded.may_name_port(link, bytes) {
-            return Ok(());
-        }
-        let setting = GuestSetting::Ports(announced.clone());
-        self.apply(Action::Guest(0, GuestAction::Set(setting)))
     }
 }
 

@@ -12,10 +12,8 @@ use quorate::revision::gateway::Accounts;
 
 use super::action::GuestAction;
 use super::addresses::{Ports, RecordedPorts};
-use super::drill::Aim;
 use super::etcd::EtcdConnection;
-use super::faults::{Purpose, Target, WINDOW};
-use super::incident::Incident;
+use super::incident_steps::Incident;
 use super::journal::Journal;
 use super::recovery::{Activity, Recovery};
 use super::redis::RedisConnection;
@@ -23,11 +21,12 @@ use super::schedule::Schedule;
 use super::setting::GuestSetting;
 use super::sockets::Sockets;
 use super::system::System;
+use super::targets::{Aim, Purpose, Target, WINDOW};
 use crate::action::Action;
+use crate::effects::Effects;
 use crate::error::Error;
-use crate::kind::Kind;
+use crate::kind::{Kind, Payload};
 use crate::network::{Address, ConnectionIds, GUESTS};
-use crate::payload::{Effects, Payload};
 use crate::redis::Fact;
 use crate::scene::{Context, Scene};
 use crate::time::{MILLISECOND, Time};
@@ -358,7 +357,7 @@ impl Guests {
 
     pub(crate) fn observe(&mut self, target: Address, effects: &Effects, now: Time) {
         let Address::Node(node) = target else { return };
-        for fact in &effects.redis {
+        for fact in &effects.facts.redis {
             match fact {
                 Fact::GuestWrote(write) => self.shared.journal.executed(*write),
                 Fact::Unsupported(name) => self.shared.journal.unsupported(name),

@@ -2,27 +2,19 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
-use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::faults::{Purpose, Target};
 use super::recovery::{MAX_IDLE, Recovery};
 use super::search::describe_write_counts;
 use super::system::System;
+use super::targets::Target;
 use crate::error::Error;
+use crate::guest::targets::{Aim, HANG, MAX_DELAY, MIN_REQUESTS_LEFT};
 use crate::script::NO_REPLAY;
 use crate::time::{MILLISECOND, SECOND, Time};
 use crate::world::World;
 
-/// An incident starts a third into the program's work, or at most this long into it.
-const MAX_DELAY: Time = 5 * SECOND;
-/// A program that has this many requests left is expected to work again.
-const MIN_REQUESTS_LEFT: usize = 10;
-/// It hangs if it has not after this long. That is above the 60 seconds for which many clients wait for a reply.
-const HANG: Time = 75 * SECOND;
-const MAX_MOVED_SLOTS: usize = 8;
-/// A longer link would bury the table.
 const MAX_SHOWN_LINK: usize = 2_000;
 
 /// Plans and judges the runs of a drill. The caller first runs the program without faults. For each of the system's
@@ -32,18 +24,6 @@ const MAX_SHOWN_LINK: usize = 2_000;
 pub struct Drill {
     aim: Aim,
     rows: Vec<DrillRow>,
-}
-
-/// What the run without faults has shown about the program.
-#[derive(Clone, Debug)]
-pub(super) struct Aim {
-    /// The incident starts with this request, or with the first one this long into the work.
-    request: u64,
-    latest: Time,
-    /// The master to hit in a cluster.
-    pub(super) master: Option<u64>,
-    /// The requests from that one on.
-    later: Arc<[Target]>,
 }
 
 /// The result of one incident.
@@ -233,32 +213,6 @@ impl fmt::Display for DrillRow {
     }
 }
 
-impl Aim {
-    /// Returns some of the slots that the program will use.
-    pub(super) fn slots(&self) -> Vec<u16> {
-        let sample = self.later.iter().step_by(self.later.len() / MAX_MOVED_SLOTS + 1);
-        let mut slots = Vec::new();
-        for slot in sample.filter_map(|target| target.slot) {
-            slots.extend((!slots.contains(&slot)).then_some(slot));
-        }
-        slots
-    }
-
-    /// Returns the program's kind of work. Reads prove little if it also writes.
-    fn work(&self) -> Purpose {
-        match self
-            .later
-            .iter()
-            .filter(|target| target.purpose == Purpose::Write)
-            .count()
-        {
-            _ if self.later.is_empty() => Purpose::Other,
-            writes if writes >= self.later.len().min(2) => Purpose::Write,
-            _ => Purpose::Data,
-        }
-    }
-}
-
 /// Returns the first of a cluster's masters that gets a tenth of the requests. Clients rely most on their first address.
 fn first_busy_master(probe: &World, targets: &[Target]) -> Option<u64> {
     let requests = |node: u64| {
@@ -283,47 +237,6 @@ impl World {
     pub fn drill_failure(&self) -> Option<String> {
         let seconds = self.idle_time().filter(|idle| *idle >= MAX_IDLE)? / SECOND;
         Some(format!("the program ended normally, but had not worked for {seconds}s"))
-    }
-
-    pub(super) fn start_due_drill(&mut self) {
-        let (now, guests) = (self.now(), &mut self.engine.guests);
-        let shared = &mut guests.shared;
-        let Some((name, aim)) = guests.drill.as_ref().filter(|_| shared.recovery.is_none()) else {
-            return;
-        };
-        let is_due = match shared.targets.first().zip(shared.last_target) {
-            _ if aim.later.is_empty() => shared.connected_at.is_some_and(|at| now - at >= aim.latest),
-            Some((first, last)) => shared.requests >= aim.request || last.at - first.at >= aim.latest,
-            None => shared.requests >= aim.request,
-        };
-        if is_due {
-            let (name, work, lacks_listener) = (*name, aim.work(), shared.listened_at.is_some());
-            shared.recovery = Some(Recovery {
-                work,
-                lacks_listener,
-                awaits_redirect: name == "slot-move",
-                started_at: now,
-                ..Recovery::default()
-            });
-            let error = self.start_incident(name).err();
-            self.watch_recovery(error);
-        }
-    }
-
-    fn watch_recovery(&mut self, error: Option<Error>) -> Option<()> {
-        let guests = &mut self.engine.guests;
-        let recovery = guests.shared.recovery.as_mut()?;
-        recovery.error = error.as_ref().map(Error::to_string);
-        let steps = &guests.incident.as_ref()?.steps;
-        recovery.is_redis = steps.system != System::Etcd;
-        recovery.replaced = steps.replaces_victim().then_some(steps.victim);
-        recovery.machines.clone_from(if recovery.awaits_redirect {
-            &steps.machines
-        } else {
-            &steps.successors
-        });
-        recovery.machines.push(steps.victim);
-        Some(())
     }
 
     /// Returns how long a program that has work left has not done any, although the servers are ready.

@@ -10,8 +10,8 @@ use quorate::revision::{Ask, Error, Reply, Request, Served, WatchResponse};
 
 use super::action::GuestAction;
 use super::connections::{GuestContext, GuestOutput, network_id};
-use super::faults::Purpose;
 use super::recovery::Activity;
+use super::targets::Purpose;
 use crate::network::Address;
 use crate::revision::keys::send;
 use crate::revision::payload::Body;

@@ -6,41 +6,18 @@ use alloc::vec::Vec;
 
 use quorate::collections::SharedSort;
 
+use crate::guest::targets::{Purpose, STEP, Target, WINDOW};
 use crate::kind::Kind;
 use crate::network::GUESTS;
 use crate::random::Random;
-use crate::time::{MILLISECOND, SECOND, Time};
+use crate::time::{SECOND, Time};
 use crate::world::World;
 
-/// The unit of the faults' times. It is coarse, so that a seed gives the same faults although a program's speed varies.
-const STEP: Time = 100 * MILLISECOND;
-/// Faults begin within this time of the guests' start.
-pub(super) const WINDOW: Time = 20 * SECOND;
-/// A shorter run may owe its length to a busy machine, and not to its waits.
 const MIN_WAITING: Time = SECOND;
 
 /// One fault, as actions for [`World::plan`] with their delays in microseconds: the first starts it and the second ends
 /// it. An incident has only the first.
 pub type Fault = Vec<(Time, String)>;
-
-/// The reason for a guest's command, in the order of what its success proves.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Purpose {
-    #[default]
-    Handshake,
-    Other,
-    Data,
-    Write,
-}
-
-/// The destination of a guest's request.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Target {
-    pub(super) node: u64,
-    pub(super) slot: Option<u16>,
-    pub(super) purpose: Purpose,
-    pub(super) at: Time,
-}
 
 impl World {
     /// Generates one to four faults from a seed. Each starts within 20 seconds and lasts up to 15. It crashes a

@@ -1,12 +1,13 @@
 //! Aims an incident at the machines that guests use, and takes its steps.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::incident_steps::{Step, Steps};
 use super::system::System;
 use crate::error::Error;
+use crate::guest::incident_steps::Incident;
 use crate::predicate::Predicate;
 use crate::redis::{SERVER_PORT, host};
 use crate::time::{SECOND, Time};
@@ -14,22 +15,6 @@ use crate::world::World;
 
 /// The longest time that a step waits for the servers.
 const PATIENCE: Time = 120 * SECOND;
-
-#[derive(Clone, Debug)]
-pub(super) struct Incident {
-    pub(super) steps: Steps,
-    /// The index of the next step, and its earliest time.
-    next: usize,
-    pub(super) due: Time,
-    /// Why it has stopped before its end.
-    pub(super) error: Option<String>,
-}
-
-impl Incident {
-    fn is_over(&self) -> bool {
-        self.next > self.steps.list.len() || self.error.is_some()
-    }
-}
 
 impl World {
     pub(super) fn system(&self) -> Result<System, Error> {

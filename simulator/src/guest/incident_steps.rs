@@ -281,3 +281,19 @@ impl Steps {
         self.act("heal".into());
     }
 }
+
+#[derive(Clone, Debug)]
+pub(crate) struct Incident {
+    pub(super) steps: Steps,
+    /// The index of the next step, and its earliest time.
+    pub(super) next: usize,
+    pub(super) due: Time,
+    /// Why it has stopped before its end.
+    pub(super) error: Option<String>,
+}
+
+impl Incident {
+    pub(super) fn is_over(&self) -> bool {
+        self.next > self.steps.list.len() || self.error.is_some()
+    }
+}

@@ -4,11 +4,17 @@ pub(crate) mod action;
 #[cfg(feature = "all-kinds")]
 mod addresses;
 #[cfg(feature = "all-kinds")]
+pub(crate) mod configure;
+#[cfg(feature = "all-kinds")]
 pub(crate) mod connections;
 #[cfg(feature = "all-kinds")]
 pub(crate) mod drill;
 #[cfg(feature = "all-kinds")]
+pub(crate) mod drill_start;
+#[cfg(feature = "all-kinds")]
 mod etcd;
+#[cfg(feature = "all-kinds")]
+pub(crate) mod failover;
 #[cfg(feature = "all-kinds")]
 pub(crate) mod faults;
 #[cfg(feature = "all-kinds")]
@@ -22,6 +28,8 @@ mod master_name;
 #[cfg(feature = "all-kinds")]
 pub(crate) mod memory;
 #[cfg(feature = "all-kinds")]
+pub(crate) mod plans;
+#[cfg(feature = "all-kinds")]
 mod recovery;
 #[cfg(feature = "all-kinds")]
 mod redis;
@@ -34,8 +42,12 @@ pub(crate) mod search;
 #[cfg(feature = "all-kinds")]
 pub(crate) mod setting;
 #[cfg(feature = "all-kinds")]
+pub(crate) mod socket_faults;
+#[cfg(feature = "all-kinds")]
 mod sockets;
 #[cfg(feature = "all-kinds")]
 pub(crate) mod system;
+#[cfg(feature = "all-kinds")]
+pub(crate) mod targets;
 #[cfg(feature = "all-kinds")]
 mod world;

@@ -4,8 +4,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::faults::Purpose;
 use super::system::System;
+use super::targets::Purpose;
 use crate::time::{SECOND, Time};
 
 /// A program should work again this long after the servers are ready. Sentinels take about as long to demote an old

@@ -11,10 +11,10 @@ use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 use super::action::GuestAction;
 use super::addresses::names_machines;
 use super::connections::{GuestContext, GuestOutput, network_id};
-use super::faults::Purpose;
 use super::journal::Request;
 use super::master_name;
 use super::recovery::Activity;
+use super::targets::Purpose;
 use crate::kind::Kind;
 use crate::network::Address;
 use crate::redis::payload::{Body, MESSAGE, NO_REPLY};
@@ -206,7 +206,7 @@ impl RedisConnection {
                     .journal
                     .check_delay(write, guest.shared.elapsed(guest.context.now));
             }
-            guest.effects.redis.push(Fact::Acknowledged(write));
+            guest.effects.facts.redis.push(Fact::Acknowledged(write));
         }
         self.emit_value(value, pending.names_machines || redirect.is_some(), guest);
     }

@@ -6,11 +6,6 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::action::{Escaped, unescape};
-use crate::error::Error;
-use crate::kind::Kind;
-use crate::redis::{Redis, User};
-use crate::time::Time;
-
 /// The latest date, in the year 9999. It leaves room for any expiry that Redis accepts.
 const MAX_DATE_MS: i64 = 253_402_300_799_999;
 
@@ -55,31 +50,6 @@ impl GuestSetting {
             _ => Err(format!(
                 "expected date, password, user, sentinel-password, master-name or ports, found {name:?}"
             )),
-        }
-    }
-
-    pub(super) fn check(&self, kind: Kind) -> Result<(), Error> {
-        let reason = match self {
-            Self::Password(_) if kind == Kind::Revision => "etcd has no password setting; add users through its API",
-            Self::MasterName(_) if kind != Kind::Sentinel => "only a master with sentinels has a name",
-            Self::User(_) if kind == Kind::Revision => "etcd has no user setting; add users through its API",
-            Self::User(line) => return User::parse(line).map(drop).map_err(Error::InvalidAction),
-            Self::SentinelPassword(_) if kind != Kind::Sentinel => "only a world with sentinels has their password",
-            _ => return Ok(()),
-        };
-        Err(Error::InvalidAction(reason.into()))
-    }
-
-    pub(crate) fn apply_to(&self, server: &mut Redis, now: Time) {
-        match self {
-            Self::Date(date_ms) => server.set_date(now, *date_ms),
-            Self::Password(password) => server.configure_password(password),
-            Self::User(line) => {
-                if let Ok((name, user)) = User::parse(line) {
-                    server.configure_user(&name, &user);
-                }
-            }
-            Self::MasterName(_) | Self::Ports(_) | Self::SentinelPassword(_) => {}
         }
     }
 }

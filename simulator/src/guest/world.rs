@@ -7,6 +7,8 @@ use super::action::GuestAction;
 use super::connections::GuestOutput;
 use crate::action::Action;
 use crate::error::Error;
+use crate::guest::setting::GuestSetting;
+use crate::kind::Kind;
 use crate::time::{MILLISECOND, SECOND, Time};
 use crate::world::World;
 
@@ -164,5 +166,22 @@ impl World {
             .filter(|due| *due > self.now());
         let times = [self.next_moment(), guests.schedule.next_time(), step];
         times.into_iter().flatten().min().unwrap_or(Time::MAX)
+    }
+}
+
+impl World {
+    /// Adds the announced ports to the script, if a write may name one of them. Other scripts stay free of them.
+    pub(super) fn record_ports(&mut self, link: u64, bytes: &[u8]) -> Result<(), Error> {
+        if self.kind() == Kind::Revision {
+            return Ok(());
+        }
+        let is_opened = (1..=self.engine.guests.last).contains(&link);
+        let shared = &mut self.engine.guests.shared;
+        let (announced, recorded) = (&shared.ports.numbers, &mut shared.recorded_ports);
+        if !is_opened || announced.is_empty() || *announced == recorded.ports || !recorded.may_name_port(link, bytes) {
+            return Ok(());
+        }
+        let setting = GuestSetting::Ports(announced.clone());
+        self.apply(Action::Guest(0, GuestAction::Set(setting)))
     }
 }

@@ -7,7 +7,8 @@ use core::fmt;
 use quorate::raft::{ConfChangeKind, ConfChangeSingle, ConfChangeTransition};
 
 use super::describe_changes;
-use crate::action::{Action, Deed, node, op};
+use crate::action::{Action, node, op};
+use crate::kind::Deed;
 use crate::operation::Op;
 
 /// An action on a member of a Raft group. In scripts:

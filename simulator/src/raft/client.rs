@@ -8,11 +8,11 @@ use super::store::{Outcome, Request};
 use crate::config::Config;
 use crate::invariant::Found;
 use crate::linearizable::History;
+use crate::machine_view::ClientView;
 use crate::operation::{Fate, Op};
 use crate::random::Random;
 use crate::scene::Context;
 use crate::time::Time;
-use crate::view::ClientView;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Client {

@@ -210,3 +210,14 @@ mod reads {
         name.map_or("index", |(name, _)| name).to_string()
     }
 }
+
+impl Config {
+    /// Returns the settings for a Raft group with `nodes` members.
+    pub fn raft(nodes: u64) -> Self {
+        RaftConfig {
+            nodes,
+            ..RaftConfig::default()
+        }
+        .into()
+    }
+}

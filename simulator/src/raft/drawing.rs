@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use crate::kind::Drawing;
+use crate::drawing::Drawing;
 
 pub(crate) const DRAWING: Drawing = Drawing {
     lane,

@@ -10,9 +10,9 @@ use super::disk::Write;
 use super::payload::Payload;
 use super::restart::DurableState;
 use super::{Fact, Logged, RaftMachine, Replicated, describe_entry, reasons, send};
+use crate::effects::Effects;
 use crate::event::What;
 use crate::network::Address;
-use crate::payload::Effects;
 use crate::random::Random;
 
 /// The longest stall of the worst driver's state machine, in ticks.
@@ -102,7 +102,7 @@ impl<S: Replicated> RaftMachine<S> {
         match self.pace.delays(6) {
             Some(incarnation) => {
                 incarnation.has_unpolled = true;
-                effects.raft.push(Fact::Unpolled(true));
+                effects.facts.raft.push(Fact::Unpolled(true));
             }
             None => self.drain_now(effects),
         }
@@ -114,7 +114,7 @@ impl<S: Replicated> RaftMachine<S> {
             .worst()
             .is_some_and(|worst| core::mem::take(&mut worst.incarnation.has_unpolled))
         {
-            effects.raft.push(Fact::Unpolled(false));
+            effects.facts.raft.push(Fact::Unpolled(false));
         }
         while let Some(output) = self.node.as_mut().and_then(Node::poll) {
             self.handle(output, effects);
@@ -133,11 +133,11 @@ impl<S: Replicated> RaftMachine<S> {
                 must_sync,
             } => {
                 if let Some(&SnapshotMetadata { index, term, .. }) = snapshot.as_ref().map(|it| &it.metadata) {
-                    effects.raft.push(Fact::Restored { index, term });
+                    effects.facts.raft.push(Fact::Restored { index, term });
                 }
                 if let Some(first) = entries.first().map(|entry| entry.index) {
                     let entries = entries.iter().map(Logged::of).collect();
-                    effects.raft.push(Fact::Logged { first, entries });
+                    effects.facts.raft.push(Fact::Logged { first, entries });
                 }
                 effects.writes += 1;
                 self.disk.write(Write {
@@ -198,7 +198,7 @@ impl<S: Replicated> RaftMachine<S> {
         effects: &mut Effects,
     ) {
         if let Some(Err(error)) = self.node.as_mut().map(input) {
-            effects.raft.push(Fact::Broken(error.to_string()));
+            effects.facts.raft.push(Fact::Broken(error.to_string()));
         }
     }
 
@@ -209,7 +209,7 @@ impl<S: Replicated> RaftMachine<S> {
         };
         effects.record(|| What::Durable { node: self.id });
         if let Some(HardState { term, vote, .. }) = write.hard_state {
-            effects.raft.push(Fact::Voted { term, vote });
+            effects.facts.raft.push(Fact::Voted { term, vote });
         }
         let skipped = write.snapshot.as_ref().map(|snapshot| self.load(snapshot, effects));
         if let Some(incarnation) = self.pace.delays(4) {
@@ -305,13 +305,13 @@ impl<S: Replicated> RaftMachine<S> {
                 index,
                 text: config.to_string(),
             });
-            effects.raft.push(Fact::Configured {
+            effects.facts.raft.push(Fact::Configured {
                 index,
                 applied: true,
                 config,
             });
         }
-        effects.raft.push(Fact::Applied {
+        effects.facts.raft.push(Fact::Applied {
             index,
             entry: Logged::of(entry),
             state: self.state.hash_at(index),
@@ -323,7 +323,7 @@ impl<S: Replicated> RaftMachine<S> {
     fn compare_members(&self, effects: &mut Effects) {
         let node = self.node.as_ref().filter(|_| !matches!(self.pace, Pace::Prompt));
         if let Some(node) = node.filter(|node| node.term_at(self.applied).is_some()) {
-            effects.raft.push(Fact::Configured {
+            effects.facts.raft.push(Fact::Configured {
                 index: self.applied,
                 applied: false,
                 config: node.membership().clone(),

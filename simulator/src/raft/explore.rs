@@ -20,12 +20,13 @@ use super::invariants::Checker;
 use super::payload::Payload;
 use super::store::Request;
 use super::{Command, Fact, RaftMachine};
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::hash::{Hasher, hash};
 use crate::invariant::Violation;
+use crate::kind;
 use crate::network::Address;
 use crate::operation::Op;
-use crate::payload::{self, Effects};
 use crate::random::Random;
 
 /// An exhaustive search over all runs of a small Raft group, and its bounds. Start it with [`Exploration::run`].
@@ -446,12 +447,12 @@ fn compute_transition(id: u64, before: &RaftMachine, input: &Input, pending: Pen
         let _ = overdue.apply_to(&mut machine, &mut effects);
     }
     let seen = |machine: &RaftMachine| machine.node().map(|node| (node.soft_state().role, node.hard_state()));
-    let quiet = effects.raft.is_empty() && seen(before) == seen(&machine);
+    let quiet = effects.facts.raft.is_empty() && seen(before) == seen(&machine);
     let mut hasher = Hasher::new();
     machine.hash_relevant_state(&mut hasher);
     let messages = effects.sends.into_iter().filter_map(|(to, payload)| match to {
         Address::Node(to) => {
-            let payload::Payload::Raft(payload) = payload else {
+            let kind::Payload::Raft(payload) = payload else {
                 return None;
             };
             let from = Address::Node(id);
@@ -468,7 +469,7 @@ fn compute_transition(id: u64, before: &RaftMachine, input: &Input, pending: Pen
     Transition {
         hash: hasher.finish(),
         messages: messages.collect(),
-        facts: effects.raft,
+        facts: effects.facts.raft,
         machine: Arc::new(machine),
         quiet,
     }

@@ -12,19 +12,20 @@ use super::invariants::Checker;
 use super::payload::Payload;
 use super::store::Request;
 use super::{Command, RaftMachine, send};
-use crate::action::Deed;
 use crate::config::Config;
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::event::What;
 use crate::invariant::{Found, Violations};
+use crate::kind;
+use crate::kind::{Deed, StateView};
 use crate::linearizable::History;
+use crate::machine_view::ClientView;
 use crate::network::Address;
 use crate::operation::{Fate, Op, Operation};
-use crate::payload::{self, Effects};
 use crate::random::Random;
 use crate::scene::{Context, Scene};
 use crate::time::Time;
-use crate::view::{ClientView, StateView};
 
 #[derive(Clone, Debug)]
 pub(crate) struct Group {
@@ -149,8 +150,8 @@ impl Scene for Group {
         self.at(node).tick(effects);
     }
 
-    fn deliver(&mut self, node: u64, from: Address, payload: payload::Payload, _: Context<'_>, effects: &mut Effects) {
-        if let payload::Payload::Raft(payload) = payload {
+    fn deliver(&mut self, node: u64, from: Address, payload: kind::Payload, _: Context<'_>, effects: &mut Effects) {
+        if let kind::Payload::Raft(payload) = payload {
             self.at(node).deliver(from, payload, effects);
         }
     }
@@ -189,14 +190,8 @@ impl Scene for Group {
         self.advance_client(client, false, next, effects);
     }
 
-    fn deliver_to_client(
-        &mut self,
-        client: u64,
-        payload: payload::Payload,
-        context: Context<'_>,
-        effects: &mut Effects,
-    ) {
-        let payload::Payload::Raft(Payload::Reply { serial, outcome }) = payload else {
+    fn deliver_to_client(&mut self, client: u64, payload: kind::Payload, context: Context<'_>, effects: &mut Effects) {
+        let kind::Payload::Raft(Payload::Reply { serial, outcome }) = payload else {
             return;
         };
         let Some(state) = self.clients.get_mut((client as usize).wrapping_sub(1)) else {
@@ -253,7 +248,7 @@ impl Scene for Group {
         if let Address::Node(node) = target {
             let machine = self.machines.get((node as usize).wrapping_sub(1));
             self.checker
-                .check(node, machine.and_then(RaftMachine::node), &effects.raft);
+                .check(node, machine.and_then(RaftMachine::node), &effects.facts.raft);
         }
     }
 

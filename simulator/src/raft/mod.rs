@@ -31,11 +31,11 @@ use quorate::raft::{
     SoftState, wire,
 };
 
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::event::What;
 use crate::hash::Hasher;
 use crate::network::Address;
-use crate::payload::Effects;
 use crate::sorted::sorted;
 use action::RaftAction;
 use config::{RaftConfig, Reads};
@@ -239,12 +239,12 @@ impl<S: Replicated> RaftMachine<S> {
     /// Emits the facts for a state machine that has loaded a snapshot. The node may be ahead of it, with a newer
     /// snapshot still being written.
     fn emit_loaded(&self, members: &ConfState, effects: &mut Effects) {
-        effects.raft.push(Fact::Loaded {
+        effects.facts.raft.push(Fact::Loaded {
             index: self.applied,
             state: self.state.hash_at(self.applied),
         });
         if !members.voters.is_empty() {
-            effects.raft.push(Fact::Configured {
+            effects.facts.raft.push(Fact::Configured {
                 index: self.applied,
                 applied: false,
                 config: membership(members),
@@ -303,6 +303,7 @@ impl<S: Replicated> RaftMachine<S> {
             match wire::decode_message(&bytes, wire::Dialect::RaftRs) {
                 Ok(read) if read == message => message = read,
                 other => effects
+                    .facts
                     .raft
                     .push(Fact::Broken(format!("wrote {message:?}, read {other:?}"))),
             }
@@ -371,7 +372,7 @@ impl<S: Replicated> RaftMachine<S> {
         let node = self.id;
         match result {
             Ok(()) => {}
-            Err(error @ RaftError::Corrupt { .. }) => effects.raft.push(Fact::Broken(error.to_string())),
+            Err(error @ RaftError::Corrupt { .. }) => effects.facts.raft.push(Fact::Broken(error.to_string())),
             Err(error) => effects.record(|| What::Refused {
                 node,
                 reason: error.to_string(),
@@ -397,7 +398,7 @@ impl<S: Replicated> RaftMachine<S> {
         if is_candidate && (soft_state.role, hard_state.term) != (self.soft_state.role, self.hard_state.term) {
             let unapplied = node.entries(self.applied + 1, node.last().index + 1);
             if unapplied.iter().filter(|entry| entry.kind != EntryKind::Normal).count() > 1 {
-                effects.raft.push(Fact::StaleMembers { term: hard_state.term });
+                effects.facts.raft.push(Fact::StaleMembers { term: hard_state.term });
             }
         }
         if hard_state.commit != self.hard_state.commit {
@@ -442,7 +443,7 @@ impl<S: Replicated> RaftMachine<S> {
         };
         let accepted = node.snapshot_taken(snapshot.clone());
         if let Err(error @ RaftError::InvalidSnapshot { .. }) = &accepted {
-            effects.raft.push(Fact::Broken(error.to_string()));
+            effects.facts.raft.push(Fact::Broken(error.to_string()));
         }
         if accepted.is_ok() {
             self.disk.store_snapshot(snapshot);
@@ -534,7 +535,7 @@ fn membership(state: &ConfState) -> Membership {
 }
 
 fn send(to: Address, payload: Payload, effects: &mut Effects) {
-    effects.sends.push((to, crate::payload::Payload::Raft(payload)));
+    effects.sends.push((to, crate::kind::Payload::Raft(payload)));
 }
 
 pub(crate) fn role_name(role: Role) -> &'static str {

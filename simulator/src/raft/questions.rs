@@ -6,8 +6,8 @@ use alloc::string::{String, ToString};
 use quorate::raft::{Node, Role};
 
 use super::{RaftMachine, Replicated, describe_entry, role_name};
-use crate::action::node_number;
-use crate::predicate::list;
+use crate::answers::list;
+use crate::network::node_number;
 use crate::sorted::sorted;
 
 /// The questions, each with its number of arguments.

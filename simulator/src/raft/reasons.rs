@@ -5,8 +5,8 @@ use alloc::string::String;
 
 use quorate::raft::{MessageKind, Trace};
 
+use crate::effects::Effects;
 use crate::event::What;
-use crate::payload::Effects;
 
 /// Records an event for a trace, if it is of a kind that helps to understand a run.
 pub(super) fn explain(node: u64, trace: &Trace, effects: &mut Effects) {

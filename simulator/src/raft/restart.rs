@@ -10,9 +10,9 @@ use super::config::RaftConfig;
 use super::disk::Disk;
 use super::driver::{Pace, Worst};
 use super::{Fact, Logged, RaftMachine, Replicated, membership};
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::event::What;
-use crate::payload::Effects;
 use crate::random::Random;
 
 /// The state that survives a crash if the state machine has a disk of its own.
@@ -65,11 +65,12 @@ impl<S: Replicated> RaftMachine<S> {
             .iter()
             .map(Logged::of)
             .collect();
-        effects.raft.push(Fact::Started { start, log, vote });
+        effects.facts.raft.push(Fact::Started { start, log, vote });
         self.emit_loaded(&self.members, effects);
         let (read, kept) = (node.membership(), membership(&self.members));
         if *read != kept {
             effects
+                .facts
                 .raft
                 .push(Fact::Broken(format!("stored the members {kept}, but read {read}")));
         }
@@ -151,7 +152,7 @@ impl<S: Replicated> RaftMachine<S> {
         self.applies.clear();
         effects.record(|| What::Crashed { node: self.id });
         let HardState { term, vote, .. } = self.disk.stored().hard_state;
-        effects.raft.push(Fact::Voted { term, vote });
+        effects.facts.raft.push(Fact::Voted { term, vote });
     }
 
     pub(crate) fn wipe(&mut self) {

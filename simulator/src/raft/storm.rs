@@ -15,8 +15,7 @@ use crate::kind::Setup;
 use crate::network::{Address, Rule};
 use crate::operation::Op;
 use crate::payload::MessageKind;
-use crate::storm::{Draw, Fault, FaultSchedule, Storm};
-use crate::storm_faults::{crash, cut, drift, intercept, pause, slow, slow_disk};
+use crate::storm_faults::{Draw, Fault, FaultSchedule, Storm, crash, cut, drift, intercept, pause, slow, slow_disk};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The duration of a storm.

@@ -6,6 +6,7 @@ pub(crate) mod gate;
 mod keyspace;
 #[cfg(feature = "lua")]
 mod lua;
+pub(crate) mod node_id;
 pub(crate) mod payload;
 mod questions;
 mod server;
@@ -25,8 +26,8 @@ use quorate::cluster::keys_of;
 use quorate::replication::{History, HistoryCause, ReplicationId};
 use quorate::resp::{Bytes, Value};
 
+use crate::effects::Effects;
 use crate::network::Address;
-use crate::payload::Effects;
 use crate::time::Time;
 pub(crate) use data::{Data, KeyChange};
 pub(crate) use keyspace::encode_reply;
@@ -184,7 +185,7 @@ pub(crate) fn write_named(name: &str) -> Option<Write> {
 
 pub(crate) fn send(to: Address, connection: u64, body: Body, effects: &mut Effects) {
     let payload = Payload::new(connection, body);
-    effects.sends.push((to, crate::payload::Payload::Redis(payload)));
+    effects.sends.push((to, crate::kind::Payload::Redis(payload)));
 }
 
 /// Returns the write ID of the `nth` command on a guest's connection, counted from 1. Both ends count the commands.

@@ -222,7 +222,7 @@ impl fmt::Display for Payload {
 fn on_bus(message: &Message) -> String {
     let header = &message.header;
     let mut text = alloc::format!("epoch {}, config epoch {}", header.current_epoch, header.config_epoch);
-    let node_label = |id: &NodeId| crate::cluster::machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
+    let node_label = |id: &NodeId| super::node_id::machine(id).map_or_else(|| "?".to_string(), |node| node.to_string());
     match &message.body {
         BusBody::Fail { node } => text = alloc::format!("{} failed, {text}", node_label(node)),
         BusBody::Update { node, config_epoch, .. } => {

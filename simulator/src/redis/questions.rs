@@ -3,9 +3,9 @@
 use alloc::string::{String, ToString};
 
 use super::{Redis, WriteTracker, role_name, server, write_of};
-use crate::action::node_number;
+use crate::answers::or_none;
+use crate::network::node_number;
 use crate::operation::{Fate, Operation};
-use crate::predicate::or_none;
 
 /// Answers a question about a server or about acknowledged writes.
 pub(crate) fn answer(servers: &[Redis], tracker: &WriteTracker, words: &[&str]) -> Option<String> {

@@ -8,9 +8,9 @@ use quorate::collections::{SharedSort, SortedMap, SortedSet};
 use quorate::replication::{Ledger, ReplicationId, Risk, WriteStatus};
 
 use super::{Fact, Redis, Write, write_name};
+use crate::effects::Effects;
 use crate::event::What;
 use crate::message::Message;
-use crate::payload::Effects;
 use crate::time::{MILLISECOND, Time};
 
 /// An error of the ledger: the nodes involved and a description.
@@ -128,7 +128,7 @@ impl WriteTracker {
         servers: &[Redis],
         now: Time,
     ) -> Option<LedgerError> {
-        let facts = &effects.redis;
+        let facts = &effects.facts.redis;
         let ms = now / MILLISECOND;
         let mut error = None;
         for fact in facts {

@@ -11,12 +11,12 @@ use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 use super::payload::{Body, Payload};
 use super::{SERVER_PORT, Workload, host, node_at, send};
 use crate::config::Config;
+use crate::effects::Effects;
+use crate::machine_view::ClientView;
 use crate::network::{Address, ConnectionIds};
 use crate::operation::{Fate, Op, Operation};
-use crate::payload::Effects;
 use crate::scene::Context;
 use crate::time::{MILLISECOND, Time};
-use crate::view::ClientView;
 
 /// A simulated Redis client, whichever machines it is built from.
 pub(crate) trait RedisClient {
@@ -263,7 +263,7 @@ impl RedisClient for WholeClient {
                         if matches!(error, client::Error::Cluster(RouteError::TooManyRedirects(_)))
                             && !context.config.old_rules().redis_clients
                         {
-                            effects.cluster.push(self.workload.too_many_redirects());
+                            self.workload.report_too_many_redirects(effects);
                         }
                         outcomes.push(match error.may_be_done() {
                             true => Fate::Unknown,

@@ -7,15 +7,14 @@ use alloc::vec::Vec;
 use quorate::resp::{Bytes, Value};
 
 use super::{Fact, command, text, write_name, write_of};
-use crate::cluster;
 use crate::config::Config;
+use crate::effects::Effects;
 use crate::event::What;
+use crate::machine_view::ClientView;
 use crate::operation::{Fate, Op, Operation};
-use crate::payload::Effects;
 use crate::random::Random;
 use crate::scene::Context;
 use crate::time::Time;
-use crate::view::ClientView;
 
 /// The operation in progress.
 #[derive(Clone, Debug)]
@@ -60,13 +59,10 @@ impl Workload {
         self.pending.is_some()
     }
 
-    /// Returns the fact that the pending operation has exceeded the redirect limit.
-    pub(crate) fn too_many_redirects(&self) -> cluster::Fact {
-        cluster::Fact::TooManyRedirects {
-            write: self.write(),
-            slot: quorate::cluster::key_slot(self.key().as_bytes()),
-            since: self.began,
-        }
+    /// Reports that the pending operation has exceeded the redirect limit.
+    pub(crate) fn report_too_many_redirects(&self, effects: &mut Effects) {
+        let slot = quorate::cluster::key_slot(self.key().as_bytes());
+        effects.facts.add_too_many_redirects(self.write(), slot, self.began);
     }
 
     pub(crate) fn next(&self) -> Option<Time> {
@@ -172,7 +168,7 @@ impl Workload {
         };
         let (client, serial) = (self.client, pending.serial);
         if matches!(fate, Fate::Done(_)) && !pending.op.is_get() {
-            effects.redis.push(Fact::Acknowledged(write_of(client, serial)));
+            effects.facts.redis.push(Fact::Acknowledged(write_of(client, serial)));
         }
         let value = match &fate {
             Fate::Done(value) if !value.is_empty() => format!(" {value}"),

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::payload::Effects;
+use crate::effects::Effects;
 use crate::random::Random;
 
 /// The most crashes that are aimed at one machine. Without a limit, an election might never end.

@@ -7,7 +7,8 @@ use core::fmt;
 
 use quorate::revision::{DeleteRangeRequest, PutRequest, RequestOp};
 
-use crate::action::{Action, Deed};
+use crate::action::Action;
+use crate::kind::Deed;
 use crate::network::Address;
 use crate::raft::action::RaftAction;
 

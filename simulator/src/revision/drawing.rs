@@ -2,7 +2,7 @@
 
 use alloc::string::{String, ToString};
 
-use crate::kind::Drawing;
+use crate::drawing::Drawing;
 use crate::raft::drawing::DRAWING as RAFT;
 
 pub(crate) const DRAWING: Drawing = Drawing {

@@ -12,10 +12,10 @@ use super::guarantees::ClientGuarantees;
 use super::keys::Keys;
 use super::watch_guarantees::ReferenceStore;
 use crate::config::Config;
+use crate::effects::Effects;
 use crate::invariant::{Found, Invariant, Violations};
 use crate::message::Message;
 use crate::network::{Address, GUESTS};
-use crate::payload::Effects;
 use crate::raft::RaftMachine;
 use crate::raft::invariants::Checker as RaftChecker;
 use crate::time::{MILLISECOND, Time};
@@ -119,9 +119,9 @@ impl Checker {
             Address::Client(_) => 0,
         };
         if let Some(machine) = machines.get((node as usize).wrapping_sub(1)) {
-            self.raft.check(node, machine.node(), &effects.raft);
+            self.raft.check(node, machine.node(), &effects.facts.raft);
         }
-        for fact in &effects.revision {
+        for fact in &effects.facts.revision {
             let found = match (fact, source) {
                 (Fact::Applied { index, request }, _) => {
                     let before = self.reference.revision();

@@ -14,9 +14,10 @@ use quorate::saved;
 use super::payload::{Body, Payload, describe};
 use super::watch_guarantees::ReferenceStore;
 use super::{Fact, text};
+use crate::effects::Effects;
 use crate::hash::hash;
+use crate::kind;
 use crate::network::Address;
-use crate::payload::{self, Effects};
 use crate::raft::Replicated;
 
 /// The interval, in log entries, at which the members' keys and leases are compared. Other entries compare only the
@@ -129,7 +130,7 @@ fn decode(entry: &[u8]) -> Option<(u64, Request)> {
 pub(crate) fn send(to: Address, stream: u64, body: Body, effects: &mut Effects) {
     effects
         .sends
-        .push((to, payload::Payload::Revision(Payload { stream, body })));
+        .push((to, kind::Payload::Revision(Payload { stream, body })));
 }
 
 impl Replicated for Keys {
@@ -166,13 +167,14 @@ impl Replicated for Keys {
     fn apply(&mut self, index: u64, data: &[u8], effects: &mut Effects) {
         let Some((number, request)) = decode(data) else {
             effects
+                .facts
                 .revision
                 .push(Fact::Broken("a log entry cannot be decoded".into()));
             return;
         };
         self.execute(number, &request, effects);
         let request = Arc::new(request);
-        effects.revision.push(Fact::Applied { index, request });
+        effects.facts.revision.push(Fact::Applied { index, request });
     }
 
     fn read(&mut self, context: &[u8], effects: &mut Effects) {

@@ -9,8 +9,8 @@ use quorate::revision::{KeyValue, LeaseStatus, RangeRequest, SortOrder, SortTarg
 use super::client::Client;
 use super::scene::RevisionScene;
 use super::{ELECTION, LOCK, owner, text};
-use crate::action::node_number;
-use crate::predicate::{list, or_none};
+use crate::answers::{list, or_none};
+use crate::network::node_number;
 use crate::raft::questions as raft;
 
 /// The name and argument count of each question.

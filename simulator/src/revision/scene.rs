@@ -12,20 +12,20 @@ use super::invariants::Checker;
 use super::keys::Keys;
 use super::member::Member;
 use super::watch_guarantees::ReferenceStore;
-use crate::action::Deed;
 use crate::config::Config;
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::invariant::{Found, Violations};
+use crate::kind::{Deed, Payload, StateView};
 use crate::linearizable::History;
+use crate::machine_view::ClientView;
 use crate::network::Address;
 use crate::operation::{Op, Operation};
-use crate::payload::{Effects, Payload};
 use crate::raft::payload::Payload as RaftPayload;
 use crate::raft::{Command, RaftMachine};
 use crate::random::Random;
 use crate::scene::{Context, Scene};
 use crate::time::{MILLISECOND, Time};
-use crate::view::{ClientView, StateView};
 
 #[derive(Clone, Debug)]
 pub(crate) struct RevisionScene {

@@ -11,8 +11,7 @@ use crate::config::Config;
 use crate::network::{Address, Rule};
 use crate::raft::action::RaftAction;
 use crate::raft::config::RaftConfig;
-use crate::storm::{Draw, Fault, FaultSchedule, Storm};
-use crate::storm_faults::{crash, cut, intercept, pause, slow, slow_disk};
+use crate::storm_faults::{Draw, Fault, FaultSchedule, Storm, crash, cut, intercept, pause, slow, slow_disk};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The duration of a storm: long enough for leases to expire.

@@ -4,7 +4,8 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::action::{Action, Deed, node};
+use crate::action::{Action, node};
+use crate::kind::Deed;
 use crate::redis::Condition;
 use crate::time::{Time, parse_time, print_time};
 

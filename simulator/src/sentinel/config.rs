@@ -267,3 +267,17 @@ mod priorities {
         words.join(",")
     }
 }
+
+impl Config {
+    /// Returns the settings for `groups` replication groups of `servers` servers each, monitored by `sentinels`
+    /// sentinels.
+    pub fn sentinel(groups: u64, servers: u64, sentinels: u64) -> Self {
+        SentinelConfig {
+            groups,
+            servers,
+            sentinels,
+            ..SentinelConfig::default()
+        }
+        .into()
+    }
+}

@@ -9,10 +9,10 @@ use quorate::sentinel::EventKind;
 
 use super::machine::SentinelMachine;
 use super::{Fact, group_name, group_named, node_of};
+use crate::effects::Effects;
 use crate::invariant::{Found, Invariant, Violations};
 use crate::message::Message;
 use crate::network::Address;
-use crate::payload::Effects;
 use crate::redis::{self, Redis, Write, WriteTracker, host, node_at, write_name};
 use crate::time::{MILLISECOND, SECOND, Time, print_time};
 
@@ -94,7 +94,7 @@ impl Checker {
             Address::Node(node) => node,
             Address::Client(_) => 0,
         };
-        for fact in &effects.redis {
+        for fact in &effects.facts.redis {
             match fact {
                 redis::Fact::Executed { write, .. } => self.check_window(node, *write, servers, now),
                 redis::Fact::HeardFromReplica(connection) => {
@@ -109,13 +109,13 @@ impl Checker {
                 _ => {}
             }
         }
-        if !effects.redis.is_empty()
+        if !effects.facts.redis.is_empty()
             && let Some((nodes, message)) = self.tracker.record(node, effects, servers, now)
         {
             self.violations
                 .add(Found::new(Invariant::LedgerTruth, &nodes, 0, 0, message));
         }
-        for fact in &effects.sentinel {
+        for fact in &effects.facts.sentinel {
             match fact {
                 Fact::Event { kind, group } => self.on_event(node, *kind, group.as_deref(), sentinels),
                 Fact::Voted { group, leader, epoch } => self.voted(node, *group, leader, *epoch),

@@ -18,11 +18,12 @@ use super::fault_free::FaultFree;
 use super::login::Login;
 use super::{Fact, SENTINEL_PORT, group_name, group_named, node_of};
 use crate::config::Config;
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::event::What;
 use crate::hash::{optional, quoted_list};
 use crate::network::{Address, ConnectionIds, GUESTS};
-use crate::payload::{Effects, MessageKind};
+use crate::payload::MessageKind;
 use crate::random::Random;
 use crate::redis::payload::{self, ASK, Body, INFO, MESSAGE};
 use crate::redis::worst_disk::WorstDisk;
@@ -199,10 +200,13 @@ impl SentinelMachine {
         };
         if self.has_saved_config() && sorted(sentinel.lines()) != sorted(self.lines.clone()) {
             let text = alloc::format!("wrote {:?}, read {:?}", self.lines, sentinel.lines());
-            effects.sentinel.push(Fact::Broken(text));
+            effects.facts.sentinel.push(Fact::Broken(text));
         }
         if self.worst_disk.is_some() {
-            effects.sentinel.extend(self.lost_vote(&sentinel).map(Fact::Broken));
+            effects
+                .facts
+                .sentinel
+                .extend(self.lost_vote(&sentinel).map(Fact::Broken));
         }
         effects.record(|| What::Started { node: self.id });
         self.process = Some(Process {
@@ -328,7 +332,7 @@ impl SentinelMachine {
         if let Some(process) = &mut self.process
             && let Err(error) = process.sentinel.persisted(ticket)
         {
-            effects.sentinel.push(Fact::Broken(error.to_string()));
+            effects.facts.sentinel.push(Fact::Broken(error.to_string()));
         }
     }
 
@@ -408,7 +412,7 @@ impl SentinelMachine {
         match result {
             // Late input for a link that the sentinel has closed, before the peer knew.
             Ok(()) | Err(SentinelError::UnknownLink(_)) => {}
-            Err(error) => effects.sentinel.push(Fact::Broken(error.to_string())),
+            Err(error) => effects.facts.sentinel.push(Fact::Broken(error.to_string())),
         }
         self.process_outputs(now, effects);
     }
@@ -468,7 +472,7 @@ impl SentinelMachine {
                         && node_at(&text(master)).map(Address::Node) == Some(outbound.to)
                     {
                         let text = alloc::format!("sentinel {} told {} to replicate itself", self.id, text(master));
-                        effects.sentinel.push(Fact::Broken(text));
+                        effects.facts.sentinel.push(Fact::Broken(text));
                     }
                     match outbound.is_connected {
                         true => send(
@@ -529,7 +533,7 @@ impl SentinelMachine {
             && &leader[..] != b"*"
         {
             let (leader, epoch) = (text(leader), epoch.cast_unsigned());
-            effects.sentinel.push(Fact::Voted { group, leader, epoch });
+            effects.facts.sentinel.push(Fact::Voted { group, leader, epoch });
         }
         if (peer.address, kind) == (GUESTS, INFO) {
             add_host_fields(&mut value, now - process.started_at);
@@ -549,7 +553,7 @@ impl SentinelMachine {
                 "sentinel {} flags {message} as down although it answered every request",
                 self.id
             );
-            effects.sentinel.push(Fact::Broken(text));
+            effects.facts.sentinel.push(Fact::Broken(text));
         }
         if kind == EventKind::VoteForLeader
             && let Some((leader, epoch)) = message.split_once(' ')
@@ -557,7 +561,7 @@ impl SentinelMachine {
         {
             let leader = leader.to_string();
             self.voted.insert(group, epoch);
-            effects.sentinel.push(Fact::Voted { group, leader, epoch });
+            effects.facts.sentinel.push(Fact::Voted { group, leader, epoch });
         }
         if let Some(disk) = &mut self.worst_disk
             && matches!(
@@ -573,7 +577,7 @@ impl SentinelMachine {
             channel: kind.name(),
             text: message,
         });
-        effects.sentinel.push(Fact::Event { kind, group: master });
+        effects.facts.sentinel.push(Fact::Event { kind, group: master });
     }
 
     /// Appends the sentinel's state as text, for the state hash.

@@ -9,8 +9,8 @@ use quorate::sentinel::{EventKind, FailoverState, MasterStatus, Sentinel};
 use super::machine::{SentinelMachine, voted_for};
 use super::scene::SentinelScene;
 use super::{group_name, group_named};
-use crate::action::node_number;
-use crate::predicate::{list, or_none, yes_or_no};
+use crate::answers::{list, or_none, yes_or_no};
+use crate::network::node_number;
 use crate::redis::{self, Redis, node_at};
 
 /// The name and argument count of each question.

@@ -13,18 +13,18 @@ use super::config::SentinelConfig;
 use super::group_name;
 use super::invariants::Checker;
 use super::machine::SentinelMachine;
-use crate::action::Deed;
 use crate::config::Config;
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::invariant::Violations;
+use crate::kind::{Deed, Payload, StateView};
+use crate::machine_view::ClientView;
 use crate::network::Address;
 use crate::operation::{Op, Operation};
-use crate::payload::{Effects, Payload};
 use crate::random::Random;
 use crate::redis::{AnyClient, Redis, RedisClient, WholeClient, text};
 use crate::scene::{Context, Scene};
 use crate::time::Time;
-use crate::view::{ClientView, StateView};
 
 #[derive(Clone, Debug)]
 pub(crate) struct SentinelScene {
@@ -286,7 +286,7 @@ impl Scene for SentinelScene {
     }
 
     fn check_invariants(&mut self, source: Address, effects: &mut Effects) {
-        if !effects.redis.is_empty() || !effects.sentinel.is_empty() {
+        if !effects.facts.redis.is_empty() || !effects.facts.sentinel.is_empty() {
             self.checker
                 .check(source, effects, &self.servers, &self.sentinels, self.now);
         }

@@ -14,8 +14,7 @@ use crate::config::Config;
 use crate::kind::Setup;
 use crate::network::{Address, Rule};
 use crate::redis::host_name;
-use crate::storm::{Draw, Fault, FaultSchedule, Storm};
-use crate::storm_faults::{crash, cut, drift, intercept, pause, slow, slow_disk};
+use crate::storm_faults::{Draw, Fault, FaultSchedule, Storm, crash, cut, drift, intercept, pause, slow, slow_disk};
 use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The time before the first fault, in which sentinels discover each other and all replicas. No invariant holds
@@ -45,7 +44,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
         actions.extend(deployment(&mut draw, &config));
         actions.shared_sort_by_key(|(at, _)| *at);
     }
-    crate::storm::choose_redis_client(&mut config);
+    crate::storm_faults::choose_redis_client(&mut config);
     config.setup.set_worst_driver(seed.is_multiple_of(6));
     Storm { config, actions }
 }

@@ -10,7 +10,7 @@ use quorate::resp::{Bytes, Decoder, Value};
 
 use super::conditions::{LOADING, rejection};
 use super::{Redis, Subscription};
-use crate::payload::Effects;
+use crate::effects::Effects;
 use crate::redis::data::is_write;
 use crate::redis::{Fact, SERVER_PORT, VERSION, Write, bulk, error, ok, text, write_named};
 use crate::time::Time;
@@ -133,7 +133,7 @@ impl Redis {
                     }
                 };
                 if changed {
-                    effects.redis.push(Fact::ReplicasReset);
+                    effects.facts.redis.push(Fact::ReplicasReset);
                 }
                 ok()
             }
@@ -204,7 +204,7 @@ impl Redis {
                     .filter(|_| counted)
                     .map_or_else(String::new, |names| text(names));
                 for write in names.split(',').filter_map(write_named) {
-                    effects.redis.push(Fact::Executed { write, id, offset });
+                    effects.facts.redis.push(Fact::Executed { write, id, offset });
                 }
                 ok()
             }
@@ -248,7 +248,7 @@ impl Redis {
         if let Some(process) = &mut self.process {
             process.server.propagate(0, &args, clock);
         }
-        effects.redis.push(Fact::Dropped(writes));
+        effects.facts.redis.push(Fact::Dropped(writes));
         self.apply_write(&argv);
         self.process_outputs(now, effects);
     }

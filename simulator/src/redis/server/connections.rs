@@ -8,8 +8,8 @@ use quorate::cluster::CommandInfo;
 
 use super::clients::{Client, ClientType};
 use super::{Peer, Process, Redis};
+use crate::effects::Effects;
 use crate::network::{Address, GUESTS};
-use crate::payload::Effects;
 use crate::redis::payload::{self, Body};
 use crate::redis::{error, send};
 use crate::time::Time;

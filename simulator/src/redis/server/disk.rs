@@ -3,8 +3,8 @@
 use alloc::string::String;
 
 use super::{DiskWrite, Redis};
+use crate::effects::Effects;
 use crate::event::What;
-use crate::payload::Effects;
 use crate::time::Time;
 
 impl Redis {

@@ -21,7 +21,7 @@ impl CommandContext<'_, '_> {
         self.redis.running_mut()?.schedule.note_command(argv, self.wrote);
         reply.inspect_err(|reply| {
             let missing = missing_command(reply).map(|name| Fact::Unsupported(name.into()));
-            self.effects.redis.extend(missing);
+            self.effects.facts.redis.extend(missing);
         })
     }
 

@@ -10,10 +10,10 @@ use quorate::replication::{Config as ServerConfig, PrimaryAddress, Server};
 use super::admin::Admin;
 use super::options::Options;
 use super::{Condition, DiskWrite, Process, Redis};
+use crate::effects::Effects;
 use crate::error::Error;
 use crate::event::What;
 use crate::network::Address;
-use crate::payload::Effects;
 use crate::random::Random;
 use crate::redis::data::Shared;
 use crate::redis::payload::Body;
@@ -51,12 +51,12 @@ impl Redis {
             .map_or_else(Shared::default, |(data, _)| data.clone());
         self.key_changes = None;
         let before = core::mem::replace(&mut self.data, data);
-        effects.redis.push(Fact::ReplicasReset);
+        effects.facts.redis.push(Fact::ReplicasReset);
         if self.saved.is_none() {
-            effects.redis.push(Fact::DataLost);
+            effects.facts.redis.push(Fact::DataLost);
         }
         self.reported = None;
-        effects.redis.push(Fact::DataReplaced(before));
+        effects.facts.redis.push(Fact::DataReplaced(before));
         self.process = Some(Process {
             was_master: server.is_primary(),
             server,
@@ -146,7 +146,7 @@ impl Redis {
         };
         process.server.tick(clock);
         process.admin.memory.invalidate();
-        effects.redis.push(Fact::Ticked);
+        effects.facts.redis.push(Fact::Ticked);
         if core::mem::take(&mut self.guests_wrote) {
             self.key_changes = None;
         }

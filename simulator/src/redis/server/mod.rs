@@ -47,10 +47,9 @@ use quorate::replication::{Config as ServerConfig, History, ReplicationId, Serve
 use quorate::resp::{Bytes, RequestDecoder};
 
 use super::data::{KeyChange, Shared, is_write};
-use super::payload;
-use super::{clock_ms, node_at, run_id};
+use super::{clock_ms, node_at, payload, run_id};
+use crate::effects::Effects;
 use crate::network::{Address, ConnectionIds};
-use crate::payload::Effects;
 use crate::random::Random;
 use crate::rules::OldRules;
 use crate::time::Time;

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use quorate::saved;
 
 use super::{Redis, Subscription};
-use crate::payload::Effects;
+use crate::effects::Effects;
 use crate::redis::data::Stamp;
 use crate::redis::keyspace::{Changes, CommandResult, Event, Executed};
 use crate::redis::text;

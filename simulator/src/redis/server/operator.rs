@@ -6,7 +6,7 @@ use quorate::resp::{Bytes, Value};
 use super::Redis;
 use super::config_set::WORLD_OPTIONS;
 use super::session::{CommandContext, Session};
-use crate::payload::Effects;
+use crate::effects::Effects;
 use crate::redis::data::is_write;
 use crate::redis::gate::Gate;
 use crate::redis::keyspace::is;
@@ -62,6 +62,7 @@ impl Redis {
             process.admin.unsaved_writes += 1;
             let id = process.server.history().id;
             effects
+                .facts
                 .redis
                 .extend(process.server.backlog().map(|_| Fact::Executed { write, id, offset }));
         }

@@ -236,7 +236,7 @@ impl CommandContext<'_, '_> {
     fn option(&self, name: &str, default: &str) -> Result<Bytes, &'static str> {
         let process = self.redis.running()?;
         let (options, config) = (&process.admin.options, process.server.config());
-        let yes_or_no = crate::predicate::yes_or_no;
+        let yes_or_no = crate::answers::yes_or_no;
         let cluster = self
             .gate
             .as_ref()

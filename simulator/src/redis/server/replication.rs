@@ -8,9 +8,9 @@ use alloc::vec::Vec;
 use quorate::replication::Output;
 
 use super::{DiskWrite, Link, Redis, Subscription, role_name};
+use crate::effects::Effects;
 use crate::event::What;
 use crate::network::Address;
-use crate::payload::Effects;
 use crate::redis::data::{Data, GUEST_WRITE};
 use crate::redis::payload::Body;
 use crate::redis::{Fact, host_of, node_at, send};
@@ -42,7 +42,7 @@ impl Redis {
         }
         let requests = peer.requests.get_or_insert_default();
         requests.feed(bytes);
-        effects.redis.push(Fact::HeardFromReplica(connection));
+        effects.facts.redis.push(Fact::HeardFromReplica(connection));
         // A replica that loads a snapshot sends empty lines, which the decoder skips.
         if bytes.trim_ascii().is_empty() {
             let _ = process.server.request(connection, &[], clock);
@@ -52,12 +52,12 @@ impl Redis {
                 Ok(Some(request)) => {
                     let args: Vec<&[u8]> = request.args().collect();
                     if let Err(error) = process.server.request(connection, &args, clock) {
-                        effects.redis.push(Fact::Broken(error.to_string()));
+                        effects.facts.redis.push(Fact::Broken(error.to_string()));
                     }
                 }
                 Ok(None) => return,
                 Err(error) => {
-                    effects.redis.push(Fact::Broken(error.to_string()));
+                    effects.facts.redis.push(Fact::Broken(error.to_string()));
                     return;
                 }
             }
@@ -71,13 +71,13 @@ impl Redis {
         }
         if self.process.as_ref().is_some_and(|process| process.in_transaction) {
             let text = format!("the offset of node {} is inside a transaction", self.id);
-            effects.redis.push(Fact::Broken(text));
+            effects.facts.redis.push(Fact::Broken(text));
         }
         self.emit_role(effects);
         let history = self.server().map(|server| *server.history());
         if history != self.reported {
             self.reported = history;
-            effects.redis.extend(history.map(Fact::Position));
+            effects.facts.redis.extend(history.map(Fact::Position));
         }
     }
 
@@ -127,7 +127,7 @@ impl Redis {
                 }
                 let _ = process.server.snapshot_sent(replica, true, clock);
                 // A replica that goes online counts as heard from (`replicaPutOnline`).
-                effects.redis.push(Fact::HeardFromReplica(replica));
+                effects.facts.redis.push(Fact::HeardFromReplica(replica));
             }
             Output::Connect { attempt, host, .. } => match node_at(&host).filter(|_| process.can_synchronize(now)) {
                 Some(node) => {
@@ -184,7 +184,7 @@ impl Redis {
                     self.apply_write(&args);
                 }
             }
-            Output::HistoryChanged { history, cause } => effects.redis.push(Fact::HistoryChanged(history, cause)),
+            Output::HistoryChanged { history, cause } => effects.facts.redis.push(Fact::HistoryChanged(history, cause)),
             _ => {}
         }
     }
@@ -205,7 +205,7 @@ impl Redis {
         }
         self.key_changes = None;
         let before = core::mem::replace(&mut self.data, Arc::new(data));
-        effects.redis.push(Fact::DataReplaced(before));
+        effects.facts.redis.push(Fact::DataReplaced(before));
         let _ = process.server.snapshot_loaded(true, clock);
         if self.saved.is_some() {
             // The received snapshot becomes the file that the next start loads.

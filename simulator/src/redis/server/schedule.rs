@@ -12,7 +12,7 @@ use quorate::collections::{SortedMap, SortedSet};
 use quorate::resp::Bytes;
 
 use super::Redis;
-use crate::payload::Effects;
+use crate::effects::Effects;
 use crate::redis::gate::Gate;
 use crate::redis::keys_in;
 use crate::redis::keyspace::{float, is};

@@ -244,7 +244,7 @@ impl Host for ScriptClient<'_, '_, '_> {
         if writes && options.skips_replicas {
             // The invariants require a replica to have all writes up to its offset.
             let missing = "redis.set_repl";
-            self.context.effects.redis.push(Fact::Unsupported(missing.into()));
+            self.context.effects.facts.redis.push(Fact::Unsupported(missing.into()));
             return Err(unsupported(missing));
         }
         self.context.session.resp3 = options.resp3;

@@ -15,8 +15,8 @@ use super::catalog::find_command;
 use super::databases::Batch;
 use super::errors::unknown_command;
 use super::{Process, Redis};
+use crate::effects::Effects;
 use crate::network::GUESTS;
-use crate::payload::Effects;
 use crate::redis::gate::{Gate, check_routing, writes};
 use crate::redis::keyspace::{CommandResult, array, wrong_arity};
 use crate::redis::payload::{Body, kind_of};
@@ -116,8 +116,9 @@ impl Redis {
             process.schedule.note_command(&argv, true);
             process.admin.unsaved_writes += 1;
             let (id, offset) = (process.server.history().id, session.offset);
-            effects.redis.push(Fact::GuestWrote(write));
+            effects.facts.redis.push(Fact::GuestWrote(write));
             effects
+                .facts
                 .redis
                 .extend(process.server.backlog().map(|_| Fact::Executed { write, id, offset }));
         }

@@ -7,11 +7,11 @@ use quorate::revision::client::{self, CallFailure, Output};
 use quorate::revision::{Error, ErrorClass, Event, Request, Response, WatchCreateRequest};
 
 use super::{Client, LeaseSource, MAX_RECENT_REVISIONS, State};
+use crate::effects::Effects;
 use crate::invariant::Found;
 use crate::linearizable::History;
 use crate::network::Address;
 use crate::operation::{Fate, Op};
-use crate::payload::Effects;
 #[cfg(feature = "broken-rules")]
 use crate::revision::config::BrokenRevision as Broken;
 use crate::revision::keys::send;
@@ -201,7 +201,7 @@ impl Client {
         let Some((name, part)) = part else { return };
         let to = part.watch.take().map_or(0, |watch| watch.to);
         if *name == Part::Tracker {
-            effects.revision.push(Fact::WatchLost);
+            effects.facts.revision.push(Fact::WatchLost);
         }
         part.feed(|inner| inner.watch_lost(context.now / MILLISECOND));
         self.switch_from(to);
@@ -443,7 +443,7 @@ impl Client {
                 events,
                 relisted,
             } => self.on_changed(revision, events, relisted, effects),
-            Output::Progress { revision } => effects.revision.push(Fact::Bookmark { revision }),
+            Output::Progress { revision } => effects.facts.revision.push(Fact::Bookmark { revision }),
             _ => {}
         }
         None
@@ -454,7 +454,7 @@ impl Client {
         if let Some(session) = self.session() {
             let (lease, until) = (session.lease(), session.valid_until_ms().saturating_mul(MILLISECOND));
             if let Some(left) = until.checked_sub(context.now).filter(|left| *left > 0) {
-                effects.revision.push(Fact::SessionFailed { lease, left });
+                effects.facts.revision.push(Fact::SessionFailed { lease, left });
             }
         }
         self.lose_session(context, effects);
@@ -498,16 +498,16 @@ impl Client {
         {
             let broken = |rule| self.settings.broken.contains(&rule);
             if broken(Broken::TellTwice) {
-                effects.revision.push(fact.clone());
+                effects.facts.revision.push(fact.clone());
             }
             if broken(Broken::TellBackwards) && self.recent_revisions.len().is_multiple_of(8) {
                 self.held_back = Some(fact);
                 return;
             }
         }
-        effects.revision.push(fact);
+        effects.facts.revision.push(fact);
         #[cfg(feature = "broken-rules")]
-        effects.revision.extend(self.held_back.take());
+        effects.facts.revision.extend(self.held_back.take());
     }
 }
 

@@ -27,16 +27,16 @@ use super::config::RevisionExtras;
 use super::payload::Payload;
 use super::{ELECTION, Fact, LOCK, WORK, lease, text};
 use crate::config::Config;
+use crate::effects::Effects;
 use crate::event::What;
 use crate::invariant::Found;
 use crate::linearizable::History;
+use crate::machine_view::ClientView;
 use crate::network::{Address, ConnectionIds};
 use crate::operation::{Fate, Op};
-use crate::payload::Effects;
 use crate::random::Random;
 use crate::scene::Context;
 use crate::time::{MILLISECOND, SECOND, Time};
-use crate::view::ClientView;
 
 /// The number of recently received revisions that a client keeps for questions.
 const MAX_RECENT_REVISIONS: usize = 64;
@@ -325,7 +325,7 @@ impl Client {
                 ..TrackerConfig::default()
             });
             self.set(Part::Tracker, tracker);
-            effects.revision.push(Fact::WatchStarted);
+            effects.facts.revision.push(Fact::WatchStarted);
         }
         if self.goal != Goal::Nothing {
             self.begin_session(context, effects);
@@ -682,7 +682,7 @@ impl Client {
         let channel = if self.goal == Goal::Lock { "holds" } else { "leads" };
         self.emit(channel, || token.to_string(), effects);
         self.token = Some(token);
-        effects.revision.push(Fact::Held { token });
+        effects.facts.revision.push(Fact::Held { token });
         if self.goal == Goal::Lock {
             let (work, hold) = (self.settings.work_every, self.settings.hold);
             self.next_work = (work > 0).then(|| context.now + 1 + self.random.below(work));

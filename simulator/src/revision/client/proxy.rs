@@ -4,8 +4,8 @@ use quorate::collections::SortedSet;
 use quorate::revision::proxy::{Config, Output, Proxy};
 use quorate::revision::{Ask, Reply};
 
+use crate::effects::Effects;
 use crate::network::{Address, ConnectionIds};
-use crate::payload::Effects;
 use crate::revision::keys::send;
 use crate::revision::payload::{Body, Payload};
 use crate::scene::Context;

@@ -6,7 +6,7 @@ use quorate::revision::client::{self, Output, SessionConfig, SnowflakeConfig, Wo
 
 use super::Client;
 use super::driver::Part;
-use crate::payload::Effects;
+use crate::effects::Effects;
 use crate::revision::{Fact, lease};
 use crate::scene::Context;
 use crate::time::{MILLISECOND, SECOND};
@@ -42,7 +42,7 @@ impl Client {
             Some(client::Client::Worker(worker)) => {
                 if let (Ok(_), Some(number)) = (worker.next_id(unix_ms, now), worker.number()) {
                     self.ids += 1;
-                    effects.revision.push(Fact::Id { number, unix_ms });
+                    effects.facts.revision.push(Fact::Id { number, unix_ms });
                 }
             }
             _ if every > 0 => self.claim(unix_ms, now),
