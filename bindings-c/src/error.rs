@@ -794,8 +794,8 @@ mod tests {
             include_str!("../../core/src/cluster/node/error.rs"),
             include_str!("../../core/src/cluster/bus/error.rs"),
             include_str!("../../core/src/client/reports/error.rs"),
-            include_str!("../../core/src/revision/error.rs"),
-            include_str!("../../core/src/revision/client/output.rs"),
+            include_str!("../../core/src/etcd/api/error.rs"),
+            include_str!("../../core/src/etcd/recipes/output.rs"),
             include_str!("../../simulator/src/error.rs"),
             include_str!("../../trace/src/error.rs"),
         ];

@@ -73,6 +73,8 @@ pub mod collections;
 mod command;
 #[cfg(feature = "serde")]
 mod de;
+#[cfg(feature = "revision")]
+mod etcd;
 mod hash;
 #[cfg(feature = "resp")]
 mod host;

@@ -98,8 +98,8 @@ impl Redirect {
         })
     }
 
-    /// Parses the error with which a server has rejected a command before it had an effect. If user code may have chosen
-    /// the error, it must have the server's own wording.
+    /// Parses the error with which a server has rejected a command before it had an effect. If user code may have
+    /// chosen the error, it must have the server's own wording.
     pub(crate) fn rejection(error: &[u8], has_user_errors: bool) -> Option<Self> {
         let redirect = Self::parse(error)?;
         let is_own = || match redirect {

@@ -64,7 +64,7 @@ saved! {
     #[cfg(feature = "revision")]
     crate::revision::Store = "store", |store: &Self, _| store.state_hash();
     #[cfg(feature = "revision")]
-    crate::revision::client::Client = "client", Self::state_hash_in;
+    crate::etcd::recipes::Client = "client", Self::state_hash_in;
 }
 
 #[cfg(feature = "sentinel")]

@@ -1,4 +1,5 @@
-//! A logical connection, which survives reconnects. The [module](crate::client#the-states-of-a-connection) shows its states.
+//! A logical connection, which survives reconnects. The [module](crate::client#the-states-of-a-connection) shows its
+//! states.
 
 use alloc::format;
 use alloc::string::String;

@@ -136,7 +136,8 @@ impl Connections {
     }
 
     /// Returns an idle dedicated connection, or a new one. Prefers open ones at low indexes, so that surplus ones reach
-    /// their idle timeout. In a cluster, and behind others in the queue, it gets its socket on [admission](Self::admit).
+    /// their idle timeout. In a cluster, and behind others in the queue, it gets its socket on
+    /// [admission](Self::admit).
     pub(crate) fn dedicated(&mut self) -> usize {
         let may_be_open = !self.is_cluster && self.queued.is_empty();
         let is_free = |other: &Connection| {

@@ -1,11 +1,11 @@
 //! Follows the election in a cluster's failed shard, by asking one of its replicas.
 //!
-//! A cluster announces no failover to clients. But `CLUSTER INFO` shows the primary as failed shortly before the election,
-//! so only that time needs frequent questions. Those are `ROLE`, because `CLUSTER INFO` visits every slot. The answers just
-//! say when to fetch the slot map, which alone routes commands.
+//! A cluster announces no failover to clients. But `CLUSTER INFO` shows the primary as failed shortly before the
+//! election, so only that time needs frequent questions. Those are `ROLE`, because `CLUSTER INFO` visits every slot.
+//! The answers just say when to fetch the slot map, which alone routes commands.
 //!
-//! A thousand workers would flood the replica during its election. So each client first asks it how many clients it has,
-//! and takes a share of the questions for each waiting call.
+//! A thousand workers would flood the replica during its election. So each client first asks it how many clients it
+//! has, and takes a share of the questions for each waiting call.
 
 use alloc::vec::Vec;
 

@@ -311,8 +311,8 @@ impl Client {
         }
     }
 
-    /// Call this when the provider could not answer [`CredentialsNeeded`](crate::client::Output::CredentialsNeeded). The
-    /// connection attempts that wait for it fail with `cause`, which must not contain a secret. `now` is in
+    /// Call this when the provider could not answer [`CredentialsNeeded`](crate::client::Output::CredentialsNeeded).
+    /// The connection attempts that wait for it fail with `cause`, which must not contain a secret. `now` is in
     /// milliseconds.
     pub fn credentials_failed(&mut self, cause: &str, now: u64) {
         self.now = now;

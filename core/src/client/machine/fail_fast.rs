@@ -68,7 +68,8 @@ impl Client {
         }
     }
 
-    /// Returns the error for a cluster's node that is down, unless the map is so old that it may have missed a failover.
+    /// Returns the error for a cluster's node that is down, unless the map is so old that it may have missed a
+    /// failover.
     pub(super) fn node_outage(&mut self, node: &Address) -> Option<Error> {
         let cluster = self.cluster.as_ref().filter(|_| !self.outages.is_empty())?;
         let error = self.outages.refuse(&Target::Node(node.clone()), self.now)?;

@@ -44,8 +44,8 @@ use crate::random::Random;
 use legacy::LEGACY;
 use poll::OutputBuffers;
 
-/// A Redis client that does no IO, for a standalone server, Sentinel or a cluster. See the [module](crate::client) for the
-/// contract.
+/// A Redis client that does no IO, for a standalone server, Sentinel or a cluster. See the [module](crate::client) for
+/// the contract.
 #[derive(Clone, Debug)]
 pub struct Client {
     config: Config,
@@ -138,8 +138,8 @@ impl Client {
     // ---- inputs
 
     /// Takes over state from the client that this new one replaces, as when a driver has lost track of its sockets. It
-    /// copies the cursors of unfinished scans, the slot map, the counters, and whether requests wait for a server that is down.
-    /// Requests and connections are not transferred. `now` is in milliseconds.
+    /// copies the cursors of unfinished scans, the slot map, the counters, and whether requests wait for a server that
+    /// is down. Requests and connections are not transferred. `now` is in milliseconds.
     pub fn inherit(&mut self, previous: &Self, now: u64) {
         self.now = now;
         self.connections.was_connected |= previous.connections.was_connected;
@@ -217,21 +217,22 @@ impl Client {
         Ok(())
     }
 
-    /// Sets the timeout in milliseconds of the requests that are submitted from now on. It includes the time for which a
-    /// command blocks. With `None`, [`Config::timeout_ms`] applies again.
+    /// Sets the timeout in milliseconds of the requests that are submitted from now on. It includes the time for which
+    /// a command blocks. With `None`, [`Config::timeout_ms`] applies again.
     ///
     /// To give one request its own deadline, call this before and after submitting it.
     pub fn set_timeout(&mut self, timeout_ms: Option<u64>) {
         self.requests.timeout_ms = timeout_ms;
     }
 
-    /// Sets the lowest level of the [`Event`](crate::client::Output::Event) outputs. With `None`, the default, there are none.
+    /// Sets the lowest level of the [`Event`](crate::client::Output::Event) outputs. With `None`, the default, there
+    /// are none.
     pub fn set_event_level(&mut self, level: Option<Level>) {
         self.outbox.event_level = level;
     }
 
-    /// Reports that the driver has dropped `count` messages, because a reader was too far behind. That becomes an event,
-    /// at most once a second. `now` is in milliseconds.
+    /// Reports that the driver has dropped `count` messages, because a reader was too far behind. That becomes an
+    /// event, at most once a second. `now` is in milliseconds.
     pub fn messages_dropped(&mut self, count: u64, now: u64) {
         self.outbox.record_dropped(count, now);
     }

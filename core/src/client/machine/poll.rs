@@ -249,8 +249,8 @@ impl Client {
     }
 
     /// Call this when the driver has read the rest of a [partial string](Self::partial_string), with the two bytes that
-    /// follow it. Returns the request that the string answers, which gets no [`Done`](crate::client::Output::Done). `now` is
-    /// in milliseconds.
+    /// follow it. Returns the request that the string answers, which gets no [`Done`](crate::client::Output::Done).
+    /// `now` is in milliseconds.
     ///
     /// Returns `None` if the client needs the string after all, as when the request has timed out. Then pass everything
     /// that was held back to [`received`](Self::received), including `terminator`.

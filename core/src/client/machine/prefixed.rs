@@ -7,7 +7,8 @@ use crate::client::reports::error::Error;
 use crate::client::requests::key_prefix::Submission;
 
 impl Client {
-    /// Calls `submit` with the prefixed commands. Meanwhile the client has no prefix, so `submit` can be the same input.
+    /// Calls `submit` with the prefixed commands. Meanwhile the client has no prefix, so `submit` can be the same
+    /// input.
     pub(super) fn prefixed<A: AsRef<[u8]>, T>(
         &mut self,
         commands: &[impl AsRef<[A]>],

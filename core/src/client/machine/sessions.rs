@@ -27,8 +27,8 @@ impl Client {
     }
 
     /// Submits a command in a session, and returns its request ID. `WATCH`, `UNWATCH`, `MULTI`, `EXEC` and `DISCARD`
-    /// are allowed here. So is `MONITOR`, whose `Done` is followed by [`Monitored`](crate::client::Output::Monitored) outputs
-    /// until the session ends. `now` is in milliseconds.
+    /// are allowed here. So is `MONITOR`, whose `Done` is followed by [`Monitored`](crate::client::Output::Monitored)
+    /// outputs until the session ends. `now` is in milliseconds.
     ///
     /// # Errors
     /// [`Error::UnknownSession`]; [`Error::SessionLost`] if the session's connection was lost; otherwise the same as

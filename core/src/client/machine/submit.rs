@@ -354,8 +354,8 @@ impl Client {
 
     /// Submits a command like [`submit`](Self::submit), without copying its large arguments. `references` has the index
     /// and length of each, in ascending order; in `argv` they are empty. Keep them unchanged until the request has
-    /// ended and [`poll`](Self::poll) has returned `None`: [`SendArgument`](crate::client::Output::SendArgument) asks for them
-    /// on every attempt. `now` is in milliseconds.
+    /// ended and [`poll`](Self::poll) has returned `None`: [`SendArgument`](crate::client::Output::SendArgument) asks
+    /// for them on every attempt. `now` is in milliseconds.
     ///
     /// Returns `None`, and submits nothing, unless the command is a non-blocking write to a single key and `references`
     /// names only arguments after that key. Use `submit` then.
@@ -485,9 +485,10 @@ impl Client {
         })
     }
 
-    /// Cancels a request. It gets neither [`Done`](crate::client::Output::Done) nor [`Failed`](crate::client::Output::Failed), and if
-    /// it is still unsent, it never will be sent. Cancelling a blocked command closes its connection; otherwise it
-    /// could pop an element that no caller receives. `now` is in milliseconds.
+    /// Cancels a request. It gets neither [`Done`](crate::client::Output::Done) nor
+    /// [`Failed`](crate::client::Output::Failed), and if it is still unsent, it never will be sent. Cancelling a
+    /// blocked command closes its connection; otherwise it could pop an element that no caller receives. `now` is in
+    /// milliseconds.
     ///
     /// # Errors
     /// [`Error::UnknownRequest`] if the request is unknown or already complete.
@@ -522,9 +523,10 @@ impl Client {
         Ok(())
     }
 
-    /// Subscribes to a channel or a pattern, and returns the ID of the request whose [`Done`](crate::client::Output::Done)
-    /// confirms it. Messages are emitted as [`Message`](crate::client::Output::Message). The client resubscribes after a
-    /// reconnect. `now` is in milliseconds.
+    /// Subscribes to a channel or a pattern, and returns the ID of the request whose
+    /// [`Done`](crate::client::Output::Done) confirms it. Messages are emitted as
+    /// [`Message`](crate::client::Output::Message). The client resubscribes after a reconnect. `now` is in
+    /// milliseconds.
     pub fn subscribe(&mut self, channels: Channels, name: &[u8], now: u64) -> u64 {
         self.now = now;
         let pending = self.new_request(Some(0));
@@ -535,8 +537,8 @@ impl Client {
         pending.request
     }
 
-    /// Unsubscribes from a channel or a pattern, and returns the ID of the request whose [`Done`](crate::client::Output::Done)
-    /// confirms it. `now` is in milliseconds.
+    /// Unsubscribes from a channel or a pattern, and returns the ID of the request whose
+    /// [`Done`](crate::client::Output::Done) confirms it. `now` is in milliseconds.
     pub fn unsubscribe(&mut self, channels: Channels, name: &[u8], now: u64) -> u64 {
         self.now = now;
         let pending = self.new_request(Some(0));

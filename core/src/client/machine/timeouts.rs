@@ -322,7 +322,8 @@ impl Client {
         }
     }
 
-    /// Limits the wait for a connection whose server a failover has replaced. If it is silent, only its sent writes stay.
+    /// Limits the wait for a connection whose server a failover has replaced. If it is silent, only its sent writes
+    /// stay.
     pub(super) fn limit_wait(&mut self, index: usize) {
         let connection = &self.connections[index];
         if connection.purpose == Purpose::Subscriptions && connection.socket.link.is_some() {

@@ -99,7 +99,8 @@ pub enum Error {
     )]
     OutOfOrder,
     /// A write to a cluster got no reply by its deadline, and may have run. The code is `unknown_outcome`, since in a
-    /// cluster `timed_out` means that nothing ran. Requires [`Config::names_causes`](crate::client::Config::names_causes).
+    /// cluster `timed_out` means that nothing ran. Requires
+    /// [`Config::names_causes`](crate::client::Config::names_causes).
     #[error("the cluster did not answer {0} in time, and the command may have run")]
     WriteTimedOut(String),
     /// The command would permanently change the state of a session's connection. Requires
@@ -109,10 +110,12 @@ pub enum Error {
     /// A command of a pipeline failed after others may have run.
     #[error("{0}; other commands of the pipeline may have run")]
     Pipeline(Box<Error>),
-    /// A write failed while waiting to be [retried](crate::client::Config::retry_writes). An earlier attempt may have run.
+    /// A write failed while waiting to be [retried](crate::client::Config::retry_writes). An earlier attempt may have
+    /// run.
     #[error("{0}; an earlier attempt may have run")]
     Resent(Box<Error>),
-    /// An error together with its underlying cause. Requires [`Config::names_causes`](crate::client::Config::names_causes).
+    /// An error together with its underlying cause. Requires
+    /// [`Config::names_causes`](crate::client::Config::names_causes).
     #[error("{error}: {cause}")]
     WithCause {
         /// The wrapped error, which determines the error code.
@@ -120,7 +123,8 @@ pub enum Error {
         /// The message from the operating system, the TLS library or the server.
         cause: String,
     },
-    /// The command given to [`submit_script`](crate::client::Client::submit_script) is not `EVAL` or `EVAL_RO` with a script.
+    /// The command given to [`submit_script`](crate::client::Client::submit_script) is not `EVAL` or `EVAL_RO` with a
+    /// script.
     #[error("a script must be an EVAL or EVAL_RO command")]
     NotAScript,
     /// The node given to [`submit_to`](crate::client::Client::submit_to) is not an address.

@@ -9,7 +9,8 @@ use crate::resp::View;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Output<'a> {
-    /// Open a connection, then call [`connected`](crate::client::Client::connected) or [`closed`](crate::client::Client::closed).
+    /// Open a connection, then call [`connected`](crate::client::Client::connected) or
+    /// [`closed`](crate::client::Client::closed).
     Connect {
         /// The ID of the new connection.
         link: u64,

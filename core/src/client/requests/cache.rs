@@ -164,8 +164,8 @@ impl Cache {
         None
     }
 
-    /// Drops the entries of a command's keys, and earlier misses of those keys, unless it only reads. Returns whether it
-    /// writes without naming a key.
+    /// Drops the entries of a command's keys, and earlier misses of those keys, unless it only reads. Returns whether
+    /// it writes without naming a key.
     fn invalidate_keys_of(&mut self, argv: &[&[u8]]) -> bool {
         let info = CommandInfo::find(argv);
         if info.is_some_and(CommandInfo::is_readonly) {

@@ -35,7 +35,8 @@ impl Nodes {
     }
 }
 
-/// The pending requests for a list of servers, each with the server that has answered, or else the first configured one.
+/// The pending requests for a list of servers, each with the server that has answered, or else the first configured
+/// one.
 pub(super) type NodeLists = SortedMap<u64, (Nodes, Address)>;
 
 /// Returns the servers in a reply to `ROLE` from `server`, which comes first.

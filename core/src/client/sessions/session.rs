@@ -413,8 +413,8 @@ impl Sessions {
             });
     }
 
-    /// Handles `MOVED` or `ASK` for the first command of a connection. A session that has nothing on this node follows a
-    /// migration, or goes to the node of a late first key; any other ends.
+    /// Handles `MOVED` or `ASK` for the first command of a connection. A session that has nothing on this node follows
+    /// a migration, or goes to the node of a late first key; any other ends.
     pub(crate) fn redirected(&mut self, cx: &mut Context<'_>, index: usize, first: PendingRequest, redirect: Redirect) {
         let is_ask = matches!(redirect, Redirect::Ask { .. });
         let connection = &mut cx.connections[index];

@@ -51,8 +51,8 @@ impl Servers {
     }
 }
 
-/// The settings of a [`Client`](crate::client::Client). Parse them [from a URL](Self::from_url) or start from the defaults,
-/// then set individual fields.
+/// The settings of a [`Client`](crate::client::Client). Parse them [from a URL](Self::from_url) or start from the
+/// defaults, then set individual fields.
 ///
 /// ```
 /// use quorate::client::Config;
@@ -88,8 +88,9 @@ pub struct Config {
     pub name: Option<String>,
     /// The timeout for connecting, including the handshake, in milliseconds. Default 5,000.
     pub connect_timeout_ms: u64,
-    /// The command timeout in milliseconds, measured from [`submit`](crate::client::Client::submit). A blocking command's own
-    /// timeout is added. 0 means no limit. Default 60,000, which outlasts a failover at the servers' default settings.
+    /// The command timeout in milliseconds, measured from [`submit`](crate::client::Client::submit). A blocking
+    /// command's own timeout is added. 0 means no limit. Default 60,000, which outlasts a failover at the servers'
+    /// default settings.
     pub timeout_ms: u64,
     /// How long a command without a deadline waits for a connection, in milliseconds. 0 means no limit. The default,
     /// `None`, means `timeout_ms`, or 60,000 if that is 0.
@@ -104,8 +105,8 @@ pub struct Config {
     /// How long a connection for blocking commands, sessions or subscriptions may stay idle before it is closed, in
     /// milliseconds. 0 means no limit. Default 10,000.
     pub idle_timeout_ms: u64,
-    /// Whether errors are wrapped in [`Error::WithCause`](crate::client::Error::WithCause) when their underlying cause is
-    /// known. [`Client::with_seed`](crate::client::Client::with_seed) always enables it.
+    /// Whether errors are wrapped in [`Error::WithCause`](crate::client::Error::WithCause) when their underlying cause
+    /// is known. [`Client::with_seed`](crate::client::Client::with_seed) always enables it.
     pub names_causes: bool,
     /// The initial reconnect backoff in milliseconds. It doubles with each failed attempt. Default 8; while that is
     /// unchanged, sentinels are asked again after 100.
@@ -161,8 +162,8 @@ pub struct Config {
     /// Whether to ask for maintenance notices, and for which kind of address in them. A server without them refuses the
     /// connection. Default none.
     pub maintenance_notices: Option<EndpointType>,
-    /// Whether a timeout's error is wrapped in [`Error::WithCause`](crate::client::Error::WithCause) with what the client saw
-    /// meanwhile. For that, all sentinels are asked shortly before a deadline. Default false.
+    /// Whether a timeout's error is wrapped in [`Error::WithCause`](crate::client::Error::WithCause) with what the
+    /// client saw meanwhile. For that, all sentinels are asked shortly before a deadline. Default false.
     pub explains_timeouts: bool,
     /// The most connections to one server for sessions, blocking commands and pipelines with `WAIT`. Further ones wait
     /// for a free connection. With the default, `None`, only sessions beyond 32 wait, and only briefly.

@@ -1,7 +1,7 @@
 //! Computes when a connection is due for a deadline, a retry, a health check or a close.
 //!
-//! A blocked connection is expected to be silent, so a second one sends `PING` to its server. A frozen primary closes no
-//! connection and sends no redirect, so the client asks the sentinels or the other nodes while it waits.
+//! A blocked connection is expected to be silent, so a second one sends `PING` to its server. A frozen primary closes
+//! no connection and sends no redirect, so the client asks the sentinels or the other nodes while it waits.
 //!
 //! When a silent connection is replaced, the other servers get a `PING`, in case their connections are dead too.
 

@@ -114,8 +114,8 @@ impl Writes {
         self.confirmed = self.confirmed.max(latest);
     }
 
-    /// Queues a barrier if other sockets have written to a connection's server, or if `is_forced`. Returns the latest of
-    /// their writes, or 0 if that is confirmed and this socket has written since.
+    /// Queues a barrier if other sockets have written to a connection's server, or if `is_forced`. Returns the latest
+    /// of their writes, or 0 if that is confirmed and this socket has written since.
     pub(crate) fn cover(&self, cx: &mut Context<'_>, index: usize, is_forced: bool) -> u64 {
         let Connection { socket, address, .. } = &cx.connections[index];
         let others = writers(cx.connections)

@@ -1,0 +1,348 @@
+//! Chooses the member. All requests go to the current one, until it fails or falls silent. Then a search probes the
+//! members in order, and the first that answers becomes the current one.
+//!
+//! A probe is a linearizable read, as in `etcdctl endpoint health`, so a member that is frozen or cut off from its
+//! peers cannot pass it. It has no auth token: etcd checks permissions only after it has reached a quorum.
+//!
+//! A member here is whatever a [`Route`] leads to. Several routes may share an endpoint.
+
+mod results;
+
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use super::machine::{ClusterClient, Stream};
+use super::message::{Incoming, Message};
+use super::route::{Protocol, Route};
+use crate::etcd::api;
+use crate::etcd::api::{ErrorClass, RangeRequest, Request, StreamId};
+
+/// The head start in milliseconds that each probe of a search gets before the next member is probed too.
+const HEAD_START_MS: u64 = 250;
+/// The timeout of a probe in milliseconds. It doubles each time that it passes, so that slow links work too.
+pub(super) const PROBE_TIMEOUT_MS: u64 = 2_000;
+/// The longest round trip in milliseconds that extends the waits for a response.
+const MAX_ROUND_TRIP_MS: u64 = 1_000;
+/// With fewer endpoints, a search also tries further connections to the same ones.
+const MIN_ROUTES: usize = 3;
+pub(super) const NO_RESPONSE: &str = "no response";
+
+#[derive(Clone, Debug)]
+pub(super) struct Members {
+    all: Vec<Member>,
+    pub(super) current: usize,
+    /// The time at which the current member last showed that it has a quorum; `None` if it has failed since.
+    confirmed_at: Option<u64>,
+    search: Option<Search>,
+    /// The member and the generation that the calls were last moved to.
+    in_use: (usize, u32),
+    /// etcd's ID of the member that has last shown a quorum there, or 0; and whether another has answered there too.
+    member_id: u64,
+    is_balanced: bool,
+    /// The least time that the last two successful probes, or a response since, took. One may have met an election.
+    round_trip_ms: u64,
+    last_probe_ms: u64,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Member {
+    route: Route,
+    is_probe_grpc: bool,
+    /// The stream and the deadline of the probe in flight.
+    probe: Option<(StreamId, u64)>,
+    probed_at: u64,
+    /// The number of failed probes in this search, and the time of the next one.
+    failures: u32,
+    retry_at: u64,
+    /// The number of probes that timed out since the last prompt response.
+    timeouts: u32,
+    /// The error of the last probe; empty if it succeeded.
+    last_error: String,
+    /// Whether the last probe of this search failed in a way that a retry cannot fix.
+    is_rejected: bool,
+    /// The number of probes of this search that have failed so.
+    refusals: u32,
+    /// The number of requests in flight that count toward the limit.
+    in_flight: u32,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Search {
+    /// The search covers `width` members, starting with `first`. It takes in the next one at `widen_at`.
+    first: usize,
+    width: usize,
+    widen_at: u64,
+}
+
+impl Members {
+    pub(super) fn new(endpoints: usize, protocol: Option<Protocol>) -> Self {
+        let count = protocol.map_or(endpoints, |_| endpoints.max(MIN_ROUTES));
+        Self::of((0..count).map(|index| Route::new(index, endpoints, protocol)), 0)
+    }
+
+    pub(super) fn sibling(&self) -> Self {
+        Self::of(self.all.iter().map(|member| member.route.clone()), self.current)
+    }
+
+    fn of(routes: impl Iterator<Item = Route>, current: usize) -> Self {
+        Self {
+            all: routes
+                .map(|route| Member {
+                    route,
+                    ..Member::default()
+                })
+                .collect(),
+            current,
+            confirmed_at: None,
+            search: None,
+            in_use: (0, 0),
+            member_id: 0,
+            is_balanced: false,
+            round_trip_ms: 0,
+            last_probe_ms: u64::MAX,
+        }
+    }
+
+    /// Replaces a member's connections by new ones, which start with the endpoint's next address.
+    pub(super) fn renew(&mut self, member: usize, now: u64) {
+        let routes = self.all.iter().map(|member| &member.route);
+        let siblings = routes.filter(|route| route.endpoint == self.route(member).endpoint);
+        let next = siblings
+            .map(|route| route.generation.wrapping_add(1))
+            .max()
+            .unwrap_or(0);
+        // A probe in flight would vouch for the wrong connection. Its failure renews the route.
+        let Member { route, probe, .. } = &mut self.all[member];
+        if probe.is_none() && route.renew(next, now) && member == self.current {
+            self.confirmed_at = None;
+        }
+    }
+
+    /// Records that etcd has answered a check in this protocol, for all routes of the member's endpoint.
+    pub(super) fn answered(&mut self, member: usize, is_grpc: bool) {
+        let endpoint = self.route(member).endpoint;
+        for sibling in self.all.iter_mut().filter(|it| it.route.endpoint == endpoint) {
+            sibling.route.answered(is_grpc);
+        }
+    }
+
+    /// Records which member has shown a quorum on the current route. A check that lacks a permission does not tell.
+    pub(super) fn identify(&mut self, incoming: &Incoming) {
+        if let Incoming::Response(response) = incoming {
+            self.member_id = response.header().member_id;
+        }
+    }
+
+    /// Returns whether the checks of the current route may miss this member, which has a watch on it.
+    pub(super) fn may_miss(&mut self, member_id: u64) -> bool {
+        let is_other = member_id != 0 && member_id != self.member_id;
+        self.is_balanced |= is_other && self.member_id != 0;
+        is_other && self.is_balanced
+    }
+
+    pub(super) fn record_response_time(&mut self, elapsed_ms: u64) {
+        self.round_trip_ms = self.round_trip_ms.min(elapsed_ms);
+    }
+
+    /// Extends a wait by so many round trips. The handshakes of a new connection take two.
+    pub(super) fn with_round_trips(&self, wait_ms: u64, count: u64) -> u64 {
+        wait_ms + count * self.round_trip_ms.min(MAX_ROUND_TRIP_MS)
+    }
+
+    /// Over HTTP/1, the current member's probe may need a new connection while another's does not.
+    fn head_start_until(&self, now: u64) -> u64 {
+        let count = if self.route(self.current).is_grpc { 1 } else { 2 };
+        now.saturating_add(self.with_round_trips(HEAD_START_MS, count))
+    }
+
+    /// Makes the next request wait for a check.
+    pub(super) fn distrust(&mut self) {
+        self.confirmed_at = None;
+    }
+
+    /// Restarts the current member's head start, because its probe waits behind the responses that it is sending.
+    pub(super) fn extend_head_start(&mut self, now: u64) {
+        let widen_at = self.head_start_until(now);
+        if let Some(search) = self
+            .search
+            .as_mut()
+            .filter(|it| (it.first, it.width) == (self.current, 1))
+        {
+            search.widen_at = widen_at;
+        }
+    }
+
+    pub(super) fn route(&self, member: usize) -> &Route {
+        &self.all[member].route
+    }
+
+    pub(super) fn route_mut(&mut self, member: usize) -> &mut Route {
+        &mut self.all[member].route
+    }
+
+    /// Returns the member and the generation that get new requests.
+    pub(super) fn target(&self) -> (usize, u32) {
+        (self.current, self.route(self.current).generation)
+    }
+
+    pub(super) fn is_searching(&self) -> bool {
+        self.search.is_some()
+    }
+
+    pub(super) fn confirmed_at(&self) -> Option<u64> {
+        self.confirmed_at
+    }
+
+    pub(super) fn in_flight(&mut self, member: usize) -> &mut u32 {
+        &mut self.all[member].in_flight
+    }
+
+    pub(super) fn next_tick_ms(&self) -> Option<u64> {
+        let deadlines = self.all.iter().filter_map(|member| Some(member.probe?.1));
+        let idle = self.searched().map(|index| &self.all[index]);
+        let retries = idle.filter_map(|member| member.probe.is_none().then_some(member.retry_at));
+        let widening = self.search.filter(|search| search.width < self.all.len());
+        deadlines
+            .chain(retries)
+            .chain(widening.map(|search| search.widen_at))
+            .min()
+    }
+
+    /// Returns the indices of the members that the search covers.
+    fn searched(&self) -> impl Iterator<Item = usize> + use<> {
+        let (first, width) = self.search.map_or((0, 0), |search| (search.first, search.width));
+        let count = self.all.len();
+        (first..first + width).map(move |index| index % count)
+    }
+
+    fn widen_search(&mut self, now: u64) {
+        if let Some(search) = &mut self.search {
+            search.width = self.all.len().min(search.width + 1);
+            search.widen_at = now.saturating_add(HEAD_START_MS);
+        }
+    }
+}
+
+impl ClusterClient {
+    /// Starts a search with the current member, unless one is running.
+    pub(super) fn check_member(&mut self) {
+        self.start_search(self.members.current);
+    }
+
+    fn start_search(&mut self, first: usize) {
+        if self.members.search.is_none() {
+            for member in &mut self.members.all {
+                (member.failures, member.retry_at) = (0, 0);
+                (member.is_rejected, member.refusals) = (false, 0);
+            }
+            self.members.search = Some(Search {
+                first,
+                width: 1,
+                widen_at: self.members.head_start_until(self.now),
+            });
+        }
+    }
+
+    /// Records that a request to `member` failed. After a repeated failure, the search prefers the other members,
+    /// because this one may pass its probes and still be unable to serve the request.
+    pub(super) fn member_failed(&mut self, member: usize, is_repeated: bool) {
+        if member == self.members.current {
+            self.members.confirmed_at = None;
+            self.start_search(member + usize::from(is_repeated));
+        }
+    }
+
+    /// Records that `member` has served a request that needs a quorum.
+    pub(super) fn member_confirmed(&mut self, member: usize) {
+        if member == self.members.current {
+            (self.members.confirmed_at, self.members.search) = (Some(self.now), None);
+        }
+    }
+
+    pub(super) fn send_probes(&mut self) {
+        if self.members.search.is_some_and(|search| search.widen_at <= self.now) {
+            self.members.widen_search(self.now);
+        }
+        for index in self.members.searched() {
+            let member = &self.members.all[index];
+            if member.probe.is_none() && member.retry_at <= self.now {
+                self.send_probe(index);
+            }
+        }
+    }
+
+    fn send_probe(&mut self, index: usize) {
+        let stream = self.next_id();
+        let timeout_ms = PROBE_TIMEOUT_MS << self.members.all[index].timeouts.min(2);
+        let deadline = self.now.saturating_add(self.members.with_round_trips(timeout_ms, 2));
+        let member = &mut self.members.all[index];
+        (member.probe, member.probed_at) = (Some((stream, deadline)), self.now);
+        member.is_probe_grpc = member.route.is_grpc;
+        let mut attempt = member.route.attempt(stream, probe(), true);
+        if member.route.tracks_connection(&attempt.message) {
+            self.connections.assign(&mut attempt, &member.route);
+        }
+        self.open_stream(Stream::Probe(index), attempt);
+    }
+
+    /// Ends the search and aborts all probes, because no request needs a member.
+    pub(super) fn stop_probing(&mut self) {
+        let was_searching = self.members.search.take().is_some();
+        for index in 0..self.members.all.len() {
+            if let Some((stream, _)) = self.members.all[index].probe.take() {
+                self.abort_stream(stream);
+                // Callers with short timeouts would otherwise stay on a dead connection.
+                if was_searching {
+                    self.members.renew(index, self.now);
+                }
+            }
+        }
+    }
+
+    /// Lists the members whose last probe failed or is unanswered, each with the cause.
+    pub(super) fn describe_members(&self) -> String {
+        let members = self.members.all[..self.config.endpoints.len()].iter().enumerate();
+        let causes = members.filter_map(|(index, member)| match (&*member.last_error, member.probe) {
+            ("", None) => None,
+            ("", Some(_)) => Some(self.describe(index, NO_RESPONSE)),
+            (cause, _) => Some(self.describe(index, cause)),
+        });
+        causes.collect::<Vec<_>>().join("; ")
+    }
+
+    pub(super) fn describe(&self, member: usize, cause: &str) -> String {
+        let endpoint = self.config.endpoints.get(self.members.route(member).endpoint as usize);
+        endpoint.map_or_else(|| cause.to_string(), |endpoint| format!("{endpoint}: {cause}"))
+    }
+}
+
+pub(super) fn probe() -> Message {
+    Message::Request(Request::Range(RangeRequest {
+        key: b"health".into(),
+        count_only: true,
+        ..RangeRequest::default()
+    }))
+}
+
+/// Returns whether a result would pass a probe.
+pub(super) fn shows_health(incoming: &Incoming) -> bool {
+    match incoming {
+        Incoming::Status { code, message } => {
+            let error = api::Error::from_grpc(*code, message);
+            error == api::Error::PermissionDenied || error.class() == ErrorClass::NeedsToken
+        }
+        other => matches!(other, Incoming::Response(_) | Incoming::Raw(_) | Incoming::Token(_)),
+    }
+}
+
+/// Returns whether a probe's result is etcd's own, and not that of a proxy or the network.
+pub(super) fn is_from_etcd(incoming: &Incoming) -> bool {
+    match incoming {
+        Incoming::Status { code, message } => {
+            let error = api::Error::from_grpc(*code, message);
+            error.class() == ErrorClass::NeedsToken || message.starts_with("etcdserver:")
+        }
+        other => matches!(other, Incoming::Response(_)),
+    }
+}

@@ -1,0 +1,4 @@
+//! The store's watches, and the delivery of their events.
+
+pub(crate) mod delivery;
+pub(super) mod set;
