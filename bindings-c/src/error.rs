@@ -796,7 +796,7 @@ mod tests {
             include_str!("../../core/src/client/reports/error.rs"),
             include_str!("../../core/src/etcd/api/error.rs"),
             include_str!("../../core/src/etcd/recipes/output.rs"),
-            include_str!("../../simulator/src/error.rs"),
+            include_str!("../../simulator/src/base/error.rs"),
             include_str!("../../trace/src/error.rs"),
         ];
         for source in sources {

@@ -87,88 +87,56 @@ extern crate alloc;
 #[cfg(feature = "lua")]
 extern crate std;
 
-mod action;
-mod answers;
-mod checkpoint;
+mod base;
 mod cluster;
-mod config;
-mod contents;
-mod diagram;
-mod drawing;
-mod effects;
+#[cfg(feature = "all-kinds")]
+mod drills;
 mod engine;
-mod error;
-mod event;
-mod guest;
-mod hash;
-mod invariant;
-mod kind;
-mod linearizable;
-mod machine_view;
-mod message;
-mod network;
-mod operation;
-mod payload;
-mod predicate;
-mod queue;
+mod etcd;
+#[cfg(feature = "all-kinds")]
+mod guests;
+mod kinds;
 mod raft;
-mod random;
-mod recorder;
 mod redis;
-mod revision;
-mod rules;
 mod scene;
-mod script;
 mod sentinel;
-mod sequence_map;
 #[cfg(feature = "serde")]
 mod serialize;
-mod settings;
-mod shorthand;
-mod shorthand_syntax;
-mod sorted;
-mod stamp;
 mod storm;
-mod storm_faults;
-mod time;
-mod view;
 mod world;
 
-pub use action::Action;
+pub use base::config::Config;
+pub use base::error::Error;
+pub use base::event::{Event, What};
+pub use base::message_kind::MessageKind;
+pub use base::network::{Address, Loss, Rule, RuleView, Selector, Slow};
+pub use base::rules::RULES_VERSION;
+pub use base::time::{MILLISECOND, SECOND, Time, parse_time, print_time};
 pub use cluster::action::{ClusterAction, Order};
 #[cfg(feature = "broken-rules")]
 pub use cluster::config::BrokenCluster;
 pub use cluster::config::ClusterConfig;
 pub use cluster::view::{MemberView, PeerView};
-pub use config::Config;
-pub use contents::{Contents, RaftMessageView};
-pub use error::Error;
-pub use event::{Event, What};
-pub use guest::action::GuestAction;
 #[cfg(feature = "all-kinds")]
-pub use guest::connections::GuestOutput;
+pub use drills::drill::{Drill, DrillRow, DrillVerdict};
 #[cfg(feature = "all-kinds")]
-pub use guest::faults::Fault;
+pub use drills::faults::Fault;
 #[cfg(feature = "all-kinds")]
-pub use guest::journal::Findings;
+pub use drills::search::{FaultSearch, SearchRun, Verdict};
+pub use etcd::action::{Change, ClientAction, RevisionAction};
+#[cfg(feature = "broken-rules")]
+pub use etcd::config::BrokenRevision;
+pub use etcd::config::{RevisionConfig, RevisionExtras};
+pub use etcd::view::{KeyView, LeaseView, StoreView};
 #[cfg(feature = "all-kinds")]
-pub use guest::schedule::Plan;
+pub use guests::connections::GuestOutput;
 #[cfg(feature = "all-kinds")]
-pub use guest::setting::GuestSetting;
+pub use guests::journal::Findings;
 #[cfg(feature = "all-kinds")]
-pub use guest::{
-    drill::Drill, drill::DrillRow, drill::DrillVerdict, search::FaultSearch, search::SearchRun, search::Verdict,
-    system::System,
-};
-pub use invariant::{Invariant, Violation};
-pub use kind::Deed;
-pub use kind::StateView;
-pub use kind::{Kind, Setup};
-pub use machine_view::{ClientView, MachineView};
-pub use network::{Address, Loss, Rule, Selector};
-pub use network::{RuleView, Slow};
-pub use operation::{Fate, Op, Operation};
-pub use payload::MessageKind;
+pub use guests::schedule::Plan;
+#[cfg(feature = "all-kinds")]
+pub use guests::system::System;
+pub use kinds::{Deed, Kind, Setup, StateView};
 pub use raft::action::RaftAction;
 #[cfg(feature = "broken-rules")]
 pub use raft::config::Broken;
@@ -176,22 +144,23 @@ pub use raft::config::{RaftConfig, Reads};
 pub use raft::explore::{Exploration, Explored, Pending};
 pub use raft::view::{EntryView, MembersView, ProgressView, RaftView, VoteView, WriteView};
 pub use redis::view::{ReplicaView, ServerView, WrittenView};
-pub use revision::action::{Change, ClientAction, RevisionAction};
-#[cfg(feature = "broken-rules")]
-pub use revision::config::BrokenRevision;
-pub use revision::config::{RevisionConfig, RevisionExtras};
-pub use revision::view::{KeyView, LeaseView, StoreView};
-pub use rules::RULES_VERSION;
-pub use script::{Failure, Report};
+pub use scene::action::Action;
+pub use scene::action::guest::GuestAction;
+#[cfg(feature = "all-kinds")]
+pub use scene::action::guest_setting::GuestSetting;
+pub use scene::faults::Storm;
+pub use scene::invariant::{Invariant, Violation};
+pub use scene::operation::{Fate, Op, Operation};
+pub use scene::view::{ClientView, MachineView};
 pub use sentinel::action::SentinelAction;
 #[cfg(feature = "broken-rules")]
 pub use sentinel::config::BrokenSentinel;
 pub use sentinel::config::SentinelConfig;
 pub use sentinel::view::SentinelView;
 pub use storm::{Outcome as StormOutcome, storm};
-pub use storm_faults::Storm;
-pub use time::{MILLISECOND, SECOND, Time, parse_time, print_time};
-pub use view::{Link, View};
+pub use world::contents::{Contents, RaftMessageView};
+pub use world::script::{Failure, Report};
+pub use world::view::{Link, View};
 pub use world::{Done, InFlight, Moment, World};
 
 #[cfg(doctest)]

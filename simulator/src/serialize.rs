@@ -4,13 +4,12 @@ use alloc::string::{String, ToString};
 
 use serde::ser::{Serialize, SerializeStruct, Serializer};
 
-use crate::invariant::Invariant;
-use crate::network::{Address, Rule};
-use crate::operation::Op;
-use crate::operation::{Fate, Operation};
-use crate::payload::MessageKind;
-use crate::script::Report;
+use crate::base::message_kind::MessageKind;
+use crate::base::network::{Address, Rule};
+use crate::scene::invariant::Invariant;
+use crate::scene::operation::{Fate, Op, Operation};
 use crate::storm::Outcome as StormOutcome;
+use crate::world::script::Report;
 
 macro_rules! as_text {
     ($($type:ty),+) => {

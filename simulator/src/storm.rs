@@ -4,12 +4,12 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::action::Action;
-use crate::error::Error;
-use crate::invariant::Violation;
-use crate::kind::Kind;
-use crate::storm_faults::Storm;
-use crate::time::{MILLISECOND, SECOND, Time, print_time};
+use crate::base::error::Error;
+use crate::base::time::{MILLISECOND, SECOND, Time, print_time};
+use crate::kinds::Kind;
+use crate::scene::action::Action;
+use crate::scene::faults::Storm;
+use crate::scene::invariant::Violation;
 use crate::world::World;
 
 /// Runs the storm for a seed, on the kind of world with the given name.

@@ -302,7 +302,7 @@ test("each message key and error code of the simulator has a translation", () =>
   const read = (file) => readFileSync(new URL(file, folder), "utf8").split("#[cfg(test)]")[0];
   const sources = readdirSync(folder, { recursive: true }).filter((file) => file.endsWith(".rs")).map(read).filter((text) => text.includes("Message::new"));
   const messages = sources.flatMap((text) => [...text.matchAll(/\(\s*"([a-z-]+)",\s*"([^"]*\{\}[^"]*)"/g)].map(([, key, template]) => [key, template.split("{}").length - 1]));
-  const codes = [...read("error.rs").matchAll(/=> "(\w+)"/g)].map(([, code]) => [code, 2]); // Its subject and its message.
+  const codes = [...read("base/error.rs").matchAll(/=> "(\w+)"/g)].map(([, code]) => [code, 2]); // Its subject and its message.
   assert.ok(messages.length > 40 && codes.length > 10);
   const phrases = read("../../visualizer/src/phrases.ts");
   for (const [key, count] of [...messages, ...codes]) {

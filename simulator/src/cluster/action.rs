@@ -7,8 +7,8 @@ use quorate::cluster::SLOTS;
 #[cfg(feature = "broken-rules")]
 use quorate::cluster::operation::BrokenRule;
 
-use crate::action::{Action, node};
-use crate::kind::Deed;
+use crate::kinds::Deed;
+use crate::scene::action::{Action, node};
 use crate::sentinel::action::SentinelAction;
 
 /// An action on a Redis Cluster world. In scripts:

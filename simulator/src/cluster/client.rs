@@ -16,16 +16,16 @@ use quorate::resp::{Bytes, RequestDecoder, Value};
 
 use super::config::ClusterConfig;
 use super::{address, machine_at};
-use crate::config::Config;
-use crate::effects::Effects;
-use crate::event::What;
-use crate::machine_view::ClientView;
-use crate::network::{Address, ConnectionIds};
-use crate::operation::{Fate, Op, Operation};
+use crate::base::config::Config;
+use crate::base::event::What;
+use crate::base::network::{Address, ConnectionIds};
+use crate::base::time::{MILLISECOND, Time};
 use crate::redis::payload::{Body, Payload};
 use crate::redis::{AnyClient, RedisClient, Workload, command, send};
 use crate::scene::Context;
-use crate::time::{MILLISECOND, Time};
+use crate::scene::effects::Effects;
+use crate::scene::operation::{Fate, Op, Operation};
+use crate::scene::view::ClientView;
 
 /// The consumer of an expected reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,13 +7,13 @@ use quorate::cluster::SLOTS;
 use quorate::cluster::bus::NodeId;
 use quorate::cluster::node::{Config as NodeConfig, Profile};
 
-use crate::config::Config;
-use crate::error::Error;
-use crate::kind::Setup;
+use crate::base::config::Config;
+use crate::base::error::Error;
+use crate::base::settings::{number, settings, switch, time};
+use crate::base::time::{MILLISECOND, SECOND, Time};
+use crate::kinds::Setup;
 use crate::redis::node_id::name;
 use crate::redis::{SERVER_PORT, Settings, host};
-use crate::settings::{number, settings, switch, time};
-use crate::time::{MILLISECOND, SECOND, Time};
 
 /// A safety rule of Redis Cluster that can be broken on purpose, to show which invariant depends on it.
 #[cfg(feature = "broken-rules")]
@@ -116,7 +116,7 @@ impl ClusterConfig {
             "masters must be 1 to 100"
         } else if self.replicas > 5 || self.spares > 9 {
             "replicas must be at most 5, and spares at most 9"
-        } else if !(100 * MILLISECOND..=crate::config::MAX_TIME).contains(&self.node_timeout) {
+        } else if !(100 * MILLISECOND..=crate::base::config::MAX_TIME).contains(&self.node_timeout) {
             "node-timeout must be at least 100ms and at most an hour"
         } else if !(SECOND..=3_600 * SECOND).contains(&self.repl_ping_period) {
             "repl-ping-replica-period must be at least 1s and at most an hour"

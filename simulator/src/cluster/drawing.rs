@@ -3,7 +3,7 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::drawing::Drawing;
+use crate::scene::drawing::Drawing;
 
 pub(crate) const DRAWING: Drawing = Drawing {
     lane,

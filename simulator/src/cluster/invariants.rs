@@ -11,13 +11,13 @@ use super::Fact;
 use super::config::ClusterConfig;
 use super::key_ledger::{KeyLedger, Machines};
 use super::member::{MAX_TICK_GAP, Member};
-use crate::effects::Effects;
-use crate::invariant::{Found, Invariant, Violations};
-use crate::message::Message;
-use crate::network::Address;
+use crate::base::network::Address;
+use crate::base::sentence::Message;
+use crate::base::time::{MILLISECOND, SECOND, Time, print_time};
 use crate::redis::node_id::machine;
 use crate::redis::{self, Redis, Write, WriteTracker, write_name};
-use crate::time::{MILLISECOND, SECOND, Time, print_time};
+use crate::scene::effects::Effects;
+use crate::scene::invariant::{Found, Invariant, Violations};
 
 /// The invariants of a Redis Cluster world.
 pub(crate) const ALL: [Invariant; 8] = [

@@ -10,11 +10,11 @@ use quorate::collections::SortedMap;
 use quorate::resp::Bytes;
 
 use super::member::Member;
-use crate::invariant::{Found, Invariant};
-use crate::message::Message;
+use crate::base::sentence::Message;
+use crate::base::time::Time;
 use crate::redis::node_id::machine;
 use crate::redis::{Redis, Write, text, write_name};
-use crate::time::Time;
+use crate::scene::invariant::{Found, Invariant};
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct KeyLedger {

@@ -13,23 +13,23 @@ use quorate::cluster::node::{ClusterState, Error as NodeError, LinkId, Node, Out
 use quorate::collections::{SortedMap, SortedSet};
 use quorate::resp::{Bytes, Value};
 
-use super::admin_commands::{Watch, deleted};
+use super::administrator::commands::{Watch, deleted};
 use super::config::ClusterConfig;
-use super::last_heard::LastHeard;
 use super::migration::Migration;
 use super::{Fact, serving};
-use crate::effects::Effects;
-use crate::error::Error;
-use crate::event::What;
-use crate::hash::optional;
-use crate::network::{Address, ConnectionIds, GUESTS};
-use crate::random::Random;
+use crate::base::error::Error;
+use crate::base::event::What;
+use crate::base::hash::optional;
+use crate::base::network::{Address, ConnectionIds, GUESTS};
+use crate::base::random::Random;
+use crate::base::time::{MILLISECOND, Time};
 use crate::redis::gate::{self, Gate};
+use crate::redis::last_heard::LastHeard;
 use crate::redis::node_id::{machine, name};
 use crate::redis::payload::{Body, MESSAGE, Payload, kind_of};
 use crate::redis::worst_disk::WorstDisk;
 use crate::redis::{KeyChange, Redis, Subscription, command, error, host, host_of, node_at, ok, send, text};
-use crate::time::{MILLISECOND, Time};
+use crate::scene::effects::Effects;
 
 /// A queued command, with its sender and connection.
 type Waiting = (Address, u64, Vec<Bytes>);

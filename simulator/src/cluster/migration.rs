@@ -8,11 +8,11 @@ use alloc::string::String;
 use quorate::resp::{Bytes, Value};
 
 use super::member::Member;
-use crate::effects::Effects;
-use crate::network::Address;
+use crate::base::network::Address;
+use crate::base::time::Time;
 use crate::redis::payload::{Body, kind_of};
 use crate::redis::{Redis, error, keys_in, node_at, ok, send, text};
-use crate::time::Time;
+use crate::scene::effects::Effects;
 
 /// A running `MIGRATE`.
 #[derive(Clone, Debug)]

@@ -2,18 +2,14 @@
 //! and an administrator that moves slots.
 
 pub(crate) mod action;
-mod admin_commands;
 mod administrator;
 mod client;
 pub(crate) mod config;
 pub(crate) mod drawing;
 pub(crate) mod invariants;
 mod key_ledger;
-pub(crate) mod last_heard;
 mod member;
 mod migration;
-mod old_administrator;
-mod old_plans;
 pub(crate) mod questions;
 mod scene;
 mod serving;
@@ -27,8 +23,8 @@ use quorate::cluster::Address;
 use quorate::cluster::bus::SlotSet;
 use quorate::resp::Bytes;
 
+use crate::base::time::Time;
 use crate::redis::{SERVER_PORT, host, node_at};
-use crate::time::Time;
 
 pub(crate) use scene::ClusterScene;
 

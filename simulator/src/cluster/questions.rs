@@ -11,10 +11,10 @@ use quorate::collections::SortedSet;
 
 use super::member::Member;
 use super::scene::ClusterScene;
-use crate::answers::{list, or_none, yes_or_no};
-use crate::network::node_number;
+use crate::base::network::node_number;
 use crate::redis::node_id::machine;
 use crate::redis::{self, Redis};
+use crate::scene::answers::{list, or_none, yes_or_no};
 
 /// The name and argument count of each question.
 pub(crate) const QUESTIONS: [(&str, usize); 41] = [

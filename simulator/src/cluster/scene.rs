@@ -13,19 +13,19 @@ use super::client::Client;
 use super::config::ClusterConfig;
 use super::invariants::Checker;
 use super::member::Member;
-use crate::config::Config;
-use crate::effects::Effects;
-use crate::error::Error;
-use crate::invariant::Violations;
-use crate::kind::{Deed, Payload, StateView};
-use crate::machine_view::ClientView;
-use crate::network::Address;
-use crate::operation::{Op, Operation};
-use crate::random::Random;
+use crate::base::config::Config;
+use crate::base::error::Error;
+use crate::base::network::Address;
+use crate::base::random::Random;
+use crate::base::time::Time;
+use crate::kinds::{Deed, Payload, StateView};
 use crate::redis::{AnyClient, Redis, RedisClient, WholeClient, text};
+use crate::scene::effects::Effects;
+use crate::scene::invariant::Violations;
+use crate::scene::operation::{Op, Operation};
+use crate::scene::view::ClientView;
 use crate::scene::{Context, Scene};
 use crate::sentinel::action::SentinelAction;
-use crate::time::Time;
 
 #[derive(Clone, Debug)]
 pub(crate) struct ClusterScene {
@@ -135,7 +135,7 @@ impl ClusterScene {
     fn name(&self, word: &str) -> String {
         let node = word
             .strip_prefix('@')
-            .and_then(|node| self.member(crate::network::node_number(node)?));
+            .and_then(|node| self.member(crate::base::network::node_number(node)?));
         node.map_or_else(|| word.to_string(), |member| member.name.to_string())
     }
 }
@@ -328,7 +328,7 @@ impl Scene for ClusterScene {
     }
 
     fn describe_history(&self, into: &mut String) {
-        crate::operation::describe(&self.history, into);
+        crate::scene::operation::describe(&self.history, into);
         let counts = self.checker.tracker().ledger().counts();
         let _ = writeln!(into, "{} {} {}", counts.acknowledged, counts.lost, counts.replicated);
     }

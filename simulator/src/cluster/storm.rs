@@ -9,13 +9,13 @@ use quorate::collections::SharedSort;
 
 use super::action::{ClusterAction, Order};
 use super::config::ClusterConfig;
-use crate::action::Action;
-use crate::config::Config;
-use crate::kind::Setup;
-use crate::network::{Address, Rule};
+use crate::base::config::Config;
+use crate::base::network::{Address, Rule};
+use crate::base::time::{MILLISECOND, SECOND, Time};
+use crate::kinds::Setup;
+use crate::scene::action::Action;
+use crate::scene::faults::{Draw, Fault, FaultSchedule, Storm, crash, cut, drift, intercept, pause, slow, slow_disk};
 use crate::sentinel::action::SentinelAction;
-use crate::storm_faults::{Draw, Fault, FaultSchedule, Storm, crash, cut, drift, intercept, pause, slow, slow_disk};
-use crate::time::{MILLISECOND, SECOND, Time};
 
 /// The time before the first fault. Masters wait two seconds after a start before they serve.
 const WARM_UP: Time = 3 * SECOND;
@@ -57,7 +57,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
         );
         actions.shared_sort_by_key(|(at, _)| *at);
     }
-    crate::storm_faults::choose_redis_client(&mut config);
+    crate::scene::faults::choose_redis_client(&mut config);
     config.setup.set_worst_driver(has_worst_disk(seed));
     Storm { config, actions }
 }
@@ -105,7 +105,7 @@ fn resharding(mut draw: Draw, mut config: Config) -> Storm {
         at += SECOND + draw.below(4 * SECOND);
     }
     actions.shared_sort_by_key(|(at, _)| *at);
-    crate::storm_faults::choose_redis_client(&mut config);
+    crate::scene::faults::choose_redis_client(&mut config);
     Storm { config, actions }
 }
 

@@ -9,10 +9,10 @@ use quorate::cluster::node::{ClusterState, Node};
 use super::invariants::Checker;
 use super::member::Member;
 use super::questions::open_slots;
+use crate::base::time::Time;
 use crate::redis::Redis;
 use crate::redis::node_id::machine;
 use crate::redis::view::ServerView;
-use crate::time::Time;
 
 /// The state of a Redis Cluster member: its server, and its view of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]

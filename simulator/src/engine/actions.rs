@@ -4,15 +4,15 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::Engine;
-use crate::action::Action;
-use crate::config::RUNTIME_SETTINGS;
-use crate::error::Error;
-use crate::event::What;
-use crate::network::{Address, GUESTS, Loss, Rule, Selector};
-use crate::payload::MessageKind;
-use crate::recorder::Recorder;
+use super::recorder::Recorder;
+use crate::base::config::RUNTIME_SETTINGS;
+use crate::base::error::Error;
+use crate::base::event::What;
+use crate::base::message_kind::MessageKind;
+use crate::base::network::{Address, GUESTS, Loss, Rule, Selector};
+use crate::base::time::{END_OF_TIME, MAX_DELAY, Time};
 use crate::scene::Context;
-use crate::time::{END_OF_TIME, MAX_DELAY, Time};
+use crate::scene::action::Action;
 
 impl Engine {
     /// Applies an action. On error nothing has changed, except for [`Error::Refused`], which comes from a machine that
@@ -21,11 +21,11 @@ impl Engine {
         self.check_action(action)?;
         #[cfg(feature = "all-kinds")]
         if let Action::Guest(link, action) = action {
-            if let crate::GuestAction::Set(setting) = action {
+            if let crate::scene::action::guest::GuestAction::Set(setting) = action {
                 for server in self.scene.servers_mut() {
                     setting.apply_to(server, self.now);
                 }
-                if let crate::GuestSetting::SentinelPassword(password) = setting {
+                if let crate::scene::action::guest_setting::GuestSetting::SentinelPassword(password) = setting {
                     self.scene.set_sentinel_password(password);
                 }
                 self.guests.set(setting, self.now);
@@ -242,7 +242,7 @@ impl Engine {
                 true => Ok(()),
                 false => Err(Error::UnknownSetting(name.clone())),
             },
-            Action::NoSpace(_) | Action::Disarm if self.config.kind() != crate::Kind::Revision => {
+            Action::NoSpace(_) | Action::Disarm if self.config.kind() != crate::kinds::Kind::Revision => {
                 Err(Error::InvalidAction("only etcd has alarms".into()))
             }
             Action::NoSpace(node) => host(*node).map(drop),

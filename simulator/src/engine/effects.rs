@@ -1,11 +1,11 @@
 //! Applying the effects of an input: disk writes, messages, timers, recorded events and invariant checks.
 
 use super::Engine;
-use crate::event::What;
-use crate::invariant::Violation;
-use crate::network::Address;
-use crate::queue::Task;
-use crate::recorder::Recorder;
+use super::recorder::Recorder;
+use super::tasks::Task;
+use crate::base::event::What;
+use crate::base::network::Address;
+use crate::scene::invariant::Violation;
 
 impl Engine {
     /// Applies the effects of an input to a machine or a client, and checks the invariants.

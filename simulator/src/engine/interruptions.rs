@@ -3,11 +3,11 @@
 use alloc::vec::Vec;
 
 use super::Engine;
-use crate::network::Address;
-use crate::queue::Task;
-use crate::recorder::Recorder;
+use super::recorder::Recorder;
+use super::tasks::Task;
+use crate::base::network::Address;
+use crate::base::time::{END_OF_TIME, Time};
 use crate::redis::{Interruption, Redis};
-use crate::time::{END_OF_TIME, Time};
 
 impl Engine {
     /// Carries out a server's request, after the other effects of its input.

@@ -1,12 +1,12 @@
 //! Starting, ticking and crashing machines.
 
 use super::Engine;
-use crate::error::Error;
-use crate::network::{Address, Loss};
-use crate::queue::Task;
-use crate::recorder::Recorder;
+use super::recorder::Recorder;
+use super::tasks::Task;
+use crate::base::error::Error;
+use crate::base::network::{Address, Loss};
+use crate::base::time::Time;
 use crate::scene::Context;
-use crate::time::Time;
 
 impl Engine {
     pub(super) fn start(&mut self, node: u64, recorder: &mut Recorder) -> Result<(), Error> {
@@ -31,7 +31,7 @@ impl Engine {
         let million = 1_000_000i128;
         let tick = self.scene.tick_after(node, context!(self)).unwrap_or(self.config.tick);
         let tick = i128::from(tick) * million / (million + i128::from(host.drift)).max(1);
-        let at = self.now + (tick.clamp(1, i128::from(crate::config::MAX_TIME)) as Time);
+        let at = self.now + (tick.clamp(1, i128::from(crate::base::config::MAX_TIME)) as Time);
         self.queue.push(at, Task::Tick { node, incarnation });
     }
 

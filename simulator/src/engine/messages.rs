@@ -3,11 +3,11 @@
 use alloc::string::{String, ToString};
 
 use super::Engine;
-use crate::event::What;
-use crate::kind::Payload;
-use crate::network::{Address, Flight, GUESTS, Loss};
-use crate::queue::Task;
-use crate::recorder::Recorder;
+use super::recorder::Recorder;
+use super::tasks::Task;
+use crate::base::event::What;
+use crate::base::network::{Address, Flight, GUESTS, Loss};
+use crate::kinds::Payload;
 use crate::scene::Context;
 
 impl Engine {
@@ -48,8 +48,8 @@ impl Engine {
         }
     }
 
-    /// Drops the Raft messages that wait for a paused machine beyond the first `kept` inputs, as etcd does when a peer's
-    /// send buffer is full.
+    /// Drops the Raft messages that wait for a paused machine beyond the first `kept` inputs, as etcd does when a
+    /// peer's send buffer is full.
     #[cfg(feature = "all-kinds")]
     pub(crate) fn limit_backlogs(&mut self, kept: usize) {
         let may_be_lost = |it: &Flight| it.payload.connection().is_none() && !it.payload.is_reported();

@@ -4,16 +4,16 @@ use alloc::boxed::Box;
 use alloc::collections::VecDeque;
 use alloc::vec::Vec;
 
-use crate::config::Config;
-use crate::error::Error;
-use crate::event::What;
-use crate::kind;
-use crate::network::{Address, GUESTS, Network};
-use crate::queue::{Queue, Task};
-use crate::random::Random;
-use crate::recorder::Recorder;
+use crate::base::config::Config;
+use crate::base::error::Error;
+use crate::base::event::What;
+use crate::base::network::{Address, GUESTS, Network};
+use crate::base::random::Random;
+use crate::base::time::{END_OF_TIME, Time};
+use crate::kinds;
 use crate::scene::{Context, Scene};
-use crate::time::{END_OF_TIME, Time};
+use recorder::Recorder;
+use tasks::{Queue, Task};
 
 /// The simulated host of one machine: its faults, its disk timing and its random stream.
 #[derive(Clone, Debug)]
@@ -43,13 +43,13 @@ pub(crate) struct Engine {
     /// The machines and clients.
     pub(crate) scene: Box<dyn Scene>,
     #[cfg(feature = "all-kinds")]
-    pub(crate) guests: crate::guest::connections::Guests,
+    pub(crate) guests: crate::guests::connections::Guests,
     /// When each machine that a guest has put to sleep wakes.
     #[cfg(feature = "all-kinds")]
     sleepers: alloc::collections::BTreeMap<Address, Time>,
     /// The number of violations that were already recorded as events.
     recorded_violations: usize,
-    pub(crate) named: crate::shorthand_syntax::Named,
+    pub(crate) named: crate::scene::action::shorthand::Named,
 }
 
 /// Builds the context that machines and clients get with each input. A macro borrows only the fields that it uses.
@@ -71,6 +71,8 @@ mod interruptions;
 mod machines;
 mod messages;
 mod queries;
+pub(crate) mod recorder;
+mod tasks;
 
 impl Engine {
     pub(crate) fn new(config: Config, recorder: &mut Recorder) -> Result<Self, Error> {
@@ -91,7 +93,7 @@ impl Engine {
             queue: Queue::default(),
             network: Network::new(config.seed),
             hosts: (1..=machines).map(host).collect(),
-            scene: kind::scene(&config),
+            scene: kinds::scene(&config),
             recorded_violations: 0,
             named: Default::default(),
             #[cfg(feature = "all-kinds")]

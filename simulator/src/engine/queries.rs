@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 use core::fmt::Write as _;
 
 use super::Engine;
-use crate::hash::Hasher;
-use crate::machine_view::MachineView;
-use crate::network::{Address, GUESTS};
-use crate::queue::Task;
+use super::tasks::Task;
+use crate::base::hash::Hasher;
+use crate::base::network::{Address, GUESTS};
+use crate::scene::view::MachineView;
 
 impl Engine {
     pub(crate) fn node_count(&self) -> u64 {
@@ -69,7 +69,7 @@ impl Engine {
         }
         self.network.describe(&mut text);
         self.scene.describe_history(&mut text);
-        crate::hash::hash(text.as_bytes())
+        crate::base::hash::hash(text.as_bytes())
     }
 
     /// Returns a hash of the engine's `Debug` text, for tests. It covers the queue, the network and the hosts, but not

@@ -7,9 +7,9 @@ use core::fmt;
 use quorate::raft::{ConfChangeKind, ConfChangeSingle, ConfChangeTransition};
 
 use super::describe_changes;
-use crate::action::{Action, node, op};
-use crate::kind::Deed;
-use crate::operation::Op;
+use crate::kinds::Deed;
+use crate::scene::action::{Action, node, op};
+use crate::scene::operation::Op;
 
 /// An action on a member of a Raft group. In scripts:
 ///

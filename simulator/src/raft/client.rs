@@ -5,14 +5,14 @@ use alloc::string::String;
 
 use super::config::RaftConfig;
 use super::store::{Outcome, Request};
-use crate::config::Config;
-use crate::invariant::Found;
-use crate::linearizable::History;
-use crate::machine_view::ClientView;
-use crate::operation::{Fate, Op};
-use crate::random::Random;
+use crate::base::config::Config;
+use crate::base::random::Random;
+use crate::base::time::Time;
 use crate::scene::Context;
-use crate::time::Time;
+use crate::scene::invariant::Found;
+use crate::scene::linearizable::History;
+use crate::scene::operation::{Fate, Op};
+use crate::scene::view::ClientView;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Client {

@@ -3,10 +3,10 @@
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::config::Config;
-use crate::error::Error;
-use crate::kind::Setup;
-use crate::settings::{number, settings, switch};
+use crate::base::config::Config;
+use crate::base::error::Error;
+use crate::base::settings::{number, settings, switch};
+use crate::kinds::Setup;
 
 /// The method by which a Raft group serves the clients' reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]

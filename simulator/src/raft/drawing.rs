@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::{String, ToString};
 
-use crate::drawing::Drawing;
+use crate::scene::drawing::Drawing;
 
 pub(crate) const DRAWING: Drawing = Drawing {
     lane,

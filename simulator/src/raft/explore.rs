@@ -15,19 +15,19 @@ use quorate::collections::{SortedMap, SortedSet};
 use quorate::raft::Role;
 
 use super::config::RaftConfig;
-use super::driver::Pace;
 use super::invariants::Checker;
+use super::node::driver::Pace;
 use super::payload::Payload;
 use super::store::Request;
 use super::{Command, Fact, RaftMachine};
-use crate::effects::Effects;
-use crate::error::Error;
-use crate::hash::{Hasher, hash};
-use crate::invariant::Violation;
-use crate::kind;
-use crate::network::Address;
-use crate::operation::Op;
-use crate::random::Random;
+use crate::base::error::Error;
+use crate::base::hash::{Hasher, hash};
+use crate::base::network::Address;
+use crate::base::random::Random;
+use crate::kinds;
+use crate::scene::effects::Effects;
+use crate::scene::invariant::Violation;
+use crate::scene::operation::Op;
 
 /// An exhaustive search over all runs of a small Raft group, and its bounds. Start it with [`Exploration::run`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -452,7 +452,7 @@ fn compute_transition(id: u64, before: &RaftMachine, input: &Input, pending: Pen
     machine.hash_relevant_state(&mut hasher);
     let messages = effects.sends.into_iter().filter_map(|(to, payload)| match to {
         Address::Node(to) => {
-            let kind::Payload::Raft(payload) = payload else {
+            let kinds::Payload::Raft(payload) = payload else {
                 return None;
             };
             let from = Address::Node(id);

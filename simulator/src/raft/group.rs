@@ -12,20 +12,20 @@ use super::invariants::Checker;
 use super::payload::Payload;
 use super::store::Request;
 use super::{Command, RaftMachine, send};
-use crate::config::Config;
-use crate::effects::Effects;
-use crate::error::Error;
-use crate::event::What;
-use crate::invariant::{Found, Violations};
-use crate::kind;
-use crate::kind::{Deed, StateView};
-use crate::linearizable::History;
-use crate::machine_view::ClientView;
-use crate::network::Address;
-use crate::operation::{Fate, Op, Operation};
-use crate::random::Random;
+use crate::base::config::Config;
+use crate::base::error::Error;
+use crate::base::event::What;
+use crate::base::network::Address;
+use crate::base::random::Random;
+use crate::base::time::Time;
+use crate::kinds;
+use crate::kinds::{Deed, StateView};
+use crate::scene::effects::Effects;
+use crate::scene::invariant::{Found, Violations};
+use crate::scene::linearizable::History;
+use crate::scene::operation::{Fate, Op, Operation};
+use crate::scene::view::ClientView;
 use crate::scene::{Context, Scene};
-use crate::time::Time;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Group {
@@ -150,8 +150,8 @@ impl Scene for Group {
         self.at(node).tick(effects);
     }
 
-    fn deliver(&mut self, node: u64, from: Address, payload: kind::Payload, _: Context<'_>, effects: &mut Effects) {
-        if let kind::Payload::Raft(payload) = payload {
+    fn deliver(&mut self, node: u64, from: Address, payload: kinds::Payload, _: Context<'_>, effects: &mut Effects) {
+        if let kinds::Payload::Raft(payload) = payload {
             self.at(node).deliver(from, payload, effects);
         }
     }
@@ -190,8 +190,8 @@ impl Scene for Group {
         self.advance_client(client, false, next, effects);
     }
 
-    fn deliver_to_client(&mut self, client: u64, payload: kind::Payload, context: Context<'_>, effects: &mut Effects) {
-        let kind::Payload::Raft(Payload::Reply { serial, outcome }) = payload else {
+    fn deliver_to_client(&mut self, client: u64, payload: kinds::Payload, context: Context<'_>, effects: &mut Effects) {
+        let kinds::Payload::Raft(Payload::Reply { serial, outcome }) = payload else {
             return;
         };
         let Some(state) = self.clients.get_mut((client as usize).wrapping_sub(1)) else {

@@ -12,8 +12,8 @@ use quorate::collections::SortedMap;
 use quorate::raft::{IdSet, Membership, Node, Role};
 
 use super::{CATCH_UP_ENTRIES, Fact, Logged};
-use crate::invariant::{Found, Invariant, Violations};
-use crate::message::Message;
+use crate::base::sentence::Message;
+use crate::scene::invariant::{Found, Invariant, Violations};
 
 /// The invariants of a Raft group.
 pub(crate) const ALL: [Invariant; 10] = [
@@ -114,7 +114,7 @@ impl Checker {
             }],
             applied: vec![Applied {
                 entry: BOOTSTRAP_ENTRY,
-                state: crate::hash::hash(b""),
+                state: crate::base::hash::hash(b""),
                 node: 0,
             }],
             configs: SortedMap::new(),

@@ -3,21 +3,17 @@
 pub(crate) mod action;
 mod client;
 pub(crate) mod config;
-mod disk;
 pub(crate) mod drawing;
-mod driver;
 pub(crate) mod explore;
 mod group;
 pub(crate) mod invariants;
+mod node;
 pub(crate) mod payload;
 pub(crate) mod questions;
-mod reasons;
 mod registers;
-mod restart;
 mod store;
 pub(crate) mod storm;
 pub(crate) mod view;
-mod world;
 
 use alloc::collections::{BTreeMap, VecDeque};
 use alloc::format;
@@ -31,17 +27,17 @@ use quorate::raft::{
     SoftState, wire,
 };
 
-use crate::effects::Effects;
-use crate::error::Error;
-use crate::event::What;
-use crate::hash::Hasher;
-use crate::network::Address;
-use crate::sorted::sorted;
+use crate::base::error::Error;
+use crate::base::event::What;
+use crate::base::hash::Hasher;
+use crate::base::network::Address;
+use crate::base::sorted::sorted;
+use crate::scene::effects::Effects;
 use action::RaftAction;
 use config::{RaftConfig, Reads};
-use disk::Disk;
-use driver::Pace;
 pub(crate) use group::Group;
+use node::disk::Disk;
+use node::driver::Pace;
 use payload::Payload;
 use registers::Registers;
 
@@ -192,7 +188,7 @@ impl<S: Replicated> RaftMachine<S> {
             seed,
             config: config.clone(),
             node: None,
-            disk: Disk::new(restart::first_stored(id, config)),
+            disk: Disk::new(node::restart::first_stored(id, config)),
             state,
             applied: 0,
             members: ConfState::default(),
@@ -273,7 +269,7 @@ impl<S: Replicated> RaftMachine<S> {
         }
     }
 
-    pub(crate) fn reconfigure(&mut self, config: &crate::Config) {
+    pub(crate) fn reconfigure(&mut self, config: &crate::base::config::Config) {
         self.config.timers = config.all().contains(&("timers", "on".into()));
     }
 
@@ -535,7 +531,7 @@ fn membership(state: &ConfState) -> Membership {
 }
 
 fn send(to: Address, payload: Payload, effects: &mut Effects) {
-    effects.sends.push((to, crate::kind::Payload::Raft(payload)));
+    effects.sends.push((to, crate::kinds::Payload::Raft(payload)));
 }
 
 pub(crate) fn role_name(role: Role) -> &'static str {

@@ -7,7 +7,7 @@ use quorate::raft::{Message, MessageKind as RaftKind};
 
 use super::describe_message;
 use super::store::{Outcome, Request};
-use crate::payload::MessageKind;
+use crate::base::message_kind::MessageKind;
 
 const REQUEST: MessageKind = MessageKind(64);
 const REPLY: MessageKind = MessageKind(65);

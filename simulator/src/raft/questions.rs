@@ -6,9 +6,9 @@ use alloc::string::{String, ToString};
 use quorate::raft::{Node, Role};
 
 use super::{RaftMachine, Replicated, describe_entry, role_name};
-use crate::answers::list;
-use crate::network::node_number;
-use crate::sorted::sorted;
+use crate::base::network::node_number;
+use crate::base::sorted::sorted;
+use crate::scene::answers::list;
 
 /// The questions, each with its number of arguments.
 pub(crate) const QUESTIONS: [(&str, usize); 20] = [

@@ -10,8 +10,8 @@ use super::config::{RaftConfig, Reads};
 use super::payload::Payload;
 use super::store::{Outcome, Request, Store};
 use super::{RaftMachine, Replicated, send};
-use crate::effects::Effects;
-use crate::network::Address;
+use crate::base::network::Address;
+use crate::scene::effects::Effects;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Registers {

@@ -9,8 +9,8 @@ use core::fmt;
 
 use quorate::collections::SortedMap;
 
-use crate::hash::{Hasher, hash};
-use crate::operation::Op;
+use crate::base::hash::{Hasher, hash};
+use crate::scene::operation::Op;
 
 /// A client's request. As text, and in the log: `c1#2 x=1`.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -9,14 +9,14 @@ use quorate::raft::{ConfChangeKind, ConfChangeSingle, ConfChangeTransition};
 
 use super::action::RaftAction;
 use super::config::{RaftConfig, Reads};
-use crate::action::Action;
-use crate::config::Config;
-use crate::kind::Setup;
-use crate::network::{Address, Rule};
-use crate::operation::Op;
-use crate::payload::MessageKind;
-use crate::storm_faults::{Draw, Fault, FaultSchedule, Storm, crash, cut, drift, intercept, pause, slow, slow_disk};
-use crate::time::{MILLISECOND, SECOND, Time};
+use crate::base::config::Config;
+use crate::base::message_kind::MessageKind;
+use crate::base::network::{Address, Rule};
+use crate::base::time::{MILLISECOND, SECOND, Time};
+use crate::kinds::Setup;
+use crate::scene::action::Action;
+use crate::scene::faults::{Draw, Fault, FaultSchedule, Storm, crash, cut, drift, intercept, pause, slow, slow_disk};
+use crate::scene::operation::Op;
 
 /// The duration of a storm.
 pub(crate) const DURATION: Time = 2 * SECOND;
@@ -231,7 +231,8 @@ fn config(draw: &mut Draw, seed: u64) -> Config {
     let group = RaftConfig {
         nodes,
         spares,
-        // With neither pre-vote nor check-quorum, a node that is unaware of its removal deposes one leader after another.
+        // With neither pre-vote nor check-quorum, a node that is unaware of its removal deposes one leader after
+        // another.
         prevote: prevote || (spares > 0 && !check_quorum),
         check_quorum,
         step_down_on_removal: draw.one_in(3),

@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 
 use quorate::raft::{ConfState, Entry, EntryKind, HardState, Status};
 
-use super::disk::Write;
+use super::node::disk::Write;
 use super::{RaftMachine, Replicated, describe_entry, role_name};
-use crate::sorted::sorted;
+use crate::base::sorted::sorted;
 
 /// The state of a member of a Raft group. For a member that is down, it shows the contents of its disk.
 #[derive(Clone, Debug, PartialEq, Eq)]

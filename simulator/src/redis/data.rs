@@ -7,7 +7,7 @@ use core::fmt::Write as _;
 
 use super::keyspace::{Changes, CommandResult, Db, Impact, Table, Transfer};
 use super::{Write, write_name, write_named};
-use crate::rules::OldRules;
+use crate::base::rules::OldRules;
 use quorate::cluster::key_slot;
 use quorate::collections::SortedMap;
 use quorate::resp::Bytes;
@@ -40,7 +40,7 @@ pub(super) const GUEST_WRITE: &[u8] = b"GUEST";
 
 /// The inputs of a guest's command other than the keyspace.
 #[derive(Clone, Copy, serde::Serialize, serde::Deserialize)]
-pub(super) struct Stamp {
+pub(crate) struct Stamp {
     pub(super) write: Write,
     pub(super) database: u8,
     pub(super) now_ms: u64,

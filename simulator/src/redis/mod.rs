@@ -4,12 +4,13 @@
 mod data;
 pub(crate) mod gate;
 mod keyspace;
+pub(crate) mod last_heard;
 #[cfg(feature = "lua")]
 mod lua;
 pub(crate) mod node_id;
 pub(crate) mod payload;
 mod questions;
-mod server;
+pub(crate) mod server;
 #[cfg(feature = "all-kinds")]
 mod stale_master;
 mod tracker;
@@ -26,9 +27,9 @@ use quorate::cluster::keys_of;
 use quorate::replication::{History, HistoryCause, ReplicationId};
 use quorate::resp::{Bytes, Value};
 
-use crate::effects::Effects;
-use crate::network::Address;
-use crate::time::Time;
+use crate::base::network::Address;
+use crate::base::time::Time;
+use crate::scene::effects::Effects;
 pub(crate) use data::{Data, KeyChange};
 pub(crate) use keyspace::encode_reply;
 use payload::{Body, Payload};
@@ -117,7 +118,7 @@ pub(crate) fn host_of(address: Address) -> String {
 
 /// Returns a machine's run ID. `incarnation` numbers its starts, and is constant if the ID survives restarts.
 pub(crate) fn run_id(node: u64, incarnation: u64) -> String {
-    let hash = crate::hash::hash(format!("{node} {incarnation}").as_bytes());
+    let hash = crate::base::hash::hash(format!("{node} {incarnation}").as_bytes());
     format!(
         "{node:04x}{incarnation:04x}{hash:016x}{:016x}",
         hash.rotate_left(29) ^ 0x5bd1_e995
@@ -126,7 +127,7 @@ pub(crate) fn run_id(node: u64, incarnation: u64) -> String {
 
 /// Returns the lines of `INFO server` that describe the process and its host, for servers and sentinels.
 pub(crate) fn host_fields(uptime: Time) -> String {
-    let seconds = uptime / crate::time::SECOND;
+    let seconds = uptime / crate::base::time::SECOND;
     format!(
         "os:Quorate\r\narch_bits:64\r\nprocess_id:1\r\nuptime_in_seconds:{seconds}\r\nuptime_in_days:{}\r\nhz:10\r\n",
         seconds / 86_400
@@ -185,7 +186,7 @@ pub(crate) fn write_named(name: &str) -> Option<Write> {
 
 pub(crate) fn send(to: Address, connection: u64, body: Body, effects: &mut Effects) {
     let payload = Payload::new(connection, body);
-    effects.sends.push((to, crate::kind::Payload::Redis(payload)));
+    effects.sends.push((to, crate::kinds::Payload::Redis(payload)));
 }
 
 /// Returns the write ID of the `nth` command on a guest's connection, counted from 1. Both ends count the commands.

@@ -9,8 +9,8 @@ use core::fmt;
 use quorate::cluster::bus::{Body as BusBody, Message, MessageKind as BusKind, NodeFlags, NodeId};
 use quorate::resp::{Bytes, Value};
 
-use crate::cluster::last_heard::LastHeard;
-use crate::payload::MessageKind;
+use super::last_heard::LastHeard;
+use crate::base::message_kind::MessageKind;
 
 /// The names of the Redis message kinds, which are numbered from 128. A command has an even number, and its reply the
 /// next one.

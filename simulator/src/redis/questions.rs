@@ -3,9 +3,9 @@
 use alloc::string::{String, ToString};
 
 use super::{Redis, WriteTracker, role_name, server, write_of};
-use crate::answers::or_none;
-use crate::network::node_number;
-use crate::operation::{Fate, Operation};
+use crate::base::network::node_number;
+use crate::scene::answers::or_none;
+use crate::scene::operation::{Fate, Operation};
 
 /// Answers a question about a server or about acknowledged writes.
 pub(crate) fn answer(servers: &[Redis], tracker: &WriteTracker, words: &[&str]) -> Option<String> {

@@ -7,8 +7,8 @@ use quorate::resp::Bytes;
 
 use super::data::{Data, Stamp};
 use super::{Redis, Write, keys_in};
-use crate::rules::OldRules;
-use crate::time::Time;
+use crate::base::rules::OldRules;
+use crate::base::time::Time;
 
 /// Returns the writes to a command's keys that `node` lacks, from each other master on which the command would have
 /// changed data.

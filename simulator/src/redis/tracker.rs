@@ -8,10 +8,10 @@ use quorate::collections::{SharedSort, SortedMap, SortedSet};
 use quorate::replication::{Ledger, ReplicationId, Risk, WriteStatus};
 
 use super::{Fact, Redis, Write, write_name};
-use crate::effects::Effects;
-use crate::event::What;
-use crate::message::Message;
-use crate::time::{MILLISECOND, Time};
+use crate::base::event::What;
+use crate::base::sentence::Message;
+use crate::base::time::{MILLISECOND, Time};
+use crate::scene::effects::Effects;
 
 /// An error of the ledger: the nodes involved and a description.
 pub(crate) type LedgerError = (Vec<u64>, Message);

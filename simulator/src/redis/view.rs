@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use quorate::replication::{Ledger, WriteStatus};
 
 use super::{Redis, role_name, write_name};
-use crate::time::Time;
+use crate::base::time::Time;
 
 /// The state of a simulated Redis server.
 #[derive(Clone, Debug, PartialEq, Eq)]

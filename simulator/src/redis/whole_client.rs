@@ -10,13 +10,13 @@ use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 
 use super::payload::{Body, Payload};
 use super::{SERVER_PORT, Workload, host, node_at, send};
-use crate::config::Config;
-use crate::effects::Effects;
-use crate::machine_view::ClientView;
-use crate::network::{Address, ConnectionIds};
-use crate::operation::{Fate, Op, Operation};
+use crate::base::config::Config;
+use crate::base::network::{Address, ConnectionIds};
+use crate::base::time::{MILLISECOND, Time};
 use crate::scene::Context;
-use crate::time::{MILLISECOND, Time};
+use crate::scene::effects::Effects;
+use crate::scene::operation::{Fate, Op, Operation};
+use crate::scene::view::ClientView;
 
 /// A simulated Redis client, whichever machines it is built from.
 pub(crate) trait RedisClient {

@@ -7,14 +7,14 @@ use alloc::vec::Vec;
 use quorate::resp::{Bytes, Value};
 
 use super::{Fact, command, text, write_name, write_of};
-use crate::config::Config;
-use crate::effects::Effects;
-use crate::event::What;
-use crate::machine_view::ClientView;
-use crate::operation::{Fate, Op, Operation};
-use crate::random::Random;
+use crate::base::config::Config;
+use crate::base::event::What;
+use crate::base::random::Random;
+use crate::base::time::Time;
 use crate::scene::Context;
-use crate::time::Time;
+use crate::scene::effects::Effects;
+use crate::scene::operation::{Fate, Op, Operation};
+use crate::scene::view::ClientView;
 
 /// The operation in progress.
 #[derive(Clone, Debug)]

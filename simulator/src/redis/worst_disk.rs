@@ -3,8 +3,8 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::effects::Effects;
-use crate::random::Random;
+use crate::base::random::Random;
+use crate::scene::effects::Effects;
 
 /// The most crashes that are aimed at one machine. Without a limit, an election might never end.
 const MAX_CRASHES: u8 = 3;

@@ -4,10 +4,10 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::action::{Action, node};
-use crate::kind::Deed;
+use crate::base::time::{Time, parse_time, print_time};
+use crate::kinds::Deed;
 use crate::redis::Condition;
-use crate::time::{Time, parse_time, print_time};
+use crate::scene::action::{Action, node};
 
 /// An action on a Redis server or a sentinel. In scripts:
 ///
@@ -76,7 +76,7 @@ fn clock(n: &str, jump: &str) -> Result<SentinelAction, String> {
     let wrong = || alloc::format!("expected +5s or -5s, found {jump:?}");
     let back = jump.starts_with('-');
     let by = jump.strip_prefix(['+', '-']).and_then(parse_time);
-    let by = by.filter(|by| *by <= crate::config::MAX_TIME).ok_or_else(wrong)?;
+    let by = by.filter(|by| *by <= crate::base::config::MAX_TIME).ok_or_else(wrong)?;
     Ok(SentinelAction::Clock {
         node: node(n)?,
         back,

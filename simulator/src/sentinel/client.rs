@@ -13,15 +13,15 @@ use quorate::sentinel::{Address as CoreAddress, LinkId, Millis};
 
 use super::config::SentinelConfig;
 use super::{SENTINEL_PORT, group_name};
-use crate::config::Config;
-use crate::effects::Effects;
-use crate::machine_view::ClientView;
-use crate::network::{Address, ConnectionIds};
-use crate::operation::{Fate, Op, Operation};
+use crate::base::config::Config;
+use crate::base::network::{Address, ConnectionIds};
+use crate::base::time::Time;
 use crate::redis::payload::{self, Body};
 use crate::redis::{RedisClient, Workload, host, node_at, send};
 use crate::scene::Context;
-use crate::time::Time;
+use crate::scene::effects::Effects;
+use crate::scene::operation::{Fate, Op, Operation};
+use crate::scene::view::ClientView;
 
 /// An outbound connection.
 #[derive(Clone, Debug)]

@@ -5,12 +5,12 @@ use alloc::vec::Vec;
 
 use quorate::sentinel::Profile;
 
-use crate::config::Config;
-use crate::error::Error;
-use crate::kind::Setup;
+use crate::base::config::Config;
+use crate::base::error::Error;
+use crate::base::settings::{number, settings, time};
+use crate::base::time::{MILLISECOND, SECOND, Time};
+use crate::kinds::Setup;
 use crate::redis::Settings;
-use crate::settings::{number, settings, time};
-use crate::time::{MILLISECOND, SECOND, Time};
 
 /// A safety rule of sentinels or servers that can be broken on purpose, to show which invariant depends on it.
 #[cfg(feature = "broken-rules")]
@@ -132,7 +132,7 @@ impl SentinelConfig {
             "times must be at most an hour"
         } else if times
             .iter()
-            .any(|time| !(MILLISECOND..=crate::config::MAX_TIME).contains(time))
+            .any(|time| !(MILLISECOND..=crate::base::config::MAX_TIME).contains(time))
         {
             "periods of sentinels and clients must be at least 1ms and at most an hour"
         } else if self.save_every != 0 && self.save_every < 10 * MILLISECOND {

@@ -2,7 +2,7 @@
 
 use alloc::string::{String, ToString};
 
-use crate::drawing::Drawing;
+use crate::scene::drawing::Drawing;
 
 pub(crate) const DRAWING: Drawing = Drawing {
     lane,

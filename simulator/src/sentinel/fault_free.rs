@@ -5,7 +5,7 @@ use alloc::collections::VecDeque;
 use quorate::collections::SortedMap;
 use quorate::sentinel::{EventKind, LinkId};
 
-use crate::time::{MILLISECOND, Time};
+use crate::base::time::{MILLISECOND, Time};
 
 /// A longer gap between two ticks means that the process was paused.
 const MAX_TICK_GAP: Time = 150 * MILLISECOND;

@@ -9,12 +9,12 @@ use quorate::sentinel::EventKind;
 
 use super::machine::SentinelMachine;
 use super::{Fact, group_name, group_named, node_of};
-use crate::effects::Effects;
-use crate::invariant::{Found, Invariant, Violations};
-use crate::message::Message;
-use crate::network::Address;
+use crate::base::network::Address;
+use crate::base::sentence::Message;
+use crate::base::time::{MILLISECOND, SECOND, Time, print_time};
 use crate::redis::{self, Redis, Write, WriteTracker, host, node_at, write_name};
-use crate::time::{MILLISECOND, SECOND, Time, print_time};
+use crate::scene::effects::Effects;
+use crate::scene::invariant::{Found, Invariant, Violations};
 
 /// The invariants of a Sentinel world.
 pub(crate) const ALL: [Invariant; 6] = [

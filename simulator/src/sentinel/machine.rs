@@ -17,19 +17,19 @@ use super::config::SentinelConfig;
 use super::fault_free::FaultFree;
 use super::login::Login;
 use super::{Fact, SENTINEL_PORT, group_name, group_named, node_of};
-use crate::config::Config;
-use crate::effects::Effects;
-use crate::error::Error;
-use crate::event::What;
-use crate::hash::{optional, quoted_list};
-use crate::network::{Address, ConnectionIds, GUESTS};
-use crate::payload::MessageKind;
-use crate::random::Random;
+use crate::base::config::Config;
+use crate::base::error::Error;
+use crate::base::event::What;
+use crate::base::hash::{optional, quoted_list};
+use crate::base::message_kind::MessageKind;
+use crate::base::network::{Address, ConnectionIds, GUESTS};
+use crate::base::random::Random;
+use crate::base::sequence_map::SequenceMap;
+use crate::base::time::Time;
 use crate::redis::payload::{self, ASK, Body, INFO, MESSAGE};
 use crate::redis::worst_disk::WorstDisk;
 use crate::redis::{SERVER_PORT, clock_ms, error, host, host_fields, node_at, run_id, send, text};
-use crate::sequence_map::SequenceMap;
-use crate::time::Time;
+use crate::scene::effects::Effects;
 
 /// An outbound connection.
 #[derive(Clone, Debug)]

@@ -9,9 +9,9 @@ use quorate::sentinel::{EventKind, FailoverState, MasterStatus, Sentinel};
 use super::machine::{SentinelMachine, voted_for};
 use super::scene::SentinelScene;
 use super::{group_name, group_named};
-use crate::answers::{list, or_none, yes_or_no};
-use crate::network::node_number;
+use crate::base::network::node_number;
 use crate::redis::{self, Redis, node_at};
+use crate::scene::answers::{list, or_none, yes_or_no};
 
 /// The name and argument count of each question.
 pub(crate) const QUESTIONS: [(&str, usize); 36] = [

@@ -13,18 +13,18 @@ use super::config::SentinelConfig;
 use super::group_name;
 use super::invariants::Checker;
 use super::machine::SentinelMachine;
-use crate::config::Config;
-use crate::effects::Effects;
-use crate::error::Error;
-use crate::invariant::Violations;
-use crate::kind::{Deed, Payload, StateView};
-use crate::machine_view::ClientView;
-use crate::network::Address;
-use crate::operation::{Op, Operation};
-use crate::random::Random;
+use crate::base::config::Config;
+use crate::base::error::Error;
+use crate::base::network::Address;
+use crate::base::random::Random;
+use crate::base::time::Time;
+use crate::kinds::{Deed, Payload, StateView};
 use crate::redis::{AnyClient, Redis, RedisClient, WholeClient, text};
+use crate::scene::effects::Effects;
+use crate::scene::invariant::Violations;
+use crate::scene::operation::{Op, Operation};
+use crate::scene::view::ClientView;
 use crate::scene::{Context, Scene};
-use crate::time::Time;
 
 #[derive(Clone, Debug)]
 pub(crate) struct SentinelScene {
@@ -348,7 +348,7 @@ impl Scene for SentinelScene {
 
     fn describe_history(&self, into: &mut String) {
         use core::fmt::Write as _;
-        crate::operation::describe(&self.history, into);
+        crate::scene::operation::describe(&self.history, into);
         let counts = self.checker.tracker().ledger().counts();
         let _ = writeln!(into, "{} {} {}", counts.acknowledged, counts.lost, counts.replicated);
     }

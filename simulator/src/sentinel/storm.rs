@@ -9,13 +9,13 @@ use quorate::sentinel::Profile;
 
 use super::action::SentinelAction;
 use super::config::SentinelConfig;
-use crate::action::Action;
-use crate::config::Config;
-use crate::kind::Setup;
-use crate::network::{Address, Rule};
+use crate::base::config::Config;
+use crate::base::network::{Address, Rule};
+use crate::base::time::{MILLISECOND, SECOND, Time};
+use crate::kinds::Setup;
 use crate::redis::host_name;
-use crate::storm_faults::{Draw, Fault, FaultSchedule, Storm, crash, cut, drift, intercept, pause, slow, slow_disk};
-use crate::time::{MILLISECOND, SECOND, Time};
+use crate::scene::action::Action;
+use crate::scene::faults::{Draw, Fault, FaultSchedule, Storm, crash, cut, drift, intercept, pause, slow, slow_disk};
 
 /// The time before the first fault, in which sentinels discover each other and all replicas. No invariant holds
 /// earlier: each sentinel may consider itself a majority of one (redis/redis#6459), and a replica that is unknown when
@@ -44,7 +44,7 @@ pub(crate) fn draw(seed: u64) -> Storm {
         actions.extend(deployment(&mut draw, &config));
         actions.shared_sort_by_key(|(at, _)| *at);
     }
-    crate::storm_faults::choose_redis_client(&mut config);
+    crate::scene::faults::choose_redis_client(&mut config);
     config.setup.set_worst_driver(seed.is_multiple_of(6));
     Storm { config, actions }
 }

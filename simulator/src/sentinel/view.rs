@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use quorate::sentinel::Status;
 
 use super::machine::SentinelMachine;
-use crate::time::Time;
+use crate::base::time::Time;
 
 /// The state of a simulated sentinel. While it is down, only its clock and its saved configuration are shown.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,28 +4,18 @@
 //! A command depends only on the keys, a time and a seed, so a replica that receives the time and seed gets the same
 //! result as its master.
 
-mod bitfields;
-mod bitmaps;
 mod collections;
 mod convert;
 mod doubles;
 mod events;
-mod geo;
-mod hashes;
-mod hyperloglogs;
 mod keys;
-mod lcs;
-mod lists;
 mod objects;
 mod random;
 mod scan;
-mod sets;
 mod sort;
-mod sorted_sets;
-mod streams;
-mod strings;
 mod table;
 mod transfer;
+mod types;
 
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -42,11 +32,12 @@ pub(crate) use doubles::encode_reply;
 pub(super) use events::{Event, Executed};
 pub(super) use keys::check_flush_mode;
 pub(super) use sort::sort_lookup_option;
-use sorted_sets::SortedSet;
-use streams::Stream;
-pub(super) use streams::{StreamRead, StreamWait};
 pub(super) use table::Table;
 pub(super) use transfer::Transfer;
+use types::sorted_sets::SortedSet;
+use types::streams::Stream;
+pub(super) use types::streams::{StreamRead, StreamWait};
+use types::{bitmaps, geo, hashes, hyperloglogs, lists, sets, sorted_sets, streams, strings};
 
 pub(super) const DATABASES: u8 = 16;
 
@@ -62,7 +53,7 @@ type Set = SortedMap<Item>;
 
 /// The effect of a command. It dereferences to the changed keys.
 #[derive(Debug, Default)]
-pub(super) struct Changes {
+pub(crate) struct Changes {
     keys: Vec<Text>,
     pub(super) impact: Impact,
 }
@@ -99,7 +90,7 @@ impl Deref for Changes {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Entry {
+pub(crate) struct Entry {
     object: Arc<Object>,
     pub(super) expires_ms: Option<i64>,
 }

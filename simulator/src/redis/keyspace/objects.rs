@@ -9,7 +9,7 @@ use quorate::saved;
 
 use super::convert::*;
 use super::{CommandResult, Db, Entry, Item, Object};
-use crate::hash::hash;
+use crate::base::hash::hash;
 use crate::redis::ok;
 
 const NO_FREQUENCY: &str = "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note \

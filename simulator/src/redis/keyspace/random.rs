@@ -5,7 +5,7 @@ use alloc::vec::{IntoIter, Vec};
 use super::Db;
 use super::collections::Sequence;
 use super::convert::*;
-use crate::random::Random;
+use crate::base::random::Random;
 
 /// The most elements that a negative count may ask for.
 const MAX_DRAWS: u64 = 1_000_000;

@@ -58,7 +58,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
             wanted.map(|key| (key, None)).collect()
         }
     };
-    let position = |name: &[u8]| i64::from(crate::hash::hash(name) as u32);
+    let position = |name: &[u8]| i64::from(crate::base::hash::hash(name) as u32);
     let mut positions: Vec<i64> = all
         .iter()
         .map(|(name, _)| position(name))

@@ -6,11 +6,11 @@ use alloc::string::String;
 use quorate::cluster::{CommandFlag, CommandInfo};
 use quorate::resp::{Bytes, Value};
 
-use super::session::CommandContext;
+use super::sessions::session::CommandContext;
 use super::{Process, Redis};
+use crate::base::time::Time;
 use crate::redis::keyspace::{CommandResult, is};
 use crate::redis::{error, ok};
-use crate::time::Time;
 
 pub(super) const LOADING: &str = "LOADING Redis is loading the dataset in memory";
 pub(super) const BUSY: &str = "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";

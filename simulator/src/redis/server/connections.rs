@@ -6,13 +6,13 @@ use alloc::vec::Vec;
 
 use quorate::cluster::CommandInfo;
 
-use super::clients::{Client, ClientType};
+use super::sessions::clients::{Client, ClientType};
 use super::{Peer, Process, Redis};
-use crate::effects::Effects;
-use crate::network::{Address, GUESTS};
+use crate::base::network::{Address, GUESTS};
+use crate::base::time::Time;
 use crate::redis::payload::{self, Body};
 use crate::redis::{error, send};
-use crate::time::Time;
+use crate::scene::effects::Effects;
 
 impl Redis {
     /// Returns whether the connection is open and belongs to a client, not a replica.

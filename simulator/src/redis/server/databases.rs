@@ -5,7 +5,7 @@ use alloc::string::String;
 
 use quorate::saved;
 
-use super::session::{CommandContext, Session};
+use super::sessions::session::{CommandContext, Session};
 use crate::redis::data::{GUEST_WRITE, Stamp};
 pub(super) use crate::redis::keyspace::DATABASES;
 use crate::redis::keyspace::{Changes, CommandResult, Impact, Transfer, check_flush_mode, sort_lookup_option};

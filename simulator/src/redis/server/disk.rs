@@ -3,9 +3,9 @@
 use alloc::string::String;
 
 use super::{DiskWrite, Redis};
-use crate::effects::Effects;
-use crate::event::What;
-use crate::time::Time;
+use crate::base::event::What;
+use crate::base::time::Time;
+use crate::scene::effects::Effects;
 
 impl Redis {
     /// Completes the oldest disk write. Returns its ticket if it wrote the auxiliary file.

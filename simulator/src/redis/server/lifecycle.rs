@@ -7,18 +7,18 @@ use alloc::vec::Vec;
 use quorate::collections::SortedMap;
 use quorate::replication::{Config as ServerConfig, PrimaryAddress, Server};
 
-use super::admin::Admin;
-use super::options::Options;
+use super::commands::admin::Admin;
+use super::config::options::Options;
 use super::{Condition, DiskWrite, Process, Redis};
-use crate::effects::Effects;
-use crate::error::Error;
-use crate::event::What;
-use crate::network::Address;
-use crate::random::Random;
+use crate::base::error::Error;
+use crate::base::event::What;
+use crate::base::network::Address;
+use crate::base::random::Random;
+use crate::base::time::Time;
 use crate::redis::data::Shared;
 use crate::redis::payload::Body;
 use crate::redis::{Fact, SERVER_PORT, host, run_id, send};
-use crate::time::Time;
+use crate::scene::effects::Effects;
 
 impl Redis {
     pub(crate) fn start(&mut self, now: Time, effects: &mut Effects) -> Result<(), Error> {

@@ -2,40 +2,19 @@
 //! the rest.
 
 mod acl;
-mod admin;
-mod auth;
-mod blocking;
-mod catalog;
-mod client_list;
-mod clients;
-mod cluster_commands;
-mod command_info;
 mod commands;
 mod conditions;
-mod config_set;
+mod config;
 mod connections;
 mod databases;
 mod datasets;
 mod disk;
-mod errors;
-mod guest_commands;
-mod info;
 mod lifecycle;
-mod memory;
-mod notifications;
-mod operator;
-mod option_defaults;
-mod options;
-mod output_limits;
-mod permissions;
 mod pubsub;
 mod replication;
-mod schedule;
 #[cfg(feature = "lua")]
 mod scripts;
-mod session;
-mod stats;
-mod user;
+mod sessions;
 
 use alloc::collections::VecDeque;
 use alloc::string::String;
@@ -48,15 +27,18 @@ use quorate::resp::{Bytes, RequestDecoder};
 
 use super::data::{KeyChange, Shared, is_write};
 use super::{clock_ms, node_at, payload, run_id};
-use crate::effects::Effects;
-use crate::network::{Address, ConnectionIds};
-use crate::random::Random;
-use crate::rules::OldRules;
-use crate::time::Time;
-pub(crate) use admin::Interruption;
+use crate::base::network::{Address, ConnectionIds};
+use crate::base::random::Random;
+use crate::base::rules::OldRules;
+use crate::base::time::Time;
+use crate::scene::effects::Effects;
+pub(crate) use acl::user::User;
+use commands::admin;
+pub(crate) use commands::admin::Interruption;
 pub(crate) use conditions::Condition;
+use config::options;
 pub(crate) use pubsub::Subscription;
-pub(crate) use user::User;
+use sessions::{clients, schedule, session};
 
 /// An inbound connection.
 #[derive(Clone, Debug)]
@@ -338,11 +320,11 @@ impl Redis {
         let _ = writeln!(
             into,
             "follows {} ahead {} writing {} refused {} data {:016x}",
-            crate::hash::optional(self.follows()),
+            crate::base::hash::optional(self.follows()),
             self.ahead_ms,
             self.writing.len(),
             self.refused,
-            crate::hash::hash(&self.data.encode())
+            crate::base::hash::hash(&self.data.encode())
         );
     }
 }

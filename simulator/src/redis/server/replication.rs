@@ -8,13 +8,13 @@ use alloc::vec::Vec;
 use quorate::replication::Output;
 
 use super::{DiskWrite, Link, Redis, Subscription, role_name};
-use crate::effects::Effects;
-use crate::event::What;
-use crate::network::Address;
+use crate::base::event::What;
+use crate::base::network::Address;
+use crate::base::time::Time;
 use crate::redis::data::{Data, GUEST_WRITE};
 use crate::redis::payload::Body;
 use crate::redis::{Fact, host_of, node_at, send};
-use crate::time::Time;
+use crate::scene::effects::Effects;
 
 impl Redis {
     pub(super) fn on_replica_bytes(

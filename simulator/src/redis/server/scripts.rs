@@ -10,9 +10,9 @@ use quorate::replication::{Access, Refusal};
 use quorate::resp::{Bytes, Value, split_inline};
 use rpds::RedBlackTreeMapSync;
 
-use super::catalog::find_command;
+use super::commands::catalog::find_command;
 use super::conditions::OOM;
-use super::session::CommandContext;
+use super::sessions::session::CommandContext;
 use crate::redis::gate::check_routing;
 use crate::redis::keyspace::{CommandResult, array, count, int, is, unsupported};
 use crate::redis::lua::{self, CallOptions, Host, Invocation, Program, sha1_hex};

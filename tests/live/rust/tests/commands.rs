@@ -1,7 +1,7 @@
 //! Compares the command table with a real server's `COMMAND`, and `keys_of` with its `COMMAND GETKEYSANDFLAGS`.
 //!
-//! One table serves three servers that disagree in details. `tests/live/rust/differences` lists every difference for each server.
-//! `QUORATE_BLESS=1` adds the running server's new commands and wider arities to the table.
+//! One table serves three servers that disagree in details. `tests/live/rust/differences` lists every difference for
+//! each server. `QUORATE_BLESS=1` adds the running server's new commands and wider arities to the table.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -63,7 +63,8 @@ fn access_names(access: u32) -> BTreeSet<String> {
     set.map(|(name, _)| (*name).to_owned()).collect()
 }
 
-/// Returns `+flag` for each flag that only the server has and `-flag` for each that only Quorate has, or `None` if they agree.
+/// Returns `+flag` for each flag that only the server has and `-flag` for each that only Quorate has, or `None` if they
+/// agree.
 fn flag_difference(ours: &BTreeSet<String>, theirs: &BTreeSet<String>) -> Option<String> {
     let added = theirs.difference(ours).map(|name| format!("+{name}"));
     let removed = ours.difference(theirs).map(|name| format!("-{name}"));
@@ -244,7 +245,8 @@ fn admits(table: i8, server: i8) -> bool {
     table == server || (table < 0 && table.abs() <= server.abs())
 }
 
-/// Returns the fields in which no server may differ from the table: key positions, and whether the command reads or writes.
+/// Returns the fields in which no server may differ from the table: key positions, and whether the command reads or
+/// writes.
 fn routing(command: &CommandInfo) -> impl PartialEq + std::fmt::Debug {
     let keys: Vec<_> = command.keys.iter().map(|key| (key.begin, key.find)).collect();
     let access = [CommandFlag::Write, CommandFlag::Readonly].map(|flag| command.is(flag));
@@ -364,7 +366,8 @@ fn key_positions_match_a_real_server() {
         with_keys: 0,
         differences: BTreeSet::new(),
     };
-    // Every command, with every number of arguments that it may have, all of them numbers in turn so that counts are small.
+    // Every command, with every number of arguments that it may have, all of them numbers in turn so that counts are
+    // small.
     for Described { info: command, .. } in commands_of(&mut comparison.client) {
         let name: Vec<String> = command.name.split('|').map(str::to_string).collect();
         let least = usize::from(command.arity.unsigned_abs());

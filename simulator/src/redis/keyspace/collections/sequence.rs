@@ -257,7 +257,7 @@ impl<T> ExactSizeIterator for Iter<'_, T> {}
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::random::Random;
+    use crate::base::random::Random;
 
     #[test]
     fn it_agrees_with_a_vector_and_leaves_its_copies_unchanged() {

@@ -1,0 +1,8 @@
+//! Judges an external program from its runs in worlds: drills, storms and their reports.
+//!
+//! It may import every other folder.
+
+pub(crate) mod drill;
+pub(crate) mod faults;
+mod report;
+pub(crate) mod search;

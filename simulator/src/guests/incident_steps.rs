@@ -1,0 +1,299 @@
+//! The named incidents, as steps. A correct program can survive each of them.
+
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::system::System::{self, Cluster, Etcd, Managed, Redis, Sentinel};
+use crate::base::error::Error;
+use crate::base::network::GUESTS;
+use crate::base::time::{MILLISECOND, SECOND, Time};
+
+type Definition = (&'static str, &'static [System], fn(&mut Steps));
+
+const ALL: &[System] = &[Redis, Sentinel, Cluster, Managed, Etcd];
+const REPLICATED: &[System] = &[Sentinel, Cluster, Managed, Etcd];
+
+const INCIDENTS: [Definition; 17] = [
+    ("master-dies", &[Sentinel, Cluster, Managed], |steps| {
+        steps.lose_master("crash");
+    }),
+    ("leader-dies", &[Etcd], |steps| steps.lose_master("crash")),
+    ("master-silent", &[Sentinel, Cluster, Managed], |steps| {
+        steps.lose_master("pause");
+    }),
+    ("leader-silent", &[Etcd], |steps| steps.lose_master("pause")),
+    ("restart", ALL, Steps::restart_loading),
+    ("demotion", &[Redis, Sentinel, Managed], Steps::demotion),
+    ("planned-failover", REPLICATED, Steps::planned_failover),
+    ("rolling-restart", REPLICATED, Steps::rolling_restart),
+    ("full-restart", REPLICATED, Steps::full_restart),
+    ("long-outage", ALL, |steps| {
+        steps.restart(&steps.machines.clone(), 15 * SECOND);
+    }),
+    ("split-brain", REPLICATED, Steps::split_brain),
+    ("half-open", ALL, |steps| steps.act("half-open".into())),
+    ("new-address", &[Sentinel, Cluster, Etcd], Steps::new_address),
+    ("slot-move", &[Cluster], Steps::slot_move),
+    ("sentinel-dies", &[Sentinel], Steps::sentinel_dies),
+    ("quorum-loss", &[Etcd], |steps| {
+        steps.restart(&steps.successors.clone(), 10 * SECOND);
+    }),
+    ("compaction", &[Etcd], Steps::compaction),
+];
+
+/// How long a machine stays down in a quick restart.
+const BRIEFLY: Time = 300 * MILLISECOND;
+const MAX_ATTEMPTS: usize = 20;
+
+impl System {
+    /// Returns the names of its incidents, for drills and for the action `incident`.
+    pub fn incidents(self) -> Vec<&'static str> {
+        self.definitions().map(|(name, ..)| name).collect()
+    }
+
+    fn definitions(self) -> impl Iterator<Item = Definition> {
+        INCIDENTS
+            .into_iter()
+            .filter(move |(_, systems, _)| systems.contains(&self))
+    }
+
+    pub(crate) fn find_incident(self, name: &str) -> Result<Definition, Error> {
+        self.definitions().find(|(known, ..)| *known == name).ok_or_else(|| {
+            let (system, names) = (self.name(), self.incidents().join(", "));
+            Error::InvalidAction(format!("{system} has no incident {name:?}; its incidents are {names}"))
+        })
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum Step {
+    Act(String),
+    Wait(Time),
+    /// Waits for a predicate of scripts.
+    Until(String),
+    /// Asks a sentinel for a failover, unless it has begun one. It refuses until it has a replica's `INFO`.
+    AskSentinel,
+    /// Waits until one of the successors is a master or the leader.
+    Promotion,
+    /// Makes the victim a replica of its successor.
+    Demote,
+    /// Compacts etcd's history up to the present revision.
+    Compact,
+    /// From here on a program can work again. Without this step, that is so at the end.
+    Ready,
+}
+
+/// An incident's machines, and the steps that its definition adds.
+#[derive(Clone, Debug)]
+pub(crate) struct Steps {
+    pub(crate) system: System,
+    /// The master or the etcd member that the program uses.
+    pub(crate) victim: u64,
+    /// The machines that can take its place.
+    pub(crate) successors: Vec<u64>,
+    /// The running machines, and the sentinels among them.
+    pub(crate) machines: Vec<u64>,
+    pub(crate) sentinels: Vec<u64>,
+    /// The slots that the program uses, each with a master that lacks it.
+    pub(crate) moves: Vec<(u16, u64)>,
+    pub(crate) list: Vec<Step>,
+}
+
+impl Steps {
+    pub(crate) fn replaces_victim(&self) -> bool {
+        self.list.iter().any(|step| matches!(step, Step::Promotion))
+    }
+
+    fn act(&mut self, action: String) {
+        self.list.push(Step::Act(action));
+    }
+
+    fn lose_master(&mut self, verb: &str) {
+        // Otherwise a program that is connected to a follower would hardly notice.
+        if self.system == Etcd {
+            self.act(format!("transfer leader {}", self.victim));
+            self.list.push(Step::Until(format!("leader == {}", self.victim)));
+        }
+        self.act(format!("{verb} {}", self.victim));
+        self.list.push(Step::Promotion);
+    }
+
+    /// Stops machines without losing their data.
+    fn stop(&mut self, machines: &[u64]) {
+        for node in machines {
+            self.act(match self.system == Etcd || self.sentinels.contains(node) {
+                true => format!("crash {node}"),
+                false => format!("command {node} shutdown save"),
+            });
+        }
+    }
+
+    fn start(&mut self, machines: &[u64], after: Time) {
+        self.list.push(Step::Wait(after));
+        machines.iter().for_each(|node| self.act(format!("restart {node}")));
+    }
+
+    fn restart(&mut self, machines: &[u64], downtime: Time) {
+        self.stop(machines);
+        self.start(machines, downtime);
+    }
+
+    /// An operator stops the sentinels first, so that they start no failover.
+    fn full_restart(&mut self) {
+        let mut rest = self.machines.clone();
+        for sentinel in self.sentinels.clone() {
+            rest.retain(|node| *node != sentinel);
+            self.stop(&[sentinel]);
+            self.list
+                .extend((self.system == Sentinel).then_some(Step::Wait(2 * SECOND)));
+        }
+        self.stop(&rest);
+        self.start(&self.machines.clone(), 2 * SECOND);
+    }
+
+    fn restart_loading(&mut self) {
+        self.restart(&[self.victim], BRIEFLY);
+        if self.system != Etcd {
+            self.act(format!("loading {} 3s", self.victim));
+        }
+    }
+
+    fn demotion(&mut self) {
+        if self.system == Redis {
+            self.act(format!("command {} replicaof 10.0.0.250 6379", self.victim));
+            self.list.push(Step::Wait(3 * SECOND));
+            self.act(format!("command {} replicaof no one", self.victim));
+        } else {
+            self.hand_over();
+            self.list.push(Step::Demote);
+        }
+    }
+
+    fn hand_over(&mut self) {
+        let successor = self.successors.first().unwrap_or(&self.victim);
+        match self.system {
+            Cluster => self.act(format!("command {successor} cluster failover")),
+            Etcd => self.act(format!("transfer leader {successor}")),
+            _ => self.list.extend(core::iter::repeat_n(Step::AskSentinel, MAX_ATTEMPTS)),
+        }
+        self.list.push(Step::Promotion);
+    }
+
+    fn planned_failover(&mut self) {
+        match self.system {
+            Etcd => self.list.extend([
+                Step::Act("transfer leader follower".into()),
+                Step::Wait(10 * MILLISECOND),
+            ]),
+            Managed => {
+                self.demotion();
+                self.act("disconnect".into());
+            }
+            _ => self.hand_over(),
+        }
+    }
+
+    /// Restarts the other machines one by one, and the victim after a planned failover.
+    fn rolling_restart(&mut self) {
+        for node in self.machines.clone() {
+            if node != self.victim {
+                self.restart(&[node], BRIEFLY);
+                self.list.push(match self.system {
+                    Etcd => Step::Until(format!("lead {node} > 0")),
+                    _ => Step::Wait(BRIEFLY),
+                });
+            }
+        }
+        self.await_replicas();
+        self.hand_over();
+        if matches!(self.system, Sentinel | Managed) {
+            self.list.push(Step::Demote);
+            self.act(format!("command {} config rewrite", self.victim));
+        }
+        self.list.push(Step::Wait(BRIEFLY));
+        self.restart(&[self.victim], BRIEFLY);
+    }
+
+    fn await_replicas(&mut self) {
+        if self.system != Etcd {
+            self.list.extend(
+                self.successors
+                    .iter()
+                    .map(|node| Step::Until(format!("link {node} == connected"))),
+            );
+        }
+    }
+
+    fn split_brain(&mut self) {
+        self.lose_master("isolate");
+        self.list.extend([
+            Step::Ready,
+            Step::Wait(if self.system == Etcd { 8 * SECOND } else { SECOND }),
+        ]);
+        self.act("heal".into());
+    }
+
+    fn new_address(&mut self) {
+        if self.system != Sentinel {
+            self.act(format!("readdress {}", self.victim));
+            // As behind Kubernetes' readiness checks, clients get through only once the servers can serve.
+            self.hold_requests();
+            self.full_restart();
+            self.list.push(Step::Wait(3 * SECOND));
+            return self.act("heal".into());
+        }
+        // Sentinels announce a new address only with a failover, so the replicas move, and one takes over.
+        let moved = self.successors.clone();
+        moved.iter().for_each(|node| self.act(format!("readdress {node}")));
+        self.restart(&moved, BRIEFLY);
+        self.await_replicas();
+        self.lose_master("crash");
+    }
+
+    fn hold_requests(&mut self) {
+        for node in self.machines.clone() {
+            self.act(format!("cut {GUESTS} {node}"));
+        }
+    }
+
+    fn slot_move(&mut self) {
+        for (slot, to) in self.moves.clone() {
+            self.act(format!("move-slot {slot} {to}"));
+        }
+    }
+
+    /// A program needs the sentinels only once it has lost its connections.
+    fn sentinel_dies(&mut self) {
+        self.act("crash sentinel".into());
+        self.act("disconnect".into());
+    }
+
+    /// Another client writes and compacts while the program's watches are broken.
+    fn compaction(&mut self) {
+        self.hold_requests();
+        self.act("disconnect".into());
+        let done = || Step::Until("txn c9 != pending".into());
+        for change in ["quorate-drill=1", "-quorate-drill"] {
+            self.list.extend([Step::Act(format!("txn c9 {change}")), done()]);
+        }
+        self.list.extend([Step::Compact, done(), Step::Wait(BRIEFLY)]);
+        self.act("heal".into());
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Incident {
+    pub(crate) steps: Steps,
+    /// The index of the next step, and its earliest time.
+    pub(crate) next: usize,
+    pub(crate) due: Time,
+    /// Why it has stopped before its end.
+    pub(crate) error: Option<String>,
+}
+
+impl Incident {
+    pub(crate) fn is_over(&self) -> bool {
+        self.next > self.steps.list.len() || self.error.is_some()
+    }
+}

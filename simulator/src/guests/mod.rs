@@ -1,0 +1,18 @@
+//! Guests: external programs that connect to a world. Their bytes are translated to and from simulated messages, and
+//! their requests are recorded. The engine owns this state, so a checkpoint contains it.
+//!
+//! It may import `base`, `scene` and the kinds of world. The methods that a listener calls are in `world::serving`.
+
+mod addresses;
+mod configure;
+pub(crate) mod connections;
+mod etcd;
+pub(crate) mod incident_steps;
+pub(crate) mod journal;
+mod master_name;
+pub(crate) mod recovery;
+mod redis;
+pub(crate) mod schedule;
+mod sockets;
+pub(crate) mod system;
+pub(crate) mod targets;

@@ -1,0 +1,103 @@
+//! Actions that wait for a time, or for one of the guests' requests.
+use alloc::format;
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+
+use quorate::collections::SortedMap;
+
+use crate::base::error::Error;
+use crate::base::time::Time;
+use crate::scene::action::Action;
+
+/// An action that was passed to [`World::plan`](crate::World::plan).
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
+#[non_exhaustive]
+pub struct Plan {
+    /// Its delay from the call, in microseconds. `None` while it waits for a request.
+    pub after: Option<Time>,
+    /// The action, without the request that it waits for.
+    pub action: String,
+    /// Whether it has taken effect.
+    pub applied: bool,
+}
+
+#[derive(Clone, Debug)]
+struct Entry {
+    action: Action,
+    planned_at: Time,
+    /// The delay from its planning, or from its request.
+    delay: Time,
+    due: Option<Time>,
+    result: Option<Result<(), Error>>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Schedule {
+    entries: Vec<Entry>,
+    /// The pending entries' indexes, by the number of their request or by their time.
+    by_request: SortedMap<u64, Vec<usize>>,
+    by_time: SortedMap<Time, Vec<usize>>,
+}
+
+impl Schedule {
+    /// Adds an action that is due `delay` after the guests' request with that number, or after `now`.
+    pub(crate) fn add(&mut self, action: Action, request: Option<u64>, delay: Time, now: Time) {
+        let index = self.entries.len();
+        self.entries.push(Entry {
+            action,
+            planned_at: now,
+            delay,
+            due: None,
+            result: None,
+        });
+        match request {
+            Some(request) => self.by_request.entry(request).or_default().push(index),
+            None => self.start_timer(index, now),
+        }
+    }
+
+    pub(crate) fn action(&self, index: usize) -> &Action {
+        &self.entries[index].action
+    }
+
+    pub(crate) fn finish(&mut self, index: usize, result: Result<(), Error>) {
+        self.entries[index].result = Some(result);
+    }
+
+    pub(crate) fn plans(&self) -> Vec<Plan> {
+        Vec::from_iter(self.entries.iter().map(|entry| Plan {
+            after: entry.due.map(|due| due - entry.planned_at),
+            action: entry.action.to_string(),
+            applied: entry.result == Some(Ok(())),
+        }))
+    }
+
+    /// Returns a sentence about the first refused action, apart from the first `skipped` entries.
+    pub(crate) fn first_refusal(&self, skipped: usize) -> Option<String> {
+        let mut entries = self.entries.iter().skip(skipped);
+        entries.find_map(|entry| match entry.result.as_ref()?.as_ref().err()? {
+            Error::Down(_) | Error::Up(_) | Error::Busy(_) | Error::NoSuchMessage(_) => None,
+            error => Some(format!("the planned action \"{}\" failed: {error}", entry.action)),
+        })
+    }
+
+    pub(crate) fn next_time(&self) -> Option<Time> {
+        self.by_time.keys().next().copied()
+    }
+
+    fn start_timer(&mut self, index: usize, now: Time) {
+        let entry = &mut self.entries[index];
+        let due = *entry.due.insert(now.saturating_add(entry.delay));
+        self.by_time.entry(due).or_default().push(index);
+    }
+
+    /// Removes some entries that are due, and returns their indexes.
+    pub(crate) fn take_due(&mut self, now: Time, requests: u64) -> Option<Vec<usize>> {
+        while let Some((_, waiting)) = self.by_request.pop_first_if(|count| *count <= requests) {
+            for index in waiting {
+                self.start_timer(index, now);
+            }
+        }
+        Some(self.by_time.pop_first_if(|due| *due <= now)?.1)
+    }
+}
