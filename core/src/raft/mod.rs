@@ -58,6 +58,7 @@ mod error;
 mod first_write;
 mod group_id;
 mod lease;
+mod legacy;
 mod log;
 mod membership;
 mod memory;

@@ -106,7 +106,7 @@ pub enum Proposed {
 /// A member of a Raft group. See the [module](super) for the contract.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Node {
-    raft: Raft,
+    pub(super) raft: Raft,
     previous_state: PreviousState,
     outputs: VecDeque<Output>,
     next_ticket: Ticket,
@@ -114,7 +114,7 @@ pub struct Node {
     tickets: VecDeque<(Ticket, Vec<Message>)>,
     reads: PendingReads,
     /// Whether a leader's response is still reported for a read that has already completed or was lost.
-    repeats_reads: bool,
+    pub(super) repeats_reads: bool,
     /// The group ID, or 0 for none.
     group_id: u64,
     first_write: FirstWrite,
@@ -584,20 +584,6 @@ impl Node {
             self.reads.forward(context, (self.raft.term, self.raft.lead), ticks);
         }
         Ok(())
-    }
-
-    /// Emits an [`Output::ReadReady`] for every response of a leader, even if the read has already ended, and lets a
-    /// lease last as long as the leadership. The simulator's saved runs depend on both.
-    #[doc(hidden)]
-    pub fn use_legacy_reads(&mut self) {
-        self.repeats_reads = true;
-        self.raft.lease.is_unchecked = true;
-    }
-
-    /// Turns off the rules for progress that the simulator's saved runs predate.
-    #[doc(hidden)]
-    pub fn use_legacy_progress(&mut self) {
-        self.raft.rules.is_legacy = true;
     }
 
     /// Starts a leadership transfer to `to`. A follower forwards the request to the leader.

@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::error::Error;
-use super::rules::OldRules;
+use super::rules::Rules;
 use super::settings::{number, settings, share, switch, time};
 use super::time::{MILLISECOND, Time};
 use crate::kinds::{Kind, Setup};
@@ -65,8 +65,8 @@ impl Config {
         self.clients + self.setup.extra_clients()
     }
 
-    pub(crate) fn old_rules(&self) -> OldRules {
-        OldRules::of(self.setup.rules())
+    pub(crate) fn rules(&self) -> Rules {
+        Rules::of(self.setup.rules())
     }
 
     /// Returns the kind of world.

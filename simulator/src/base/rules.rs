@@ -1,7 +1,7 @@
-//! The versions of the simulation's rules. This is the only file that selects old behaviour.
+//! The versions of the simulation's rules.
 //!
-//! The newest version runs the machines as drivers do. Older ones exist so that saved runs replay. Add a switch only
-//! if a stored run would otherwise end differently.
+//! The newest version runs the machines as drivers do. The one before it exists so that saved runs replay. Add no
+//! version, and no further use of [`Rules::Old`]: a correction applies to saved runs too.
 
 use alloc::format;
 use alloc::string::String;
@@ -17,49 +17,38 @@ pub(crate) const OLDEST: u32 = 3;
 /// The name of the setting.
 pub(crate) const SETTING: &str = "rules";
 
-/// The ways in which a version differs from the newest.
+/// The rules that a world runs under.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct OldRules {
-    /// The client, the router and discovery recover as their `legacy` methods describe.
-    pub(crate) redis_clients: bool,
-    /// The administrator runs lists of steps, without owner checks, and its repairs trust key counts.
-    pub(crate) slot_plans: bool,
-    /// With a prompt driver, a Raft lease lasts until the leader steps down, and a read may be answered twice.
-    pub(crate) raft_reads: bool,
-    /// A Raft node sends a round of heartbeats for each read, repeats whole probes, and has no progress guarantee.
-    pub(crate) raft_progress: bool,
-    /// The etcd proxy adds a watch to a shared one without a member's check.
-    pub(crate) unchecked_watches: bool,
-    /// A watch that a guest cancels through etcd's JSON gateway goes on at the member.
-    pub(crate) local_watch_cancel: bool,
-    /// etcd refuses a guest's alarm, unknown enum names, and an empty transaction without a token.
-    pub(crate) etcd_refusals: bool,
-    /// `GETEX PERSIST` counts as a write even if the key had no expiry.
-    pub(crate) persist_always_writes: bool,
-    /// The action `command` has only the commands of the world's own clients, and ignores most of `CLIENT`.
-    pub(crate) few_operator_commands: bool,
-    /// Guests cannot set `maxmemory`, output limits, keyspace notifications or users.
-    pub(crate) few_server_settings: bool,
-    /// A Redis server that starts ignores `key-load-delay`.
-    pub(crate) instant_load: bool,
+pub(crate) enum Rules {
+    #[default]
+    Current,
+    /// Version 3, which differs in these ways:
+    ///
+    /// - The client, the router and discovery recover as their `legacy` methods describe.
+    /// - The administrator runs lists of steps, without owner checks, and its repairs trust key counts.
+    /// - With a prompt driver, a Raft lease lasts until the leader steps down, and a read may be answered twice.
+    /// - A Raft node sends a round of heartbeats for each read, repeats whole probes, and has no progress guarantee.
+    /// - The etcd proxy adds a watch to a shared one without a member's check.
+    /// - A watch that a guest cancels through etcd's JSON gateway goes on at the member.
+    /// - etcd refuses a guest's alarm, unknown enum names, and an empty transaction without a token.
+    /// - `GETEX PERSIST` counts as a write even if the key had no expiry.
+    /// - The action `command` has only the commands of the world's own clients, and ignores most of `CLIENT`.
+    /// - Guests cannot set `maxmemory`, output limits, keyspace notifications or users.
+    /// - A Redis server that starts ignores `key-load-delay`.
+    Old,
 }
 
-impl OldRules {
+impl Rules {
     pub(crate) fn of(version: u32) -> Self {
-        let before_4 = version < 4;
-        Self {
-            redis_clients: before_4,
-            slot_plans: before_4,
-            raft_reads: before_4,
-            raft_progress: before_4,
-            unchecked_watches: before_4,
-            local_watch_cancel: before_4,
-            etcd_refusals: before_4,
-            persist_always_writes: before_4,
-            few_operator_commands: before_4,
-            few_server_settings: before_4,
-            instant_load: before_4,
+        if version < RULES_VERSION {
+            Self::Old
+        } else {
+            Self::Current
         }
+    }
+
+    pub(crate) fn are_old(self) -> bool {
+        self == Self::Old
     }
 }
 
@@ -96,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_newest_version_enables_no_old_behaviour() {
-        assert_eq!(OldRules::of(RULES_VERSION), OldRules::default());
+    fn only_versions_before_the_newest_run_old_behaviour() {
+        assert_eq!([OLDEST, RULES_VERSION].map(Rules::of), [Rules::Old, Rules::Current]);
     }
 }

@@ -105,7 +105,7 @@ impl Client {
             seed: config.seed ^ id.wrapping_mul(0x9e37_79b9_7f4a_7c15),
             ..RouterConfig::default()
         };
-        let is_old = config.old_rules().redis_clients;
+        let is_old = config.rules().are_old();
         if is_old {
             router_config.max_retries = 16;
         }

@@ -168,7 +168,7 @@ impl ClusterConfig {
                 seed: world.seed,
                 ..quorate::replication::Config::default()
             },
-            old_rules: world.old_rules(),
+            rules: world.rules(),
             save_every: self.save_every,
             founder: self.first_master(id).unwrap_or(id),
             follows: self.first_master(id),

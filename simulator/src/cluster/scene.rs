@@ -63,7 +63,7 @@ impl ClusterScene {
                     false => AnyClient::Parts(Client::new(id, config, settings)),
                 })
                 .collect(),
-            administrator: Administrator::new(clients + 1, settings, config.old_rules()),
+            administrator: Administrator::new(clients + 1, settings, config.rules()),
             history: Vec::new(),
             checker: Checker::new(settings),
             now: 0,

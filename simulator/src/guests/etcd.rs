@@ -48,7 +48,7 @@ impl EtcdConnection {
         match action {
             GuestAction::Connect(node) if guest.scene.is_up(*node) => {
                 self.front = Front::new(guest.context.config.setup.profile());
-                if guest.context.config.old_rules().etcd_refusals {
+                if guest.context.config.rules().are_old() {
                     self.front.refuse_unknown_names();
                     guest.shared.accounts.use_legacy_refusals();
                 }
@@ -176,8 +176,7 @@ impl EtcdConnection {
                 return self.front.reply(gateway_stream, reply, now / MILLISECOND);
             }
             &Ask::Cancel(watch_id)
-                if !self.front.is_grpc()
-                    && (self.watch.is_none() || guest.context.config.old_rules().local_watch_cancel) =>
+                if !self.front.is_grpc() && (self.watch.is_none() || guest.context.config.rules().are_old()) =>
             {
                 self.cancelled.insert(watch_id);
                 let response = WatchResponse {

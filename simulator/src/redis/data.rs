@@ -7,7 +7,7 @@ use core::fmt::Write as _;
 
 use super::keyspace::{Changes, CommandResult, Db, Impact, Table, Transfer};
 use super::{Write, write_name, write_named};
-use crate::base::rules::OldRules;
+use crate::base::rules::Rules;
 use quorate::cluster::key_slot;
 use quorate::collections::SortedMap;
 use quorate::resp::Bytes;
@@ -54,7 +54,7 @@ impl Data {
     pub(super) fn run(
         &mut self,
         stamp: Stamp,
-        rules: OldRules,
+        rules: Rules,
         resp3: bool,
         name: &str,
         args: &[&[u8]],
@@ -71,7 +71,7 @@ impl Data {
             .run(name, args),
             Err(error) => (Err(error.into()), Changes::default()),
         };
-        if rules.persist_always_writes
+        if rules.are_old()
             && let ("getex", [key, option, ..], Ok(value)) = (name, args, &answer)
             && option.eq_ignore_ascii_case(b"persist")
             && value.as_bytes().is_some()
@@ -87,7 +87,7 @@ impl Data {
     }
 
     /// Executes a guest's command on a replica. `words` are the arguments of [`GUEST_WRITE`].
-    pub(super) fn replay<T: AsRef<[u8]>>(&mut self, words: &[T], rules: OldRules) {
+    pub(super) fn replay<T: AsRef<[u8]>>(&mut self, words: &[T], rules: Rules) {
         if let [stamp, name, args @ ..] = &Vec::from_iter(words.iter().map(AsRef::as_ref))[..]
             && let Ok(stamp) = saved::decode(stamp)
         {

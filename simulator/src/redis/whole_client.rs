@@ -261,7 +261,7 @@ impl RedisClient for WholeClient {
                     Some(Output::Done { reply, .. }) => outcomes.push(self.workload.fate(&reply.to_value())),
                     Some(Output::Failed { error, .. }) => {
                         if matches!(error, client::Error::Cluster(RouteError::TooManyRedirects(_)))
-                            && !context.config.old_rules().redis_clients
+                            && !context.config.rules().are_old()
                         {
                             self.workload.report_too_many_redirects(effects);
                         }
@@ -339,7 +339,7 @@ impl RedisClient for WholeClient {
 }
 
 fn new_client(mut config: client::Config, world: &Config) -> client::Client {
-    if world.old_rules().redis_clients {
+    if world.rules().are_old() {
         return client::Client::with_legacy_rules(config);
     }
     config.explains_timeouts = true;

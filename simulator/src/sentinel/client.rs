@@ -86,7 +86,7 @@ impl Client {
             seed: config.seed ^ id.wrapping_mul(0x9e37_79b9_7f4a_7c15),
             ..DiscoveryConfig::new(&group, &sentinels)
         });
-        if let (Ok(discovery), true) = (&mut discovery, config.old_rules().redis_clients) {
+        if let (Ok(discovery), true) = (&mut discovery, config.rules().are_old()) {
             discovery.use_legacy_rules();
         }
         Self {

@@ -172,7 +172,7 @@ impl SentinelConfig {
                 seed: world.seed,
                 ..quorate::replication::Config::default()
             },
-            old_rules: world.old_rules(),
+            rules: world.rules(),
             save_every: self.save_every,
             founder: master,
             follows: (id != master).then_some(master),

@@ -41,7 +41,6 @@ use crate::client::credentials::Provider;
 use crate::client::subscriptions::Subscriptions;
 use crate::cluster::{Address, SlotMap};
 use crate::random::Random;
-use legacy::LEGACY;
 use poll::OutputBuffers;
 
 /// A Redis client that does no IO, for a standalone server, Sentinel or a cluster. See the [module](crate::client) for
@@ -115,24 +114,6 @@ impl Client {
             buffers: OutputBuffers::new(config.servers.first().clone()),
             config,
         }
-    }
-
-    /// Creates a client with which the simulator's saved runs replay.
-    #[doc(hidden)]
-    pub fn with_legacy_rules(config: Config) -> Self {
-        let mut client = Self::from_config(Config {
-            recovery: LEGACY,
-            ..config
-        });
-        if let Some(cluster) = &mut client.cluster {
-            let router = cluster.routed.router_mut();
-            router.use_legacy_rules();
-            router.set_answer_timeout_ms(client.config.silence_ms);
-        }
-        if let Some(sentinels) = &mut client.sentinels {
-            sentinels.discovery.use_legacy_rules();
-        }
-        client
     }
 
     // ---- inputs

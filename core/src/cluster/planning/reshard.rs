@@ -41,17 +41,12 @@ pub fn reshard(map: &SlotMap, slots: u16, to: &str, from: &[&str]) -> Result<Vec
     Ok(moves)
 }
 
-/// Like [`reshard`] from all primaries, without its checks and its remainder. Recorded scripts of the simulator replay
-/// with these moves.
-#[doc(hidden)]
-pub fn legacy_reshard(map: &SlotMap, slots: u16, to: &str) -> Result<Vec<SlotMove>, PlanningError> {
-    let primaries = primaries(map);
-    let sources = sources(&primaries, to, &[])?;
-    Ok(first_slots(&sources, &shares(&sources, slots), to))
-}
-
 /// Returns each source once, largest first. Sources of equal size keep the given order.
-fn sources<'a>(primaries: &'a [Primary<'a>], to: &str, from: &[&str]) -> Result<Vec<&'a Primary<'a>>, PlanningError> {
+pub(crate) fn sources<'a>(
+    primaries: &'a [Primary<'a>],
+    to: &str,
+    from: &[&str],
+) -> Result<Vec<&'a Primary<'a>>, PlanningError> {
     let mut indexes = Vec::new();
     for name in from {
         let index = find(primaries, name)?;
@@ -72,7 +67,7 @@ fn sources<'a>(primaries: &'a [Primary<'a>], to: &str, from: &[&str]) -> Result<
 
 /// Returns how many slots each source contributes. Follows `clusterManagerComputeReshardTable`, including its single
 /// precision: the largest source rounds up, and the others down.
-fn shares(sources: &[&Primary<'_>], wanted: u16) -> Vec<usize> {
+pub(crate) fn shares(sources: &[&Primary<'_>], wanted: u16) -> Vec<usize> {
     let total: usize = sources.iter().map(|source| source.slots.len()).sum();
     let mut left = usize::from(wanted);
     let share = |(index, source): (usize, &&Primary<'_>)| {
@@ -87,7 +82,7 @@ fn shares(sources: &[&Primary<'_>], wanted: u16) -> Vec<usize> {
     sources.iter().enumerate().map(share).collect()
 }
 
-fn first_slots(sources: &[&Primary<'_>], counts: &[usize], to: &str) -> Vec<SlotMove> {
+pub(crate) fn first_slots(sources: &[&Primary<'_>], counts: &[usize], to: &str) -> Vec<SlotMove> {
     let mut moves = Vec::new();
     for (source, count) in sources.iter().zip(counts) {
         moves.extend(

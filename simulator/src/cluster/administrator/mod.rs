@@ -17,7 +17,7 @@ use super::config::ClusterConfig;
 use super::member::Member;
 use super::{Fact, address, machine_at};
 use crate::base::network::{Address, ConnectionIds};
-use crate::base::rules::OldRules;
+use crate::base::rules::Rules;
 use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::redis::payload::{Body, Payload};
 use crate::redis::{encode, send};
@@ -41,9 +41,9 @@ pub(crate) enum Administrator {
 }
 
 impl Administrator {
-    pub(super) fn new(id: u64, config: &ClusterConfig, rules: OldRules) -> Self {
+    pub(super) fn new(id: u64, config: &ClusterConfig, rules: Rules) -> Self {
         // The operation cannot tell the old owner first.
-        match rules.slot_plans || config.broken_rules().contains(&"old-owner-first") {
+        match rules.are_old() || config.broken_rules().contains(&"old-owner-first") {
             true => Self::Old(OldAdministrator::new(id, config).into()),
             false => Self::Current(Driver::new(id, config).into()),
         }

@@ -30,7 +30,7 @@ impl Relay {
         let first = connection_ids.last;
         connection_ids.last += STREAMS;
         let mut proxy = Proxy::new(config);
-        if context.config.old_rules().unchecked_watches {
+        if context.config.rules().are_old() {
             proxy.assume_no_authentication();
         }
         Self {

@@ -33,12 +33,12 @@ pub(crate) fn first_stored(id: u64, config: &RaftConfig) -> Stored {
 impl<S: Replicated> RaftMachine<S> {
     /// Gives a new machine the driver that the world's settings select.
     pub(crate) fn with_driver_of(mut self, world: &crate::base::config::Config) -> Self {
-        self.has_old_progress = world.old_rules().raft_progress;
+        self.has_old_progress = world.rules().are_old();
         if world.setup.has_worst_driver() {
             self.pace = Pace::Worst(Worst::new(self.seed, self.id).into());
             self.wipe();
         } else {
-            self.has_old_reads = world.old_rules().raft_reads;
+            self.has_old_reads = world.rules().are_old();
         }
         self
     }

@@ -79,7 +79,7 @@ impl Redis {
             #[cfg(feature = "lua")]
             scripts: Default::default(),
         });
-        if !self.settings.old_rules.instant_load {
+        if !self.settings.rules.are_old() {
             let date = self.date_ms(now).cast_signed();
             let of_guests: usize = self.data.tables.values().map(|table| table.count_live(date)).sum();
             let keys = self.data.keys.size() + of_guests;

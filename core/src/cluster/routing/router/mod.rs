@@ -6,6 +6,7 @@ mod expiry;
 #[cfg(feature = "client")]
 mod for_client;
 mod learning;
+mod legacy;
 mod liveness;
 mod output;
 mod redirects;

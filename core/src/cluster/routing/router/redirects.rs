@@ -27,10 +27,4 @@ impl Router {
             self.send(request, part, address, asking, now);
         }
     }
-
-    /// Follows every redirect at once, for the simulator's old rules.
-    #[doc(hidden)]
-    pub fn use_legacy_rules(&mut self) {
-        *self.never_delays_redirects = true;
-    }
 }

@@ -1,4 +1,4 @@
-//! The administrator under [old rules](crate::base::rules::OldRules::slot_plans). It runs lists of steps, which can
+//! The administrator under [old rules](crate::base::rules::Rules::Old). It runs lists of steps, which can
 //! lose keys. A failed step is retried a few times; then the plan is abandoned and the cluster is fixed later.
 
 mod plans;

@@ -1,4 +1,4 @@
-//! The administrator's plans under [old rules](crate::base::rules::OldRules::slot_plans).
+//! The administrator's plans under [old rules](crate::base::rules::Rules::Old).
 
 use alloc::vec::Vec;
 

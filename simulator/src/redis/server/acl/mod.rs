@@ -75,7 +75,7 @@ impl Redis {
 impl CommandContext<'_, '_> {
     /// Executes a subcommand of `ACL`.
     pub(super) fn acl(&mut self, name: &str, words: &[&[u8]]) -> CommandResult {
-        let has_users = !self.redis.settings.old_rules.few_server_settings;
+        let has_users = !self.redis.settings.rules.are_old();
         Ok(match (name, words.get(2..).unwrap_or_default()) {
             ("acl|whoami", _) => Value::bulk(self.client().map_or(DEFAULT_USER, Client::user_name)),
             ("acl|users", _) => array(self.users()?.into_keys().map(Value::bulk)),

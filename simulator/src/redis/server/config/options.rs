@@ -206,7 +206,7 @@ impl CommandContext<'_, '_> {
         let mut key_load_delay = self.redis.key_load_delay;
         for (alias, name, default, value) in changes {
             let invalid = |reason: String| failed(alias.as_bytes(), &reason);
-            let is_fixed = self.redis.settings.old_rules.few_server_settings
+            let is_fixed = self.redis.settings.rules.are_old()
                 && matches!(
                     name,
                     "maxmemory" | "client-output-buffer-limit" | "notify-keyspace-events"

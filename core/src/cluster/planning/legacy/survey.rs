@@ -4,8 +4,8 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::PlanningError;
 use crate::cluster::map::{ClusterNode, NodeRole, OpenWay, SlotMap};
+use crate::cluster::planning::PlanningError;
 use crate::cluster::{Address, SLOTS};
 use crate::collections::{SharedSort, SortedMap, SortedSet};
 
@@ -25,7 +25,7 @@ pub struct NodeSlots {
     pub importing: Vec<(u16, String)>,
     /// The node's key count (`CLUSTER COUNTKEYSINSLOT`, summed over all databases) for each unowned, open or doubly
     /// owned slot. Counts choose the owner, and an unlisted slot counts as 0. Given maps,
-    /// [`try_fix`](super::try_fix) also moves the keys of any other listed slot back to its owner.
+    /// [`try_fix`](crate::cluster::planning::try_fix) also moves the keys of any other listed slot back to its owner.
     pub keys: Vec<(u16, u64)>,
 }
 

@@ -1,27 +1,16 @@
-//! Atomic slot migration, which the servers carry out themselves (Valkey 9, Redis 8.4).
+//! The steps of an atomic slot migration.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::moves::{CheckedMove, check_moves};
-use super::primaries::{Primary, primaries};
-use super::{PlanningError, SlotMove, Step};
-use crate::cluster::bus::SlotSet;
+use super::step::Step;
 use crate::cluster::map::SlotMap;
-use crate::cluster::topology::Reply;
+use crate::cluster::planning::atomic::{FINAL_STATES, Servers, field};
+use crate::cluster::planning::primaries::{Primary, primaries};
+use crate::cluster::planning::{PlanningError, SlotMove};
 use crate::cluster::{Address, tag_for_slot};
 use crate::resp::Value;
-
-/// The server family, which determines the commands for atomic slot migration.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-#[cfg_attr(feature = "serde", serde(rename_all = "lowercase"))]
-pub enum Servers {
-    /// Valkey 9 or later: `CLUSTER MIGRATESLOTS`, sent to the source.
-    Valkey,
-    /// Redis 8.4 or later: `CLUSTER MIGRATION`, sent to the target.
-    Redis,
-}
 
 /// Returns the steps that migrate slots atomically, with their keys in all databases. Clients never see a partly moved
 /// slot. Moves between the same two primaries are batched.
@@ -30,7 +19,7 @@ pub enum Servers {
 /// arrive.
 ///
 /// # Errors
-/// [`PlanningError::NoSlots`], [`PlanningError::SlotOpen`], and those of [`move_slots`](super::move_slots).
+/// [`PlanningError::NoSlots`], [`PlanningError::SlotOpen`], and those of [`move_slots`](crate::cluster::planning::move_slots).
 #[deprecated(note = "use `cluster::operation`, which also waits through failures")]
 pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Vec<Step>, PlanningError> {
     let primaries = primaries(map);
@@ -110,22 +99,6 @@ pub fn migrate(map: &SlotMap, moves: &[SlotMove], servers: Servers) -> Result<Ve
     Ok(steps)
 }
 
-impl Servers {
-    /// Returns the command that starts a migration to the node with the ID `target`.
-    pub(crate) fn migration_command(self, slots: &[u16], target: &str) -> Vec<String> {
-        let (before, after) = match self {
-            Self::Redis => (["CLUSTER", "MIGRATION", "IMPORT"], None),
-            Self::Valkey => (["CLUSTER", "MIGRATESLOTS", "SLOTSRANGE"], Some(["NODE", target])),
-        };
-        let mut words = Vec::from(before.map(String::from));
-        for (first, last) in SlotSet::from_iter(slots.iter().copied()).ranges() {
-            words.extend([first.to_string(), last.to_string()]);
-        }
-        words.extend(after.into_iter().flatten().map(String::from));
-        words
-    }
-}
-
 /// Parses the reply in a [`Step::AwaitMigration`]. Returns whether the node's latest migration has succeeded and none
 /// is in progress.
 ///
@@ -182,13 +155,4 @@ pub fn migration_over(reply: &Value) -> Result<bool, PlanningError> {
             "the node lists no migration; it may have restarted".into(),
         )),
     }
-}
-
-/// The states of a finished migration.
-pub(crate) const FINAL_STATES: [&str; 5] = ["success", "completed", "failed", "cancelled", "canceled"];
-
-pub(crate) fn field<'a>(entry: &'a Value, name: &str) -> Option<&'a Value> {
-    let mut fields = entry.fields()?;
-    let found = fields.find(|(key, _)| key.as_bytes() == Some(name.as_bytes()));
-    found.map(|(_, value)| value)
 }

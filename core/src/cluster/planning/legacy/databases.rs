@@ -9,7 +9,7 @@
 
 use alloc::vec::Vec;
 
-use super::Step;
+use super::step::Step;
 
 /// Adapts a plan to the cluster's number of databases: the value of `CONFIG GET cluster-databases`, or 1 if there is no
 /// such setting.
@@ -20,7 +20,7 @@ use super::Step;
 /// | 1 | No check is needed, so the new owner gets `SETSLOT NODE` first. Clients are then never redirected back and forth (redis#7116) |
 /// | more | [`Step::MigrateKeysInDatabases`] moves the keys of every database. The old owner still checks that none is left |
 ///
-/// For a repair, set [`FixOptions::databases`](super::FixOptions::databases), which also chooses owners.
+/// For a repair, set [`FixOptions::databases`](crate::cluster::planning::FixOptions::databases), which also chooses owners.
 pub fn with_databases(steps: Vec<Step>, databases: u32) -> Vec<Step> {
     match databases {
         0 => steps,

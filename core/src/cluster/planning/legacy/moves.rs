@@ -1,26 +1,15 @@
 //! The steps that move slots key by key.
 
 use alloc::format;
-use alloc::string::{String, ToString};
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use super::primaries::{Primary, find, primaries};
-use super::{PlanningError, Step};
+use super::step::Step;
 use crate::cluster::address::Address;
 use crate::cluster::map::{ClusterNode, OpenWay, SlotMap};
+use crate::cluster::planning::primaries::{Primary, find, primaries};
+use crate::cluster::planning::{PlanningError, SlotMove};
 use crate::collections::SortedMap;
-
-/// The move of one slot from one primary to another.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
-pub struct SlotMove {
-    /// The hash slot, from 0 to 16383.
-    pub slot: u16,
-    /// The node ID of the source.
-    pub from: String,
-    /// The node ID of the target.
-    pub to: String,
-}
 
 /// **A failover during these steps can delete the slot's keys.** Returns the steps of [`move_slots`] for one slot,
 /// without its checks.
@@ -54,7 +43,7 @@ fn unchecked_move(slot: u16, from: (&Address, &str), to: (&Address, &str), other
 ///
 /// The steps move the keys of database 0. The old owner gives up a slot before the new owner claims it, and refuses
 /// while it has keys of the slot in any database. The slot then stays open, and no key is lost. Between those two steps
-/// the nodes redirect clients to each other (redis#7116). [`with_databases`](super::with_databases) avoids that on a
+/// the nodes redirect clients to each other (redis#7116). [`with_databases`](crate::cluster::planning::with_databases) avoids that on a
 /// cluster with one database, and moves all keys on one with more.
 ///
 /// Dead primaries get no commands. A primary gives up its last slot before the new owner claims it, and gets no later

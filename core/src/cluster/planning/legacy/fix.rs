@@ -4,11 +4,12 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::cmp::Reverse;
 
+use super::step::Step;
 use super::survey::{
     NodeSlots, holders_by_slot, owners_by_slot, refuse_missing_primaries, refuse_unfinished_failover, stranded_at,
     without_replicas,
 };
-use super::{PlanningError, Step, refuse_duplicates, with_databases};
+use crate::cluster::planning::{PlanningError, refuse_duplicates, with_databases};
 use crate::cluster::{SLOTS, SlotMap};
 use crate::collections::SortedMap;
 
