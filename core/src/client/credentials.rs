@@ -110,7 +110,8 @@ impl Provider {
         }
         let connection = &mut cx.connections[index];
         if !self.is_same_user {
-            (connection.last_failure, connection.socket.has_failed) = (Some(error.into()), true);
+            connection.last_failure = Some(error.into());
+            connection.socket.has_failed = true;
             return cx.connections.drain(index);
         }
         // The connection is still logged in, and the server may not have learned the new token yet.
@@ -150,7 +151,8 @@ impl Provider {
 
     /// Returns when the credentials of open connections are due for renewal.
     pub(super) fn renewal_at(&self, connections: &Connections) -> Option<u64> {
-        self.renew_at.filter(|_| connections.has_sockets())
+        let renew_at = self.renew_at?;
+        connections.has_sockets().then_some(renew_at)
     }
 
     pub(super) fn tick(&mut self, cx: &mut Context<'_>) {

@@ -98,7 +98,8 @@ fn shard_subscriber(cx: &mut Context<'_>, slot: u16, address: Option<Address>) -
     });
     existing.unwrap_or_else(|| {
         let index = cx.connections.add(Purpose::Subscriptions, address);
-        (cx.connections[index].slot, cx.connections[index].is_owner_known) = (Some(slot), is_owner_known);
+        cx.connections[index].slot = Some(slot);
+        cx.connections[index].is_owner_known = is_owner_known;
         index
     })
 }
@@ -312,7 +313,11 @@ impl Subscriptions {
         message: String,
     ) {
         let address = cx.connections[index].address.clone();
-        let refused = subscription_of(command).filter(|_| is_subscribed(&cx.connections[index], command));
+        let refused = if is_subscribed(&cx.connections[index], command) {
+            subscription_of(command)
+        } else {
+            None
+        };
         self.report(cx, refused.into_iter().collect(), &Error::Refused { address, message });
     }
 
@@ -347,14 +352,17 @@ impl Subscriptions {
         let uses_hostnames = cx.map().is_some_and(|map| map.nodes().iter().any(has_hostname));
         let unlisted = self.unlisted.iter().filter_map(|node| {
             let address = node.address.as_ref()?;
-            let hostname = node.hostname.as_ref().filter(|_| uses_hostnames);
+            let hostname = if uses_hostnames { node.hostname.as_ref() } else { None };
             Some(Address::new(hostname.unwrap_or(&address.host).as_str(), address.port))
         });
         listed.into_iter().chain(unlisted).collect()
     }
 
     fn add_primaries(&self, cx: &mut Context<'_>) {
-        for node in self.primaries(cx).into_iter().filter(|_| !self.node_local.is_empty()) {
+        if self.node_local.is_empty() {
+            return;
+        }
+        for node in self.primaries(cx) {
             if cx
                 .connections
                 .iter()
@@ -423,7 +431,10 @@ impl Subscriptions {
     /// Lets the main connection go on, once each primary has confirmed or failed.
     #[inline]
     pub(super) fn advance(&mut self, cx: &mut Context<'_>) {
-        let Some(main) = self.main.filter(|_| self.awaits_primaries) else {
+        if !self.awaits_primaries {
+            return;
+        }
+        let Some(main) = self.main else {
             return;
         };
         let nodes = || {

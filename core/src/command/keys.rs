@@ -311,7 +311,8 @@ fn migrate_keys<A: AsRef<[u8]>>(argv: &[A], keys: &mut Vec<KeyPosition>) {
     while position < argv.len() {
         let word = &argv[position];
         if is_word(word, b"KEYS") && argv[3].as_ref().is_empty() {
-            (first, end) = (position + 1, argv.len());
+            first = position + 1;
+            end = argv.len();
             break;
         }
         position += match () {

@@ -317,7 +317,9 @@ mod tests {
     #[test]
     fn a_node_has_a_drivers_defaults_with_the_worlds_address_and_timeout() {
         let mut real = NodeConfig::new(NodeId::NULL, SERVER_PORT, 7);
-        (real.announce_ip, real.node_timeout, real.trace) = (host(1), 2_000, true);
+        real.announce_ip = host(1);
+        real.node_timeout = 2_000;
+        real.trace = true;
         assert_eq!(ClusterConfig::default().node(1, NodeId::NULL, 7), real);
     }
 }

@@ -144,7 +144,8 @@ impl Member {
         let seed = self.seed ^ (self.id << 16 | self.starts).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         if self.starts > 1 && redis.file().is_none() {
             self.name = name(self.id, self.starts);
-            (self.voted, self.asked) = (0, 0);
+            self.voted = 0;
+            self.asked = 0;
         }
         let config = self.config.node(self.id, self.name, seed);
         let node = match redis.file() {
@@ -164,7 +165,8 @@ impl Member {
         redis.follow(node.master().and_then(|master| machine(&master)));
         redis.in_cluster = true;
         redis.start(now, effects)?;
-        (self.ticked, self.running_since) = (now, now);
+        self.ticked = now;
+        self.running_since = now;
         self.process = Some(Process {
             node,
             links: SortedMap::new(),
@@ -560,7 +562,7 @@ impl Member {
             let before = self.process.as_ref().map_or(0, |process| process.waiting.len());
             self.serve(redis, now, effects);
             let is_migrating = self.process.as_ref().is_some_and(|it| it.migration.is_some());
-            let gate = self.gate().filter(|_| !is_migrating);
+            let gate = if is_migrating { None } else { self.gate() };
             let served = gate.is_some() && redis.serve_guests(gate, now, effects);
             if !served && self.process.as_ref().map_or(0, |process| process.waiting.len()) == before {
                 return;

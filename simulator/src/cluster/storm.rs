@@ -72,7 +72,8 @@ fn resharding(mut draw: Draw, mut config: Config) -> Storm {
     };
     settings.spares = 1;
     let (masters, spare) = (settings.masters, settings.machines());
-    (config.keys, config.think) = (draw.pick(&[2, 4]), draw.pick(&[10, 40]) * MILLISECOND);
+    config.keys = draw.pick(&[2, 4]);
+    config.think = draw.pick(&[10, 40]) * MILLISECOND;
     let words = ["cluster", "meet", "10.0.0.1", "6379"].map(ToString::to_string).into();
     let mut actions = Vec::from([(
         0,

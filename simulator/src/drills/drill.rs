@@ -250,10 +250,11 @@ impl World {
         let has_work =
             recovery.seen.has_late_error || (recovery.seen.successes == 0 && left.count() >= MIN_REQUESTS_LEFT);
         let is_idle = recovery.downtime().is_none() && !recovery.awaits_redirect && has_work;
-        recovery
-            .ready_at
-            .filter(|_| is_idle)
-            .map(|ready_at| self.now() - ready_at)
+        if is_idle {
+            Some(self.now() - recovery.ready_at?)
+        } else {
+            None
+        }
     }
 
     /// Judges the run of a world that a drill has planned, without `repeat` and `report`.

@@ -83,14 +83,15 @@ impl World {
         // A short fault tests retries, and a long one causes a failover.
         let most = if random.below(2) == 0 { 15 } else { 150 };
         let until = from + (1 + random.below(most)) * STEP;
-        let node = match target.filter(|_| !hits_any) {
-            Some(target) => target.node,
-            None => self.any_machine(random),
+        let node = match target {
+            Some(target) if !hits_any => target.node,
+            _ => self.any_machine(random),
         };
         // A second move could begin before the nodes agree on the first, which no administrator's tool allows.
-        let slot_move = target
-            .filter(|_| nth == 0 && moves_slot)
-            .and_then(|target| self.slot_move(*target, random));
+        let slot_move = match target {
+            Some(target) if nth == 0 && moves_slot => self.slot_move(*target, random),
+            _ => None,
+        };
         let [begins, ends] = slot_move.unwrap_or_else(|| self.fault_on(node, random));
         Vec::from([(from, format!("{trigger}{begins}")), (until, trigger + &ends)])
     }

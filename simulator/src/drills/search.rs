@@ -214,10 +214,8 @@ impl FaultSearch {
     fn shrink(&mut self) {
         let faults = self.smallest_faults();
         let fewer = (0..faults.len()).map(|index| [&faults[..index], &faults[index + 1..]].concat());
-        (self.queued, self.phase) = (
-            fewer.filter(|fewer| !self.dismissed.contains(fewer)).collect(),
-            Phase::Shrinking,
-        );
+        self.queued = fewer.filter(|fewer| !self.dismissed.contains(fewer)).collect();
+        self.phase = Phase::Shrinking;
         if self.queued.is_empty() {
             self.confirm();
         }
@@ -322,10 +320,11 @@ impl World {
             return Some("the option strict needs Redis servers; etcd's writes are not counted".into());
         }
         let guests = &self.engine.guests;
-        let own_incident = guests
-            .incident
-            .as_ref()
-            .filter(|_| count == 0 && guests.drill.is_none());
+        let own_incident = if count == 0 && guests.drill.is_none() {
+            guests.incident.as_ref()
+        } else {
+            None
+        };
         let stopped =
             own_incident.and_then(|incident| Some(format!("the incident has stopped: {}", incident.error.as_ref()?)));
         let harm = is_strict.then(|| self.write_counts()).and_then(describe_write_counts);

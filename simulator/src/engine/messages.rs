@@ -141,7 +141,7 @@ impl Engine {
         if let Some(flight) = self.network.take(id) {
             self.schedule_successor(&flight);
             let Flight { from, to, payload, .. } = flight;
-            let reset = payload.reset().filter(|_| why == Loss::Down);
+            let reset = if why == Loss::Down { payload.reset() } else { None };
             let (kind, reported) = (payload.kind(), payload.is_reported());
             let message = Some(id);
             self.record(

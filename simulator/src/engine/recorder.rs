@@ -80,7 +80,8 @@ impl Recorder {
             let count = self.kept - limit / 2;
             self.events.drain(..count);
             self.events.shrink_to(limit.next_power_of_two());
-            (self.dropped, self.kept) = (self.dropped + count, self.kept - count);
+            self.dropped += count;
+            self.kept -= count;
         }
     }
 
@@ -119,7 +120,8 @@ impl Recorder {
     /// Moves to the position of a checkpoint. If the events around it are not here, recording starts again from there.
     pub(crate) fn restore(&mut self, position: usize) {
         if !(self.dropped..=self.dropped + self.events.len()).contains(&position) {
-            (self.events, self.dropped) = (Vec::new(), position);
+            self.events = Vec::new();
+            self.dropped = position;
         }
         self.seek(position);
     }

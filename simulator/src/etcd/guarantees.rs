@@ -104,7 +104,10 @@ impl ClientGuarantees {
 
     /// Checks, after an input to a client, that it does not act on a token whose key was deleted too long ago.
     pub(super) fn check_stale_token(&self, client: &Client, now: Time) -> Option<Finding> {
-        let token = client.holds().filter(|_| client.may_act(now / MILLISECOND))?;
+        let token = client.holds()?;
+        if !client.may_act(now / MILLISECOND) {
+            return None;
+        }
         let since = now - *self.deleted_at.get(&token)?;
         (since > self.max_unaware + MILLISECOND).then(|| {
             let message = Message::new(

@@ -214,7 +214,7 @@ impl Checker {
             .iter()
             .filter(same_queue)
             .find_map(|other| Some((other.id, other.holds()?)));
-        let other = other.filter(|_| !ours.is_empty());
+        let other = if ours.is_empty() { None } else { other };
         let message = match other {
             _ if first != client => Message::new(
                 "shared-token",

@@ -99,7 +99,9 @@ impl Member {
         self.streams.clear();
         self.reads.clear();
         self.delays.crash();
-        (self.leader_term, self.lead, self.leaderless) = (0, 0, 0);
+        self.leader_term = 0;
+        self.lead = 0;
+        self.leaderless = 0;
     }
 
     pub(super) fn tick(&mut self, raft: &mut RaftMachine<Keys>, now: Time, effects: &mut Effects) {

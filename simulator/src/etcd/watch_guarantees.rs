@@ -213,9 +213,14 @@ impl ReferenceStore {
             false => None,
         });
         // After a relist, the watch must also resume without a gap.
-        (received.last, received.lost) = (received.last.max(revision), relisted);
+        received.last = received.last.max(revision);
+        received.lost = relisted;
         self.received.insert(client, received);
-        violation.filter(|_| revision >= self.store.compact_revision())
+        if revision >= self.store.compact_revision() {
+            violation
+        } else {
+            None
+        }
     }
 
     fn check_notification(&self, client: u64, received: &Received, revision: i64, events: &[Event]) -> Option<Finding> {

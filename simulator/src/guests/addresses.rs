@@ -158,7 +158,8 @@ impl RecordedPorts {
             "replicaof" | "slaveof" | "failover" => {
                 for index in 2..argv.len() {
                     if let Some(node) = self.node_at(&text(&argv[index - 1]), &text(&argv[index])) {
-                        (argv[index - 1], argv[index]) = (host(node).into(), SERVER_PORT.to_string().into());
+                        argv[index - 1] = host(node).into();
+                        argv[index] = SERVER_PORT.to_string().into();
                     }
                 }
             }
@@ -174,7 +175,10 @@ impl RecordedPorts {
     }
 
     fn node_at(&self, host: &str, port: &str) -> Option<u64> {
-        let port: u16 = port.parse().ok().filter(|_| [LOOPBACK, "localhost"].contains(&host))?;
+        if ![LOOPBACK, "localhost"].contains(&host) {
+            return None;
+        }
+        let port: u16 = port.parse().ok()?;
         Some(self.ports.iter().position(|known| *known == port)? as u64 + 1)
     }
 

@@ -131,7 +131,10 @@ pub(super) struct GuestContext<'a> {
 impl GuestContext<'_> {
     pub(super) fn emit(&mut self, output: GuestOutput) {
         let is_half_open = self.shared.sockets.half_open.contains(&self.number);
-        let Some(outputs) = self.shared.outputs.as_mut().filter(|_| !is_half_open) else {
+        if is_half_open {
+            return;
+        }
+        let Some(outputs) = self.shared.outputs.as_mut() else {
             return;
         };
         // The host accepts connections for a paused process.

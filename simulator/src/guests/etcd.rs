@@ -202,7 +202,8 @@ impl EtcdConnection {
             _ => self.watch.get_or_insert_with(|| (open(guest), gateway_stream)).0,
         };
         if ask == Ask::Close {
-            (self.watch, self.cancelled) = Default::default();
+            self.watch = None;
+            self.cancelled = SortedSet::new();
             guest.shared.streams.remove(&stream);
         }
         send(
@@ -241,12 +242,10 @@ fn about(path: &str, body: &[u8], guest: &mut GuestContext<'_>) -> Reply {
         None => format!("http://{}:2379", crate::redis::host(node)),
     };
     let mut about = About::default();
-    (about.leader, about.members) = (
-        leader,
-        (1..=guest.context.config.setup.machines())
-            .map(|node| (node, url(node)))
-            .collect(),
-    );
+    about.leader = leader;
+    about.members = (1..=guest.context.config.setup.machines())
+        .map(|node| (node, url(node)))
+        .collect();
     let Served { status, body } = guest.shared.accounts.serve_about(&about, store, path, body);
     Reply::Other { status, body }
 }

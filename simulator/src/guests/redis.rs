@@ -120,7 +120,9 @@ impl RedisConnection {
             (_, Some(queued)) => queued.push(argv.clone()),
             _ => {}
         }
-        if let Some(name) = guest.shared.master_name.as_ref().filter(|_| is_sentinel(guest)) {
+        if is_sentinel(guest)
+            && let Some(name) = guest.shared.master_name.as_ref()
+        {
             master_name::in_command(&mut argv, name.as_bytes());
         }
         self.sent += 1;
@@ -214,7 +216,9 @@ impl RedisConnection {
     fn emit_value(&self, value: &Value, names_machines: bool, guest: &mut GuestContext<'_>) {
         let mut announced =
             (names_machines || is_sentinel(guest)).then(|| guest.shared.ports.announce(value, guest.node));
-        if let Some(name) = guest.shared.master_name.as_ref().filter(|_| is_sentinel(guest)) {
+        if is_sentinel(guest)
+            && let Some(name) = guest.shared.master_name.as_ref()
+        {
             announced = announced.map(|value| master_name::in_reply(&value, name.as_bytes()));
         }
         let announced = announced.or_else(|| guest.shared.ports.announce_in_transaction(value, guest.node));
@@ -234,7 +238,10 @@ impl RedisConnection {
     }
 
     fn stays_open(&self, guest: &mut GuestContext<'_>) -> bool {
-        let Some(protocol_error) = self.protocol_error.as_ref().filter(|_| self.pending.is_empty()) else {
+        if !self.pending.is_empty() {
+            return true;
+        }
+        let Some(protocol_error) = self.protocol_error.as_ref() else {
             return true;
         };
         self.emit_value(&error(protocol_error), false, guest);

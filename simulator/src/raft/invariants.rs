@@ -184,7 +184,8 @@ impl Checker {
         let shadow = &mut self.nodes[position];
         let before = core::mem::replace(&mut shadow.commit, hard.commit);
         let became_leader = is_leader && !(shadow.is_leader && shadow.term == hard.term);
-        (shadow.is_leader, shadow.term) = (is_leader, hard.term);
+        shadow.is_leader = is_leader;
+        shadow.term = hard.term;
         let known_last = shadow.last();
         if hard.commit < before || hard.commit > last.index {
             let message = Message::new(

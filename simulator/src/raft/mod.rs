@@ -401,7 +401,8 @@ impl<S: Replicated> RaftMachine<S> {
             let index = hard_state.commit;
             effects.record(|| What::Committed { node: id, index });
         }
-        (self.soft_state, self.hard_state) = (soft_state, hard_state);
+        self.soft_state = soft_state;
+        self.hard_state = hard_state;
     }
 
     /// Takes a snapshot if the log has outgrown the last one, which keeps the total time linear. `slowest` is the
@@ -423,10 +424,10 @@ impl<S: Replicated> RaftMachine<S> {
             return;
         };
         let index = self.applied;
-        let Some(term) = node
-            .term_at(index)
-            .filter(|_| index > self.disk.snapshot_index().max(1))
-        else {
+        if index <= self.disk.snapshot_index().max(1) {
+            return;
+        }
+        let Some(term) = node.term_at(index) else {
             return;
         };
         let snapshot = Snapshot {
@@ -460,7 +461,8 @@ impl<S: Replicated> RaftMachine<S> {
             return;
         };
         let mut status = node.status();
-        (status.election_elapsed, status.election_timeout) = (0, 0);
+        status.election_elapsed = 0;
+        status.election_timeout = 0;
         status.votes = sorted(status.votes);
         let entries = node.entries(status.first_index, status.last.index + 1);
         let _ = write!(into, "{status:?} {entries:?}");

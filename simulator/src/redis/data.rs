@@ -80,7 +80,9 @@ impl Data {
             changed = Changes::write(key);
         }
         self.tables.retain(|_, table| !table.is_empty());
-        if let Some(key) = changed.first().filter(|_| changed.impact >= Impact::Write) {
+        if changed.impact >= Impact::Write
+            && let Some(key) = changed.first()
+        {
             self.add_write(stamp.write, String::from_utf8_lossy(key).into());
         }
         (answer, changed)
@@ -243,7 +245,8 @@ impl Data {
         let mut data = Self::default();
         let with_guests = bytes.strip_prefix(&[GUEST_MARKER]);
         if let Some(Ok((keys, writes, tables))) = with_guests.map(saved::decode::<(_, Vec<(Write, Arc<str>)>, _)>) {
-            (data.keys, data.tables) = (keys, tables);
+            data.keys = keys;
+            data.tables = tables;
             writes.into_iter().for_each(|(write, key)| data.add_write(write, key));
             return data;
         }

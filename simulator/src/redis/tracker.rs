@@ -201,7 +201,8 @@ impl WriteTracker {
             }
         }
         self.ledger.gone(NO_SERVER, now / MILLISECOND);
-        (self.losses, self.lost) = (self.ledger.losses().len(), self.ledger.lost().collect());
+        self.losses = self.ledger.losses().len();
+        self.lost = self.ledger.lost().collect();
     }
 
     fn ledgers(&mut self) -> impl Iterator<Item = &mut Ledger> {

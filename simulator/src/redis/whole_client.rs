@@ -154,7 +154,9 @@ impl WholeClient {
         config.servers = servers;
         config.seed = world.seed ^ id.wrapping_mul(0x9e37_79b9_7f4a_7c15);
         // A command may outlast a server that does not answer.
-        (config.connect_timeout_ms, config.silence_ms, config.timeout_ms) = (timeout_ms, timeout_ms, 8 * timeout_ms);
+        config.connect_timeout_ms = timeout_ms;
+        config.silence_ms = timeout_ms;
+        config.timeout_ms = 8 * timeout_ms;
         Self {
             workload: Workload::new(id, world),
             clients: SortedMap::from_iter([(None, new_client(config.clone(), world))]),
@@ -247,7 +249,8 @@ impl RedisClient for WholeClient {
                             let argv = request.args().map(Bytes::from).collect();
                             send(Address::Node(outbound.to), *connection, Body::Command(argv), effects);
                         }
-                        (self.target, self.attempts) = (outbound.to, self.attempts + 1);
+                        self.target = outbound.to;
+                        self.attempts += 1;
                     }
                     Some(Output::Close { link }) => {
                         let end = (client_key, link);

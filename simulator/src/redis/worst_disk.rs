@@ -62,7 +62,8 @@ impl WorstDisk {
     /// Drops all pending reports. Returns the unsynced file that reached the disk, if one did.
     pub(crate) fn crash(&mut self, torn: bool) -> Option<String> {
         self.unreported.clear();
-        self.unsynced.take().filter(|_| torn && self.toss())
+        let write = self.unsynced.take()?;
+        (torn && self.toss()).then_some(write)
     }
 
     /// Asks for a crash and a quick restart, with a chance of one in `odds`.

@@ -175,7 +175,8 @@ impl History {
             return Some(Found::new(Invariant::Linearizable, &[], 0, 0, message));
         }
         if all_done {
-            (register.states, register.window) = (Vec::with_capacity(search.states.len()), Vec::new());
+            register.states = Vec::with_capacity(search.states.len());
+            register.window = Vec::new();
             register.states.extend(search.states);
         } else if register.window.len() >= register.shorten_at
             && register

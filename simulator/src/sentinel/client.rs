@@ -171,7 +171,9 @@ impl Client {
             None => match self.master {
                 Some(connection) => connection,
                 None => {
-                    if let Some(discovery) = self.discovery.as_mut().filter(|_| !self.is_resolving) {
+                    if !self.is_resolving
+                        && let Some(discovery) = self.discovery.as_mut()
+                    {
                         self.is_resolving = discovery.request(ReadPreference::Primary, millis(context.now)).is_ok();
                     }
                     return;

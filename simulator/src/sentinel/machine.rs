@@ -218,7 +218,11 @@ impl SentinelMachine {
             lookups: Vec::new(),
             started_at: now,
         });
-        self.fault_free = FaultFree::new(self.config.down_after, now).filter(|_| self.starts == 1);
+        self.fault_free = if self.starts == 1 {
+            FaultFree::new(self.config.down_after, now)
+        } else {
+            None
+        };
         self.process_outputs(now, effects);
         Ok(())
     }
@@ -381,14 +385,14 @@ impl SentinelMachine {
             }
             Body::Command(mut argv) => match process.peers.get_mut(&connection) {
                 Some(peer) => {
-                    let group = argv
-                        .get(2)
-                        .filter(|_| kind == ASK)
-                        .and_then(|host| node_at(&text(host)));
+                    let group = match argv.get(2) {
+                        Some(host) if kind == ASK => node_at(&text(host)),
+                        _ => None,
+                    };
                     let group = group
                         .and_then(|node| node.checked_sub(1))
                         .map(|node| node / self.config.servers);
-                    let password = self.password.as_ref().filter(|_| from == GUESTS);
+                    let password = if from == GUESTS { self.password.as_ref() } else { None };
                     let refusal = password.and_then(|password| peer.login.check(&mut argv, password).err());
                     if refusal.is_some() {
                         // The refusal replaces this reply, and so stays behind those that wait for the disk.
@@ -660,9 +664,11 @@ mod tests {
     fn a_sentinel_has_a_drivers_defaults_with_the_worlds_address_and_timeouts() {
         let simulated = SentinelMachine::new(4, &Config::default(), &SentinelConfig::default()).core_config();
         let mut master = MasterConfig::new(&group_name(0), &host(1), SERVER_PORT, 2);
-        (master.down_after, master.failover_timeout) = (3_000, 10_000);
+        master.down_after = 3_000;
+        master.failover_timeout = 10_000;
         let mut real = CoreConfig::new(&simulated.id, simulated.seed);
-        (real.ip, real.masters) = (host(4), Vec::from([master]));
+        real.ip = host(4);
+        real.masters = Vec::from([master]);
         assert_eq!(simulated, real);
     }
 }

@@ -24,7 +24,9 @@ impl World {
         let mut named = self.engine.named;
         let mut text = with_numbers(&words, |role| {
             let last = &mut named[role as usize];
-            *last = last.filter(|_| ends_fault).or_else(|| self.machine_with(role));
+            if !ends_fault || last.is_none() {
+                *last = self.machine_with(role);
+            }
             *last
         })?;
         if let Some(Ok(alone)) = text.strip_prefix("isolate ").map(node) {

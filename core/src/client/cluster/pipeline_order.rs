@@ -51,7 +51,8 @@ impl Pipeline {
     fn start(&mut self, runs_alone: bool) -> bool {
         let can_start = self.routed == 0 || !(runs_alone || self.is_exclusive || self.is_strict);
         if can_start {
-            (self.routed, self.is_exclusive) = (self.routed + 1, runs_alone);
+            self.routed += 1;
+            self.is_exclusive = runs_alone;
         }
         can_start
     }

@@ -116,7 +116,8 @@ impl Routed {
         }
         let send = self.router.reserve_send();
         if self.unregistered.is_empty() {
-            (self.first_send, self.earliest_deadline) = (send, u64::MAX);
+            self.first_send = send;
+            self.earliest_deadline = u64::MAX;
         }
         self.earliest_deadline = self.earliest_deadline.min(pending.deadline);
         self.unregistered_count += 1;

@@ -133,7 +133,9 @@ impl Topology {
         let map = SlotMap::from_slots(reply, node)
             .ok()
             .filter(|map| !map.nodes().is_empty())?;
-        (self.candidates, self.deadline, self.refusal) = Default::default();
+        self.candidates = VecDeque::new();
+        self.deadline = None;
+        self.refusal = None;
         self.ended_at = now;
         self.refresh_at = (config.refresh_ms > 0).then(|| now.saturating_add(config.refresh_ms));
         Some(map)

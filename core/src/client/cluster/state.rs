@@ -282,10 +282,10 @@ impl Cluster {
     /// Returns the error of a request, marked if other commands of its pipeline may have run or may still run.
     pub(crate) fn pipeline_error(&self, pending: &PendingRequest, error: Error, connections: &Connections) -> Error {
         // Without a map, no command was sent.
-        let Some(first) = pending
-            .pipeline()
-            .filter(|_| !error.may_be_done() && !self.map().nodes().is_empty())
-        else {
+        if error.may_be_done() || self.map().nodes().is_empty() {
+            return error;
+        }
+        let Some(first) = pending.pipeline() else {
             return error;
         };
         let may_be_own = |(connection, send): (&Connection, &PendingRequest)| {

@@ -243,7 +243,7 @@ impl RequestQueue {
     }
 
     pub(crate) fn next_deadline(&self) -> Option<u64> {
-        self.next_deadline.filter(|_| !self.is_empty())
+        if self.is_empty() { None } else { self.next_deadline }
     }
 
     /// Returns the number of bytes of commands without a reply.
@@ -300,7 +300,8 @@ impl RequestQueue {
     /// Takes the first request from its caller, but leaves it in the queue. Returns its command.
     pub(crate) fn detach_first(&mut self) -> Option<Vec<u8>> {
         let first = self.pending.front_mut()?;
-        (first.request, first.deadline) = (INTERNAL, u64::MAX);
+        first.request = INTERNAL;
+        first.deadline = u64::MAX;
         Some(self.bytes(self.first()?).to_vec())
     }
 
@@ -377,7 +378,8 @@ impl RequestQueue {
     fn abandon(&mut self, index: usize) {
         let is_sent = self.is_sent(&self.pending[index]);
         let pending = &mut self.pending[index];
-        (pending.request, pending.deadline) = (INTERNAL, if is_sent { u64::MAX } else { 0 });
+        pending.request = INTERNAL;
+        pending.deadline = if is_sent { u64::MAX } else { 0 };
         if !is_sent {
             self.cancelled += pending.end - pending.start;
         }
@@ -407,7 +409,8 @@ impl RequestQueue {
     pub(crate) fn pop(&mut self) {
         let Some(first) = self.pending.pop_front() else { return };
         if self.starts.len() > 2 * self.pending.len() {
-            (self.starts, self.indexed) = Default::default();
+            self.starts = SortedMap::new();
+            self.indexed = 0;
         }
         if self.pending.is_empty() {
             self.start = self.end();

@@ -272,7 +272,9 @@ impl Connection {
     /// Asks the driver to close the socket. Returns whether there was one.
     pub(crate) fn close_socket(&self, outbox: &mut Outbox) -> bool {
         let socket = &self.socket;
-        outbox.extend(socket.link.filter(|_| !socket.is_closed).map(Queued::Close));
+        if !socket.is_closed {
+            outbox.extend(socket.link.map(Queued::Close));
+        }
         socket.link.is_some()
     }
 
@@ -321,7 +323,8 @@ impl Connection {
 
     /// Removes the first request after its final reply.
     pub(crate) fn pop(&mut self) {
-        (self.silence_timeouts, self.peer_closes) = (0, 0);
+        self.silence_timeouts = 0;
+        self.peer_closes = 0;
         if self.socket.queued.count > 0 {
             self.socket.queued = QueuedReplies::default();
         }

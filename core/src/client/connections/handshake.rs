@@ -180,7 +180,9 @@ impl Handshake {
             return HandshakeStatus::Busy(without_arguments(reply.as_bytes().unwrap_or_default()));
         }
         let step = self.steps.pop_front();
-        if let Some(error) = reply.as_bytes().filter(|_| reply.is_error()) {
+        if reply.is_error()
+            && let Some(error) = reply.as_bytes()
+        {
             let is = |prefixes: &[&[u8]]| prefixes.iter().any(|prefix| error.starts_with(prefix));
             let message = || without_arguments(error);
             let is_login = matches!(step, Some(Step::Hello | Step::Auth));

@@ -211,7 +211,8 @@ impl Connections {
         };
         // It must not time out as idle before the next one is there to take over the record of its writes.
         self.all[index].last_activity = now;
-        (self.all[next].purpose, self.all[next].retries) = (purpose, core::mem::take(&mut self.all[index].retries));
+        self.all[next].purpose = purpose;
+        self.all[next].retries = core::mem::take(&mut self.all[index].retries);
         for (pending, bytes) in self.all[index].queue.take_unsent() {
             self.push(next, pending, now, |buffer| buffer.extend(bytes));
         }
@@ -296,7 +297,8 @@ impl Connections {
     /// Gives a connection a new link, and returns it.
     pub(crate) fn connect(&mut self, index: usize, deadline: u64) -> u64 {
         self.last_link += 1;
-        (self.all[index].socket.link, self.all[index].state) = (Some(self.last_link), State::Connecting { deadline });
+        self.all[index].socket.link = Some(self.last_link);
+        self.all[index].state = State::Connecting { deadline };
         self.links.insert(self.last_link, index);
         self.last_link
     }
@@ -321,7 +323,9 @@ impl Connections {
         let connection = &mut self.all[to];
         // Its queue may already hold a scan's `INFO`.
         socket.server_id = core::mem::take(&mut connection.socket.server_id);
-        (connection.socket, connection.address, connection.last_received) = (socket, address, last_received);
+        connection.socket = socket;
+        connection.address = address;
+        connection.last_received = last_received;
         self.schedule(to);
     }
 
@@ -367,7 +371,8 @@ impl Connections {
         };
         let can_wait = !connection.is_established() && !connection.queue.is_empty() && self.all.iter().any(is_open);
         if can_wait {
-            (self.all[index].failures, self.all[index].skips_hello) = (1, false);
+            self.all[index].failures = 1;
+            self.all[index].skips_hello = false;
             self.enqueue(index, Some(soft_deadline(config, now)));
         }
         can_wait
@@ -429,7 +434,7 @@ impl Connections {
             } else {
                 full.push(connection.address.clone());
                 self.all[index].state = State::Queued {
-                    until: until.filter(|_| !is_due),
+                    until: if is_due { None } else { until },
                 };
             }
         }

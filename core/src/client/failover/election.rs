@@ -121,7 +121,8 @@ impl Election {
         };
         let turn = cx.config.seed.wrapping_add(watch.unanswered);
         let replica = cx.map().and_then(|map| replica_of(map, &watch.primary, turn));
-        let Some(replica) = replica.filter(|_| cx.now <= watch.until) else {
+        let replica = if cx.now <= watch.until { replica } else { None };
+        let Some(replica) = replica else {
             self.0 = None;
             return;
         };
@@ -152,7 +153,9 @@ impl Election {
         watch.unanswered = watch.unanswered.saturating_sub(1);
         if watch.clients.is_none() {
             let clients = reply.as_bytes().and_then(|info| field(info, "connected_clients:"));
-            (watch.clients, watch.next_at, watch.next_report_at) = (clients.or(Some(ASSUMED_CLIENTS)), now, now);
+            watch.clients = clients.or(Some(ASSUMED_CLIENTS));
+            watch.next_at = now;
+            watch.next_report_at = now;
             return false;
         }
         let has_changed = match reply.as_bytes() {

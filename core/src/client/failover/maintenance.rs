@@ -147,7 +147,8 @@ impl Maintenance {
         let Some(due) = self.moving.as_mut().filter(is_due) else {
             return;
         };
-        (due.replace_at, due.last_old_link) = (None, cx.connections.last_link());
+        due.replace_at = None;
+        due.last_old_link = cx.connections.last_link();
         for index in 0..cx.connections.len() {
             if self.is_on_old_endpoint(&cx.connections[index])
                 && !matches!(cx.connections[index].purpose, Purpose::Session(_))

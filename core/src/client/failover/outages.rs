@@ -53,7 +53,8 @@ impl Outages {
     /// Forgets all outages if the driver has paused.
     fn notice_pause(&mut self, now: u64) {
         if self.next_tick_ms().is_some_and(|at| now.saturating_sub(at) > PAUSE_MS) {
-            (self.all, self.resumed_at) = (SortedMap::new(), Some(now));
+            self.all = SortedMap::new();
+            self.resumed_at = Some(now);
         }
     }
 

@@ -174,7 +174,8 @@ impl Sentinels {
                         Address::new(host, address.port),
                     );
                     // Discovery reads the replies of sentinels as RESP2.
-                    (cx.connections[index].skips_hello, cx.connections[index].down_since) = (is_sentinel, cx.now);
+                    cx.connections[index].skips_hello = is_sentinel;
+                    cx.connections[index].down_since = cx.now;
                     self.links.insert(link, index);
                     return Some(Discovered::Connect(index));
                 }
@@ -193,7 +194,8 @@ impl Sentinels {
                     }
                 }
                 Output::Resolved { request, link, .. } => {
-                    (self.refusal, self.last_failure) = (None, None);
+                    self.refusal = None;
+                    self.last_failure = None;
                     let waiting = self.waiting.remove(&request);
                     if let (Some(to), Some(&from)) = (waiting, self.links.get(&link)) {
                         cx.connections[from].socket.discovery_link = Some(link);

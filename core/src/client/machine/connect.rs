@@ -71,8 +71,10 @@ impl Client {
             Admission::Reuse(idle) => {
                 self.move_socket(idle, index);
                 let connection = &mut self.connections[index];
-                (connection.state, connection.last_activity) = (State::Ready, self.now);
-                (connection.failures, connection.last_failure) = (0, None);
+                connection.state = State::Ready;
+                connection.last_activity = self.now;
+                connection.failures = 0;
+                connection.last_failure = None;
             }
             Admission::Connect if self.sentinels.is_some() => {
                 self.feed_discovery(|sentinels, cx| sentinels.request(cx, index));
@@ -220,11 +222,9 @@ impl Client {
             }
             // The server may just have been down when `HELLO` was sent, and RESP2 would change the reply types.
             HandshakeStatus::Done if connection.skips_hello && !connection.has_retried_hello && !is_discovery => {
-                (
-                    connection.skips_hello,
-                    connection.has_retried_hello,
-                    connection.failures,
-                ) = (false, true, 0);
+                connection.skips_hello = false;
+                connection.has_retried_hello = true;
+                connection.failures = 0;
                 self.connections.was_connected = true;
                 self.close(index);
             }
@@ -261,8 +261,10 @@ impl Client {
         self.connections.was_connected |= self.connections[index].purpose != Purpose::Direct;
         let connection = &mut self.connections[index];
         let level = if connection.was_lost { Level::Info } else { Level::Debug };
-        (connection.socket.is_announced, connection.was_lost) = (true, false);
-        (connection.failures, connection.last_failure) = (0, None);
+        connection.socket.is_announced = true;
+        connection.was_lost = false;
+        connection.failures = 0;
+        connection.last_failure = None;
         connection.last_activity = self.now;
         // A session would not survive a reconnect, so it keeps its old credentials, as open sessions do.
         let is_outdated = connection.socket.handshake.credentials_version != self.provider.version();

@@ -158,10 +158,8 @@ impl Client {
             let own = self.connections.dedicated();
             self.identify_server_for(own, pending.request);
             if is_proxy {
-                (
-                    self.connections[own].skips_hello,
-                    self.connections[own].has_retried_hello,
-                ) = (true, true);
+                self.connections[own].skips_hello = true;
+                self.connections[own].has_retried_hello = true;
                 let ping = PendingRequest {
                     is_fence: true,
                     ..PendingRequest::internal(RequestKind::Ping)
@@ -225,9 +223,10 @@ impl Client {
             let address = address.clone();
             let error = match error {
                 _ if was_sent => Error::unknown(pending.name, address),
-                _ if is_session && will_reconnect => self
-                    .config
-                    .with_cause(Error::SessionLost(address), cause.clone().filter(|_| !was_established)),
+                _ if is_session && will_reconnect => {
+                    let cause = if was_established { None } else { cause.clone() };
+                    self.config.with_cause(Error::SessionLost(address), cause)
+                }
                 Some(error) => error.clone(),
                 None => self.config.with_cause(Error::Unreachable(address), cause.clone()),
             };
@@ -341,7 +340,9 @@ impl Client {
                 (INTERNAL, _) | (_, None) => self.fail(&send, Error::unknown(send.name, node.clone())),
                 (id, Some(cluster)) => {
                     let name = cluster.lost(id, was_sent, &self.config, self.now);
-                    resent.extend(name.filter(|_| was_sent || send.may_have_run));
+                    if was_sent || send.may_have_run {
+                        resent.extend(name);
+                    }
                 }
             }
         }

@@ -71,7 +71,10 @@ impl Client {
     /// Returns the error for a cluster's node that is down, unless the map is so old that it may have missed a
     /// failover.
     pub(super) fn node_outage(&mut self, node: &Address) -> Option<Error> {
-        let cluster = self.cluster.as_ref().filter(|_| !self.outages.is_empty())?;
+        if self.outages.is_empty() {
+            return None;
+        }
+        let cluster = self.cluster.as_ref()?;
         let error = self.outages.refuse(&Target::Node(node.clone()), self.now)?;
         cluster.topology.is_recent(self.now).then_some(error)
     }

@@ -161,7 +161,8 @@ impl Client {
         self.now = now;
         let index = self.connections.index_of(link)?;
         let connection = &mut self.connections[index];
-        (connection.last_activity, connection.last_received) = (now, now);
+        connection.last_activity = now;
+        connection.last_received = now;
         connection.socket.kept_until = None;
         connection.socket.decoder.feed(bytes);
         self.connections.schedule(index);

@@ -83,12 +83,11 @@ impl Client {
                     let socket = &self.connections[index].socket;
                     let reply = socket.decoder.last().next()?;
                     if let Some(cache) = &mut self.cache {
-                        match socket
-                            .link
-                            .filter(|_| socket.handshake.is_tracking && !reply.is_error())
-                        {
-                            Some(link) => cache.replied(request, link, &reply),
-                            None => cache.cancel(request),
+                        match socket.link {
+                            Some(link) if socket.handshake.is_tracking && !reply.is_error() => {
+                                cache.replied(request, link, &reply);
+                            }
+                            _ => cache.cancel(request),
                         }
                     }
                     self.requests.references.remove(request);
@@ -256,7 +255,10 @@ impl Client {
     /// that was held back to [`received`](Self::received), including `terminator`.
     pub fn string_received(&mut self, link: u64, terminator: [u8; 2], now: u64) -> Option<u64> {
         self.now = now;
-        self.partial_string(link).filter(|_| terminator == *b"\r\n")?;
+        self.partial_string(link)?;
+        if terminator != *b"\r\n" {
+            return None;
+        }
         let index = self.connections.index_of(link).ok()?;
         let request = self.direct_recipient(&self.connections[index])?;
         self.record_write(index);
@@ -266,7 +268,8 @@ impl Client {
         }
         let decoder = &mut connection.socket.decoder;
         decoder.skip_to(decoder.offset() + (decoder.buffered() + decoder.needed()) as u64);
-        (connection.last_activity, connection.last_received) = (now, now);
+        connection.last_activity = now;
+        connection.last_received = now;
         connection.pop();
         self.requests.references.remove(request);
         self.outbox.counters.replies += 1;

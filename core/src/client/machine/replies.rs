@@ -316,7 +316,10 @@ impl Client {
                     commands: [(first, bytes)].into(),
                     must_reconnect,
                     // A transaction's own reply is only `EXECABORT`.
-                    cause: rejection.filter(|_| first.skip > 0).map(|it| it.to_string()).or(error),
+                    cause: match rejection {
+                        Some(rejection) if first.skip > 0 => Some(rejection.to_string()),
+                        _ => error,
+                    },
                 },
             );
             return Processed::Continue;

@@ -76,7 +76,11 @@ impl Client {
 
     /// Takes a request's unsent commands out of their nodes' queues. Cancel the request afterwards.
     pub(super) fn withdraw_sends(&mut self, request: u64) {
-        let cluster = self.cluster.as_mut().filter(|_| self.config.recovery.withdraws_sends);
+        let cluster = if self.config.recovery.withdraws_sends {
+            self.cluster.as_mut()
+        } else {
+            None
+        };
         if let Some(cluster) = cluster {
             cluster.withdraw_sends(request, &mut self.connections);
         }

@@ -109,7 +109,8 @@ impl Client {
             Route::Own => return self.send_in(session, pending, argv),
             Route::SharedWait => self.waits.submit(&mut context!(self), pending, &argv),
             Route::Broadcast(index) => {
-                (pending.kind, pending.is_fence) = (RequestKind::Broadcast, true);
+                pending.kind = RequestKind::Broadcast;
+                pending.is_fence = true;
                 self.push(index, pending, |buffer| write_command(&argv, buffer));
             }
         }
@@ -121,7 +122,8 @@ impl Client {
         let Some((mut pending, bytes)) = self.sessions.next_broadcast(&mut context!(self), &self.waits) else {
             return false;
         };
-        (pending.kind, pending.is_fence) = (RequestKind::Command, false);
+        pending.kind = RequestKind::Command;
+        pending.is_fence = false;
         let result = with_command(&bytes, |_, argv| {
             let traits = CommandTraits::of(argv);
             self.dispatch(pending.with_traits(&traits), &traits, argv, None)
@@ -178,9 +180,10 @@ impl Client {
         }
         let (index, state, shared) = self.sessions.remove(session)?;
         shared.into_iter().for_each(|request| _ = self.cancel(request, now));
-        let reset = state
-            .reset_command()
-            .filter(|_| is_needed_for_wait(&self.connections, index));
+        let reset = match state.reset_command() {
+            Some(command) if is_needed_for_wait(&self.connections, index) => Some(command),
+            _ => None,
+        };
         let is_moving = self.maintenance.is_on_old_endpoint(&self.connections[index]);
         let connection = &mut self.connections[index];
         let requests = connection.queue.iter().map(|pending| pending.request);

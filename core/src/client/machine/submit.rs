@@ -105,7 +105,11 @@ impl Client {
                 with_slices(argv, |argv| self.defer(requests.start, pending, argv));
                 continue;
             }
-            let connection = connection.filter(|_| confirms_itself || !is_wait(traits));
+            let connection = if confirms_itself || !is_wait(traits) {
+                connection
+            } else {
+                None
+            };
             result = with_slices(argv, |argv| self.dispatch(pending, traits, argv, connection));
             if result.is_err() {
                 self.withdraw(requests.clone());
@@ -340,7 +344,8 @@ impl Client {
             .and_then(|script| self.requests.scripts.find(traits.name, script));
         let script = script.ok_or(Error::NotAScript)?;
         let name = if traits.may_write { "EVALSHA" } else { "EVALSHA_RO" };
-        (by_hash[0], by_hash[1]) = (name.as_bytes(), &script.hash);
+        by_hash[0] = name.as_bytes();
+        by_hash[1] = &script.hash;
         let traits = CommandTraits::of(&by_hash);
         let pending = self.new_request(Some(0)).with_traits(&traits);
         let result = self.dispatch(pending, &traits, &by_hash, None);

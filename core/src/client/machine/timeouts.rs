@@ -208,7 +208,8 @@ impl Client {
     /// connection.
     fn retire(&mut self, index: usize) {
         let old = &mut self.connections[index];
-        (old.state, old.is_retired) = (State::Draining, true);
+        old.state = State::Draining;
+        old.is_retired = true;
         if let Purpose::Node { .. } = old.purpose {
             self.connections.forget_node(index);
             return self.move_sends(index);

@@ -271,12 +271,16 @@ impl Cache {
     pub(crate) fn add_to(&self, stats: &mut Stats) {
         stats.cache_hits += self.hit_count;
         stats.cache_misses += self.miss_count;
-        (stats.cache_entries, stats.cache_bytes) = (self.order.len() as u64, self.bytes as u64);
+        stats.cache_entries = self.order.len() as u64;
+        stats.cache_bytes = self.bytes as u64;
     }
 
     fn clear(&mut self) {
         self.bytes = 0;
-        (self.entries, self.order, self.misses, self.misses_by_key) = Default::default();
+        self.entries = SortedMap::new();
+        self.order = SortedMap::new();
+        self.misses = SortedMap::new();
+        self.misses_by_key = SortedMap::new();
     }
 
     /// Drops the entries whose invalidations would have come over a lost socket. Returns their number.

@@ -59,7 +59,9 @@ impl Scripts {
 
     fn add(&mut self, source: &[u8]) -> Script {
         if self.bytes > MAX_BYTES {
-            (self.by_hash, self.by_source, self.bytes) = Default::default();
+            self.by_hash = SortedMap::new();
+            self.by_source = SortedMap::new();
+            self.bytes = 0;
         }
         self.bytes += OVERHEAD + source.len();
         let script = Script {
@@ -85,10 +87,10 @@ impl Scripts {
 
     /// Returns the `EVAL` that replaces a request, if its encoded reply says that the server lacks the script.
     pub(crate) fn replied(&mut self, request: u64, reply: &[u8]) -> Option<(PendingRequest, Vec<Vec<u8>>)> {
-        let (pending, script, mut argv) = self
-            .in_flight
-            .remove(&request)
-            .filter(|_| reply.starts_with(NOT_CACHED))?;
+        let (pending, script, mut argv) = self.in_flight.remove(&request)?;
+        if !reply.starts_with(NOT_CACHED) {
+            return None;
+        }
         let name = if pending.may_write { "EVAL" } else { "EVAL_RO" };
         argv.splice(..0, [name.into(), script.source.to_vec()]);
         Some((pending, argv))

@@ -89,7 +89,9 @@ impl Requests {
     }
 
     pub(crate) fn sent(&mut self, request: u64, peer: &Address) {
-        if let Some(peers) = self.peers.as_mut().filter(|_| request != INTERNAL) {
+        if request != INTERNAL
+            && let Some(peers) = self.peers.as_mut()
+        {
             peers.insert(request, peer.clone());
             if peers.len() > MAX_PEERS {
                 peers.pop_first();
@@ -101,7 +103,7 @@ impl Requests {
         let peers = self.peers.as_mut()?;
         let mut found = Vec::from_iter(requests.filter_map(|request| peers.remove(&request)));
         found.dedup();
-        found.pop().filter(|_| found.is_empty())
+        if found.len() == 1 { found.pop() } else { None }
     }
 }
 

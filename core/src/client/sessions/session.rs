@@ -41,7 +41,10 @@ impl SessionState {
             "unwatch" if !self.is_in_multi => self.is_watching = false,
             "multi" => self.is_in_multi = true,
             "exec" | "discard" if self.is_in_multi => {
-                (self.is_in_multi, self.is_watching, self.queued, self.has_queued_write) = Default::default();
+                self.is_in_multi = false;
+                self.is_watching = false;
+                self.queued = 0;
+                self.has_queued_write = false;
             }
             "monitor" => self.is_monitoring = true,
             _ => self.queued += u32::from(self.is_in_multi),
@@ -176,7 +179,11 @@ impl Session {
 
     /// Returns the commands that must be queued again before a redirected request.
     fn keyless_before(&self, request: u64) -> Option<&OpeningTransaction> {
-        self.keyless.as_ref().filter(|_| self.late_key == Some(request))
+        if self.late_key == Some(request) {
+            self.keyless.as_ref()
+        } else {
+            None
+        }
     }
 
     /// Takes another connection, and leaves its own to later sessions.
@@ -188,7 +195,9 @@ impl Session {
         }
         let slot = cx.connections[old].slot;
         let connection = &mut cx.connections[new];
-        (connection.purpose, connection.slot, connection.is_owner_known) = (purpose, slot, node.is_some());
+        connection.purpose = purpose;
+        connection.slot = slot;
+        connection.is_owner_known = node.is_some();
         node.inspect(|node| connection.address.clone_from(node));
         self.index = new;
     }
@@ -227,7 +236,9 @@ impl Sessions {
     pub(crate) fn begin(&mut self, connections: &mut Connections, id: u64) -> usize {
         let index = connections.dedicated();
         let connection = &mut connections[index];
-        (connection.purpose, connection.slot, connection.is_owner_known) = (Purpose::Session(id), None, false);
+        connection.purpose = Purpose::Session(id);
+        connection.slot = None;
+        connection.is_owner_known = false;
         self.0.insert(
             id,
             Session {
@@ -344,7 +355,8 @@ impl Sessions {
         if let Some(slot) = cx.cluster.as_ref().and_then(|_| Some(key_slot(keys_in(argv).first()?))) {
             pending.is_fence = is_stateless && !session.has_written;
             if connection.slot.is_none() && !can_move && !state.is_monitoring {
-                (session.late_key, pending.is_fence) = (Some(pending.request), true);
+                session.late_key = Some(pending.request);
+                pending.is_fence = true;
             }
             connection.slot.get_or_insert(slot);
             let node = connection.socket.link.map(|_| connection.address.clone());
@@ -388,7 +400,8 @@ impl Sessions {
         let asking = session.moved.as_mut().map_or(Some(false), |moved| {
             moved.needs_asking(pending.name, follows_multi, argv)
         });
-        let Some(asking) = asking.filter(|_| !session.state.is_broken) else {
+        let asking = if session.state.is_broken { None } else { asking };
+        let Some(asking) = asking else {
             let slot = cx.connections[index].slot.unwrap_or(0);
             return self.fail_moved(
                 cx,
@@ -403,7 +416,11 @@ impl Sessions {
         if cx.cluster.is_some() && cx.connections[index].slot.is_none() {
             session.record_keyless(&pending, argv);
         }
-        let keyless = session.keyless_before(pending.request).filter(|_| follows_multi);
+        let keyless = if follows_multi {
+            session.keyless_before(pending.request)
+        } else {
+            None
+        };
         let skip = prefix.clone().count() as u32 + keyless.map_or(0, |it| it.count);
         cx.connections
             .push(index, PendingRequest { skip, ..pending }, cx.now, |buffer| {
@@ -438,10 +455,9 @@ impl Sessions {
         let can_follow =
             first.is_fence && first.request != INTERNAL && first.tries < cx.config.max_redirects && !is_aborted;
         let is_intact = !session.state.has_error && !session.state.is_broken;
-        let opening = session
-            .opening
-            .take_if(|_| is_ask || !is_late)
-            .filter(|_| first.name == "exec" && is_ask && is_intact);
+        let opening = session.opening.take_if(|_| is_ask || !is_late);
+        let is_repeatable = first.name == "exec" && is_ask && is_intact;
+        let opening = if is_repeatable { opening } else { None };
         if !can_follow || (first.name == "exec" && opening.is_none()) || !(is_ask || is_late || session.moved.is_some())
         {
             let verb = if is_ask { "is migrating to" } else { "belongs to" };

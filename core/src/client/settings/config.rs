@@ -320,9 +320,9 @@ impl Config {
     }
 
     pub(crate) fn with_cause(&self, error: Error, cause: Option<String>) -> Error {
-        match cause.filter(|_| self.names_causes) {
-            Some(cause) => error.caused_by(cause),
-            None => error,
+        match cause {
+            Some(cause) if self.names_causes => error.caused_by(cause),
+            _ => error,
         }
     }
 

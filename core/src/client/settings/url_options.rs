@@ -115,9 +115,10 @@ impl Parameter<'_> {
     /// Parses `from=to,from=to`, where each side is a host with an optional port.
     fn address_map(self) -> Result<Vec<AddressMapping>, UrlError> {
         let side = |text: &str| {
-            let parsed = address(text, 0)
-                .ok()
-                .filter(|_| !text.is_empty() && !text.starts_with(':'))?;
+            if text.is_empty() || text.starts_with(':') {
+                return None;
+            }
+            let parsed = address(text, 0).ok()?;
             Address::parse(&parsed.to_string()).filter(|address| !address.host.contains('='))
         };
         let mut entries: Vec<AddressMapping> = Vec::new();

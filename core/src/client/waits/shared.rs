@@ -72,14 +72,15 @@ impl Wait {
     /// Returns when it starts again. The other servers answer first, so that none is left blocked.
     fn restart_at(&self) -> Option<u64> {
         let is_waiting = self.parts.is_empty() && self.error.is_none();
-        self.retry.as_ref()?.at.filter(|_| is_waiting)
+        if is_waiting { self.retry.as_ref()?.at } else { None }
     }
 
     fn restart_if_due(&mut self, now: u64) {
         if self.restart_at().is_some_and(|at| at <= now)
             && let Some(retry) = &mut self.retry
         {
-            (retry.at, self.latest) = (None, None);
+            retry.at = None;
+            self.latest = None;
             self.counts.clear();
         }
     }
@@ -224,11 +225,10 @@ impl SharedWaits {
             .cluster
             .as_deref()
             .map_or_else(|| [cx.config.servers.first().clone()].into(), Cluster::primaries);
-        let mut written = SortedSet::from_iter(
-            writers(cx.connections)
-                .filter(|_| cx.cluster.is_some())
-                .map(|other| other.address.clone()),
-        );
+        let mut written = SortedSet::new();
+        if cx.cluster.is_some() {
+            written.extend(writers(cx.connections).map(|other| other.address.clone()));
+        }
         // A primary that imports its first slot is in no map.
         let is_replaced =
             |node: &&Address| !primaries.contains(node) && cx.map().is_some_and(|map| map.find_address(node).is_some());
@@ -315,7 +315,8 @@ impl SharedWaits {
             call.parts[number].send = Some(send);
             call.parts[number].required = match call.links[..] {
                 [] => required.get(&send).copied(),
-                _ => call.latest.filter(|_| is_spread),
+                _ if is_spread => call.latest,
+                _ => None,
             }
             .unwrap_or(0);
         }
@@ -408,7 +409,7 @@ impl SharedWaits {
                     .socket
                     .writes
                     .gap(part.required)
-                    .or_else(|| loss.clone().filter(|_| is_replaced))
+                    .or_else(|| if is_replaced { loss.clone() } else { None })
                 {
                     call.error = Some(Err(Error::Unconfirmed(reason.clone())));
                     loss = Some(reason);

@@ -30,7 +30,11 @@ pub(crate) struct LeadingWait {
 impl LeadingWait {
     /// Call this before its transaction's own writes are recorded.
     pub(crate) fn ran_on(&mut self, socket: &SocketWrites) {
-        self.gap = socket.gap(self.required).filter(|_| !socket.includes(self.required));
+        self.gap = if socket.includes(self.required) {
+            None
+        } else {
+            socket.gap(self.required)
+        };
     }
 }
 
@@ -106,8 +110,10 @@ impl Writes {
 
     #[inline]
     pub(crate) fn record(&mut self, socket: &mut SocketWrites, request: u64, now: u64) {
-        (self.latest, self.latest_at) = (self.latest + 1, now);
-        (socket.own, socket.last_request) = (self.latest, request);
+        self.latest += 1;
+        self.latest_at = now;
+        socket.own = self.latest;
+        socket.last_request = request;
     }
 
     pub(super) fn confirm(&mut self, latest: u64) {
@@ -161,7 +167,10 @@ impl Writes {
         if latest == 0 || matches!(purpose, Purpose::Shared | Purpose::Node { is_dedicated: false }) {
             return matches!(purpose, Purpose::Shared | Purpose::Node { is_dedicated: false });
         }
-        let Some(other) = sibling(connections, index).filter(|_| !has_failed) else {
+        if has_failed {
+            return true;
+        }
+        let Some(other) = sibling(connections, index) else {
             return true;
         };
         let writes = &mut connections[other].socket.writes;
@@ -175,7 +184,8 @@ impl Writes {
         for index in connections.indexes(|other| connections.leads_to(other, server)) {
             let writes = &mut connections[index].socket.writes;
             latest = latest.max(writes.latest());
-            (writes.own, writes.inherited) = (0, 0);
+            writes.own = 0;
+            writes.inherited = 0;
         }
         self.lose_up_to(latest, error.clone())
     }

@@ -107,7 +107,9 @@ impl Namespace {
     }
 
     fn strip(&self, key: &mut Arc<[u8]>) {
-        if let Some(rest) = key.strip_prefix(&*self.prefix).filter(|_| !self.prefix.is_empty()) {
+        if !self.prefix.is_empty()
+            && let Some(rest) = key.strip_prefix(&*self.prefix)
+        {
             *key = rest.into();
         }
     }

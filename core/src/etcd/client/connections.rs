@@ -36,7 +36,7 @@ impl Connections {
         let free = self.free.get_mut(&u64::from(route.index)).and_then(VecDeque::pop_back);
         self.count += u32::from(free.is_none());
         attempt.pool = free.map_or(Route::own_pool(self.count), |free| free.pool);
-        if let Some(free) = free.filter(|_| is_checked) {
+        if is_checked && let Some(free) = free {
             attempt.generation = free.generation;
         }
         let connection = Connection {
@@ -67,6 +67,10 @@ impl Connections {
     /// Returns when the connection that the route's next attempt would get has last reached a healthy member.
     pub(super) fn checked_at(&self, route: &Route) -> Option<u64> {
         let next = self.free.get(&u64::from(route.index))?.back()?;
-        next.checked_at.filter(|_| next.route_generation == route.generation)
+        if next.route_generation == route.generation {
+            next.checked_at
+        } else {
+            None
+        }
     }
 }

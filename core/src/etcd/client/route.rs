@@ -61,7 +61,8 @@ impl Route {
     pub(super) fn renew(&mut self, generation: u32, now: u64) -> bool {
         let is_due = self.protocol.is_some() && now >= self.renewable_at;
         if is_due {
-            (self.generation, self.renewable_at) = (generation, now.saturating_add(MIN_LIFE_MS));
+            self.generation = generation;
+            self.renewable_at = now.saturating_add(MIN_LIFE_MS);
         }
         is_due
     }
@@ -78,7 +79,8 @@ impl Route {
         let lacks_gateway = self.has_grpc && !self.has_gateway;
         let may_switch = self.protocol == Some(Protocol::Auto) && !lacks_gateway;
         if may_switch {
-            (self.is_grpc, self.failed_trials) = (!self.is_grpc, 0);
+            self.is_grpc = !self.is_grpc;
+            self.failed_trials = 0;
         }
         may_switch
     }
@@ -108,7 +110,8 @@ impl Route {
 
     /// Returns the likely mistake if connections end before etcd has ever answered.
     pub(super) fn hint(&self) -> &'static str {
-        match self.protocol.filter(|_| !self.has_gateway && !self.has_grpc) {
+        match self.protocol {
+            _ if self.has_gateway || self.has_grpc => "",
             None => "",
             Some(Protocol::Auto) => " (check the port, and whether it needs http:// or https://)",
             Some(Protocol::Json) => {

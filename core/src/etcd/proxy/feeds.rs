@@ -145,7 +145,8 @@ impl Proxy {
             feed.watchers.insert(name);
         }
         if let Some(watcher) = self.watcher(name) {
-            (watcher.feed, watcher.next) = (id, start);
+            watcher.feed = id;
+            watcher.next = start;
         }
         self.serve(name);
     }
@@ -192,7 +193,9 @@ impl Proxy {
         let Some(feed) = self.feeds.all.get_mut(&id) else {
             return;
         };
-        (feed.phase, feed.unconfirmed_progress, feed.opened_at) = (Phase::Opening, None, feed.next);
+        feed.phase = Phase::Opening;
+        feed.unconfirmed_progress = None;
+        feed.opened_at = feed.next;
         let request = WatchCreateRequest {
             key: feed.subject.key.clone(),
             range_end: feed.subject.range_end.clone(),
@@ -255,7 +258,8 @@ impl Proxy {
                 feed.from = header.revision.saturating_add(1);
                 feed.next = feed.from;
             }
-            (feed.created, feed.reached) = (feed.created.or(Some(header)), header.revision);
+            feed.created = feed.created.or(Some(header));
+            feed.reached = header.revision;
         } else if is_progress {
             // Before 3.4.25 and 3.5.8, progress can overtake events (etcd-io/etcd#15220). Trust it only after the
             // events have had time to arrive.
@@ -269,7 +273,8 @@ impl Proxy {
         }
         response.events.retain(|event| event.kv.mod_revision >= feed.opened_at);
         feed.append(&response.events);
-        (feed.phase, feed.failures) = (Phase::Live, 0);
+        feed.phase = Phase::Live;
+        feed.failures = 0;
         if !response.created {
             *feed.stalls = 0;
         }
@@ -341,7 +346,8 @@ impl Proxy {
         let Some(feed) = self.feeds.all.get_mut(&id) else {
             return;
         };
-        (feed.phase, feed.failures) = (Phase::Down, feed.failures + 1);
+        feed.phase = Phase::Down;
+        feed.failures += 1;
         *feed.stalls += u32::from(feed.next <= feed.reached);
         let stalls = *feed.stalls;
         let (lost, failures, token) = (feed.stream, feed.failures, feed.subject.token.clone());

@@ -318,6 +318,7 @@ impl Proxy {
         while let Some(&stream) = self.clients.keys().next() {
             self.disconnect_client(stream);
         }
-        (self.header, self.cache) = Default::default();
+        self.header = ResponseHeader::default();
+        self.cache = cache::Cache::default();
     }
 }

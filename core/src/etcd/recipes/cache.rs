@@ -105,7 +105,12 @@ impl WatchCache {
     /// Handles the result of the [`Output::Call`] with this `id`. The result of a superseded call is ignored.
     /// `now` is in milliseconds.
     pub fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
-        let Some(refresh) = self.refresh.as_mut().filter(|_| Caller::is_odd(id)) else {
+        let refresh = if Caller::is_odd(id) {
+            self.refresh.as_mut()
+        } else {
+            None
+        };
+        let Some(refresh) = refresh else {
             return self.tracker.answer(id, answer, now);
         };
         match refresh.caller.handle_result(id, answer, now) {

@@ -65,7 +65,9 @@ impl Caller {
 
     /// Starts a call, superseding any pending one.
     pub(super) fn call(&mut self, request: Request) -> Call {
-        (self.pending, self.retry_at, self.backoff_ms) = (Some(request.clone()), None, 0);
+        self.pending = Some(request.clone());
+        self.retry_at = None;
+        self.backoff_ms = 0;
         self.last_id += 2;
         Call {
             id: self.last_id,
@@ -144,7 +146,11 @@ impl Caller {
 
     /// Returns the request of the call with this `id`, if it is still pending.
     pub(super) fn asked(&self, id: u64) -> Option<&Request> {
-        self.pending.as_ref().filter(|_| id == self.last_id)
+        if id == self.last_id {
+            self.pending.as_ref()
+        } else {
+            None
+        }
     }
 
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
@@ -152,6 +158,7 @@ impl Caller {
     }
 
     pub(super) fn cancel(&mut self) {
-        (self.pending, self.retry_at) = (None, None);
+        self.pending = None;
+        self.retry_at = None;
     }
 }

@@ -170,7 +170,9 @@ impl QueueEntry {
     pub(super) fn resume(&mut self, key: Vec<u8>, token: i64) {
         // A key without a lease would never expire.
         if self.lease != 0 {
-            (self.key, self.token, self.phase) = (key, token, Phase::First);
+            self.key = key;
+            self.token = token;
+            self.phase = Phase::First;
         }
     }
 
@@ -179,7 +181,9 @@ impl QueueEntry {
     }
 
     fn set_lease(&mut self, lease: i64) {
-        (self.lease, self.token, self.changed.0) = (lease, 0, 0);
+        self.lease = lease;
+        self.token = 0;
+        self.changed.0 = 0;
         self.key = match lease {
             0 => Vec::new(),
             lease => [&*self.prefix, format!("{lease:x}").as_bytes()].concat(),
@@ -204,7 +208,8 @@ impl QueueEntry {
         if self.lease == 0 && self.session.is_none() {
             return self.steps.push_back(Step::Failed(Failure::NoLease));
         }
-        (self.value, self.no_wait) = (value.into(), no_wait);
+        self.value = value.into();
+        self.no_wait = no_wait;
         if self.phase == Phase::Joining && self.next.0 == Next::Leave {
             // The caller left and rejoined while the key was being created. Report the leave.
             self.steps.push_back(Step::Left);
@@ -350,7 +355,8 @@ impl QueueEntry {
         if self.phase == Phase::Waiting {
             self.steps.push_back(Step::EndWatch);
         }
-        (self.next.0, self.failure.0) = (Next::Nothing, None);
+        self.next.0 = Next::Nothing;
+        self.failure.0 = None;
         // An acquisition that has not been polled yet is no longer true.
         self.steps.retain(|step| !matches!(step, Step::First { .. }));
         self.steps.push_back(Step::Failed(failure));
@@ -423,7 +429,9 @@ impl QueueEntry {
 
     pub(super) fn answer(&mut self, id: u64, answer: Result<Response, CallFailure>, now: u64) {
         self.expire(now);
-        if let Some(session) = self.session.as_deref_mut().filter(|_| id < FIRST_CALL_ID) {
+        if id < FIRST_CALL_ID
+            && let Some(session) = self.session.as_deref_mut()
+        {
             session.answer(id, answer, now);
             return self.drain_session();
         }
@@ -504,7 +512,7 @@ impl QueueEntry {
             Some(ResponseOp::Range(range)) => range.kvs.as_slice(),
             _ => &[],
         };
-        let own = kvs(0).first().filter(|_| !response.succeeded);
+        let own = if response.succeeded { None } else { kvs(0).first() };
         self.token = own.map_or(self.revision, |own| own.create_revision);
         self.changed.0 = own.map_or(0, |own| self.stored_mod_revision(own.mod_revision));
         if core::mem::take(&mut self.next.0) == Next::Leave {

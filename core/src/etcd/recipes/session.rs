@@ -122,7 +122,9 @@ impl Session {
     }
 
     fn call(&mut self, phase: Phase, request: Request, now: u64) {
-        (self.phase, self.sent_at, self.sent_at_unknown.0) = (phase, now, false);
+        self.phase = phase;
+        self.sent_at = now;
+        self.sent_at_unknown.0 = false;
         let call = self.caller.call(request);
         self.outputs.push_back(Output::Call(call));
     }
@@ -131,7 +133,8 @@ impl Session {
     /// answered was sent at `sent_at`.
     pub(crate) fn call_sent(&mut self, id: u64, sent_at: u64) {
         if self.caller.asked(id).is_some() {
-            (self.sent_at, self.sent_at_unknown.0) = (sent_at, false);
+            self.sent_at = sent_at;
+            self.sent_at_unknown.0 = false;
         }
     }
 
@@ -172,7 +175,8 @@ impl Session {
             }
             (Phase::Granting, Ok(Response::LeaseGrant(granted))) => {
                 self.phase = Phase::Alive;
-                (self.lease, self.renewed_at) = (granted.id, self.sent_at);
+                self.lease = granted.id;
+                self.renewed_at = self.sent_at;
                 self.ttl_ms = granted.ttl.unsigned_abs().saturating_mul(1_000);
                 self.outputs.push_back(Output::Started { lease: self.lease });
             }
@@ -182,7 +186,8 @@ impl Session {
                 self.keep_alive(Phase::Granting, now);
             }
             (Phase::Granting, Ok(Response::LeaseKeepAlive(kept))) if kept.ttl > 0 => {
-                (self.phase, self.renewed_at) = (Phase::Alive, self.sent_at);
+                self.phase = Phase::Alive;
+                self.renewed_at = self.sent_at;
                 self.ttl_ms = kept.ttl.unsigned_abs().saturating_mul(1_000);
                 self.outputs.push_back(Output::Started { lease: self.lease });
             }
@@ -214,7 +219,8 @@ impl Session {
     pub fn tick(&mut self, now: u64) {
         self.expire(now);
         if let Some(call) = self.caller.due(now) {
-            (self.sent_at, self.sent_at_unknown.0) = (now, false);
+            self.sent_at = now;
+            self.sent_at_unknown.0 = false;
             self.outputs.push_back(Output::Call(call));
         } else if self.phase == Phase::Alive && now >= self.next_keep_alive() {
             self.keep_alive(Phase::Alive, now);

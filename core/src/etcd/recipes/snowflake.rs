@@ -170,7 +170,9 @@ impl Snowflake {
         if time - unix_ms > credit {
             return Err(IdError::Wait(time - unix_ms - credit));
         }
-        (self.last_ms, self.sequence, self.clock_ms) = (time, sequence, self.clock_ms.max(unix_ms));
+        self.last_ms = time;
+        self.sequence = sequence;
+        self.clock_ms = self.clock_ms.max(unix_ms);
         Ok(
             (since.unbounded_shl(config.worker_bits) | u64::from(self.worker)).unbounded_shl(config.sequence_bits)
                 | sequence,

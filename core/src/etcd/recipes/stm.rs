@@ -127,7 +127,8 @@ impl Stm {
             return Read::Value(read.as_ref().map(|kv| kv.value.to_vec()));
         }
         if self.pending_key.as_deref() != Some(key) {
-            (self.pending_key, self.ranges.pending) = (Some(key.into()), None);
+            self.pending_key = Some(key.into());
+            self.ranges.pending = None;
             self.fetch(key, &[]);
         }
         Read::Asked
@@ -144,7 +145,8 @@ impl Stm {
                 // The prefetched values may be from another revision.
                 self.prefetched.clear();
                 self.fetch(&range.0, range_end);
-                (self.pending_key, self.ranges.pending) = (None, Some(range));
+                self.pending_key = None;
+                self.ranges.pending = Some(range);
             }
             return None;
         }

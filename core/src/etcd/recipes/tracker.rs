@@ -194,7 +194,8 @@ impl WatchTracker {
     fn reset_stream(&mut self) {
         self.fragments.clear();
         self.progress_requested_at = None;
-        (self.unconfirmed.0, self.is_confirming.0) = (0, false);
+        self.unconfirmed.0 = 0;
+        self.is_confirming.0 = false;
     }
 
     fn fail(&mut self, failure: Failure) {
@@ -221,12 +222,15 @@ impl WatchTracker {
                 self.known.clear();
                 self.known
                     .extend(listed.kvs.into_iter().map(|kv| (kv.key, kv.mod_revision)));
-                (self.next, self.quiet_from.0) = (read_at.saturating_add(1), 0);
-                (self.cluster, self.last_activity) = (listed.header.cluster_id, now);
+                self.next = read_at.saturating_add(1);
+                self.quiet_from.0 = 0;
+                self.cluster = listed.header.cluster_id;
+                self.last_activity = now;
                 self.open();
             }
             Some(Ok(Response::Range(listed))) if self.phase == Phase::Listing => {
-                (self.last_activity, self.as_of) = (now, now);
+                self.last_activity = now;
+                self.as_of = now;
                 self.handle_listing(listed);
                 self.open();
             }
@@ -266,7 +270,8 @@ impl WatchTracker {
             ..KeyValue::default()
         });
         events.extend(deleted.map(|kv| event(EventType::Delete, kv)));
-        (self.next, self.quiet_from.0) = (revision.saturating_add(1), 0);
+        self.next = revision.saturating_add(1);
+        self.quiet_from.0 = 0;
         self.outputs.push_back(Output::Changed {
             revision,
             events,
@@ -279,7 +284,8 @@ impl WatchTracker {
         if !matches!(self.phase, Phase::Opening | Phase::Live) {
             return;
         }
-        (self.last_activity, self.progress_requested_at) = (now, None);
+        self.last_activity = now;
+        self.progress_requested_at = None;
         let revision = response.header.revision;
         if response.canceled {
             return self.handle_cancel(response, now);
@@ -399,7 +405,8 @@ impl WatchTracker {
                 EventType::Delete => self.known.remove(&event.kv.key),
             };
         }
-        (self.next, self.quiet_from.0) = (revision.saturating_add(1), 0);
+        self.next = revision.saturating_add(1);
+        self.quiet_from.0 = 0;
         self.outputs.push_back(Output::Changed {
             revision,
             events: events.to_vec(),
@@ -493,13 +500,16 @@ impl WatchTracker {
             _ if changes.header.cluster_id != self.cluster => self.close_and_relist(RelistReason::OtherCluster),
             _ if changes.header.revision < from - 1 => self.close_and_relist(RelistReason::Behind),
             Phase::Checking if is_unchanged => {
-                (self.quiet_from.0, self.last_activity) = (0, now);
+                self.quiet_from.0 = 0;
+                self.last_activity = now;
                 self.open();
             }
             Phase::Checking => self.relist(RelistReason::Compacted),
             Phase::Live if is_unchanged => {
-                (self.last_activity, self.as_of) = (now, now);
-                (self.progress_requested_at, self.lag.0) = (None, (0, 0));
+                self.last_activity = now;
+                self.as_of = now;
+                self.progress_requested_at = None;
+                self.lag.0 = (0, 0);
             }
             Phase::Live | Phase::Opening | Phase::Down(_) => {}
         }
@@ -571,7 +581,8 @@ impl WatchTracker {
     }
 
     fn time_out(&mut self, now: u64) {
-        (self.last_activity, self.timed_out.0) = (now, true);
+        self.last_activity = now;
+        self.timed_out.0 = true;
         self.outputs.push_back(Output::EndWatch);
         self.watch_lost(now);
     }

@@ -117,7 +117,8 @@ impl Worker {
     /// monotonic clock, both in milliseconds.
     pub fn claim(&mut self, unix_ms: u64, now: u64) {
         if self.phase == Phase::Idle {
-            (self.phase, self.clock) = (Phase::Listing, (unix_ms, now));
+            self.phase = Phase::Listing;
+            self.clock = (unix_ms, now);
             self.session.start(now);
             self.drain_session();
         }
@@ -310,7 +311,9 @@ impl Worker {
         // This worker's own IDs must keep increasing too.
         match until.and_then(|until| Snowflake::new(self.ids.config, number, until.max(self.ids.last_ms())).ok()) {
             Some(ids) => {
-                (self.phase, self.ids, self.token) = (Phase::Claimed, ids, own.create_revision);
+                self.phase = Phase::Claimed;
+                self.ids = ids;
+                self.token = own.create_revision;
                 self.reserve(now);
             }
             None => self.leave(Output::Failed(Failure::NoNumber), now),

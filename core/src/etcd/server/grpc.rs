@@ -188,7 +188,8 @@ impl Call {
         }
         let pauses = self.unconfirmed >= WATCH_WINDOW && self.flushing.is_none();
         if pauses {
-            (self.flushing, self.has_paused) = (Some(self.unconfirmed), true);
+            self.flushing = Some(self.unconfirmed);
+            self.has_paused = true;
             Frame::Flush.encode(&mut bytes);
         }
         Ok((bytes, pauses))
@@ -254,7 +255,8 @@ fn encode_in_pieces(response: &WatchResponse) -> Vec<u8> {
         size += pair[0].approximate_size();
         if size >= WATCH_WINDOW / 2 && pair[0].kv.mod_revision != pair[1].kv.mod_revision {
             encode(&response.events[start..=index], pair[0].kv.mod_revision);
-            (start, size) = (index + 1, 0);
+            start = index + 1;
+            size = 0;
         }
     }
     encode(&response.events[start..], response.header.revision);

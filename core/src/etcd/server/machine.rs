@@ -52,7 +52,8 @@ impl Gateway {
     /// request has its member's host and path prefix. The member list names `url`, the gateway's own client URL.
     pub fn of_proxy_at(proxy: Proxy, url: &str, member_urls: Vec<String>) -> Self {
         let mut upstream = Upstream::new(proxy);
-        (upstream.url, upstream.member_urls) = (Some(url.into()), member_urls);
+        upstream.url = Some(url.into());
+        upstream.member_urls = member_urls;
         Self::with_backend(Backend::Proxy(Box::new(upstream)))
     }
 

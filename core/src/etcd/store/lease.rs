@@ -153,7 +153,8 @@ impl Leases {
     fn set_due(&mut self, id: i64, due: u64, proposed: bool) {
         if let Some(lease) = self.all.get_mut(&id) {
             self.due.remove(&(lease.due, id));
-            (lease.due, lease.proposed) = (due, proposed);
+            lease.due = due;
+            lease.proposed = proposed;
             self.due.insert((due, id));
         }
     }
@@ -217,7 +218,10 @@ impl Leases {
 
     /// Returns the time of the next useful expiry check.
     pub(super) fn next_check(&self) -> Option<u64> {
-        let (due, _) = self.due.first().filter(|_| self.primary)?;
+        if !self.primary {
+            return None;
+        }
+        let (due, _) = self.due.first()?;
         Some((*due).max(self.next_check))
     }
 }

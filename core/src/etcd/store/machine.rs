@@ -182,7 +182,10 @@ impl Store {
         let key = self.keys.find_or_insert(&request.key);
         let before = self.history.at(&self.keys, key, i64::MAX);
         let old = before.map(|before| self.history.get(before));
-        let prev_kv = before.filter(|_| request.prev_kv).map(|before| self.key_value(before));
+        let prev_kv = match before {
+            Some(before) if request.prev_kv => Some(self.key_value(before)),
+            _ => None,
+        };
         let main = self.revision + 1;
         let version = Version {
             main,

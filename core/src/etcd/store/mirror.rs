@@ -10,7 +10,8 @@ impl Store {
     /// Creates a store that receives its changes from another one through [`follow`](Self::follow).
     pub(crate) fn mirror(config: Config) -> Self {
         let mut store = Self::new(config);
-        (store.revision, store.notified) = (0, 0);
+        store.revision = 0;
+        store.notified = 0;
         store
     }
 
@@ -59,8 +60,11 @@ impl Store {
     /// Clears the mirror and cancels its watches, after the source's history was reset.
     pub(crate) fn restart_mirror(&mut self) {
         self.end_watches();
-        (self.keys, self.history) = (Keys::default(), History::default());
-        (self.revision, self.compacted, self.notified) = (0, -1, 0);
+        self.keys = Keys::default();
+        self.history = History::default();
+        self.revision = 0;
+        self.compacted = -1;
+        self.notified = 0;
     }
 
     /// Cancels all watches as compacted, because the history that they followed has been replaced.

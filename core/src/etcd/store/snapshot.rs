@@ -116,7 +116,8 @@ impl Store {
     pub fn restore(&mut self, snapshot: &[u8]) -> Result<(), InvalidSnapshot> {
         let mut store = Self::new(self.config.clone());
         let mut reader = Reader::new(snapshot)?;
-        (store.revision, store.compacted) = (reader.number()?, reader.number()?);
+        store.revision = reader.number()?;
+        store.compacted = reader.number()?;
         if !(0..i64::MAX / 2).contains(&store.revision) || !(-1..=store.revision).contains(&store.compacted) {
             return Err(reader.expected("a valid revision and compacted revision"));
         }
@@ -150,7 +151,9 @@ impl Store {
             self.end_watches();
         }
         store.leases.inherit_role(&self.leases);
-        (store.term, store.now, store.outputs) = (self.term, self.now, core::mem::take(&mut self.outputs));
+        store.term = self.term;
+        store.now = self.now;
+        store.outputs = core::mem::take(&mut self.outputs);
         store.progress = core::mem::take(&mut self.progress);
         store.watches = core::mem::take(&mut self.watches);
         for watch in store.watches.all() {
@@ -260,9 +263,10 @@ pub(crate) fn padded(mut snapshot: Vec<u8>) -> Vec<u8> {
 
 /// Returns the snapshot in a file that was downloaded over gRPC. Its own checksum suffices.
 fn unpadded(file: &[u8]) -> Option<&[u8]> {
-    let (blocks, _) = file
-        .split_last_chunk::<SHA_256>()
-        .filter(|_| file.len() % BLOCK == SHA_256)?;
+    if file.len() % BLOCK != SHA_256 {
+        return None;
+    }
+    let (blocks, _) = file.split_last_chunk::<SHA_256>()?;
     let (rest, length) = blocks.split_last_chunk()?;
     rest.get(..usize::try_from(u64::from_be_bytes(*length)).ok()?)
 }

@@ -85,7 +85,8 @@ impl<'a> Writes<'a> {
                 && other_end >= from
             {
                 self.ranges.remove(other_from);
-                (from, end) = (from.min(other_from), end.max(other_end));
+                from = from.min(other_from);
+                end = end.max(other_end);
             }
             self.ranges.insert(from, end);
         }

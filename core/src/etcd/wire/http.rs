@@ -113,7 +113,8 @@ impl Reader {
                     let Some((length, head, expects)) = head(&rest[..rest.len().min(MAX_HEAD)])? else {
                         return more;
                     };
-                    (self.read, self.expects) = (self.read + length, expects);
+                    self.read += length;
+                    self.expects = expects;
                     return Ok(Some(Piece::Head(head)));
                 }
                 Expects::Body(0) => {
@@ -222,7 +223,11 @@ fn body_framing<'a>(
             Err(Malformed::Other("Content-Length has different values"))
         }
         (None, Some(length)) => {
-            let number = length.parse().ok().filter(|_| !length.starts_with('+'));
+            let number = if length.starts_with('+') {
+                None
+            } else {
+                length.parse().ok()
+            };
             number
                 .map(Expects::Body)
                 .ok_or(Malformed::Other("Content-Length is not a number"))
@@ -250,7 +255,10 @@ impl Head {
             None if self.is_http_1_0 => "Connection: close".into(),
             _ => framing(body.map(str::len)),
         };
-        let body = body.filter(|_| self.method != Method::Head).unwrap_or_default();
+        let body = match body {
+            Some(body) if self.method != Method::Head => body,
+            _ => "",
+        };
         format!("HTTP/1.1 {status} {reason}\r\n{cors}Content-Type: {content_type}\r\n{framing}\r\n\r\n{body}").into()
     }
 

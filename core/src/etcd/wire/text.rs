@@ -158,7 +158,9 @@ pub(crate) fn with_short_nested_headers(mut response: Response) -> Response {
                     &mut response.header
                 }
             };
-            (header.cluster_id, header.member_id, header.raft_term) = (0, 0, 0);
+            header.cluster_id = 0;
+            header.member_id = 0;
+            header.raft_term = 0;
         }
     }
     if let Response::Txn(txn) = &mut response {

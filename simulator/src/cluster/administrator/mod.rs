@@ -161,7 +161,8 @@ impl Driver {
             .map_or(self.fix_at, |ms| ms.saturating_mul(MILLISECOND))
             .max(now + 1);
         if self.wake_at.is_none_or(|at| due < at) {
-            (self.wake_at, self.token) = (Some(due), self.token + 1);
+            self.wake_at = Some(due);
+            self.token += 1;
             effects.wake = Some((self.token, due - now));
         }
     }
@@ -195,7 +196,9 @@ impl Driver {
         if self.orders.pop_front().is_some() {
             self.status = Some(result);
         }
-        (self.operation, self.goal, self.fix_at) = (None, None, now + FIX_INTERVAL);
+        self.operation = None;
+        self.goal = None;
+        self.fix_at = now + FIX_INTERVAL;
     }
 
     fn crash(&mut self, effects: &mut Effects) {

@@ -173,14 +173,16 @@ impl Client {
                     self.switch_from(call.to);
                     return self.refused(call, context, history, effects);
                 }
-                (call.to, call.redirects) = (lead, call.redirects + 1);
+                call.to = lead;
+                call.redirects += 1;
                 self.target = lead;
                 self.send(call, effects);
             }
             Body::WatchResponse(response) => {
                 let part = self.parts.values_mut().find(|part| part.watches(stream))?;
                 if let Some(watch) = &mut part.watch {
-                    (watch.heard, watch.asked) = (context.now, false);
+                    watch.heard = context.now;
+                    watch.asked = false;
                 }
                 part.feed(|inner| inner.watched(&response, context.now / MILLISECOND));
             }
@@ -365,7 +367,7 @@ impl Client {
         {
             found = found.or(self.handle_output(part, output, context, history, effects));
         }
-        let probed = self.parts.values().filter(|_| self.settings.probing);
+        let probed = self.settings.probing.then(|| self.parts.values()).into_iter().flatten();
         let watches = probed.filter_map(|part| part.watch.as_ref());
         let watches = watches.map(|watch| watch.heard + if watch.asked { WATCH_TIMEOUT } else { PROBE_AFTER });
         let ticks = self.parts.values().filter(|part| !part.is_deaf);

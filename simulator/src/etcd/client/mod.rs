@@ -334,8 +334,10 @@ impl Client {
     }
 
     pub(super) fn stop(&mut self) {
-        (self.busy, self.next_op) = (false, None);
-        (self.next_work, self.release_at) = (None, None);
+        self.busy = false;
+        self.next_op = None;
+        self.next_work = None;
+        self.release_at = None;
         self.settings.config.work_every = 0;
         self.settings.config.hold = 0;
         if self.settings.served_within > 0 {
@@ -388,9 +390,14 @@ impl Client {
         self.state = State::Dead;
         self.parts.clear();
         self.calls.clear();
-        (self.relay, self.next_id) = (None, None);
-        (self.token, self.wake_at, self.next_op, self.next_session) = (None, None, None, None);
-        (self.next_work, self.release_at) = (None, None);
+        self.relay = None;
+        self.next_id = None;
+        self.token = None;
+        self.wake_at = None;
+        self.next_op = None;
+        self.next_session = None;
+        self.next_work = None;
+        self.release_at = None;
         let pending = self.pending.take()?;
         history.end(pending.history_index, Fate::Unknown, context.now)
     }
@@ -432,7 +439,9 @@ impl Client {
         if let Some(token) = self.token {
             self.emit("releases", || token.to_string(), effects);
         }
-        (self.token, self.next_work, self.release_at) = (None, None, None);
+        self.token = None;
+        self.next_work = None;
+        self.release_at = None;
         match self.parts.get_mut(&Part::Queue).map(|part| &mut part.inner) {
             Some(client::Client::Mutex(mutex)) => mutex.unlock(),
             Some(client::Client::Election(election)) => election.resign(),
@@ -457,7 +466,7 @@ impl Client {
             ..Compare::default()
         });
         let txn = TxnRequest {
-            compare: conditions.chain(self.guard().filter(|_| guarded)).collect(),
+            compare: conditions.chain(if guarded { self.guard() } else { None }).collect(),
             success: changes.iter().map(Change::request).collect(),
             failure: Vec::new(),
         };
@@ -670,7 +679,7 @@ impl Client {
             ..PutRequest::default()
         };
         let txn = TxnRequest {
-            compare: self.guard().filter(|_| self.settings.guard).into_iter().collect(),
+            compare: Vec::from_iter(if self.settings.guard { self.guard() } else { None }),
             success: Vec::from([RequestOp::Put(put)]),
             failure: Vec::new(),
         };
@@ -716,7 +725,9 @@ impl Client {
 
     /// Handles the failure of a mutex or election.
     fn on_queue_failure(&mut self, failure: &Failure, context: Context<'_>, effects: &mut Effects) {
-        (self.token, self.next_work, self.release_at) = (None, None, None);
+        self.token = None;
+        self.next_work = None;
+        self.release_at = None;
         self.parts.remove(&Part::Queue);
         if *failure != Failure::SessionExpired && self.settings.served_within > 0 {
             // The machine claims to hold and await nothing, so keep the session and stop queuing.
@@ -733,7 +744,9 @@ impl Client {
             let token = self.token.map_or_else(String::new, |token| token.to_string());
             self.emit("loses", || token, effects);
         }
-        (self.token, self.next_work, self.release_at) = (None, None, None);
+        self.token = None;
+        self.next_work = None;
+        self.release_at = None;
         self.parts.remove(&Part::Session);
         if let Some(queue) = self.parts.get_mut(&Part::Queue) {
             queue.inner.session_ended();

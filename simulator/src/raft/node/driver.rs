@@ -236,7 +236,8 @@ impl<S: Replicated> RaftMachine<S> {
             self.apply(self.applies.len(), effects);
         }
         self.state.load(&snapshot.data);
-        (self.applied, self.members) = (snapshot.metadata.index, snapshot.metadata.conf_state.clone());
+        self.applied = snapshot.metadata.index;
+        self.members = snapshot.metadata.conf_state.clone();
         let (node, index) = (self.id, self.applied);
         effects.record(|| What::Snapshot { node, index });
         self.applies.drain(..).collect()
@@ -244,9 +245,12 @@ impl<S: Replicated> RaftMachine<S> {
 
     /// Sometimes reports the skipped entries to the node. The contract allows a driver to report them or not.
     fn report_skipped(&mut self, skipped: &[Entry], effects: &mut Effects) {
-        let Some(last) = skipped.last().filter(|_| self.pace.delays(2).is_some()) else {
+        let Some(last) = skipped.last() else {
             return;
         };
+        if self.pace.delays(2).is_none() {
+            return;
+        }
         for change in skipped.iter().filter_map(|entry| entry.conf_change().ok()?) {
             let _ = self.node.as_mut().map(|node| node.apply_conf_change(&change));
         }
@@ -322,7 +326,11 @@ impl<S: Replicated> RaftMachine<S> {
     /// Emits a fact to check that the node's membership is that of the last applied entry, unless a snapshot is ahead
     /// of the state machine.
     fn compare_members(&self, effects: &mut Effects) {
-        let node = self.node.as_ref().filter(|_| !matches!(self.pace, Pace::Prompt));
+        let node = if matches!(self.pace, Pace::Prompt) {
+            None
+        } else {
+            self.node.as_ref()
+        };
         if let Some(node) = node.filter(|node| node.term_at(self.applied).is_some()) {
             effects.facts.raft.push(Fact::Configured {
                 index: self.applied,

@@ -57,8 +57,10 @@ impl<S: Replicated> RaftMachine<S> {
             })?;
         self.starts += 1;
         self.state.load(&state.data);
-        (self.applied, self.members) = (state.applied, state.members);
-        (self.soft_state, self.hard_state) = (node.soft_state(), node.hard_state());
+        self.applied = state.applied;
+        self.members = state.members;
+        self.soft_state = node.soft_state();
+        self.hard_state = node.hard_state();
         effects.record(|| What::Started { node: self.id });
         let log = node
             .entries(start.0 + 1, node.last().index + 1)
@@ -101,7 +103,8 @@ impl<S: Replicated> RaftMachine<S> {
         };
         worst.restart();
         if let Some(kept) = worst.durable_state.clone().filter(|kept| kept.applied > 1) {
-            (stored.applied, stored.conf_state) = (kept.applied, kept.members.clone());
+            stored.applied = kept.applied;
+            stored.conf_state = kept.members.clone();
             if kept.applied > state.applied {
                 state = kept;
             }

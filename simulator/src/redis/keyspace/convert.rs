@@ -106,8 +106,11 @@ impl<'a, 'b> MultiPop<'a, 'b> {
         let from_start = either(args.split_off_first().ok_or(SYNTAX)?, ends[0], ends[1])?;
         let mut limit = None;
         while let Some(word) = args.split_off_first() {
-            let value = args.split_off_first().filter(|_| is(word, "count") && limit.is_none());
-            limit = Some(at_least(value.ok_or(SYNTAX)?, 1, "ERR count should be greater than 0")?);
+            if !is(word, "count") || limit.is_some() {
+                return Err(SYNTAX);
+            }
+            let value = args.split_off_first().ok_or(SYNTAX)?;
+            limit = Some(at_least(value, 1, "ERR count should be greater than 0")?);
         }
         Ok(Self {
             keys,

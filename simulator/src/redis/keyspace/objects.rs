@@ -63,11 +63,17 @@ fn restore(db: &mut Db<'_>, key: &[u8], ttl: &[u8], payload: &[u8], mut options:
             (b"replace", _) => replaces = true,
             (b"absttl", _) => from_ms = 0,
             (b"idletime", [seconds, rest @ ..]) if !has_frequency => match int(seconds)? {
-                0.. => (has_idle_time, options) = (true, rest),
+                0.. => {
+                    has_idle_time = true;
+                    options = rest;
+                }
                 _ => return Err("ERR Invalid IDLETIME value, must be >= 0".into()),
             },
             (b"freq", [frequency, rest @ ..]) if !has_idle_time => match int(frequency)? {
-                0..=255 => (has_frequency, options) = (true, rest),
+                0..=255 => {
+                    has_frequency = true;
+                    options = rest;
+                }
                 _ => return Err("ERR Invalid FREQ value, must be >= 0 and <= 255".into()),
             },
             _ => return Err(SYNTAX.into()),

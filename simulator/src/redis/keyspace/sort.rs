@@ -61,13 +61,21 @@ impl<'a> Options<'a> {
                 (b"desc", _) => options.descending = true,
                 (b"alpha", _) => options.alpha = true,
                 (b"limit", [skip, limit, rest @ ..]) => {
-                    (options.limit, words) = (Some([int(skip)?, int(limit)?]), rest);
+                    options.limit = Some([int(skip)?, int(limit)?]);
+                    words = rest;
                 }
-                (b"store", [key, rest @ ..]) if name == "sort" => (options.store, words) = (Some(*key), rest),
-                (b"by", [pattern, rest @ ..]) => (options.by, words) = (Some(*pattern), rest),
+                (b"store", [key, rest @ ..]) if name == "sort" => {
+                    options.store = Some(*key);
+                    words = rest;
+                }
+                (b"by", [pattern, rest @ ..]) => {
+                    options.by = Some(*pattern);
+                    words = rest;
+                }
                 (b"get", [pattern, rest @ ..]) => {
                     options.gets.push(pattern);
-                    (options.has_gets, words) = (true, rest);
+                    options.has_gets = true;
+                    words = rest;
                 }
                 _ => return Err(SYNTAX),
             }

@@ -66,7 +66,8 @@ impl<'a> Transfer<'a> {
         let (reply, changed) = match *self {
             Self::Copy { from, to, .. } | Self::Move { from, to } => {
                 let may_write = matches!(self, Self::Copy { replaces: true, .. }) || live(to).is_none();
-                let Some(entry) = live(from).filter(|_| may_write).cloned() else {
+                let entry = if may_write { live(from).cloned() } else { None };
+                let Some(entry) = entry else {
                     return (Ok(count(false)), Changes::default());
                 };
                 tables.entry(to.0).or_default().insert(to.1.into(), entry);

@@ -70,7 +70,9 @@ impl CommandContext<'_, '_> {
         let (answer, changed) = self
             .redis
             .run_and_notify(stamp, self.session.resp3, name, args, self.effects);
-        if let Some(process) = self.redis.process.as_mut().filter(|_| !changed.is_empty()) {
+        if !changed.is_empty()
+            && let Some(process) = self.redis.process.as_mut()
+        {
             if self.batch == Some(Batch::Empty) && process.server.is_primary() {
                 self.batch = Some(Batch::Open);
                 process.server.propagate(0, &[b"MULTI"], clock);
@@ -80,7 +82,8 @@ impl CommandContext<'_, '_> {
             self.redis.guests_wrote = true;
             process.admin.memory.note_write(args);
             if changed.impact >= Impact::Write {
-                (self.wrote, self.session.offset) = (true, offset);
+                self.wrote = true;
+                self.session.offset = offset;
             }
             if changed.impact == Impact::Watched {
                 self.touch_watchers(stamp, name, &changed, Transfer::parse(name, args, database)?);

@@ -129,8 +129,8 @@ impl Redis {
                 // A replica that goes online counts as heard from (`replicaPutOnline`).
                 effects.facts.redis.push(Fact::HeardFromReplica(replica));
             }
-            Output::Connect { attempt, host, .. } => match node_at(&host).filter(|_| process.can_synchronize(now)) {
-                Some(node) => {
+            Output::Connect { attempt, host, .. } => match node_at(&host) {
+                Some(node) if process.can_synchronize(now) => {
                     let connection = self.connection_ids.next();
                     process.link = Some(Link {
                         attempt,
@@ -139,7 +139,7 @@ impl Redis {
                     });
                     send(Address::Node(node), connection, Body::Connect, effects);
                 }
-                None => drop(process.server.closed(attempt, clock)),
+                _ => drop(process.server.closed(attempt, clock)),
             },
             Output::Disconnect { attempt } => {
                 if let Some(link) = process.link.take_if(|link| link.attempt == attempt) {

@@ -159,7 +159,8 @@ impl CommandContext<'_, '_> {
             };
             lua::run(&invocation, &mut settings, &mut client)
         });
-        (self.session.database, self.session.resp3) = (database, resp3);
+        self.session.database = database;
+        self.session.resp3 = resp3;
         self.scripts()?.settings = settings;
         Ok(reply)
     }
@@ -318,14 +319,16 @@ fn split_shebang(source: &[u8]) -> Result<(Option<Flags>, &[u8]), String> {
     for option in options {
         let unknown = || format!("ERR Unknown lua shebang option: {}", text(option));
         let names = option.strip_prefix(b"flags=").ok_or_else(unknown)?;
-        for name in names.split(|byte| *byte == b',').filter(|_| !names.is_empty()) {
-            match name {
-                b"no-writes" => flags.no_writes = true,
-                b"allow-stale" => flags.allow_stale = true,
-                b"no-cluster" => flags.no_cluster = true,
-                b"allow-cross-slot-keys" => flags.allow_cross_slot_keys = true,
-                b"allow-oom" => flags.allow_oom = true,
-                _ => return Err(format!("ERR Unexpected flag in script shebang: {}", text(name))),
+        if !names.is_empty() {
+            for name in names.split(|byte| *byte == b',') {
+                match name {
+                    b"no-writes" => flags.no_writes = true,
+                    b"allow-stale" => flags.allow_stale = true,
+                    b"no-cluster" => flags.no_cluster = true,
+                    b"allow-cross-slot-keys" => flags.allow_cross_slot_keys = true,
+                    b"allow-oom" => flags.allow_oom = true,
+                    _ => return Err(format!("ERR Unexpected flag in script shebang: {}", text(name))),
+                }
             }
         }
     }

@@ -35,7 +35,10 @@ impl Stamp {
     /// Parses the text after the first `;`.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
         // A checksum that was cut short must not pass for an edited script.
-        let hex = |digits: &str| u64::from_str_radix(digits, 16).ok().filter(|_| digits.len() == 16);
+        let hex = |digits: &str| match digits.len() {
+            16 => u64::from_str_radix(digits, 16).ok(),
+            _ => None,
+        };
         let parse = || {
             let (rules, rest) = text.strip_prefix("rules=")?.split_once(";hash=")?;
             let (state_hash, checksum) = rest.split_once(";script=")?;

@@ -11,7 +11,10 @@ impl World {
     pub(super) fn start_due_drill(&mut self) {
         let (now, guests) = (self.now(), &mut self.engine.guests);
         let shared = &mut guests.shared;
-        let Some((name, aim)) = guests.drill.as_ref().filter(|_| shared.recovery.is_none()) else {
+        if shared.recovery.is_some() {
+            return;
+        }
+        let Some((name, aim)) = guests.drill.as_ref() else {
             return;
         };
         let is_due = match shared.targets.first().zip(shared.last_target) {

@@ -67,12 +67,11 @@ impl World {
                 .and_then(|(_, aim)| aim.master)
                 .or(slot.and_then(owner))
         };
-        let listened_at = self
-            .engine
-            .guests
-            .shared
-            .listened_at
-            .filter(|_| matches!(system, System::Cluster | System::Etcd));
+        let listened_at = if matches!(system, System::Cluster | System::Etcd) {
+            self.engine.guests.shared.listened_at
+        } else {
+            None
+        };
         let used = used.or(listened_at.map(|node| self.follows(node).unwrap_or(node)));
         let count = if system == System::Redis { 1 } else { self.node_count() };
         let machines = Vec::from_iter((1..=count).filter(|node| self.engine.scene.is_up(*node)));
@@ -109,7 +108,10 @@ impl World {
         while let Some(mut incident) = self.engine.guests.incident.take_if(|it| it.due <= now && !it.is_over()) {
             let result = self.take_step(&incident.steps, incident.next);
             match &result {
-                Ok(Some(pause)) => (incident.next, incident.due) = (incident.next + 1, now + pause),
+                Ok(Some(pause)) => {
+                    incident.next += 1;
+                    incident.due = now + pause;
+                }
                 Ok(None) if now - incident.due < PATIENCE => {}
                 Ok(None) => incident.error = Some("the servers did not recover within two minutes".into()),
                 Err(error) => incident.error = Some(error.to_string()),

@@ -45,7 +45,10 @@ impl World {
     /// Call this after each action, with the number of requests that it contained.
     pub(crate) fn limit_memory(&mut self, requests: u64) {
         let is_live = self.engine.guests.shared.outputs.is_some();
-        let bytes = match self.actions().last().filter(|_| is_live).map(|done| &done.action) {
+        if !is_live {
+            return;
+        }
+        let bytes = match self.actions().last().map(|done| &done.action) {
             Some(Action::Guest(_, GuestAction::Write(bytes))) => bytes.len() as u64,
             Some(Action::Guest(..)) => 0,
             _ => return,

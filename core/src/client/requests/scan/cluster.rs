@@ -269,7 +269,8 @@ impl ClusterScans {
                 return true;
             }
             cx.cluster.as_mut().and_then(|cluster| cluster.cancel(pending.request));
-            (scan.position.node_cursor, scan.position.server) = (node_cursor, Some(server));
+            scan.position.node_cursor = node_cursor;
+            scan.position.server = Some(server);
             self.return_page(cx, &pending, Some(scan.position), keys);
         }
         if let Some(cluster) = &mut cx.cluster {

@@ -42,7 +42,11 @@ impl Server {
         let id = &connection.socket.server_id;
         Self {
             address: connection.address.clone(),
-            link: connection.socket.link.filter(|_| connection.has_callers()),
+            link: if connection.has_callers() {
+                connection.socket.link
+            } else {
+                None
+            },
             was_queried: id.is_requested,
             run_id: id.run_id.clone(),
         }
@@ -189,7 +193,11 @@ impl Scans {
         let scan = Scan {
             key,
             start,
-            issuer: issuer.filter(|_| cursor != start.to_string().as_bytes()),
+            issuer: if cursor == start.to_string().as_bytes() {
+                None
+            } else {
+                issuer
+            },
             position,
         };
         self.in_flight.entry(request).or_default().scans.push(scan);

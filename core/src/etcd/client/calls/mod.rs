@@ -282,9 +282,11 @@ impl ClusterClient {
         else {
             return;
         };
-        let error = match call.flight.filter(|_| !call.is_idempotent()) {
-            Some(flight) => Error::UnknownOutcome(self.describe(flight.member, "cancelled before its response")),
-            None => Error::Closed,
+        let error = match call.flight {
+            Some(flight) if !call.is_idempotent() => {
+                Error::UnknownOutcome(self.describe(flight.member, "cancelled before its response"))
+            }
+            _ => Error::Closed,
         };
         self.note_unanswered(id);
         self.fail_call(id, error);
@@ -317,16 +319,14 @@ impl ClusterClient {
         self.copy_overtaken_keep_alives();
         // A keep-alive waits for no check: a member that is slow to read may still renew a lease in time.
         let keep_alives = (Priority::KeepAlive, 0)..(Priority::Watch, 0);
-        while let Some(&(_, id)) = self
-            .calls
-            .waiting
-            .range(keep_alives.clone())
-            .next()
-            .filter(|_| !self.needs_login())
+        while !self.needs_login()
+            && let Some(&(_, id)) = self.calls.waiting.range(keep_alives.clone()).next()
         {
             self.send_call(id, self.members.current);
         }
-        while let Some((priority, id)) = self.next_waiting_call().filter(|_| !self.members.is_searching()) {
+        while let Some((priority, id)) = self.next_waiting_call()
+            && !self.members.is_searching()
+        {
             let is_write = self.calls.all.get(&id).is_some_and(|call| !call.is_idempotent());
             let is_trusted = |at: u64| !is_write || self.now - at <= TRUST_MS;
             let member = self.members.current;
@@ -534,7 +534,8 @@ impl ClusterClient {
                 put.lease = lease.id;
                 if let Some(call) = self.calls.all.get_mut(&id) {
                     call.message = Message::Request(namespace.request(Request::Put(*put)));
-                    (call.owner, call.own_lease) = (Owner::User(namespace), Some(lease.id));
+                    call.owner = Owner::User(namespace);
+                    call.own_lease = Some(lease.id);
                 }
                 self.calls.enqueue(id);
             }
@@ -687,7 +688,8 @@ impl ClusterClient {
             return;
         };
         let failures = call.failures;
-        (call.failures, call.last_error) = (failures.saturating_add(1), cause);
+        call.failures = failures.saturating_add(1);
+        call.last_error = cause;
         let retry_at = match call.priority() {
             Priority::KeepAlive => self.short_backoff_until(failures),
             _ => self.backoff_until(failures),

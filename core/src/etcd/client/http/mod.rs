@@ -375,7 +375,10 @@ impl Exchange {
     }
 
     fn decode_json(&self, body: &[u8]) -> Option<Incoming> {
-        let envelope = Envelope::of(Json::parse(body).ok().filter(|_| !body.is_empty())?);
+        if body.is_empty() {
+            return None;
+        }
+        let envelope = Envelope::of(Json::parse(body).ok()?);
         if let Some((code, message)) = envelope.error_status() {
             // gRPC has 16 error codes. Other numbers come from an HTTP proxy.
             let message = message.into();

@@ -233,8 +233,10 @@ impl ClusterClient {
     fn start_search(&mut self, first: usize) {
         if self.members.search.is_none() {
             for member in &mut self.members.all {
-                (member.failures, member.retry_at) = (0, 0);
-                (member.is_rejected, member.refusals) = (false, 0);
+                member.failures = 0;
+                member.retry_at = 0;
+                member.is_rejected = false;
+                member.refusals = 0;
             }
             self.members.search = Some(Search {
                 first,
@@ -256,7 +258,8 @@ impl ClusterClient {
     /// Records that `member` has served a request that needs a quorum.
     pub(super) fn member_confirmed(&mut self, member: usize) {
         if member == self.members.current {
-            (self.members.confirmed_at, self.members.search) = (Some(self.now), None);
+            self.members.confirmed_at = Some(self.now);
+            self.members.search = None;
         }
     }
 
@@ -277,7 +280,8 @@ impl ClusterClient {
         let timeout_ms = PROBE_TIMEOUT_MS << self.members.all[index].timeouts.min(2);
         let deadline = self.now.saturating_add(self.members.with_round_trips(timeout_ms, 2));
         let member = &mut self.members.all[index];
-        (member.probe, member.probed_at) = (Some((stream, deadline)), self.now);
+        member.probe = Some((stream, deadline));
+        member.probed_at = self.now;
         member.is_probe_grpc = member.route.is_grpc;
         let mut attempt = member.route.attempt(stream, probe(), true);
         if member.route.tracks_connection(&attempt.message) {

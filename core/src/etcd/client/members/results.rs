@@ -84,7 +84,8 @@ impl ClusterClient {
         }
         self.member_confirmed(index);
         if index == self.members.current && self.members.in_use != self.members.target() {
-            (self.members.in_use, self.members.member_id) = (self.members.target(), 0);
+            self.members.in_use = self.members.target();
+            self.members.member_id = 0;
             self.move_calls();
         }
     }
@@ -96,7 +97,8 @@ impl ClusterClient {
         let member = &mut self.members.all[index];
         if member.route.is_guessing() && !member.last_error.is_empty() {
             // The gateway's error says more than that of HTTP/2 on a port that may not speak it.
-            (cause, is_rejected) = (member.last_error.clone(), member.is_rejected);
+            cause = member.last_error.clone();
+            is_rejected = member.is_rejected;
         } else if cause.contains(NO_HANDLER) {
             cause += " (the JSON gateway may be off: see etcd's --enable-grpc-gateway)";
         } else if !is_rejected {
@@ -107,7 +109,8 @@ impl ClusterClient {
         {
             member.refusals += u32::from(is_rejected);
             if member.failures == 0 {
-                (member.failures, member.last_error) = (1, cause);
+                member.failures = 1;
+                member.last_error = cause;
                 return self.distrust_if_current(index);
             }
             is_rejected &= member.refusals >= FINAL_REFUSALS && !has_worked && !cause.contains(COMMON_NAME);
@@ -125,8 +128,10 @@ impl ClusterClient {
     fn probe_failed(&mut self, index: usize, cause: String, is_rejected: bool) {
         let retry_at = self.short_backoff_until(self.members.all[index].failures);
         let member = &mut self.members.all[index];
-        (member.last_error, member.is_rejected) = (cause, is_rejected);
-        (member.failures, member.retry_at) = (member.failures.saturating_add(1), retry_at);
+        member.last_error = cause;
+        member.is_rejected = is_rejected;
+        member.failures = member.failures.saturating_add(1);
+        member.retry_at = retry_at;
         if self.members.is_searching() || index != self.members.current {
             self.members.renew(index, self.now);
         }

@@ -221,7 +221,9 @@ impl ClusterClient {
         let Some(running) = self.recipes.all.get_mut(&id).filter(|running| !running.is_cancelled) else {
             return;
         };
-        (running.events, running.backlog, running.is_cancelled) = (VecDeque::new(), 0, true);
+        running.events = VecDeque::new();
+        running.backlog = 0;
+        running.is_cancelled = true;
         self.outputs.push_back(Output::Ready { id });
         match &mut running.recipe {
             _ if running.error.is_some() => self.remove_if_stopped(id),
@@ -419,7 +421,7 @@ impl ClusterClient {
         let is_carried_over = latest.is_some_and(|latest| self.carry_over(latest, &owner, &message));
         let sent = self.add_call(owner, message);
         if let Some(running) = self.recipes.live(id) {
-            if let Some(latest) = running.calls.last_mut().filter(|_| is_carried_over) {
+            if is_carried_over && let Some(latest) = running.calls.last_mut() {
                 latest.0 = call;
             }
             running.calls.push((call, sent));
@@ -437,11 +439,17 @@ impl ClusterClient {
         let lease = running.recipe.any_session().map_or(0, Session::lease);
         if lease != 0 {
             // An unread `Held` is no longer true.
-            (running.events, running.backlog, running.is_revoking) = (VecDeque::new(), 0, true);
+            running.events = VecDeque::new();
+            running.backlog = 0;
+            running.is_revoking = true;
         }
         let is_grant =
             |(call, _): &(u64, OperationId)| matches!(running.recipe.asked(*call), Some(Request::LeaseGrant(_)));
-        let grant = running.calls.iter().position(is_grant).filter(|_| lease == 0);
+        let grant = if lease == 0 {
+            running.calls.iter().position(is_grant)
+        } else {
+            None
+        };
         let grant = grant.map(|index| running.calls.remove(index).1);
         if let Some(call) = running.key_check.take() {
             self.remove_call(call);

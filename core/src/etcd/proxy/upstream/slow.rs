@@ -70,9 +70,12 @@ impl Upstream {
 
     /// Handles the status of a check's response. A member that asks for a token is healthy too.
     pub(super) fn checked(&mut self, id: LinkId, status: u16, now: u64) {
-        let Some(check) = self.links.remove(&id).filter(|_| status < 500) else {
+        let Some(check) = self.links.remove(&id) else {
             return;
         };
+        if status >= 500 {
+            return;
+        }
         let (_, timeout) = self.proxy.now_and_timeout();
         for link in self.links.values().filter(|link| link.member == check.member) {
             let Some(stream) = link.waiting_stream() else { continue };

@@ -136,12 +136,16 @@ impl History {
             return links;
         }
         let Version { main, links: near, .. } = &self.versions[previous];
-        (links.skip_main, links.skip_len, links.next_skip_len) = (*main, 1, near.skip_len);
+        links.skip_main = *main;
+        links.skip_len = 1;
+        links.next_skip_len = near.skip_len;
         // Two consecutive skips of length n merge into one of length 2n + 1.
         if near.skip_len > 0 && near.skip_len == near.next_skip_len && near.skip_main > compacted {
             let far = &self.versions[near.skip].links;
             if far.skip_main > compacted {
-                (links.skip, links.skip_main, links.next_skip_len) = (far.skip, far.skip_main, far.next_skip_len);
+                links.skip = far.skip;
+                links.skip_main = far.skip_main;
+                links.next_skip_len = far.next_skip_len;
                 links.skip_len = near.skip_len.saturating_add(far.skip_len).saturating_add(1);
             }
         }

@@ -293,7 +293,8 @@ impl Store {
                     upto = last;
                     break;
                 }
-                (revisions, last) = (revisions + 1, change.main);
+                revisions += 1;
+                last = change.main;
             }
             events.push(event);
         }

@@ -154,7 +154,8 @@ impl<T> Sequence<T> {
                 Node::Leaf(items) => return (items, index),
                 Node::Branch(children) => {
                     let (child, offset) = locate(children, index);
-                    (sequence, index) = (&children[child], offset);
+                    sequence = &children[child];
+                    index = offset;
                 }
             }
         }

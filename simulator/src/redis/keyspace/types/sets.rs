@@ -90,7 +90,10 @@ fn count_common(db: &Db<'_>, key_count: &[u8], mut args: &[&[u8]]) -> CommandRes
     let keys = keys.ok_or("ERR Number of keys can't be greater than number of args")?;
     let mut limit = usize::MAX;
     while let Some(word) = args.split_off_first() {
-        limit = cardinality_limit(args.split_off_first().filter(|_| is(word, "limit")).ok_or(SYNTAX)?)?;
+        if !is(word, "limit") {
+            return Err(SYNTAX.into());
+        }
+        limit = cardinality_limit(args.split_off_first().ok_or(SYNTAX)?)?;
     }
     Ok(count(combine(db, "sinter", keys, limit)?.len()))
 }

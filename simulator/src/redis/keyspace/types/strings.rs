@@ -19,11 +19,11 @@ pub(crate) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
             let text = db.get::<Text>(key)?.map_or(&[][..], AsRef::as_ref);
             // Unlike in a list, a negative end that precedes the start of the string selects the first byte.
             let last = stop.max(-(text.len() as i64));
-            bulk(
-                text.get(span(start, last, text.len()))
-                    .filter(|_| start >= 0 || start <= stop)
-                    .unwrap_or_default(),
-            )
+            if start < 0 && start > stop {
+                bulk(b"")
+            } else {
+                bulk(text.get(span(start, last, text.len())).unwrap_or_default())
+            }
         }
         ("setrange", [key, offset, value]) => set_range(db, key, int(offset)?, value)?,
         ("lcs", [first, second, options @ ..]) => lcs::run(db, [first, second], options)?,
@@ -36,10 +36,11 @@ pub(crate) fn run(db: &mut Db<'_>, name: &str, args: &[&[u8]]) -> Result<Option<
         ("mset" | "msetnx", words) => {
             let pairs = pairs(name, words)?;
             let is_done = name == "mset" || pairs.iter().all(|[key, _]| db.entry(key).is_none());
-            pairs
-                .iter()
-                .filter(|_| is_done)
-                .for_each(|[key, value]| db.put(key, Entry::of(value.to_vec(), None)));
+            if is_done {
+                for [key, value] in pairs {
+                    db.put(key, Entry::of(value.to_vec(), None));
+                }
+            }
             if name == "mset" { ok() } else { count(is_done) }
         }
         ("getdel", [key]) => {
@@ -150,7 +151,10 @@ fn set(db: &mut Db<'_>, name: &str, key: &[u8], value: &[u8], options: &[&[u8]])
     if must_exist.is_some_and(|must| must != db.entry(key).is_some()) {
         return Ok(before);
     }
-    let kept = db.entry(key).filter(|_| keeps).and_then(|entry| entry.expires_ms);
+    let kept = match db.entry(key) {
+        Some(entry) if keeps => entry.expires_ms,
+        _ => None,
+    };
     db.put(key, Entry::of(value.to_vec(), expires_ms.or(kept)));
     Ok(if gets { before } else { ok() })
 }

@@ -46,8 +46,9 @@ fn allocated_kilobytes(lua: &mut Lua) -> Returns {
 
 fn error(lua: &mut Lua) -> Returns {
     let (raised, level) = (lua.at(1), lua.integer_arg_or(2, 1)? as i32);
-    let Some(message) = lua.as_text(raised)?.filter(|_| level > 0) else {
-        return Err(LuaError::Runtime(raised));
+    let message = match lua.as_text(raised)? {
+        Some(message) if level > 0 => message,
+        _ => return Err(LuaError::Runtime(raised)),
     };
     // Finding a frame takes time in proportion to its level.
     lua.spend((level as usize).min(lua.top_idx().0 as usize) / 4)?;
@@ -281,7 +282,10 @@ fn to_number(lua: &mut Lua) -> Returns {
 /// Parses a whole string as `strtoul` does: a minus wraps around, and an overflow gives the maximum.
 fn parse_unsigned(text: &[u8], base: u32) -> Option<u64> {
     let (is_negative, text) = number::split_sign(number::skip_spaces(text));
-    let text = number::strip_word(text, "0x").filter(|_| base == 16).unwrap_or(text);
+    let text = match number::strip_word(text, "0x") {
+        Some(digits) if base == 16 => digits,
+        _ => text,
+    };
     let (digits, rest) = number::split_while(text, |byte| char::from(*byte).is_digit(base));
     if digits.is_empty() || !rest.iter().all(number::is_space) {
         return None;

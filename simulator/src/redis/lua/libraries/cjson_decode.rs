@@ -180,9 +180,9 @@ fn number_token(text: &[u8], options: Options) -> (Token, &[u8]) {
     if !matches!(text, [b'-' | b'0'..=b'9', ..]) && (is_refused || !is_extension) {
         return (Token::Invalid("invalid token"), text);
     }
-    match number::parse_prefix(text).filter(|_| !is_refused) {
-        Some((number, rest)) => (Token::Scalar(LuaValue::Float(number)), rest),
-        None => (Token::Invalid("invalid number"), text),
+    match number::parse_prefix(text) {
+        Some((number, rest)) if !is_refused => (Token::Scalar(LuaValue::Float(number)), rest),
+        _ => (Token::Invalid("invalid number"), text),
     }
 }
 

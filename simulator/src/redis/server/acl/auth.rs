@@ -53,7 +53,8 @@ impl CommandContext<'_, '_> {
             return Err("WRONGPASS invalid username-password pair or user is disabled.".into());
         }
         let client = self.client_mut()?;
-        (client.is_authenticated, client.user) = (true, (!is_open).then(|| user.into()));
+        client.is_authenticated = true;
+        client.user = (!is_open).then(|| user.into());
         Ok(ok())
     }
 
@@ -105,7 +106,8 @@ impl CommandContext<'_, '_> {
     pub(crate) fn reset(&mut self) -> CommandResult {
         let is_authenticated = !self.redis.needs_login();
         let client = self.client_mut()?;
-        (client.is_authenticated, client.user) = (is_authenticated, None);
+        client.is_authenticated = is_authenticated;
+        client.user = None;
         if client.replies == ReplyMode::Off {
             client.replies = ReplyMode::On;
         }
@@ -113,7 +115,8 @@ impl CommandContext<'_, '_> {
         subscribers.remove_all(self.connection, &self.session);
         let Session { inbox, answered, .. } = core::mem::take(&mut self.session);
         self.session = Session::default();
-        (self.session.inbox, self.session.answered) = (inbox, answered);
+        self.session.inbox = inbox;
+        self.session.answered = answered;
         Ok(Value::SimpleString("RESET".into()))
     }
 }

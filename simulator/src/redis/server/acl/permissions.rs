@@ -122,11 +122,11 @@ impl CommandContext<'_, '_> {
                 .iter()
                 .any(|(keys, access)| keys[..] == *b"*" && access & READ != 0)
         };
-        match sort_lookup_option(name, options).filter(|_| !self.restricted_user().is_none_or(reads_all)) {
-            Some(option) => Err(format!(
+        match sort_lookup_option(name, options) {
+            Some(option) if !self.restricted_user().is_none_or(reads_all) => Err(format!(
                 "ERR {option} option of SORT denied due to insufficient ACL permissions."
             )),
-            None => Ok(()),
+            _ => Ok(()),
         }
     }
 

@@ -119,7 +119,8 @@ impl User {
             (b"" | b"clearselectors", _) => {}
             (word @ (b"on" | b"off"), _) => self.is_enabled = word == b"on",
             (word @ (b"nopass" | b"resetpass"), _) => {
-                (self.has_nopass, self.passwords) = (word == b"nopass", Vec::new());
+                self.has_nopass = word == b"nopass";
+                self.passwords = Vec::new();
             }
             (b"sanitize-payload", _) => self.sanitizes = true,
             (b"reset", _) => {
@@ -132,8 +133,14 @@ impl User {
             (b"resetkeys", _) => self.keys.clear(),
             (b"allchannels" | b"&*", _) => self.channels = ["*".into()].into(),
             (b"resetchannels", _) => self.channels.clear(),
-            (b"allcommands" | b"+@all", _) => (self.has_all_commands, self.commands) = (true, Vec::new()),
-            (b"nocommands" | b"-@all", _) => (self.has_all_commands, self.commands) = (false, Vec::new()),
+            (b"allcommands" | b"+@all", _) => {
+                self.has_all_commands = true;
+                self.commands = Vec::new();
+            }
+            (b"nocommands" | b"-@all", _) => {
+                self.has_all_commands = false;
+                self.commands = Vec::new();
+            }
             ([sign @ (b'+' | b'-'), name @ ..], _) => self.add_command_rule(*sign, text(name))?,
             (_, [b'>', password @ ..]) => self.add_password(digest(password)),
             (_, [b'#', digest @ ..]) => self.add_password(checked_digest(digest)?),

@@ -79,7 +79,8 @@ impl Admin {
 
 impl Process {
     pub(crate) fn unpause(&mut self) {
-        (self.paused_until, self.admin.paused_until) = (0, 0);
+        self.paused_until = 0;
+        self.admin.paused_until = 0;
     }
 }
 
@@ -135,7 +136,8 @@ impl Redis {
     /// Call this when a save has become durable.
     pub(crate) fn record_save(&mut self, now: Time) {
         if let Some(Process { admin, .. }) = &mut self.process {
-            (admin.last_save, admin.saves) = (now, admin.saves + 1);
+            admin.last_save = now;
+            admin.saves += 1;
             admin.is_saving &= self
                 .writing
                 .iter()
@@ -163,8 +165,13 @@ impl CommandContext<'_, '_> {
     /// loading.
     pub(crate) fn check_state(&self, info: &CommandInfo, argv: &[Bytes]) -> Result<(), String> {
         let runs_while_loading = |info: &CommandInfo| info.is(CommandFlag::Loading);
-        let queued = self.session.queued.iter().filter(|_| info.name == "exec");
+        let queued = if info.name == "exec" {
+            self.session.queued.as_ref()
+        } else {
+            None
+        };
         let mut queued = queued
+            .into_iter()
             .flat_map(|(queued, _)| queued)
             .filter_map(|argv| CommandInfo::find(argv));
         let refusal = if !info.is(CommandFlag::NoAuth) && !self.is_authenticated() {
@@ -196,7 +203,8 @@ impl CommandContext<'_, '_> {
             self.redis.save_now(self.now);
             return Ok(ok());
         }
-        (process.admin.is_saving, process.admin.unsaved_writes) = (true, 0);
+        process.admin.is_saving = true;
+        process.admin.unsaved_writes = 0;
         let stored = process.server.stored();
         self.redis
             .writing

@@ -58,7 +58,7 @@ impl Redis {
             Err(refusal) => error(&refusal),
         };
         let (wrote, write, offset) = (context.wrote, context.write(), context.session.offset);
-        if let Some(process) = self.process.as_mut().filter(|_| wrote) {
+        if wrote && let Some(process) = self.process.as_mut() {
             process.admin.unsaved_writes += 1;
             let id = process.server.history().id;
             effects

@@ -200,10 +200,10 @@ impl Redis {
                 // A master without a backlog does not advance its offset, so the ledger cannot track its writes.
                 let counted = process.server.backlog().is_some();
                 self.apply_write(argv);
-                let names = argv
-                    .get(3)
-                    .filter(|_| counted)
-                    .map_or_else(String::new, |names| text(names));
+                let names = match argv.get(3) {
+                    Some(names) if counted => text(names),
+                    _ => String::new(),
+                };
                 for write in names.split(',').filter_map(write_named) {
                     effects.facts.redis.push(Fact::Executed { write, id, offset });
                 }

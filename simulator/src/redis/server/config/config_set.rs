@@ -47,7 +47,8 @@ impl Redis {
         if let Err(refused) = process.server.configure(config, clock) {
             return error(&format!("ERR CONFIG SET failed: {refused}"));
         }
-        (self.key_load_delay, self.wraps_writes) = (key_load_delay, wraps_writes);
+        self.key_load_delay = key_load_delay;
+        self.wraps_writes = wraps_writes;
         ok()
     }
 }

@@ -18,7 +18,11 @@ impl OutputLimits {
 
     /// Changes the classes that `value` names.
     pub(crate) fn set(&mut self, value: &[u8]) -> Result<(), &'static str> {
-        let words = Vec::from_iter(value.split(|byte| *byte == b' ').filter(|_| !value.is_empty()));
+        let words = if value.is_empty() {
+            Vec::new()
+        } else {
+            Vec::from_iter(value.split(|byte| *byte == b' '))
+        };
         let (classes, []) = words.as_chunks::<4>() else {
             return Err("Wrong number of arguments in buffer limit configuration.");
         };

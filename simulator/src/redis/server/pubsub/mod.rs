@@ -129,11 +129,14 @@ impl Process {
         let channels = &mut self.subscribers.connections[Subscription::Shard as usize];
         channels.retain(|channel, connections| {
             let has_moved = moved.contains(&key_slot(channel));
-            for connection in connections.iter().filter(|_| has_moved) {
-                if let Some(session) = self.guests.get_mut(connection) {
-                    session.subscribed[Subscription::Shard as usize].remove(channel);
-                    let notice = session.confirmation("sunsubscribe", Subscription::Shard, Value::bulk(&channel[..]));
-                    push(*connection, notice, effects);
+            if has_moved {
+                for connection in connections.iter() {
+                    if let Some(session) = self.guests.get_mut(connection) {
+                        session.subscribed[Subscription::Shard as usize].remove(channel);
+                        let notice =
+                            session.confirmation("sunsubscribe", Subscription::Shard, Value::bulk(&channel[..]));
+                        push(*connection, notice, effects);
+                    }
                 }
             }
             !has_moved

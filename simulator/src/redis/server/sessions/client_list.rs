@@ -84,7 +84,11 @@ impl CommandContext<'_, '_> {
 
     fn connections(&self) -> Result<Vec<Connection<'_>>, &'static str> {
         let process = self.redis.running()?;
-        let link = process.link.filter(|_| process.server.link_is_up());
+        let link = if process.server.link_is_up() {
+            process.link
+        } else {
+            None
+        };
         let master = link.map(|link| Connection {
             number: link.connection,
             kind: ClientType::Master,
@@ -181,7 +185,8 @@ impl<'a> Filter<'a> {
     fn parse(args: &[&'a [u8]], redis: &Redis) -> Result<Self, String> {
         let mut filter = Self::default();
         if let [address] = args {
-            (filter.address, filter.includes_caller) = (Some(*address), true);
+            filter.address = Some(*address);
+            filter.includes_caller = true;
             return Ok(filter);
         }
         for pair in args.chunks(2) {

@@ -80,7 +80,10 @@ impl Redis {
     }
 
     fn next_guest(&mut self) -> Option<u64> {
-        let process = self.process.as_mut().filter(|_| self.interruption.is_none())?;
+        if self.interruption.is_some() {
+            return None;
+        }
+        let process = self.process.as_mut()?;
         process.schedule.ready.pop_first().map(|(_, connection)| connection)
     }
 

@@ -126,9 +126,11 @@ impl Redis {
             true => process.watchers.remove(&connection),
             false => process.watchers.insert(connection),
         };
-        (session.answered, session.blocked) = (session.answered + 1, None);
+        session.answered += 1;
+        session.blocked = None;
         if let Some(peer) = process.peers.get_mut(&connection) {
-            (reply, peer.client.active_at) = (peer.client.filter_reply(reply), now);
+            reply = peer.client.filter_reply(reply);
+            peer.client.active_at = now;
         }
         send(GUESTS, connection, Body::Reply(kind_of(&argv), reply), effects);
         process.guests.insert(connection, session);
@@ -276,7 +278,8 @@ impl CommandContext<'_, '_> {
     }
 
     pub(crate) fn end_transaction(&mut self) -> (Vec<Vec<Bytes>>, bool) {
-        (self.session.watched, self.session.is_touched) = Default::default();
+        self.session.watched = SortedMap::new();
+        self.session.is_touched = false;
         self.session.queued.take().unwrap_or_default()
     }
 

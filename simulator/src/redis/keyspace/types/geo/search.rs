@@ -63,7 +63,8 @@ impl<'a> Search<'a> {
             // Without the key, the area is not checked.
             [_, _, _, options @ ..] if name.contains("bymember") && set.is_none() => options,
             [member, radius, unit, options @ ..] if name.contains("bymember") => {
-                (search.centre, search.area) = (Some(locate(set, member)?), Some(parse_circle(radius, unit)?));
+                search.centre = Some(locate(set, member)?);
+                search.area = Some(parse_circle(radius, unit)?);
                 options
             }
             [longitude, latitude, radius, unit, options @ ..] => {
@@ -93,23 +94,34 @@ impl<'a> Search<'a> {
                 (b"asc", _) => self.descending = Some(false),
                 (b"desc", _) => self.descending = Some(true),
                 (b"count", [limit, rest @ ..]) => {
-                    (self.limit, words) = (Some(int(limit).and(at_least(limit, 1, "ERR COUNT must be > 0"))?), rest);
+                    self.limit = Some(int(limit).and(at_least(limit, 1, "ERR COUNT must be > 0"))?);
+                    words = rest;
                 }
                 (option @ (b"store" | b"storedist"), [key, rest @ ..]) if may_store => {
-                    (self.target, self.stores_distance, words) = (Some(*key), option == b"storedist", rest);
+                    self.target = Some(*key);
+                    self.stores_distance = option == b"storedist";
+                    words = rest;
                 }
                 (b"storedist", _) if name == "geosearchstore" => self.stores_distance = true,
                 (b"frommember", [member, rest @ ..]) if is_search && !from_point => {
-                    (self.centre, from_member, words) = (Some(locate(set, member)?), true, rest);
+                    self.centre = Some(locate(set, member)?);
+                    from_member = true;
+                    words = rest;
                 }
                 (b"fromlonlat", [longitude, latitude, rest @ ..]) if is_search && !from_member => {
-                    (self.centre, from_point, words) = (Some(parse_point(longitude, latitude)?), true, rest);
+                    self.centre = Some(parse_point(longitude, latitude)?);
+                    from_point = true;
+                    words = rest;
                 }
                 (b"byradius", [radius, unit, rest @ ..]) if is_search && !by_box => {
-                    (self.area, by_radius, words) = (Some(parse_circle(radius, unit)?), true, rest);
+                    self.area = Some(parse_circle(radius, unit)?);
+                    by_radius = true;
+                    words = rest;
                 }
                 (b"bybox", [width, height, unit, rest @ ..]) if is_search && !by_radius => {
-                    (self.area, by_box, words) = (Some(parse_rectangle(width, height, unit)?), true, rest);
+                    self.area = Some(parse_rectangle(width, height, unit)?);
+                    by_box = true;
+                    words = rest;
                 }
                 _ => return Err(SYNTAX.into()),
             }

@@ -114,7 +114,7 @@ pub(super) fn add_members(db: &mut Db<'_>, key: &[u8], words: &[&[u8]]) -> Comma
     let (set, mut added, mut changed, mut last) = (db.open::<SortedSet>(key)?, 0, 0, Value::Null);
     for ([_, member], value) in pairs.iter().zip(values) {
         let before = set.get(member);
-        let value = value + before.filter(|_| incr).unwrap_or(0.0);
+        let value = value + if incr { before.unwrap_or(0.0) } else { 0.0 };
         if before.map_or(xx, |before| nx || (gt && value <= before) || (lt && value >= before)) {
             continue;
         } else if value.is_nan() {

@@ -41,7 +41,10 @@ impl Query {
                 (b"rev", _) if is_general && !query.reverse => query.reverse = true,
                 (b"byscore", _) if is_general && query.by == By::Rank => query.by = By::Score,
                 (b"bylex", _) if is_general && query.by == By::Rank => query.by = By::Member,
-                (b"limit", [skip, limit, rest @ ..]) => (query.limit, options) = ([int(skip)?, int(limit)?], rest),
+                (b"limit", [skip, limit, rest @ ..]) => {
+                    query.limit = [int(skip)?, int(limit)?];
+                    options = rest;
+                }
                 _ => return Err(SYNTAX),
             }
         }

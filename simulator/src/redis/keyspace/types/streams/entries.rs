@@ -15,7 +15,11 @@ pub(super) fn append(db: &mut Db<'_>, key: &[u8], mut args: &[&[u8]]) -> Command
     let options = Options::parse("xadd", &mut args)?;
     let wanted = args.split_off_first().map(|word| NewId::parse(word)).transpose()?;
     let trimming = options.trimming("xadd")?;
-    let wanted = wanted.filter(|_| !args.is_empty() && args.len().is_multiple_of(2));
+    let wanted = if !args.is_empty() && args.len().is_multiple_of(2) {
+        wanted
+    } else {
+        None
+    };
     let wanted = wanted.ok_or_else(|| wrong_arity("xadd"))?;
     if wanted == NewId::Exact(Id::MIN) {
         return Err("ERR The ID specified in XADD must be greater than 0-0".into());
@@ -82,7 +86,8 @@ pub(super) fn set_id(db: &mut Db<'_>, key: &[u8], id: &[u8], mut options: &[&[u8
     }
     db.record(Impact::Write);
     let stream = db.open::<Stream>(key)?;
-    (stream.last_id, stream.entries_added) = (id, added.unwrap_or(stream.entries_added));
+    stream.last_id = id;
+    stream.entries_added = added.unwrap_or(stream.entries_added);
     if max_deleted > Id::MIN {
         stream.max_deleted_id = max_deleted;
     }
@@ -93,7 +98,10 @@ pub(super) fn set_id(db: &mut Db<'_>, key: &[u8], id: &[u8], mut options: &[&[u8
 pub(super) fn range(db: &Db<'_>, name: &str, key: &[u8], bounds: [&[u8]; 2], mut options: &[&[u8]]) -> CommandResult {
     let (first, last, mut limit) = (Id::parse_start(bounds[0])?, Id::parse_end(bounds[1])?, usize::MAX);
     while let Some(word) = options.split_off_first() {
-        limit = saturate(int(options.split_off_first().filter(|_| is(word, "count")).ok_or(SYNTAX)?)?.max(0));
+        if !is(word, "count") {
+            return Err(SYNTAX.into());
+        }
+        limit = saturate(int(options.split_off_first().ok_or(SYNTAX)?)?.max(0));
     }
     let Some(stream) = db.get::<Stream>(key)? else {
         return Ok(array([]));

@@ -41,7 +41,8 @@ pub(super) fn run(
         (b"setid", _, [id] | [id, _, _]) => {
             let id = if *id == b"$" { last_id } else { Id::parse_bound(id, 0)? };
             let group = db.change_group(key, name, Impact::Write)?;
-            (group.last_id, group.entries_read) = (id, options.entries_read);
+            group.last_id = id;
+            group.entries_read = options.entries_read;
             ok()
         }
         (b"createconsumer", Some(group), [consumer]) if group.consumers.contains(*consumer) => count(false),
@@ -91,7 +92,10 @@ impl Options {
                 (b"mkstream", _) if is(subcommand, "create") => options.creates_stream = true,
                 (b"entriesread", [read, rest @ ..]) => match int(read)? {
                     ..-1 => return Err("ERR value for ENTRIESREAD must be positive or -1".into()),
-                    read => (options.entries_read, words) = ((read >= 0).then_some(read), rest),
+                    read => {
+                        options.entries_read = (read >= 0).then_some(read);
+                        words = rest;
+                    }
                 },
                 _ => return Err(bad_subcommand("XGROUP", subcommand)),
             }

@@ -88,13 +88,21 @@ pub(super) fn claim(db: &mut Db<'_>, claimant: Claimant<'_>, min_idle: &[u8], ar
             (b"force", _) => claim.force = true,
             (b"justid", _) => claim.just_id = true,
             (b"idle", [ms, rest @ ..]) => {
-                (claim.at_ms, options) = (db.now_ms.saturating_sub(number(ms, "IDLE")?), rest);
+                claim.at_ms = db.now_ms.saturating_sub(number(ms, "IDLE")?);
+                options = rest;
             }
-            (b"time", [ms, rest @ ..]) => (claim.at_ms, options) = (number(ms, "TIME")?, rest),
+            (b"time", [ms, rest @ ..]) => {
+                claim.at_ms = number(ms, "TIME")?;
+                options = rest;
+            }
             (b"retrycount", [count, rest @ ..]) => {
-                (claim.count, options) = (Some(number(count, "RETRYCOUNT")?).filter(|count| *count >= 0), rest);
+                claim.count = Some(number(count, "RETRYCOUNT")?).filter(|count| *count >= 0);
+                options = rest;
             }
-            (b"lastid", [id, rest @ ..]) => (last_id, options) = (Id::parse(id)?, rest),
+            (b"lastid", [id, rest @ ..]) => {
+                last_id = Id::parse(id)?;
+                options = rest;
+            }
             _ => return Err(format!("ERR Unrecognized XCLAIM option '{}'", quote(word))),
         }
     }
@@ -102,7 +110,9 @@ pub(super) fn claim(db: &mut Db<'_>, claimant: Claimant<'_>, min_idle: &[u8], ar
         claim.at_ms = db.now_ms;
     }
     let entries = ids.iter().filter_map(|id| stream.entries.get(id));
-    check_reply_size(entries.filter(|_| !claim.just_id).map(reply_size))?;
+    if !claim.just_id {
+        check_reply_size(entries.map(reply_size))?;
+    }
     if last_id > group.last_id {
         db.change_group(key, name, Impact::Write)?.last_id = last_id;
     }
@@ -127,7 +137,8 @@ pub(super) fn claim_idle(
             (b"justid", _) => claim.just_id = true,
             (b"count", [count, rest @ ..]) => {
                 let count = int(count).ok().filter(|count| (1..=i64::MAX / 16).contains(count));
-                (limit, options) = (saturate(count.ok_or("ERR COUNT must be > 0")?), rest);
+                limit = saturate(count.ok_or("ERR COUNT must be > 0")?);
+                options = rest;
             }
             _ => return Err(SYNTAX.into()),
         }

@@ -46,12 +46,19 @@ impl<'a> StreamRead<'a> {
             |option| format!("ERR The {option} option is only supported by XREADGROUP. You called XREAD instead.");
         loop {
             match (&args.split_off_first().ok_or(SYNTAX)?.to_ascii_lowercase()[..], args) {
-                (b"block", [ms, rest @ ..]) => (read.timeout_ms, args) = (Some(timeout_ms(ms)?), rest),
+                (b"block", [ms, rest @ ..]) => {
+                    read.timeout_ms = Some(timeout_ms(ms)?);
+                    args = rest;
+                }
                 (b"count", [limit, rest @ ..]) => {
-                    (read.limit, args) = (Some(int(limit)?).filter(|limit| *limit > 0).map(saturate), rest);
+                    read.limit = Some(int(limit)?).filter(|limit| *limit > 0).map(saturate);
+                    args = rest;
                 }
                 (b"group", [_, _, ..]) if name == "xread" => return Err(only_in_group("GROUP")),
-                (b"group", [group, consumer, rest @ ..]) => (read.group, args) = (Some([*group, *consumer]), rest),
+                (b"group", [group, consumer, rest @ ..]) => {
+                    read.group = Some([*group, *consumer]);
+                    args = rest;
+                }
                 (b"noack", _) if name == "xread" => return Err(only_in_group("NOACK")),
                 (b"noack", _) => read.no_ack = true,
                 (b"streams", [_, ..]) => break,
@@ -202,15 +209,18 @@ impl<'a> StreamRead<'a> {
             _ => stream.added_through(*id),
         });
         let group = db.change_group(key, reader[0], Impact::Write)?;
-        (group.last_id, group.entries_read) = (last_id, entries_read);
+        group.last_id = last_id;
+        group.entries_read = entries_read;
         group.touch(reader[1], now_ms);
         let delivery = Delivery {
             consumer: Item::from(reader[1]),
             at_ms: now_ms,
             count: 1,
         };
-        for (id, _) in entries.iter().filter(|_| !self.no_ack) {
-            group.assign(*id, delivery.clone());
+        if !self.no_ack {
+            for (id, _) in &entries {
+                group.assign(*id, delivery.clone());
+            }
         }
         Ok(entries.iter().map(entry_reply).collect())
     }
@@ -240,7 +250,8 @@ fn deliver_again(
         .into_iter()
         .map(|(id, fields)| match fields.zip(group.pending.get_mut(&id)) {
             Some((fields, delivery)) => {
-                (delivery.at_ms, delivery.count) = (now_ms, delivery.count.saturating_add(1));
+                delivery.at_ms = now_ms;
+                delivery.count = delivery.count.saturating_add(1);
                 entry_reply(&(id, fields))
             }
             None => array([id.reply(), Value::NullArray]),

@@ -44,7 +44,8 @@ impl Stream {
         let added = open.copied().and_then(|(last, _)| self.nodes.remove(&last));
         self.nodes.insert(id, added.unwrap_or(0) + 1);
         self.entries.insert(id, fields);
-        (self.last_id, self.entries_added) = (id, self.entries_added.saturating_add(1));
+        self.last_id = id;
+        self.entries_added = self.entries_added.saturating_add(1);
     }
 
     pub(in crate::redis::keyspace) fn entry_count(&self) -> usize {
@@ -128,9 +129,11 @@ impl Stream {
 
     /// Returns the number of entries that a group has yet to read, if the counters tell.
     pub(super) fn lag(&self, group: &Group) -> Option<i64> {
-        let counted = group
-            .entries_read
-            .filter(|_| self.entries_added > 0 && !self.has_gap_from(group.last_id));
+        let counted = if self.entries_added > 0 && !self.has_gap_from(group.last_id) {
+            group.entries_read
+        } else {
+            None
+        };
         let read = counted.or_else(|| self.added_through(group.last_id))?;
         Some(self.entries_added.saturating_sub(read))
     }
