@@ -2,6 +2,8 @@
 
 use alloc::vec::Vec;
 
+use crc::{CRC_32_ISCSI, Crc, Table};
+
 use super::keys::history::Version;
 use super::keys::slab::Slot;
 use super::machine::Store;
@@ -10,6 +12,9 @@ use crate::etcd::api::{Error, HashKvRequest, HashKvResponse, Profile};
 
 /// The number of compaction hashes kept (`hashStorageMaxSize`).
 const STORED: usize = 10;
+
+/// CRC-32 with Castagnoli's polynomial, 16 bytes at a time.
+static CRC_32C: Crc<u32, Table<16>> = Crc::<u32, Table<16>>::new(&CRC_32_ISCSI);
 
 impl Store {
     /// Returns etcd's hash of the stored keys and their history up to a revision. The cost is linear in the stored
@@ -56,7 +61,7 @@ impl Store {
             self.history.at(&self.keys, change.key, revision) == Some(version)
         };
 
-        let mut crc = Crc32c::new();
+        let mut crc = CRC_32C.digest();
         crc.update(b"key");
         let mut row = Vec::new();
         for version in rows {
@@ -73,7 +78,7 @@ impl Store {
         }
         HashKvResponse {
             header: self.header(),
-            hash: crc.finish(),
+            hash: crc.finalize(),
             compact_revision: self.compacted,
         }
     }
@@ -118,82 +123,5 @@ fn write_bytes(field: u8, bytes: &[u8], row: &mut Vec<u8>) {
         row.push(field << 3 | 2);
         write_varint(bytes.len() as u64, row);
         row.extend_from_slice(bytes);
-    }
-}
-
-/// CRC-32 with Castagnoli's polynomial (RFC 3720, appendix B.4), eight bytes at a time.
-struct Crc32c(u32);
-
-/// Slicing-by-8 tables: each byte's contribution, by the number of bytes that follow it.
-static TABLES: [[u32; 256]; 8] = tables();
-
-const fn tables() -> [[u32; 256]; 8] {
-    let mut tables = [[0; 256]; 8];
-    let mut byte = 0;
-    while byte < 256 {
-        let mut crc = byte as u32;
-        let mut bit = 0;
-        while bit < 8 {
-            crc = crc >> 1 ^ if crc & 1 == 1 { 0x82f6_3b78 } else { 0 };
-            bit += 1;
-        }
-        tables[0][byte] = crc;
-        byte += 1;
-    }
-    let mut table = 1;
-    while table < 8 {
-        let mut byte = 0;
-        while byte < 256 {
-            let before = tables[table - 1][byte];
-            tables[table][byte] = before >> 8 ^ tables[0][(before & 0xff) as usize];
-            byte += 1;
-        }
-        table += 1;
-    }
-    tables
-}
-
-impl Crc32c {
-    fn new() -> Self {
-        Self(!0)
-    }
-
-    fn update(&mut self, bytes: &[u8]) {
-        let (eights, rest) = bytes.as_chunks::<8>();
-        let mut crc = self.0;
-        for eight in eights {
-            let bits = u64::from_le_bytes(*eight) ^ u64::from(crc);
-            crc = 0;
-            for (table, byte) in TABLES.iter().rev().zip(bits.to_le_bytes()) {
-                crc ^= table[usize::from(byte)];
-            }
-        }
-        for &byte in rest {
-            crc = crc >> 8 ^ TABLES[0][(crc as u8 ^ byte) as usize];
-        }
-        self.0 = crc;
-    }
-
-    fn finish(self) -> u32 {
-        !self.0
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn crc_matches_rfc_3720() {
-        let crc = |bytes: &[u8]| {
-            let mut crc = Crc32c::new();
-            crc.update(bytes);
-            crc.finish()
-        };
-        assert_eq!(crc(b"123456789"), 0xe306_9283);
-        assert_eq!(crc(&[0; 32]), 0x8a91_36aa);
-        assert_eq!(crc(&[0xff; 32]), 0x62a8_ab43);
-        let ascending: Vec<u8> = (0..32).collect();
-        assert_eq!(crc(&ascending), 0x46dd_794e);
     }
 }
