@@ -78,6 +78,10 @@ impl Predicate {
         })
     }
 
+    pub(crate) fn is_about_violations(&self) -> bool {
+        self.question.first().is_some_and(|word| word == "violations")
+    }
+
     /// Returns whether the predicate holds, and the actual answer.
     pub(crate) fn ask(&self, world: &World) -> (bool, String) {
         let words: Vec<&str> = self.question.iter().map(String::as_str).collect();

@@ -127,6 +127,11 @@ impl Action {
         Self::parse_plain(kind, text).or_else(|error| shorthand::parse(kind, text).unwrap_or(Err(error)))
     }
 
+    /// Returns whether a kind of world has an action with this name.
+    pub(crate) fn exists(kind: Kind, name: &str) -> bool {
+        examples(kind).any(|example| name_of(example) == name)
+    }
+
     pub(crate) fn parse_plain(kind: Kind, text: &str) -> Result<Self, String> {
         let words: Vec<&str> = text.split_ascii_whitespace().collect();
         let (name, rest) = words.split_first().ok_or("expected an action, found nothing")?;
@@ -229,9 +234,12 @@ fn examples(kind: Kind) -> impl Iterator<Item = &'static str> {
     lists.iter().flat_map(|list| list.split(','))
 }
 
+fn name_of(example: &str) -> &str {
+    example.split(' ').next().unwrap_or_default()
+}
+
 /// Returns an example of the action with this name, or else the names of all.
 fn usage(kind: Kind, name: &str) -> String {
-    let name_of = |example: &'static str| example.split(' ').next().unwrap_or_default();
     match examples(kind).find(|example| name_of(example) == name) {
         Some(example) => format!("expected a form such as {example:?}"),
         None => format!(

@@ -176,26 +176,21 @@ impl Script {
             ["at", _, _, ..] => {
                 let (mut words, mut rest) = (&words[..], line);
                 while let ["at", moment, _, ..] = words {
-                    let at = parse_step(kind, rest, &words[..2]).map_err(wrong)?;
+                    let at = parse_step(kind, rest, &words[..2], false).map_err(wrong)?;
                     self.steps.push((number, at));
                     rest = rest[2..].trim_start()[moment.len()..].trim_start();
                     words = &words[2..];
                 }
                 return self.parse_line(rest, number);
             }
-            _ => parse_step(kind, line, &words)
+            _ => parse_step(kind, line, &words, self.steps.is_empty())
                 .or_else(|reason| match line.find(" #") {
-                    Some(end) => parse_step(kind, &line[..end], &words_of(&line[..end])).map_err(|_| reason),
+                    Some(end) => parse_step(kind, &line[..end], &words_of(&line[..end]), false).map_err(|_| reason),
                     None => Err(reason),
                 })
-                .map_err(|reason| {
-                    match self.steps.is_empty() && words.len() == 2 && reason.contains("the actions are") {
-                        true => wrong(format!("{reason}; the settings are {}", kind.setting_names())),
-                        false => wrong(reason),
-                    }
-                })?,
+                .map_err(wrong)?,
         };
-        if matches!(&step, Step::Expect(predicate, _) if predicate.to_string().starts_with("violations ")) {
+        if matches!(&step, Step::Expect(predicate, _) if predicate.is_about_violations()) {
             self.checks_violations = true;
         }
         self.steps.push((number, step));
@@ -225,7 +220,8 @@ fn words_of(line: &str) -> Vec<&str> {
     line.split_ascii_whitespace().collect()
 }
 
-fn parse_step(kind: Kind, line: &str, words: &[&str]) -> Result<Step, String> {
+/// Parses a step. The first one may also be a misspelled setting, so its error lists the settings too.
+fn parse_step(kind: Kind, line: &str, words: &[&str], is_first: bool) -> Result<Step, String> {
     let time = |word: &str| parse_time(word).ok_or_else(|| format!("expected a time such as 150ms, found {word:?}"));
     Ok(match words {
         ["run", duration] => Step::Run(time(duration)?),
@@ -266,6 +262,10 @@ fn parse_step(kind: Kind, line: &str, words: &[&str]) -> Result<Step, String> {
                 language: (*language).to_string(),
                 text: text[language.len()..].trim_start().to_string(),
             }
+        }
+        [name, _] if is_first && !Action::exists(kind, name) => {
+            let with_settings = |reason| format!("{reason}; the settings are {}", kind.setting_names());
+            Step::Act(Action::parse(kind, line).map_err(with_settings)?)
         }
         _ => Step::Act(Action::parse(kind, line)?),
     })
