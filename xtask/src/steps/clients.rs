@@ -1,4 +1,4 @@
-//! `tests/clients` and `tests/drills`: other people's programs, unchanged, on the `quorate` command.
+//! `tests/third-party` and `tests/drills`: other people's programs, unchanged, on the `quorate` command.
 //! They belong to `cargo xtask interop`.
 
 use super::packages::{C_LIBRARY, Purpose, absolute, npm_tools};
@@ -32,11 +32,11 @@ pub(crate) fn steps() -> Vec<Step> {
             .after(&[NPM_ETCD3, ETCD_3_5])
             .needs(&[Tool::Etcd, Tool::Go, Tool::JUnit, Tool::Node, Tool::PythonEtcd3])
             .run(pytest(
-                "tests/clients --ignore tests/clients/test_kubernetes.py --ignore tests/clients/test_bounded_memory.py",
+                "tests/third-party --ignore tests/third-party/test_kubernetes.py --ignore tests/third-party/test_bounded_memory.py",
             )),
         step("bounded memory")
             .live()
-            .run(pytest("tests/clients/test_bounded_memory.py")),
+            .run(pytest("tests/third-party/test_bounded_memory.py")),
         step("drills")
             .after(&[NODE_PACKAGE, C_LIBRARY, "rust live tests"])
             .needs(&[Tool::Node])
@@ -50,6 +50,6 @@ pub(crate) fn steps() -> Vec<Step> {
             ),
         step("kubernetes")
             .after(&["kube-apiserver"])
-            .run(pytest("tests/clients/test_kubernetes.py").env("QUORATE_KUBE_APISERVER", server)),
+            .run(pytest("tests/third-party/test_kubernetes.py").env("QUORATE_KUBE_APISERVER", server)),
     ]
 }

@@ -1,4 +1,4 @@
-//! The etcd drivers' failover test in `tests/failover`: one round of faults for all drivers together in
+//! The etcd drivers' failover test in `tests/etcd-failover`: one round of faults for all drivers together in
 //! `cargo xtask test`, and 5,000 jobs for each driver in `cargo xtask interop`.
 
 use super::packages::Purpose;
@@ -15,8 +15,9 @@ pub(crate) fn steps() -> Vec<Step> {
     let python = tested_python();
     let run = |name, arguments: &str| {
         let (out, built) = (target("failover"), Purpose::Trial.built());
-        let line =
-            format!("{python} tests/failover/run.py --out {out} --tokio-consumer {built}/failover-tokio {arguments}");
+        let line = format!(
+            "{python} tests/etcd-failover/run.py --out {out} --tokio-consumer {built}/failover-tokio {arguments}"
+        );
         let step = Step::new(Language::Python, name, Count::Lines).after(&[CONSUMERS]);
         step.in_real_time().run(cmd(line))
     };
@@ -33,7 +34,7 @@ pub(crate) fn steps() -> Vec<Step> {
             .run(test_build("build --test live --bin failover-tokio")),
         Step::new(Language::Python, "etcd failover checker", Count::Pytest)
             .after(&[PYTHON_WHEEL])
-            .run(pytest("tests/failover")),
+            .run(pytest("tests/etcd-failover")),
         run("etcd failover", "--seed 1"),
         long_run("etcd failover, asyncio", "asyncio"),
         long_run("etcd failover, blocking", "blocking"),

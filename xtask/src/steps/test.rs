@@ -82,13 +82,17 @@ fn sentinel_suite(source: &str) -> Vec<Step> {
             .after(&[EXAMPLE])
             .needs(&[Tool::Python, Tool::Redis])
             .within(Duration::from_secs(60 * 60))
-            .run(cmd("python3 tests/interop/sentinel_suite.py").arg(source).arg(program)),
+            .run(
+                cmd("python3 tests/upstream-suites/sentinel_suite.py")
+                    .arg(source)
+                    .arg(program),
+            ),
     ]
 }
 
 fn redis_py_suite(source: &str) -> Vec<Step> {
     const SUITE: &str = "redis-py suite";
-    let command = cmd(format!("{} tests/interop/redis_py_suite.py", tested_python())).arg(source);
+    let command = cmd(format!("{} tests/upstream-suites/redis_py_suite.py", tested_python())).arg(source);
     let suite = Step::new(Language::Python, SUITE, Count::Lines).after(&[PYTHON_WHEEL]);
     let mut steps = steps();
     steps.push(
@@ -443,7 +447,7 @@ fn on_recent_servers(purpose: Purpose) -> Vec<Step> {
         let step = Step::new(Language::Python, name, Count::Pytest).after(&[SERVERS, PYTHON_WHEEL]);
         // Beside the other steps on two slow cores, it needs nearly the default limit.
         let step = step.within(Duration::from_secs(80 * 60));
-        step.interop().run(pytest("tests/interop"))
+        step.interop().run(pytest("tests/redis-cli"))
     };
     let node = |name, folder| {
         let step = Step::new(Language::JavaScript, name, Count::Node).after(&[SERVERS, NODE_PACKAGE]);

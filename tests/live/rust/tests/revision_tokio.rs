@@ -1,4 +1,4 @@
-//! The tokio client at a real etcd. `tests/failover` has it under faults, with TLS and users.
+//! The tokio client at a real etcd. `tests/etcd-failover` has it under faults, with TLS and users.
 
 use std::time::Duration;
 
