@@ -1,6 +1,7 @@
-//! The kinds of world. Each kind has a folder such as `raft`, a variant in each enum of this file, and variants in
-//! [`Payload`](crate::kinds::Payload), [`Action`](crate::Action) and [`StateView`](crate::StateView). All other code
-//! is shared.
+//! The kinds of world. Each kind has a folder such as `raft`, and a variant in each enum of this file.
+//!
+//! Released enums such as [`Setup`], [`Deed`] and [`StateView`] have to name every kind, and shared code holds them. So
+//! this is the one file that imports all kinds and that the folders below them may import.
 //!
 //! Most of a kind's code is reachable only through its [`Scene`]. Without the feature `all-kinds`, only Raft's scene is
 //! constructed, so the linker drops the others and their machines.

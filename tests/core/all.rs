@@ -54,6 +54,7 @@ mod differential;
 mod discovery_rules;
 #[path = "feeding.rs"]
 mod feeding;
+mod layers;
 mod limits;
 #[path = "linear.rs"]
 mod linear;

@@ -1,4 +1,4 @@
-//! The view of a client that its parts work with. No part sees another, except for those listed here.
+//! The view of a client that its parts work with: the settings, the connections, the outputs and the cluster.
 
 use super::cluster::state::Cluster;
 use super::connections::command_queue::{PendingRequest, RequestKind};

@@ -1,6 +1,6 @@
 //! The base of every world: time, randomness, settings, errors, the network and its events.
 //!
-//! It imports no other folder.
+//! It imports no other folder, only the file `kinds.rs`.
 
 pub(crate) mod config;
 pub(crate) mod error;

@@ -1,5 +1,7 @@
 //! The Redis Cluster world: servers that monitor each other and share the slots, clients that route by their own maps,
 //! and an administrator that moves slots.
+//!
+//! It may import `redis`, what that may, and the actions of `sentinel`.
 
 pub(crate) mod action;
 mod administrator;

@@ -1,4 +1,7 @@
 //! The state of a world and its event loop. The state is a plain value, so that a checkpoint is a clone.
+//!
+//! It carries out actions, messages, disk writes and timers, for any kind of world. It may import `guests`, and what
+//! that may.
 
 use alloc::boxed::Box;
 use alloc::collections::VecDeque;

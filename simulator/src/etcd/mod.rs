@@ -1,4 +1,6 @@
 //! The etcd world: a Raft group whose members apply the log to an MVCC store, and clients that write, lock and watch.
+//!
+//! It may import `raft`, and what that may.
 
 pub(crate) mod action;
 mod client;

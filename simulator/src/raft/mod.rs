@@ -1,4 +1,6 @@
 //! A simulated Raft machine: a node, its disk, and the state machine that its group replicates.
+//!
+//! This folder is the Raft world. It may import `base` and `scene`.
 
 pub(crate) mod action;
 mod client;

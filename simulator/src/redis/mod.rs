@@ -1,5 +1,7 @@
 //! The parts that Sentinel and Cluster worlds share: the simulated `redis-server`, the messages on its connections, and
 //! the tracking of acknowledged writes.
+//!
+//! It may import `base` and `scene`.
 
 mod data;
 pub(crate) mod gate;

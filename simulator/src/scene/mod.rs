@@ -3,6 +3,9 @@
 //! The world provides time, a network, faults, checkpoints and scripts. The scene defines the machines, their clients,
 //! the invariants and the questions. The interface is the same for all kinds, except for the accessors that `World`'s
 //! Raft methods and the guests need.
+//!
+//! This folder also has what all scenes share: actions, operations, invariants, views and the faults of storms. It may
+//! import `base`.
 
 pub(crate) mod action;
 pub(crate) mod answers;

@@ -1,5 +1,7 @@
 //! The Sentinel world: replicating servers, sentinels that monitor them, and clients that ask the sentinels for the
 //! master.
+//!
+//! It may import `redis`, and what that may.
 
 pub(crate) mod action;
 mod client;

@@ -1,4 +1,7 @@
 //! [`World`], the crate's main type.
+//!
+//! A world adds a history to the engine: checkpoints, seeking, questions, views and scripts. `serving` has its methods
+//! for guests. It may import `engine`, and what that may.
 
 mod checkpoint;
 pub(crate) mod contents;

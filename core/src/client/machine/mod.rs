@@ -1,4 +1,5 @@
-//! The client, which passes inputs and outputs between its parts. Only this module sees them all.
+//! The client, which passes inputs and outputs between its parts. Only this module sees them all, and no
+//! part may import it.
 
 mod connect;
 mod disconnect;

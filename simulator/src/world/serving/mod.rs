@@ -1,4 +1,4 @@
-//! The methods of `World` for guests.
+//! The methods of `World` for guests, which a listener calls: connections, the clock, planned actions and incidents.
 
 mod drill_start;
 mod failover;
