@@ -42,6 +42,7 @@ pub(crate) struct Engine {
     pub(crate) events: u64,
     queue: Queue,
     pub(crate) network: Network,
+    /// One for each machine, up or down. Machine `n` has the index `n - 1`.
     hosts: Vec<Host>,
     /// The machines and clients.
     pub(crate) scene: Box<dyn Scene>,

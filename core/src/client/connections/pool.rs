@@ -31,6 +31,7 @@ pub(crate) struct Connections {
     all: Vec<Connection>,
     /// Maps each link ID to the index of its connection.
     links: SortedMap<u64, usize>,
+    /// The highest link ID so far. IDs are never reused.
     last_link: u64,
     /// The connections that have something to read or to write.
     scheduled: VecDeque<usize>,
@@ -38,6 +39,7 @@ pub(crate) struct Connections {
     queued: VecDeque<usize>,
     /// When all of them were last allowed to connect.
     grown_at: u64,
+    /// The index in `all` of the connection that callers share.
     shared: usize,
     reader: Option<usize>,
     /// A cluster's shared connections, by node and by whether the node is read from as a replica.

@@ -49,16 +49,20 @@ use poll::OutputBuffers;
 #[derive(Clone, Debug)]
 pub struct Client {
     config: Config,
+    /// The driver's clock at the latest input, in milliseconds.
     now: u64,
     random: Random,
     connections: Connections,
     requests: Requests,
+    /// `Some` exactly if `config.servers` names sentinels.
     sentinels: Option<Sentinels>,
+    /// `Some` exactly if `config.servers` names a cluster.
     cluster: Option<Cluster>,
     subscriptions: Subscriptions,
     sessions: Sessions,
     backlog: Backlog,
     waits: SharedWaits,
+    /// `Some` exactly if `config.cache_bytes` is above 0.
     cache: Option<Cache>,
     scans: Scans,
     cluster_scans: ClusterScans,

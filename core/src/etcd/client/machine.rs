@@ -30,13 +30,16 @@ pub struct ClusterClient {
     pub(super) now: u64,
     pub(super) members: Members,
     pub(super) connections: Connections,
+    /// `Some` while a member is being tried over gRPC.
     pub(super) trial: Option<Trial>,
     pub(super) login: Login,
     pub(super) calls: Calls,
     pub(super) recipes: Recipes,
+    /// The purpose of each open stream.
     pub(super) streams: IdMap<Stream>,
     pub(super) outputs: VecDeque<Output>,
     pub(super) phase: Phase,
+    /// The highest ID so far. IDs are never reused.
     last_id: u64,
     random: Random,
 }

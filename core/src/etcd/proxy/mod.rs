@@ -108,6 +108,7 @@ pub struct Proxy {
     member: u32,
     /// The header with the highest revision seen so far.
     header: ResponseHeader,
+    /// The highest ID so far. IDs are never reused.
     last_id: u64,
     upstreams: SortedMap<StreamId, Upstream>,
     /// The deadline of each upstream stream.

@@ -30,6 +30,7 @@ pub struct Store {
     pub(crate) config: Config,
     pub(super) keys: Keys,
     pub(crate) history: History,
+    /// The revision of the latest finished write.
     pub(super) revision: i64,
     /// The revision of the last compaction; -1 if there was none.
     pub(super) compacted: i64,

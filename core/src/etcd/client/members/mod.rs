@@ -30,10 +30,13 @@ pub(super) const NO_RESPONSE: &str = "no response";
 
 #[derive(Clone, Debug)]
 pub(super) struct Members {
+    /// One for each endpoint of the settings, in their order.
     all: Vec<Member>,
+    /// The index in `all` of the member that gets the calls.
     pub(super) current: usize,
     /// The time at which the current member last showed that it has a quorum; `None` if it has failed since.
     confirmed_at: Option<u64>,
+    /// `Some` while other members are probed to replace the current one.
     search: Option<Search>,
     /// The member and the generation that the calls were last moved to.
     in_use: (usize, u32),
