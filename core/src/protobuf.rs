@@ -19,21 +19,28 @@ impl WireError {
     }
 }
 
+#[cfg(feature = "grpc")]
+const START_GROUP: u8 = 3;
+#[cfg(feature = "grpc")]
+const END_GROUP: u8 = 4;
+#[cfg(feature = "grpc")]
+const MAX_GROUP_DEPTH: usize = 100;
+
 /// A decoded field: its field number, and its value.
 #[derive(Clone, Copy)]
 pub(crate) enum Field<'a> {
     Number(u64, u64),
     Bytes(u64, &'a [u8]),
-    /// A value of 4 or 8 bytes, which no known field has.
+    /// A value of 4 or 8 bytes, or a group. No known field has these.
     #[cfg_attr(not(feature = "grpc"), expect(dead_code, reason = "only gRPC checks its number"))]
-    Fixed(u64),
+    Skipped(u64),
 }
 
 impl Field<'_> {
     #[cfg(feature = "grpc")]
     pub(crate) fn number(self) -> u64 {
         match self {
-            Self::Number(number, _) | Self::Bytes(number, _) | Self::Fixed(number) => number,
+            Self::Number(number, _) | Self::Bytes(number, _) | Self::Skipped(number) => number,
         }
     }
 }
@@ -107,10 +114,55 @@ impl<'a> Reader<'a> {
             }
             wire_type @ (1 | 5) => {
                 self.take(if wire_type == 1 { 8 } else { 4 })?;
-                Field::Fixed(number)
+                Field::Skipped(number)
             }
             _ => return Err(self.error("a known wire type")),
         }))
+    }
+
+    /// Like [`field`](Self::field), but also accepts a group of proto2, as etcd does.
+    #[cfg(feature = "grpc")]
+    #[inline]
+    pub(crate) fn field_or_group(&mut self) -> Result<Option<Field<'a>>, WireError> {
+        match self.next_wire_type() {
+            Some(START_GROUP) => self.skip_group().map(Some),
+            _ => self.field(),
+        }
+    }
+
+    #[cfg(feature = "grpc")]
+    fn next_wire_type(&self) -> Option<u8> {
+        self.bytes.get(self.at).map(|first| first & 7)
+    }
+
+    #[cfg(feature = "grpc")]
+    #[cold]
+    fn skip_group(&mut self) -> Result<Field<'a>, WireError> {
+        let mut open = Vec::new();
+        loop {
+            let number = match self.next_wire_type() {
+                Some(START_GROUP) if open.len() < MAX_GROUP_DEPTH => {
+                    let number = self.varint()? >> 3;
+                    open.push(number);
+                    number
+                }
+                Some(START_GROUP) => return Err(self.error("at most 100 nested groups")),
+                Some(END_GROUP) => {
+                    let number = self.varint()? >> 3;
+                    if open.pop() != Some(number) {
+                        return Err(self.error("the end of the innermost group"));
+                    }
+                    number
+                }
+                _ => self.field()?.ok_or(self.error("the end of a group"))?.number(),
+            };
+            if number == 0 {
+                return Err(self.error("a field number above 0"));
+            }
+            if open.is_empty() {
+                return Ok(Field::Skipped(number));
+            }
+        }
     }
 }
 

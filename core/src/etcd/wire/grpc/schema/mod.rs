@@ -164,7 +164,7 @@ pub(super) fn merge(message: &mut dyn Message, bytes: &[u8], depth: u32) -> Resu
         return Err("a recursion of at most 100 messages");
     }
     let mut reader = Reader::new(bytes);
-    while let Some(field) = reader.field().map_err(|error| error.expected)? {
+    while let Some(field) = reader.field_or_group().map_err(|error| error.expected)? {
         if !(1..1 << 29).contains(&field.number()) {
             return Err("a field number from 1 to 536870911");
         }
@@ -176,14 +176,14 @@ pub(super) fn merge(message: &mut dyn Message, bytes: &[u8], depth: u32) -> Resu
 fn bytes_of(field: Field<'_>) -> Result<&[u8], Expected> {
     match field {
         Field::Bytes(_, bytes) => Ok(bytes),
-        Field::Number(..) | Field::Fixed(_) => Err("a length-delimited value"),
+        Field::Number(..) | Field::Skipped(_) => Err("a length-delimited value"),
     }
 }
 
 fn number_of(field: Field<'_>) -> Result<u64, Expected> {
     match field {
         Field::Number(_, value) => Ok(value),
-        Field::Bytes(..) | Field::Fixed(_) => Err("a varint"),
+        Field::Bytes(..) | Field::Skipped(_) => Err("a varint"),
     }
 }
 

@@ -77,12 +77,18 @@ fn message() -> impl Strategy<Value = Vec<u8>> {
     let field = prop_oneof![
         20 => varint.prop_map(|(number, value)| encoded(|out| out.number(number, value))),
         20 => text.prop_map(|(number, text)| encoded(|out| out.bytes(number, text.as_bytes()))),
-        1 => (0..13_u8, prop::sample::select(&[0, 1, 2, 5, 6][..]), prop::sample::select(&[0, 1, 0x80, 0xff][..]))
+        1 => (0..13_u8, prop::sample::select(&[0, 1, 2, 3, 4, 5, 6][..]), prop::sample::select(&[0, 1, 0x80, 0xff][..]))
             .prop_map(|(number, wire_type, byte)| Vec::from([number << 3 | wire_type, 1, byte, 8, 0])),
     ];
     let field = field.prop_recursive(3, 24, 4, move |inner| {
-        let nested = (one_of(&[7, 8, 10]), prop::collection::vec(inner, 0..4));
-        nested.prop_map(|(number, fields)| encoded(|out| out.bytes(number, &fields.concat())))
+        let fields = prop::collection::vec(inner, 0..4).prop_map(|fields| fields.concat());
+        let nested = (one_of(&[7, 8, 10]), fields.clone());
+        // Field 7 is known, so it cannot be a group.
+        let group = (one_of(&[7, 12, 12, 13]), one_of(&[12, 12, 12, 13]), fields);
+        prop_oneof![
+            4 => nested.prop_map(|(number, fields)| encoded(|out| out.bytes(number, &fields))),
+            1 => group.prop_map(|(start, end, fields)| [&[(start << 3 | 3) as u8], &fields[..], &[(end << 3 | 4) as u8]].concat()),
+        ]
     });
     prop::collection::vec(field, 0..6).prop_map(|fields| fields.concat())
 }
@@ -107,6 +113,15 @@ proptest! {
     fn decodes_and_encodes_like_prost(bytes in message()) {
         let [ours, reference] = round_trips(&bytes);
         prop_assert_eq!(ours, reference);
+    }
+}
+
+#[test]
+fn unknown_groups_are_skipped_up_to_a_depth() {
+    for (depth, is_accepted) in [(1, true), (100, true), (101, false)] {
+        let bytes = [&[12 << 3 | 3].repeat(depth)[..], &[12 << 3 | 4].repeat(depth), &[8, 1]].concat();
+        let expected = is_accepted.then(|| Vec::from([8, 1]));
+        assert_eq!(round_trips(&bytes), [expected.clone(), expected]);
     }
 }
 
