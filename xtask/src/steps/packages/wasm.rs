@@ -30,6 +30,9 @@ pub(super) const CODEC: Module = Module {
     ..module("quorate")
 };
 
+/// The Redis client.
+const CLIENT: Module = module("client");
+
 /// A simulator with only Raft, which replaces the full one on pages that must load fast.
 pub(super) const SMALL: Module = Module {
     known_as: "sim",
@@ -128,6 +131,8 @@ impl Module {
     fn optimize(self, wasm: &str) -> Cmd {
         let level = match self {
             SMALL => "-Oz --flatten --rereloop -Oz -Oz --strip-target-features",
+            // V8 optimizes a huge function after a few calls, which doubles the CPU time of a short process.
+            CLIENT => "-O3 --one-caller-inline-max-function-size=100",
             _ => "-O3",
         };
         // The stack comes first and grows down, so only an overflow reaches the lowest 1,024 bytes.
