@@ -139,9 +139,11 @@ def python_workloads(url: str, folder: Path) -> Iterator[Workload]:
 
     hiredis = {f"hiredis {version('hiredis')}": python("import hiredis" + READER)}
     yield Workload("codec, first reply", "python", python(""), python(DECODER), hiredis)
-    # `NEED_MORE` loads `enum`, which a program that imports `socket` or `re` has anyway.
-    with_enum = python("from quorate.resp import NEED_MORE" + DECODER)
-    yield Workload("codec and NEED_MORE, first reply", "python", python(""), with_enum, hiredis)
+    # `NEED_MORE` needs `enum`, which a program that has a socket has loaded anyway.
+    with_socket = {name: python("import socket, hiredis" + READER) for name in hiredis}
+    yield Workload(
+        "codec, after import socket", "python", python("import socket"), python("import socket" + DECODER), with_socket
+    )
     yield Workload("drop-in, first reply", "python", python(""), python("from quorate.compat import hiredis" + READER), hiredis)
     for name, source, our_module, peer_module in [
         ("blocking client, first reply", BLOCKING, "quorate.blocking", "redis"),

@@ -7,7 +7,8 @@ import pickle
 import subprocess
 import sys
 import textwrap
-from collections.abc import Iterator
+import typing
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
@@ -102,14 +103,74 @@ def test_codec_loads_no_machine_and_no_slow_standard_module(program: str) -> Non
     assert not loaded_by(program) & {*MACHINES, "quorate._client", "dataclasses", "inspect", "re", "typing"}
 
 
-@pytest.mark.parametrize("module", ["resp", "compat.hiredis"])
-def test_complete_reply_needs_no_enum(module: str) -> None:
-    assert "enum" not in loaded_by(rf"""
-        import quorate.{module} as codec
-        parser = codec.Reader() if hasattr(codec, "Reader") else codec.Decoder()
-        parser.feed(b"*1\r\n:1\r\n")
-        assert (parser.gets() if hasattr(parser, "gets") else parser.poll()) == [1]
+def test_drop_in_needs_no_enum() -> None:
+    assert "enum" not in loaded_by(r"""
+        from quorate.compat import hiredis
+        reader = hiredis.Reader()
+        reader.feed(b"*1\r\n:1\r\n")
+        assert reader.gets() == [1]
     """)
+
+
+def test_installing_the_drop_in_without_a_client_reads_no_metadata() -> None:
+    loaded = loaded_by("""
+        from quorate.compat import hiredis
+        sys.path[:] = [folder for folder in sys.path if "site-packages" not in folder]
+        hiredis.install()
+    """)
+    assert not loaded & {"importlib.metadata", "dataclasses"}
+
+
+def test_polling_imports_nothing() -> None:
+    """An import can fail, as without a free file descriptor, and the reply would then be lost."""
+    run(r"""
+        import sys
+        from quorate.resp import Decoder, RequestDecoder
+        plain, requests = Decoder(), RequestDecoder()
+        before = set(sys.modules)
+        plain.feed(b"|1\r\n+a\r\n+b\r\n-ERR no\r\n=5\r\ntxt:a\r\n>1\r\n:1\r\n")
+        requests.feed(b"PING\r\n")
+        assert len(plain.poll_all()) == 3 and requests.poll() and not plain.poll() and not requests.poll()
+        assert set(sys.modules) == before
+
+        attributed = Decoder(attributes=True)
+        before = set(sys.modules)
+        attributed.feed(b"|1\r\n+a\r\n+b\r\n+first\r\n")
+        assert attributed.poll().value == b"first"
+        assert set(sys.modules) == before
+    """)
+
+
+def test_classes_stay_the_same_after_a_tool_restores_the_modules() -> None:
+    run("""
+        import sys
+        from unittest import mock
+        import quorate
+
+        def use():
+            from quorate.resp import NEED_MORE, Decoder
+            from quorate.sim import SimError, World
+            assert Decoder().poll() is NEED_MORE
+            try:
+                World.from_script("no such kind")
+            except SimError as error:
+                return type(error), type(World.from_script("raft").view()), quorate.sim.View
+
+        with mock.patch.dict(sys.modules):
+            first = use()
+        assert "quorate._sim" not in sys.modules
+        assert use() == first and first[1] is first[2]
+    """)
+
+
+def test_annotations_of_the_quickly_loaded_modules_can_be_evaluated() -> None:
+    from quorate.compat import libvalkey
+
+    assert typing.get_type_hints(resp.Pairs.get_all)["return"] == list[typing.Any]
+    assert typing.get_type_hints(resp.Request.__init__)["arguments"] == Iterable[bytes]
+    assert typing.get_type_hints(quorate.raft.RaftError.__init__)["details"] is typing.Any
+    assert typing.get_type_hints(libvalkey.Reader.__init__)["notEnoughData"] is typing.Any
+    assert typing.get_type_hints(cluster.RouterConfig.__setstate__)["self"] is typing.Any
 
 
 def test_blocking_client_loads_no_other_subject_and_no_asyncio(url: str) -> None:

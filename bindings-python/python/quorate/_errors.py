@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+from _collections_abc import Mapping, Sequence
+
+from ._lazy import DeferredTyping
 from ._pickles import publish
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-    from typing import Any, ClassVar
+    import typing
 
     from ._cluster import PartFailure
+else:
+    typing = DeferredTyping()
 
 
 class Error(Exception):
@@ -33,7 +37,7 @@ class _CodedError(Error):
         """A stable error code in snake case."""
         return self._code
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code)
 
 
@@ -58,7 +62,7 @@ class ProtocolError(_CodedError, ValueError):
         self.found = found
         """A description of the data found at that offset."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.offset, self.expected, self.found)
 
 
@@ -70,7 +74,7 @@ class RequestError(_CodedError, ValueError):
         self.offset = offset
         """The stream offset of the offending byte, counted since the decoder was created or reset."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.offset)
 
 
@@ -147,14 +151,14 @@ class ReplyError(Error):
 class RaftError(_CodedError):
     """The base class of all errors of a Raft node. The failed call leaves the node unchanged, except for `Corrupt`."""
 
-    _fields: ClassVar[tuple[str, ...]] = ()
+    _fields: typing.ClassVar[tuple[str, ...]] = ()
 
-    def __init__(self, message: str, code: str, *details: Any) -> None:
+    def __init__(self, message: str, code: str, *details: typing.Any) -> None:
         super().__init__(message, code)
         for name, value in zip(self._fields, details, strict=True):
             setattr(self, name, value)
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, *(getattr(self, name) for name in self._fields))
 
 
@@ -306,7 +310,7 @@ class SimError(_CodedError):
         self.line = line
         """The line number in the script, starting at 1; 0 if the error concerns no line."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.line)
 
 
@@ -320,7 +324,7 @@ class TraceError(_CodedError, ValueError):
         self.line = line
         """The number of the invalid line, starting at 1."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.file, self.line)
 
 
@@ -340,7 +344,7 @@ class SettingError(SentinelError, ValueError):
         self.line = line
         """The line number in the configuration, starting at 1; 0 if the error concerns no line."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.line)
 
 
@@ -355,19 +359,19 @@ class UnknownLink(SentinelError):
         self.link = link
         """The connection ID."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.link)
 
 
 class DiscoveryFailed(_CodedError):
     """A request for a server failed. This is the base class of the errors in a `Failed` output."""
 
-    def __init__(self, message: str, code: str, details: Mapping[str, Any]) -> None:
+    def __init__(self, message: str, code: str, details: Mapping[str, typing.Any]) -> None:
         super().__init__(message, code)
         self.details = details
         """The error's details by name, such as ``tried``, ``answered`` or ``address``."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.details)
 
 
@@ -470,7 +474,7 @@ class OperationError(ClusterError):
         super().__init__(message, code)
         self.node, self.open_slots, self.slots_moved = node, open_slots, slots_moved
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self.code, self.node, self.open_slots, self.slots_moved)
 
 
@@ -494,7 +498,7 @@ class BusError(ClusterError, ValueError):
         self.is_fatal = is_fatal
         """Whether the rest of the stream cannot be decoded either, so that the connection must be closed."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.is_fatal)
 
 
@@ -513,7 +517,7 @@ class ClientError(_CodedError):
         self.may_be_done = may_be_done
         """Whether the command may have run despite the error. If not, it is safe to retry."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.may_be_done)
 
 
@@ -536,7 +540,7 @@ class TooManyRetries(RouteError):
         self.last = last
         """The last error reply, or `None` if no node replied."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.tries, self.last)
 
 
@@ -564,7 +568,7 @@ class MergeError(RouteError):
         self.failed = failed
         """The parts that failed (``parts_failed``)."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.failed)
 
 
@@ -594,7 +598,7 @@ class RevisionError(_CodedError, ValueError):
         self.grpc_code = grpc_code
         """The gRPC status code that etcd uses for the error, or `None` if it has none."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.grpc_code)
 
 
@@ -614,7 +618,7 @@ class IdNotDue(RevisionError):
         self.wait_ms = wait_ms
         """The milliseconds to wait before retrying."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.wait_ms)
 
 
@@ -628,7 +632,7 @@ class StaleToken(RevisionError):
         self.greatest = greatest
         """The highest token seen so far."""
 
-    def __reduce__(self) -> tuple[Any, ...]:
+    def __reduce__(self) -> tuple[typing.Any, ...]:
         return type(self), (self.args[0], self._code, self.token, self.greatest)
 
 

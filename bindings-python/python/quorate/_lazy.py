@@ -15,6 +15,7 @@ from time import sleep
 TYPE_CHECKING = False
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
+    from importlib.machinery import ModuleSpec
     from types import ModuleType
     from typing import Any
 
@@ -47,7 +48,7 @@ def on_first_use(
         return namespace[name]
 
     def list_names() -> list[str]:
-        return sorted({*namespace, *submodules, *sources})
+        return sorted({*namespace, *submodules, *sources} - {"on_first_use", "TYPE_CHECKING"})
 
     return get, list_names
 
@@ -67,6 +68,41 @@ def load(name: str) -> ModuleType:
         return _import(name)
     finally:
         _signal.pthread_sigmask(_signal.SIG_SETMASK, mask)
+
+
+class DeferredTyping:
+    """Stands in for `typing` in annotations, and loads it only if a tool such as `typing.get_type_hints` evaluates them."""
+
+    def __getattr__(self, name: str) -> object:
+        if name.startswith("__"):
+            raise AttributeError(name)
+        return getattr(load("typing"), name)
+
+
+class _FirstCopies:
+    """An import hook that gives a private module's first copy to whoever imports it again.
+
+    `mock.patch.dict(sys.modules)`, pyfakefs and pytester remove the modules that were loaded while they were active. A
+    second copy would have other classes than those which Rust keeps, so ``except`` and ``is`` would stop matching.
+    """
+
+    def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
+        if not name.startswith("quorate._") or name in sys.modules:
+            return None
+        parent, _, child = name.rpartition(".")
+        first = getattr(sys.modules.get(parent), "__dict__", {}).get(child)
+        if getattr(first, "__name__", None) != name:
+            return None
+        from importlib.machinery import ModuleSpec
+
+        return ModuleSpec(name, self, loader_state=first)  # type: ignore[arg-type]  # `importlib.abc` is slow to load.
+
+    def create_module(self, spec: ModuleSpec) -> None:
+        return None
+
+    def exec_module(self, module: ModuleType) -> None:
+        assert module.__spec__ is not None
+        sys.modules[module.__name__] = module.__spec__.loader_state
 
 
 def _import(name: str) -> ModuleType:
@@ -89,5 +125,6 @@ def _forget_other_threads() -> None:
     _loading_threads[:] = [thread for thread in _loading_threads if thread == get_ident()]
 
 
+sys.meta_path.insert(0, _FirstCopies())
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(before=_wait_for_other_threads, after_in_child=_forget_other_threads)

@@ -1,4 +1,4 @@
-"""`NEED_MORE`. It loads on first use, because `enum` takes as long to import as the rest of the codec."""
+"""`NEED_MORE`. It has a module of its own, because the drop-ins need no `enum`, which is slow to import."""
 
 from __future__ import annotations
 

@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+from _collections_abc import Iterable, Mapping, Sequence
+
+from ._lazy import DeferredTyping
+
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
-    from typing import Any
+    import typing
+else:
+    typing = DeferredTyping()
 
 
 def publish(module: str, classes: Iterable[type]) -> None:
@@ -17,13 +22,13 @@ def publish(module: str, classes: Iterable[type]) -> None:
         class_.__module__ = module
 
 
-def own_classes(namespace: Mapping[str, Any]) -> list[type]:
+def own_classes(namespace: Mapping[str, typing.Any]) -> list[type]:
     """Returns the unpublished classes that a module's globals define, except those with a leading underscore."""
     classes = (value for name, value in namespace.items() if isinstance(value, type) and not name.startswith("_"))
     return [class_ for class_ in classes if class_.__module__ == namespace["__name__"]]
 
 
-def set_state(self: Any, state: Sequence[Any]) -> None:
+def set_state(self: typing.Any, state: Sequence[typing.Any]) -> None:
     """Restores a pickled dataclass. Fields that an earlier release lacked get their defaults."""
     from dataclasses import fields
 

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import sys
+from _collections_abc import Iterable
 
+from ._lazy import DeferredTyping
 from ._pickles import own_classes, publish
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from typing import Any, Final, TypeVar
+    import typing
 
-    _T = TypeVar("_T")
+    _T = typing.TypeVar("_T")
+else:
+    typing = DeferredTyping()
 
 if TYPE_CHECKING and sys.version_info < (3, 12):
     from typing_extensions import disjoint_base
@@ -21,7 +24,7 @@ else:
         return class_
 
 
-class Pairs(list[tuple["Any", "Any"]]):
+class Pairs(list[tuple["typing.Any", "typing.Any"]]):
     """A map as a list of ``(key, value)`` tuples, in wire order.
 
     A decoder returns it instead of a `dict` if two keys are equal, or if a key is unhashable, such as a list. With
@@ -36,11 +39,11 @@ class Pairs(list[tuple["Any", "Any"]]):
 
     __slots__ = ()
 
-    def items(self) -> Iterable[tuple[Any, Any]]:
+    def items(self) -> Iterable[tuple[typing.Any, typing.Any]]:
         """Returns the pairs, so that ``for key, value in reply.items()`` works for both a `dict` and a `Pairs`."""
         return iter(self)
 
-    def get_all(self, key: object) -> list[Any]:
+    def get_all(self, key: object) -> list[typing.Any]:
         """Returns the values of all pairs whose key equals `key`, in order."""
         return [value for other, value in self if other == key]
 
@@ -48,7 +51,7 @@ class Pairs(list[tuple["Any", "Any"]]):
         return f"Pairs({list.__repr__(self)})"
 
 
-class Push(list["Any"]):
+class Push(list["typing.Any"]):
     """A RESP3 push: an out-of-band message from the server, such as a pub/sub message or an invalidation.
 
     It is a list whose first element names its kind. A client must not count it as the reply to a command, unless
@@ -77,7 +80,7 @@ class Push(list["Any"]):
         return f"Push({list.__repr__(self)})"
 
 
-_CONFIRMATIONS: Final = tuple(
+_CONFIRMATIONS: typing.Final = tuple(
     word
     for name in ("subscribe", "unsubscribe")
     for prefix in ("", "p", "s")

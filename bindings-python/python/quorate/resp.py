@@ -46,6 +46,7 @@ from ._errors import (
     UnbalancedQuotes,
 )
 from ._lazy import on_first_use
+from ._need_more import NEED_MORE, NeedMore
 from ._quorate import (
     Decoder,
     Encoder,
@@ -60,15 +61,10 @@ from ._replies import Pairs, Push, Request, Verbatim, VerbatimStr
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from ._need_more import NEED_MORE, NeedMore
     from ._values import Attributed, Kind, Limits, RequestLimits, Token, Value
 else:
     __getattr__, __dir__ = on_first_use(
-        globals(),
-        names={
-            "quorate._need_more": ["NEED_MORE", "NeedMore"],
-            "quorate._values": ["Attributed", "Kind", "Limits", "RequestLimits", "Token", "Value"],
-        },
+        globals(), names={"quorate._values": ["Attributed", "Kind", "Limits", "RequestLimits", "Token", "Value"]}
     )
 
 __all__ = [

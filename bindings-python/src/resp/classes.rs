@@ -80,7 +80,16 @@ impl RareClasses {
     }
 }
 
-/// Returns `NEED_MORE`. The first call imports its module.
+/// Imports all classes that replies can have. An import that failed while a reply is built would lose that reply.
+pub(super) fn load_reply_classes(py: Python<'_>, has_attributes: bool) -> PyResult<()> {
+    Classes::get(py)?;
+    if has_attributes {
+        RareClasses::get(py)?;
+    }
+    Ok(())
+}
+
+/// Returns `NEED_MORE`.
 #[inline]
 pub(super) fn need_more(py: Python<'_>) -> PyResult<Bound<'_, PyAny>> {
     static VALUE: PyOnceLock<Py<PyAny>> = PyOnceLock::new();

@@ -12,7 +12,7 @@ use pyo3::{type_hint_identifier, type_hint_subscript};
 use quorate::resp;
 
 use super::build::{Builder, Shapes, Source};
-use super::classes::{Limits, StickyError, Tokens, need_more};
+use super::classes::{Limits, StickyError, Tokens, load_reply_classes, need_more};
 use super::tail::{self, Loan};
 use super::text::Text;
 use crate::data::{Data, typed_result};
@@ -90,6 +90,7 @@ impl Decoder {
         let reply_error = reply_error.map(|make| make.0);
         let core_limits = limits.as_ref().map(Limits::to_core).transpose()?;
         let text = Text::optional(py, encoding, Some(errors))?;
+        load_reply_classes(py, attributes)?;
         Ok(Self {
             machine: Lock::new(Machine {
                 core: resp::Decoder::new(core_limits.unwrap_or_default()),

@@ -6,7 +6,7 @@ use pyo3::{IntoPyObjectExt, ffi};
 use quorate::resp::{self, Protocol, Value};
 
 use super::build::{Builder, Shapes, Source};
-use super::classes::Classes;
+use super::classes::{Classes, load_reply_classes};
 use super::decoder::{Maps, Sets};
 use super::encoder::write_value;
 use super::text::{self, Text};
@@ -122,6 +122,7 @@ impl Replies {
     /// # Errors
     /// `LookupError` for an unknown encoding or error handler.
     pub(crate) fn new(py: Python<'_>, settings: Settings) -> PyResult<Self> {
+        load_reply_classes(py, settings.attributes)?;
         let text = || Text::optional(py, settings.encoding.as_deref(), Some(&settings.errors));
         let shapes = Shapes {
             text: text()?,

@@ -5,19 +5,18 @@ from __future__ import annotations
 import gc
 import sys
 import warnings
-from dataclasses import dataclass
 from importlib import import_module
+from importlib.util import find_spec
 from types import ModuleType
 
 
-@dataclass(frozen=True)
 class Client:
-    """A client library, and the name under which it imports its parser."""
+    """A client library, the name under which it imports its parser, and the major versions that the live tests run."""
 
-    package: str
-    parser: str
-    majors: tuple[int, ...]
-    """The major versions that the live tests run."""
+    def __init__(self, package: str, parser: str, majors: tuple[int, ...]) -> None:
+        self.package = package
+        self.parser = parser
+        self.majors = majors
 
     @property
     def drop_in(self) -> ModuleType:
@@ -35,7 +34,9 @@ class Client:
 
     def untested_version(self) -> str | None:
         """Returns the installed version if its major version is not among the tested ones."""
-        # Imported here because it is slow to load.
+        if self.package not in sys.modules and find_spec(self.package) is None:
+            return None
+        # Imported here because it is slow to load. The clients import it themselves.
         from importlib import metadata
 
         try:

@@ -16,11 +16,14 @@ from __future__ import annotations
 
 # A reader would otherwise load these during its first reply.
 from .. import _errors, _replies  # noqa: F401
+from .._lazy import DeferredTyping
 from .._quorate import Reader, pack_command
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from typing import Any
+    import typing
+else:
+    typing = DeferredTyping()
 
 __all__ = [
     "HiredisError",
@@ -50,7 +53,7 @@ class ReplyError(HiredisError):
     """An error reply from the server. It is returned instead of raised."""
 
 
-class PushNotification(list["Any"]):
+class PushNotification(list["typing.Any"]):
     """A RESP3 push: an out-of-band message from the server."""
 
 

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+from _collections_abc import Callable
+
+from .._lazy import DeferredTyping
 from . import hiredis
 from .hiredis import ProtocolError, ReplyError, pack_command
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from collections.abc import Callable
-    from typing import Any
+    import typing
+else:
+    typing = DeferredTyping()
 
 __all__ = ["LibvalkeyError", "ProtocolError", "Reader", "ReplyError", "__version__", "pack_command"]
 
@@ -24,11 +28,11 @@ class Reader(hiredis.Reader):
 
     def __init__(
         self,
-        protocolError: Callable[[str], Any] | None = None,
-        replyError: Callable[[str], Any] | None = None,
+        protocolError: Callable[[str], typing.Any] | None = None,
+        replyError: Callable[[str], typing.Any] | None = None,
         encoding: str | None = None,
         errors: str | None = None,
-        notEnoughData: Any = False,
+        notEnoughData: typing.Any = False,
         convertSetsToLists: bool = False,
     ) -> None:
         super().__init__(
