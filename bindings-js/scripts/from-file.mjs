@@ -18,10 +18,13 @@ export { ${name} as fromFile } from "./${name}.file.js";
   const isBundled = file === url || (typeof require === "function" && globalThis.require === undefined);
   if (isBundled) return require("./${name}.js").${name}();
   try {
-    return process.getBuiltinModule("node:fs").readFileSync(new URL(file));
+    const bytes = process.getBuiltinModule("node:fs").readFileSync(new URL(file));
+    // A user's test may have replaced that function.
+    if (bytes[0] === 0 && bytes[1] === 0x61) return bytes;
   } catch {
-    return process.getBuiltinModule("node:module").createRequire(url)("./${name}.js").${name}();
+    // The file was not deployed.
   }
+  return process.getBuiltinModule("node:module").createRequire(url)("./${name}.js").${name}();
 }
 `;
   return [

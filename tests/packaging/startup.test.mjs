@@ -105,6 +105,14 @@ test("a deployment without the .wasm files uses the embedded copies", (t) => {
   assert.equal(output, "da39a3ee5e6b4b0d3255bfef95601890afd80709\n");
 });
 
+test("a stub of readFileSync does not replace the WebAssembly", () => {
+  const source = `const fs = process.getBuiltinModule("node:fs"), read = fs.readFileSync;
+    fs.readFileSync = (path, ...rest) => (String(path).endsWith(".wasm") ? "{}" : read(path, ...rest));
+    console.log((await import("quorate/client")).scriptHash("").length)`;
+  const options = { cwd: TESTS, encoding: "utf8" };
+  assert.equal(execFileSync(process.execPath, ["--input-type=module", "--eval", source], options), "40\n");
+});
+
 test("a tracer finds the module that reads the .wasm files, and a bundle does not have it", async () => {
   const { build } = createRequire(new URL("../../bindings-js/package.json", import.meta.url))("esbuild");
   const stdin = { contents: 'export * from "quorate/node";', resolveDir: TESTS };
