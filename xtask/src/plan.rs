@@ -156,6 +156,10 @@ pub(crate) fn announce(activity: &str, duration: &str, steps: &[Step]) {
     if steps.iter().any(|step| step.needs.contains(&Tool::Wasm)) && !Tool::Wasm.is_installed() {
         println!("This adds the target wasm32-unknown-unknown to your Rust toolchain, with rustup.");
     }
+    let commands = steps.iter().flat_map(Step::commands).map(ToString::to_string);
+    for command in commands.filter(|command| command.starts_with("rustup ")) {
+        println!("This changes your Rust toolchain: {command}");
+    }
 }
 
 /// Installs the tools of a plan that is of no use in part.

@@ -22,6 +22,10 @@ use crate::platform::PLATFORMS;
 use crate::report::Count;
 use crate::step::{Language, Step};
 
+/// The rounded build time of one package, and a bound for plans that contain all of `dist`.
+const DURATION_OF_ONE: &str = "about 10 to 20 minutes";
+pub(super) const LONGER_THAN_DIST: &str = "over 30 minutes";
+
 pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
     let only = args::choice(
         &mut args,
@@ -57,9 +61,14 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
         None => true,
     });
 
-    if only.is_none() && !lab_only && !check {
-        plan::announce("Building the release packages", "well over 10 minutes", &steps);
-    }
+    let duration = match only.as_deref() {
+        _ if check => LONGER_THAN_DIST,
+        Some("wheels") => LONGER_THAN_DIST,
+        Some("python" | "js" | "c") => DURATION_OF_ONE,
+        None if lab_only => DURATION_OF_ONE,
+        _ => "20 to 45 minutes",
+    };
+    plan::announce("Building the release packages", duration, &steps);
     let outcome = plan::run(steps, progress);
     match check {
         true => {
@@ -79,7 +88,7 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
 pub(crate) fn prepare(args: Arguments) -> Result<bool, String> {
     args::end(args)?;
     let steps = plan::select(javascript(Purpose::Source), |step| step.name == NPM_PACKAGE);
-    plan::announce("Building the npm package", "up to 7 minutes", &steps);
+    plan::announce("Building the npm package", "about 7 minutes", &steps);
     plan::require_tools(&steps)?;
     Ok(plan::run(steps, Progress::Brief).succeeded())
 }

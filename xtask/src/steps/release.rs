@@ -34,7 +34,9 @@ pub(crate) fn release(mut args: Arguments) -> Result<bool, String> {
     let wanted = platform.map_or_else(portable, compiled);
     let names = Vec::from_iter(wanted.iter().map(|step| step.name));
     let steps = dist::steps(false).into_iter().chain(wanted).collect();
-    let outcome = plan::run(plan::select(steps, |step| names.contains(&step.name)), Progress::Brief);
+    let steps = plan::select(steps, |step| names.contains(&step.name));
+    plan::announce("Building a release's files", dist::LONGER_THAN_DIST, &steps);
+    let outcome = plan::run(steps, Progress::Brief);
     outcome.print();
     if outcome.succeeded() {
         dist::list(OUT)?;

@@ -44,7 +44,7 @@ pub(crate) fn test(mut args: Arguments) -> Result<bool, String> {
         None => only.is_none() || step.live,
     });
     match (is_quick, only.is_none() && named.is_empty()) {
-        (true, true) => plan::announce("Running the quick tests", "up to 10 minutes", &steps),
+        (true, true) => plan::announce("Running the quick tests", "about 10 minutes", &steps),
         (false, true) => plan::announce("Running all tests", "about 45 minutes", &steps),
         (_, false) => {}
     }
