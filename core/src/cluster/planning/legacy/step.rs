@@ -13,7 +13,8 @@ pub enum Step {
     ///
     /// One error is harmless: `Please use SETSLOT only with …` in reply to `SETSLOT … NODE id`, if the node is now a
     /// replica of that same `id`. It gave away its last slot. From any other replica the error means a failover, and
-    /// continuing deletes keys. Plans from [`move_slots`] do not need this exception.
+    /// continuing deletes keys. Plans from [`move_slots`](crate::cluster::planning::move_slots) do not need this
+    /// exception.
     Command {
         /// The node to send the command to.
         node: Address,
@@ -52,7 +53,7 @@ pub enum Step {
     },
     /// Move all keys of a slot in every database, starting at 0. `SELECT` the database on a connection to the source,
     /// then proceed as in [`MigrateKeys`](Self::MigrateKeys), passing the database number to `MIGRATE`. Only
-    /// [`with_databases`] produces this step.
+    /// [`with_databases`](crate::cluster::planning::with_databases) produces this step.
     MigrateKeysInDatabases {
         /// The hash slot, from 0 to 16383.
         slot: u16,
@@ -63,8 +64,8 @@ pub enum Step {
         /// The target node, which receives the keys.
         to: Address,
     },
-    /// Poll a node with this command until [`migration_over`] returns true for the reply. Only [`migrate`] produces
-    /// this step.
+    /// Poll a node with this command until [`migration_over`](crate::cluster::planning::migration_over) returns true
+    /// for the reply. Only [`migrate`](crate::cluster::planning::migrate) produces this step.
     AwaitMigration {
         /// The node to poll.
         node: Address,
