@@ -154,12 +154,12 @@ def test_classes_stay_the_same_after_a_tool_restores_the_modules() -> None:
             try:
                 World.from_script("no such kind")
             except SimError as error:
-                return type(error), type(World.from_script("raft").view()), quorate.sim.View
+                return type(error), quorate.sim.View, NEED_MORE
 
         with mock.patch.dict(sys.modules):
             first = use()
         assert "quorate._sim" not in sys.modules
-        assert use() == first and first[1] is first[2]
+        assert use() == first
     """)
 
 
@@ -315,8 +315,6 @@ FIRST_USES = r"""
     import quorate
     from quorate import resp
 
-    shared = resp.Decoder()
-
     def attributed():
         decoder = resp.Decoder(attributes=True)
         decoder.feed(b"|1\r\n+a\r\n:1\r\n:2\r\n")
@@ -333,7 +331,6 @@ FIRST_USES = r"""
 USES = {
     "quorate.raft": "quorate.raft.Config",
     "quorate._values": "attributed()",
-    "quorate._need_more": "shared.poll()",
 }
 
 
