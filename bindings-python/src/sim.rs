@@ -390,7 +390,7 @@ impl World {
     }
 
     fn __reduce__<'py>(&self, py: Python<'py>) -> PyResult<(Bound<'py, PyAny>, (String,), Option<PendingScript>)> {
-        let restore = py.import("quorate._sim")?.getattr("again")?;
+        let restore = py.import("quorate._records.sim")?.getattr("again")?;
         let world = self.0.lock(py)?;
         let pending = world.pending_script().map(|(text, line)| (text.to_owned(), line));
         Ok((restore, (world.history_script(),), pending))
@@ -517,13 +517,13 @@ macro_rules! list_of {
     ($class:literal) => {
         type_hint_subscript!(
             type_hint_identifier!("builtins", "list"),
-            type_hint_identifier!("quorate._sim", $class)
+            type_hint_identifier!("quorate._records.sim", $class)
         )
     };
 }
 
 typed_objects! {
-    View: type_hint_identifier!("quorate._sim", "View"),
+    View: type_hint_identifier!("quorate._records.sim", "View"),
     Events: list_of!("Event"),
     Operations: list_of!("Operation"),
     Violations: list_of!("Violation"),
@@ -543,10 +543,10 @@ impl<'py> IntoPyObject<'py> for Report {
     type Output = Bound<'py, PyAny>;
     type Error = PyErr;
 
-    const OUTPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._sim", "Report");
+    const OUTPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._records.sim", "Report");
 
     fn into_pyobject(self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
-        let module = py.import("quorate._sim")?;
+        let module = py.import("quorate._records.sim")?;
         let class = module.getattr("Failure")?;
         let failures = self
             .0
@@ -581,10 +581,10 @@ impl<'py> IntoPyObject<'py> for Moment {
     type Output = Bound<'py, PyAny>;
     type Error = PyErr;
 
-    const OUTPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._sim", "Moment");
+    const OUTPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._records.sim", "Moment");
 
     fn into_pyobject(self, py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
-        let class = py.import("quorate._sim")?.getattr("Moment")?;
+        let class = py.import("quorate._records.sim")?.getattr("Moment")?;
         class.call1((self.0.at, self.0.events, self.0.actions))
     }
 }
@@ -595,7 +595,7 @@ impl FromPyObject<'_, '_> for Moment {
     const INPUT_TYPE: PyStaticExpr = <Self as IntoPyObject<'static>>::OUTPUT_TYPE;
 
     fn extract(object: Borrowed<'_, '_, PyAny>) -> PyResult<Self> {
-        let class = object.py().import("quorate._sim")?.getattr("Moment")?;
+        let class = object.py().import("quorate._records.sim")?.getattr("Moment")?;
         if !object.is_instance(&class)? {
             return Err(crate::data::wrong_type(&object, "Moment"));
         }

@@ -22,7 +22,7 @@ NESTED = ["cluster.node", "cluster.planning", "revision.client", "sentinel.disco
 MACHINES = {
     f"quorate.{prefix}{name}"
     for name in ("cluster", "raft", "replication", "revision", "sentinel", "sim", "trace")
-    for prefix in ("", "_")
+    for prefix in ("", "_records.")
 }
 LAZY_MODULES = [
     "quorate",
@@ -100,7 +100,7 @@ def url() -> Iterator[str]:
     ids=["package", "client", "server", "drop-in"],
 )
 def test_codec_loads_no_machine_and_no_slow_standard_module(program: str) -> None:
-    assert not loaded_by(program) & {*MACHINES, "quorate._client", "dataclasses", "inspect", "re", "typing"}
+    assert not loaded_by(program) & {*MACHINES, "quorate._records.client", "dataclasses", "inspect", "re", "typing"}
 
 
 def test_drop_in_needs_no_enum() -> None:
@@ -158,7 +158,7 @@ def test_classes_stay_the_same_after_a_tool_restores_the_modules() -> None:
 
         with mock.patch.dict(sys.modules):
             first = use()
-        assert "quorate._sim" not in sys.modules
+        assert "quorate._records.sim" not in sys.modules
         assert use() == first
     """)
 
@@ -179,7 +179,7 @@ def test_blocking_client_loads_no_other_subject_and_no_asyncio(url: str) -> None
         with blocking.connect({url!r}) as redis, redis.lock("lock"):
             assert redis.get("key") is None
     """)
-    assert not loaded & {*MACHINES, "quorate._etcd", "quorate._values", "asyncio"}
+    assert not loaded & {*MACHINES, "quorate._etcd", "quorate._records.resp", "asyncio"}
 
 
 def test_asyncio_client_loads_no_other_subject(url: str) -> None:
@@ -191,7 +191,7 @@ def test_asyncio_client_loads_no_other_subject(url: str) -> None:
                 assert await redis.get("key") is None
         asyncio.run(main())
     """)
-    assert not loaded & {*MACHINES, "quorate._etcd", "quorate._values"}
+    assert not loaded & {*MACHINES, "quorate._etcd", "quorate._records.resp"}
 
 
 def test_calls_of_a_client_import_nothing(url: str) -> None:
@@ -246,7 +246,41 @@ def test_loading_a_name_keeps_the_patch_of_another() -> None:
     """)
 
 
-@pytest.mark.parametrize("name", sorted(path.stem for path in Path(quorate.__file__).parent.glob("_[a-z]*.py")))
+PACKAGE = Path(quorate.__file__).parent
+PRIVATE_MODULES = sorted(
+    ".".join(path.relative_to(PACKAGE).with_suffix("").parts)
+    for path in [*PACKAGE.glob("_[a-z]*.py"), *PACKAGE.glob("_records/[a-z]*.py")]
+)
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "_client.Connect",
+        "_cluster.map_again",
+        "_cluster.router_again",
+        "_gateway.Send",
+        "_node.message_again",
+        "_raft.again",
+        "_sim.again",
+    ],
+)
+def test_names_in_pickles_load_first_and_are_written_as_before(name: str) -> None:
+    module, _, member = name.partition(".")
+    run(f"""
+        import inspect, pickle, sys
+        from unittest import mock
+        pickled = b"cquorate.{module}\\n{member}\\np0\\n."
+        import quorate
+        with mock.patch.dict(sys.modules):
+            loaded = pickle.loads(pickled)
+        assert pickle.loads(pickled) is loaded
+        assert pickle.dumps(loaded, 0) == pickled
+        assert "{member}" in inspect.getsource(loaded)
+    """)
+
+
+@pytest.mark.parametrize("name", PRIVATE_MODULES)
 def test_classes_have_their_public_names_before_their_public_module_is_imported(name: str) -> None:
     run(f"""
         import quorate.{name} as module
@@ -330,7 +364,7 @@ FIRST_USES = r"""
 """
 USES = {
     "quorate.raft": "quorate.raft.Config",
-    "quorate._values": "attributed()",
+    "quorate._records.resp": "attributed()",
 }
 
 

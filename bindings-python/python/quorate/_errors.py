@@ -11,7 +11,7 @@ TYPE_CHECKING = False
 if TYPE_CHECKING:
     import typing
 
-    from ._cluster import PartFailure
+    from ._records.cluster import PartFailure
 else:
     typing = DeferredTyping()
 

@@ -22,6 +22,17 @@ if TYPE_CHECKING:
 # A fork cannot wait for ever: it may hold a lock that the import needs, such as that of `logging`.
 _FORK_WAIT_MS = 2_000
 
+FORMER_MODULES = {
+    "quorate._client": "quorate._records.client",
+    "quorate._cluster": "quorate._records.cluster",
+    "quorate._gateway": "quorate._records.gateway",
+    "quorate._node": "quorate._records.cluster_node",
+    "quorate._raft": "quorate._records.raft",
+    "quorate._sim": "quorate._records.sim",
+    "quorate._values": "quorate._records.resp",
+}
+"""The names that pickles have for private modules, and those modules' own names."""
+
 _loading_threads: list[int] = []
 
 
@@ -105,6 +116,23 @@ class _FirstCopies:
         sys.modules[module.__name__] = module.__spec__.loader_state
 
 
+class _FormerModules:
+    """An import hook for `FORMER_MODULES`."""
+
+    def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
+        if name not in FORMER_MODULES:
+            return None
+        from importlib.machinery import ModuleSpec
+
+        return ModuleSpec(name, self)  # type: ignore[arg-type]  # `importlib.abc` is slow to load.
+
+    def create_module(self, spec: ModuleSpec) -> None:
+        return None
+
+    def exec_module(self, module: ModuleType) -> None:
+        sys.modules[module.__name__] = load(FORMER_MODULES[module.__name__])
+
+
 def _import(name: str) -> ModuleType:
     _loading_threads.append(get_ident())
     try:
@@ -125,6 +153,6 @@ def _forget_other_threads() -> None:
     _loading_threads[:] = [thread for thread in _loading_threads if thread == get_ident()]
 
 
-sys.meta_path.insert(0, _FirstCopies())
+sys.meta_path[:0] = [_FormerModules(), _FirstCopies()]
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(before=_wait_for_other_threads, after_in_child=_forget_other_threads)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import sys
 from _collections_abc import Iterable, Mapping, Sequence
 
-from ._lazy import DeferredTyping
+from ._lazy import FORMER_MODULES, DeferredTyping
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -20,6 +21,13 @@ def publish(module: str, classes: Iterable[type]) -> None:
     """
     for class_ in classes:
         class_.__module__ = module
+
+
+def keep_former_module(module: str, definitions: Iterable[typing.Any]) -> None:
+    """Makes pickles name one of `FORMER_MODULES` as the home of these classes and functions."""
+    # `inspect` and `typing` look a definition's module up without importing it.
+    sys.modules.setdefault(module, sys.modules[FORMER_MODULES[module]])
+    publish(module, definitions)
 
 
 def own_classes(namespace: Mapping[str, typing.Any]) -> list[type]:

@@ -8,7 +8,7 @@ from html import escape
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from ._sim import View
+    from ._records.sim import View
 
 _RADIUS = 46
 _INK, _LEADER, _FAULT = "#1d2129", "#cfe3f7", "#b3261e"

@@ -5,22 +5,22 @@ The native part of `quorate`. Import `quorate.resp`, `quorate.cluster`, `quorate
 from _typeshed import SupportsGetItem
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from os import PathLike
-from quorate._client import AnyClientOutput, ClientOutput, EventLevel, Nodes, Stats
-from quorate._cluster import Asked, Change, ClusterNode, CommandInfo, Coverage, Decision, KeyPosition, Merged, OpenSlot, Redirect, RouterConfig, RouterOutput, Shard, SlotRange, SlotServing, SubscriptionOutput
-from quorate._discovery import Config, HandedOut, Output
+from quorate._records.client import AnyClientOutput, ClientOutput, EventLevel, Nodes, Stats
+from quorate._records.cluster import Asked, Change, ClusterNode, CommandInfo, Coverage, Decision, KeyPosition, Merged, OpenSlot, Redirect, RouterConfig, RouterOutput, Shard, SlotRange, SlotServing, SubscriptionOutput
+from quorate._records.discovery import Config, HandedOut, Output
 from quorate._errors import ClientError, ProtocolError, ReplyError, RequestError, RevisionError
 from quorate._etcd.outputs import ClusterOutput
-from quorate._gateway import GatewayOutput
-from quorate._node import Body, Config as Config2, Linked, Output as Output2, Unlinked
-from quorate._operation import Goal, Output as Output3
-from quorate._planning import Creation, NodeSlots, SlotMove, Step
+from quorate._records.gateway import GatewayOutput
+from quorate._records.cluster_node import Body, Config as Config2, Linked, Output as Output2, Unlinked
+from quorate._records.cluster_operation import Goal, Output as Output3
+from quorate._records.cluster_planning import Creation, NodeSlots, SlotMove, Step
 from quorate._quorate import Session as Session2
-from quorate._raft import ConfChange, ConfChangeV1, ConfState, Config as Config3, EntryId, EntryKind, HardState, MessageKind, Output as Output4, ProposalResult, Ready, Role, Snapshot, Status, Stored, Trace, VoteResult
-from quorate._replication import Config as Config4, Counts, History, Loss, Output as Output5, Replica, Stored as Stored2, WriteStatus
-from quorate._revision import Asked as Asked2, ClientOutput as ClientOutput2, CompactionResponse, Compare, Config as Config5, DeleteRangeResponse, HashKvResponse, LeaderKey, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse, PutResponse, RangeResponse, Request, RequestOp, Response, SnowflakeConfig, StoreOutput, TxnResponse, WatchResponse
-from quorate._sentinel import Address, Config as Config6, Output as Output6, Status as Status2
-from quorate._sim import Event, Moment, Operation, Report, View, Violation
-from quorate._values import Limits, Request as Request2, RequestLimits, Token
+from quorate._records.raft import ConfChange, ConfChangeV1, ConfState, Config as Config3, EntryId, EntryKind, HardState, MessageKind, Output as Output4, ProposalResult, Ready, Role, Snapshot, Status, Stored, Trace, VoteResult
+from quorate._records.replication import Config as Config4, Counts, History, Loss, Output as Output5, Replica, Stored as Stored2, WriteStatus
+from quorate._records.revision import Asked as Asked2, ClientOutput as ClientOutput2, CompactionResponse, Compare, Config as Config5, DeleteRangeResponse, HashKvResponse, LeaderKey, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse, PutResponse, RangeResponse, Request, RequestOp, Response, SnowflakeConfig, StoreOutput, TxnResponse, WatchResponse
+from quorate._records.sentinel import Address, Config as Config6, Output as Output6, Status as Status2
+from quorate._records.sim import Event, Moment, Operation, Report, View, Violation
+from quorate._records.resp import Limits, Request as Request2, RequestLimits, Token
 from typing import overload
 from typing_extensions import deprecated
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final

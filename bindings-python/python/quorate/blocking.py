@@ -24,7 +24,6 @@ from contextlib import AbstractContextManager, contextmanager
 from types import EllipsisType, TracebackType
 from typing import TYPE_CHECKING, Any, Generic, Literal, Self, overload
 
-from ._client import Message, Nodes
 from ._commands.arguments import Argument, Arguments, one_or_many
 from ._commands.base import Command, MultiTracker, String
 from ._commands.builders import BlockingBatch as Batch
@@ -45,6 +44,7 @@ from ._errors import ClientError, ReplyError
 from ._lazy import on_first_use
 from ._lock import BlockingLock as RedisLock
 from ._lock import LockError, LockNotOwnedError
+from ._records.client import Message, Nodes
 from ._script import BlockingScript as Script
 
 if TYPE_CHECKING:

@@ -3,7 +3,11 @@
 `quorate.aio` drives a `Client` with asyncio. Use this module to drive one with any other kind of sockets.
 """
 
-from ._client import (
+from ._credentials import Credentials
+from ._errors import ClientError
+from ._quorate import RedisClient as Client
+from ._quorate import command_name, script_hash
+from ._records.client import (
     AnyClientOutput,
     ClientOutput,
     Close,
@@ -24,10 +28,6 @@ from ._client import (
     Send,
     Stats,
 )
-from ._credentials import Credentials
-from ._errors import ClientError
-from ._quorate import RedisClient as Client
-from ._quorate import command_name, script_hash
 
 __all__ = [
     "AnyClientOutput",

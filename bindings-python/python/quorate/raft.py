@@ -54,7 +54,7 @@ from ._errors import (
     WireError,
 )
 from ._quorate import Entry, Members, Message, Node, ReadyNode
-from ._raft import (
+from ._records.raft import (
     APPEND_THREAD,
     APPLY_THREAD,
     NONE,

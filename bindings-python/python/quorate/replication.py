@@ -41,7 +41,7 @@ True
 
 from ._errors import Refused, ReplicationError, StaleAttempt
 from ._quorate import Ledger, Server
-from ._replication import (
+from ._records.replication import (
     Apply,
     AtRisk,
     Close,

@@ -61,10 +61,10 @@ from ._replies import Pairs, Push, Request, Verbatim, VerbatimStr
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from ._values import Attributed, Kind, Limits, RequestLimits, Token, Value
+    from ._records.resp import Attributed, Kind, Limits, RequestLimits, Token, Value
 else:
     __getattr__, __dir__ = on_first_use(
-        globals(), names={"quorate._values": ["Attributed", "Kind", "Limits", "RequestLimits", "Token", "Value"]}
+        globals(), names={"quorate._records.resp": ["Attributed", "Kind", "Limits", "RequestLimits", "Token", "Value"]}
     )
 
 __all__ = [

@@ -36,7 +36,7 @@ Actions and questions are text, as in scenario scripts; ``docs/testing/reference
 
 from ._errors import SimError
 from ._quorate import World
-from ._sim import (
+from ._records.sim import (
     MILLISECOND,
     SECOND,
     AttachedView,

@@ -87,7 +87,7 @@ typed_result!(
     PyList,
     type_hint_subscript!(
         type_hint_identifier!("builtins", "list"),
-        type_hint_identifier!("quorate._client", "ClientOutput")
+        type_hint_identifier!("quorate._records.client", "ClientOutput")
     )
 );
 
@@ -98,13 +98,13 @@ typed_result!(
     PyList,
     type_hint_subscript!(
         type_hint_identifier!("builtins", "list"),
-        type_hint_identifier!("quorate._client", "AnyClientOutput")
+        type_hint_identifier!("quorate._records.client", "AnyClientOutput")
     )
 );
 
 pub(crate) struct Stats(client::Stats);
 
-convert_to_python!(Stats(client::Stats), "quorate._client", "Stats", |py, stats| {
+convert_to_python!(Stats(client::Stats), "quorate._records.client", "Stats", |py, stats| {
     let values = stats.fields().map(|(_, value)| value.into_bound_py_any(py));
     Records::get(py)?
         .stats
@@ -115,7 +115,7 @@ pub(crate) struct Address(quorate::cluster::Address);
 
 convert_to_python!(
     Address(quorate::cluster::Address),
-    "quorate._sentinel",
+    "quorate._records.sentinel",
     "Address",
     |py, address| crate::cluster::address(py, &address)
 );
@@ -125,7 +125,7 @@ pub(crate) struct Level(client::Level);
 impl FromPyObject<'_, '_> for Level {
     type Error = PyErr;
 
-    const INPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._client", "EventLevel");
+    const INPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._records.client", "EventLevel");
 
     fn extract(object: Borrowed<'_, '_, PyAny>) -> PyResult<Self> {
         let name = object.extract::<Cow<'_, str>>()?;
@@ -141,7 +141,7 @@ pub(crate) struct Nodes(client::Nodes);
 impl FromPyObject<'_, '_> for Nodes {
     type Error = PyErr;
 
-    const INPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._client", "Nodes");
+    const INPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._records.client", "Nodes");
 
     fn extract(object: Borrowed<'_, '_, PyAny>) -> PyResult<Self> {
         let name = object.extract::<Cow<'_, str>>()?;

@@ -8,7 +8,7 @@ use crate::error;
 use crate::record::{make, records};
 use crate::resp::value::Replies;
 
-records!("quorate._client" {
+records!("quorate._records.client" {
     connect = "Connect",
     send = "Send",
     close = "Close",

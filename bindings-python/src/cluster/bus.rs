@@ -14,7 +14,7 @@ use crate::object::snake_case;
 use crate::raft::wire::Bytes;
 use crate::record::{make, records};
 
-records!("quorate._node" {
+records!("quorate._records.cluster_node" {
     gossip = "Gossip",
     connect = "Connect",
     send = "Send",
@@ -192,7 +192,7 @@ impl Message {
     #[pyo3(signature = () -> "tuple[Any, ...]")]
     fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, pyo3::types::PyTuple>> {
         let py = slf.py();
-        let restore = py.import("quorate._node")?.getattr("message_again")?;
+        let restore = py.import("quorate._records.cluster_node")?.getattr("message_again")?;
         (restore, (slf.get().encode(py),)).into_pyobject(py)
     }
 
@@ -291,4 +291,8 @@ crate::data::typed_result!(
         type_hint_identifier!("builtins", "range")
     )
 );
-crate::data::typed_result!(BodyOut, PyDict, type_hint_identifier!("quorate._node", "Body"));
+crate::data::typed_result!(
+    BodyOut,
+    PyDict,
+    type_hint_identifier!("quorate._records.cluster_node", "Body")
+);

@@ -417,7 +417,7 @@ impl SlotMap {
     fn __reduce__<'py>(slf: &Bound<'py, Self>) -> PyResult<Bound<'py, PyTuple>> {
         let py = slf.py();
         let state = state::write(py, &slf.get().0.lock(py)?.core);
-        (py.import("quorate._cluster")?.getattr("map_again")?, (state,)).into_pyobject(py)
+        (py.import("quorate._records.cluster")?.getattr("map_again")?, (state,)).into_pyobject(py)
     }
 
     /// Restores a pickled map.
@@ -554,7 +554,7 @@ crate::data::typed_result!(
     PyDict,
     type_hint_subscript!(
         type_hint_identifier!("builtins", "dict"),
-        type_hint_identifier!("quorate._cluster", "ClusterNode"),
+        type_hint_identifier!("quorate._records.cluster", "ClusterNode"),
         Groups::INDICES
     )
 );

@@ -35,7 +35,7 @@ fn refused(error: node::Error) -> PyErr {
 
 pub(crate) struct Config(node::Config);
 
-convert_from_python!(Config, "quorate._node", "Config", |object| {
+convert_from_python!(Config, "quorate._records.cluster_node", "Config", |object| {
     let profiles = [("redis", Profile::Redis), ("valkey", Profile::Valkey)];
     let id: String = object.getattr("id")?.extract()?;
     // An invalid ID becomes the null ID, which the core rejects when it validates the settings.
@@ -75,12 +75,12 @@ impl FromPyObject<'_, '_> for Link {
     type Error = PyErr;
 
     const INPUT_TYPE: PyStaticExpr = type_hint_union!(
-        type_hint_identifier!("quorate._node", "Linked"),
-        type_hint_identifier!("quorate._node", "Unlinked")
+        type_hint_identifier!("quorate._records.cluster_node", "Linked"),
+        type_hint_identifier!("quorate._records.cluster_node", "Unlinked")
     );
 
     fn extract(object: Borrowed<'_, '_, PyAny>) -> PyResult<Self> {
-        let module = object.py().import("quorate._node")?;
+        let module = object.py().import("quorate._records.cluster_node")?;
         let is = |class: &str| object.is_instance(&module.getattr(class)?);
         if is("Linked")? {
             let last_heard = object.getattr("last_heard")?.extract()?;
@@ -395,7 +395,7 @@ pub(crate) struct OutputOut<'py>(Bound<'py, PyAny>);
 
 pub(crate) struct Outputs<'py>(Bound<'py, PyList>);
 
-const OUTPUT: PyStaticExpr = type_hint_identifier!("quorate._node", "Output");
+const OUTPUT: PyStaticExpr = type_hint_identifier!("quorate._records.cluster_node", "Output");
 
 typed_result!(OutputOut, PyAny, OUTPUT);
 typed_result!(

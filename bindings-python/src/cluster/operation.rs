@@ -14,7 +14,7 @@ use crate::data::{Data, convert_from_python, convert_to_python, wrong_type};
 use crate::lock::Lock;
 use crate::record::{make, records};
 
-records!("quorate._operation" {
+records!("quorate._records.cluster_operation" {
     connect = "Connect",
     send = "Send",
     close = "Close",
@@ -164,12 +164,14 @@ fn parse_address(node: &Bound<'_, PyAny>) -> PyResult<Address> {
 
 pub(crate) struct Goal(operation::Goal);
 
-convert_from_python!(Goal, "quorate._operation", "Goal", |object| read_goal(&object)?);
+convert_from_python!(Goal, "quorate._records.cluster_operation", "Goal", |object| read_goal(
+    &object
+)?);
 
 fn read_goal(goal: &Bound<'_, PyAny>) -> PyResult<operation::Goal> {
     use operation::Goal;
 
-    let module = goal.py().import("quorate._operation")?;
+    let module = goal.py().import("quorate._records.cluster_operation")?;
     let is = |class: &str| goal.is_instance(&module.getattr(class)?);
     let node = |field: &str| name(&goal.getattr(field)?);
     Ok(if is("Check")? {
@@ -211,7 +213,7 @@ pub(crate) struct Output(operation::Output);
 
 convert_to_python!(
     Output(operation::Output),
-    "quorate._operation",
+    "quorate._records.cluster_operation",
     "Output",
     |py, output| convert_output(py, output)
 );

@@ -264,7 +264,7 @@ typed_result!(
         LIST,
         type_hint_subscript!(
             type_hint_identifier!("builtins", "tuple"),
-            type_hint_identifier!("quorate._cluster", "ClusterNode"),
+            type_hint_identifier!("quorate._records.cluster", "ClusterNode"),
             type_hint_subscript!(LIST, type_hint_subscript!(LIST, ANY))
         )
     )

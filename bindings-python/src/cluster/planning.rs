@@ -20,7 +20,7 @@ use crate::record::{make, records};
 use crate::resp::decoder::choice;
 use crate::resp::value::to_core;
 
-records!("quorate._planning" {
+records!("quorate._records.cluster_planning" {
     command = "Command",
     migrate_keys = "MigrateKeys",
     await_agreement = "AwaitAgreement",
@@ -44,7 +44,7 @@ pub(crate) struct Creation(planning::Creation);
 
 convert_to_python!(
     Creation(planning::Creation),
-    "quorate._planning",
+    "quorate._records.cluster_planning",
     "Creation",
     |py, creation| {
         let primaries = creation
@@ -62,7 +62,7 @@ convert_to_python!(
     }
 );
 
-convert_from_python!(Creation, "quorate._planning", "Creation", |object| {
+convert_from_python!(Creation, "quorate._records.cluster_planning", "Creation", |object| {
     let mut primaries = Vec::new();
     for primary in object.getattr("primaries")?.try_iter()? {
         let (index, slots): (usize, Bound<'_, PyRange>) = primary?.extract()?;
@@ -175,7 +175,7 @@ pub(crate) fn move_slot<'py>(
 
 pub(crate) struct Move(planning::SlotMove);
 
-convert_from_python!(Move, "quorate._planning", "SlotMove", |object| {
+convert_from_python!(Move, "quorate._records.cluster_planning", "SlotMove", |object| {
     planning::SlotMove {
         slot: object.getattr("slot")?.extract()?,
         from: object.getattr("from_")?.extract()?,
@@ -253,7 +253,7 @@ pub(crate) fn migration_over(reply: &Bound<'_, PyAny>) -> PyResult<bool> {
 
 pub(crate) struct NodeSlots(planning::NodeSlots);
 
-convert_from_python!(NodeSlots, "quorate._planning", "NodeSlots", |object| {
+convert_from_python!(NodeSlots, "quorate._records.cluster_planning", "NodeSlots", |object| {
     let Address(address) = object.getattr("address")?.extract()?;
     let owned: Vec<u16> = object
         .getattr("owned")?
@@ -357,7 +357,7 @@ crate::data::typed_result!(
     PyList,
     type_hint_subscript!(
         type_hint_identifier!("builtins", "list"),
-        type_hint_identifier!("quorate._planning", "SlotMove")
+        type_hint_identifier!("quorate._records.cluster_planning", "SlotMove")
     )
 );
 crate::data::typed_result!(
@@ -365,6 +365,6 @@ crate::data::typed_result!(
     PyList,
     type_hint_subscript!(
         type_hint_identifier!("builtins", "list"),
-        type_hint_identifier!("quorate._planning", "Step")
+        type_hint_identifier!("quorate._records.cluster_planning", "Step")
     )
 );

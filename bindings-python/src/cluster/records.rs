@@ -1,4 +1,4 @@
-//! The classes of `quorate._cluster`, and the conversions that the cluster's modules share.
+//! The classes of `quorate._records.cluster`, and the conversions that the cluster's modules share.
 
 use pyo3::inspect::PyStaticExpr;
 use pyo3::prelude::*;
@@ -8,7 +8,7 @@ use quorate::cluster;
 
 use crate::record::records;
 
-records!("quorate._cluster" {
+records!("quorate._records.cluster" {
     node = "ClusterNode",
     shard = "Shard",
     slot_range = "SlotRange",
@@ -73,7 +73,7 @@ impl<'py> IntoPyObject<'py> for &Address {
 pub(crate) fn address<'py>(py: Python<'py>, address: &cluster::Address) -> PyResult<Bound<'py, PyAny>> {
     static CLASS: pyo3::sync::PyOnceLock<Py<PyAny>> = pyo3::sync::PyOnceLock::new();
     let class = CLASS.get_or_try_init(py, || {
-        PyResult::Ok(py.import("quorate._address")?.getattr("Address")?.unbind())
+        PyResult::Ok(py.import("quorate._records.address")?.getattr("Address")?.unbind())
     })?;
     class.bind(py).call1((&address.host, address.port))
 }
@@ -153,12 +153,12 @@ pub(super) fn list<'py>(
     PyList::new(py, objects.collect::<PyResult<Vec<_>>>()?)
 }
 
-/// Defines wrappers of returned objects, each with a class of `quorate._cluster` as its type in the stubs.
+/// Defines wrappers of returned objects, each with a class of `quorate._records.cluster` as its type in the stubs.
 macro_rules! out {
     ($($type:ident = $class:literal),+ $(,)?) => {
         $(
             pub(crate) struct $type<'py>(pub(crate) Bound<'py, PyAny>);
-            crate::data::typed_result!($type, PyAny, type_hint_identifier!("quorate._cluster", $class));
+            crate::data::typed_result!($type, PyAny, type_hint_identifier!("quorate._records.cluster", $class));
         )+
     };
 }
@@ -173,7 +173,7 @@ macro_rules! out_list {
                 PyList,
                 type_hint_subscript!(
                     type_hint_identifier!("builtins", "list"),
-                    type_hint_identifier!("quorate._cluster", $class)
+                    type_hint_identifier!("quorate._records.cluster", $class)
                 )
             );
         )+

@@ -24,7 +24,7 @@ use crate::state;
 /// The core's settings, with `answer_timeout_ms` and `learn`, which it sets through methods.
 pub(crate) struct RouterConfig((cluster::RouterConfig, u64, bool));
 
-convert_from_python!(RouterConfig, "quorate._cluster", "RouterConfig", |object| {
+convert_from_python!(RouterConfig, "quorate._records.cluster", "RouterConfig", |object| {
     let seeds: Vec<Address> = object.getattr("seeds")?.extract()?;
     macro_rules! config {
         ($($field:ident),+ $(,)?) => {
@@ -304,7 +304,7 @@ impl Router {
         keywords.set_item("maps", settings.maps.word())?;
         keywords.set_item("sets", settings.sets.word())?;
         keywords.set_item("attributes", settings.attributes)?;
-        let restore = py.import("quorate._cluster")?.getattr("router_again")?;
+        let restore = py.import("quorate._records.cluster")?.getattr("router_again")?;
         (restore, (state, keywords)).into_pyobject(py)
     }
 

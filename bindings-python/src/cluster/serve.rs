@@ -13,7 +13,7 @@ use pyo3::type_hint_identifier;
 
 pub(crate) struct SlotServing(cluster::SlotServing);
 
-convert_from_python!(SlotServing, "quorate._cluster", "SlotServing", |object| {
+convert_from_python!(SlotServing, "quorate._records.cluster", "SlotServing", |object| {
     let address = |name: &str| -> PyResult<Option<cluster::Address>> {
         let address: Option<Address> = object.getattr(name)?.extract()?;
         Ok(address.map(|address| address.0))
@@ -37,7 +37,7 @@ convert_from_python!(SlotServing, "quorate._cluster", "SlotServing", |object| {
 
 pub(crate) struct Asked(cluster::Asked);
 
-convert_from_python!(Asked, "quorate._cluster", "Asked", |object| {
+convert_from_python!(Asked, "quorate._records.cluster", "Asked", |object| {
     macro_rules! asked {
         ($($field:ident),+ $(,)?) => {{
             let keys = object.getattr("keys")?.extract()?;

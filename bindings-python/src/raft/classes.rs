@@ -63,7 +63,7 @@ macro_rules! classes {
             pub(super) fn get(py: Python<'_>) -> PyResult<&'static Self> {
                 static CLASSES: PyOnceLock<Classes> = PyOnceLock::new();
                 CLASSES.get_or_try_init(py, || {
-                    let module = py.import("quorate._raft")?;
+                    let module = py.import("quorate._records.raft")?;
                     Ok(Self {
                         $($words: PythonEnum::of(&module, $enum)?,)+
                         $($field: module.getattr($class)?.cast_into::<PyType>()?.unbind(),)+
@@ -115,7 +115,7 @@ classes! {
     }
 }
 
-/// Implements `IntoPyObject` for a wrapper of a core value, which becomes an instance of a class of `quorate._raft`.
+/// Implements `IntoPyObject` for a wrapper of a core value, which becomes an instance of a class of `quorate._records.raft`.
 macro_rules! convert_to_python {
     ($type:ident($core:ty), $class:literal, |$py:ident, $value:ident| $build:expr) => {
         impl<'py> IntoPyObject<'py> for $type {
@@ -123,7 +123,7 @@ macro_rules! convert_to_python {
             type Output = Bound<'py, PyAny>;
             type Error = PyErr;
 
-            const OUTPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._raft", $class);
+            const OUTPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._records.raft", $class);
 
             fn into_pyobject(self, $py: Python<'py>) -> PyResult<Bound<'py, PyAny>> {
                 let $value: $core = self.0;
@@ -135,13 +135,13 @@ macro_rules! convert_to_python {
 pub(super) use convert_to_python;
 
 /// Implements `FromPyObject` for a wrapper of a core value, which is read from an instance of a class of
-/// `quorate._raft`.
+/// `quorate._records.raft`.
 macro_rules! convert_from_python {
     ($type:ident, $field:ident, $class:literal, |$object:ident| $read:expr) => {
         impl FromPyObject<'_, '_> for $type {
             type Error = PyErr;
 
-            const INPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._raft", $class);
+            const INPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._records.raft", $class);
 
             fn extract($object: Borrowed<'_, '_, PyAny>) -> PyResult<Self> {
                 if !$object.is_instance(Classes::get($object.py())?.$field.bind($object.py()))? {

@@ -1,4 +1,4 @@
-//! The `raftpb` encoding of hard states, snapshots and membership changes, for their classes in `quorate._raft`.
+//! The `raftpb` encoding of hard states, snapshots and membership changes, for their classes in `quorate._records.raft`.
 
 use pyo3::buffer::PyBuffer;
 use pyo3::inspect::PyStaticExpr;

@@ -16,7 +16,7 @@ struct Status(replication::WriteStatus);
 
 convert_to_python!(
     Status(replication::WriteStatus),
-    "quorate._replication",
+    "quorate._records.replication",
     "WriteStatus",
     |py, status| {
         use replication::WriteStatus;
@@ -37,7 +37,7 @@ struct Counts(replication::Counts);
 
 convert_to_python!(
     Counts(replication::Counts),
-    "quorate._replication",
+    "quorate._records.replication",
     "Counts",
     |py, counts| {
         let class = py.import(MODULE)?.getattr("Counts")?;
@@ -47,19 +47,24 @@ convert_to_python!(
 
 struct Loss(replication::Loss);
 
-convert_to_python!(Loss(replication::Loss), "quorate._replication", "Loss", |py, loss| {
-    let class = py.import(MODULE)?.getattr("Loss")?;
-    class.call1((
-        loss.history.to_string(),
-        loss.server,
-        loss.writes,
-        loss.first_offset,
-        loss.last_offset,
-        loss.first_ack_ms,
-        loss.last_ack_ms,
-        loss.lost_at_ms,
-    ))
-});
+convert_to_python!(
+    Loss(replication::Loss),
+    "quorate._records.replication",
+    "Loss",
+    |py, loss| {
+        let class = py.import(MODULE)?.getattr("Loss")?;
+        class.call1((
+            loss.history.to_string(),
+            loss.server,
+            loss.writes,
+            loss.first_offset,
+            loss.last_offset,
+            loss.first_ack_ms,
+            loss.last_ack_ms,
+            loss.lost_at_ms,
+        ))
+    }
+);
 
 /// A record of acknowledged writes, which classifies each as replicated, at risk or lost.
 ///

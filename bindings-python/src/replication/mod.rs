@@ -5,4 +5,4 @@ mod output;
 pub(crate) mod server;
 
 /// The Python module that defines the value classes.
-const MODULE: &str = "quorate._replication";
+const MODULE: &str = "quorate._records.replication";

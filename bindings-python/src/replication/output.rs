@@ -20,7 +20,7 @@ pub(super) fn id(digits: &str) -> PyResult<ReplicationId> {
 
 pub(crate) struct Config(pub(super) replication::Config);
 
-convert_from_python!(Config, "quorate._replication", "Config", |object| {
+convert_from_python!(Config, "quorate._records.replication", "Config", |object| {
     macro_rules! config {
         ($($field:ident),+ $(,)?) => {
             replication::Config { $($field: object.getattr(stringify!($field))?.extract()?,)+ }
@@ -56,7 +56,7 @@ pub(crate) struct History(pub(super) replication::History);
 
 convert_to_python!(
     History(replication::History),
-    "quorate._replication",
+    "quorate._records.replication",
     "History",
     |py, history| {
         let module = py.import(MODULE)?;
@@ -73,7 +73,7 @@ convert_to_python!(
     }
 );
 
-convert_from_python!(History, "quorate._replication", "History", |object| {
+convert_from_python!(History, "quorate._records.replication", "History", |object| {
     let second = object.getattr("second")?;
     let second = match second.is_none() {
         true => None,
@@ -93,7 +93,7 @@ pub(crate) struct Stored(pub(super) replication::Stored);
 
 convert_to_python!(
     Stored(replication::Stored),
-    "quorate._replication",
+    "quorate._records.replication",
     "Stored",
     |py, stored| {
         let class = py.import(MODULE)?.getattr("Stored")?;
@@ -101,9 +101,11 @@ convert_to_python!(
     }
 );
 
-convert_from_python!(Stored, "quorate._replication", "Stored", |object| replication::Stored {
-    id: id(&object.getattr("id")?.extract::<String>()?)?,
-    offset: object.getattr("offset")?.extract()?,
+convert_from_python!(Stored, "quorate._records.replication", "Stored", |object| {
+    replication::Stored {
+        id: id(&object.getattr("id")?.extract::<String>()?)?,
+        offset: object.getattr("offset")?.extract()?,
+    }
 });
 
 /// An argument that is a value of `HistoryCause`.
@@ -129,7 +131,7 @@ pub(crate) struct Output(pub(super) replication::Output);
 
 convert_to_python!(
     Output(replication::Output),
-    "quorate._replication",
+    "quorate._records.replication",
     "Output",
     |py, output| {
         use replication::Output;
@@ -182,7 +184,7 @@ pub(crate) struct Replica(pub(super) replication::Replica);
 
 convert_to_python!(
     Replica(replication::Replica),
-    "quorate._replication",
+    "quorate._records.replication",
     "Replica",
     |py, replica| {
         let class = py.import(MODULE)?.getattr("Replica")?;

@@ -54,7 +54,7 @@ impl RareClasses {
     pub(super) fn get(py: Python<'_>) -> PyResult<&Self> {
         static CLASSES: PyOnceLock<RareClasses> = PyOnceLock::new();
         cached(py, &CLASSES, |py| {
-            let values = load(py, "quorate._values")?;
+            let values = load(py, "quorate._records.resp")?;
             Ok(Self {
                 attributed: class(&values, "Attributed")?,
                 limits: class(&values, "Limits")?,
@@ -126,7 +126,7 @@ typed_result!(
     PyList,
     type_hint_subscript!(
         type_hint_identifier!("builtins", "list"),
-        type_hint_identifier!("quorate._values", "Token")
+        type_hint_identifier!("quorate._records.resp", "Token")
     )
 );
 
@@ -175,7 +175,7 @@ impl RequestLimits<'_> {
     }
 }
 
-/// Implements the conversions for a wrapper of a settings class of `quorate._values`.
+/// Implements the conversions for a wrapper of a settings class of `quorate._records.resp`.
 macro_rules! settings {
     ($type:ident, $class:ident, $name:literal) => {
         impl<'py> $type<'py> {
@@ -196,7 +196,7 @@ macro_rules! settings {
         impl<'py> FromPyObject<'_, 'py> for $type<'py> {
             type Error = PyErr;
 
-            const INPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._values", $name);
+            const INPUT_TYPE: PyStaticExpr = type_hint_identifier!("quorate._records.resp", $name);
 
             fn extract(object: Borrowed<'_, 'py, PyAny>) -> PyResult<Self> {
                 if object.is_instance(RareClasses::get(object.py())?.$class.bind(object.py()))? {
@@ -207,7 +207,11 @@ macro_rules! settings {
             }
         }
 
-        typed_result!($type, PyAny, type_hint_identifier!("quorate._values", $name));
+        typed_result!(
+            $type,
+            PyAny,
+            type_hint_identifier!("quorate._records.resp", $name)
+        );
     };
 }
 

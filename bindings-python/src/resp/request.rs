@@ -241,7 +241,7 @@ pub(crate) fn split_inline<'py>(py: Python<'py>, line: Data<'_>) -> PyResult<Arg
 }
 
 const LIST: PyStaticExpr = type_hint_identifier!("builtins", "list");
-const REQUEST: PyStaticExpr = type_hint_identifier!("quorate._values", "Request");
+const REQUEST: PyStaticExpr = type_hint_identifier!("quorate._records.resp", "Request");
 
 /// `list[bytes]`
 pub(crate) struct Arguments<'py>(Bound<'py, PyList>);

@@ -22,7 +22,7 @@ pub(crate) struct ClientOutput<'py>(Bound<'py, PyAny>);
 typed_result!(
     ClientOutput,
     PyAny,
-    type_hint_identifier!("quorate._revision", "ClientOutput")
+    type_hint_identifier!("quorate._records.revision", "ClientOutput")
 );
 
 /// The base class of the etcd client recipes, such as `Session` and `Mutex`. They do no IO, and are all driven alike.
@@ -154,7 +154,7 @@ impl FromPyObject<'_, '_> for WatchInput {
     type Error = PyErr;
 
     const INPUT_TYPE: PyStaticExpr = type_hint_union!(
-        type_hint_identifier!("quorate._revision", "WatchResponse"),
+        type_hint_identifier!("quorate._records.revision", "WatchResponse"),
         <Data<'static> as FromPyObject<'static, 'static>>::INPUT_TYPE
     );
 
@@ -502,17 +502,21 @@ impl Mutex {
 
 /// A transaction comparison.
 pub(crate) struct Compare<'py>(Bound<'py, PyAny>);
-typed_result!(Compare, PyAny, type_hint_identifier!("quorate._revision", "Compare"));
+typed_result!(
+    Compare,
+    PyAny,
+    type_hint_identifier!("quorate._records.revision", "Compare")
+);
 
 /// The key that identifies a leader.
 pub(crate) struct LeaderKey<'py>(Bound<'py, PyAny>);
 typed_result!(
     LeaderKey,
     PyAny,
-    type_hint_identifier!("quorate._revision", "LeaderKey")
+    type_hint_identifier!("quorate._records.revision", "LeaderKey")
 );
 
-arguments!(Leader: client::LeaderKey = type_hint_identifier!("quorate._revision", "LeaderKey"));
+arguments!(Leader: client::LeaderKey = type_hint_identifier!("quorate._records.revision", "LeaderKey"));
 
 #[pymethods]
 impl Election {
@@ -593,7 +597,7 @@ typed_result!(
     PyAny,
     type_hint_union!(
         type_hint_identifier!("builtins", "bytes"),
-        type_hint_identifier!("quorate._revision", "Asked"),
+        type_hint_identifier!("quorate._records.revision", "Asked"),
         PyStaticExpr::Constant {
             value: pyo3::inspect::PyStaticConstant::None
         }

@@ -15,7 +15,7 @@ pub(crate) struct GatewayOutput<'py>(Bound<'py, PyAny>);
 typed_result!(
     GatewayOutput,
     PyAny,
-    type_hint_identifier!("quorate._gateway", "GatewayOutput")
+    type_hint_identifier!("quorate._records.gateway", "GatewayOutput")
 );
 
 /// An HTTP server for etcd's JSON gateway, without sockets. Create one with `of_store` or `of_proxy`.
@@ -97,7 +97,7 @@ impl Gateway {
 
     /// Returns all pending outputs in order.
     fn drain<'py>(&self, py: Python<'py>) -> PyResult<Vec<GatewayOutput<'py>>> {
-        let (classes, mut gateway) = (py.import("quorate._gateway")?, self.0.lock(py)?);
+        let (classes, mut gateway) = (py.import("quorate._records.gateway")?, self.0.lock(py)?);
         let outputs = std::iter::from_fn(|| gateway.poll()).map(|output| match output {
             Output::Connect { link, member } => classes.call_method1("Connect", (link, member)),
             Output::Send { link, bytes } => classes.call_method1("Send", (link, bytes)),

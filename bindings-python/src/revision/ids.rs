@@ -12,7 +12,7 @@ use crate::data::Data;
 use crate::error::{self, IdNotDue};
 use crate::lock::Lock;
 
-arguments!(Layout: SnowflakeConfig = type_hint_identifier!("quorate._revision", "SnowflakeConfig"));
+arguments!(Layout: SnowflakeConfig = type_hint_identifier!("quorate._records.revision", "SnowflakeConfig"));
 
 /// A generator of strictly increasing IDs for a fixed worker number. A `Worker` gets the number from etcd instead.
 ///

@@ -1,4 +1,4 @@
-//! Converts etcd's messages to and from the dataclasses of `quorate._revision`, through serde. Each class has the same
+//! Converts etcd's messages to and from the dataclasses of `quorate._records.revision`, through serde. Each class has the same
 //! name, fields and field order as the core's struct.
 
 use std::cell::Cell;
@@ -21,7 +21,7 @@ use crate::object::{Built, Failed, scalar, snake_case};
 use crate::record::Record;
 
 /// The Python module that defines the classes.
-pub(super) const MODULE: &str = "quorate._revision";
+pub(super) const MODULE: &str = "quorate._records.revision";
 
 /// The classes of a transaction's operations, with their fields in `RequestOp`. Python has no such wrapper.
 const WRAPPED: [(&str, &str); 4] = [

@@ -17,7 +17,7 @@ use crate::state;
 macro_rules! messages {
     ($($name:ident),+ $(,)?) => { $(
         pub(super) struct $name<'py>(pub(super) Bound<'py, PyAny>);
-        typed_result!($name, PyAny, type_hint_identifier!("quorate._revision", stringify!($name)));
+        typed_result!($name, PyAny, type_hint_identifier!("quorate._records.revision", stringify!($name)));
     )+ };
 }
 
@@ -75,16 +75,16 @@ macro_rules! arguments {
 pub(super) use arguments;
 
 arguments!(
-    Config: revision::Config = type_hint_identifier!("quorate._revision", "Config"),
+    Config: revision::Config = type_hint_identifier!("quorate._records.revision", "Config"),
     Compares: Vec<revision::Compare> = pyo3::type_hint_subscript!(
         type_hint_identifier!("collections.abc", "Sequence"),
-        type_hint_identifier!("quorate._revision", "Compare")
+        type_hint_identifier!("quorate._records.revision", "Compare")
     ),
     Ops: Vec<revision::RequestOp> = pyo3::type_hint_subscript!(
         type_hint_identifier!("collections.abc", "Sequence"),
-        type_hint_identifier!("quorate._revision", "RequestOp")
+        type_hint_identifier!("quorate._records.revision", "RequestOp")
     ),
-    Request: revision::Request = type_hint_identifier!("quorate._revision", "Request"),
+    Request: revision::Request = type_hint_identifier!("quorate._records.revision", "Request"),
     Filters: Vec<revision::WatchFilter> = pyo3::type_hint_subscript!(
         type_hint_identifier!("collections.abc", "Sequence"),
         type_hint_identifier!("builtins", "str")

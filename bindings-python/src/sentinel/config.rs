@@ -21,7 +21,7 @@ pub(super) use fields;
 
 pub(crate) struct Config(pub(super) sentinel::Config);
 
-convert_from_python!(Config, "quorate._sentinel", "Config", |object| {
+convert_from_python!(Config, "quorate._records.sentinel", "Config", |object| {
     let mut masters = Vec::new();
     for master in object.getattr("masters")?.try_iter()? {
         masters.push(master?.extract::<MasterConfig>()?.0);
@@ -36,7 +36,7 @@ convert_from_python!(Config, "quorate._sentinel", "Config", |object| {
 
 struct MasterConfig(sentinel::MasterConfig);
 
-convert_from_python!(MasterConfig, "quorate._sentinel", "MasterConfig", |object| {
+convert_from_python!(MasterConfig, "quorate._records.sentinel", "MasterConfig", |object| {
     let renamed_commands = object.getattr("renamed_commands")?.call_method0("items")?;
     let renamed_commands: PyResult<Vec<_>> = renamed_commands.try_iter()?.map(|pair| pair?.extract()).collect();
     fields!(object, sentinel::MasterConfig {
@@ -47,7 +47,7 @@ convert_from_python!(MasterConfig, "quorate._sentinel", "MasterConfig", |object|
 
 struct Timing(sentinel::Timing);
 
-convert_from_python!(Timing, "quorate._sentinel", "Timing", |object| fields!(
+convert_from_python!(Timing, "quorate._records.sentinel", "Timing", |object| fields!(
     object,
     sentinel::Timing {
         ping,

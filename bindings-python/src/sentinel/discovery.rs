@@ -17,7 +17,7 @@ use crate::lock::Lock;
 use crate::object::{Style, event, object};
 use crate::state;
 
-const MODULE: &str = "quorate._discovery";
+const MODULE: &str = "quorate._records.discovery";
 
 const PREFERENCES: [(&str, ReadPreference); 4] = [
     ("primary", ReadPreference::Primary),
@@ -28,7 +28,7 @@ const PREFERENCES: [(&str, ReadPreference); 4] = [
 
 pub(crate) struct Config(discovery::Config);
 
-convert_from_python!(Config, "quorate._discovery", "Config", |object| {
+convert_from_python!(Config, "quorate._records.discovery", "Config", |object| {
     let stale = word(
         &object.getattr("stale")?,
         "Stale",
@@ -71,7 +71,7 @@ pub(crate) struct Output(discovery::Output);
 
 convert_to_python!(
     Output(discovery::Output),
-    "quorate._discovery",
+    "quorate._records.discovery",
     "Output",
     |py, output| {
         use discovery::Output;
@@ -113,7 +113,7 @@ struct HandedOut((u64, Address, &'static str));
 
 convert_to_python!(
     HandedOut((u64, Address, &'static str)),
-    "quorate._discovery",
+    "quorate._records.discovery",
     "HandedOut",
     |py, handed| py.import(MODULE)?.getattr("HandedOut")?.call1(handed)
 );

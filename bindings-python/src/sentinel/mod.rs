@@ -8,4 +8,4 @@ mod output;
 pub(crate) mod server;
 
 /// The Python module that defines the value classes.
-const MODULE: &str = "quorate._sentinel";
+const MODULE: &str = "quorate._records.sentinel";

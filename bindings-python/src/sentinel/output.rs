@@ -17,7 +17,7 @@ pub(super) struct Address(pub(super) sentinel::Address);
 
 convert_to_python!(
     Address(sentinel::Address),
-    "quorate._sentinel",
+    "quorate._records.sentinel",
     "Address",
     |py, address| {
         let class = py.import(MODULE)?.getattr("Address")?;
@@ -41,7 +41,7 @@ pub(crate) struct Output(pub(super) (sentinel::Output, Vec<u8>));
 
 convert_to_python!(
     Output((sentinel::Output, Vec<u8>)),
-    "quorate._sentinel",
+    "quorate._records.sentinel",
     "Output",
     |py, pair| {
         use sentinel::Output;
@@ -83,4 +83,8 @@ convert_to_python!(
 /// A status of plain objects, whose type in the stubs is `Status`.
 pub(super) struct Status<'py>(pub(super) Bound<'py, PyAny>);
 
-crate::data::typed_result!(Status, PyAny, type_hint_identifier!("quorate._sentinel", "Status"));
+crate::data::typed_result!(
+    Status,
+    PyAny,
+    type_hint_identifier!("quorate._records.sentinel", "Status")
+);

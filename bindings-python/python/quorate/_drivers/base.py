@@ -12,7 +12,8 @@ from time import monotonic_ns
 from traceback import walk_tb
 from typing import Any, Protocol, TypeAlias, final
 
-from .._client import (
+from .._errors import ClientError, ReplyError
+from .._records.client import (
     AnyClientOutput,
     Close,
     Connect,
@@ -27,7 +28,6 @@ from .._client import (
     Nodes,
     Stats,
 )
-from .._errors import ClientError, ReplyError
 from . import sockets, statistics
 from .endpoint import AddressMapError, Endpoint
 from .events import Listener

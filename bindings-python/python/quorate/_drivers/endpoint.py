@@ -11,8 +11,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from typing import TypeAlias
 
-from .._address import Address
-from .._client import ConnectOptions
+from .._records.address import Address
+from .._records.client import ConnectOptions
 from . import sockets
 
 AddressMap: TypeAlias = Callable[[Address], tuple[str, int] | None]

@@ -11,7 +11,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any
 
-from .._client import Event
+from .._records.client import Event
 from . import provider
 from .base import Driver, now_ms
 from .connection import start_thread

@@ -9,7 +9,7 @@ import sys
 import time
 from collections import deque
 
-from .._client import Event
+from .._records.client import Event
 from .base import CLEANUP_SECONDS
 from .connection import start_thread
 from .events import Listener

@@ -6,8 +6,8 @@ import logging
 from collections.abc import Callable
 from typing import TypeAlias
 
-from .._client import Event, EventLevel
 from .._errors import ClientError
+from .._records.client import Event, EventLevel
 from .provider import is_async
 
 Listener: TypeAlias = Callable[[Event], object]

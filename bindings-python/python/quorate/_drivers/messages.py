@@ -7,9 +7,9 @@ from collections import deque
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Generic, TypeAlias, TypeVar
 
-from .._client import Message
 from .._commands.base import String
 from .._errors import ClientError
+from .._records.client import Message
 from .constants import MAX_UNREAD_BYTES, MESSAGE_OVERHEAD, MIN_UNREAD_MESSAGES
 
 if TYPE_CHECKING:

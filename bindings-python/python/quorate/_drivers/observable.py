@@ -8,8 +8,8 @@ from collections.abc import Iterable, Sequence
 from contextlib import AbstractContextManager
 from typing import Any, Protocol
 
-from .._address import Address
-from .._client import EventLevel, Stats
+from .._records.address import Address
+from .._records.client import EventLevel, Stats
 from . import statistics
 from .base import Driver, Operation, Waiter
 from .events import Listener

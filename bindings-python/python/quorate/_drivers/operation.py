@@ -14,8 +14,8 @@ import threading
 import time
 from collections.abc import Callable, Iterable
 
-from .._operation import Close, Connect, Done, Failed, Goal, NodeName, Progress, Report, Send
 from .._quorate import ClusterOperation, operation_url
+from .._records.cluster_operation import Close, Connect, Done, Failed, Goal, NodeName, Progress, Report, Send
 from .settings import check_tls_context
 from .sockets import default_tls_context, describe
 

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import ssl
 
-from .._client import Connect
 from .._credentials import Credentials
 from .._errors import ClientError
 from .._quorate import RedisClient
+from .._records.client import Connect
 from . import sockets
 from .endpoint import AddressMap, Endpoint
 from .events import Listeners

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import fields, replace
 
-from .._client import Stats
+from .._records.client import Stats
 
 GAUGES = ("connections", "in_flight", "in_flight_bytes", "cache_entries", "cache_bytes")
 """The fields that describe the present. The others only grow."""

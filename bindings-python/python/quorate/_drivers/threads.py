@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Sized
 
-from .._client import Event
 from .._errors import ReplyError
+from .._records.client import Event
 from . import provider, sockets
 from .base import Driver, Waiter, now_ms
 from .connection import Connection, Connector, Lookup, start_thread

@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from typing import Any, Literal, Self, TypeVar
 
 from .._quorate import Stm
-from .._revision import Changed, Compare, Data, KeyValue, Request, RequestOp, SnowflakeConfig, TxnResponse
+from .._records.revision import Changed, Compare, Data, KeyValue, Request, RequestOp, SnowflakeConfig, TxnResponse
 from . import client, transaction
 from .blocking_handles import IdWorker, Leader, Lease, Lock, Transaction, Watch
 from .loop_thread import LoopThread

@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import Any, Generic, Self, TypeVar
 
 from .._errors import RevisionError
-from .._revision import Compare, Data
+from .._records.revision import Compare, Data
 from . import holders, transaction, watch
 from .driver import Running
 from .loop_thread import LoopThread

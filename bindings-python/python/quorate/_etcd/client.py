@@ -13,9 +13,9 @@ from dataclasses import replace
 from types import TracebackType
 from typing import Any, Literal, Self, TypeVar
 
-from .. import _revision as revision
 from .._quorate import Client, Election, Mutex, Observer, Session, Stm, WatchTracker, Worker, prefix_end
-from .._revision import Changed, Compare, Data, KeyValue, Request, RequestOp, SnowflakeConfig, TxnResponse
+from .._records import revision
+from .._records.revision import Changed, Compare, Data, KeyValue, Request, RequestOp, SnowflakeConfig, TxnResponse
 from .driver import Running
 from .drivers import Drivers as _Drivers  # Pickles use this name.
 from .holders import IdWorker, Leader, Lease, Lock, unix_ms

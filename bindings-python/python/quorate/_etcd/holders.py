@@ -10,7 +10,7 @@ from typing import Any
 
 from .._errors import IdNotDue, RevisionError
 from .._quorate import Election, Mutex, Session, Worker, to_json
-from .._revision import Compare, Data, Proclaimed, TxnRequest
+from .._records.revision import Compare, Data, Proclaimed, TxnRequest
 from .driver import Running
 from .links import now_ms
 

@@ -17,14 +17,14 @@ from contextlib import suppress
 from functools import cache, partial
 from typing import Any
 
-from .._address import Address
-from .._client import ConnectOptions
 from .._drivers import endpoint, sockets
 from .._drivers.connection import Lookup
 from .._drivers.loop_connections import LoopConnection, SelectorConnection, TransportConnection, first_to_connect
 from .._drivers.reading import READ_SIZE, Source
 from .._drivers.tls import Tls
 from .._quorate import EtcdPools
+from .._records.address import Address
+from .._records.client import ConnectOptions
 from .http import Endpoint
 
 _KEEPALIVE_MS = 15_000

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from .._errors import RevisionError
-from .._revision import Response
+from .._records.revision import Response
 
 
 @dataclass(frozen=True, slots=True)

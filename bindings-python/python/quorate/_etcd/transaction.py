@@ -9,7 +9,7 @@ from typing import Any, TypeVar
 
 from .._errors import RevisionError
 from .._quorate import Stm, prefix_end
-from .._revision import ASKED, Answered, Committed, Conflict, Data
+from .._records.revision import ASKED, Answered, Committed, Conflict, Data
 from .driver import Running
 
 _Result = TypeVar("_Result")

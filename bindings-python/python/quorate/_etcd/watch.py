@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import AsyncGenerator, Callable, Coroutine
 from typing import Any, TypeVar
 
-from .._revision import Changed, Leader
+from .._records.revision import Changed, Leader
 from .driver import Running
 
 _Item = TypeVar("_Item")

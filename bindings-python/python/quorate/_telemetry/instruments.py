@@ -14,10 +14,10 @@ from typing import TypeAlias
 
 from opentelemetry import metrics
 
-from .._client import Stats
 from .._drivers import statistics
 from .._drivers.constants import STATS_PREFIX
 from .._drivers.observable import Observable
+from .._records.client import Stats
 from .spans import Attributes
 
 _Key: TypeAlias = tuple[tuple[str, str | int], ...]

@@ -9,12 +9,12 @@ from typing import Any, TypeAlias
 
 from opentelemetry import metrics, trace
 
-from .._address import Address
 from .._drivers import constants as names
 from .._drivers.base import Argv, Driver, Operation
 from .._drivers.observable import Trace
 from .._errors import ClientError, ReplyError
 from .._quorate import command_name, is_server_error_code
+from .._records.address import Address
 
 Attributes: TypeAlias = dict[str, str | int]
 

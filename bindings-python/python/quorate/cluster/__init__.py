@@ -27,8 +27,40 @@ slot map. `ShardSubscriptions` does the same for sharded pub/sub. `quorate.aio` 
 
 from typing import TYPE_CHECKING
 
-from .._address import Address
-from .._cluster import (
+from .._errors import (
+    ClusterError,
+    KeysError,
+    MergeError,
+    NoPlurality,
+    PlanError,
+    RouteError,
+    TooManyRetries,
+    TopologyError,
+    UnknownOutcome,
+    UnknownSlot,
+)
+from .._lazy import on_first_use
+from .._quorate import (
+    SLOTS,
+    Part,
+    Plan,
+    ReadRouter,
+    Router,
+    ShardSubscriptions,
+    SlotMap,
+    command_info,
+    decide,
+    group_by_slot,
+    hash_tag,
+    key_slot,
+    key_slots,
+    keys_of,
+    merge,
+    plan,
+    tag_for_slot,
+)
+from .._records.address import Address
+from .._records.cluster import (
     AddressChanged,
     Asked,
     Change,
@@ -65,38 +97,6 @@ from .._cluster import (
     Subscribe,
     SubscriptionOutput,
     Unsubscribe,
-)
-from .._errors import (
-    ClusterError,
-    KeysError,
-    MergeError,
-    NoPlurality,
-    PlanError,
-    RouteError,
-    TooManyRetries,
-    TopologyError,
-    UnknownOutcome,
-    UnknownSlot,
-)
-from .._lazy import on_first_use
-from .._quorate import (
-    SLOTS,
-    Part,
-    Plan,
-    ReadRouter,
-    Router,
-    ShardSubscriptions,
-    SlotMap,
-    command_info,
-    decide,
-    group_by_slot,
-    hash_tag,
-    key_slot,
-    key_slots,
-    keys_of,
-    merge,
-    plan,
-    tag_for_slot,
 )
 
 if TYPE_CHECKING:

@@ -36,7 +36,10 @@ True
 """
 
 from .._errors import BusError, NodeError
-from .._node import (
+from .._quorate import BusDecoder
+from .._quorate import BusMessage as Message
+from .._quorate import BusNode as Node
+from .._records.cluster_node import (
     BecomePrimary,
     BecomeReplicaOf,
     Close,
@@ -58,9 +61,6 @@ from .._node import (
     Trace,
     Unlinked,
 )
-from .._quorate import BusDecoder
-from .._quorate import BusMessage as Message
-from .._quorate import BusNode as Node
 
 __all__ = [
     "BecomePrimary",

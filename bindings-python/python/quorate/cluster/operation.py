@@ -12,7 +12,8 @@
 
 from .._drivers.operation import run
 from .._errors import OperationError
-from .._operation import (
+from .._quorate import ClusterOperation as Operation
+from .._records.cluster_operation import (
     AddNode,
     Check,
     Close,
@@ -32,7 +33,6 @@ from .._operation import (
     Reshard,
     Send,
 )
-from .._quorate import ClusterOperation as Operation
 
 __all__ = [
     "AddNode",
@@ -60,6 +60,6 @@ __all__ = [
 
 # Tracebacks, pickles and `repr(type)` show this public module as the home of these classes.
 for _class in list(globals().values()):
-    if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._operation"):
+    if isinstance(_class, type) and _class.__module__ in ("quorate._errors", "quorate._records.cluster_operation"):
         _class.__module__ = __name__
 del _class

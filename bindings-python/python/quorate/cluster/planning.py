@@ -9,7 +9,8 @@
 """
 
 from .._errors import PlanningError
-from .._planning import (
+from .._quorate import create, fix, migrate, migration_over, move_slot, move_slots, rebalance, reshard  # type: ignore[deprecated]
+from .._records.cluster_planning import (
     AwaitAgreement,
     AwaitEpochs,
     AwaitMigration,
@@ -21,7 +22,6 @@ from .._planning import (
     SlotMove,
     Step,
 )
-from .._quorate import create, fix, migrate, migration_over, move_slot, move_slots, rebalance, reshard  # type: ignore[deprecated]
 
 __all__ = [
     "AwaitAgreement",

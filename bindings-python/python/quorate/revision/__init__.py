@@ -29,7 +29,7 @@ from typing import TYPE_CHECKING
 from .._errors import RevisionError
 from .._lazy import on_first_use
 from .._quorate import Auth, Namespace, Store, prefix_end, to_json
-from .._revision import (
+from .._records.revision import (
     CompactionRequest,
     CompactionResponse,
     Compare,

@@ -13,7 +13,7 @@ protected resource must check the fencing token: see `Fence`.
 
 from .._errors import IdNotDue, RevisionError, StaleToken
 from .._quorate import Client, Election, Fence, Mutex, Observer, Session, Snowflake, Stm, WatchCache, WatchTracker, Worker
-from .._revision import (
+from .._records.revision import (
     ASKED,
     Answered,
     Asked,

@@ -16,9 +16,9 @@ import time
 from collections.abc import AsyncIterator, Coroutine, Iterator, Sequence
 from urllib.parse import urlsplit
 
-from .._gateway import Close, Connect, GatewayOutput, Send
 from .._quorate import Connections, Gateway, Store
-from .._revision import Config
+from .._records.gateway import Close, Connect, GatewayOutput, Send
+from .._records.revision import Config
 
 __all__ = ["Close", "Connect", "Gateway", "GatewayOutput", "Send", "serve"]
 

@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING
 from .._errors import SentinelError, SettingError, UnknownLink
 from .._lazy import on_first_use
 from .._quorate import Sentinel, driver_directives, rewrite_config, script_paths
-from .._sentinel import (
+from .._records.sentinel import (
     Address,
     AddressStatus,
     Close,

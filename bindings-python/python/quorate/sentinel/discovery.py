@@ -34,21 +34,6 @@ server becomes the primary, `Invalidate` closes the connections to the old one.
 primary at 10.0.0.1 6379
 """
 
-from .._discovery import (
-    Close,
-    Config,
-    Connect,
-    Failed,
-    HandedOut,
-    Invalidate,
-    Output,
-    PrimaryChanged,
-    ReadPreference,
-    Resolved,
-    Send,
-    Stale,
-    Trace,
-)
 from .._errors import (
     DiscoveryFailed,
     NodeUnreachable,
@@ -64,7 +49,22 @@ from .._errors import (
     WrongRole,
 )
 from .._quorate import Discovery
-from .._sentinel import Address
+from .._records.discovery import (
+    Close,
+    Config,
+    Connect,
+    Failed,
+    HandedOut,
+    Invalidate,
+    Output,
+    PrimaryChanged,
+    ReadPreference,
+    Resolved,
+    Send,
+    Stale,
+    Trace,
+)
+from .._records.sentinel import Address
 
 __all__ = [
     "Address",

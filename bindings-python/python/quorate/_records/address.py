@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from ._pickles import publish
+from .._pickles import publish
 
 
 class Address(NamedTuple):  # {@members sentinel::Address}

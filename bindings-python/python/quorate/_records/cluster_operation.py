@@ -6,9 +6,9 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TypeAlias
 
-from ._address import Address
-from ._errors import OperationError
-from ._planning import SlotMove
+from .._errors import OperationError
+from .address import Address
+from .cluster_planning import SlotMove
 
 NodeName: TypeAlias = str | tuple[str, int]
 """A node's ID, or its address as ``"host:port"`` or as a pair."""

@@ -7,8 +7,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias, TypedDict
 
-from ._address import Address as Address
-from ._pickles import own_classes, publish
+from .._pickles import own_classes, publish
+from .address import Address as Address
 
 
 class Profile(enum.StrEnum):  # {@core sentinel::Profile}
@@ -221,7 +221,7 @@ class Send:  # {@members sentinel::Output::Send}
     @property
     def data(self) -> bytes:
         """The command, encoded as RESP."""
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.encode_command(list(self.argv))
 
@@ -258,7 +258,7 @@ class Reply:  # {@members sentinel::Output::Reply}
     @property
     def value(self) -> Any:
         """The reply, as decoded by `quorate.resp.Decoder`."""
-        from . import _quorate
+        from .. import _quorate
 
         decoder = _quorate.Decoder()
         decoder.feed(self.data)

@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, TypeAlias
 
-from ._address import Address
-from ._pickles import own_classes, publish
+from .._pickles import own_classes, publish
+from .address import Address
 
 if TYPE_CHECKING:
     from typing_extensions import deprecated
@@ -137,7 +137,7 @@ class Creation:  # {@core cluster::planning::Creation}
 
         Raises `PlanningError` (code ``invalid_nodes`` or ``node_twice``).
         """
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.creation_steps(self, nodes, names, ip, bus_port)
 

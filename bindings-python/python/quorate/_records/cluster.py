@@ -7,13 +7,13 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Literal, TypeAlias
 
-from ._address import Address
-from ._errors import ReplyError, RouteError
-from ._pickles import own_classes, publish, set_state
-from ._values import Value
+from .._errors import ReplyError, RouteError
+from .._pickles import keep_former_module, own_classes, publish, set_state
+from .address import Address
+from .resp import Value
 
 if TYPE_CHECKING:
-    from ._quorate import Router, SlotMap
+    from .._quorate import Router, SlotMap
 
 
 # ---- the map
@@ -192,7 +192,7 @@ class Merged:  # {@core cluster::Merged}
 
 def map_again(state: bytes) -> SlotMap:
     """Restores a pickled slot map. Existing pickles refer to this function by name."""
-    from . import _quorate
+    from .. import _quorate
 
     return _quorate.SlotMap._from_state(state)
 
@@ -249,7 +249,7 @@ class Redirect:  # {@members cluster::Redirect}
         Returns `None` for any other error, and if the slot or address is unusable, such as the ``?`` of a server that
         does not know the target's hostname.
         """
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.parse_redirect(error)
 
@@ -491,7 +491,7 @@ RouterOutput: TypeAlias = Send | Refresh | Done | Failed | Changed | Reconnect |
 
 def router_again(state: bytes, settings: Mapping[str, Any]) -> Router:
     """Restores a pickled router with its decoding settings. Existing pickles refer to this function by name."""
-    from . import _quorate
+    from .. import _quorate
 
     return _quorate.Router.from_state(state, **settings)
 
@@ -627,3 +627,4 @@ class Decision:  # {@members cluster::Decision}
 
 
 publish("quorate.cluster", own_classes(globals()))
+keep_former_module("quorate._cluster", [map_again, router_again])

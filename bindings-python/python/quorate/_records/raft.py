@@ -7,10 +7,10 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
-from ._pickles import own_classes, publish
+from .._pickles import keep_former_module, own_classes, publish
 
 if TYPE_CHECKING:
-    from ._quorate import Entry, Message, Node, ReadyNode
+    from .._quorate import Entry, Message, Node, ReadyNode
 
 NONE: Final = 0
 """The node ID that means no node, as in `Node.lead` while no leader is known."""
@@ -213,14 +213,14 @@ class HardState:  # {@members raft::HardState}
 
     def encode(self) -> bytes:
         """Returns the ``raftpb`` encoding, for storage."""
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.encode_hard_state(self)
 
     @staticmethod
     def decode(data: bytes | bytearray | memoryview) -> HardState:
         """Decodes the bytes that `encode` returns. Raises `WireError` if they are malformed."""
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.decode_hard_state(data)
 
@@ -267,14 +267,14 @@ class Snapshot:  # {@core raft::Snapshot}
 
     def encode(self) -> bytes:
         """Returns the ``raftpb`` encoding, for storage."""
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.encode_snapshot(self)
 
     @staticmethod
     def decode(data: bytes | bytearray | memoryview) -> Snapshot:
         """Decodes the bytes that `encode` returns. Raises `WireError` if they are malformed."""
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.decode_snapshot(data)
 
@@ -468,14 +468,14 @@ class ConfChange:  # {@members raft::ConfChangeV2}
 
     def encode(self) -> bytes:
         """Returns the ``raftpb`` encoding, as stored in a log entry."""
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.encode_conf_change(self)
 
     @staticmethod
     def decode(data: bytes | bytearray | memoryview) -> ConfChange:
         """Decodes the bytes that `encode` returns. Raises `WireError` if they are malformed."""
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.decode_conf_change(data)
 
@@ -512,14 +512,14 @@ class ConfChangeV1:  # {@members raft::ConfChange}
 
     def encode(self) -> bytes:
         """Returns the ``raftpb`` encoding, as stored in a log entry."""
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.encode_conf_change_v1(self)
 
     @staticmethod
     def decode(data: bytes | bytearray | memoryview) -> ConfChangeV1:
         """Decodes the bytes that `encode` returns. Raises `WireError` if they are malformed."""
-        from . import _quorate
+        from .. import _quorate
 
         return _quorate.decode_conf_change_v1(data)
 
@@ -795,3 +795,4 @@ def again(class_: type[Node | ReadyNode], state: bytes) -> Node | ReadyNode:
 
 
 publish("quorate.raft", own_classes(globals()))
+keep_former_module("quorate._raft", [again])

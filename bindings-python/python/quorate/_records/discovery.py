@@ -7,10 +7,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Literal, NamedTuple, TypeAlias
 
-from . import _errors
-from ._errors import DiscoveryFailed
-from ._pickles import own_classes, publish
-from ._sentinel import Address, Close, Send, Trace
+from .. import _errors
+from .._errors import DiscoveryFailed
+from .._pickles import own_classes, publish
+from .sentinel import Address, Close, Send, Trace
 
 __all__ = ["Close", "Send", "Trace"]
 

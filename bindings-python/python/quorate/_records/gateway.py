@@ -3,6 +3,8 @@
 from dataclasses import dataclass
 from typing import TypeAlias
 
+from .._pickles import keep_former_module, own_classes
+
 
 @dataclass(frozen=True, slots=True)
 class Connect:  # {@core revision::gateway::Output::Connect}
@@ -35,3 +37,6 @@ class Close:  # {@core revision::gateway::Output::Close}
 
 
 GatewayOutput: TypeAlias = Connect | Send | Close
+
+
+keep_former_module("quorate._gateway", own_classes(globals()))

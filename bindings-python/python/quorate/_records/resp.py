@@ -8,10 +8,10 @@ from dataclasses import dataclass, fields
 from functools import partial
 from typing import Any, Final, NamedTuple, TypeAlias
 
-from ._errors import ReplyError
-from ._pickles import own_classes, publish
-from ._replies import Pairs, Push
-from ._replies import Request as Request
+from .._errors import ReplyError
+from .._pickles import own_classes, publish
+from .._replies import Pairs, Push
+from .._replies import Request as Request
 
 
 @dataclass(frozen=True, slots=True)

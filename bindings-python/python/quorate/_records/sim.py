@@ -6,11 +6,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, Literal, NotRequired, TypeAlias, TypedDict
 
-from ._pickles import own_classes, publish, set_state
-from ._sentinel import Status
+from .._pickles import keep_former_module, own_classes, publish, set_state
+from .sentinel import Status
 
 if TYPE_CHECKING:
-    from ._quorate import World
+    from .._quorate import World
 
 MILLISECOND: Final = 1_000
 """One millisecond in microseconds, the time unit of a `World`."""
@@ -637,7 +637,7 @@ processed before it.
 
 def again(script: str) -> World:
     """Restores a pickled world by replaying its script. Existing pickles refer to this function by name."""
-    from . import _quorate
+    from .. import _quorate
 
     world = _quorate.World.from_script(script)
     world.run()
@@ -646,3 +646,4 @@ def again(script: str) -> World:
 
 _UNEXPORTED: tuple[type, ...] = (AnyMachineView, AnyRaftView, AnyServerView)
 publish("quorate.sim", (class_ for class_ in own_classes(globals()) if class_ not in _UNEXPORTED))
+keep_former_module("quorate._sim", [again])

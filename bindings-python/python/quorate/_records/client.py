@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any, Literal, TypeAlias
 
-from . import _replies  # noqa: F401  # A client would otherwise load it during its first reply.
-from ._address import Address
-from ._pickles import set_state
+from .. import _replies  # noqa: F401  # A client would otherwise load it during its first reply.
+from .._pickles import keep_former_module, own_classes, set_state
+from .address import Address
 
 # Written as unions, because stubtest refuses an alias of one `Literal` with several values.
 Nodes: TypeAlias = Literal["all"] | Literal["primaries"] | Literal["replicas"]
@@ -227,3 +227,6 @@ ClientOutput: TypeAlias = Connect | Send | Close | Done | Failed | Message | Int
 
 AnyClientOutput: TypeAlias = ClientOutput | Event | CredentialsNeeded
 """Any output of `Client.drain_all`, for annotations. Later releases may add to it."""
+
+
+keep_former_module("quorate._client", own_classes(globals()))
