@@ -286,11 +286,19 @@ impl RawClient {
     }
 
     /// The inbox holds the channel or pattern. If its subscription failed, reports the error and returns false.
+    /// The report's `found` is the text of the cause.
     pub fn subscription_error(&self, len: usize, kind: u32) -> bool {
-        let error = exchange::read(len, |name| {
+        let failure = exchange::read(len, |name| {
             self.client.subscription_error(channels(kind), name).cloned()
         });
-        or_report(error.map_or(Ok(()), Err)).is_some()
+        let Some(failure) = failure else { return true };
+        error::report(error::Report {
+            code: failure.code(),
+            message: failure.to_string(),
+            found: failure.cause_text().unwrap_or_default().to_owned(),
+            ..error::Report::default()
+        });
+        false
     }
 
     pub fn tick(&mut self, now: f64) {
@@ -449,6 +457,7 @@ fn put(output: &Output<'_>, bytes: &mut Vec<u8>) -> bool {
             bytes.push(u8::from(error.may_be_done()));
             put_sized(error.code().as_bytes(), bytes);
             put_sized(error.to_string().as_bytes(), bytes);
+            put_sized(error.cause_text().unwrap_or_default().as_bytes(), bytes);
         }
         Output::Message {
             channel,

@@ -1,5 +1,6 @@
 //! Converts the core's errors to the exceptions of `quorate._errors`, which are defined in Python.
 
+use pyo3::exceptions::PyBaseException;
 use pyo3::prelude::*;
 use quorate::sentinel::discovery;
 use quorate::{client, cluster, raft, replication, resp, revision, sentinel};
@@ -102,6 +103,16 @@ pub(crate) fn unknown_slot(error: cluster::UnknownSlot, given: impl std::fmt::Di
 #[cold]
 pub(crate) fn client(error: &client::Error) -> PyErr {
     ClientError::new_err((error.to_string(), error.code(), error.may_be_done()))
+}
+
+/// Converts the failure of a request or a subscription, and keeps the text by which a driver finds its `__cause__`.
+#[cold]
+pub(crate) fn client_failure<'py>(py: Python<'py>, error: &client::Error) -> PyResult<Bound<'py, PyBaseException>> {
+    let exception = client(error).into_value(py).into_bound(py);
+    if let Some(text) = error.cause_text() {
+        exception.setattr("_cause_text", text)?;
+    }
+    Ok(exception)
 }
 
 #[cold]

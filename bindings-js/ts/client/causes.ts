@@ -1,4 +1,5 @@
 /** Connects the client's errors, which quote their causes as text, with the original exceptions. */
+import { causeTexts } from "./error.js";
 
 /** How many distinct exceptions are remembered. */
 const MAX_CAUSES = 32;
@@ -16,9 +17,10 @@ export class Causes {
     if (this.#causes.size > MAX_CAUSES) this.#causes.delete(this.#causes.keys().next().value!);
   }
 
-  /** Sets `cause` to the exception that the error quotes, if any. Returns the error. */
+  /** Sets `cause` to the exception that caused the error, if any. Returns the error. */
   attach<E extends Error>(error: E): E {
-    const cause = [...this.#causes].reverse().find(([description]) => error.message.includes(description))?.[1];
+    const text = causeTexts.get(error) ?? "";
+    const cause = [...this.#causes].reverse().find(([description]) => text.includes(description))?.[1];
     if (cause !== undefined) error.cause = cause;
     return error;
   }

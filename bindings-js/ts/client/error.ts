@@ -21,6 +21,15 @@ export class ClientError extends QuorateError {
 }
 Object.defineProperty(ClientError.prototype, "name", { value: "ClientError", configurable: true, writable: true });
 
+/** @internal The text of the underlying cause of each failure of a request or a subscription. */
+export const causeTexts = /* @__PURE__ */ new WeakMap<Error, string>();
+
+/** @internal Returns the error, after recording the text of its cause. */
+export function causedBy(error: ClientError, text: string): ClientError {
+  if (text !== "") causeTexts.set(error, text);
+  return error;
+}
+
 export function clientError({ code, message }: Refusal): ClientError {
   return new ClientError(code, message);
 }

@@ -7,7 +7,7 @@ import { checkCount, checkData } from "../instance.js";
 import { Reader } from "../reader.js";
 import { type ReplyShape, checkShape } from "../resp/shape.js";
 import type { Reply } from "../resp/value.js";
-import { ClientError, clientError } from "./error.js";
+import { ClientError, causedBy, clientError } from "./error.js";
 import { type Checked, checkedCommand, checkedCommands, putCommand, putCommands } from "./inbox.js";
 import { checkCredential, checkOptions } from "./options.js";
 import { type ClientEvent, type ClientStats, type EventLevel, LEVELS, type Settings, readRecord } from "./reports.js";
@@ -467,7 +467,7 @@ export class Client {
     const client = this.#handle.live;
     checkData(name, "name");
     checkWord(kind, CHANNELS, "kind");
-    return ask(() => client.subscription_error(toInbox(name), CHANNELS.indexOf(kind))) ? undefined : clientError(refusal());
+    return ask(() => client.subscription_error(toInbox(name), CHANNELS.indexOf(kind))) ? undefined : causedBy(clientError(refusal()), raw.error_found());
   }
 
   /** {@core} */
@@ -600,7 +600,7 @@ function read(reader: Reader, flattensMap: FlattensMap | undefined): DriverOutpu
       return { kind: "close", link: number };
     case Kind.Failed: {
       const mayBeDone = reader.byte() === 1;
-      return { kind: "failed", request: number, error: new ClientError(reader.text(), reader.text(), mayBeDone) };
+      return { kind: "failed", request: number, error: causedBy(new ClientError(reader.text(), reader.text(), mayBeDone), reader.text()) };
     }
     case Kind.Message: {
       const channel = reader.string();

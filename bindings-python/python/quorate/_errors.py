@@ -512,6 +512,8 @@ class ClientError(_CodedError):
     ``no_such_master`` and ``no_sentinel_answers``; with a cluster, those of `quorate.cluster.RouteError`.
     """
 
+    _cause_text = ""
+
     def __init__(self, message: str, code: str, may_be_done: bool = False) -> None:
         super().__init__(message, code)
         self.may_be_done = may_be_done

@@ -326,7 +326,9 @@ impl RedisClient {
     ) -> PyResult<Option<Refusal<'py>>> {
         let client = &self.0.lock(py)?.client;
         let refusal = client.subscription_error(channels(pattern, sharded), name.as_slice());
-        Ok(refusal.map(|refusal| Refusal(error::client(refusal).into_value(py).into_bound(py))))
+        refusal
+            .map(|refusal| error::client_failure(py, refusal).map(Refusal))
+            .transpose()
     }
 
     /// Takes over state from `previous`, the client that this new one replaces.

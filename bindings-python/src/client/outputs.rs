@@ -100,7 +100,7 @@ pub(super) fn convert<'py>(
         }
         Output::Monitored { session, line } => make!(records.monitored, py, session, replies.text(py, line)?)?,
         Output::Ended { session } => make!(records.ended, py, session)?,
-        Output::Failed { request, error } => make!(records.failed, py, request, error::client(&error).into_value(py))?,
+        Output::Failed { request, error } => make!(records.failed, py, request, error::client_failure(py, &error)?)?,
         // It was queued before events were turned off.
         Output::Event(_) if !has_events => return Ok(Converted::Nothing),
         Output::Event(event) => make!(

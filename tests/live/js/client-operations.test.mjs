@@ -282,6 +282,20 @@ describe("operating a client of one server", { skip, timeout: 120_000 }, () => {
       );
     });
 
+    test("a server's refusal that reads like an earlier exception has no cause", async (t) => {
+      const port = await freePort();
+      const redis = open(t, `redis://:secret@127.0.0.1:${port}`);
+      const first = await failureOf(redis.call("PING"));
+      assert.equal(first.cause.code, "ECONNREFUSED");
+      const reply = `-WRONGPASS ${first.message}\r\n`;
+      const refusing = net.createServer((socket) => socket.on("error", () => {}).once("data", () => socket.end(reply)));
+      t.after(() => refusing.close());
+      await once(refusing.listen(port, "127.0.0.1"), "listening");
+      const refusal = await failureOf(redis.call("PING"));
+      assert.deepEqual([refusal.code, refusal.cause], ["refused", undefined]);
+      assert.ok(refusal.message.includes(first.message));
+    });
+
     test("a failure of addressMap fails only that attempt", async (t) => {
       const thrown = new Error("no route");
       const answers = [

@@ -107,6 +107,19 @@ def test_cluster_behind_an_address_map(connect, hidden_ports, form):
     assert redis.call_on_each("all", "CONFIG", "GET", "port") == real_ports
 
 
+def test_a_servers_refusal_that_reads_like_an_earlier_exception_has_no_cause(connect):
+    redis = connect(f"redis://:secret@127.0.0.1:{(port := free_port())}")
+    assert type(failure(redis).__cause__) is ConnectionRefusedError
+    with socket.create_server(("127.0.0.1", port)) as listener:
+        call = in_thread(lambda: failure(redis))
+        with listener.accept()[0] as connection:
+            connection.recv(1024)
+            connection.sendall(b"-WRONGPASS Connection refused\r\n")
+            refusal = call.result()
+    assert (refusal.code, refusal.__cause__) == ("refused", None)
+    assert "Connection refused" in str(refusal)
+
+
 def test_an_address_map_that_returns_none_keeps_the_address(connect, server):
     assert connect(server.url, address_map=lambda address: None).call("PING") == "PONG"
 

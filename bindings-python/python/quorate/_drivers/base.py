@@ -433,9 +433,9 @@ class Driver(ABC):
         self.cancel(batch.waiter, list(batch.replies))
 
     def _with_cause(self, error: Exception) -> Exception:
-        """Chains the exception of the last failed connection or provider call to an error that names it."""
+        """Chains the exception of the last failed connection or provider call to an error that it caused."""
         for text, cause in self._causes.values():
-            if text in str(error):
+            if isinstance(error, ClientError) and text in error._cause_text:
                 error.__cause__ = cause
         return error
 

@@ -222,6 +222,16 @@ impl Error {
         }
     }
 
+    /// Returns the `cause` of [`WithCause`](Self::WithCause), also from inside another error. It quotes the text that
+    /// the driver gave for a closed connection or a failed credential provider, so a driver can find its own exception.
+    pub fn cause_text(&self) -> Option<&str> {
+        match self {
+            Self::WithCause { cause, .. } => Some(cause),
+            Self::Pipeline(error) | Self::Resent(error) => error.cause_text(),
+            _ => None,
+        }
+    }
+
     /// Returns whether the command may have run. If not, it is safe to submit again.
     pub fn may_be_done(&self) -> bool {
         if let Self::WithCause { error, .. } = self {
