@@ -1,6 +1,6 @@
 //! A cluster's session whose first commands have no key.
 
-use crate::client_guarantees::{connected, net, results};
+use crate::client_guarantees::{connected, net, only_error, results};
 use crate::client_servers::{Answer, Net, cluster};
 
 /// `foo` belongs to `b`. A session without a key starts at `a`.
@@ -92,6 +92,21 @@ fn a_session_with_an_earlier_key_or_a_failed_transaction_does_not_move() {
             "{commands}"
         );
     }
+}
+
+#[test]
+fn a_session_whose_slot_has_moved_says_so() {
+    let mut net = connected("redis-cluster://a:1");
+    let session = net.client.session();
+    net.client.submit_in(session, &["WATCH", "bar"], net.now).unwrap();
+    net.settle(&mut servers);
+    net.client.submit_in(session, &["GET", "bar"], net.now).unwrap();
+    let error = only_error(net.settle(&mut |address, command| match command {
+        "GET bar" => Some("-MOVED 5061 b:1\r\n".into()),
+        _ => cluster(address, command),
+    }));
+    assert!(error.is_slot_move(), "{error}");
+    assert_eq!(error.cause_text(), Some("slot 5061 belongs to b:1"));
 }
 
 #[test]

@@ -987,6 +987,7 @@ fn a_session_names_why_it_has_no_connection() {
         let error = only_error(net.settle(&mut cluster));
         assert_eq!(error.code(), "session_lost");
         assert!(error.to_string().contains("max number"), "{url}: {error}");
+        assert!(!error.is_slot_move());
     }
 }
 

@@ -99,7 +99,8 @@ pub struct InFlight {
     pub arrives: Time,
     /// Whether the message is held back until it is released.
     pub held: bool,
-    /// A short description of the contents.
+    /// The contents in a short notation, which is part of the world's hash and so never changes. A Raft request has its
+    /// term and then an entry's index and term, as in `t3 5/2`.
     pub text: String,
 }
 

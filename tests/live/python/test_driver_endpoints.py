@@ -111,11 +111,11 @@ def test_a_servers_refusal_that_reads_like_an_earlier_exception_has_no_cause(con
     redis = connect(f"redis://:secret@127.0.0.1:{(port := free_port())}")
     assert type(failure(redis).__cause__) is ConnectionRefusedError
     with socket.create_server(("127.0.0.1", port)) as listener:
-        call = in_thread(lambda: failure(redis))
+        result = in_thread(failure, redis)
         with listener.accept()[0] as connection:
             connection.recv(1024)
             connection.sendall(b"-WRONGPASS Connection refused\r\n")
-            refusal = call.result()
+            refusal = result()
     assert (refusal.code, refusal.__cause__) == ("refused", None)
     assert "Connection refused" in str(refusal)
 

@@ -66,7 +66,7 @@ function rulesOf(before: RaftNode, after: RaftNode, step: readonly Event[]): Map
   const id = String(after.node);
   const message = step.find((event) => event.what === "delivered" && event.to === id && !before.paused) as
     (Event & { what: "delivered" }) | undefined;
-  // A request's text starts with its term, and then an entry's index and term.
+  // A message's notation is fixed: see `InFlight.text`. A request has its term, and then an entry's index and term.
   const [term = 0, index = 0, logTerm = 0] =
     message && /^t\d/.test(message.text) ? message.text.match(/\d+/g)!.map(Number) : [];
   const kind = message?.kind;
@@ -113,7 +113,8 @@ function rulesOf(before: RaftNode, after: RaftNode, step: readonly Event[]): Map
         "success",
         `${change(`matchIndex[S${is.peer}]`, was.matched, is.matched)}, nextIndex[S${is.peer}] ${is.next}`,
       );
-    else if (message!.text.includes(" no ") && is.next < was.next)
+    // A repeated acknowledgement can lower `next` too, but it ends the probing.
+    else if (is.state !== "replicate" && is.next < was.next)
       rules.set("failure", change(`nextIndex[S${is.peer}]`, was.next, is.next));
   }
   if (after.commit > before.commit) {

@@ -2,6 +2,7 @@
 
 use alloc::boxed::Box;
 use alloc::string::String;
+use core::fmt;
 
 use crate::cluster::{Address, RouteError};
 use crate::command::Instead;
@@ -232,6 +233,13 @@ impl Error {
         }
     }
 
+    /// Returns whether a session was lost because its slot has moved, and not because its server was unreachable.
+    #[doc(hidden)]
+    pub fn is_slot_move(&self) -> bool {
+        matches!(self, Self::WithCause { error, cause }
+            if matches!(**error, Self::SessionLost(_)) && cause.starts_with(SlotMove::PREFIX))
+    }
+
     /// Returns whether the command may have run. If not, it is safe to submit again.
     pub fn may_be_done(&self) -> bool {
         if let Self::WithCause { error, .. } = self {
@@ -250,6 +258,32 @@ impl Error {
                 // Of a command that was split, some nodes may have done their part.
                 | Self::Cluster(RouteError::Unknown | RouteError::Merge(_))
         )
+    }
+}
+
+/// The cause of [`Error::SessionLost`] in a cluster whose nodes all answer.
+pub(crate) enum SlotMove {
+    /// The session's slot is migrating, and the session has keys on both nodes.
+    Split { slot: u16 },
+    /// A node has answered `ASK`.
+    Migrating { slot: u16, to: Address },
+    /// A node has answered `MOVED`.
+    Moved { slot: u16, to: Address },
+}
+
+impl SlotMove {
+    /// The released `Error` carries a cause only as text, so this prefix marks a move.
+    const PREFIX: &str = "slot ";
+}
+
+impl fmt::Display for SlotMove {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(Self::PREFIX)?;
+        match self {
+            Self::Split { slot } => write!(f, "{slot} is migrating; WATCH all of the transaction's keys first"),
+            Self::Migrating { slot, to } => write!(f, "{slot} is migrating to {to}"),
+            Self::Moved { slot, to } => write!(f, "{slot} belongs to {to}"),
+        }
     }
 }
 

@@ -1,7 +1,6 @@
 //! Sessions: a connection reserved for one caller, on which `WATCH`, `MULTI` and `EXEC` are sent unchanged.
 
-use alloc::format;
-use alloc::string::String;
+use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use crate::client::connections::command_queue::{INTERNAL, PendingRequest, RequestKind};
@@ -9,7 +8,7 @@ use crate::client::connections::connection::{Connection, Purpose, State};
 use crate::client::connections::pending_outputs::{Queued, UNBOUNDED};
 use crate::client::connections::pool::Connections;
 use crate::client::context::Context;
-use crate::client::reports::error::Error;
+use crate::client::reports::error::{Error, SlotMove};
 use crate::client::waits::shared::SharedWaits;
 use crate::cluster::{Address, Redirect, key_slot};
 use crate::collections::SortedMap;
@@ -403,12 +402,7 @@ impl Sessions {
         let asking = if session.state.is_broken { None } else { asking };
         let Some(asking) = asking else {
             let slot = cx.connections[index].slot.unwrap_or(0);
-            return self.fail_moved(
-                cx,
-                index,
-                &pending,
-                format!("slot {slot} is migrating; WATCH all of the transaction's keys first"),
-            );
+            return self.fail_moved(cx, index, &pending, &SlotMove::Split { slot });
         };
         let prefix = [("ASKING", asking), ("MULTI", follows_multi)]
             .into_iter()
@@ -460,9 +454,13 @@ impl Sessions {
         let opening = if is_repeatable { opening } else { None };
         if !can_follow || (first.name == "exec" && opening.is_none()) || !(is_ask || is_late || session.moved.is_some())
         {
-            let verb = if is_ask { "is migrating to" } else { "belongs to" };
+            let cause = if is_ask {
+                SlotMove::Migrating { slot, to: address }
+            } else {
+                SlotMove::Moved { slot, to: address }
+            };
             cx.refresh_map();
-            return self.fail_moved(cx, index, &first, format!("slot {slot} {verb} {address}"));
+            return self.fail_moved(cx, index, &first, &cause);
         }
         commands.extend(connection.queue.take_unsent());
         if first.skip > 0 || !is_intact {
@@ -496,10 +494,11 @@ impl Sessions {
         }
     }
 
-    fn fail_moved(&mut self, cx: &mut Context<'_>, index: usize, pending: &PendingRequest, cause: String) {
-        let error = cx
-            .config
-            .with_cause(Error::SessionLost(cx.connections[index].address.clone()), Some(cause));
+    fn fail_moved(&mut self, cx: &mut Context<'_>, index: usize, pending: &PendingRequest, cause: &SlotMove) {
+        let error = cx.config.with_cause(
+            Error::SessionLost(cx.connections[index].address.clone()),
+            Some(cause.to_string()),
+        );
         cx.outbox.fail(pending, error.clone());
         self.end_with(cx, index, &error);
     }
