@@ -24,6 +24,7 @@ import { withoutExponent } from "./argument.js";
 import { checkText, checkWord } from "./check.js";
 import { checkOptions, timeLimit } from "./client/options.js";
 import { ArgumentError } from "./error.js";
+import { DEFAULT_TTL_S } from "./etcd/defaults.js";
 import { Driver, Running } from "./etcd/driver.js";
 import { grpcPool } from "./etcd/grpc.js";
 import { IdWorker, Leader, Lease, Lock } from "./etcd/holders.js";
@@ -483,7 +484,7 @@ async function atMost(milliseconds: number, promise: Promise<void>): Promise<voi
 function sessionFor(options: HoldOptions, method: string): Session {
   checkOptions(options, ["ttlS", "signal"], method);
   options.signal?.throwIfAborted();
-  return new Session({ ttlS: options.ttlS ?? 60 });
+  return new Session({ ttlS: options.ttlS ?? DEFAULT_TTL_S });
 }
 
 /** Numbers and booleans are stored as their text. */

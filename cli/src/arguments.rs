@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, Subcommand, ValueHint, value_parser};
+use quorate_simulator::defaults::COMMAND_STORM_SEEDS;
 use quorate_simulator::{System, Time, parse_time};
 
 const EXIT_CODES: &str = "Exit codes: 0 success; 1 a test, script or trace failed; 2 invalid input, or a port or a command is \
@@ -127,7 +128,7 @@ pub(crate) struct Storm {
     #[command(flatten)]
     pub(crate) test: Test,
     /// The number of runs with faults
-    #[arg(long, value_name = "COUNT", default_value_t = 100, value_parser = value_parser!(u64).range(1..))]
+    #[arg(long, value_name = "COUNT", default_value_t = COMMAND_STORM_SEEDS, value_parser = value_parser!(u64).range(1..))]
     pub(crate) seeds: u64,
     /// Run only this seed, up to ten times
     #[arg(long)]

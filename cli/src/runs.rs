@@ -5,6 +5,7 @@ use std::io::{self, IsTerminal, Write};
 use std::sync::Arc;
 use std::time::Duration;
 
+use quorate_simulator::defaults::RUN_TIMEOUT_S;
 use quorate_simulator::{SECOND, Time, World, print_time};
 use tokio::sync::watch;
 use tokio::task::JoinSet;
@@ -17,8 +18,6 @@ use crate::listener::{Listener, Start};
 use crate::process::{self, Output};
 use crate::servers::{Deployment, Host};
 use crate::signals::Signals;
-
-const DEFAULT_TIMEOUT: Time = 300 * SECOND;
 
 pub(crate) struct Runs {
     test: Arc<Test>,
@@ -175,7 +174,7 @@ impl Test {
 
     /// Waits until a run has to be ended, and returns the reason.
     async fn deadline(&self, listener: &Listener) -> String {
-        let (limit, mut stop) = (self.timeout.unwrap_or(DEFAULT_TIMEOUT), self.stop.clone());
+        let (limit, mut stop) = (self.timeout.unwrap_or(RUN_TIMEOUT_S * SECOND), self.stop.clone());
         let hang = async {
             loop {
                 sleep(Duration::from_secs(1)).await;

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use quorate_simulator::defaults::STORM_JOBS;
 use quorate_simulator::{FaultSearch, Verdict, World};
 
 use crate::arguments::Storm;
@@ -9,9 +10,6 @@ use crate::error::{Error, Exit};
 use crate::report::Reporter;
 use crate::runs::{Outcome, Runs, proved_nothing, show_progress, with_runs};
 use crate::signals::Signals;
-
-/// The runs mostly wait, for timeouts and failovers.
-const DEFAULT_JOBS: u8 = 8;
 
 pub(crate) async fn storm(
     Storm {
@@ -22,7 +20,7 @@ pub(crate) async fn storm(
     }: Storm,
     signals: Signals,
 ) -> Result<Exit, Error> {
-    with_runs(test, DEFAULT_JOBS, signals, async |runs| {
+    with_runs(test, STORM_JOBS, signals, async |runs| {
         let probe = runs.probe("storm").await?;
         if probe.failure.is_some() {
             return report(runs, probe, FaultSearch::remark(false, true), incidents);

@@ -118,6 +118,9 @@ pub use cluster::config::BrokenCluster;
 pub use cluster::config::ClusterConfig;
 pub use cluster::view::{MemberView, PeerView};
 #[cfg(feature = "all-kinds")]
+#[doc(hidden)]
+pub use drills::defaults;
+#[cfg(feature = "all-kinds")]
 pub use drills::drill::{Drill, DrillRow, DrillVerdict};
 #[cfg(feature = "all-kinds")]
 pub use drills::faults::Fault;

@@ -1,7 +1,8 @@
 /** Runs gRPC calls on `node:http2`. */
 import type * as Http2 from "node:http2";
 import type { HttpRequest } from "../revision/index.js";
-import { IDLE_MS, type Listener, type NodeTimer, TCP_KEEPALIVE_MS, classify, prefixOf } from "./http.js";
+import { IDLE_MS, TCP_KEEPALIVE_MS } from "./defaults.js";
+import { type Listener, type NodeTimer, classify, prefixOf } from "./http.js";
 import type { Pool } from "./pools.js";
 
 /** The streams that a server should allow at least (RFC 9113, section 6.5.2). */

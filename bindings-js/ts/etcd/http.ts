@@ -3,6 +3,7 @@ import type * as Https from "node:https";
 import type * as Tls from "node:tls";
 import { ArgumentError } from "../error.js";
 import type { HttpFailure, HttpRequest } from "../revision/index.js";
+import { IDLE_MS, TCP_KEEPALIVE_MS } from "./defaults.js";
 import type { Pool } from "./pools.js";
 
 /** The TLS settings of an etcd client in Node. Certificates and keys are in PEM format. */
@@ -34,10 +35,6 @@ export interface Transport {
   close(): void;
 }
 
-/** @internal The time after which an unused connection is closed. Firewalls forget idle connections without telling either end. */
-export const IDLE_MS = 25_000;
-/** @internal */
-export const TCP_KEEPALIVE_MS = 15_000;
 /** Node's codes for a failed handshake. In TLS 1.3, the server's verdict on a client certificate arrives on a read. */
 const HANDSHAKE_REJECTED =
   /CERT|UNABLE_TO_VERIFY|UNKNOWN_CA|INVALID_PURPOSE|HANDSHAKE_FAILURE|PROTOCOL_VERSION|WRONG_VERSION_NUMBER/u;

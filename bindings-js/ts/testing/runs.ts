@@ -3,10 +3,10 @@ import { emitWarning } from "node:process";
 import { ArgumentError, QuorateError } from "../error.js";
 import { raw } from "../sim/wasm.js";
 import { type Duration, MILLISECOND, SECOND, type World, shown } from "../sim/world.js";
+import { RUN_TIMEOUT_S } from "./defaults.js";
 import { clearTimeout, readClock, setTimeout } from "./listener.js";
 import { type Scenario, type Servers, checkRun, microseconds } from "./servers.js";
 
-const DEFAULT_TIMEOUT = 300 * SECOND;
 const POLL_MS = 200;
 
 /** The options that fail a run whose scenario has thrown nothing. */
@@ -59,7 +59,7 @@ export async function runScenario(
   { timeout, strict = false }: RunLimits,
   faults = 0,
 ): Promise<Failure> {
-  const [start, limit] = [readClock(), microseconds(timeout ?? DEFAULT_TIMEOUT)];
+  const [start, limit] = [readClock(), microseconds(timeout ?? RUN_TIMEOUT_S * SECOND)];
   let timer: ReturnType<typeof setTimeout> | undefined;
   const hang = new Promise((_, reject) => {
     const check = (): void => {

@@ -5,6 +5,7 @@ import { checkCount } from "../instance.js";
 import type { Fault } from "../sim/guest.js";
 import { raw } from "../sim/wasm.js";
 import { MILLISECOND, type World, ask, shown } from "../sim/world.js";
+import { STORM_JOBS, STORM_SEEDS } from "./defaults.js";
 import { readClock } from "./listener.js";
 import { type Failure, NoFaultsError, type RunLimits, jobsOf, runScenario, warnOfMissingCommands } from "./runs.js";
 import { type Scenario, Servers, type ServersOptions, type System } from "./servers.js";
@@ -71,8 +72,8 @@ export async function storm(
 ): Promise<Trouble | undefined> {
   const {
     seed: onlySeed,
-    seeds = 1000,
-    jobs = 8,
+    seeds = STORM_SEEDS,
+    jobs = STORM_JOBS,
     progress = printProgress,
     summary,
     timeout,

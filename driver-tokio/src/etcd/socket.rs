@@ -5,6 +5,7 @@ use std::io;
 use std::pin::pin;
 use std::task::Poll;
 
+use quorate::revision::defaults::TCP_KEEPALIVE_MS;
 use quorate::revision::gateway::HttpFailure;
 use quorate_http2::client::Endpoint;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
@@ -17,8 +18,6 @@ use crate::rustls;
 
 /// The time in milliseconds within which all addresses of a host name are tried.
 const ADDRESSES_MS: u64 = 1_000;
-/// The idle time after which TCP keepalive probes start.
-const KEEPALIVE_MS: u64 = 15_000;
 const READ_SIZE: usize = 64 << 10;
 /// `ENFILE` and `EMFILE`, or Windows' `WSAEMFILE`. The standard library has no kind for them.
 const OUT_OF_FILES: &[i32] = if cfg!(windows) { &[10_024] } else { &[23, 24] };
@@ -36,7 +35,7 @@ pub(super) async fn open(
     let mut addresses = Vec::from_iter(lookup_host((&*endpoint.host, endpoint.port)).await?);
     let first = first_address as usize % addresses.len().max(1);
     addresses.rotate_left(first);
-    let stream = connect_to(&addresses, ADDRESSES_MS, KEEPALIVE_MS).await?;
+    let stream = connect_to(&addresses, ADDRESSES_MS, TCP_KEEPALIVE_MS).await?;
     if !endpoint.is_tls {
         return Ok(Box::new(stream));
     }

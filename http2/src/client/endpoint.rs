@@ -3,9 +3,8 @@
 use http::header::HOST;
 use http::{Request, Uri};
 use quorate::revision::cluster::Error;
+use quorate::revision::defaults::DEFAULT_PORT;
 use quorate::revision::gateway::HttpRequest;
-
-const DEFAULT_PORT: u16 = 2379;
 
 /// Where a member's connections go.
 #[derive(Clone, Debug)]

@@ -9,10 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use connection::Connection;
 pub use endpoint::Endpoint;
 use quorate::revision::cluster::{self, Error, OperationId, Outcome};
+use quorate::revision::defaults::IDLE_MS;
 use quorate::revision::gateway::{HttpClient, HttpFailure, HttpRequest};
 
-/// The time after which an unused connection is closed. Firewalls forget idle connections without telling either end.
-const IDLE_MS: u64 = 25_000;
 /// The streams that a server should allow at least (RFC 9113, section 6.5.2).
 const USUAL_STREAMS: usize = 100;
 

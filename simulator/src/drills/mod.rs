@@ -2,6 +2,7 @@
 //!
 //! It may import every other folder.
 
+pub mod defaults;
 pub(crate) mod drill;
 pub(crate) mod faults;
 mod report;

@@ -15,6 +15,7 @@ from .._quorate import Stm
 from .._records.revision import Changed, Compare, Data, KeyValue, Request, RequestOp, SnowflakeConfig, TxnResponse
 from . import client, transaction
 from .blocking_handles import IdWorker, Leader, Lease, Lock, Transaction, Watch
+from .defaults import DEFAULT_TTL_S
 from .loop_thread import LoopThread
 
 _Result = TypeVar("_Result")
@@ -123,13 +124,13 @@ class Etcd:
             thread.post(running.cancel)
 
     @contextmanager
-    def lease(self, *, ttl: int = 60) -> Iterator[Lease]:
+    def lease(self, *, ttl: int = DEFAULT_TTL_S) -> Iterator[Lease]:
         """Grants a `Lease` of `ttl` seconds, keeps it alive, and revokes it when the ``with`` block ends."""
         with self._thread().enter(self._etcd.lease(ttl=ttl)) as held:
             yield Lease(held, self._thread())
 
     @contextmanager
-    def lock(self, name: Data, *, ttl: int = 60) -> Iterator[Lock]:
+    def lock(self, name: Data, *, ttl: int = DEFAULT_TTL_S) -> Iterator[Lock]:
         """Acquires a `Lock`, and holds it until the ``with`` block ends. It is not reentrant.
 
         If this process dies, it is released after `ttl` seconds. If the lock was lost during the block, `RevisionError` (code
@@ -139,19 +140,19 @@ class Etcd:
             yield Lock(held, self._thread())
 
     @contextmanager
-    def try_lock(self, name: Data, *, ttl: int = 60, timeout: float = 0) -> Iterator[Lock]:
+    def try_lock(self, name: Data, *, ttl: int = DEFAULT_TTL_S, timeout: float = 0) -> Iterator[Lock]:
         """Like `lock`, but raises `RevisionError` (code ``locked``) if another still holds it after `timeout` seconds."""
         with self._thread().enter(self._etcd.try_lock(name, ttl=ttl, timeout=timeout)) as held:
             yield Lock(held, self._thread())
 
     @contextmanager
-    def lead(self, name: Data, value: Data, *, ttl: int = 60) -> Iterator[Leader]:
+    def lead(self, name: Data, value: Data, *, ttl: int = DEFAULT_TTL_S) -> Iterator[Leader]:
         """Campaigns in an election until it wins, and remains the `Leader` until the ``with`` block ends."""
         with self._thread().enter(self._etcd.lead(name, value, ttl=ttl)) as held:
             yield Leader(held, self._thread())
 
     @contextmanager
-    def worker(self, name: Data, config: SnowflakeConfig | None = None, *, ttl: int = 60) -> Iterator[IdWorker]:
+    def worker(self, name: Data, config: SnowflakeConfig | None = None, *, ttl: int = DEFAULT_TTL_S) -> Iterator[IdWorker]:
         """Claims the lowest free worker number under `name`, and generates IDs with it until the ``with`` block ends."""
         with self._thread().enter(self._etcd.worker(name, config, ttl=ttl)) as held:
             yield IdWorker(held, self._thread())

@@ -16,6 +16,7 @@ from typing import Any, Literal, Self, TypeVar
 from .._quorate import Client, Election, Mutex, Observer, Session, Stm, WatchTracker, Worker, prefix_end
 from .._records import revision
 from .._records.revision import Changed, Compare, Data, KeyValue, Request, RequestOp, SnowflakeConfig, TxnResponse
+from .defaults import DEFAULT_TTL_S
 from .driver import Running
 from .drivers import Drivers as _Drivers  # Pickles use this name.
 from .holders import IdWorker, Leader, Lease, Lock, unix_ms
@@ -170,7 +171,7 @@ class Etcd:
     # ---- leases, locks and elections
 
     @asynccontextmanager
-    async def lease(self, *, ttl: int = 60) -> AsyncIterator[Lease]:
+    async def lease(self, *, ttl: int = DEFAULT_TTL_S) -> AsyncIterator[Lease]:
         """Grants a `Lease` of `ttl` seconds, keeps it alive, and revokes it when the ``async with`` block ends.
 
         If the lease was lost during the block, a `RevisionError` (code ``session_expired``) is raised at its end.
@@ -181,7 +182,7 @@ class Etcd:
             yield Lease((await running.wait(revision.Started)).lease, running)
 
     @asynccontextmanager
-    async def lock(self, name: Data, *, ttl: int = 60) -> AsyncIterator[Lock]:
+    async def lock(self, name: Data, *, ttl: int = DEFAULT_TTL_S) -> AsyncIterator[Lock]:
         """Acquires a `Lock`, and holds it until the ``async with`` block ends. It is compatible with ``etcdctl lock``.
 
         The lock uses all keys below ``name/``. If this process dies, it is released after `ttl` seconds. The wait has no
@@ -192,7 +193,7 @@ class Etcd:
             yield await _acquired(running)
 
     @asynccontextmanager
-    async def try_lock(self, name: Data, *, ttl: int = 60, timeout: float = 0) -> AsyncIterator[Lock]:
+    async def try_lock(self, name: Data, *, ttl: int = DEFAULT_TTL_S, timeout: float = 0) -> AsyncIterator[Lock]:
         """Acquires a `Lock` like `lock`, but waits at most `timeout` seconds for its holder, and by default not at all.
 
         Raises `RevisionError` (code ``locked``) if another still holds it then.
@@ -202,7 +203,7 @@ class Etcd:
             yield await _acquired(running)
 
     @asynccontextmanager
-    async def lead(self, name: Data, value: Data, *, ttl: int = 60) -> AsyncIterator[Leader]:
+    async def lead(self, name: Data, value: Data, *, ttl: int = DEFAULT_TTL_S) -> AsyncIterator[Leader]:
         """Campaigns in an election until it wins, and remains the `Leader` until the ``async with`` block ends.
 
         `value` is published to observers. `ttl` and the loss of leadership work as for `lock`.
@@ -214,7 +215,7 @@ class Etcd:
             yield Leader(running.update(lambda election: election), elected.leader.rev, running)
 
     @asynccontextmanager
-    async def worker(self, name: Data, config: SnowflakeConfig | None = None, *, ttl: int = 60) -> AsyncIterator[IdWorker]:
+    async def worker(self, name: Data, config: SnowflakeConfig | None = None, *, ttl: int = DEFAULT_TTL_S) -> AsyncIterator[IdWorker]:
         """Claims the lowest free worker number under `name`, and generates IDs with it until the ``async with`` block ends.
 
         `config` is the layout of the IDs. `ttl` and the loss of the number work as for `lock`.
@@ -253,7 +254,7 @@ class Etcd:
         return Running(self._drivers.current(), recipe, self._namespace, wait_ms)
 
 
-def lock(etcd: Etcd | str, name: str | bytes, *, ttl: int = 60) -> AbstractAsyncContextManager[Lock]:
+def lock(etcd: Etcd | str, name: str | bytes, *, ttl: int = DEFAULT_TTL_S) -> AbstractAsyncContextManager[Lock]:
     """Calls `Etcd.lock` on a client or a URL: ``async with aio.lock("http://localhost:2379", "jobs") as lock:``."""
     return (Etcd(etcd) if isinstance(etcd, str) else etcd).lock(name, ttl=ttl)
 

@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
+from .defaults import DEFAULT_PORT
+
 
 @dataclass(frozen=True, slots=True)
 class Endpoint:
@@ -29,6 +31,6 @@ class Endpoint:
             raise ValueError(f"the endpoint {shown!r} contains a login; pass `user` and `password` instead")
         if "," in url:
             raise ValueError(f"pass each endpoint as its own argument, found {url!r}")
-        host, port = parts.hostname, parts.port or 2379
+        host, port = parts.hostname, parts.port or DEFAULT_PORT
         name = f"[{host}]" if ":" in host else host.encode("idna").decode()
         return Endpoint(f"{parts.scheme}://{name}:{port}{parts.path}", host, port, parts.path, parts.scheme == "https")

@@ -25,9 +25,9 @@ from .._drivers.tls import Tls
 from .._quorate import EtcdPools
 from .._records.address import Address
 from .._records.client import ConnectOptions
+from .defaults import TCP_KEEPALIVE_MS
 from .http import Endpoint
 
-_KEEPALIVE_MS = 15_000
 _NEXT_ADDRESS_MS = 250
 _HANDSHAKE_REJECTED = re.compile("CERTIFICATE|UNKNOWN_CA|HANDSHAKE_FAILURE|PROTOCOL_VERSION|WRONG_VERSION_NUMBER")
 """OpenSSL's reasons for a failed handshake. In TLS 1.3, the server's verdict on a client certificate arrives on a read."""
@@ -121,7 +121,7 @@ class Links:
         addresses = await self._resolve(member)
         first = first_address % len(addresses)
         connected = await first_to_connect(
-            addresses[first:] + addresses[:first], _NEXT_ADDRESS_MS, _KEEPALIVE_MS, self._attempts
+            addresses[first:] + addresses[:first], _NEXT_ADDRESS_MS, TCP_KEEPALIVE_MS, self._attempts
         )
         # Only the default loop of Windows cannot watch a socket. A transport warns if its loop ends first.
         if sys.platform == "win32":

@@ -16,6 +16,7 @@ import time
 from collections.abc import AsyncIterator, Coroutine, Iterator, Sequence
 from urllib.parse import urlsplit
 
+from .._etcd.defaults import DEFAULT_PORT
 from .._quorate import Connections, Gateway, Store
 from .._records.gateway import Close, Connect, GatewayOutput, Send
 from .._records.revision import Config
@@ -73,7 +74,7 @@ def _member(url: str, tls: ssl.SSLContext | None) -> _Member:
     parts = urlsplit(url if "://" in url else f"http://{url}")
     if parts.scheme not in ("http", "https") or not parts.hostname or any(letter <= " " for letter in url):
         raise ValueError(f"expected a member's host:port or HTTP URL, found {url!r}")
-    return parts.hostname, parts.port or 2379, parts.scheme == "https" and (tls or True)
+    return parts.hostname, parts.port or DEFAULT_PORT, parts.scheme == "https" and (tls or True)
 
 
 class _Driver:

@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from .._quorate import unsupported_warning
 from ..sim import Duration, World
 from ._clock import read_clock
+from ._defaults import RUN_TIMEOUT_S
 from ._servers import Servers, is_failure, microseconds
 from ._watchdog import Check, call_until
 
 Scenario = Callable[[Servers], object]
-DEFAULT_SECONDS = 300
 MIN_TIMEOUT = 10_000
 
 
@@ -28,7 +28,7 @@ class Limits:
             raise ValueError(f'timeout must be at least "10ms", and a number counts microseconds; found {self.timeout!r}')
 
     def start(self, servers: Servers) -> Check:
-        seconds = DEFAULT_SECONDS if self.timeout is None else microseconds(self.timeout) / 1e6
+        seconds = RUN_TIMEOUT_S if self.timeout is None else microseconds(self.timeout) / 1e6
         deadline = read_clock() + seconds
 
         def check() -> str | None:

@@ -14,13 +14,12 @@ from typing import Any
 from .._quorate import FaultSearch, applied_faults, can_replay, write_counts
 from ..sim import Duration, World
 from ._clock import read_clock
+from ._defaults import STORM_JOBS, STORM_SEEDS
 from ._report import report
 from ._runs import Limits, Scenario, run_scenario, warn_of_missing_commands
 from ._servers import Servers
 
 Faults = list[list[tuple[int, str]]]
-# The runs mostly wait, for timeouts and failovers.
-THREADS = 8
 
 
 class NoFaultsError(AssertionError):
@@ -81,7 +80,7 @@ def storm(
     system: str,
     scenario: Scenario,
     *,
-    seeds: int = 1000,
+    seeds: int = STORM_SEEDS,
     seed: int | None = None,
     pool: Executor | None = None,
     progress: Callable[[int, int], object] = print_progress,
@@ -117,7 +116,7 @@ def storm(
         return trouble
     limits = Limits(timeout or FaultSearch.default_timeout(round((read_clock() - start) * 1e6)), strict)
     search = FaultSearch(probe.world, seeds, seed, incidents)
-    jobs = 1 if has_fixed_ports else max(THREADS, os.cpu_count() or 0) if pool else THREADS
+    jobs = 1 if has_fixed_ports else max(STORM_JOBS, os.cpu_count() or 0) if pool else STORM_JOBS
     with contextlib.nullcontext(pool) if pool else ThreadPoolExecutor(jobs) as workers:
         troubles = perform_runs(search, partial(attempt, system, scenario, limits, settings), workers, jobs, progress)
     if failure := search.failure():

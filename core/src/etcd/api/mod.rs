@@ -3,6 +3,8 @@
 //!
 //! It imports no other folder.
 
+#[doc(hidden)]
+pub mod defaults;
 #[cfg(feature = "gateway")]
 pub(super) mod document;
 mod error;

@@ -5,6 +5,7 @@ use alloc::collections::VecDeque;
 use super::call::{CallFailure, Caller};
 use super::output::{EndReason, Output};
 use crate::added::Added;
+use crate::etcd::api::defaults::DEFAULT_TTL_S;
 use crate::etcd::api::{Error, LeaseGrantRequest, LeaseKeepAliveRequest, LeaseRevokeRequest, Request, Response};
 use crate::hash::{self, pinned};
 
@@ -26,7 +27,7 @@ pub struct SessionConfig {
 impl Default for SessionConfig {
     fn default() -> Self {
         Self {
-            ttl_s: 60,
+            ttl_s: DEFAULT_TTL_S,
             lease: 0,
             margin_ms: 1_000,
         }
