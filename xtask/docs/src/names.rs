@@ -116,7 +116,12 @@ impl<'a> Names<'a> {
             Language::TypeScript if !is_capitalized => camel_case(name),
             Language::Python | Language::TypeScript => vec![name.to_owned()],
             Language::C => {
-                let module = item.split("::").nth(1).unwrap_or_default();
+                let module = match item.split("::").nth(1).unwrap_or_default() {
+                    // C's prefixes are the public modules' names.
+                    "etcd" => "revision",
+                    "command" => "cluster",
+                    module => module,
+                };
                 let mut prefixes = Vec::from_iter(self.declared.get(owner).cloned());
                 prefixes.push(format!("quorate_{module}_{}", last(owner).to_snake_case()));
                 if owner.ends_with("Error") {
