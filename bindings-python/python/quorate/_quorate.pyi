@@ -5,22 +5,22 @@ The native part of `quorate`. Import `quorate.resp`, `quorate.cluster`, `quorate
 from _typeshed import SupportsGetItem
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from os import PathLike
-from quorate._records.client import AnyClientOutput, ClientOutput, EventLevel, Nodes, Stats
-from quorate._records.cluster import Asked, Change, ClusterNode, CommandInfo, Coverage, Decision, KeyPosition, Merged, OpenSlot, Redirect, RouterConfig, RouterOutput, Shard, SlotRange, SlotServing, SubscriptionOutput
-from quorate._records.discovery import Config, HandedOut, Output
 from quorate._errors import ClientError, ProtocolError, ReplyError, RequestError, RevisionError
 from quorate._etcd.outputs import ClusterOutput
-from quorate._records.gateway import GatewayOutput
-from quorate._records.cluster_node import Body, Config as Config2, Linked, Output as Output2, Unlinked
-from quorate._records.cluster_operation import Goal, Output as Output3
-from quorate._records.cluster_planning import Creation, NodeSlots, SlotMove, Step
 from quorate._quorate import Session as Session2
+from quorate._records.client import AnyClientOutput, ClientOutput, EventLevel, Nodes, Stats
+from quorate._records.cluster import Asked, Change, ClusterNode, CommandInfo, Coverage, Decision, KeyPosition, Merged, OpenSlot, Redirect, RouterConfig, RouterOutput, Shard, SlotRange, SlotServing, SubscriptionOutput
+from quorate._records.cluster_node import Body, Config, Linked, Output, Unlinked
+from quorate._records.cluster_operation import Goal, Output as Output2
+from quorate._records.cluster_planning import Creation, NodeSlots, SlotMove, Step
+from quorate._records.discovery import Config as Config2, HandedOut, Output as Output3
+from quorate._records.gateway import GatewayOutput
 from quorate._records.raft import ConfChange, ConfChangeV1, ConfState, Config as Config3, EntryId, EntryKind, HardState, MessageKind, Output as Output4, ProposalResult, Ready, Role, Snapshot, Status, Stored, Trace, VoteResult
 from quorate._records.replication import Config as Config4, Counts, History, Loss, Output as Output5, Replica, Stored as Stored2, WriteStatus
-from quorate._records.revision import Asked as Asked2, ClientOutput as ClientOutput2, CompactionResponse, Compare, Config as Config5, DeleteRangeResponse, HashKvResponse, LeaderKey, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse, PutResponse, RangeResponse, Request, RequestOp, Response, SnowflakeConfig, StoreOutput, TxnResponse, WatchResponse
+from quorate._records.resp import Limits, Request, RequestLimits, Token
+from quorate._records.revision import Asked as Asked2, ClientOutput as ClientOutput2, CompactionResponse, Compare, Config as Config5, DeleteRangeResponse, HashKvResponse, LeaderKey, LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse, PutResponse, RangeResponse, Request as Request2, RequestOp, Response, SnowflakeConfig, StoreOutput, TxnResponse, WatchResponse
 from quorate._records.sentinel import Address, Config as Config6, Output as Output6, Status as Status2
 from quorate._records.sim import Event, Moment, Operation, Report, View, Violation
-from quorate._records.resp import Limits, Request as Request2, RequestLimits, Token
 from typing import overload
 from typing_extensions import deprecated
 from typing import Any, Final, Literal, SupportsFloat, SupportsIndex, final
@@ -242,7 +242,7 @@ class BusNode:
         Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> BusNode: ...
-    def __new__(cls, /, config: Config2, now: SupportsIndex) -> BusNode: ...
+    def __new__(cls, /, config: Config, now: SupportsIndex) -> BusNode: ...
     def __reduce__(self, /) -> tuple[Any, tuple[type, bytes]]: ...
     def __repr__(self, /) -> str: ...
     def accept(self, /, peer_ip: str, own_ip: str, now: SupportsIndex) -> int:
@@ -287,7 +287,7 @@ class BusNode:
 
         Raises `NodeError` (code ``unknown_link``) if it was closed in the meantime.
         """
-    def drain(self, /) -> list[Output2]:
+    def drain(self, /) -> list[Output]:
         """
         Returns all available outputs in order, like calling `poll` until it returns `None`.
 
@@ -361,7 +361,7 @@ class BusNode:
         Call this when the file of the `Persist` with this ticket is on disk. Raises `NodeError` (code
         ``unknown_ticket``).
         """
-    def poll(self, /) -> Output2 | None:
+    def poll(self, /) -> Output | None:
         """
         Returns the next output, or `None` if there is none or a `Persist` must be acknowledged first.
         """
@@ -378,7 +378,7 @@ class BusNode:
         message that cannot be decoded; the readable ones are still processed.
         """
     @staticmethod
-    def restore(config: Config2, text: str, now: SupportsIndex) -> BusNode:
+    def restore(config: Config, text: str, now: SupportsIndex) -> BusNode:
         """
         Restores a node from its ``nodes.conf``, the text of the last `Persist`. The node ID in it overrides that of
         `config`.
@@ -524,7 +524,7 @@ class ClusterClient:
     Raises `RevisionError` (code ``invalid_argument``) for an invalid setting.
     """
     def __new__(cls, /, endpoints: SupportsGetItem[int, str], *, user: str | None = None, password: str | None = None, timeout_ms: SupportsIndex = 10000, health_interval_ms: SupportsIndex = 3000, max_in_flight: SupportsIndex = 64, seed: SupportsIndex = 0) -> ClusterClient: ...
-    def call(self, /, request: Request, namespace: Buffer | str | None = None, *, now: SupportsIndex) -> int:
+    def call(self, /, request: Request2, namespace: Buffer | str | None = None, *, now: SupportsIndex) -> int:
         """
         Starts a request, whose keys are relative to the prefix `namespace`, and returns its ID. `Done` follows within
         the timeout.
@@ -655,7 +655,7 @@ class ClusterOperation:
         """
         Call this when a connection is lost or could not be opened. The reason appears in messages.
         """
-    def drain(self, /) -> list[Output3]:
+    def drain(self, /) -> list[Output2]:
         """
         Returns all pending outputs, in order.
         """
@@ -876,7 +876,7 @@ class Discovery:
         Returns an independent copy in the same state.
         """
     def __deepcopy__(self, memo: Any, /) -> Discovery: ...
-    def __new__(cls, /, config: Config) -> Discovery: ...
+    def __new__(cls, /, config: Config2) -> Discovery: ...
     def __reduce__(self, /) -> tuple[Any, tuple[type, bytes]]: ...
     def __repr__(self, /) -> str: ...
     def cancel(self, /, request: SupportsIndex, now: SupportsIndex) -> None:
@@ -897,7 +897,7 @@ class Discovery:
 
         Raises `UnknownLink` if it was closed in the meantime.
         """
-    def drain(self, /) -> list[Output]:
+    def drain(self, /) -> list[Output3]:
         """
         Returns all pending outputs in order, like calling `poll` until it returns `None`.
         """
@@ -919,7 +919,7 @@ class Discovery:
         """
         The time in milliseconds at which `tick` is next due, or `None` if no timer is set.
         """
-    def poll(self, /) -> Output | None:
+    def poll(self, /) -> Output3 | None:
         """
         Returns the next output, or `None` if there is none.
         """
@@ -2806,7 +2806,7 @@ class RequestDecoder:
         Returns the decoder itself. Iterating over it yields the complete requests.
         """
     def __new__(cls, /, *, limits: RequestLimits | None = None) -> RequestDecoder: ...
-    def __next__(self, /) -> Request2: ...
+    def __next__(self, /) -> Request: ...
     def __repr__(self, /) -> str: ...
     @property
     def authenticated(self, /) -> bool:
@@ -2862,7 +2862,7 @@ class RequestDecoder:
 
         Raises `RequestError` if the input is not a request or exceeds a limit, and again at every call until `reset`.
         """
-    def poll_all(self, /) -> list[Request2]:
+    def poll_all(self, /) -> list[Request]:
         """
         Returns a list of all complete requests, in order.
 
@@ -3874,7 +3874,7 @@ class Store:
     def __new__(cls, /, config: Config5 | None = None) -> Store: ...
     def __reduce__(self, /) -> tuple[Any, tuple[type, bytes]]: ...
     def __repr__(self, /) -> str: ...
-    def apply(self, /, request: Request, *, now: SupportsIndex = 0) -> Response:
+    def apply(self, /, request: Request2, *, now: SupportsIndex = 0) -> Response:
         """
         Applies any request, as a member of a Raft group does with a committed entry, and returns its response.
 
@@ -4895,7 +4895,7 @@ def tag_for_slot(slot: int) -> str:
     9000
     """
 
-def to_json(request: Request) -> tuple[str, str]:
+def to_json(request: Request2) -> tuple[str, str]:
     """
     Returns the path and the JSON body with which to send a request to etcd's gateway.
 

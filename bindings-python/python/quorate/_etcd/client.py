@@ -215,7 +215,9 @@ class Etcd:
             yield Leader(running.update(lambda election: election), elected.leader.rev, running)
 
     @asynccontextmanager
-    async def worker(self, name: Data, config: SnowflakeConfig | None = None, *, ttl: int = DEFAULT_TTL_S) -> AsyncIterator[IdWorker]:
+    async def worker(
+        self, name: Data, config: SnowflakeConfig | None = None, *, ttl: int = DEFAULT_TTL_S
+    ) -> AsyncIterator[IdWorker]:
         """Claims the lowest free worker number under `name`, and generates IDs with it until the ``async with`` block ends.
 
         `config` is the layout of the IDs. `ttl` and the loss of the number work as for `lock`.
