@@ -51,7 +51,7 @@ impl Group {
     /// The values are literals that all three languages read alike.
     fn files(&self) -> Result<[(String, String); 2], String> {
         let notice = format!("Generated from {} by `cargo xtask gen`. Do not edit.", self.origin);
-        let mut python = format!("\"\"\"{notice}\"\"\"\n\n# fmt: off\n# ruff: noqa: E501\n\n");
+        let mut python = format!("\"\"\"{notice}\"\"\"\n\n# fmt: off\n# ruff: noqa: E501, RUF100\n\n");
         let mut typescript = format!("/** {notice} */\n");
         for source in self.sources {
             // rustfmt moves a long value to the next line.

@@ -1,7 +1,7 @@
 """Generated from core/src/client by `cargo xtask gen`. Do not edit."""
 
 # fmt: off
-# ruff: noqa: E501
+# ruff: noqa: E501, RUF100
 
 LOCK_RETRY_MS = 100
 LOCK_RELEASE = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DEL', KEYS[1]) or 0"

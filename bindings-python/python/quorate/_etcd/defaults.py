@@ -1,6 +1,7 @@
 """Generated from core/src/etcd/api/defaults.rs by `cargo xtask gen`. Do not edit."""
 
 # fmt: off
+# ruff: noqa: E501, RUF100
 
 DEFAULT_PORT = 2379
 DEFAULT_TTL_S = 60
