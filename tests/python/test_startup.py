@@ -247,6 +247,11 @@ def test_loading_a_name_keeps_the_patch_of_another() -> None:
 
 
 PACKAGE = Path(quorate.__file__).parent
+DATACLASS_MODULES = sorted(
+    ".".join(path.relative_to(PACKAGE).with_suffix("").parts).removesuffix(".__init__")
+    for path in PACKAGE.rglob("*.py")
+    if "@dataclass" in path.read_text(encoding="utf-8")
+)
 PRIVATE_MODULES = sorted(
     ".".join(path.relative_to(PACKAGE).with_suffix("").parts)
     for path in [*PACKAGE.glob("_[a-z]*.py"), *PACKAGE.glob("_records/[a-z]*.py")]
@@ -277,6 +282,34 @@ def test_names_in_pickles_load_first_and_are_written_as_before(name: str) -> Non
         assert pickle.loads(pickled) is loaded
         assert pickle.dumps(loaded, 0) == pickled
         assert "{member}" in inspect.getsource(loaded)
+    """)
+
+
+def test_former_module_outlives_a_tool_that_restores_the_modules() -> None:
+    run("""
+        import inspect, pydoc, sys, typing
+        from unittest import mock
+        import quorate
+        with mock.patch.dict(sys.modules):
+            import quorate.client
+        from quorate.client import Connect, Failed
+        assert "address" in typing.get_type_hints(Connect)
+        assert "class Failed" in inspect.getsource(Failed)
+        assert pydoc.locate("quorate._client.Failed") is Failed
+    """)
+
+
+@pytest.mark.parametrize("name", DATACLASS_MODULES)
+def test_typing_is_loaded_before_a_dataclass_is_defined(name: str) -> None:
+    """`dataclasses` takes `typing` from `sys.modules`, and fails if another thread is still loading it."""
+    run(f"""
+        import dataclasses, sys
+        define = dataclasses.dataclass
+        def checked(*args, **options):
+            assert "typing" in sys.modules
+            return define(*args, **options)
+        dataclasses.dataclass = checked
+        import quorate.{name}
     """)
 
 

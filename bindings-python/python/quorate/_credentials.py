@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import typing  # noqa: F401  # `dataclass` fails if another thread is still loading it.
 from dataclasses import dataclass, field
 
 from ._errors import ClientError

@@ -81,6 +81,17 @@ def load(name: str) -> ModuleType:
         _signal.pthread_sigmask(_signal.SIG_SETMASK, mask)
 
 
+def add_former_name(name: str) -> None:
+    """Registers a loaded module under its name in `FORMER_MODULES`, if it has one.
+
+    `inspect`, `typing` and `pydoc` look a definition's module up without importing it.
+    """
+    for former, current in FORMER_MODULES.items():
+        if current == name:
+            module = sys.modules.setdefault(former, sys.modules[name])
+            setattr(sys.modules["quorate"], former.removeprefix("quorate."), module)
+
+
 class DeferredTyping:
     """Stands in for `typing` in annotations, and loads it only if a tool such as `typing.get_type_hints` evaluates them."""
 
@@ -114,6 +125,7 @@ class _FirstCopies:
     def exec_module(self, module: ModuleType) -> None:
         assert module.__spec__ is not None
         sys.modules[module.__name__] = module.__spec__.loader_state
+        add_former_name(module.__name__)
 
 
 class _FormerModules:

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import sys
 from _collections_abc import Iterable, Mapping, Sequence
 
-from ._lazy import FORMER_MODULES, DeferredTyping
+from ._lazy import FORMER_MODULES, DeferredTyping, add_former_name
 
 TYPE_CHECKING = False
 if TYPE_CHECKING:
@@ -25,8 +24,7 @@ def publish(module: str, classes: Iterable[type]) -> None:
 
 def keep_former_module(module: str, definitions: Iterable[typing.Any]) -> None:
     """Makes pickles name one of `FORMER_MODULES` as the home of these classes and functions."""
-    # `inspect` and `typing` look a definition's module up without importing it.
-    sys.modules.setdefault(module, sys.modules[FORMER_MODULES[module]])
+    add_former_name(FORMER_MODULES[module])
     publish(module, definitions)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import typing  # noqa: F401  # `dataclass` fails if another thread is still loading it.
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
