@@ -101,19 +101,16 @@ class DeferredTyping:
         return getattr(load("typing"), name)
 
 
-class _FirstCopies:
-    """An import hook that gives a private module's first copy to whoever imports it again.
+class _SameModules:
+    """An import hook that gives a private module's first copy to whoever imports it again, or by its former name.
 
     `mock.patch.dict(sys.modules)`, pyfakefs and pytester remove the modules that were loaded while they were active. A
     second copy would have other classes than those which Rust keeps, so ``except`` and ``is`` would stop matching.
     """
 
     def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
-        if not name.startswith("quorate._") or name in sys.modules:
-            return None
-        parent, _, child = name.rpartition(".")
-        first = getattr(sys.modules.get(parent), "__dict__", {}).get(child)
-        if getattr(first, "__name__", None) != name:
+        first = _removed_copy(name)
+        if first is None and name not in FORMER_MODULES:
             return None
         from importlib.machinery import ModuleSpec
 
@@ -124,25 +121,18 @@ class _FirstCopies:
 
     def exec_module(self, module: ModuleType) -> None:
         assert module.__spec__ is not None
-        sys.modules[module.__name__] = module.__spec__.loader_state
-        add_former_name(module.__name__)
+        name = module.__name__
+        sys.modules[name] = module.__spec__.loader_state or load(FORMER_MODULES[name])
+        add_former_name(name)
 
 
-class _FormerModules:
-    """An import hook for `FORMER_MODULES`."""
-
-    def find_spec(self, name: str, path: Sequence[str] | None, target: ModuleType | None = None) -> ModuleSpec | None:
-        if name not in FORMER_MODULES:
-            return None
-        from importlib.machinery import ModuleSpec
-
-        return ModuleSpec(name, self)  # type: ignore[arg-type]  # `importlib.abc` is slow to load.
-
-    def create_module(self, spec: ModuleSpec) -> None:
+def _removed_copy(name: str) -> ModuleType | None:
+    """Returns a private module that its package still has, but `sys.modules` does not."""
+    if not name.startswith("quorate._") or name in sys.modules:
         return None
-
-    def exec_module(self, module: ModuleType) -> None:
-        sys.modules[module.__name__] = load(FORMER_MODULES[module.__name__])
+    parent, _, child = name.rpartition(".")
+    first = getattr(sys.modules.get(parent), "__dict__", {}).get(child)
+    return first if getattr(first, "__name__", None) == name else None
 
 
 def _import(name: str) -> ModuleType:
@@ -165,6 +155,6 @@ def _forget_other_threads() -> None:
     _loading_threads[:] = [thread for thread in _loading_threads if thread == get_ident()]
 
 
-sys.meta_path[:0] = [_FormerModules(), _FirstCopies()]
+sys.meta_path.insert(0, _SameModules())
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(before=_wait_for_other_threads, after_in_child=_forget_other_threads)
