@@ -8,7 +8,7 @@ use quorate::revision::client::Client;
 use quorate::revision::{Auth, Store};
 use quorate::saved::{self, Saved};
 use quorate::sentinel::discovery::{Discovery, Output};
-use quorate::sentinel::{Framed, Sentinel};
+use quorate::sentinel::{self, Framed, Sentinel};
 
 /// A sentinel's answers to a discovery's two commands.
 const ANSWERS: &[u8] = b"*2\r\n$8\r\n10.0.0.1\r\n$4\r\n6379\r\n*0\r\n";
@@ -155,5 +155,25 @@ fn json_without_the_fields_of_version_4_opens() {
     router.submit(&["GET", "k"], 0).unwrap();
     for field in [r#","first_turn":0"#, r#","primary_only":false"#] {
         assert_eq!(without_field(&router, field).state_hash(), router.state_hash());
+    }
+}
+
+/// Python's records and JavaScript's Raft codec repeat defaults for their readers. Their tests use these states too.
+#[test]
+fn the_samples_with_default_settings_are_those_of_today() {
+    let name = "a".repeat(40);
+    let mut config = sentinel::Config::new(&name, 1);
+    config
+        .masters
+        .push(sentinel::MasterConfig::new("m1", "10.0.0.1", 6379, 2));
+    let node = node::Node::new(node::Config::new(name.parse().unwrap(), 7000, 1), 0);
+    let raft_node = raft::Node::new(raft::Config::new(1, 1), raft::Stored::group(&[1]));
+    for (kind, state) in [
+        ("node", node.unwrap().state()),
+        ("raft_node", raft_node.unwrap().state()),
+        ("sentinel", Framed::new(Sentinel::new(config, &[], 0).unwrap()).state()),
+        ("server", Server::new(Default::default(), 0).unwrap().state()),
+    ] {
+        assert!(state == sample(&format!("defaults/{kind}")), "{kind}");
     }
 }

@@ -64,3 +64,8 @@ test("a pipelined HELLO does not change earlier replies", () => {
   assert.equal(before, "*3\r\n$11\r\nunsubscribe\r\n$-1\r\n:0\r\n");
   assert.equal(after, ">3\r\n$11\r\nunsubscribe\r\n_\r\n:0\r\n");
 });
+
+test("the defaults of Raft's settings are those of the core", () => {
+  const node = new raft.Node({ id: 1, seed: 1 }, raft.Stored.group([1]));
+  assert.deepEqual(Buffer.from(node.state()), sample("defaults/raft_node"));
+});

@@ -63,3 +63,19 @@ def test_a_pipelined_hello_does_not_change_earlier_replies():
     before, _, after = (output.data for output in machine.drain())
     assert before == b"*3\r\n$11\r\nunsubscribe\r\n$-1\r\n:0\r\n"
     assert after == b">3\r\n$11\r\nunsubscribe\r\n_\r\n:0\r\n"
+
+
+def machines_with_default_settings():
+    name = "a" * 40
+    master = sentinel.MasterConfig("m1", "10.0.0.1", 6379, 2)
+    return {
+        "node": node.Node(node.Config(id=name, port=7000, seed=1), 0),
+        "raft_node": raft.Node(raft.Config(id=1, seed=1), raft.Stored.group([1])),
+        "sentinel": sentinel.Sentinel(sentinel.Config(id=name, seed=1, masters=[master])),
+        "server": replication.Server(replication.Config(), 0),
+    }
+
+
+def test_the_defaults_of_settings_are_those_of_the_core():
+    for kind, machine in machines_with_default_settings().items():
+        assert machine.state() == sample(f"defaults/{kind}"), kind
