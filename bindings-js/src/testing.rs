@@ -148,13 +148,15 @@ pub fn search_timeout(probe_time: f64) -> f64 {
     FaultSearch::default_timeout(probe_time as u64) as f64
 }
 
-/// Writes the selected incidents to the outbox. The inbox holds the system and their names, between NULs. Returns
-/// whether they are valid.
+/// Writes the selected incidents to the outbox. The inbox holds the system, `count` names to run, and then the names to
+/// skip, between NULs. Returns whether they are valid.
 #[wasm_bindgen]
-pub fn drill_select(len: usize) -> bool {
+pub fn drill_select(len: usize, count: usize) -> bool {
     let words = text(len, |input| Vec::from_iter(input.split('\0').map(String::from)));
+    let (names, skipped) = words[1..].split_at_checked(count).unwrap_or_default();
     // Starting the servers reports an unknown system.
-    let selected = System::named(&words[0]).map_or(Ok(Vec::new()), |system| Drill::select(system, &words[1..]));
+    let select = |system| Drill::select_except(system, names, skipped);
+    let selected = System::named(&words[0]).map_or(Ok(Vec::new()), select);
     or_report(selected).inspect(write_json).is_some()
 }
 

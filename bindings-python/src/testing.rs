@@ -81,10 +81,11 @@ impl Drill {
         Ok(Self(Lock::new(drill.map_err(PyValueError::new_err)?)))
     }
 
-    /// Checks the names of incidents, and returns them in order. No name selects all.
+    /// Checks the names of incidents, and returns them in order, without the skipped ones. No name selects all.
     #[staticmethod]
-    fn select(system: &str, names: Vec<String>) -> PyResult<Vec<&'static str>> {
-        quorate_simulator::Drill::select(find_system(system)?, &names).map_err(|error| crate::error::sim(&error))
+    fn select(system: &str, names: Vec<String>, skipped: Vec<String>) -> PyResult<Vec<&'static str>> {
+        let selected = quorate_simulator::Drill::select_except(find_system(system)?, &names, &skipped);
+        selected.map_err(|error| crate::error::sim(&error))
     }
 
     /// Judges a run. Returns its row as JSON, and as text. `report` is called if it has failed.

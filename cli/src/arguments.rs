@@ -10,10 +10,13 @@ use quorate_simulator::defaults::COMMAND_STORM_SEEDS;
 use quorate_simulator::{System, Time, parse_time};
 
 const EXIT_CODES: &str = "Exit codes: 0 success; 1 a test, script or trace failed; 2 invalid input, or a port or a command is \
-not available; 3 a drill or storm proved nothing; 128 + N signal N ended one.";
+not available; 3 a drill left an incident unjudged, or a storm proved nothing; 128 + N signal N ended one.";
 const VARIABLES: &str = "The command finds its servers in the environment variables QUORATE_URL, QUORATE_ADDRESSES, \
 QUORATE_SENTINELS, QUORATE_MASTER_NAME, QUORATE_PASSWORD and QUORATE_SENTINEL_PASSWORD. \
-Any exit code but 0 is a failure.";
+QUORATE_HOST and QUORATE_PORT are the parts of the URL, and QUORATE_FREE_PORT is for the command's own listener. \
+In its arguments and in --env, {{QUORATE_URL}} stands for that variable's value. Any exit code but 0 is a failure.";
+const DRILLED: &str = "A service is stopped once its verdict is known. A program that ends should work for a minute, \
+and go on after errors.";
 
 /// Simulated Redis and etcd servers, for testing programs against failovers
 #[derive(Debug, Parser)]
@@ -25,8 +28,8 @@ pub(crate) struct Arguments {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum Command {
-    /// Run a test command once for each common incident, and print a verdict for each
-    #[command(after_help = format!("{VARIABLES} Keep it at work for about 30 seconds.\n\nIncidents:{}", incident_lines()))]
+    /// Run a service or a program once for each common incident, and print a verdict for each
+    #[command(after_help = format!("{VARIABLES}\n\n{DRILLED}\n\nIncidents:{}", incident_lines()))]
     Drill(Drill),
     /// Start simulated servers, and print their addresses
     #[command(after_help = "The control port takes faults, as in:\n  \
@@ -115,6 +118,16 @@ pub(crate) struct Drill {
     /// Run only these incidents
     #[arg(long = "incident", value_name = "NAME,...", value_delimiter = ',')]
     pub(crate) incidents: Vec<String>,
+    /// Leave out these incidents
+    #[arg(long, value_name = "NAME,...", value_delimiter = ',')]
+    pub(crate) skip: Vec<String>,
+    /// A command that gives the service work, and fails unless that is done. The drill repeats it
+    #[arg(long, value_name = "COMMAND", value_parser = words)]
+    pub(crate) work: Option<Words>,
+    /// How long the run without faults watches a program, before it takes it for a service that never ends
+    /// [default: 65s, 20s with --work, or else the time of --timeout]
+    #[arg(long, value_name = "TIME", value_parser = time)]
+    pub(crate) observe: Option<Time>,
     /// Print the result as one line of JSON
     #[arg(long)]
     pub(crate) json: bool,
@@ -152,6 +165,9 @@ pub(crate) struct Test {
     /// The time after which a run is killed, and counts as failed [default: 300s]
     #[arg(long, value_name = "TIME", value_parser = time)]
     pub(crate) timeout: Option<Time>,
+    /// One more variable for the command, such as REDIS_URL={{QUORATE_URL}}. May be repeated
+    #[arg(long = "env", value_name = "NAME=VALUE", value_parser = variable)]
+    pub(crate) variables: Vec<(String, String)>,
     /// The test command, with its arguments
     #[arg(last = true, required = true, value_hint = ValueHint::CommandName)]
     pub(crate) command: Vec<OsString>,
@@ -214,6 +230,36 @@ fn incident_lines() -> String {
 fn setting(text: &str) -> Result<(String, String), &'static str> {
     let (name, value) = text.split_once('=').ok_or("expected NAME=VALUE")?;
     Ok((name.into(), value.into()))
+}
+
+fn variable(text: &str) -> Result<(String, String), &'static str> {
+    setting(text).and_then(|pair| {
+        if pair.0.is_empty() {
+            Err("expected NAME=VALUE")
+        } else {
+            Ok(pair)
+        }
+    })
+}
+
+/// A command with its arguments. It is never empty.
+#[derive(Clone, Debug)]
+pub(crate) struct Words(pub(crate) Vec<String>);
+
+/// Splits a command as a shell would. No shell runs it, so that the values of variables stay text.
+fn words(text: &str) -> Result<Words, &'static str> {
+    let words = shlex::split(text).ok_or("a quote is not closed")?;
+    if words
+        .iter()
+        .any(|word| matches!(&**word, "|" | "||" | "&&" | "&" | ";" | ">" | "<"))
+    {
+        return Err("no shell runs this command; for a shell's operators, use sh -c '...'");
+    }
+    if words.is_empty() {
+        Err("expected a command")
+    } else {
+        Ok(Words(words))
+    }
 }
 
 /// The name goes into RESP replies, `CLUSTER NODES` and URLs unescaped.

@@ -1,118 +1,227 @@
 //! `quorate drill`. The simulator's `Drill` plans and judges the runs.
 
+use std::ffi::OsString;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-use quorate_simulator::{Drill, DrillVerdict, FaultSearch};
+use quorate_simulator::{Drill, DrillVerdict, FaultSearch, SECOND, Time, print_time};
 use serde_json::json;
 
 use crate::error::{Error, Exit};
 use crate::report::Reporter;
-use crate::runs::{Outcome, Runs, proved_nothing, show_progress, with_runs};
+use crate::runs::{ADDRESS_HINT, Ending, Outcome, Runs, WORK_HINT, proved_nothing, show_progress, with_runs};
 use crate::signals::Signals;
-use crate::{arguments, junit};
+use crate::{arguments, junit, work};
 
 /// The lines of a failed or inconclusive run's output that a drill of several incidents shows.
 const SHOWN_LINES: usize = 5;
+/// Programs that end work for up to a minute. They may check their results then, so they must not be stopped before.
+const OBSERVATION: Time = 65 * SECOND;
+/// A program that is given work is a service, so it is only watched for its activities.
+const OBSERVATION_WITH_WORK: Time = 20 * SECOND;
 
-pub(crate) async fn drill(
-    arguments::Drill {
-        test,
-        incidents,
-        json,
-        junit,
-    }: arguments::Drill,
-    signals: Signals,
-) -> Result<Exit, Error> {
-    let system = test.world.system.name();
-    let incidents = Drill::select(test.world.system, &incidents)?;
-    // This finds a bad path at once, and leaves no earlier result behind.
-    write(junit.as_deref(), &junit::error(system, "the drill did not finish"))?;
-    with_runs(test, u8::MAX, signals, async |runs| {
-        let probe = runs.probe("drill").await?;
-        let (exit, verdict, error) = match (probe.failure, Drill::new(&probe.world)) {
-            (None, Ok(mut drill)) => {
-                perform(runs, &mut drill, &incidents).await?;
-                crate::print(&match json {
-                    true => json!({ "verdict": drill.verdict(), "rows": drill.rows() }).to_string(),
-                    false => drill.to_string(),
-                });
-                write(junit.as_deref(), &junit::suite(system, &drill))?;
-                return Ok(match drill.verdict() {
-                    DrillVerdict::Passed => Exit::Success,
-                    DrillVerdict::Failed => Exit::Failure,
-                    DrillVerdict::Inconclusive => Exit::NoFaults,
-                });
-            }
-            (None, Err(reason)) => (proved_nothing("drill", &reason), DrillVerdict::Inconclusive, reason),
-            (Some(cause), _) => {
-                let (output, report) = (
-                    probe.output.into_end(usize::MAX)?,
-                    Reporter::default().report(&probe.world)?,
-                );
-                let text = format!("{output}\n\n{cause}\n{}{report}", FaultSearch::remark(false, true));
-                (Exit::Failure, DrillVerdict::Failed, text.trim_start().into())
-            }
-        };
-        if json {
-            crate::print(&json!({ "verdict": verdict, "rows": [], "error": error }).to_string());
-        } else if verdict == DrillVerdict::Failed {
-            crate::print(&error);
-        }
-        write(junit.as_deref(), &junit::error(system, &error)).map(|()| exit)
-    })
-    .await
+const PORT_HINT: &str = "The runs collide on a port. Let the command listen on {{QUORATE_FREE_PORT}}, or add --jobs 1.";
+const SUITE_HINT: &str = "A test suite fails at its first error, which shows nothing about recovery. \
+    If this is one, drill the service itself, with --work.";
+
+/// A drill of the command, as far as it has got.
+struct Session {
+    system: &'static str,
+    incidents: Vec<&'static str>,
+    /// The options that a repeated run needs, apart from those that storms have too.
+    options: Vec<String>,
+    is_json: bool,
+    junit: Option<PathBuf>,
+    /// `Some` once the run without faults has shown something to drill.
+    drill: Option<Drill>,
+    /// The advice for a stumble that the runs suggest.
+    hint: Option<&'static str>,
 }
 
-async fn perform(runs: &mut Runs, drill: &mut Drill, incidents: &[&'static str]) -> Result<(), Error> {
-    let mut waiting = (0..).zip(incidents);
-    for done in 0..incidents.len() {
-        let failed = drill.count(DrillVerdict::Failed);
-        show_progress(&format!(
-            "drill: {done} of {} incidents are done, {failed} failed",
-            incidents.len()
-        ));
-        while runs.has_room()
-            && let Some((id, &incident)) = waiting.next()
-        {
-            let drill = drill.clone();
-            runs.start(id, 1, Box::new(move |world| drill.plan(world, incident).map(|()| 0)));
+pub(crate) async fn drill(arguments: arguments::Drill, signals: Signals) -> Result<Exit, Error> {
+    let (test, work) = (arguments.test, arguments.work.map(|words| words.0));
+    let usual_observation = match (&work, test.timeout) {
+        (Some(_), _) => OBSERVATION_WITH_WORK,
+        (None, Some(_)) => Time::MAX,
+        (None, None) => OBSERVATION,
+    };
+    let work_line = work
+        .iter()
+        .flat_map(|words| shlex::try_join(words.iter().map(String::as_str)));
+    let options = work_line.map(|line| ["--work".into(), line]);
+    let options = options.chain(arguments.observe.map(|time| ["--observe".into(), print_time(time)]));
+    let mut session = Session {
+        system: test.world.system.name(),
+        incidents: Drill::select_except(test.world.system, &arguments.incidents, &arguments.skip)?,
+        options: options.flatten().collect(),
+        is_json: arguments.json,
+        junit: arguments.junit,
+        drill: None,
+        hint: None,
+    };
+    // This finds a bad path at once, and leaves no earlier result behind.
+    write(
+        session.junit.as_deref(),
+        &junit::error(session.system, "the drill did not finish"),
+    )?;
+    let exit = with_runs(test, u8::MAX, signals, async |runs| {
+        runs.ending = Ending::Observation(arguments.observe.unwrap_or(usual_observation));
+        runs.work = work.map(|words| words.into_iter().map(OsString::from).collect());
+        session.perform(runs).await
+    })
+    .await?;
+    if matches!(exit, Exit::Signal(_)) {
+        session.print_rows();
+    }
+    Ok(exit)
+}
+
+impl Session {
+    async fn perform(&mut self, runs: &mut Runs) -> Result<Exit, Error> {
+        let probe = runs.probe("drill").await?;
+        let plan = match Drill::new(&probe.world) {
+            Ok(drill) if probe.failure.is_none() => drill,
+            other => return self.refuse(probe, other.err()),
+        };
+        runs.ending = if plan.is_of_service() {
+            Ending::Verdict
+        } else {
+            Ending::Failure
+        };
+        if plan.is_of_service() && runs.work.is_none() {
+            crate::eprint("drill: the command did not end, so each run stops it. If it ends later, raise --observe.");
         }
-        let Outcome {
-            id,
-            world,
-            failure,
-            output,
-            ..
-        } = runs.next().await?;
+        self.drill = Some(plan.clone());
+        let mut waiting = (0..).zip(self.incidents.clone());
+        for done in 0..self.incidents.len() {
+            let failed = self.drill.as_ref().map_or(0, |drill| drill.count(DrillVerdict::Failed));
+            let all = self.incidents.len();
+            show_progress(&format!("drill: {done} of {all} incidents are done, {failed} failed"));
+            while runs.has_room()
+                && let Some((id, incident)) = waiting.next()
+            {
+                let plan = plan.clone();
+                runs.start(id, 1, Box::new(move |world| plan.plan(world, incident).map(|()| 0)));
+            }
+            let outcome = runs.next().await?;
+            self.judge(outcome, runs)?;
+        }
+        show_progress("");
+        self.print_rows();
+        self.hint.inspect(|hint| crate::eprint(hint));
+        let drill = self.drill.as_ref().unwrap_or(&plan);
+        write(self.junit.as_deref(), &junit::suite(self.system, drill))?;
+        Ok(match drill.verdict() {
+            DrillVerdict::Passed => Exit::Success,
+            DrillVerdict::Failed => Exit::Failure,
+            DrillVerdict::Inconclusive => Exit::NoFaults,
+        })
+    }
+
+    /// Reports a run without faults that has failed, or that has shown nothing to drill for this `reason`.
+    fn refuse(&self, probe: Outcome, reason: Option<String>) -> Result<Exit, Error> {
+        let work_failure = probe.work_failure.map(work::describe_failure).transpose()?;
+        let (exit, verdict, error) = if let Some(cause) = probe.failure {
+            let output = probe.output.into_end(usize::MAX)?;
+            let report = Reporter::default().report(&probe.world)?;
+            let text = format!("{output}\n\n{cause}\n{}{report}", FaultSearch::remark(false, true));
+            if !self.is_json {
+                crate::print(text.trim_start());
+            }
+            let is_idle = !probe.has_exited_with_error && work_failure.is_none();
+            let hints = [
+                work_failure.as_deref(),
+                is_idle.then_some(WORK_HINT),
+                (!probe.world.has_served_guests()).then_some(ADDRESS_HINT),
+            ];
+            hints.into_iter().flatten().for_each(crate::eprint);
+            (Exit::Failure, DrillVerdict::Failed, text.trim_start().into())
+        } else {
+            let reason = Vec::from_iter(reason.into_iter().chain(work_failure)).join("\n");
+            (proved_nothing("drill", &reason), DrillVerdict::Inconclusive, reason)
+        };
+        if self.is_json {
+            crate::print(&json!({ "verdict": verdict, "rows": [], "error": error }).to_string());
+        }
+        write(self.junit.as_deref(), &junit::error(self.system, &error)).map(|()| exit)
+    }
+
+    fn judge(&mut self, outcome: Outcome, runs: &Runs) -> Result<(), Error> {
+        let Some(drill) = &mut self.drill else { return Ok(()) };
+        let (world, incident) = (&outcome.world, self.incidents[outcome.id as usize]);
+        let shown_lines = if self.incidents.len() > 1 {
+            SHOWN_LINES
+        } else {
+            usize::MAX
+        };
         let last_lines = || -> Result<String, Error> {
-            let end = output.into_end(if incidents.len() > 1 { SHOWN_LINES } else { usize::MAX })?;
-            Ok(end.lines().flat_map(|line| ["\n| ", line]).collect())
+            let work_failure = outcome.work_failure.map(work::describe_failure).transpose()?;
+            let lines = outcome.output.into_quote(shown_lines)?;
+            Ok(lines + &work_failure.map_or(String::new(), |text| format!("\n{text}")))
         };
         let details = || {
-            let report = Reporter::default()
-                .report(&world)
-                .unwrap_or_else(|error| error.to_string());
+            let options = self.options.iter().map(String::as_str);
+            let options = Vec::from_iter(["--incident", incident].into_iter().chain(options));
+            let report = Reporter::default().report(world);
             (
-                runs.command_line("drill", &["--incident", incidents[id as usize]]),
-                report,
+                runs.command_line("drill", &options),
+                report.unwrap_or_else(|error| error.to_string()),
             )
         };
-        if let Some(failure) = failure.or_else(|| world.drill_failure()) {
-            drill.finished(&world, Some(failure + &last_lines()?), details);
-        } else if let Some(row) = drill.finished(&world, None, details)
-            && row.verdict == DrillVerdict::Inconclusive
-        {
-            // The program may have given up with an error message, but exit code 0.
-            let lines = last_lines()?;
-            if !lines.is_empty() {
-                show_progress("");
-                crate::eprint(&format!("{row}{lines}\n"));
+        let has_exited_with_error = outcome.has_exited_with_error && !drill.is_of_service();
+        let (row, lines) = match outcome.failure.or_else(|| world.drill_failure()) {
+            Some(failure) => (
+                drill.finished(world, Some(failure + &last_lines()?), details),
+                String::new(),
+            ),
+            None => match drill.finished(world, None, details) {
+                // The program may have given up with an error message, but exit code 0.
+                Some(row) if row.remedy.is_some() => (Some(row), last_lines()?),
+                row => (row, String::new()),
+            },
+        };
+        let Some(row) = row else { return Ok(()) };
+        if row.remedy.is_some() && (row.failure.is_some() || !lines.is_empty()) {
+            let text = format!("{row}{lines}\n");
+            if names_busy_port(&text) {
+                self.hint = Some(PORT_HINT);
             }
+            show_progress("");
+            crate::eprint(&text);
+        } else if row.verdict == DrillVerdict::Failed && has_exited_with_error && world.drill_failure().is_none() {
+            self.hint = self.hint.or(Some(SUITE_HINT));
+        }
+        Ok(())
+    }
+
+    /// Prints the finished rows. A drill that a signal has ended has not passed.
+    fn print_rows(&self) {
+        let Some(drill) = &self.drill else { return };
+        let missing = self.incidents.len() - drill.rows().len();
+        let verdict = match drill.verdict() {
+            DrillVerdict::Passed if missing > 0 => DrillVerdict::Inconclusive,
+            verdict => verdict,
+        };
+        if self.is_json {
+            let result = json!({ "verdict": verdict, "activities": drill.activities(), "rows": drill.rows() });
+            return crate::print(&result.to_string());
+        }
+        crate::print(&drill.to_string());
+        if missing > 0 {
+            crate::print(&format!(
+                "interrupted: {missing} of {} incidents have no row",
+                self.incidents.len()
+            ));
         }
     }
-    show_progress("");
-    Ok(())
+}
+
+/// Returns whether a program's output has the system's error for a port that is taken.
+fn names_busy_port(output: &str) -> bool {
+    let output = output.to_ascii_lowercase();
+    ["already in use", "eaddrinuse", "is in use"]
+        .iter()
+        .any(|words| output.contains(words))
 }
 
 fn write(path: Option<&Path>, text: &str) -> Result<(), Error> {

@@ -33,9 +33,9 @@ pub(crate) enum Exit {
     Failure,
     /// The arguments or the input are invalid, or the system refuses a resource.
     Unusable,
-    /// A drill or a storm has proved nothing.
+    /// A drill has left an incident unjudged, or a storm has proved nothing.
     NoFaults,
-    /// The signal with this number has ended a storm, or the Lab's build.
+    /// The signal with this number has ended a drill, a storm, or the Lab's build.
     Signal(u8),
 }
 

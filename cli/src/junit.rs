@@ -8,12 +8,20 @@ pub(crate) fn suite(system: &str, drill: &Drill) -> String {
         let content = match row.verdict {
             DrillVerdict::Passed => String::new(),
             DrillVerdict::Failed => format!(r#"<failure message="{message}">{}</failure>"#, escape(&row.to_string())),
+            DrillVerdict::Inconclusive if row.applies => {
+                format!(r#"<error message="{message}">{}</error>"#, escape(&row.to_string()))
+            }
             DrillVerdict::Inconclusive => format!(r#"<skipped message="{message}"/>"#),
         };
         (row.incident, content)
     });
-    let [failures, skipped] = [DrillVerdict::Failed, DrillVerdict::Inconclusive].map(|verdict| drill.count(verdict));
-    document(system, &Vec::from_iter(cases), failures, skipped)
+    let skipped = drill.rows().iter().filter(|row| !row.applies).count();
+    let errors = drill.count(DrillVerdict::Inconclusive) - skipped;
+    document(
+        system,
+        &Vec::from_iter(cases),
+        [drill.count(DrillVerdict::Failed), errors, skipped],
+    )
 }
 
 /// Returns the suite of a drill that has run no incident.
@@ -21,12 +29,11 @@ pub(crate) fn error(system: &str, text: &str) -> String {
     document(
         system,
         &[("no-faults", format!("<failure>{}</failure>", escape(text)))],
-        1,
-        0,
+        [1, 0, 0],
     )
 }
 
-fn document(system: &str, cases: &[(&str, String)], failures: usize, skipped: usize) -> String {
+fn document(system: &str, cases: &[(&str, String)], [failures, errors, skipped]: [usize; 3]) -> String {
     let (suite, tests) = (format!("quorate.drill.{system}"), cases.len());
     let case = |(name, content): &(&str, String)| {
         format!(r#"  <testcase classname="{suite}" name="{name}">{content}</testcase>"#)
@@ -34,7 +41,7 @@ fn document(system: &str, cases: &[(&str, String)], failures: usize, skipped: us
     let cases = Vec::from_iter(cases.iter().map(case)).join("\n");
     format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
-<testsuite name="{suite}" tests="{tests}" failures="{failures}" errors="0" skipped="{skipped}">
+<testsuite name="{suite}" tests="{tests}" failures="{failures}" errors="{errors}" skipped="{skipped}">
 {cases}
 </testsuite>
 "#

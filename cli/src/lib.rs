@@ -26,6 +26,8 @@ mod servers;
 mod signals;
 mod storm;
 mod tls;
+mod variables;
+mod work;
 
 use std::ffi::OsString;
 use std::io::{self, Write};

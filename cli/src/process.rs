@@ -4,16 +4,35 @@ use std::ffi::OsString;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom};
 use std::process::Stdio;
+use std::time::Duration;
 
 use tempfile::NamedTempFile;
 use tokio::process::Command;
 
 use crate::error::Error;
 use crate::process_group::Group;
-use crate::servers::Addresses;
+use crate::variables::Variables;
 
 /// The end of the output that a report shows.
 const SHOWN_BYTES: u64 = 16 << 10;
+/// The time that a command gets to clean up before it is killed.
+const GRACE: Duration = Duration::from_secs(2);
+/// A service that has done nothing wrong gets as long as Docker would give it.
+const SERVICE_GRACE: Duration = Duration::from_secs(10);
+
+/// Why a command is ended.
+pub(crate) enum Stop {
+    Failure(String),
+    /// It is a service, and the drill has seen enough.
+    Service,
+}
+
+/// How a command has failed.
+pub(crate) struct Failure {
+    pub(crate) cause: String,
+    /// Whether it has exited by itself.
+    pub(crate) has_exited: bool,
+}
 
 /// A run's stdout and stderr. Dropping this deletes the file.
 pub(crate) struct Output(NamedTempFile);
@@ -23,6 +42,12 @@ impl Output {
     pub(crate) fn into_end(self, most_lines: usize) -> Result<String, Error> {
         self.read_end(most_lines)
             .map_err(Error::io("cannot read the command's output"))
+    }
+
+    /// Returns the last lines, each behind a line break and a bar.
+    pub(crate) fn into_quote(self, most_lines: usize) -> Result<String, Error> {
+        let end = self.into_end(most_lines)?;
+        Ok(end.lines().flat_map(|line| ["\n| ", line]).collect())
     }
 
     fn read_end(self, most_lines: usize) -> io::Result<String> {
@@ -52,43 +77,36 @@ impl Output {
 /// Nothing that it has started outlives the call.
 pub(crate) async fn run(
     command: &[OsString],
-    addresses: &Addresses,
-    deadline: impl Future<Output = String>,
-) -> Result<(Option<String>, Output), Error> {
+    variables: &Variables,
+    deadline: impl Future<Output = Result<Stop, Error>>,
+) -> Result<(Option<Failure>, Output), Error> {
     let output = tempfile::Builder::new().prefix("quorate-").suffix(".log").tempfile();
     let output = output.map_err(Error::io("cannot create a file for the command's output"))?;
-    let spawned = spawn(command, addresses, output.as_file());
-    let mut group = spawned.map_err(Error::io(format!("cannot run {}", command[0].display())))?;
-    let cause = tokio::select! {
+    let words = variables.expand_words(command)?;
+    let spawned = spawn(&words, variables, output.as_file());
+    let mut group = spawned.map_err(Error::io(format!("cannot run {}", words[0].display())))?;
+    let (failure, grace) = tokio::select! {
         status = group.wait() => {
             let status = status?;
-            (!status.success()).then(|| format!("the command failed ({status})"))
+            let cause = format!("the command failed ({status})");
+            ((!status.success()).then_some(Failure { cause, has_exited: true }), GRACE)
         }
-        reason = deadline => Some(reason),
+        stop = deadline => match stop? {
+            Stop::Failure(cause) => (Some(Failure { cause, has_exited: false }), GRACE),
+            Stop::Service => (None, SERVICE_GRACE),
+        },
     };
-    group.end().await;
-    Ok((cause, Output(output)))
+    group.end(grace).await;
+    Ok((failure, Output(output)))
 }
 
-fn spawn(words: &[OsString], addresses: &Addresses, output: &File) -> io::Result<Group> {
+fn spawn(words: &[OsString], variables: &Variables, output: &File) -> io::Result<Group> {
     let mut command = Command::new(&words[0]);
     command.args(&words[1..]);
     command
         .stdin(Stdio::null())
         .stdout(output.try_clone()?)
         .stderr(output.try_clone()?);
-    command.envs([
-        ("QUORATE_URL", addresses.url.clone()),
-        ("QUORATE_ADDRESSES", addresses.addresses.join(",")),
-        ("QUORATE_SENTINELS", addresses.sentinels.join(",")),
-        ("QUORATE_MASTER_NAME", addresses.master_name.clone().unwrap_or_default()),
-        ("QUORATE_PASSWORD", addresses.password.clone().unwrap_or_default()),
-        (
-            "QUORATE_SENTINEL_PASSWORD",
-            addresses.sentinel_password.clone().unwrap_or_default(),
-        ),
-        ("QUORATE_CONTROL", addresses.control.clone()),
-        ("QUORATE_SEED", addresses.seed.to_string()),
-    ]);
+    command.envs(variables.all());
     Group::spawn(&mut command)
 }

@@ -5,12 +5,12 @@ use std::process::ExitStatus;
 use std::time::Duration;
 
 use tokio::process::{Child, Command};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::error::Error;
 
-/// The time that a command gets to clean up before it is killed.
-const GRACE: Duration = Duration::from_secs(2);
+/// No event reports the end of a process that is not a child, so the group is polled.
+const POLL: Duration = Duration::from_millis(20);
 
 /// A command, and the processes that it has started. Dropping it kills them.
 pub(crate) struct Group {
@@ -34,23 +34,45 @@ impl Group {
             .map_err(Error::io("cannot wait for the command"))
     }
 
-    /// Asks the processes to end, and kills those that remain once the command has.
-    pub(crate) async fn end(mut self) {
+    /// Asks the processes to end, and kills those that remain after `grace`.
+    pub(crate) async fn end(mut self, grace: Duration) {
         self.signal(Urgency::Ask);
-        if timeout(GRACE, self.child.wait()).await.is_err() {
+        let all_ended = async {
+            _ = self.child.wait().await;
+            while self.has_processes() {
+                sleep(POLL).await;
+            }
+        };
+        if timeout(grace, all_ended).await.is_err() {
             self.signal(Urgency::Kill);
             _ = self.child.wait().await;
         }
     }
 
     #[cfg(unix)]
+    fn has_processes(&self) -> bool {
+        self.pid()
+            .is_some_and(|group| rustix::process::test_kill_process_group(group).is_ok())
+    }
+
+    #[cfg(windows)]
+    fn has_processes(&self) -> bool {
+        self.child.id().is_some()
+    }
+
+    #[cfg(unix)]
+    fn pid(&self) -> Option<rustix::process::Pid> {
+        rustix::process::Pid::from_raw(self.id?.try_into().ok()?)
+    }
+
+    #[cfg(unix)]
     fn signal(&self, urgency: Urgency) {
-        use rustix::process::{Pid, Signal, kill_process_group};
+        use rustix::process::{Signal, kill_process_group};
         let signal = match urgency {
             Urgency::Ask => Signal::TERM,
             Urgency::Kill => Signal::KILL,
         };
-        if let Some(group) = self.id.and_then(|id| Pid::from_raw(id.try_into().ok()?)) {
+        if let Some(group) = self.pid() {
             // It fails if no process is left.
             _ = kill_process_group(group, signal);
         }

@@ -1,5 +1,6 @@
 //! The runs of a test command in a drill or a storm, each with its own servers.
 
+use std::convert::Infallible;
 use std::ffi::OsString;
 use std::io::{self, IsTerminal, Write};
 use std::sync::Arc;
@@ -15,14 +16,40 @@ use crate::arguments;
 use crate::control::{Worlds, blocking};
 use crate::error::{Error, Exit};
 use crate::listener::{Listener, Start};
-use crate::process::{self, Output};
+use crate::process::{self, Output, Stop};
 use crate::servers::{Deployment, Host};
 use crate::signals::Signals;
+use crate::variables::Variables;
+use crate::work::Work;
+
+pub(crate) const ADDRESS_HINT: &str = "The command finds its servers in QUORATE_URL, QUORATE_ADDRESSES or QUORATE_SENTINELS. \
+    For another variable, add --env REDIS_URL={{QUORATE_URL}}; for a fixed address, --ports 6379.";
+pub(crate) const WORK_HINT: &str =
+    "A service that waits for requests or jobs needs --work, with a command that gives it one.";
+
+/// How often a run's world is asked whether the run can end.
+const POLL: Duration = Duration::from_millis(500);
+/// After this long without a steady activity, a drill's first run says what it waits for.
+const NOTICE_AFTER: Duration = Duration::from_secs(20);
 
 pub(crate) struct Runs {
     test: Arc<Test>,
     jobs: usize,
+    /// These apply to the runs that start from now on.
+    pub(crate) ending: Ending,
+    pub(crate) work: Option<Arc<[OsString]>>,
     running: JoinSet<Result<Outcome, Error>>,
+}
+
+/// What ends a run, apart from the command's exit.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Ending {
+    /// The timeout or a hang, either of which is a failure.
+    Failure,
+    /// The command is a service if it is still at work after this long, or at the timeout.
+    Observation(Time),
+    /// The service's verdict, or the timeout.
+    Verdict,
 }
 
 /// What all runs share.
@@ -30,6 +57,7 @@ struct Test {
     worlds: Arc<Worlds>,
     deployment: Deployment,
     command: Vec<OsString>,
+    variables: Vec<(String, String)>,
     timeout: Option<Time>,
     is_strict: bool,
     stop: watch::Receiver<()>,
@@ -41,7 +69,11 @@ pub(crate) struct Outcome {
     /// The number of a storm's faults that were planned.
     pub(crate) faults: usize,
     pub(crate) failure: Option<String>,
+    /// Whether that failure is the command's own exit code.
+    pub(crate) has_exited_with_error: bool,
     pub(crate) output: Output,
+    /// The cause and the output of the work command's last run, if that has failed.
+    pub(crate) work_failure: Option<(String, Output)>,
 }
 
 /// Plans a run's faults, and returns their number.
@@ -64,6 +96,7 @@ pub(crate) async fn with_runs(
         worlds: Worlds::listen(deployment.clone(), Host::loopback(), 0).await?,
         deployment,
         command: arguments.command,
+        variables: arguments.variables,
         timeout: arguments.timeout,
         is_strict: arguments.strict,
         stop,
@@ -71,6 +104,8 @@ pub(crate) async fn with_runs(
     let mut runs = Runs {
         test,
         jobs: jobs.into(),
+        ending: Ending::Failure,
+        work: None,
         running: JoinSet::new(),
     };
     let exit = tokio::select! {
@@ -101,7 +136,8 @@ impl Runs {
     }
 
     pub(crate) fn start(&mut self, id: u64, seed: u64, plan: Plan) {
-        self.running.spawn(Arc::clone(&self.test).run(id, seed, plan));
+        let (test, work) = (Arc::clone(&self.test), self.work.clone().map(Work::new));
+        self.running.spawn(test.run(id, seed, plan, self.ending, work));
     }
 
     pub(crate) async fn next(&mut self) -> Result<Outcome, Error> {
@@ -117,6 +153,7 @@ impl Runs {
         let Test {
             deployment,
             command,
+            variables,
             timeout,
             is_strict,
             ..
@@ -131,8 +168,10 @@ impl Runs {
             .settings
             .iter()
             .map(|(name, value)| ("set", format!("{name}={value}")));
+        let variables = variables.iter().map(|(name, value)| ("env", format!("{name}={value}")));
         for (name, value) in ports
             .chain(logins)
+            .chain(variables)
             .chain(settings)
             .chain(timeout.map(|time| ("timeout", print_time(time))))
         {
@@ -149,51 +188,115 @@ impl Runs {
 }
 
 impl Test {
-    async fn run(self: Arc<Self>, id: u64, seed: u64, plan: Plan) -> Result<Outcome, Error> {
+    async fn run(
+        self: Arc<Self>,
+        id: u64,
+        seed: u64,
+        plan: Plan,
+        ending: Ending,
+        work: Option<Work>,
+    ) -> Result<Outcome, Error> {
         let deployment = Deployment {
             seed: Some(seed),
             ..self.deployment.clone()
         };
         let (world_id, servers) = self.worlds.create(deployment, Start::OnConnect).await?;
         let faults = servers.listener.with_world(plan).await??;
-        let (failure, output) =
-            process::run(&self.command, &servers.addresses, self.deadline(&servers.listener)).await?;
+        let (listener, variables) = (&servers.listener, Variables::new(&servers.addresses, &self.variables)?);
+        let deadline = async {
+            tokio::select! {
+                stop = self.deadline(listener, ending) => stop,
+                Err(error) = give_work(work.as_ref(), listener, &variables) => Err(error),
+                never = explain_waiting(listener, work.as_ref()), if matches!(ending, Ending::Observation(_)) => match never {},
+            }
+        };
+        let (failure, output) = process::run(&self.command, &variables, deadline).await?;
         let world = self.worlds.remove(world_id).await?;
         blocking(move || {
-            let failure = failure.or_else(|| world.run_failure(faults, self.is_strict));
+            let has_exited_with_error = failure.as_ref().is_some_and(|failure| failure.has_exited);
+            let failure = failure
+                .map(|failure| failure.cause)
+                .or_else(|| world.run_failure(faults, self.is_strict));
             Outcome {
                 id,
                 world,
                 faults,
                 failure,
+                has_exited_with_error,
                 output,
+                work_failure: work.and_then(|work| work.take_failure()),
             }
         })
         .await
     }
 
     /// Waits until a run has to be ended, and returns the reason.
-    async fn deadline(&self, listener: &Listener) -> String {
+    async fn deadline(&self, listener: &Listener, ending: Ending) -> Result<Stop, Error> {
         let (limit, mut stop) = (self.timeout.unwrap_or(RUN_TIMEOUT_S * SECOND), self.stop.clone());
-        let hang = async {
+        let may_hang = self.timeout.is_none();
+        let early_end = async {
             loop {
-                sleep(Duration::from_secs(1)).await;
-                if let Ok(Some(reason)) = listener.with_world(|world| world.drill_hang()).await {
-                    return reason;
+                sleep(POLL).await;
+                let ask = move |world: &mut World| match ending {
+                    Ending::Failure if may_hang => world.drill_hang().map(Stop::Failure),
+                    Ending::Observation(time) if world.drill_sees_service(time) => Some(stop_service(world)),
+                    Ending::Verdict if world.drill_has_verdict() => Some(stop_service(world)),
+                    _ => None,
+                };
+                if let Some(stop) = listener.with_world(ask).await? {
+                    return Ok(stop);
                 }
             }
         };
+        let time_out = move |world: &mut World| match ending {
+            Ending::Observation(_) if world.drill_sees_service(0) => stop_service(world),
+            Ending::Verdict => stop_service(world),
+            _ => Stop::Failure(format!("the command did not end within {}", print_time(limit))),
+        };
         tokio::select! {
-            () = sleep(Duration::from_micros(limit)) => format!("the command did not end within {}", print_time(limit)),
-            reason = hang, if self.timeout.is_none() => reason,
-            _ = stop.changed() => "the run was interrupted".into(),
+            () = sleep(Duration::from_micros(limit)) => listener.with_world(time_out).await,
+            stop = early_end => stop,
+            _ = stop.changed() => Ok(Stop::Failure("the run was interrupted".into())),
         }
     }
 }
 
+fn stop_service(world: &mut World) -> Stop {
+    world.drill_stop();
+    Stop::Service
+}
+
+/// Repeats the work command. Without one, it returns at once.
+async fn give_work(work: Option<&Work>, listener: &Listener, variables: &Variables) -> Result<(), Error> {
+    match work {
+        Some(work) => work.repeat(listener, variables).await,
+        None => Ok(()),
+    }
+}
+
+/// Says once why a first run goes on without anything to drill. A slow start looks the same, so it does not end the run.
+async fn explain_waiting(listener: &Listener, work: Option<&Work>) -> Infallible {
+    sleep(NOTICE_AFTER).await;
+    let ask = |world: &mut World| (world.has_served_guests(), world.drill_sees_service(0));
+    if let Ok((is_served, false)) = listener.with_world(ask).await {
+        let failure = work.and_then(Work::take_failure).map(crate::work::describe_failure);
+        let hint = match failure {
+            Some(Ok(failure)) => failure,
+            _ if work.is_some() => ADDRESS_HINT.into(),
+            _ if is_served => WORK_HINT.into(),
+            _ => format!("{WORK_HINT}\n{ADDRESS_HINT}"),
+        };
+        show_progress("");
+        crate::eprint(&format!(
+            "drill: still waiting for the command to use the servers regularly\n{hint}"
+        ));
+    }
+    std::future::pending().await
+}
+
 pub(crate) fn proved_nothing(verb: &str, reason: &str) -> Exit {
     crate::eprint(&format!("quorate: the {verb} proved nothing: {reason}"));
-    crate::eprint("The command finds its servers in QUORATE_URL, QUORATE_ADDRESSES or QUORATE_SENTINELS.");
+    crate::eprint(ADDRESS_HINT);
     Exit::NoFaults
 }
 

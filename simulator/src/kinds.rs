@@ -328,6 +328,16 @@ impl Setup {
         }
     }
 
+    /// Returns the master that has a slot at the start, in a cluster.
+    #[cfg(feature = "all-kinds")]
+    pub(crate) fn first_owner(&self, slot: u16) -> Option<u64> {
+        match self.inner() {
+            Self::Cluster(config) => config.first_owner(slot),
+            Self::WholeClients(setup) => setup.first_owner(slot),
+            _ => None,
+        }
+    }
+
     pub(crate) fn has_worst_driver(&self) -> bool {
         match self {
             Self::OldRules(_, setup) => setup.has_worst_driver(),

@@ -121,9 +121,11 @@ pub use cluster::view::{MemberView, PeerView};
 #[doc(hidden)]
 pub use drills::defaults;
 #[cfg(feature = "all-kinds")]
-pub use drills::drill::{Drill, DrillRow, DrillVerdict};
+pub use drills::drill::Drill;
 #[cfg(feature = "all-kinds")]
 pub use drills::faults::Fault;
+#[cfg(feature = "all-kinds")]
+pub use drills::row::{DrillRow, DrillVerdict};
 #[cfg(feature = "all-kinds")]
 pub use drills::search::{FaultSearch, SearchRun, Verdict};
 pub use etcd::action::{Change, ClientAction, RevisionAction};

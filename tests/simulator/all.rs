@@ -5,6 +5,7 @@ mod broken_rules;
 #[path = "cluster_broken.rs"]
 mod cluster_broken;
 mod cluster_operations;
+mod drill_activities;
 mod drills;
 mod etcd_client;
 #[path = "exhaustive.rs"]

@@ -4,7 +4,7 @@ use quorate_simulator::{Drill, DrillRow, DrillVerdict, GuestOutput, MILLISECOND,
 
 const PUT: &str = "POST /v3/kv/put HTTP/1.1\r\nContent-Length: 14\r\n\r\n{\"key\":\"YQ==\"}";
 
-fn started(system: System, seed: u64) -> World {
+pub(crate) fn started(system: System, seed: u64) -> World {
     let mut config = World::from_script(&system.script()).unwrap().config().clone();
     config.seed = seed;
     let mut world = World::new(config).unwrap();
@@ -76,7 +76,7 @@ fn a_correct_program_passes_every_incident() {
         assert!(row("split-brain").is_none_or(|row| row.lost != Some(0)));
         assert!(row("restart").unwrap().lost <= Some(0));
         let is_expected = |row: &DrillRow| match row.incident {
-            "compaction" => row.explanation == "had no watch",
+            "compaction" => !row.applies,
             _ => row.verdict == DrillVerdict::Passed,
         };
         unexpected.extend(
@@ -95,31 +95,31 @@ fn a_program_that_hides_its_errors_fails_with_an_explanation() {
             System::Sentinel,
             "master-dies",
             OnError::SameMachine,
-            "kept connecting to the old master; never asked a sentinel",
+            "INCR bar got no reply from machine 1; never asked a sentinel",
         ),
         (
             System::Managed,
             "demotion",
             OnError::SameConnection,
-            "kept getting READONLY from machine 1",
+            "INCR bar got READONLY from machine 1 until the end",
         ),
         (
             System::Cluster,
             "slot-move",
             OnError::SameMachine,
-            "kept getting MOVED from machine 1; never fetched the slot map",
+            "INCR bar got MOVED from machine 1 until the end; never fetched the slot map",
         ),
         (
             System::Etcd,
             "leader-silent",
             OnError::SameMachine,
-            "kept connecting to the old leader",
+            "Put a got no reply from machine 1",
         ),
         (
             System::Redis,
             "half-open",
             OnError::SameConnection,
-            "never connected again",
+            "INCR bar did not reach a working server again",
         ),
     ] {
         let (rows, mut world) = drill(system, 1, &[incident], 30, on_error);
@@ -137,17 +137,15 @@ fn a_program_that_hides_its_errors_fails_with_an_explanation() {
 }
 
 #[test]
-fn a_strict_drill_blames_lost_writes_only_if_they_are_the_failure() {
+fn a_failure_after_a_recovery_names_a_lost_write() {
     let (_, world) = drill(System::Sentinel, 1, &["split-brain"], 30, OnError::NextMachine);
-    let judge = |failure| {
-        let row = Drill::new(&world).unwrap().finished(&world, failure, Default::default);
-        row.unwrap()
-    };
-    let row = judge(world.run_failure(0, true));
-    assert!(row.to_string().contains(&world.findings().lost[0]), "{row}");
-    assert_eq!(row.explanation, "recovered, but writes were lost");
-    let row = judge(Some("the command failed".into()));
-    assert!(row.explanation.ends_with("but still failed"));
+    let failure = world.run_failure(0, true);
+    let row = Drill::new(&world).unwrap().finished(&world, failure, Default::default);
+    let expected = format!(
+        "worked again, but failed; one lost write is {}",
+        world.findings().lost[0]
+    );
+    assert_eq!(row.unwrap().explanation, expected);
 }
 
 #[test]
@@ -251,6 +249,19 @@ fn a_refused_planned_action_fails_the_run_except_in_a_storm() {
     assert_eq!(world.run_failure(1, false), None);
 }
 
+#[test]
+fn a_planned_action_that_is_not_possible_yet_is_reported_and_fails_only_a_strict_run() {
+    let mut world = started(System::Sentinel, 1);
+    for action in ["command 4 sentinel failover m1", "incident restart"] {
+        world.plan(SECOND, action).unwrap();
+        world.plan(SECOND + MILLISECOND, action).unwrap();
+    }
+    world.serve_guests(2 * SECOND, 0);
+    assert_eq!(world.run_failure(0, false), None);
+    assert!(world.run_failure(0, true).unwrap().contains("INPROG"));
+    assert!(world.guest_report().contains("skipped (2)"));
+}
+
 /// Returns the row of a program that is given as a function.
 fn row_of(system: System, incident: &str, program: impl Fn(&mut World)) -> DrillRow {
     let [mut probe, mut world] = [1, 1].map(|seed| started(system, seed));
@@ -273,7 +284,7 @@ fn a_watcher_that_stays_on_its_silent_member_has_not_passed() {
     });
     assert_eq!(
         (row.verdict, &*row.explanation),
-        (DrillVerdict::Inconclusive, "never reached the new leader")
+        (DrillVerdict::Failed, "Watch a did not reach a working server again")
     );
 }
 
@@ -300,7 +311,7 @@ fn a_drill_reports_repeated_noscript_errors_as_the_cause() {
             send(world, link, &format!("EVALSHA {} 0\r\n", hash[5..].trim()));
         }
     });
-    assert_eq!(row.explanation, "kept getting NOSCRIPT from machine 1");
+    assert_eq!(row.explanation, "EVAL(SHA) got NOSCRIPT from machine 1 until the end");
 }
 
 #[test]

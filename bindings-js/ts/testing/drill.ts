@@ -22,6 +22,8 @@ export type DrillOptions = ServersOptions &
   RunLimits & {
     /** The names of the incidents to run, instead of all. */
     readonly incidents?: readonly string[];
+    /** The names of incidents to leave out. */
+    readonly skip?: readonly string[];
     /** The number of runs at a time, on this thread. The default is all, or 1 with fixed ports. */
     readonly jobs?: number;
   };
@@ -30,9 +32,9 @@ export type DrillOptions = ServersOptions &
 export interface DrillRow {
   /** The incident's name. */
   readonly incident: string;
-  /** Inconclusive if the scenario did not meet the incident, or ended too early to show a recovery. */
+  /** Inconclusive if the run was not judged, or the incident does not apply. */
   readonly verdict: "passed" | "failed" | "inconclusive";
-  /** The longest time without a successful request until the scenario worked again, if it did. */
+  /** The longest time for which one of the scenario's activities did not work, if all worked again. */
   readonly recoveryMs: number | null;
   /** The number of acknowledged writes that were lost. Only Redis writes are counted. */
   readonly lost: number | null;
@@ -46,6 +48,10 @@ export interface DrillRow {
   readonly repeat: string | null;
   /** The servers' report of a failed run. */
   readonly report: string | null;
+  /** False if the incident cannot affect this scenario. The row is then inconclusive, but the drill can pass. */
+  readonly applies?: boolean;
+  /** What gives an inconclusive run a verdict. */
+  readonly remedy?: string | null;
 }
 
 /** A scenario has failed an incident. `code` is `drill_failed`, the message is the table, and `cause` is the first exception. */
@@ -71,11 +77,11 @@ interface Run {
 }
 
 /**
- * Runs a scenario without faults, and then once for each incident. Prints the table, and returns its rows. To meet every incident, the scenario should keep
- * working for 30 seconds.
+ * Runs a scenario without faults, and then once for each incident. Prints the table, and returns its rows. For a verdict on every incident, the scenario should
+ * keep working for a minute.
  *
  * @throws {DrillError} if an incident fails.
- * @throws {NoFaultsError} if all are inconclusive.
+ * @throws {NoFaultsError} if an incident that applies was not judged, or none applies.
  */
 export async function drill(system: System, scenario: Scenario, options: DrillOptions = {}): Promise<DrillRow[]> {
   const { runs, verdict, table } = await perform(system, scenario, options);
@@ -85,11 +91,12 @@ export async function drill(system: System, scenario: Scenario, options: DrillOp
       rows,
       cause: runs.find(({ failure }) => failure)?.failure?.error,
     });
+  if (verdict === "inconclusive") throw new NoFaultsError("no_faults", table);
   stderr.write(`${table}\n`);
   return rows;
 }
 
-/** Returns the body of a test for `node:test`, with a subtest for each incident of a {@link drill}. An inconclusive one is skipped. In Jest, it is one test. */
+/** Returns the body of a test for `node:test`, with a subtest for each incident of a {@link drill}. One that does not apply is skipped, and one that was not judged fails. In Jest, it is one test. */
 export function withDrill(
   system: System,
   scenario: Scenario,
@@ -99,14 +106,12 @@ export function withDrill(
   return async (...[context]) => {
     if (context === undefined) return void (await drill(system, scenario, options));
     const { runs, table } = await perform(system, scenario, options);
+    if (!runs.some(({ row }) => row.applies)) throw new NoFaultsError("no_faults", table);
     for (const { row, text, failure } of runs) {
-      await context.test(
-        row.incident,
-        { skip: row.verdict === "inconclusive" && `inconclusive: ${row.explanation}` },
-        () => {
-          if (row.verdict === "failed") throw new Error(text, { cause: failure?.error });
-        },
-      );
+      await context.test(row.incident, { skip: !row.applies && `does not apply: ${row.explanation}` }, () => {
+        if (row.verdict === "failed") throw new Error(text, { cause: failure?.error });
+        if (row.verdict === "inconclusive" && row.applies) throw new NoFaultsError("no_faults", text);
+      });
     }
     for (const line of table.split("\n\n").at(-1)?.split("\n") ?? []) context.diagnostic(line);
   };
@@ -117,8 +122,9 @@ async function perform(
   scenario: Scenario,
   options: DrillOptions,
 ): Promise<{ runs: Run[]; verdict: DrillRow["verdict"]; table: string }> {
-  const { incidents = [], jobs, timeout, strict, ...settings } = options;
-  if (!ask(() => raw.drill_select(toInbox([system, incidents].flat().join("\0"))))) throw simError();
+  const { incidents = [], skip = [], jobs, timeout, strict, ...settings } = options;
+  const selection = [system, incidents, skip].flat().join("\0");
+  if (!ask(() => raw.drill_select(toInbox(selection), [incidents].flat().length))) throw simError();
   const names = shown<string[]>(() => undefined);
   const workers = Math.min(jobsOf(options, jobs ?? Infinity), names.length);
   const probe = await runProbe(await Servers.start(system, settings), scenario, { timeout, strict });
@@ -138,7 +144,6 @@ async function perform(
   const [verdict, table] = shown<[DrillRow["verdict"], string]>(() => {
     raw.drill_summary(probe.raw);
   });
-  if (verdict === "inconclusive") throw new NoFaultsError("no_faults", table);
   return { runs, verdict, table };
 }
 

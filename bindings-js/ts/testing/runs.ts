@@ -20,7 +20,7 @@ export interface RunLimits {
   readonly strict?: boolean | undefined;
 }
 
-/** A drill or a storm proved nothing, because no fault took effect while its scenario was using the servers. `code` is `no_faults`. */
+/** A drill left an incident unjudged, or no fault of a storm took effect while its scenario was using the servers. `code` is `no_faults`. */
 export class NoFaultsError extends QuorateError {}
 
 // The name is a string, so that it survives a minifier.

@@ -157,6 +157,11 @@ impl ClusterConfig {
         (share(master - 1), share(master) - 1)
     }
 
+    /// Returns the master whose initial range has a slot.
+    pub(crate) fn first_owner(&self, slot: u16) -> Option<u64> {
+        (1..=self.masters).find(|master| u64::from(slot) <= self.first_slots(*master).1)
+    }
+
     /// Returns the settings of server `id`.
     pub(super) fn server(&self, id: u64, world: &Config) -> Settings {
         Settings {

@@ -2,105 +2,61 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::search::describe_write_counts;
+use super::row::{DrillRow, DrillVerdict};
+use super::steady::Probe;
 use crate::base::error::Error;
-use crate::base::time::{MILLISECOND, SECOND, Time};
-use crate::guests::recovery::{MAX_IDLE, Recovery};
+use crate::guests::activities::Activities;
+use crate::guests::activities::name::WORK;
+use crate::guests::activities::trial::{Aim, Steady, Trial};
 use crate::guests::system::System;
-use crate::guests::targets::{Aim, HANG, MAX_DELAY, MIN_REQUESTS_LEFT, Target};
 use crate::world::World;
-use crate::world::script::NO_REPLAY;
-
-const MAX_SHOWN_LINK: usize = 2_000;
 
 /// Plans and judges the runs of a drill. The caller first runs the program without faults. For each of the system's
 /// [incidents](System::incidents), it then [plans](Self::plan) a new world, runs the program, and calls
 /// [`finished`](Self::finished). `Display` gives the table.
+///
+/// A program that never ends is a service. The caller stops its first run once the world
+/// [sees that](World::drill_sees_service), and each other run once it [has a verdict](World::drill_has_verdict).
 #[derive(Clone, Debug)]
 pub struct Drill {
-    aim: Aim,
+    aim: Arc<Aim>,
     rows: Vec<DrillRow>,
-}
-
-/// The result of one incident.
-#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
-#[non_exhaustive]
-pub struct DrillRow {
-    /// The incident's name.
-    pub incident: &'static str,
-    /// Whether the program survived it.
-    pub verdict: DrillVerdict,
-    /// The longest time without a successful request until the program worked again, if it did.
-    pub recovery_ms: Option<u64>,
-    /// The number of acknowledged writes that were lost. Only Redis writes are counted.
-    pub lost: Option<usize>,
-    /// The number of Redis writes that seem to have run twice.
-    pub repeated: Option<usize>,
-    /// What the program did. Empty if it passed.
-    pub explanation: String,
-    /// How the run failed, if it did.
-    pub failure: Option<String>,
-    /// The command or call that repeats a failed run.
-    pub repeat: Option<String>,
-    /// The [report](World::linked_report) of a failed run, with the Lab's link.
-    pub report: Option<String>,
-}
-
-/// The verdict on one incident.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum DrillVerdict {
-    /// The program worked before and after the incident, and succeeded.
-    Passed,
-    /// The program failed, hung, or went on without working again.
-    Failed,
-    /// The program did not meet the incident, or ended too early to show a recovery.
-    Inconclusive,
-}
-
-impl DrillVerdict {
-    /// Returns `passed`, `failed` or `inconclusive`.
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Passed => "passed",
-            Self::Failed => "failed",
-            Self::Inconclusive => "inconclusive",
-        }
-    }
 }
 
 impl Drill {
     /// Creates a drill. `probe` is the world of the run without faults.
     ///
     /// # Errors
-    /// The reason why a drill would prove nothing: none of the program's commands has succeeded.
+    /// The reason why a drill would prove nothing, such as that none of the program's commands has succeeded.
     pub fn new(probe: &World) -> Result<Self, String> {
-        if !probe.has_served_guests() {
+        let activities = &probe.engine.guests.shared.activities;
+        let found = Probe::new(activities, probe.now());
+        let Some(found) = found.filter(|found| probe.has_served_guests() || found.has_listener()) else {
             return Err(probe.unserved_message());
+        };
+        let service_time = activities.stopped_at.zip(activities.scale);
+        let service_time = service_time.map(|(end, scale)| end - scale.origin);
+        let groups = if service_time.is_some() {
+            found.ongoing()
+        } else {
+            found.main_phase()
+        };
+        let mut steady = Vec::from_iter(groups.into_iter().map(|group| found.describe(group)));
+        let is_work = |steady: &Steady| steady.name.command == WORK;
+        if steady.iter().all(is_work) && service_time.is_none() {
+            steady.extend(found.catch_all());
         }
-        let shared = &probe.engine.guests.shared;
-        let (start, end) = match &shared.targets[..] {
-            [] => (shared.connected_at.unwrap_or_default(), probe.now()),
-            all => (all[0].at, all[all.len() - 1].at),
-        };
-        let delay = ((end - start) / 3).min(MAX_DELAY);
-        let mut index = shared.targets.partition_point(|target| target.at < start + delay);
-        let master = first_busy_master(probe, &shared.targets[index..]);
-        index += shared.targets[index..]
-            .iter()
-            .position(|target| Some(target.node) == master)
-            .unwrap_or(0);
-        // On a busy machine, a program that works for a fixed time sends fewer requests.
-        let latest = (delay + delay / 2).max(SECOND);
-        let aim = Aim {
-            request: index as u64 + 1,
-            latest,
-            master,
-            later: shared.targets[index..].into(),
-        };
+        if steady.iter().all(is_work) {
+            return Err("the program did not keep using the servers".into());
+        }
+        if steady.iter().any(|it| is_work(it) && !it.usual_errors.is_empty()) {
+            return Err(format!("{WORK} keeps failing now and then, even without faults"));
+        }
+        let aim = Arc::new(Aim { steady, service_time });
         Ok(Self { aim, rows: Vec::new() })
     }
 
@@ -109,9 +65,24 @@ impl Drill {
     /// # Errors
     /// [`Error::InvalidAction`], which lists the system's incidents.
     pub fn select(system: System, names: &[String]) -> Result<Vec<&'static str>, Error> {
-        names.iter().try_for_each(|name| system.find_incident(name).map(drop))?;
-        let is_wanted = |incident: &&str| names.is_empty() || names.iter().any(|name| name == incident);
-        Ok(system.incidents().into_iter().filter(is_wanted).collect())
+        Self::select_except(system, names, &[])
+    }
+
+    /// Like [`select`](Self::select), but leaves out the `skipped` incidents.
+    ///
+    /// # Errors
+    /// [`Error::InvalidAction`] for an unknown name, or if no incident is left.
+    pub fn select_except(system: System, names: &[String], skipped: &[String]) -> Result<Vec<&'static str>, Error> {
+        for name in names.iter().chain(skipped) {
+            system.find_incident(name)?;
+        }
+        let is_in = |list: &[String], incident: &str| list.iter().any(|name| name == incident);
+        let mut incidents = system.incidents();
+        incidents.retain(|incident| (names.is_empty() || is_in(names, incident)) && !is_in(skipped, incident));
+        if incidents.is_empty() {
+            return Err(Error::InvalidAction("every selected incident is skipped".into()));
+        }
+        Ok(incidents)
     }
 
     /// Plans an incident in a world that [has started](World::start_system).
@@ -119,7 +90,8 @@ impl Drill {
     /// # Errors
     /// [`Error::InvalidAction`] if its system has no such incident.
     pub fn plan(&self, world: &mut World, incident: &str) -> Result<(), Error> {
-        world.engine.guests.drill = Some((world.system()?.find_incident(incident)?.0, self.aim.clone()));
+        let (incident, ..) = world.system()?.find_incident(incident)?;
+        world.engine.guests.shared.activities = Activities::for_trial(Trial::new(incident, Arc::clone(&self.aim)));
         Ok(())
     }
 
@@ -140,22 +112,66 @@ impl Drill {
         Some(row)
     }
 
+    /// Returns the names of the steady activities by which the runs are judged, such as `RPUSH orders`.
+    pub fn activities(&self) -> Vec<String> {
+        Vec::from_iter(self.aim.steady.iter().map(|steady| steady.name.to_string()))
+    }
+
+    /// Returns whether the program was stopped in its run without faults, as a service.
+    pub fn is_of_service(&self) -> bool {
+        self.aim.service_time.is_some()
+    }
+
     /// Returns the finished rows.
     pub fn rows(&self) -> &[DrillRow] {
         &self.rows
     }
 
-    /// Returns `Failed` if any row has failed, and otherwise `Passed` if any has passed.
+    /// Returns `Failed` if any row has failed. Otherwise it is `Passed` if some incidents apply, and all of those have
+    /// passed.
     pub fn verdict(&self) -> DrillVerdict {
-        let found = [DrillVerdict::Failed, DrillVerdict::Passed]
-            .into_iter()
-            .find(|verdict| self.count(*verdict) > 0);
-        found.unwrap_or(DrillVerdict::Inconclusive)
+        let passed = self.count(DrillVerdict::Passed);
+        if self.count(DrillVerdict::Failed) > 0 {
+            DrillVerdict::Failed
+        } else if passed > 0 && passed + self.count_inapplicable() == self.rows.len() {
+            DrillVerdict::Passed
+        } else {
+            DrillVerdict::Inconclusive
+        }
     }
 
     /// Returns the number of rows with a verdict.
     pub fn count(&self, verdict: DrillVerdict) -> usize {
         self.rows.iter().filter(|row| row.verdict == verdict).count()
+    }
+
+    fn count_inapplicable(&self) -> usize {
+        self.rows.iter().filter(|row| !row.applies).count()
+    }
+
+    /// Writes the rows. A column of counts is left out if all of them are zero.
+    fn write_table(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let has_lost = self.rows.iter().any(|row| row.lost > Some(0));
+        let has_repeated = self.rows.iter().any(|row| row.repeated > Some(0));
+        let mut write = |[incident, verdict, recovery, lost, repeated, explanation]: [&str; 6]| {
+            let mut line = format!("{incident:<18}{verdict:<14}{recovery:>8}");
+            line.extend(has_lost.then(|| format!("{lost:>7}")));
+            line.extend(has_repeated.then(|| format!("{repeated:>10}")));
+            writeln!(f, "{}", format!("{line}  {explanation}").trim_end())
+        };
+        write(["incident", "verdict", "recovery", "lost", "repeated", ""])?;
+        for row in &self.rows {
+            let verdict = if row.applies {
+                row.verdict.name()
+            } else {
+                "inapplicable"
+            };
+            let recovery = row.recovery_ms;
+            let recovery = recovery.map_or("-".into(), |ms| format!("{}.{}s", ms / 1_000, ms / 100 % 10));
+            let [lost, repeated] = [row.lost, row.repeated].map(|count| count.unwrap_or(0).to_string());
+            write([row.incident, verdict, &recovery, &lost, &repeated, &row.explanation])?;
+        }
+        Ok(())
     }
 }
 
@@ -164,145 +180,23 @@ impl fmt::Display for Drill {
         for row in self.rows.iter().filter(|row| row.verdict == DrillVerdict::Failed) {
             writeln!(f, "{row}\n")?;
         }
-        writeln!(f, "incident          verdict       recovery   lost  repeated")?;
-        for row in &self.rows {
-            let recovery = row
-                .recovery_ms
-                .map_or("-".into(), |ms| format!("{}.{}s", ms / 1_000, ms / 100 % 10));
-            let [lost, repeated] =
-                [row.lost, row.repeated].map(|count| count.map_or("-".into(), |count| count.to_string()));
-            let (incident, verdict, explanation) = (row.incident, row.verdict.name(), &row.explanation);
-            let line = format!("{incident:<18}{verdict:<14}{recovery:>8}{lost:>7}{repeated:>10}  {explanation}");
-            writeln!(f, "{}", line.trim_end())?;
-        }
+        writeln!(f, "activities: {}", self.activities().join(", "))?;
+        self.write_table(f)?;
         let [passed, failed] = [DrillVerdict::Passed, DrillVerdict::Failed].map(|verdict| self.count(verdict));
         write!(f, "drill: {passed} passed, {failed} failed")?;
-        if passed + failed < self.rows.len() {
-            write!(f, ", {} inconclusive", self.rows.len() - passed - failed)?;
-        }
-        if self
-            .rows
-            .iter()
-            .any(|row| row.verdict == DrillVerdict::Inconclusive && row.recovery_ms.is_none())
-        {
-            f.write_str("\nFor a verdict, keep the program working for 30 seconds, and let it fail if it is stuck")?;
-        }
-        Ok(())
-    }
-}
-
-/// Writes the explanation, and how to repeat and to watch a failed run.
-impl fmt::Display for DrillRow {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.incident, self.explanation)?;
-        self.failure
-            .iter()
-            .flat_map(|text| text.lines())
-            .try_for_each(|line| write!(f, "\n  {line}"))?;
-        self.repeat
-            .iter()
-            .try_for_each(|repeat| write!(f, "\n  repeat it: {repeat}"))?;
-        let field = |name| self.report.as_ref()?.lines().find_map(|line| line.strip_prefix(name));
-        match (field("watch it: "), field("script: ")) {
-            (Some(link), _) if link.len() <= MAX_SHOWN_LINK => write!(f, "\n  watch it: {link}"),
-            _ if field(NO_REPLAY).is_some() => write!(f, "\n  {NO_REPLAY}"),
-            (_, Some(path)) => write!(f, "\n  watch it: quorate lab {path}"),
-            _ => Ok(()),
-        }
-    }
-}
-
-/// Returns the first of a cluster's masters that gets a tenth of the requests. Clients rely most on their first
-/// address.
-fn first_busy_master(probe: &World, targets: &[Target]) -> Option<u64> {
-    let requests = |node: u64| {
-        targets
-            .iter()
-            .filter(|target| target.node == node && target.slot.is_some())
-            .count()
-    };
-    probe
-        .primaries()
-        .into_iter()
-        .find(|node| requests(*node) > targets.len() / 10)
-}
-
-impl World {
-    /// Returns the reason to end a drill's run, once its program has not worked for 75 seconds although it could.
-    pub fn drill_hang(&self) -> Option<String> {
-        (self.idle_time()? >= HANG).then(|| format!("the program did not work again within {}s", HANG / SECOND))
-    }
-
-    /// Returns why a drill's run fails although its program has ended without an error.
-    pub fn drill_failure(&self) -> Option<String> {
-        let seconds = self.idle_time().filter(|idle| *idle >= MAX_IDLE)? / SECOND;
-        Some(format!("the program ended normally, but had not worked for {seconds}s"))
-    }
-
-    /// Returns how long a program that has work left has not done any, although the servers are ready.
-    fn idle_time(&self) -> Option<Time> {
-        let guests = &self.engine.guests;
-        let (recovery, (_, aim)) = (guests.shared.recovery.as_ref()?, guests.drill.as_ref()?);
-        let left = aim
-            .later
-            .iter()
-            .filter(|target| target.purpose >= recovery.work && recovery.machines.contains(&target.node));
-        let has_work =
-            recovery.seen.has_late_error || (recovery.seen.successes == 0 && left.count() >= MIN_REQUESTS_LEFT);
-        let is_idle = recovery.downtime().is_none() && !recovery.awaits_redirect && has_work;
-        if is_idle {
-            Some(self.now() - recovery.ready_at?)
-        } else {
-            None
-        }
-    }
-
-    /// Judges the run of a world that a drill has planned, without `repeat` and `report`.
-    fn drill_row(&self, failure: Option<String>) -> Option<DrillRow> {
-        let guests = &self.engine.guests;
-        let (system, incident, recovery) = (
-            guests.system?,
-            guests.drill.as_ref()?.0,
-            guests.shared.recovery.as_ref(),
-        );
-        let error = recovery.and_then(|recovery| recovery.error.as_ref().or(guests.incident.as_ref()?.error.as_ref()));
-        let downtime = recovery.and_then(Recovery::downtime);
-        let mut failure = failure.or_else(|| self.drill_failure());
-        let counts = (system != System::Etcd).then(|| self.write_counts());
-        let harm = counts.and_then(describe_write_counts);
-        let mut blamed = None;
-        if let Some((harm, text)) = harm.zip(failure.as_mut()).filter(|(harm, text)| text.contains(harm)) {
-            let found = self.findings();
-            blamed = Some(if found.lost.is_empty() { "repeated" } else { "lost" });
-            if let Some(example) = found.lost.first().or(found.repeated.first()) {
-                *text = text.replacen(&harm, &format!("{harm}; for example {example}"), 1);
+        let inapplicable = self.count_inapplicable();
+        let unjudged = self.count(DrillVerdict::Inconclusive) - inapplicable;
+        for (count, word) in [(unjudged, "inconclusive"), (inapplicable, "inapplicable")] {
+            if count > 0 {
+                write!(f, ", {count} {word}")?;
             }
         }
-        let unproven = if failure.is_some() {
-            DrillVerdict::Failed
-        } else {
-            DrillVerdict::Inconclusive
-        };
-        let (verdict, explanation) = match (recovery, error, blamed) {
-            (None, ..) => (unproven, "ended before the incident began".into()),
-            (_, Some(error), _) => (unproven, format!("the incident could not be carried out: {error}")),
-            (.., Some(fate)) if downtime.is_some() => (unproven, format!("recovered, but writes were {fate}")),
-            (Some(recovery), ..) if failure.is_some() || downtime.is_none() => (unproven, recovery.describe(system)),
-            _ if incident == "compaction" && guests.shared.listened_at.is_none() => (unproven, "had no watch".into()),
-            _ => (DrillVerdict::Passed, String::new()),
-        };
-        let (lost, repeated) = counts.unzip();
-        let recovery_ms = downtime.map(|time| time / MILLISECOND);
-        Some(DrillRow {
-            incident,
-            verdict,
-            recovery_ms,
-            lost,
-            repeated,
-            explanation,
-            failure,
-            repeat: None,
-            report: None,
-        })
+        let remedies = Vec::from_iter(self.rows.iter().filter_map(|row| row.remedy.as_ref()));
+        for (index, remedy) in remedies.iter().enumerate() {
+            if !remedies[..index].contains(remedy) {
+                write!(f, "\n{remedy}")?;
+            }
+        }
+        Ok(())
     }
 }

@@ -9,6 +9,7 @@ use quorate::collections::SharedSort;
 use crate::base::network::GUESTS;
 use crate::base::random::Random;
 use crate::base::time::{SECOND, Time};
+use crate::guests::incident_steps::{IDLE_RESTART, PROXY_OUTAGE};
 use crate::guests::targets::{Purpose, STEP, Target, WINDOW};
 use crate::kinds::Kind;
 use crate::world::World;
@@ -46,7 +47,9 @@ impl World {
 
     /// Generates one of the system's incidents, which starts when the seed's first fault would.
     pub(super) fn aimed_incident(&self, seed: u64) -> Option<Fault> {
-        let names = self.engine.guests.system?.incidents();
+        let mut names = self.engine.guests.system?.incidents();
+        // Users keep the seeds of failed runs, so the list from which a seed draws is fixed.
+        names.retain(|name| ![IDLE_RESTART, PROXY_OUTAGE].contains(name));
         let name = names[Random::new(seed, 6).below(names.len() as u64) as usize];
         let (after, action) = self.aimed_fault(0, &mut Random::new(seed, 9)).swap_remove(0);
         let trigger = &action[..action.find(": ").map_or(0, |end| end + 2)];

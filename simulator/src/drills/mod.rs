@@ -6,4 +6,8 @@ pub mod defaults;
 pub(crate) mod drill;
 pub(crate) mod faults;
 mod report;
+pub(crate) mod row;
+mod run;
 pub(crate) mod search;
+mod standing;
+mod steady;

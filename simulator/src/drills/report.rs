@@ -24,6 +24,22 @@ const SHOWN_FAULTS: usize = 40;
 const MAX_LINKED_SCRIPT: usize = 200_000;
 /// The address at which `quorate lab` and `cargo xtask demo` serve the Lab.
 const DEFAULT_LAB: &str = "http://127.0.0.1:4173/";
+/// The longest link that a drill prints.
+const MAX_SHOWN_LINK: usize = 2_000;
+/// The labels of a report's last lines.
+const SCRIPT: &str = "script: ";
+const LINK: &str = "watch it: ";
+
+/// Returns the line that tells how to watch the run of a [linked report](World::linked_report). The released
+/// `Drill::finished` gets only that text, and not the script's path.
+pub(super) fn how_to_watch(report: &str) -> Option<String> {
+    let field = |label| report.lines().rev().find_map(|line| line.strip_prefix(label));
+    match field(LINK) {
+        Some(link) if link.len() <= MAX_SHOWN_LINK => Some(format!("{LINK}{link}")),
+        _ if field(NO_REPLAY).is_some() => Some(NO_REPLAY.into()),
+        _ => field(SCRIPT).map(|path| format!("{LINK}quorate lab {path}")),
+    }
+}
 
 impl World {
     /// Returns what became of the guests' commands.
@@ -58,7 +74,9 @@ impl World {
             }
         };
         section("faults", faults, &timeline, SHOWN_FAULTS);
+        let refused = Vec::from_iter(self.engine.guests.schedule.refusals(0).map(|(text, _)| text));
         for (title, lines, most) in [
+            ("skipped", &refused, SHOWN_FINDINGS),
             ("commands that the simulator lacks", &found.unsupported, usize::MAX),
             ("lost", &found.lost, SHOWN_FINDINGS),
             ("endangered", &found.endangered, SHOWN_FINDINGS),
@@ -85,10 +103,10 @@ impl World {
             );
         }
         text.extend(crate::base::rules::notice(self.rules()).map(|notice| notice + "\n"));
-        text += &format!("script: {script_path}");
+        text += &format!("{SCRIPT}{script_path}");
         if self.can_replay() && script.len() <= MAX_LINKED_SCRIPT {
             let run = URL_SAFE_NO_PAD.encode(miniz_oxide::deflate::compress_to_vec(script.as_bytes(), 6));
-            text += &format!("\nwatch it: {}#run={run}", lab.unwrap_or(DEFAULT_LAB));
+            text += &format!("\n{LINK}{}#run={run}", lab.unwrap_or(DEFAULT_LAB));
         }
         text
     }

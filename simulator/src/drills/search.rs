@@ -278,7 +278,7 @@ impl FaultSearch {
 }
 
 /// Returns the failure of a strict run with these [counts](World::write_counts), unless both are zero.
-pub(super) fn describe_write_counts((lost, repeated): (usize, usize)) -> Option<String> {
+fn describe_write_counts((lost, repeated): (usize, usize)) -> Option<String> {
     (lost + repeated > 0).then(|| format!("writes: {lost} lost, {repeated} repeated"))
 }
 
@@ -313,14 +313,15 @@ impl World {
         )
     }
 
-    /// Returns why a test fails although its program has not: an action that it planned was refused or, if
-    /// `is_strict`, a write was lost or repeated. The first `count` planned faults are a storm's, and may be refused.
+    /// Returns why a test fails although its program has not: an action that it planned can never work. If
+    /// `is_strict`, any refusal counts, and so does a lost or repeated write. The first `count` planned faults are a
+    /// storm's, and may be refused.
     pub fn run_failure(&self, count: usize, is_strict: bool) -> Option<String> {
         if is_strict && self.kind() == crate::kinds::Kind::Revision {
             return Some("the option strict needs Redis servers; etcd's writes are not counted".into());
         }
         let guests = &self.engine.guests;
-        let own_incident = if count == 0 && guests.drill.is_none() {
+        let own_incident = if count == 0 && guests.shared.activities.trial.is_none() {
             guests.incident.as_ref()
         } else {
             None
@@ -328,9 +329,9 @@ impl World {
         let stopped =
             own_incident.and_then(|incident| Some(format!("the incident has stopped: {}", incident.error.as_ref()?)));
         let harm = is_strict.then(|| self.write_counts()).and_then(describe_write_counts);
-        self.refused_plan(self.planned_faults(count).concat().len())
-            .or(stopped)
-            .or(harm)
+        let mut refusals = guests.schedule.refusals(self.planned_faults(count).concat().len());
+        let refusal = refusals.find(|(_, depends_on_state)| is_strict || !depends_on_state);
+        refusal.map(|(text, _)| text).or(stopped).or(harm)
     }
 
     fn planned_faults(&self, count: usize) -> Vec<Vec<Plan>> {

@@ -10,16 +10,17 @@ use quorate::collections::SortedMap;
 use quorate::replication::HistoryCause;
 use quorate::revision::gateway::Accounts;
 
+use super::activities::name::Name;
+use super::activities::{Activities, Ticket};
 use super::addresses::{Ports, RecordedPorts};
 use super::etcd::EtcdConnection;
 use super::incident_steps::Incident;
 use super::journal::Journal;
-use super::recovery::{Activity, Recovery};
 use super::redis::RedisConnection;
 use super::schedule::Schedule;
 use super::sockets::Sockets;
 use super::system::System;
-use super::targets::{Aim, Purpose, Target, WINDOW};
+use super::targets::{Purpose, Target, WINDOW};
 use crate::base::error::Error;
 use crate::base::network::{Address, ConnectionIds, GUESTS};
 use crate::base::time::{MILLISECOND, Time};
@@ -60,9 +61,9 @@ pub(crate) struct Guests {
     pub(crate) schedule: Schedule,
     /// How far the world's clock is ahead of the real one.
     pub(crate) lead: Time,
+    /// The real time after which the listener was asked to advance the clock again.
+    pub(crate) sleep: Time,
     pub(crate) system: Option<System>,
-    /// The incident that a drill has planned.
-    pub(crate) drill: Option<(&'static str, Aim)>,
     /// The latest incident.
     pub(crate) incident: Option<Incident>,
 }
@@ -99,11 +100,9 @@ pub(crate) struct Shared {
     pub(crate) targets: Vec<Target>,
     pub(crate) last_target: Option<Target>,
     pub(crate) best_success: Purpose,
-    /// The time of the first connection.
-    pub(crate) connected_at: Option<Time>,
     /// The machine on which a guest has last subscribed, blocked or watched.
     pub(crate) listened_at: Option<u64>,
-    pub(crate) recovery: Option<Recovery>,
+    pub(crate) activities: Activities,
     pub(crate) sockets: Sockets,
     /// The times at which a machine became a master or the leader.
     pub(crate) promotions: Vec<(Time, u64)>,
@@ -154,33 +153,47 @@ impl GuestContext<'_> {
     }
 
     /// Counts a request for data. In a cluster, `slot` is that of its first key.
-    pub(super) fn count_request(&mut self, purpose: Purpose, slot: Option<u16>) {
-        let target = Target {
-            node: self.node,
-            slot,
-            purpose,
-            at: self.context.now,
-        };
+    pub(super) fn count_request(&mut self, slot: Option<u16>) {
+        let target = Target { node: self.node, slot };
         self.shared.last_target = Some(target);
-        self.note(Activity::Requested);
         self.shared.requests += 1;
         if self.shared.elapsed(self.context.now) < WINDOW && self.shared.targets.len() < MAX_TARGETS {
             self.shared.targets.push(target);
         }
     }
 
-    pub(super) fn note_success(&mut self, purpose: Purpose) {
-        self.shared.best_success = self.shared.best_success.max(purpose);
-        self.note(Activity::Succeeded(purpose));
+    /// Notes a request of an activity. In a cluster, `slot` is that of its first key.
+    pub(super) fn note_request(&mut self, name: Name, purpose: Purpose, slot: Option<u16>) -> Option<Ticket> {
+        let place = slot.and_then(|slot| Some((slot, self.context.config.setup.first_owner(slot)?)));
+        let activities = &mut self.shared.activities;
+        activities.request(name, purpose, place, self.node, self.context.now)
     }
 
-    pub(super) fn note(&mut self, activity: Activity<'_>) {
-        if matches!(activity, Activity::Listened) {
-            self.shared.listened_at = Some(self.node);
+    /// Notes the reply to a request, with its error code unless it has succeeded.
+    pub(super) fn note_reply(&mut self, ticket: Option<Ticket>, error: Option<&str>) {
+        let (activities, now) = (&mut self.shared.activities, self.context.now);
+        match (ticket, error) {
+            (Some(ticket), Some(code)) => activities.note_error(ticket, code, self.node, now),
+            (Some(ticket), None) => activities.note_success(ticket, self.node, now),
+            (None, _) => {}
         }
-        if let Some(recovery) = &mut self.shared.recovery {
-            recovery.note(self.node, activity, self.context.now);
+    }
+
+    /// Notes that a subscription, a watch or a blocking read is open. `token` tells those of a connection apart.
+    pub(super) fn open_listener(&mut self, ticket: Option<Ticket>, token: Vec<u8>) {
+        if let Some(ticket) = ticket {
+            let activities = &mut self.shared.activities;
+            activities.open_listener(ticket, (self.number, token), self.node, self.context.now);
         }
+    }
+
+    pub(super) fn close_listener(&mut self, token: Vec<u8>, is_answered: bool) -> Option<Ticket> {
+        let activities = &mut self.shared.activities;
+        activities.close_listener(&(self.number, token), is_answered, self.context.now)
+    }
+
+    pub(super) fn note_success(&mut self, purpose: Purpose) {
+        self.shared.best_success = self.shared.best_success.max(purpose);
     }
 
     /// Closes the connection from the machine's side. The host of a process that dies with unread input sends a reset.
@@ -284,10 +297,6 @@ impl Guests {
             };
             self.connections.insert(number, (node, connection));
             self.last = number;
-            self.shared.connected_at.get_or_insert(context.now);
-            if let Some(recovery) = &mut self.shared.recovery {
-                recovery.note(node, Activity::Connected, context.now);
-            }
         }
         // Allow for one round trip.
         self.shared.busy_until = self
@@ -411,6 +420,7 @@ impl Guests {
             },
         ) {
             self.shared.sockets.above_soft_limit.remove(&number);
+            self.shared.activities.close_listeners_of(number, context.now);
             match self.connections.remove(&number) {
                 Some((_, Connection::Etcd(connection))) => {
                     connection

@@ -1,15 +1,17 @@
 //! A guest's connection to an etcd member. It translates between the gateway's HTTP or a gRPC call, and simulated
 //! requests and watches.
 
+use alloc::collections::VecDeque;
 use alloc::format;
 use alloc::vec::Vec;
 
 use quorate::collections::{SortedMap, SortedSet};
 use quorate::revision::gateway::{About, Front, FrontOutput};
-use quorate::revision::{Ask, Error, Reply, Request, Served, WatchResponse};
+use quorate::revision::{Ask, Error, Reply, Request, RequestOp, Response, Served, WatchResponse};
 
+use super::activities::Ticket;
+use super::activities::name::{Name, WATCH};
 use super::connections::{GuestContext, GuestOutput, network_id};
-use super::recovery::Activity;
 use super::targets::Purpose;
 use crate::base::network::Address;
 use crate::base::time::{MILLISECOND, SECOND, Time};
@@ -25,13 +27,23 @@ const NOT_IMPLEMENTED: u16 = 501;
 #[derive(Clone, Debug, Default)]
 pub(super) struct EtcdConnection {
     pub(super) front: Front,
-    /// The pending requests by simulated stream ID: the gateway's stream ID, the request, and its deadline.
-    calls: SortedMap<u64, (u32, Request, Time)>,
+    /// The pending requests by simulated stream ID.
+    calls: SortedMap<u64, Call>,
     /// The calls that wait until the member has a leader. If their client leaves first, they are never executed.
     held: Vec<u64>,
     /// The simulated and the gateway's ID of the watch stream. `cancelled` has the IDs of its cancelled watches.
     watch: Option<(u64, u32)>,
     cancelled: SortedSet<i64>,
+    /// The activities of the watches that the member has not confirmed yet, in their order.
+    new_watches: VecDeque<Option<Ticket>>,
+}
+
+#[derive(Clone, Debug)]
+struct Call {
+    gateway_stream: u32,
+    request: Request,
+    deadline: Time,
+    ticket: Option<Ticket>,
 }
 
 impl EtcdConnection {
@@ -68,7 +80,7 @@ impl EtcdConnection {
             guest.close(guest.is_paused_member() && self.has_pending_reply());
             return false;
         }
-        let late = self.calls.iter().filter(|(_, (.., until))| *until <= guest.context.now);
+        let late = self.calls.iter().filter(|(_, call)| call.deadline <= guest.context.now);
         for stream in Vec::from_iter(late.map(|(stream, _)| *stream)) {
             self.deliver(stream, Body::Response(Err(Error::Timeout)), guest);
         }
@@ -81,8 +93,8 @@ impl EtcdConnection {
 
     pub(super) fn deliver(&mut self, stream: u64, body: Body, guest: &mut GuestContext<'_>) -> bool {
         let now = guest.context.now / MILLISECOND;
-        if matches!(&body, Body::WatchResponse(response) if !response.canceled) {
-            guest.note(Activity::Succeeded(Purpose::Other));
+        if self.watch.is_some_and(|(watched, _)| watched == stream) {
+            self.note_watch_reply(&body, guest);
         }
         match (self.calls.remove(&stream), body, self.watch) {
             // With `forwarding off`, a follower refuses what only the leader can serve.
@@ -90,20 +102,21 @@ impl EtcdConnection {
                 send(
                     Address::Node(lead),
                     network_id(stream),
-                    Body::Call(call.1.clone()),
+                    Body::Call(call.request.clone()),
                     guest.effects,
                 );
                 self.calls.insert(stream, call);
             }
-            (Some((gateway_stream, request, _)), body, _) => {
+            (Some(call), body, _) => {
                 guest.shared.streams.remove(&stream);
                 if !matches!(body, Body::Response(_)) {
                     guest.back_off();
                 }
                 if matches!(body, Body::Response(Ok(_))) {
-                    guest.note_success(purpose_of(&request));
+                    guest.note_success(purpose_of(&call.request));
                 }
-                self.front.reply(gateway_stream, body.into_reply(), now);
+                guest.note_reply(call.ticket, error_of(&body));
+                self.front.reply(call.gateway_stream, body.into_reply(), now);
             }
             (_, Body::WatchResponse(response), _) if self.cancelled.contains(&response.watch_id) => {}
             (_, body, Some((_, gateway_stream))) => self.front.reply(gateway_stream, body.into_reply(), now),
@@ -112,10 +125,34 @@ impl EtcdConnection {
         self.drain(guest)
     }
 
+    fn note_watch_reply(&mut self, body: &Body, guest: &mut GuestContext<'_>) {
+        let Body::WatchResponse(response) = body else {
+            return self.close_watches(guest);
+        };
+        let token = Vec::from(response.watch_id.to_be_bytes());
+        if response.created {
+            let ticket = self.new_watches.pop_front().flatten();
+            guest.open_listener(ticket, token.clone());
+        }
+        if !response.canceled {
+            return;
+        }
+        let ticket = guest.close_listener(token, false);
+        if response.compact_revision > 0 {
+            guest.note_reply(ticket, Some(Error::Compacted.code()));
+        }
+    }
+
+    fn close_watches(&mut self, guest: &mut GuestContext<'_>) {
+        self.new_watches.clear();
+        let activities = &mut guest.shared.activities;
+        activities.close_listeners_of(guest.number, guest.context.now);
+    }
+
     fn send_held(&mut self, guest: &mut GuestContext<'_>) {
         for stream in core::mem::take(&mut self.held) {
-            if let Some((_, request, _)) = self.calls.get(&stream) {
-                let call = Body::Call(request.clone());
+            if let Some(call) = self.calls.get(&stream) {
+                let call = Body::Call(call.request.clone());
                 send(Address::Node(guest.node), network_id(stream), call, guest.effects);
             }
         }
@@ -144,18 +181,27 @@ impl EtcdConnection {
         if !matches!(ask, Ask::Call(_)) {
             guest.shared.best_success = guest.shared.best_success.max(Purpose::Other);
         }
-        if matches!(ask, Ask::Watch(_)) {
-            guest.note(Activity::Listened);
-        }
+        let ticket = match &ask {
+            Ask::Call(request) => guest.note_request(name_of(request), purpose_of(request), None),
+            Ask::Watch(request) => {
+                guest.shared.listened_at = Some(guest.node);
+                guest.note_request(Name::new(WATCH, &request.key), Purpose::Data, None)
+            }
+            _ => None,
+        };
         // Changes of users and roles are not in the simulated log, but they need a leader as if they were.
         let needs_leader = requires_leader || matches!(&ask, Ask::Other { path, .. } if path.starts_with("/v3/auth/"));
         if needs_leader && is_leaderless && opens_stream {
             guest.back_off();
+            guest.note_reply(ticket, Some(Error::NoLeader.code()));
             let refusal = Reply::Answer(Err(Error::NoLeader));
             return self.front.reply(gateway_stream, refusal, now / MILLISECOND);
         }
         let store = guest.scene.store(guest.node);
         if let Some(reply) = store.and_then(|(store, _)| guest.shared.accounts.intercept(token, &ask, store)) {
+            if let Reply::Answer(answer) = &reply {
+                guest.note_reply(ticket, answer.as_ref().err().map(Error::code));
+            }
             return self.front.reply(gateway_stream, reply, now / MILLISECOND);
         }
         let stream = match &ask {
@@ -179,6 +225,7 @@ impl EtcdConnection {
                 if !self.front.is_grpc() && (self.watch.is_none() || guest.context.config.rules().are_old()) =>
             {
                 self.cancelled.insert(watch_id);
+                guest.close_listener(watch_id.to_be_bytes().into(), false);
                 let response = WatchResponse {
                     watch_id,
                     canceled: true,
@@ -189,10 +236,15 @@ impl EtcdConnection {
                     .reply(gateway_stream, Reply::News(response), now / MILLISECOND);
             }
             Ask::Call(request) => {
-                guest.count_request(purpose_of(request), None);
+                guest.count_request(None);
                 let stream = open(guest);
-                self.calls
-                    .insert(stream, (gateway_stream, request.clone(), now + TIMEOUT));
+                let call = Call {
+                    gateway_stream,
+                    request: request.clone(),
+                    deadline: now + TIMEOUT,
+                    ticket,
+                };
+                self.calls.insert(stream, call);
                 let is_local = matches!(request, Request::Range(range) if range.serializable);
                 if is_leaderless && !is_local && guest.scene.holds_requests() {
                     return self.held.push(stream);
@@ -201,7 +253,11 @@ impl EtcdConnection {
             }
             _ => self.watch.get_or_insert_with(|| (open(guest), gateway_stream)).0,
         };
+        if matches!(ask, Ask::Watch(_)) {
+            self.new_watches.push_back(ticket);
+        }
         if ask == Ask::Close {
+            self.close_watches(guest);
             self.watch = None;
             self.cancelled = SortedSet::new();
             guest.shared.streams.remove(&stream);
@@ -219,6 +275,41 @@ fn purpose_of(request: &Request) -> Purpose {
     match request {
         Request::Put(_) | Request::Txn(_) | Request::DeleteRange(_) => Purpose::Write,
         _ => Purpose::Data,
+    }
+}
+
+fn name_of(request: &Request) -> Name {
+    match request {
+        Request::Range(range) => Name::new("Range", &range.key),
+        Request::Put(put) => Name::new("Put", &put.key),
+        Request::DeleteRange(delete) => Name::new("DeleteRange", &delete.key),
+        Request::Txn(txn) => {
+            let compared = txn.compare.first().map(|compare| &compare.key);
+            let used = txn.success.iter().find_map(|operation| match operation {
+                RequestOp::Range(range) => Some(&range.key),
+                RequestOp::Put(put) => Some(&put.key),
+                RequestOp::DeleteRange(delete) => Some(&delete.key),
+                _ => None,
+            });
+            Name::new("Txn", compared.or(used).map_or(&[], Vec::as_slice))
+        }
+        Request::LeaseGrant(_) => Name::new("LeaseGrant", &[]),
+        Request::LeaseRevoke(_) => Name::new("LeaseRevoke", &[]),
+        Request::LeaseKeepAlive(_) => Name::new("LeaseKeepAlive", &[]),
+        other => Name {
+            command: "the call",
+            shape: other.path().into(),
+        },
+    }
+}
+
+/// Returns the code of the error that a call's reply means to the guest.
+fn error_of(body: &Body) -> Option<&'static str> {
+    match body {
+        Body::Response(Ok(Response::LeaseKeepAlive(lease))) if lease.ttl <= 0 => Some(Error::LeaseNotFound.code()),
+        Body::Response(answer) => answer.as_ref().err().map(Error::code),
+        Body::Refusal { .. } => Some(Error::NoLeader.code()),
+        _ => Some("no reply"),
     }
 }
 

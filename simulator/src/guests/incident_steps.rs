@@ -14,7 +14,7 @@ type Definition = (&'static str, &'static [System], fn(&mut Steps));
 const ALL: &[System] = &[Redis, Sentinel, Cluster, Managed, Etcd];
 const REPLICATED: &[System] = &[Sentinel, Cluster, Managed, Etcd];
 
-const INCIDENTS: [Definition; 17] = [
+const INCIDENTS: [Definition; 19] = [
     ("master-dies", &[Sentinel, Cluster, Managed], |steps| {
         steps.lose_master("crash");
     }),
@@ -34,13 +34,23 @@ const INCIDENTS: [Definition; 17] = [
     ("split-brain", REPLICATED, Steps::split_brain),
     ("half-open", ALL, |steps| steps.act("half-open".into())),
     ("new-address", &[Sentinel, Cluster, Etcd], Steps::new_address),
-    ("slot-move", &[Cluster], Steps::slot_move),
+    (SLOT_MOVE, &[Cluster], Steps::slot_move),
     ("sentinel-dies", &[Sentinel], Steps::sentinel_dies),
     ("quorum-loss", &[Etcd], |steps| {
         steps.restart(&steps.successors.clone(), 10 * SECOND);
     }),
-    ("compaction", &[Etcd], Steps::compaction),
+    (COMPACTION, &[Etcd], Steps::compaction),
+    (IDLE_RESTART, ALL, |steps| steps.restart(&[steps.victim], BRIEFLY)),
+    (PROXY_OUTAGE, ALL, |steps| {
+        steps.is_behind_proxy = true;
+        steps.restart(&steps.machines.clone(), 5 * SECOND);
+    }),
 ];
+
+pub(crate) const SLOT_MOVE: &str = "slot-move";
+pub(crate) const COMPACTION: &str = "compaction";
+pub(crate) const IDLE_RESTART: &str = "idle-restart";
+pub(crate) const PROXY_OUTAGE: &str = "proxy-outage";
 
 /// How long a machine stays down in a quick restart.
 const BRIEFLY: Time = 300 * MILLISECOND;
@@ -97,6 +107,8 @@ pub(crate) struct Steps {
     pub(crate) sentinels: Vec<u64>,
     /// The slots that the program uses, each with a master that lacks it.
     pub(crate) moves: Vec<(u16, u64)>,
+    /// Whether the ports of machines that are down accept connections, and close them.
+    pub(crate) is_behind_proxy: bool,
     pub(crate) list: Vec<Step>,
 }
 
@@ -261,6 +273,8 @@ impl Steps {
         for (slot, to) in self.moves.clone() {
             self.act(format!("move-slot {slot} {to}"));
         }
+        let moved = |(slot, to): &(u16, u64)| Step::Until(format!("owners {slot} == {to}"));
+        self.list.extend(self.moves.iter().map(moved));
     }
 
     /// A program needs the sentinels only once it has lost its connections.

@@ -3,6 +3,7 @@
 //!
 //! It may import `base`, `scene` and the kinds of world. The methods that a listener calls are in `world::serving`.
 
+pub(crate) mod activities;
 mod addresses;
 mod configure;
 pub(crate) mod connections;
@@ -10,8 +11,8 @@ mod etcd;
 pub(crate) mod incident_steps;
 pub(crate) mod journal;
 mod master_name;
-pub(crate) mod recovery;
 mod redis;
+mod redis_usage;
 pub(crate) mod schedule;
 mod sockets;
 pub(crate) mod system;

@@ -5,19 +5,20 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use quorate::cluster::{CommandFlag, CommandInfo, key_slot};
+use quorate::cluster::{CommandFlag, CommandInfo};
 use quorate::resp::{Bytes, Encoder, Protocol, RequestDecoder, Value};
 
+use super::activities::Ticket;
 use super::addresses::names_machines;
 use super::connections::{GuestContext, GuestOutput, network_id};
 use super::journal::Request;
 use super::master_name;
-use super::recovery::Activity;
+use super::redis_usage::{self, Usage, purpose_of};
 use super::targets::Purpose;
 use crate::base::network::Address;
-use crate::kinds::Kind;
+use crate::redis::limits::is_limit_error;
 use crate::redis::payload::{Body, MESSAGE, NO_REPLY};
-use crate::redis::{Fact, error, guest_write, keys_in, missed_writes, send, text};
+use crate::redis::{Fact, error, guest_write, missed_writes, send, text};
 use crate::scene::action::guest::GuestAction;
 
 #[derive(Clone, Debug)]
@@ -28,6 +29,7 @@ pub(super) struct RedisConnection {
     pending: VecDeque<PendingCommand>,
     /// The commands sent since `MULTI`.
     transaction: Option<Vec<Vec<Bytes>>>,
+    usage: Usage,
     database: u8,
     /// The protocol error to send after the last pending reply, if the guest sent an invalid request.
     protocol_error: Option<String>,
@@ -44,6 +46,7 @@ struct PendingCommand {
     /// Whether it is a write command, a script, or the `EXEC` of a transaction.
     may_write: bool,
     purpose: Purpose,
+    ticket: Option<Ticket>,
 }
 
 impl RedisConnection {
@@ -54,6 +57,7 @@ impl RedisConnection {
             sent: 0,
             pending: VecDeque::new(),
             transaction: None,
+            usage: Usage::default(),
             database: 0,
             protocol_error: None,
         }
@@ -90,7 +94,7 @@ impl RedisConnection {
         let info = CommandInfo::find(&argv);
         let name = info.map_or("", |info| info.name);
         guest.shared.recorded_ports.translate(name, &mut argv);
-        let pending = PendingCommand {
+        let mut pending = PendingCommand {
             names_machines: names_machines(name),
             name,
             blocks: name != "wait"
@@ -110,8 +114,12 @@ impl RedisConnection {
                 None => matches!(name, "eval" | "evalsha") || info.is_some_and(|info| info.is(CommandFlag::Write)),
             },
             purpose: purpose_of(info),
+            ticket: None,
         };
-        note_usage(&pending, &argv, guest);
+        pending.ticket = redis_usage::note_command(name, pending.blocks, pending.purpose, &argv, guest);
+        if pending.blocks && self.transaction.is_none() {
+            guest.open_listener(pending.ticket, self.sent.to_be_bytes().into());
+        }
         self.pending.push_back(pending);
         let mut commands = Vec::from([argv.clone()]);
         match (name, &mut self.transaction) {
@@ -139,7 +147,10 @@ impl RedisConnection {
     pub(super) fn deliver(&mut self, body: Body, guest: &mut GuestContext<'_>) -> bool {
         match body {
             Body::Accept => guest.emit(GuestOutput::Connected(guest.number)),
-            Body::Message(value) => self.emit_value(&value, false, guest),
+            Body::Message(value) => {
+                redis_usage::note_confirmation(&value, guest);
+                self.emit_value(&value, false, guest);
+            }
             Body::Reply(MESSAGE, value) => self.emit_value(&value, false, guest),
             Body::Reply(_, value) => self.reply(&value, guest),
             _ => {
@@ -165,9 +176,11 @@ impl RedisConnection {
         };
         let code = refusal.split(' ').next().unwrap_or("");
         let redirect = matches!(code, "MOVED" | "ASK").then_some(&*refusal);
-        if !code.is_empty() && (pending.purpose >= Purpose::Data || code != "ERR") {
-            guest.note(Activity::Refused(code));
+        if pending.blocks {
+            let position = self.sent - self.pending.len() as u64 - 1;
+            guest.close_listener(position.to_be_bytes().into(), code.is_empty());
         }
+        self.usage.note_reply(pending.name, pending.ticket, value, guest);
         match code {
             "" => {
                 guest.note_success(pending.purpose);
@@ -185,7 +198,7 @@ impl RedisConnection {
         {
             guest.shared.journal.unsupported(name);
         }
-        if refusal.contains("a simulated server's limit") {
+        if is_limit_error(&refusal) {
             guest
                 .shared
                 .journal
@@ -251,43 +264,8 @@ impl RedisConnection {
     }
 }
 
-fn is_sentinel(guest: &GuestContext<'_>) -> bool {
+pub(super) fn is_sentinel(guest: &GuestContext<'_>) -> bool {
     guest.node > guest.scene.servers().len() as u64
-}
-
-fn purpose_of(info: Option<&CommandInfo>) -> Purpose {
-    match info.map_or(("", false), |info| (info.name, !info.keys.is_empty())) {
-        ("eval" | "evalsha", _) => Purpose::Write,
-        (_, true) if info.is_some_and(|info| info.is(CommandFlag::Write)) => Purpose::Write,
-        ("publish", _) | (_, true) => Purpose::Data,
-        ("hello" | "auth" | "select", _) => Purpose::Handshake,
-        (name, _) if name.starts_with("client|") => Purpose::Handshake,
-        _ => Purpose::Other,
-    }
-}
-
-/// Notes what a command tells about the program: the data that it uses, and its name.
-fn note_usage(
-    &PendingCommand {
-        name, purpose, blocks, ..
-    }: &PendingCommand,
-    argv: &[Bytes],
-    guest: &mut GuestContext<'_>,
-) {
-    if is_sentinel(guest) || matches!(name, "cluster|slots" | "cluster|shards" | "cluster|nodes") {
-        guest.note(Activity::LookedUp);
-    } else if blocks || matches!(name, "subscribe" | "psubscribe" | "ssubscribe") {
-        guest.note(Activity::Listened);
-    }
-    if purpose >= Purpose::Data {
-        let keys = (guest.context.config.kind() == Kind::Cluster).then(|| keys_in(argv));
-        guest.count_request(purpose, keys.and_then(|mut keys| keys.next()).map(|key| key_slot(key)));
-    }
-    if matches!(name, "client|setname" | "hello")
-        && let Some(pair) = argv.windows(2).find(|pair| pair[0].eq_ignore_ascii_case(b"setname"))
-    {
-        guest.shared.journal.named(guest.number, pair[1].clone());
-    }
 }
 
 fn send_to_node(body: Body, guest: &mut GuestContext<'_>) {

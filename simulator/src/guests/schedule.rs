@@ -1,4 +1,5 @@
 //! Actions that wait for a time, or for one of the guests' requests.
+
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -7,7 +8,16 @@ use quorate::collections::SortedMap;
 
 use crate::base::error::Error;
 use crate::base::time::Time;
+use crate::kinds::Deed;
 use crate::scene::action::Action;
+
+/// How Redis' replies start for a command that no state makes valid.
+const MALFORMED: [&str; 4] = [
+    "ERR unknown command",
+    "ERR unknown subcommand",
+    "ERR wrong number of arguments",
+    "ERR syntax error",
+];
 
 /// An action that was passed to [`World::plan`](crate::World::plan).
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
@@ -72,12 +82,25 @@ impl Schedule {
         }))
     }
 
-    /// Returns a sentence about the first refused action, apart from the first `skipped` entries.
-    pub(crate) fn first_refusal(&self, skipped: usize) -> Option<String> {
-        let mut entries = self.entries.iter().skip(skipped);
-        entries.find_map(|entry| match entry.result.as_ref()?.as_ref().err()? {
-            Error::Down(_) | Error::Up(_) | Error::Busy(_) | Error::NoSuchMessage(_) => None,
-            error => Some(format!("the planned action \"{}\" failed: {error}", entry.action)),
+    /// Returns a sentence for each refused action, apart from the first `skipped` entries, and whether the action could
+    /// have worked at another time. An action whose effect was already there does not count.
+    pub(crate) fn refusals(&self, skipped: usize) -> impl Iterator<Item = (String, bool)> {
+        self.entries.iter().skip(skipped).filter_map(|entry| {
+            let error = entry.result.as_ref()?.as_ref().err()?;
+            let depends_on_state = match error {
+                Error::Down(_) | Error::Up(_) | Error::Busy(_) | Error::NoSuchMessage(_) => return None,
+                Error::Refused { reason, .. } => !MALFORMED.iter().any(|start| reason.starts_with(start)),
+                Error::CannotStart { .. } => true,
+                // These have been parsed, so they lack only a machine with their role, or a lease.
+                Error::InvalidAction(_) => {
+                    matches!(entry.action, Action::Shorthand(_) | Action::Deed(Deed::Revision(_)))
+                }
+                _ => false,
+            };
+            Some((
+                format!("the planned action \"{}\" failed: {error}", entry.action),
+                depends_on_state,
+            ))
         })
     }
 

@@ -7,6 +7,7 @@ mod data;
 pub(crate) mod gate;
 mod keyspace;
 pub(crate) mod last_heard;
+pub(crate) mod limits;
 #[cfg(feature = "lua")]
 mod lua;
 pub(crate) mod node_id;

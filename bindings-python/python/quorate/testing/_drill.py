@@ -22,9 +22,9 @@ class DrillRow:
     incident: str
     """The incident's name."""
     verdict: Literal["passed", "failed", "inconclusive"]
-    """Inconclusive if the scenario did not meet the incident, or ended too early to show a recovery."""
+    """Inconclusive if the run was not judged, or the incident does not apply."""
     recovery_ms: int | None
-    """The longest time without a successful request until the scenario worked again, if it did."""
+    """The longest time for which one of the scenario's activities did not work, if all worked again."""
     lost: int | None
     """The number of acknowledged writes that were lost. Only Redis writes are counted."""
     repeated: int | None
@@ -37,6 +37,10 @@ class DrillRow:
     """The call that repeats a failed run."""
     report: str | None = field(repr=False)
     """`Servers.report` of a failed run."""
+    applies: bool = True
+    """False if the incident cannot affect this scenario. The row is then inconclusive, but the drill can pass."""
+    remedy: str | None = None
+    """What gives an inconclusive run a verdict."""
 
 
 class DrillError(AssertionError):
@@ -51,6 +55,7 @@ def drill(
     scenario: Scenario,
     *,
     incidents: Sequence[str] = (),
+    skip: Sequence[str] = (),
     jobs: int | None = None,
     timeout: Duration | None = None,
     strict: bool = False,
@@ -58,16 +63,17 @@ def drill(
 ) -> list[DrillRow]:
     """Runs a scenario without faults, and then once for each incident. Prints the table, and returns its rows.
 
-    Raises `DrillError` if an incident fails, `NoFaultsError` if all are inconclusive, and the scenario's own exception if it
-    fails without faults. To meet every incident, it should keep working for 30 seconds.
+    Raises `DrillError` if an incident fails, `NoFaultsError` if one that applies was not judged, and the scenario's own
+    exception if it fails without faults. For a verdict on every incident, it should keep working for a minute.
 
     - `incidents`: the names of those to run, instead of all.
+    - `skip`: the names of those to leave out.
     - `jobs`: the number of runs at a time, each on a thread. The default is all, or one with fixed ports.
     - `timeout`: the real time after which a run fails. The default is ``"300s"``, or 75 seconds without a recovery.
     - `strict`: whether a lost or repeated Redis write fails a run.
     - `settings`: those of `Servers`.
     """
-    names, limits = select(system, incidents), Limits(timeout, strict)
+    names, limits = select(system, incidents, skip), Limits(timeout, strict)
     has_fixed_ports = any(settings.get("ports", ()))
     if jobs is None:
         jobs = 1 if has_fixed_ports else len(names)
@@ -103,8 +109,9 @@ def drill(
     return rows
 
 
-def select(system: str, incidents: Sequence[str]) -> list[str]:
-    return Drill.select(system, [incidents] if isinstance(incidents, str) else list(incidents))
+def select(system: str, incidents: Sequence[str], skip: Sequence[str]) -> list[str]:
+    names, skipped = ([given] if isinstance(given, str) else list(given) for given in (incidents, skip))
+    return Drill.select(system, names, skipped)
 
 
 def plan_drill(probe: World) -> Drill:

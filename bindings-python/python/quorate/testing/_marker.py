@@ -39,7 +39,7 @@ def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     from ._drill import select
 
     metafunc.fixturenames.append(PARAMETER)
-    metafunc.parametrize(PARAMETER, [NO_FAULTS, *select(systems[0], marker.args)])
+    metafunc.parametrize(PARAMETER, [NO_FAULTS, *select(systems[0], marker.args, marker.kwargs.get("skip", ()))])
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -85,10 +85,11 @@ def run(item: pytest.Item, runtest: Callable[[], None], incident: str, options: 
     from ._drill import judge, plan_drill
     from ._runs import Limits, warn_of_missing_commands
     from ._servers import is_failure
+    from ._storm import NoFaultsError
     from ._watchdog import can_interrupt, interrupted
 
     __tracebackhide__ = True
-    limits = Limits(**options)
+    limits = Limits(**{name: value for name, value in options.items() if name != "skip"})
     servers, plans, key = item.stash[STARTED][0], plans_of(item), key_of(item)
     plan, failure = plans.setdefault(key, None), None
     try:
@@ -108,8 +109,10 @@ def run(item: pytest.Item, runtest: Callable[[], None], incident: str, options: 
     item.user_properties.extend((name, getattr(row, name)) for name in ("recovery_ms", "lost", "repeated"))
     if row.verdict == "failed":
         raise AssertionError(text) from failure
+    if not row.applies:
+        pytest.skip(f"does not apply: {row.explanation}")
     if row.verdict == "inconclusive":
-        pytest.skip(f"inconclusive: {row.explanation}")
+        raise NoFaultsError(text) from failure
 
 
 def parameters_of(item: pytest.Item) -> dict[str, Any]:

@@ -61,7 +61,7 @@ def etcd_cluster(request: pytest.FixtureRequest) -> Iterator[Servers]:
 
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "quorate(**settings): the settings of simulated servers")
-    config.addinivalue_line("markers", "drill(*incidents, timeout=None, strict=False): run the test once for each incident")
+    config.addinivalue_line("markers", "drill(*incidents, skip=(), timeout=None, strict=False): one test for each incident")
     config.pluginmanager.register(_marker, "quorate-drill")
 
 

@@ -23,7 +23,7 @@ Faults = list[list[tuple[int, str]]]
 
 
 class NoFaultsError(AssertionError):
-    """A drill or a storm proved nothing, because no fault took effect while its scenario was using the servers."""
+    """A drill left an incident unjudged, or no fault of a storm took effect while its scenario was using the servers."""
 
 
 @dataclass(frozen=True, repr=False)

@@ -8,6 +8,8 @@ use core::ops::Range;
 use quorate::cluster::CommandInfo;
 use quorate::resp::Value;
 
+use crate::redis::limits::limit_error;
+
 pub(super) const SYNTAX: &str = "ERR syntax error";
 pub(super) const NO_KEYS: &str = "ERR numkeys should be greater than 0";
 
@@ -134,7 +136,7 @@ pub(super) fn padded_len(needed: u64, len: usize) -> Result<usize, &'static str>
     match needed {
         _ if needed <= len as u64 => Ok(len),
         ..=MAX_PADDED => Ok(needed as usize),
-        _ => Err("ERR the offset exceeds a simulated server's limit of 64 MiB"),
+        _ => Err(limit_error!("the offset exceeds", "64 MiB")),
     }
 }
 
@@ -207,8 +209,7 @@ pub(super) fn values(found: impl Iterator<Item = Option<impl AsRef<[u8]>>>) -> R
 /// Limits a reply with parts of these sizes, because a short command may name one large value many times.
 pub(super) fn check_reply_size(mut sizes: impl Iterator<Item = usize>) -> Result<(), &'static str> {
     let room = sizes.try_fold(MAX_REPLY, |room, size| room.checked_sub(size as u64));
-    room.map(drop)
-        .ok_or("ERR the reply exceeds a simulated server's limit of 512 MiB")
+    room.map(drop).ok_or(limit_error!("the reply exceeds", "512 MiB"))
 }
 
 /// Returns the reply to a command's `HELP`: its subcommands.

@@ -6,6 +6,7 @@ use super::Db;
 use super::collections::Sequence;
 use super::convert::*;
 use crate::base::random::Random;
+use crate::redis::limits::limit_error;
 
 /// The most elements that a negative count may ask for.
 const MAX_DRAWS: u64 = 1_000_000;
@@ -46,7 +47,7 @@ impl Db<'_> {
         if count >= 0 || items.is_empty() {
             return Ok(Vec::from_iter(self.sample(items, saturate(count))).into_iter());
         } else if count.unsigned_abs() > MAX_DRAWS {
-            return Err("ERR the count exceeds a simulated server's limit of 1000000 random elements");
+            return Err(limit_error!("the count exceeds", "1000000 random elements"));
         }
         let mut random = Random::new(self.seed, 0);
         let drawn = Vec::from_iter((count..0).filter_map(|_| items.get(random.below(items.len() as u64) as usize)));

@@ -8,6 +8,7 @@ use quorate::collections::SharedSort;
 
 use super::convert::*;
 use super::{CommandResult, Db, Hash, Item, List, Object, Text, WRONG_TYPE};
+use crate::redis::limits::limit_error;
 
 /// The most values that `GET` patterns may produce beyond one for each element.
 const MAX_LOOKUPS: u64 = 10_000_000;
@@ -16,7 +17,7 @@ pub(super) fn run(db: &mut Db<'_>, name: &str, key: &[u8], options: &[&[u8]]) ->
     let options = Options::parse(name, options)?;
     let elements = select(db, key, &options)?;
     if elements.len() as u64 * (options.gets.len() as u64 - 1) > MAX_LOOKUPS {
-        return Err("ERR the GET patterns exceed a simulated server's limit of 10000000 lookups".into());
+        return Err(limit_error!("the GET patterns exceed", "10000000 lookups").into());
     }
     let lookups = |element| options.gets.iter().map(move |pattern| (*pattern, element));
     let found = elements

@@ -13,6 +13,7 @@ use lua_vm::state::SANDBOX_TRIP_MEMORY;
 
 use super::RUN;
 use super::api::Lua;
+use crate::redis::limits::limit_error;
 
 /// An instruction is one step. Library functions spend steps in proportion to their work.
 const MAX_STEPS: u64 = 10_000_000;
@@ -88,5 +89,5 @@ pub(super) fn exceeded(lua: &Lua) -> Option<String> {
     } else {
         return None;
     };
-    Some(format!("ERR the script exceeds a simulated server's limit of {limit}"))
+    Some(format!(limit_error!("the script exceeds", "{}"), limit))
 }

@@ -57,15 +57,14 @@ impl World {
         let (system, primaries, target) = (self.system()?, self.primaries(), self.engine.guests.shared.last_target);
         let slot = target.and_then(|target| target.slot);
         let owner = |slot: u16| self.ask_numbers(&format!("owners {slot}")).pop();
-        let used = if system == System::Etcd {
-            target.map(|target| target.node)
-        } else {
-            self.engine
-                .guests
-                .drill
-                .as_ref()
-                .and_then(|(_, aim)| aim.master)
-                .or(slot.and_then(owner))
+        let trial = self.engine.guests.shared.activities.trial.as_ref();
+        let used = match (system, trial) {
+            (System::Etcd, _) => target.map(|target| target.node),
+            // Commands without a slot go to any node.
+            (System::Cluster, Some(trial)) => trial
+                .master
+                .or(target.map(|target| self.follows(target.node).unwrap_or(target.node))),
+            _ => slot.and_then(owner),
         };
         let listened_at = if matches!(system, System::Cluster | System::Etcd) {
             self.engine.guests.shared.listened_at
@@ -81,8 +80,10 @@ impl World {
         let victim = victim.ok_or_else(|| Error::InvalidAction("there is no master or leader now".into()))?;
         let can_succeed =
             |node: &u64| *node != victim && (system == System::Etcd || self.follows(*node) == Some(victim));
-        let mut slots = Vec::from_iter(self.engine.guests.drill.iter().flat_map(|(_, aim)| aim.slots()));
-        slots.retain(|other| Some(*other) != slot);
+        let slots = match trial {
+            Some(trial) if !trial.slots.is_empty() => trial.slots.clone(),
+            _ => Vec::from([slot.unwrap_or(0)]),
+        };
         let with_receiver = |slot| Some((slot, *primaries.iter().find(|master| Some(**master) != owner(slot))?));
         Ok(Steps {
             system,
@@ -93,11 +94,8 @@ impl World {
                 .copied()
                 .filter(|node| self.is_sentinel(*node))
                 .collect(),
-            moves: [slot.unwrap_or(0)]
-                .into_iter()
-                .chain(slots)
-                .filter_map(with_receiver)
-                .collect(),
+            moves: slots.into_iter().filter_map(with_receiver).collect(),
+            is_behind_proxy: false,
             machines,
             list: Vec::new(),
         })
@@ -155,15 +153,17 @@ impl World {
             }
             Step::Compact => self.act(&format!("compact c9 {}", self.ask("txn c9")?))?,
             Step::Ready => {
-                if let Some(recovery) = &mut self.engine.guests.shared.recovery {
-                    recovery.ready_at.get_or_insert(self.engine.now);
+                if let Some(trial) = self.engine.guests.shared.activities.followed_trial()
+                    && trial.started_at.is_some()
+                {
+                    trial.ready_at.get_or_insert(self.engine.now);
                 }
             }
         }
         Ok(Some(0))
     }
 
-    fn successor(&self, steps: &Steps) -> Option<u64> {
+    pub(super) fn successor(&self, steps: &Steps) -> Option<u64> {
         steps.successors.iter().copied().find(|node| match steps.system {
             System::Etcd => self.primaries().contains(node),
             _ => self.follows(*node).is_none(),

@@ -1,6 +1,6 @@
 //! The methods of `World` for guests, which a listener calls: connections, the clock, planned actions and incidents.
 
-mod drill_start;
+mod drill_run;
 mod failover;
 mod incident;
 pub(super) mod memory;
@@ -21,6 +21,8 @@ use crate::scene::action::guest_setting::GuestSetting;
 
 /// The most that [`World::keep_time`] runs ahead of the real clock.
 const MAX_LEAD: Time = 2 * MILLISECOND;
+/// A call of it that is this late shows an overloaded machine.
+const MIN_STALL: Time = 250 * MILLISECOND;
 
 impl World {
     /// Connects a guest (an external program) to a machine, given its number or its simulated address. Returns the
@@ -120,6 +122,7 @@ impl World {
             self.apply_due_plans();
             self.start_due_drill();
             self.advance_incident();
+            self.follow_activities();
             let guests = &self.engine.guests;
             let wanted = if guests.has_pending_reply() {
                 Time::MAX
@@ -140,7 +143,12 @@ impl World {
     /// With `may_lead`, the world runs up to two milliseconds ahead while guests are waiting. That saves a timer for
     /// each reply, and is too little for a timeout or an expiry to depend on.
     pub fn keep_time(&mut self, passed: Time, may_lead: bool) -> Time {
-        let lead = self.engine.guests.lead;
+        let (lead, late) = (self.engine.guests.lead, passed.saturating_sub(self.engine.guests.sleep));
+        if let Some(trial) = self.engine.guests.shared.activities.followed_trial()
+            && late >= MIN_STALL
+        {
+            trial.note_stall(late);
+        }
         self.serve_guests(passed.saturating_sub(lead), 0);
         let (mut lead, now) = (lead.saturating_sub(passed), self.now());
         if may_lead {
@@ -149,11 +157,17 @@ impl World {
         }
         self.engine.guests.lead = lead;
         let ahead = self.next_for_guests().saturating_sub(self.now());
-        ahead.saturating_add(lead).min(SECOND)
+        self.engine.guests.sleep = ahead.saturating_add(lead).min(SECOND);
+        self.engine.guests.sleep
     }
 
     /// Returns the machines that are down. Their ports refuse connections. In a managed system, 1 is the endpoint.
+    /// During the incident `proxy-outage` there are none, and the world closes each connection instead.
     pub fn down_machines(&self) -> Vec<u64> {
+        let incident = self.engine.guests.incident.as_ref();
+        if incident.is_some_and(|incident| incident.steps.is_behind_proxy && !incident.is_over()) {
+            return Vec::new();
+        }
         Vec::from_iter((1..=self.node_count()).filter(|node| !self.engine.scene.is_up(self.reached_at(*node))))
     }
 

@@ -1,7 +1,6 @@
 //! Plans actions for a world that serves guests, and applies them when they are due.
 
 use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::base::error::Error;
@@ -12,7 +11,8 @@ use crate::world::World;
 
 impl World {
     /// Schedules an action for [`serve_guests`](Self::serve_guests) to apply `after` microseconds from now. It is
-    /// skipped if it is not possible by then, such as crashing a machine that is down.
+    /// skipped if it is not possible by then, such as crashing a machine that is down. The
+    /// [report](Self::guest_report) names an action that was refused.
     ///
     /// With a prefix, as in `request 3: crash 1`, the delay starts when the guests send their third request. Only
     /// requests for data count, and not those that set up a connection or look for a master.
@@ -38,11 +38,6 @@ impl World {
     /// Returns what became of each action that was passed to [`plan`](Self::plan), in the order of the calls.
     pub fn plans(&self) -> Vec<Plan> {
         self.engine.guests.schedule.plans()
-    }
-
-    /// Returns a sentence about the first refused action, apart from the first `skipped` plans.
-    pub(crate) fn refused_plan(&self, skipped: usize) -> Option<String> {
-        self.engine.guests.schedule.first_refusal(skipped)
     }
 
     pub(super) fn apply_due_plans(&mut self) {

@@ -4,6 +4,7 @@ use alloc::vec::Vec;
 
 use crate::redis::keyspace::convert::*;
 use crate::redis::keyspace::{CommandResult, Db, Text};
+use crate::redis::limits::limit_error;
 
 /// The largest product of the two lengths, which is the cost in time and memory.
 const MAX_CELLS: u64 = 1 << 24;
@@ -26,7 +27,7 @@ pub(crate) fn run(db: &Db<'_>, keys: [&[u8]; 2], mut options: &[&[u8]]) -> Comma
     if only_len && indexes {
         return Err("ERR If you want both the length and indexes, please just use IDX.".into());
     } else if first.len() as u64 * second.len() as u64 > MAX_CELLS {
-        return Err("ERR the product of the lengths exceeds a simulated server's limit of 16777216".into());
+        return Err(limit_error!("the product of the lengths exceeds", "16777216").into());
     }
     let common = common_positions(first, second);
     if only_len {

@@ -20,6 +20,16 @@ pub(crate) fn all_commands() -> impl Iterator<Item = &'static CommandInfo> {
     CommandInfo::ALL.iter().filter(|info| is_in_redis_7_0(info))
 }
 
+pub(super) fn subcommands_of(container: &CommandInfo) -> impl Iterator<Item = &'static CommandInfo> {
+    let length = container.name.len();
+    let is_below = move |info: &&CommandInfo| {
+        info.name.as_bytes().get(length) == Some(&b'|')
+            && info.name.starts_with(container.name)
+            && is_in_redis_7_0(info)
+    };
+    CommandInfo::ALL.iter().filter(is_below)
+}
+
 /// Returns the commands of an ACL category, or `None` if there is no such category.
 pub(crate) fn commands_in(category: &[u8]) -> Option<impl Iterator<Item = &'static CommandInfo> + use<>> {
     let (_, members) = CATEGORIES.iter().find(|(name, _)| is(category, name))?;
@@ -49,10 +59,14 @@ pub(crate) enum Members {
 
 impl Members {
     fn contain(&self, info: &CommandInfo) -> bool {
-        let matches = |name: &str| name == info.name || (name.ends_with('|') && info.name.starts_with(name));
+        // A name is listed with its `|` for all subcommands, or else in full.
+        let start = info.name.split_inclusive('|').next().unwrap_or(info.name);
+        // The search for a substring rules out most lists, and is much faster than splitting them.
+        let is_in =
+            |names: &str| names.contains(start) && names.split(' ').any(|name| name == start || name == info.name);
         match self {
-            Self::Named(names) => names.split(' ').any(matches),
-            Self::AdminAnd(names) => info.is(CommandFlag::Admin) || names.split(' ').any(matches),
+            Self::Named(names) => is_in(names),
+            Self::AdminAnd(names) => info.is(CommandFlag::Admin) || is_in(names),
             Self::Flag(flag) => info.is(*flag),
             Self::Read => info.is_readonly() && !info.name.starts_with("eval") && !info.name.starts_with("fcall"),
             Self::NotFast => !info.is(CommandFlag::Fast),

@@ -9,7 +9,7 @@ use quorate::cluster::{
 use quorate::resp::Value;
 use quorate::text::glob;
 
-use super::catalog::{all_commands, categories_of, commands_in, find_command};
+use super::catalog::{all_commands, categories_of, commands_in, find_command, subcommands_of};
 use super::errors::SYNTAX;
 use crate::redis::bulk;
 use crate::redis::keyspace::{CommandResult, array, count, is, unsupported, wrong_arity};
@@ -92,19 +92,13 @@ fn describe(info: &CommandInfo) -> Value {
     let tips = request
         .map(|(name, _)| format!("request_policy:{name}"))
         .chain(response.map(|(name, _)| format!("response_policy:{name}")));
-    let below = all_commands().filter(|other| {
-        other
-            .name
-            .strip_prefix(info.name)
-            .is_some_and(|rest| rest.starts_with('|'))
-    });
     let head = [bulk(info.name), Value::Integer(info.arity.into()), array(flags)];
     let categories = categories_of(info).map(|name| Value::SimpleString(format!("@{name}").into()));
     let tail = [
         array(categories),
         array(tips.map(|tip| bulk(&tip))),
         array([]),
-        array(below.map(describe)),
+        array(subcommands_of(info).map(describe)),
     ];
     array(head.into_iter().chain(keys.map(Value::Integer)).chain(tail))
 }

@@ -1,0 +1,103 @@
+//! The name of an activity: a command, and the shape of its key.
+
+use alloc::string::String;
+use core::fmt;
+
+/// The shape of any key, and the mark for a part of a key that varies.
+pub(crate) const ANY: &str = "*";
+/// The name of the command that gives a service work, which is an activity without a server.
+pub(crate) const WORK: &str = "the work command";
+/// The name of etcd's watch.
+pub(crate) const WATCH: &str = "Watch";
+
+const SEPARATORS: [char; 7] = [':', '/', '.', '|', '{', '}', ' '];
+const MAX_SHAPE_BYTES: usize = 60;
+/// A part of this length with letters of both cases is taken for a random ID.
+const MIN_ID_LENGTH: usize = 16;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Name {
+    /// A name of Redis' command table, or of an etcd call.
+    pub(crate) command: &'static str,
+    /// Empty if the command has no key.
+    pub(crate) shape: String,
+}
+
+impl Name {
+    pub(crate) fn new(command: &'static str, key: &[u8]) -> Self {
+        let shape = shape_of(key);
+        Self { command, shape }
+    }
+
+    /// Returns the name for all keys with the same first part, such as `GET user:*`.
+    pub(crate) fn with_prefix(&self) -> Self {
+        let start = self.shape.len() - self.shape.trim_start_matches(SEPARATORS).len();
+        let end = self.shape[start..].find(SEPARATORS).map_or(0, |end| start + end + 1);
+        Self {
+            command: self.command,
+            shape: String::from(&self.shape[..end]) + ANY,
+        }
+    }
+
+    pub(crate) fn with_any_key(&self) -> Self {
+        Self {
+            command: self.command,
+            shape: ANY.into(),
+        }
+    }
+}
+
+impl fmt::Display for Name {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let is_redis_command = !self
+            .command
+            .contains(|letter: char| letter == ' ' || letter.is_ascii_uppercase());
+        if is_redis_command {
+            f.write_str(&self.command.replace('|', " ").to_ascii_uppercase())?;
+        } else {
+            f.write_str(self.command)?;
+        }
+        if !self.shape.is_empty() {
+            write!(f, " {}", self.shape)?;
+        }
+        Ok(())
+    }
+}
+
+/// Replaces the parts of a key that look like numbers or IDs, so that `job:17:log` becomes `job:*:log`.
+fn shape_of(key: &[u8]) -> String {
+    let text = String::from_utf8_lossy(&key[..key.len().min(4 * MAX_SHAPE_BYTES)]);
+    let mut shape = String::new();
+    let mut follows_variable = false;
+    for piece in text.split_inclusive(SEPARATORS) {
+        let part = piece.trim_end_matches(SEPARATORS);
+        let fixed = fixed_start(part);
+        if shape.len() + fixed.len() >= MAX_SHAPE_BYTES {
+            return shape + ANY;
+        }
+        let is_variable = fixed.len() < part.len();
+        if is_variable && fixed.is_empty() && follows_variable {
+            // An address or a date is one variable, however many separators it has.
+            shape.pop();
+        } else {
+            shape += fixed;
+            shape += if is_variable { ANY } else { "" };
+        }
+        shape += &piece[part.len()..];
+        follows_variable = is_variable;
+    }
+    shape
+}
+
+/// Returns the words of a key's part up to the first one that varies.
+fn fixed_start(part: &str) -> &str {
+    let has_both_cases = part.contains(char::is_uppercase) && part.contains(char::is_lowercase);
+    if part.len() >= MIN_ID_LENGTH && has_both_cases {
+        return "";
+    }
+    let varies = |letter: char| letter.is_ascii_digit() || letter.is_control() || letter == char::REPLACEMENT_CHARACTER;
+    match part.find(varies) {
+        Some(index) => &part[..part[..index].rfind(['-', '_']).map_or(0, |end| end + 1)],
+        None => part,
+    }
+}

@@ -1,0 +1,246 @@
+//! One run of a drill: the activities that it expects, and their progress through its incident.
+
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use quorate::collections::SharedSort;
+
+use super::history::History;
+use super::name::Name;
+use super::progress::{Problem, Progress};
+use crate::base::time::{MILLISECOND, SECOND, Time};
+use crate::guests::targets::Purpose;
+
+/// An activity is under way once it has worked for this long, or for a quarter of its time without faults.
+pub(crate) const SETTLE: Time = 2 * SECOND;
+/// The time by which a program may be slower than it was without faults.
+pub(crate) const SLACK: Time = 3 * SECOND;
+/// With fewer successes than these, an activity is rare.
+pub(crate) const FREQUENT: u64 = 8;
+/// The longest wait for a request to start an incident on, or for a shard or a listener that may never come.
+const MAX_WAIT: Time = 10 * SECOND;
+/// A program without a request for this long is idle.
+const IDLE: Time = 100 * MILLISECOND;
+const MAX_MOVED_SLOTS: usize = 8;
+
+/// An activity that recurs in the run without faults.
+#[derive(Clone, Debug)]
+pub(crate) struct Steady {
+    pub(crate) name: Name,
+    /// `Some` if it stands for all requests with this purpose, because no single kind recurs.
+    pub(crate) catches: Option<Purpose>,
+    pub(crate) count: u64,
+    pub(crate) duration: Time,
+    /// The longest time between two successes on one shard.
+    pub(crate) gap: Time,
+    /// The longest time for which a blocking read waits for its reply.
+    pub(crate) wait: Time,
+    /// Whether it stops well before the program does.
+    pub(crate) ends_early: bool,
+    /// The number of shards on which it is frequent. A run may use others, since keys may contain a process's ID.
+    pub(crate) shards: usize,
+    /// Whether it keeps a fixed number of listeners open, and that number.
+    pub(crate) listeners: Option<u64>,
+    /// The time from its start until it has reached all those shards and listeners.
+    pub(crate) spread: Time,
+    /// The longest time between two successes on its first slot, if that slot recurs.
+    pub(crate) slot_gap: Option<Time>,
+    /// The errors that it also gets without faults.
+    pub(crate) usual_errors: Vec<String>,
+}
+
+/// What the run without faults has shown about the program.
+#[derive(Clone, Debug)]
+pub(crate) struct Aim {
+    /// Never empty.
+    pub(crate) steady: Vec<Steady>,
+    /// How long a service had worked when it was stopped. `None` if the program has ended by itself.
+    pub(crate) service_time: Option<Time>,
+}
+
+impl Aim {
+    /// Returns the index of the steady activity to which a request belongs.
+    pub(super) fn find(&self, name: &Name, purpose: Purpose) -> Option<usize> {
+        let position = |name: &Name| self.steady.iter().position(|steady| steady.name == *name);
+        position(name)
+            .or_else(|| position(&name.with_prefix()))
+            .or_else(|| position(&name.with_any_key()))
+            .or_else(|| self.steady.iter().position(|steady| steady.catches == Some(purpose)))
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Trial {
+    pub(crate) incident: &'static str,
+    pub(crate) aim: Arc<Aim>,
+    /// One for each history, in their order.
+    pub(crate) progress: Vec<Progress>,
+    /// The times at which all activities were under way, the incident started, a program could work again, and the
+    /// incident's last step was taken. Each is `Some` only if the one before it is.
+    pub(crate) due_at: Option<Time>,
+    pub(crate) started_at: Option<Time>,
+    pub(crate) ready_at: Option<Time>,
+    pub(crate) over_at: Option<Time>,
+    /// Why the incident could not be carried out.
+    pub(crate) error: Option<String>,
+    /// The master that is to be hit in a cluster, and the slots that are to move.
+    pub(crate) master: Option<u64>,
+    pub(crate) slots: Vec<u16>,
+    /// A Redis master that was replaced, for as long as it does not know. What it acknowledges is lost.
+    pub(crate) stale_master: Option<u64>,
+    pub(crate) has_looked_up: bool,
+    /// The time of the last request of any kind.
+    pub(super) last_request: Time,
+    pub(crate) is_work_running: bool,
+    /// The real time for which the servers could not run since the incident's start, in all and at once.
+    pub(crate) stalled: Time,
+    pub(crate) longest_stall: Time,
+}
+
+impl Trial {
+    pub(crate) fn new(incident: &'static str, aim: Arc<Aim>) -> Self {
+        Self {
+            incident,
+            aim,
+            progress: Vec::new(),
+            due_at: None,
+            started_at: None,
+            ready_at: None,
+            over_at: None,
+            error: None,
+            master: None,
+            slots: Vec::new(),
+            stale_master: None,
+            has_looked_up: false,
+            last_request: 0,
+            is_work_running: false,
+            stalled: 0,
+            longest_stall: 0,
+        }
+    }
+
+    pub(super) fn add_activity(&mut self, steady: usize, shard: u64) {
+        self.progress
+            .push(Progress::new(steady, shard, self.aim.steady[steady].gap));
+    }
+
+    pub(super) fn note_request(&mut self, id: usize, node: u64, now: Time) {
+        self.progress[id].last_request = Some((node, now));
+    }
+
+    pub(super) fn note_success(&mut self, id: usize, slot: Option<u16>, listeners: Option<u64>, node: u64, now: Time) {
+        let progress = &mut self.progress[id];
+        match self.started_at {
+            None => progress.add_early_success(listeners, now),
+            Some(_) if self.stale_master == Some(node) => progress.add_problem(Problem::StaleMaster, None, node, now),
+            Some(_) => progress.add_success(slot, listeners, self.ready_at.is_some(), now),
+        }
+    }
+
+    pub(super) fn note_error(&mut self, id: usize, slot: Option<u16>, code: &str, node: u64, now: Time) {
+        let progress = &mut self.progress[id];
+        if self.started_at.is_some() {
+            let is_usual = self.aim.steady[progress.steady]
+                .usual_errors
+                .iter()
+                .any(|it| it == code);
+            let code = code.into();
+            let problem = if is_usual {
+                Problem::Usual(code)
+            } else {
+                Problem::Error(code)
+            };
+            progress.add_problem(problem, slot, node, now);
+        }
+    }
+
+    pub(crate) fn note_stall(&mut self, time: Time) {
+        if self.started_at.is_some() {
+            self.stalled += time;
+            self.longest_stall = self.longest_stall.max(time);
+        }
+    }
+
+    /// Returns the progress of a steady activity on each of its shards.
+    pub(crate) fn parts(&self, steady: usize) -> impl Iterator<Item = &Progress> {
+        self.progress.iter().filter(move |part| part.steady == steady)
+    }
+
+    /// Returns the steady activities that are not under way yet.
+    pub(crate) fn missing(&self) -> impl Iterator<Item = &Steady> {
+        let all = self.aim.steady.iter().enumerate();
+        all.filter(|(index, steady)| !self.is_under_way(*index, steady))
+            .map(|(_, steady)| steady)
+    }
+
+    fn is_under_way(&self, index: usize, steady: &Steady) -> bool {
+        let parts = || self.parts(index).filter(|part| part.early_count > 0);
+        let count: u64 = parts().map(|part| part.early_count).sum();
+        if steady.count < FREQUENT {
+            // The incident may have to start on the only request that there is.
+            return count > 0 || (steady.catches.is_some() && self.parts(index).next().is_some());
+        }
+        let age = parts().map(|part| part.last - part.early_since).max().unwrap_or(0);
+        // A short program may finish in a fraction of the time that its first run took on a busy machine.
+        let is_settled = (count >= 2 && age >= SETTLE.min(steady.duration / 4))
+            || (steady.duration < 4 * SETTLE && count >= steady.count / 4);
+        let listeners: u64 = parts().map(|part| part.listeners).sum();
+        let is_complete = parts().count() >= steady.shards && listeners >= steady.listeners.unwrap_or(0);
+        is_settled && (is_complete || age >= 2 * steady.spread + MAX_WAIT)
+    }
+
+    /// Returns whether the incident starts now. It starts on a request, or else between requests if `needs_idle`.
+    pub(crate) fn is_start_due(&mut self, needs_idle: bool, has_pending_reply: bool, now: Time) -> bool {
+        if self.due_at.is_none() && self.missing().next().is_none() {
+            self.due_at = Some(now);
+        }
+        let Some(due_at) = self.due_at else {
+            return false;
+        };
+        if needs_idle {
+            let shortest = self.aim.steady.iter().map(|steady| steady.duration).min();
+            let is_never_idle = now - due_at >= SETTLE.min(shortest.unwrap_or(0) / 4);
+            return !has_pending_reply && !self.is_work_running && (now - self.last_request >= IDLE || is_never_idle);
+        }
+        let master = self.busiest_master();
+        let on_master = || {
+            let all = self.progress.iter();
+            all.filter(move |part| master.is_none_or(|master| part.shard == master))
+        };
+        // The work command has no machine.
+        let is_requested = |part: &Progress| part.last_request.is_some_and(|(node, at)| node != 0 && at == now);
+        on_master().any(is_requested) || on_master().all(|part| part.listeners > 0) || now - due_at >= MAX_WAIT
+    }
+
+    /// Returns the master with the most activities. Of equal ones it is the first, on which clients rely most.
+    fn busiest_master(&self) -> Option<u64> {
+        let shards = || self.progress.iter().map(|part| part.shard).filter(|shard| *shard != 0);
+        shards().min_by_key(|shard| (core::cmp::Reverse(shards().filter(|it| it == shard).count()), *shard))
+    }
+
+    /// Fixes what each activity has to show after the incident.
+    pub(crate) fn start(&mut self, histories: &[History], moves_slots: bool, now: Time) {
+        self.started_at = Some(now);
+        self.master = self.busiest_master();
+        // A warm-up may have used more shards than the steady work does.
+        let mut ids = Vec::from_iter(0..self.progress.len());
+        ids.shared_sort_by_key(|id| core::cmp::Reverse(self.progress[*id].last));
+        for id in ids {
+            let index = self.progress[id].steady;
+            let steady = &self.aim.steady[index];
+            let is_required = self.parts(index).filter(|part| part.is_required).count() < steady.shards.max(1);
+            let part = &mut self.progress[id];
+            part.start(is_required, steady.listeners.is_some(), now);
+            if let Some((slot, gap)) = histories[id].slot.zip(steady.slot_gap)
+                && moves_slots
+                && is_required
+                && (self.slots.len() < MAX_MOVED_SLOTS || self.slots.contains(&slot))
+            {
+                part.follow_slot(slot, gap);
+                self.slots.retain(|other| *other != slot);
+                self.slots.push(slot);
+            }
+        }
+    }
+}

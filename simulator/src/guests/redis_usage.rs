@@ -1,0 +1,160 @@
+//! What a guest's Redis commands and their replies tell about the program.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use quorate::cluster::{CommandFlag, CommandInfo, key_slot};
+use quorate::resp::{Bytes, Value};
+
+use super::activities::Ticket;
+use super::activities::name::Name;
+use super::connections::GuestContext;
+use super::redis::is_sentinel;
+use super::targets::Purpose;
+use crate::kinds::Kind;
+use crate::redis::{keys_in, text};
+
+/// Each command that subscribes, with the one that undoes it.
+const SUBSCRIPTIONS: [(&str, &str); 3] = [
+    ("subscribe", "unsubscribe"),
+    ("psubscribe", "punsubscribe"),
+    ("ssubscribe", "sunsubscribe"),
+];
+
+/// The state of one connection.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Usage {
+    /// The commands that the server has queued since it has accepted `MULTI`. They succeed with `EXEC`.
+    queued: Option<Vec<Option<Ticket>>>,
+}
+
+impl Usage {
+    pub(super) fn note_reply(
+        &mut self,
+        name: &str,
+        ticket: Option<Ticket>,
+        reply: &Value,
+        guest: &mut GuestContext<'_>,
+    ) {
+        let error = error_code(reply);
+        match (name, &mut self.queued) {
+            ("exec", Some(_)) => note_transaction(&self.queued.take().unwrap_or_default(), reply, guest),
+            ("discard" | "reset", _) => self.queued = None,
+            _ if error.is_some() => guest.note_reply(ticket, error.as_deref()),
+            ("multi", _) => self.queued = Some(Vec::new()),
+            (_, Some(queued)) => queued.push(ticket),
+            _ if name.ends_with("subscribe") => _ = note_confirmation(reply, guest),
+            _ => guest.note_reply(ticket, None),
+        }
+        if name == "reset" {
+            let activities = &mut guest.shared.activities;
+            activities.close_listeners_of(guest.number, guest.context.now);
+        }
+    }
+}
+
+/// A transaction that a watched key has aborted counts as a success, since the server works.
+fn note_transaction(queued: &[Option<Ticket>], reply: &Value, guest: &mut GuestContext<'_>) {
+    for (index, ticket) in queued.iter().enumerate() {
+        let own_reply = match reply {
+            Value::Array(replies) => replies.get(index).unwrap_or(reply),
+            _ => reply,
+        };
+        guest.note_reply(*ticket, error_code(own_reply).as_deref());
+    }
+}
+
+fn error_code(reply: &Value) -> Option<String> {
+    match reply {
+        Value::SimpleError(reason) => reason.split(|byte| *byte == b' ').next().map(text),
+        _ => None,
+    }
+}
+
+pub(super) fn purpose_of(info: Option<&CommandInfo>) -> Purpose {
+    match info.map_or(("", false), |info| (info.name, !info.keys.is_empty())) {
+        ("eval" | "evalsha", _) => Purpose::Write,
+        (_, true) if info.is_some_and(|info| info.is(CommandFlag::Write)) => Purpose::Write,
+        ("publish", _) | (_, true) => Purpose::Data,
+        ("hello" | "auth" | "select", _) => Purpose::Handshake,
+        (name, _) if name.starts_with("client|") => Purpose::Handshake,
+        _ => Purpose::Other,
+    }
+}
+
+/// Notes the data that a command uses, and the program's name. Returns the ticket of its activity, if it has one.
+pub(super) fn note_command(
+    name: &'static str,
+    blocks: bool,
+    purpose: Purpose,
+    argv: &[Bytes],
+    guest: &mut GuestContext<'_>,
+) -> Option<Ticket> {
+    if matches!(name, "client|setname" | "hello")
+        && let Some(pair) = argv.windows(2).find(|pair| pair[0].eq_ignore_ascii_case(b"setname"))
+    {
+        guest.shared.journal.named(guest.number, pair[1].clone());
+    }
+    let is_lookup = is_sentinel(guest) || matches!(name, "cluster|slots" | "cluster|shards" | "cluster|nodes");
+    let subscribes = SUBSCRIPTIONS.iter().any(|(subscribe, _)| *subscribe == name);
+    if !is_lookup && (blocks || subscribes) {
+        guest.shared.listened_at = Some(guest.node);
+    }
+    let key = if purpose >= Purpose::Data {
+        keys_in(argv).next()
+    } else {
+        None
+    };
+    let slot = key.and_then(|key| slot_of(key, guest));
+    if purpose >= Purpose::Data {
+        guest.count_request(slot);
+    }
+    if is_lookup {
+        guest.shared.activities.note_lookup();
+        return None;
+    }
+    let channel = || argv.get(1).map_or(&[][..], |channel| channel);
+    match name {
+        _ if purpose == Purpose::Handshake || name.ends_with("unsubscribe") => None,
+        "ssubscribe" | "spublish" => {
+            guest.note_request(Name::new(name, channel()), Purpose::Data, slot_of(channel(), guest))
+        }
+        "subscribe" | "psubscribe" | "publish" => guest.note_request(Name::new(name, channel()), Purpose::Data, None),
+        "scan" | "keys" | "dbsize" | "randomkey" => guest.note_request(Name::new(name, &[]), Purpose::Data, None),
+        _ => {
+            // A client may send a script's text once, and its hash after that.
+            let command = if name.starts_with("eval") { "eval(sha)" } else { name };
+            guest.note_request(Name::new(command, key.map_or(&[], |key| key)), purpose, slot)
+        }
+    }
+}
+
+/// Opens or closes a subscription, if the value confirms that.
+pub(super) fn note_confirmation(value: &Value, guest: &mut GuestContext<'_>) -> Option<()> {
+    let (Value::Push(items) | Value::Array(items)) = value else {
+        return None;
+    };
+    let [kind, channel, Value::Integer(_)] = &items[..] else {
+        return None;
+    };
+    let (kind, channel) = (kind.as_bytes()?, channel.as_bytes()?);
+    let is_kind = |(subscribe, undo): &&(&str, &str)| kind == subscribe.as_bytes() || kind == undo.as_bytes();
+    let (subscribe, _) = SUBSCRIPTIONS.iter().find(is_kind)?;
+    let token = [subscribe.as_bytes(), b" ", channel].concat();
+    if kind != subscribe.as_bytes() {
+        guest.close_listener(token, false);
+    } else if !is_sentinel(guest) {
+        let slot = if *subscribe == "ssubscribe" {
+            slot_of(channel, guest)
+        } else {
+            None
+        };
+        let ticket = guest.note_request(Name::new(subscribe, channel), Purpose::Data, slot);
+        guest.open_listener(ticket, token);
+    }
+    Some(())
+}
+
+fn slot_of(key: &[u8], guest: &GuestContext<'_>) -> Option<u16> {
+    (guest.context.config.kind() == Kind::Cluster).then(|| key_slot(key))
+}
