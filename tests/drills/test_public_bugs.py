@@ -1,7 +1,6 @@
 """The benchmark of `quorate drill`: it must tell a library's release with a public bug from the release with the fix.
 
 `QUORATE_COMMAND` is the command, by default `python -m quorate`. `QUORATE_DRILL_CACHE` is the folder for the libraries.
-The second set was chosen by its reports, as a check on incidents that were designed for the first.
 """
 
 import json
@@ -12,173 +11,17 @@ import subprocess
 import sys
 import tempfile
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
+
+from .pairs import FIRST_SET, SECOND_SET, THIRD_SET
 
 HERE = Path(__file__).resolve().parent
 CACHE = Path(os.environ.get("QUORATE_DRILL_CACHE", HERE.parents[1] / "target/drills")).resolve()
 QUORATE = shlex.split(os.environ.get("QUORATE_COMMAND", "")) or [sys.executable, "-m", "quorate"]
 TIME_LIMIT_S = 120
-
-
-@dataclass(frozen=True)
-class Pair:
-    report: str
-    kind: str
-    program: str
-    bad: str
-    fixed: str
-    # Pinned packages that both versions need.
-    shared: str = ""
-    # Incidents that the fixed version may fail, each with its cause. All were reproduced on real servers.
-    other_bugs: dict[str, str] = field(default_factory=dict)
-
-    @property
-    def name(self):
-        *_, project, _, number = self.report.split("/")
-        return f"{project}-{number}"
-
-
-GRPC = "grpcio==1.62.3 protobuf==3.20.3 six==1.16.0 tenacity==8.2.3"
-RETRIES_OLD_MASTER = "a command's retries do not ask the sentinels again (redis-py 3874)"
-NO_HEALTH_CHECK = "the connections of sharded subscribers have no health check"
-IGNORES_SUNSUBSCRIBE = "the server's SUNSUBSCRIBE does not refresh the slots, so a subscription does not follow its slot"
-SAME_MAP = "until 5.10.1, it subscribes again only if the slot map has changed"
-WRONG_EVENT = "a connection emits `sharded-channel-moved`, but the cluster listens for `server-sunsubscribe`"
-WRITES_RESET_TIMEOUT = "each write restarts `socketTimeout`, and pings have no deadline"
-DETECTOR_RACE = "ioredis' `failoverDetector` ends a connection for good if `+switch-master` arrives during a master lookup"
-
-FIRST_SET = [
-    Pair(
-        "https://github.com/celery/celery/issues/9054",
-        "redis",
-        "celery_worker.py",
-        "kombu==5.3.7",
-        "kombu==5.4.0",
-        "celery==5.4.0 redis==5.0.4",
-        other_bugs={"half-open": "an idle worker's BRPOP has no deadline"},
-    ),
-    Pair(
-        "https://github.com/taskforcesh/bullmq/issues/4585",
-        "redis",
-        "bullmq_worker.mjs",
-        "bullmq@6.1.2",
-        "bullmq@6.9.0",
-        "ioredis@5.11.1",
-    ),
-    Pair(
-        "https://github.com/redis/redis-py/issues/3130",
-        "cluster",
-        "redis_py_pipeline.py",
-        "redis==5.2.1",
-        "redis==6.0.0",
-    ),
-    Pair(
-        "https://github.com/redis/redis-py/pull/2377",
-        "cluster",
-        "redis_py_cluster.py",
-        "redis==4.3.4",
-        "redis==4.4.0",
-    ),
-    Pair(
-        "https://github.com/redis/redis-py/issues/3560",
-        "sentinel",
-        "redis_py_sentinel.py",
-        "redis==5.2.1",
-        "redis==6.4.0",
-        # The last three fail only if a command is in flight when the connection closes.
-        other_bugs=dict.fromkeys(
-            ["master-silent", "demotion", "rolling-restart", "master-dies", "planned-failover", "split-brain"],
-            RETRIES_OLD_MASTER,
-        ),
-    ),
-    Pair(
-        "https://github.com/taskforcesh/bullmq/issues/648",
-        "managed",
-        "bullmq_1_worker.mjs",
-        "bullmq@1.39.3",
-        "bullmq@1.40.4",
-        "ioredis@4.28.5",
-    ),
-    Pair(
-        "https://github.com/redis/node-redis/issues/3127",
-        "sentinel",
-        "node_redis_sentinel.mjs",
-        "@redis/client@5.9.0",
-        "@redis/client@5.12.1",
-        other_bugs={"half-open": WRITES_RESET_TIMEOUT},
-    ),
-    Pair(
-        "https://github.com/redis/ioredis/pull/2060",
-        "cluster",
-        "ioredis_sharded.mjs",
-        "ioredis@5.9.1",
-        "ioredis@5.9.2",
-        other_bugs={
-            "full-restart": SAME_MAP,
-            "long-outage": SAME_MAP,
-            "slot-move": IGNORES_SUNSUBSCRIBE,
-            "planned-failover": IGNORES_SUNSUBSCRIBE,
-            "split-brain": IGNORES_SUNSUBSCRIBE,
-            "master-silent": NO_HEALTH_CHECK,
-            "half-open": NO_HEALTH_CHECK,
-        },
-    ),
-]
-
-SECOND_SET = [
-    Pair(
-        "https://github.com/taskforcesh/bullmq/issues/4378",
-        "sentinel",
-        "bullmq_worker.mjs",
-        "bullmq@5.81.2",
-        "bullmq@5.81.3",
-        "ioredis@5.11.1",
-        other_bugs=dict.fromkeys(["master-dies", "new-address"], DETECTOR_RACE),
-    ),
-    Pair(
-        "https://github.com/redis/redis-py/issues/435",
-        "sentinel",
-        "redis_py_2_sentinel.py",
-        "redis==2.9.1",
-        "redis==2.10.6",
-    ),
-    Pair(
-        "https://github.com/redis/node-redis/pull/3223",
-        "cluster",
-        "node_redis_sharded.mjs",
-        "@redis/client@5.11.0",
-        "@redis/client@6.0.0",
-        "ioredis@5.11.1",
-        other_bugs=dict.fromkeys(["slot-move", "planned-failover", "rolling-restart", "split-brain"], WRONG_EVENT),
-    ),
-    Pair(
-        "https://github.com/Grokzen/redis-py-cluster/pull/265",
-        "cluster",
-        "rediscluster_writer.py",
-        "redis-py-cluster==1.3.4",
-        "redis-py-cluster==1.3.5",
-        "redis==2.10.6",
-    ),
-    Pair(
-        "https://github.com/kragniz/python-etcd3/issues/88",
-        "etcd",
-        "etcd3_watch.py",
-        "etcd3==0.5.2",
-        "etcd3==0.6.2",
-        GRPC,
-    ),
-    Pair(
-        "https://github.com/kragniz/python-etcd3/pull/203",
-        "etcd",
-        "etcd3_watch.py --resume",
-        "etcd3==0.6.2",
-        "etcd3==0.7.0",
-        GRPC,
-    ),
-]
 
 
 def install(packages):
@@ -216,14 +59,22 @@ class Drill:
     rows: list[dict]
     seconds: float
 
+    @property
+    def verdicts(self):
+        return {row["incident"]: row["verdict"] for row in self.rows}
+
     def incidents(self, *verdicts):
         """Returns the explanation of each incident that has one of the verdicts."""
         return {row["incident"]: row["explanation"] for row in self.rows if row["verdict"] in verdicts}
 
 
-def drill(kind, program, variables):
+def drill(kind, program, variables, *, incidents=(), disguise=None):
+    """Runs the named incidents, or all. `disguise` is a mode of `programs/disguise.py`."""
+    options = ["--incident", ",".join(incidents)] if incidents else []
+    # `-E` hides the pinned packages from the wrapper. Its child still inherits `PYTHONPATH`.
+    wrapper = [sys.executable, "-E", str(HERE / "programs/disguise.py"), disguise, kind] if disguise else []
     start = time.monotonic()
-    arguments = [*QUORATE, "drill", kind, "--json", "--", *command(program)]
+    arguments = [*QUORATE, "drill", kind, "--json", *options, "--", *wrapper, *command(program)]
     with subprocess.Popen(arguments, env=os.environ | variables, stdout=subprocess.PIPE, text=True) as process:
         try:
             output, _ = process.communicate(timeout=2 * TIME_LIMIT_S)
@@ -243,11 +94,11 @@ def listed(incidents):
     return ", ".join(sorted(incidents)) or "none"
 
 
-@pytest.mark.parametrize(
-    "pair",
-    [pytest.param(pair, id=f"first-{pair.name}") for pair in FIRST_SET]
-    + [pytest.param(pair, id=f"second-{pair.name}") for pair in SECOND_SET],
-)
+def cases(**sets):
+    return [pytest.param(pair, id=f"{name}-{pair.name}") for name, pairs in sets.items() for pair in pairs]
+
+
+@pytest.mark.parametrize("pair", cases(first=FIRST_SET, second=SECOND_SET, third=THIRD_SET))
 def test_bad_version_fails_an_incident_that_the_fixed_version_passes(pair):
     bad, fixed = (drill(pair.kind, pair.program, install(f"{pin} {pair.shared}")) for pin in (pair.bad, pair.fixed))
     found = bad.incidents("failed").keys() & fixed.incidents("passed").keys()
@@ -257,6 +108,19 @@ def test_bad_version_fails_an_incident_that_the_fixed_version_passes(pair):
     assert found, f"no incident tells the versions apart; the bad one failed: {listed(bad.incidents('failed'))}"
     assert {incident: why for incident, why in failures.items() if incident not in pair.other_bugs} == {}
     assert max(bad.seconds, fixed.seconds) <= TIME_LIMIT_S
+
+
+@pytest.mark.parametrize("disguise", ["second-client", "slow-start"])
+@pytest.mark.parametrize("pair", cases(first=FIRST_SET, second=SECOND_SET))
+def test_second_client_or_slow_start_changes_no_verdict(pair, disguise):
+    assert pair.found_by, "the pair names no incident that tells its versions apart"
+    bad, fixed = (
+        drill(pair.kind, pair.program, install(f"{pin} {pair.shared}"), incidents=pair.found_by, disguise=disguise)
+        for pin in (pair.bad, pair.fixed)
+    )
+    print_row(pair.name, disguise, f"bad: {bad.verdicts}", f"fixed: {fixed.verdicts}")
+    assert bad.verdicts == dict.fromkeys(pair.found_by, "failed"), bad.incidents("passed", "inconclusive")
+    assert fixed.verdicts == dict.fromkeys(pair.found_by, "passed"), fixed.incidents("failed", "inconclusive")
 
 
 @pytest.mark.parametrize(
