@@ -57,6 +57,16 @@ test("withDrill fails only the subtest of a failed incident", async () => {
   assert.deepEqual(results, ["gave up", "half-open"]);
 });
 
+test("an incident that was not judged fails the drill and its subtest", async () => {
+  const brief = async ({ port }) => {
+    for (let count = 0; count < 30; count++) await Promise.all([send(port, "INCR n"), sleep(20)]);
+  };
+  const options = { incidents: ["long-outage", "half-open", "restart"], skip: ["restart"] };
+  await assert.rejects(drill("redis", brief, options), { name: "NoFaultsError", message: /1 passed, 0 failed, 1 inc/ });
+  const context = { diagnostic() {}, test: async (name, { skip }, run) => skip || run() };
+  await assert.rejects(withDrill("redis", brief, options)(context), { name: "NoFaultsError", message: /^long-outage/ });
+});
+
 test("a storm reports a hang with its faults", async () => {
   const scenario = async (servers) => {
     await send(servers.port, "INCR n");

@@ -121,6 +121,22 @@ def test_refused_plan(redis_server):
     assert done.stdout.splitlines()[-1].startswith(f"{summary} in"), done.stdout
 
 
+def test_an_unjudged_incident_fails_a_test_and_one_that_does_not_apply_is_skipped(tmp_path):
+    (tmp_path / "test_it.py").write_text("""
+import contextlib, pytest, socket
+@pytest.mark.drill("long-outage", "slot-move", "restart", skip=["restart"])
+def test_work(redis_cluster):
+    with socket.create_connection((redis_cluster.host, redis_cluster.port)) as link, contextlib.suppress(OSError):
+        for _ in range(12):
+            link.sendall(b"PUBLISH news 1\\r\\n")
+            link.recv(9)
+            redis_cluster.advance("100ms")
+""")
+    done = subprocess.run([sys.executable, "-m", "pytest", "-q"], cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.stdout.splitlines()[-1].startswith("1 failed, 1 passed, 1 skipped in"), done.stdout
+    assert "NoFaultsError: long-outage: ended during the incident" in done.stdout
+
+
 def push(servers):
     with socket.create_connection((servers.host, servers.port), timeout=0.1) as link:
         link.sendall(b"RPUSH jobs 1\r\n")
