@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use quorate_simulator::{Drill, DrillVerdict, FaultSearch, SECOND, Time, print_time};
 use serde_json::json;
 
+use crate::control::blocking;
 use crate::error::{Error, Exit};
 use crate::report::Reporter;
 use crate::runs::{ADDRESS_HINT, Ending, Outcome, Runs, WORK_HINT, proved_nothing, show_progress, with_runs};
@@ -104,7 +105,7 @@ impl Session {
                 runs.start(id, 1, Box::new(move |world| plan.plan(world, incident).map(|()| 0)));
             }
             let outcome = runs.next().await?;
-            self.judge(outcome, runs)?;
+            self.judge(outcome, runs).await?;
         }
         show_progress("");
         self.print_rows();
@@ -146,51 +147,22 @@ impl Session {
         write(self.junit.as_deref(), &junit::error(self.system, &error)).map(|()| exit)
     }
 
-    fn judge(&mut self, outcome: Outcome, runs: &Runs) -> Result<(), Error> {
-        let Some(drill) = &mut self.drill else { return Ok(()) };
-        let (world, incident) = (&outcome.world, self.incidents[outcome.id as usize]);
+    async fn judge(&mut self, outcome: Outcome, runs: &Runs) -> Result<(), Error> {
+        let Some(mut drill) = self.drill.clone() else {
+            return Ok(());
+        };
+        let options = ["--incident", self.incidents[outcome.id as usize]].into_iter();
+        let options = Vec::from_iter(options.chain(self.options.iter().map(String::as_str)));
+        let repeat = runs.command_line("drill", &options);
         let shown_lines = if self.incidents.len() > 1 {
             SHOWN_LINES
         } else {
             usize::MAX
         };
-        let last_lines = || -> Result<String, Error> {
-            let work_failure = outcome.work_failure.map(work::describe_failure).transpose()?;
-            let lines = outcome.output.into_quote(shown_lines)?;
-            Ok(lines + &work_failure.map_or(String::new(), |text| format!("\n{text}")))
-        };
-        let details = || {
-            let options = self.options.iter().map(String::as_str);
-            let options = Vec::from_iter(["--incident", incident].into_iter().chain(options));
-            let report = Reporter::default().report(world);
-            (
-                runs.command_line("drill", &options),
-                report.unwrap_or_else(|error| error.to_string()),
-            )
-        };
-        let has_exited_with_error = outcome.has_exited_with_error && !drill.is_of_service();
-        let (row, lines) = match outcome.failure.or_else(|| world.drill_failure()) {
-            Some(failure) => (
-                drill.finished(world, Some(failure + &last_lines()?), details),
-                String::new(),
-            ),
-            None => match drill.finished(world, None, details) {
-                // The program may have given up with an error message, but exit code 0.
-                Some(row) if row.remedy.is_some() => (Some(row), last_lines()?),
-                row => (row, String::new()),
-            },
-        };
-        let Some(row) = row else { return Ok(()) };
-        if row.remedy.is_some() && (row.failure.is_some() || !lines.is_empty()) {
-            let text = format!("{row}{lines}\n");
-            if names_busy_port(&text) {
-                self.hint = Some(PORT_HINT);
-            }
-            show_progress("");
-            crate::eprint(&text);
-        } else if row.verdict == DrillVerdict::Failed && has_exited_with_error && world.drill_failure().is_none() {
-            self.hint = self.hint.or(Some(SUITE_HINT));
-        }
+        // Counting lost writes takes a while, during which this thread has to notice the ends of the other runs.
+        let (hint, drill) = blocking(move || (add_row(&mut drill, outcome, repeat, shown_lines), drill)).await?;
+        self.drill = Some(drill);
+        self.hint = self.hint.or(hint?);
         Ok(())
     }
 
@@ -214,6 +186,47 @@ impl Session {
             ));
         }
     }
+}
+
+/// Judges a run, and prints the output of one that has no verdict. Returns the advice for a stumble that it suggests.
+fn add_row(
+    drill: &mut Drill,
+    outcome: Outcome,
+    repeat: String,
+    shown_lines: usize,
+) -> Result<Option<&'static str>, Error> {
+    let world = &outcome.world;
+    let last_lines = || -> Result<String, Error> {
+        let work_failure = outcome.work_failure.map(work::describe_failure).transpose()?;
+        let lines = outcome.output.into_quote(shown_lines)?;
+        Ok(lines + &work_failure.map_or(String::new(), |text| format!("\n{text}")))
+    };
+    let details = || {
+        let report = Reporter::default().report(world);
+        (repeat, report.unwrap_or_else(|error| error.to_string()))
+    };
+    let is_like_suite = outcome.has_exited_with_error && !drill.is_of_service() && world.drill_failure().is_none();
+    let (row, lines) = match outcome.failure.or_else(|| world.drill_failure()) {
+        Some(failure) => (
+            drill.finished(world, Some(failure + &last_lines()?), details),
+            String::new(),
+        ),
+        None => match drill.finished(world, None, details) {
+            // The program may have given up with an error message, but exit code 0.
+            Some(row) if row.remedy.is_some() => (Some(row), last_lines()?),
+            row => (row, String::new()),
+        },
+    };
+    Ok(match row {
+        Some(row) if row.verdict == DrillVerdict::Failed => is_like_suite.then_some(SUITE_HINT),
+        Some(row) if row.failure.is_some() || !lines.is_empty() => {
+            let text = format!("{row}{lines}\n");
+            show_progress("");
+            crate::eprint(&text);
+            names_busy_port(&text).then_some(PORT_HINT)
+        }
+        _ => None,
+    })
 }
 
 /// Returns whether a program's output has the system's error for a port that is taken.

@@ -37,7 +37,12 @@ def install(packages):
         with tempfile.TemporaryDirectory(dir=folder.parent) as temporary:
             staged = Path(temporary, "packages")
             subprocess.run([*(pip if is_python else npm), staged, *packages.split()], check=True)
-            staged.rename(folder)
+            try:
+                staged.rename(folder)
+            except OSError:
+                # Another test may have installed the same pins meanwhile.
+                if not folder.exists():
+                    raise
     return {"PYTHONPATH": str(folder)} if is_python else {"NODE_PATH": str(folder / "node_modules")}
 
 

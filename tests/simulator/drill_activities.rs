@@ -197,12 +197,15 @@ fn activities_are_told_apart_by_command_and_shape_and_exclude_the_start_and_the_
         correct("SUBSCRIBE news"),
         correct("BLPOP jobs 0"),
         correct("PING"),
+        correct("EVAL return 1 queue"),
+        correct("EVAL return; 1 queue"),
         correct("SET config 1").during(0, 2 * SECOND),
         correct("LLEN results").during(28 * SECOND, FOR_EVER),
     ];
     assert_eq!(
         plan(System::Redis, &clients, 30).activities().join(", "),
-        "BLPOP jobs, DEL lock, GET user:*, INCR *:hits, SET celery-task-meta-*, SET job:*:log, SUBSCRIBE news"
+        "BLPOP jobs, DEL lock, GET user:*, INCR *:hits, SET celery-task-meta-*, SET job:*:log, SUBSCRIBE news, \
+         the script 63143b queue, the script 8ed852 queue"
     );
 }
 

@@ -141,11 +141,9 @@ fn a_failure_after_a_recovery_names_a_lost_write() {
     let (_, world) = drill(System::Sentinel, 1, &["split-brain"], 30, OnError::NextMachine);
     let failure = world.run_failure(0, true);
     let row = Drill::new(&world).unwrap().finished(&world, failure, Default::default);
-    let expected = format!(
-        "worked again, but failed; one lost write is {}",
-        world.findings().lost[0]
-    );
-    assert_eq!(row.unwrap().explanation, expected);
+    let row = row.unwrap();
+    assert_eq!(row.explanation, "worked again, but failed");
+    assert!(row.failure.unwrap().ends_with(&world.findings().lost[0]));
 }
 
 #[test]
@@ -311,7 +309,27 @@ fn a_drill_reports_repeated_noscript_errors_as_the_cause() {
             send(world, link, &format!("EVALSHA {} 0\r\n", hash[5..].trim()));
         }
     });
-    assert_eq!(row.explanation, "EVAL(SHA) got NOSCRIPT from machine 1 until the end");
+    assert_eq!(
+        row.explanation,
+        "the script 63143b got NOSCRIPT from machine 1 until the end"
+    );
+}
+
+#[test]
+fn a_blocking_read_that_is_refused_at_once_has_not_worked() {
+    let row = row_of(System::Redis, "restart", |world| {
+        let link = world.connect("1").unwrap();
+        send(world, link, "BLPOP jobs 0\r\n");
+        world.serve_guests(3 * SECOND, 0);
+        world.disconnect(link).unwrap();
+        let link = world.connect("1").unwrap();
+        send(world, link, "BLPOP jobs 0\r\n");
+        world.serve_guests(30 * SECOND, 0);
+    });
+    assert_eq!(
+        row.explanation,
+        "BLPOP jobs got LOADING from machine 1, and did not work again"
+    );
 }
 
 #[test]

@@ -8,12 +8,15 @@ use core::fmt;
 use quorate::collections::SharedSort;
 
 use super::report::how_to_watch;
+use super::run::MAX_IDLE;
+use super::search::count_writes;
 use super::standing::{Standing, standings};
 use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::guests::activities::name::WATCH;
 use crate::guests::activities::progress::{LastProblem, Problem};
 use crate::guests::activities::trial::Trial;
 use crate::guests::incident_steps::{COMPACTION, SLOT_MOVE};
+use crate::guests::journal::Findings;
 use crate::guests::system::System;
 use crate::world::World;
 
@@ -114,9 +117,9 @@ impl World {
             standings,
             end,
         };
-        let (lost, repeated) = (self.engine.guests.system? != System::Etcd)
-            .then(|| self.write_counts())
-            .unzip();
+        let findings = (self.engine.guests.system? != System::Etcd).then(|| self.findings());
+        let (lost, repeated) = findings.as_ref().map(count_writes).unzip();
+        let example = findings.as_ref().map_or(String::new(), first_harm);
         let mut row = DrillRow {
             incident: trial.incident,
             verdict: DrillVerdict::Inconclusive,
@@ -124,7 +127,7 @@ impl World {
             lost,
             repeated,
             explanation: String::new(),
-            failure: failure.or_else(|| self.drill_failure()),
+            failure: failure.or_else(|| self.drill_failure()).map(|text| text + &example),
             repeat: None,
             report: None,
             applies: true,
@@ -147,6 +150,15 @@ impl World {
             }
         }
         Some(row)
+    }
+}
+
+/// Returns a line that names a lost or repeated write, or nothing.
+fn first_harm(findings: &Findings) -> String {
+    match (findings.lost.first(), findings.repeated.first()) {
+        (Some(write), _) => format!("\nfirst lost write: {write}"),
+        (_, Some(write)) => format!("\nfirst repeated write: {write}"),
+        _ => String::new(),
     }
 }
 
@@ -173,7 +185,7 @@ impl Run<'_> {
             };
         }
         let is_overloaded = trial.longest_stall >= HARMFUL_STALL;
-        let is_proven = || self.world.overdue_activity(super::run::MAX_IDLE).is_some();
+        let is_proven = || self.world.overdue_activity(MAX_IDLE).is_some();
         if has_failed && (!is_overloaded || is_proven()) {
             return Judgement::Failed(self.explain_failure());
         }
@@ -253,7 +265,7 @@ impl Run<'_> {
 
     fn explain_failure(&self) -> String {
         let broken = Vec::from_iter(self.standings.iter().filter(|standing| !standing.is_working()));
-        let overdue = self.world.overdue_activity(super::run::MAX_IDLE);
+        let overdue = self.world.overdue_activity(MAX_IDLE);
         let mut text = match (overdue, broken.first()) {
             (Some((standing, _)), _) => {
                 let mut others = Vec::from_iter(broken.iter().map(|other| other.name()));
@@ -263,7 +275,7 @@ impl Run<'_> {
                     false => format!("{}; also stopped: {}", standing.describe(self.end), list(&others)),
                 }
             }
-            (None, None) if !self.standings.is_empty() => return self.explain_own_failure(),
+            (None, None) if !self.standings.is_empty() => return "worked again, but failed".into(),
             (None, standing) => return self.explain_early_end(standing.copied()),
         };
         text += match self.world.engine.guests.system {
@@ -272,15 +284,6 @@ impl Run<'_> {
             _ => "",
         };
         text
-    }
-
-    fn explain_own_failure(&self) -> String {
-        let found = self.world.findings();
-        match (found.lost.first(), found.repeated.first()) {
-            (Some(write), _) => format!("worked again, but failed; one lost write is {write}"),
-            (_, Some(write)) => format!("worked again, but failed; one repeated write is {write}"),
-            _ => "worked again, but failed".into(),
-        }
     }
 
     fn explain_early_end(&self, broken: Option<&Standing<'_>>) -> String {

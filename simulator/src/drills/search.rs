@@ -9,6 +9,7 @@ use quorate::collections::{SharedSort, SortedMap};
 
 use super::faults::Fault;
 use crate::base::time::{SECOND, Time};
+use crate::guests::journal::Findings;
 use crate::guests::schedule::Plan;
 use crate::world::World;
 
@@ -277,6 +278,11 @@ impl FaultSearch {
     }
 }
 
+pub(super) fn count_writes(findings: &Findings) -> (usize, usize) {
+    let lost = findings.lost.len() + findings.also_lost as usize;
+    (lost, findings.repeated.len())
+}
+
 /// Returns the failure of a strict run with these [counts](World::write_counts), unless both are zero.
 fn describe_write_counts((lost, repeated): (usize, usize)) -> Option<String> {
     (lost + repeated > 0).then(|| format!("writes: {lost} lost, {repeated} repeated"))
@@ -306,11 +312,7 @@ impl World {
 
     /// Returns the numbers of [lost](crate::Findings::lost) and of [repeated](crate::Findings::repeated) writes.
     pub fn write_counts(&self) -> (usize, usize) {
-        let findings = self.findings();
-        (
-            findings.lost.len() + findings.also_lost as usize,
-            findings.repeated.len(),
-        )
+        count_writes(&self.findings())
     }
 
     /// Returns why a test fails although its program has not: an action that it planned can never work. If

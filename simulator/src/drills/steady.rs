@@ -11,8 +11,10 @@ use crate::guests::activities::name::{Name, WORK};
 use crate::guests::activities::trial::{FREQUENT, SLACK, Steady};
 use crate::guests::targets::Purpose;
 
-/// With more shapes than these, a command's keys are told apart only by their first part, and then not at all.
+/// With more shapes than these behind one first part, a command's keys are told apart only by that part.
 const MAX_SHAPES: usize = 12;
+/// With more than these left, they are not told apart at all.
+const MAX_PREFIXES: usize = 40;
 /// An activity, an error or a slot recurs if it is seen this often.
 const MIN_RECURRENCES: u64 = 3;
 
@@ -34,8 +36,8 @@ impl Probe {
     pub(super) fn new(activities: &Activities, now: Time) -> Option<Self> {
         let scale = activities.scale?;
         let mut histories = Vec::from_iter(activities.histories.iter().filter(|it| it.count > 0).cloned());
-        coarsen(&mut histories, Name::with_prefix);
-        coarsen(&mut histories, Name::with_any_key);
+        coarsen(&mut histories, Name::with_prefix, MAX_SHAPES);
+        coarsen(&mut histories, Name::with_any_key, MAX_PREFIXES);
         let mut groups: SortedMap<Name, Group> = SortedMap::new();
         for history in histories {
             match groups.get_mut(&history.name) {
@@ -170,18 +172,18 @@ impl Group {
     }
 }
 
-/// Renames the histories of which too many have the same `wider` name.
-fn coarsen(histories: &mut [History], wider: fn(&Name) -> Name) {
+/// Renames the histories of which more than `most` have the same `wider` name.
+fn coarsen(histories: &mut [History], wider: fn(&Name) -> Name, most: usize) {
     let mut members: SortedMap<Name, Vec<Name>> = SortedMap::new();
     for history in &*histories {
         let names = members.entry(wider(&history.name)).or_default();
-        if names.len() <= MAX_SHAPES && !names.contains(&history.name) {
+        if names.len() <= most && !names.contains(&history.name) {
             names.push(history.name.clone());
         }
     }
     for history in histories {
         let name = wider(&history.name);
-        if members.get(&name).is_some_and(|names| names.len() > MAX_SHAPES) {
+        if members.get(&name).is_some_and(|names| names.len() > most) {
             history.name = name;
         }
     }

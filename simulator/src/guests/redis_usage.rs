@@ -113,20 +113,25 @@ pub(super) fn note_command(
         guest.shared.activities.note_lookup();
         return None;
     }
-    let channel = || argv.get(1).map_or(&[][..], |channel| channel);
-    match name {
-        _ if purpose == Purpose::Handshake || name.ends_with("unsubscribe") => None,
-        "ssubscribe" | "spublish" => {
-            guest.note_request(Name::new(name, channel()), Purpose::Data, slot_of(channel(), guest))
-        }
-        "subscribe" | "psubscribe" | "publish" => guest.note_request(Name::new(name, channel()), Purpose::Data, None),
-        "scan" | "keys" | "dbsize" | "randomkey" => guest.note_request(Name::new(name, &[]), Purpose::Data, None),
-        _ => {
-            // A client may send a script's text once, and its hash after that.
-            let command = if name.starts_with("eval") { "eval(sha)" } else { name };
-            guest.note_request(Name::new(command, key.map_or(&[], |key| key)), purpose, slot)
-        }
+    if purpose == Purpose::Handshake || name.ends_with("unsubscribe") {
+        return None;
     }
+    let key = key.map_or(&[][..], |key| key);
+    let first = argv.get(1).map_or(&[][..], |word| word);
+    let (activity, purpose, slot) = match name {
+        "ssubscribe" | "spublish" => (Name::new(name, first), Purpose::Data, slot_of(first, guest)),
+        "subscribe" | "psubscribe" | "publish" => (Name::new(name, first), Purpose::Data, None),
+        "scan" | "keys" | "dbsize" | "randomkey" => (Name::new(name, &[]), Purpose::Data, None),
+        #[cfg(feature = "lua")]
+        "eval" | "eval_ro" => (
+            Name::of_script(crate::redis::sha1_hex(first).as_bytes(), key),
+            purpose,
+            slot,
+        ),
+        "evalsha" | "evalsha_ro" => (Name::of_script(first, key), purpose, slot),
+        _ => (Name::new(name, key), purpose, slot),
+    };
+    guest.note_request(activity, purpose, slot)
 }
 
 /// Opens or closes a subscription, if the value confirms that.

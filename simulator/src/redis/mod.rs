@@ -35,6 +35,8 @@ use crate::base::time::Time;
 use crate::scene::effects::Effects;
 pub(crate) use data::{Data, KeyChange};
 pub(crate) use keyspace::encode_reply;
+#[cfg(feature = "lua")]
+pub(crate) use lua::sha1_hex;
 use payload::{Body, Payload};
 pub(crate) use questions::{answer, undone};
 #[cfg(feature = "all-kinds")]

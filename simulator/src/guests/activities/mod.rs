@@ -46,8 +46,8 @@ pub(crate) struct Activities {
     pub(crate) scale: Option<Scale>,
     /// By their connection, and a token that tells them apart on it.
     listeners: SortedMap<(u64, Vec<u8>), Listener>,
-    /// The number of `listeners` for each activity and machine. None is 0.
-    listener_counts: SortedMap<(usize, u64), u64>,
+    /// For each activity and machine that has `listeners`: their number, and since when it has had some.
+    listener_counts: SortedMap<(usize, u64), (u64, Time)>,
     next_sample: Time,
     /// When the drill decided to stop the program. Nothing counts after that.
     pub(crate) stopped_at: Option<Time>,
@@ -165,7 +165,7 @@ impl Activities {
         history.listeners += 1;
         history.most_listeners = history.most_listeners.max(history.listeners);
         history.last_opened = now;
-        *self.listener_counts.entry((ticket.id, node)).or_default() += 1;
+        self.listener_counts.entry((ticket.id, node)).or_insert((0, now)).0 += 1;
         let listener = Listener {
             id: ticket.id,
             node,
@@ -183,7 +183,7 @@ impl Activities {
         if is_answered {
             history.longest_wait = history.longest_wait.max(now - opened_at);
         }
-        let count = self.listener_counts.get_mut(&(id, node))?;
+        let (count, _) = self.listener_counts.get_mut(&(id, node))?;
         *count -= 1;
         if *count == 0 {
             self.listener_counts.remove(&(id, node));
@@ -207,14 +207,19 @@ impl Activities {
     /// Counts a success for each activity that listens on a machine other than the `unusable` ones.
     pub(crate) fn sample_listeners(&mut self, unusable: &[u64], now: Time) {
         self.next_sample = now + SAMPLE_PERIOD;
-        for (id, node) in Vec::from_iter(self.listener_counts.keys().copied()) {
+        // A blocking read that has just been sent may yet be refused.
+        let settled = self
+            .listener_counts
+            .iter()
+            .filter(|(_, (_, since))| now - since >= SAMPLE_PERIOD / 2);
+        for (id, node) in Vec::from_iter(settled.map(|(key, _)| *key)) {
             if unusable.contains(&node) {
                 continue;
             }
             let lost = unusable
                 .iter()
                 .filter_map(|node| self.listener_counts.get(&(id, *node)));
-            let usable = self.histories[id].listeners - lost.sum::<u64>();
+            let usable = self.histories[id].listeners - lost.map(|(count, _)| count).sum::<u64>();
             self.count_success(Ticket { id, slot: None }, Some(usable), node, now);
         }
     }

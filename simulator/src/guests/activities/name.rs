@@ -11,6 +11,7 @@ pub(crate) const WORK: &str = "the work command";
 pub(crate) const WATCH: &str = "Watch";
 
 const SEPARATORS: [char; 7] = [':', '/', '.', '|', '{', '}', ' '];
+const HASH_DIGITS: usize = 6;
 const MAX_SHAPE_BYTES: usize = 60;
 /// A part of this length with letters of both cases is taken for a random ID.
 const MIN_ID_LENGTH: usize = 16;
@@ -26,6 +27,18 @@ pub(crate) struct Name {
 impl Name {
     pub(crate) fn new(command: &'static str, key: &[u8]) -> Self {
         let shape = shape_of(key);
+        Self { command, shape }
+    }
+
+    /// Names a script by the start of its hash, since a client may send its text once and its hash after that.
+    pub(crate) fn of_script(hash: &[u8], key: &[u8]) -> Self {
+        let digits = hash.iter().take(HASH_DIGITS).filter(|digit| digit.is_ascii_hexdigit());
+        let mut shape = String::from_iter(digits.map(|digit| char::from(digit.to_ascii_lowercase())));
+        if !key.is_empty() {
+            shape += " ";
+            shape += &shape_of(key);
+        }
+        let command = "the script";
         Self { command, shape }
     }
 

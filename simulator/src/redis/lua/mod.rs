@@ -92,7 +92,7 @@ pub(super) fn run(invocation: &Invocation<'_>, settings: &mut Settings, host: &m
 }
 
 /// Returns the SHA-1 digest of `bytes` in lower-case hexadecimal.
-pub(super) fn sha1_hex(bytes: &[u8]) -> String {
+pub(crate) fn sha1_hex(bytes: &[u8]) -> String {
     format!("{}", Sha1::from(bytes).digest())
 }
 
