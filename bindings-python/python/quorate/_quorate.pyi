@@ -991,9 +991,9 @@ class Drill:
         Judges a run. Returns its row as JSON, and as text. `report` is called if it has failed.
         """
     @staticmethod
-    def select(system: str, names: SupportsGetItem[int, str]) -> list[str]:
+    def select(system: str, names: SupportsGetItem[int, str], skipped: SupportsGetItem[int, str]) -> list[str]:
         """
-        Checks the names of incidents, and returns them in order. No name selects all.
+        Checks the names of incidents, and returns them in order, without the skipped ones. No name selects all.
         """
     def summary(self, /) -> tuple[str, str]:
         """
