@@ -34,6 +34,8 @@ IGNORES_SUNSUBSCRIBE = "the server's SUNSUBSCRIBE does not refresh the slots, so
 SAME_MAP = "until 5.10.1, it subscribes again only if the slot map has changed"
 WRONG_EVENT = "a connection emits `sharded-channel-moved`, but the cluster listens for `server-sunsubscribe`"
 WRITES_RESET_TIMEOUT = "each write restarts `socketTimeout`, and pings have no deadline"
+NO_READ_TIMEOUT = "reads have no deadline, so it keeps a silent connection"
+ONE_ADDRESS = "the client takes only one address"
 DETECTOR_RACE = "ioredis' `failoverDetector` ends a connection for good if `+switch-master` arrives during a master lookup"
 
 FIRST_SET = [
@@ -44,7 +46,7 @@ FIRST_SET = [
         "kombu==5.3.7",
         "kombu==5.4.0",
         "celery==5.4.0 redis==5.0.4",
-        found_by=("long-outage",),
+        found_by=("restart",),
         other_bugs={"half-open": "an idle worker's BRPOP has no deadline"},
     ),
     Pair(
@@ -93,6 +95,7 @@ FIRST_SET = [
         "bullmq@1.40.4",
         "ioredis@4.28.5",
         found_by=("demotion",),
+        other_bugs={"proxy-outage": "ioredis forgets the BRPOPLPUSH to resend if a connection closes during its ready check"},
     ),
     Pair(
         "https://github.com/redis/node-redis/issues/3127",
@@ -113,6 +116,7 @@ FIRST_SET = [
         other_bugs={
             "full-restart": SAME_MAP,
             "long-outage": SAME_MAP,
+            "proxy-outage": SAME_MAP,
             "slot-move": IGNORES_SUNSUBSCRIBE,
             "planned-failover": IGNORES_SUNSUBSCRIBE,
             "split-brain": IGNORES_SUNSUBSCRIBE,
@@ -196,6 +200,7 @@ THIRD_SET = [
         "python-socketio==1.8.4",
         "python-socketio==1.9.0",
         "redis==2.10.6 python-engineio==2.3.2",
+        other_bugs={"half-open": NO_READ_TIMEOUT},
     ),
     Pair(
         "https://github.com/redis/node-redis/issues/1764",
@@ -203,6 +208,7 @@ THIRD_SET = [
         "node_redis_subscriber.mjs",
         "@node-redis/client@1.0.0",
         "@node-redis/client@1.0.1",
+        other_bugs={"half-open": NO_READ_TIMEOUT},
     ),
     Pair(
         "https://github.com/redis/ioredis/pull/1497",
@@ -210,6 +216,7 @@ THIRD_SET = [
         "ioredis_script.mjs",
         "ioredis@4.28.4",
         "ioredis@4.28.5",
+        other_bugs={"half-open": NO_READ_TIMEOUT},
     ),
     Pair(
         "https://github.com/redis/redis-py/issues/1345",
@@ -224,6 +231,7 @@ THIRD_SET = [
         "coredis_subscriber.py",
         "coredis==4.10.3",
         "coredis==4.11.1",
+        other_bugs={"half-open": "the subscriber sends no pings, and each `get_message` restarts `stream_timeout`"},
     ),
     Pair(
         "https://github.com/redis/node-redis/pull/3395",
@@ -231,6 +239,7 @@ THIRD_SET = [
         "node_redis_transaction.mjs",
         "@redis/client@6.2.0",
         "@redis/client@6.2.1",
+        other_bugs=dict.fromkeys(["half-open", "master-silent"], WRITES_RESET_TIMEOUT),
     ),
     Pair(
         "https://github.com/kragniz/python-etcd3/pull/377",
@@ -239,5 +248,11 @@ THIRD_SET = [
         "etcd3==0.7.0",
         "etcd3==0.8.0",
         GRPC,
+        other_bugs={
+            "leader-dies": ONE_ADDRESS,
+            "leader-silent": ONE_ADDRESS,
+            "new-address": ONE_ADDRESS,
+            "half-open": "gRPC sends no pings by default and keeps its connection after timeouts, and a watch has no deadline",
+        },
     ),
 ]
