@@ -282,6 +282,7 @@ async fn explain_waiting(listener: &Listener, work: Option<&Work>) -> Infallible
         let failure = work.and_then(Work::take_failure).map(crate::work::describe_failure);
         let hint = match failure {
             Some(Ok(failure)) => failure,
+            _ if work.is_some() && is_served => "--work has not succeeded often enough yet.".into(),
             _ if work.is_some() => ADDRESS_HINT.into(),
             _ if is_served => WORK_HINT.into(),
             _ => format!("{WORK_HINT}\n{ADDRESS_HINT}"),

@@ -1,6 +1,7 @@
 //! The states of `saved/checksummed`, which the tests of all four languages open and save again.
 #![cfg(feature = "serde")]
 
+use quorate::cluster::bus::NodeId;
 use quorate::cluster::{Router, ShardSubscriptions, node};
 use quorate::raft;
 use quorate::replication::{Ledger, Server};
@@ -166,10 +167,10 @@ fn the_samples_with_default_settings_are_those_of_today() {
     config
         .masters
         .push(sentinel::MasterConfig::new("m1", "10.0.0.1", 6379, 2));
-    let node = node::Node::new(node::Config::new(name.parse().unwrap(), 7000, 1), 0);
+    let node = node::Node::new(node::Config::new(NodeId::parse(&name).unwrap(), 7000, 1), 0);
     let raft_node = raft::Node::new(raft::Config::new(1, 1), raft::Stored::group(&[1]));
     for (kind, state) in [
-        ("node", node.unwrap().state()),
+        ("node", Saved::state(&node.unwrap())),
         ("raft_node", raft_node.unwrap().state()),
         ("sentinel", Framed::new(Sentinel::new(config, &[], 0).unwrap()).state()),
         ("server", Server::new(Default::default(), 0).unwrap().state()),

@@ -257,6 +257,19 @@ fn an_activity_that_stops_soon_after_its_recovery_fails() {
 }
 
 #[test]
+fn an_activity_that_has_only_slowed_down_is_not_called_stopped() {
+    let dead = client("SUBSCRIBE news", Habit::GiveUp);
+    let mut drill = plan(System::Sentinel, &[dead.clone(), correct("INCR n")], 30);
+    let slowed = correct("INCR n").during(14 * SECOND, FOR_EVER).every(9 * SECOND);
+    let clients = [dead, correct("INCR n").during(0, 3 * SECOND), slowed];
+    let row = judge(&mut drill, System::Sentinel, "idle-restart", &clients, 30);
+    assert!(
+        row.verdict == DrillVerdict::Failed && !row.explanation.contains("INCR"),
+        "{row}"
+    );
+}
+
+#[test]
 fn a_service_is_stopped_soon_after_it_has_recovered() {
     let clients = [correct("INCR n"), correct("SUBSCRIBE news")];
     for incident in ["master-dies", "idle-restart", "proxy-outage", "demotion"] {
@@ -366,6 +379,42 @@ fn a_service_that_exits_without_an_error_has_failed() {
     let row = drill.finished(&world, None, Default::default).unwrap();
     assert_eq!(row.verdict, DrillVerdict::Failed);
     assert!(row.failure.unwrap().contains("exited with the code 0"));
+}
+
+#[test]
+fn work_that_never_succeeds_is_not_ignored() {
+    let mut probe = started(System::Sentinel, 1);
+    run(&mut probe, &[correct("BLPOP jobs 0")], 30 * SECOND, |world| {
+        world.drill_work_started();
+        world.drill_work_finished(false);
+        assert!(!world.drill_sees_service(SECOND));
+        false
+    });
+    assert!(Drill::new(&probe).unwrap_err().contains("work command"));
+}
+
+#[test]
+fn rare_requests_for_changing_keys_are_judged_on_the_shard_that_is_hit() {
+    let [mut probe, mut world] = [1, 1].map(|seed| started(System::Cluster, seed));
+    run(
+        &mut probe,
+        &[correct("SET k:# 1").every(2 * SECOND)],
+        30 * SECOND,
+        |_| false,
+    );
+    probe.drill_stop();
+    let mut drill = Drill::new(&probe).unwrap();
+    drill.plan(&mut world, "master-dies").unwrap();
+    // It knows the first masters, and never learns of another.
+    for number in 0..100 {
+        let key = format!("k:{number}");
+        let master = 1 + u64::from(quorate::cluster::key_slot(key.as_bytes())) * 3 / 16_384;
+        let link = world.connect(&master.to_string()).unwrap();
+        world.write(link, format!("SET {key} 1\r\n").as_bytes()).unwrap();
+        world.serve_guests(2 * SECOND, 0);
+    }
+    let row = drill.finished(&world, None, Default::default).unwrap();
+    assert_failed(&row, "SET k:* on shard");
 }
 
 #[test]

@@ -53,8 +53,8 @@ impl Drill {
         if steady.iter().all(is_work) {
             return Err("the program did not keep using the servers".into());
         }
-        if steady.iter().any(|it| is_work(it) && !it.usual_errors.is_empty()) {
-            return Err(format!("{WORK} keeps failing now and then, even without faults"));
+        if activities.has_work && !steady.iter().any(|it| is_work(it) && it.usual_errors.is_empty()) {
+            return Err(format!("{WORK} does not succeed steadily, even without faults"));
         }
         let aim = Arc::new(Aim { steady, service_time });
         Ok(Self { aim, rows: Vec::new() })

@@ -268,7 +268,9 @@ impl Run<'_> {
         let overdue = self.world.overdue_activity(MAX_IDLE);
         let mut text = match (overdue, broken.first()) {
             (Some((standing, _)), _) => {
-                let mut others = Vec::from_iter(broken.iter().map(|other| other.name()));
+                // An activity that has only slowed down has not stopped.
+                let stopped = broken.iter().filter(|other| other.overdue(MAX_IDLE).is_some());
+                let mut others = Vec::from_iter(stopped.map(|other| other.name()));
                 others.retain(|name| *name != standing.name());
                 match others.is_empty() {
                     true => standing.describe(self.end),

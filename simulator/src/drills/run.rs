@@ -51,12 +51,17 @@ impl World {
     }
 
     /// Returns whether the run without faults has shown a service: a program that has steady activities, and is still
-    /// at them after `observation`.
+    /// at them after `observation`. If it is given work, that must be one of them.
     pub fn drill_sees_service(&self, observation: Time) -> bool {
-        let Some(probe) = Probe::new(&self.engine.guests.shared.activities, self.now()) else {
+        let activities = &self.engine.guests.shared.activities;
+        let Some(probe) = Probe::new(activities, self.now()) else {
             return false;
         };
-        let ages = Vec::from_iter(probe.ongoing().iter().map(|group| self.now() - group.total.first));
+        let ongoing = probe.ongoing();
+        if activities.has_work && ongoing.iter().all(|group| group.total.name.command != WORK) {
+            return false;
+        }
+        let ages = Vec::from_iter(ongoing.iter().map(|group| self.now() - group.total.first));
         // An activity that has just begun may be followed by others.
         ages.iter().any(|age| *age >= observation) && ages.iter().all(|age| *age >= observation.min(CONFIRMATION))
     }
@@ -85,7 +90,9 @@ impl World {
     /// Notes the start of the command that gives a service work. Returns false if it must wait, because the incident
     /// needs the service idle.
     pub fn drill_work_started(&mut self) -> bool {
-        let Some(trial) = &mut self.engine.guests.shared.activities.trial else {
+        let activities = &mut self.engine.guests.shared.activities;
+        activities.has_work = true;
+        let Some(trial) = &mut activities.trial else {
             return true;
         };
         let is_pending = trial.due_at.is_some() && trial.ready_at.is_none() && trial.error.is_none();

@@ -99,19 +99,24 @@ impl Probe {
     }
 
     pub(super) fn describe(&self, Group { total, shards }: &Group) -> Steady {
-        let is_frequent = |shard: &&History| {
+        let buckets = |history: &History| u64::from(history.buckets.count_ones());
+        let recurs = |shard: &&History| {
             shard.shard != 0
-                && u64::from(shard.buckets.count_ones()) >= FREQUENT.min(total.buckets.count_ones().into())
+                && buckets(shard) >= MIN_RECURRENCES.min(buckets(total))
                 && shard.duration() >= total.duration() / 4
         };
-        let frequent = Vec::from_iter(shards.iter().filter(is_frequent));
-        let shard_gaps = frequent.iter().map(|shard| self.gap(shard));
+        let used = Vec::from_iter(shards.iter().filter(recurs));
+        // Keys reach a shard at random, so a few gaps say little about the next one.
+        let shard_gaps = used.iter().map(|shard| match buckets(shard) {
+            count if count < FREQUENT && count < buckets(total) => self.gap(shard).max(2 * total.duration() / count),
+            _ => self.gap(shard),
+        });
         let gap = shard_gaps.max().unwrap_or(self.gap(total));
         let is_settled = |time: Time| time + total.duration() / 4 <= total.last;
         let keeps_listeners = total.most_listeners > 0
             && is_settled(total.last_opened)
             && total.first_closed.is_none_or(|closed| closed + SLACK >= total.last);
-        let arrivals = frequent.iter().map(|shard| shard.first);
+        let arrivals = used.iter().map(|shard| shard.first);
         let complete_at = arrivals.chain(keeps_listeners.then_some(total.last_opened)).max();
         let usual_errors = total.errors.iter().filter(|(_, count)| *count >= MIN_RECURRENCES);
         let slot_recurs = total.slot_count >= MIN_RECURRENCES;
@@ -123,7 +128,7 @@ impl Probe {
             gap,
             wait: total.longest_wait,
             ends_early: self.ends_early(total),
-            shards: frequent.len(),
+            shards: used.len(),
             listeners: keeps_listeners.then_some(total.most_listeners),
             spread: complete_at.map_or(0, |at| at.saturating_sub(total.first)),
             // Twice the mean, since a key may be chosen at random.

@@ -49,6 +49,8 @@ pub(crate) struct Activities {
     /// For each activity and machine that has `listeners`: their number, and since when it has had some.
     listener_counts: SortedMap<(usize, u64), (u64, Time)>,
     next_sample: Time,
+    /// Whether a command gives the program work.
+    pub(crate) has_work: bool,
     /// When the drill decided to stop the program. Nothing counts after that.
     pub(crate) stopped_at: Option<Time>,
     /// `Some` in a drill's run with an incident. Only the steady activities have histories then.

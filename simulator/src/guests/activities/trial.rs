@@ -38,7 +38,7 @@ pub(crate) struct Steady {
     pub(crate) wait: Time,
     /// Whether it stops well before the program does.
     pub(crate) ends_early: bool,
-    /// The number of shards on which it is frequent. A run may use others, since keys may contain a process's ID.
+    /// The number of shards on which it recurs. A run may use others, since keys may contain a process's ID.
     pub(crate) shards: usize,
     /// Whether it keeps a fixed number of listeners open, and that number.
     pub(crate) listeners: Option<u64>,
@@ -215,14 +215,14 @@ impl Trial {
 
     /// Returns the master with the most activities. Of equal ones it is the first, on which clients rely most.
     fn busiest_master(&self) -> Option<u64> {
-        let shards = || self.progress.iter().map(|part| part.shard).filter(|shard| *shard != 0);
+        let counts = |part: &&Progress| part.shard != 0 && (part.is_required || self.started_at.is_none());
+        let shards = || self.progress.iter().filter(counts).map(|part| part.shard);
         shards().min_by_key(|shard| (core::cmp::Reverse(shards().filter(|it| it == shard).count()), *shard))
     }
 
     /// Fixes what each activity has to show after the incident.
     pub(crate) fn start(&mut self, histories: &[History], moves_slots: bool, now: Time) {
         self.started_at = Some(now);
-        self.master = self.busiest_master();
         // A warm-up may have used more shards than the steady work does.
         let mut ids = Vec::from_iter(0..self.progress.len());
         ids.shared_sort_by_key(|id| core::cmp::Reverse(self.progress[*id].last));
@@ -242,5 +242,6 @@ impl Trial {
                 self.slots.push(slot);
             }
         }
+        self.master = self.busiest_master();
     }
 }
