@@ -170,11 +170,19 @@ pub fn drill_start(probe: &mut RawWorld) {
     );
 }
 
-/// Plans the incident in the inbox, which `drill_select` has returned.
+/// Returns the number of runs that the incident in the inbox needs.
 #[wasm_bindgen]
-pub fn drill_plan(probe: &RawWorld, world: &mut RawWorld, len: usize) {
+pub fn drill_runs(probe: &RawWorld, len: usize) -> usize {
     text(len, |incident| {
-        probe.drill.as_ref()?.plan(&mut world.world, incident).ok()
+        probe.drill.as_ref().map_or(0, |drill| drill.runs(incident))
+    })
+}
+
+/// Plans a run of the incident in the inbox, which `drill_select` has returned.
+#[wasm_bindgen]
+pub fn drill_plan(probe: &RawWorld, world: &mut RawWorld, len: usize, index: usize) {
+    text(len, |incident| {
+        probe.drill.as_ref()?.plan_run(&mut world.world, incident, index).ok()
     });
 }
 
@@ -184,7 +192,7 @@ pub fn drill_hang(world: &RawWorld) {
     write_json(&world.world.drill_hang());
 }
 
-/// Writes a run's text and its row to the outbox. The inbox holds the call that repeats it, the path for its script,
+/// Judges a run, and writes to the outbox whether its row names a script. The inbox holds the call that repeats it, the path for its script,
 /// the Lab's address or nothing, and any failure, between NULs.
 #[wasm_bindgen]
 pub fn drill_finished(probe: &mut RawWorld, world: &RawWorld, len: usize) {
@@ -196,17 +204,15 @@ pub fn drill_finished(probe: &mut RawWorld, world: &RawWorld, len: usize) {
             .drill
             .as_mut()?
             .finished(&world.world, parts.next().map(String::from), details)?;
-        Some((row.to_string(), row))
+        Some(row.report.is_some())
     }));
 }
 
-/// Writes the verdict and the table to the outbox.
+/// Writes the verdict, the table, and each row with its text to the outbox.
 #[wasm_bindgen]
 pub fn drill_summary(probe: &RawWorld) {
-    write_json(
-        &probe
-            .drill
-            .as_ref()
-            .map(|drill| (drill.verdict().name(), drill.to_string())),
-    );
+    write_json(&probe.drill.as_ref().map(|drill| {
+        let rows = Vec::from_iter(drill.rows().iter().map(|row| (row, row.to_string())));
+        (drill.verdict().name(), drill.to_string(), rows)
+    }));
 }

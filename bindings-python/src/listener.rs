@@ -52,10 +52,10 @@ impl Listener {
         self.call(py, move |world| world.plan(after, &action))
     }
 
-    /// Plans an incident of a drill.
-    fn plan_incident(&self, py: Python<'_>, drill: &Drill, incident: String) -> PyResult<()> {
+    /// Plans the run of a drill's incident with this index.
+    fn plan_incident(&self, py: Python<'_>, drill: &Drill, incident: String, index: usize) -> PyResult<()> {
         let drill = drill.0.lock(py)?.clone();
-        self.call(py, move |world| drill.plan(world, &incident))
+        self.call(py, move |world| drill.plan_run(world, &incident, index))
     }
 
     /// Returns the reason to end a drill's run, if its program hangs.

@@ -110,10 +110,16 @@ impl Drill {
         Ok((serde_json::json!(row).to_string(), row.to_string()))
     }
 
-    /// Returns the verdict and the table.
-    fn summary(&self, py: Python<'_>) -> PyResult<(&'static str, String)> {
+    /// Returns the number of runs that an incident needs.
+    fn runs(&self, py: Python<'_>, incident: &str) -> PyResult<usize> {
+        Ok(self.0.lock(py)?.runs(incident))
+    }
+
+    /// Returns the verdict, the table, and the rows as JSON.
+    fn summary(&self, py: Python<'_>) -> PyResult<(&'static str, String, String)> {
         let drill = self.0.lock(py)?;
-        Ok((drill.verdict().name(), drill.to_string()))
+        let rows = serde_json::json!(drill.rows()).to_string();
+        Ok((drill.verdict().name(), drill.to_string(), rows))
     }
 }
 

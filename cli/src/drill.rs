@@ -35,6 +35,7 @@ struct Session {
     junit: Option<PathBuf>,
     /// `Some` once the run without faults has shown something to drill.
     drill: Option<Drill>,
+    runs_left: usize,
     /// The advice for a stumble that the runs suggest.
     hint: Option<&'static str>,
 }
@@ -58,6 +59,7 @@ pub(crate) async fn drill(arguments: arguments::Drill, signals: Signals) -> Resu
         is_json: arguments.json,
         junit: arguments.junit,
         drill: None,
+        runs_left: 0,
         hint: None,
     };
     // This finds a bad path at once, and leaves no earlier result behind.
@@ -93,19 +95,32 @@ impl Session {
             crate::eprint("drill: the command did not end, so each run stops it. If it ends later, raise --observe.");
         }
         self.drill = Some(plan.clone());
-        let mut waiting = (0..).zip(self.incidents.clone());
-        for done in 0..self.incidents.len() {
+        let indexed = |incident: &&'static str| {
+            let incident = *incident;
+            (0..plan.runs(incident)).map(move |index| (incident, index))
+        };
+        let planned = Vec::from_iter(self.incidents.iter().flat_map(indexed));
+        let mut waiting = (0..).zip(planned.iter().copied());
+        self.runs_left = planned.len();
+        while self.runs_left > 0 {
             let failed = self.drill.as_ref().map_or(0, |drill| drill.count(DrillVerdict::Failed));
-            let all = self.incidents.len();
-            show_progress(&format!("drill: {done} of {all} incidents are done, {failed} failed"));
+            let (done, all) = (planned.len() - self.runs_left, planned.len());
+            show_progress(&format!(
+                "drill: {done} of {all} runs are done, {failed} incidents failed"
+            ));
             while runs.has_room()
-                && let Some((id, incident)) = waiting.next()
+                && let Some((id, (incident, index))) = waiting.next()
             {
                 let plan = plan.clone();
-                runs.start(id, 1, Box::new(move |world| plan.plan(world, incident).map(|()| 0)));
+                runs.start(
+                    id,
+                    1,
+                    Box::new(move |world| plan.plan_run(world, incident, index).map(|()| 0)),
+                );
             }
             let outcome = runs.next().await?;
-            self.judge(outcome, runs).await?;
+            self.judge(planned[outcome.id as usize].0, outcome, runs).await?;
+            self.runs_left -= 1;
         }
         show_progress("");
         self.print_rows();
@@ -147,11 +162,11 @@ impl Session {
         write(self.junit.as_deref(), &junit::error(self.system, &error)).map(|()| exit)
     }
 
-    async fn judge(&mut self, outcome: Outcome, runs: &Runs) -> Result<(), Error> {
+    async fn judge(&mut self, incident: &str, outcome: Outcome, runs: &Runs) -> Result<(), Error> {
         let Some(mut drill) = self.drill.clone() else {
             return Ok(());
         };
-        let options = ["--incident", self.incidents[outcome.id as usize]].into_iter();
+        let options = ["--incident", incident].into_iter();
         let options = Vec::from_iter(options.chain(self.options.iter().map(String::as_str)));
         let repeat = runs.command_line("drill", &options);
         let shown_lines = if self.incidents.len() > 1 {
@@ -169,7 +184,7 @@ impl Session {
     /// Prints the finished rows. A drill that a signal has ended has not passed.
     fn print_rows(&self) {
         let Some(drill) = &self.drill else { return };
-        let missing = self.incidents.len() - drill.rows().len();
+        let missing = self.runs_left;
         let verdict = match drill.verdict() {
             DrillVerdict::Passed if missing > 0 => DrillVerdict::Inconclusive,
             verdict => verdict,
@@ -180,10 +195,7 @@ impl Session {
         }
         crate::print(&drill.to_string());
         if missing > 0 {
-            crate::print(&format!(
-                "interrupted: {missing} of {} incidents have no row",
-                self.incidents.len()
-            ));
+            crate::print(&format!("interrupted: {missing} runs were not finished"));
         }
     }
 }

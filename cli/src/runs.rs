@@ -289,7 +289,7 @@ async fn explain_waiting(listener: &Listener, work: Option<&Work>) -> Infallible
         };
         show_progress("");
         crate::eprint(&format!(
-            "drill: still waiting for the command to use the servers regularly\n{hint}"
+            "drill: still waiting for the command to use the servers regularly. A slow start is fine.\n{hint}"
         ));
     }
     std::future::pending().await

@@ -88,11 +88,8 @@ SERVICES = [
         "lock-holder",
         "etcd3@1.1.2",
         "etcd --env ETCD_HOSTS={{QUORATE_ADDRESSES}} -- node lock_holder.cjs",
-        races={
-            "half-open": "etcd3 reconnects a whole TTL after the last reply, which is too late unless a keep-alive"
-            " was in flight and renewed the lease",
-            "leader-silent": "etcd3 reconnects to a random member, and loses the lease if that is the silent one",
-        },
+        failures={"half-open": "etcd3 reconnects a whole TTL after the last reply, when the lease has expired"},
+        races={"leader-silent": "etcd3 reconnects to a random member, and loses the lease if that is the silent one"},
     ),
     Service(
         "flask-cluster",

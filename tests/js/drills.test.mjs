@@ -67,6 +67,17 @@ test("an incident that was not judged fails the drill and its subtest", async ()
   await assert.rejects(withDrill("redis", brief, options)(context), { name: "NoFaultsError", message: /^long-outage/ });
 });
 
+test("a cluster's incident is run for each shard with an activity, and has one row", async () => {
+  let runs = 0;
+  const scenario = async (servers) => {
+    runs += 1;
+    for (let count = 0; count < 30; count++, servers.advance("500ms"))
+      await Promise.all([send(servers.ports[0], "INCR b"), send(servers.ports[2], "INCR a")]);
+  };
+  const rows = await drill("cluster", scenario, { incidents: ["restart"] });
+  assert.deepEqual([runs, rows.map(({ verdict }) => verdict)], [3, ["passed"]]);
+});
+
 test("a storm reports a hang with its faults", async () => {
   const scenario = async (servers) => {
     await send(servers.port, "INCR n");

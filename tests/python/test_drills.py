@@ -137,6 +137,22 @@ def test_work(redis_cluster):
     assert "NoFaultsError: long-outage: ended during the incident" in done.stdout
 
 
+def test_an_incident_of_a_cluster_is_run_for_each_shard_with_an_activity_and_has_one_row():
+    runs = []
+
+    def scenario(servers):
+        runs.append(servers)
+        for _ in range(30):
+            for port, key in (servers.ports[0], b"b"), (servers.ports[2], b"a"):
+                with contextlib.suppress(OSError), socket.create_connection((servers.host, port)) as link:
+                    link.sendall(b"INCR %s\r\n" % key)
+                    link.recv(99)
+            servers.advance("500ms")
+
+    rows = drill("cluster", scenario, incidents=["restart"])
+    assert (len(runs), [row.verdict for row in rows]) == (3, ["passed"])
+
+
 def push(servers):
     with socket.create_connection((servers.host, servers.port), timeout=0.1) as link:
         link.sendall(b"RPUSH jobs 1\r\n")

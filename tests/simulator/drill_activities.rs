@@ -147,10 +147,18 @@ fn plan(system: System, clients: &[Client], seconds: Time) -> Drill {
 }
 
 fn judge(drill: &mut Drill, system: System, incident: &str, clients: &[Client], seconds: Time) -> DrillRow {
-    let mut world = started(system, 1);
-    drill.plan(&mut world, incident).unwrap();
-    run(&mut world, clients, seconds * SECOND, |_| false);
-    drill.finished(&world, None, Default::default).unwrap()
+    for index in 0..drill.runs(incident) {
+        let mut world = started(system, 1);
+        drill.plan_run(&mut world, incident, index).unwrap();
+        run(&mut world, clients, seconds * SECOND, |_| false);
+        drill.finished(&world, None, Default::default).unwrap();
+    }
+    drill
+        .rows()
+        .iter()
+        .find(|row| row.incident == incident)
+        .unwrap()
+        .clone()
 }
 
 /// Drills a program that ends after `seconds`.
@@ -316,6 +324,24 @@ fn keys_on_other_shards_do_not_hide_one_that_is_lost() {
 }
 
 #[test]
+fn an_incident_hits_each_shard_that_has_an_activity_of_its_own() {
+    for (broken, machine) in [("SET b 1", 1), ("SET c 1", 2), ("SET a 1", 3)] {
+        let stuck = Client {
+            machine,
+            ..client(broken, Habit::SameMachine)
+        };
+        let clients = [correct("INCR {a}n"), correct("INCR {b}n"), correct("GET {b}n"), stuck];
+        let mut drill = plan(System::Cluster, &clients, 30);
+        assert_failed(
+            &judge(&mut drill, System::Cluster, "master-dies", &clients, 30),
+            &broken[..5],
+        );
+        assert_eq!((drill.rows().len(), drill.runs("long-outage")), (1, 1));
+    }
+    assert_eq!(plan(System::Cluster, &[correct("SET k:# 1")], 30).runs("restart"), 1);
+}
+
+#[test]
 fn a_key_with_the_id_of_a_process_may_be_on_another_shard_in_each_run() {
     let mut drill = plan(System::Cluster, &[correct("SET worker:1 1")], 30);
     for request in ["SET worker:2 1", "SET worker:3 1", "SET worker:4 1"] {
@@ -379,6 +405,29 @@ fn a_service_that_exits_without_an_error_has_failed() {
     let row = drill.finished(&world, None, Default::default).unwrap();
     assert_eq!(row.verdict, DrillVerdict::Failed);
     assert!(row.failure.unwrap().contains("exited with the code 0"));
+}
+
+#[test]
+fn work_that_slows_down_and_fails_a_few_times_is_no_failure() {
+    let work = |world: &mut World, seconds: Time, succeeds: bool| {
+        world.drill_work_started();
+        run(
+            world,
+            &[correct("INCR n").every(FOR_EVER / 2)],
+            seconds * SECOND,
+            |_| false,
+        );
+        world.drill_work_finished(succeeds);
+    };
+    let [mut probe, mut world] = [1, 1].map(|seed| started(System::Sentinel, seed));
+    (0..20).for_each(|_| work(&mut probe, 1, true));
+    probe.drill_stop();
+    let mut drill = Drill::new(&probe).unwrap();
+    drill.plan(&mut world, "half-open").unwrap();
+    (0..12).for_each(|turn| work(&mut world, 1, turn != 8 && turn != 10));
+    (0..10).for_each(|_| work(&mut world, 9, true));
+    world.drill_stop();
+    assert_passed(&drill.finished(&world, None, Default::default).unwrap());
 }
 
 #[test]

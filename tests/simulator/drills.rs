@@ -119,7 +119,7 @@ fn a_program_that_hides_its_errors_fails_with_an_explanation() {
             System::Redis,
             "half-open",
             OnError::SameConnection,
-            "INCR bar did not reach a working server again",
+            "INCR bar did not reach a working server again; TCP keepalive has no effect here",
         ),
     ] {
         let (rows, mut world) = drill(system, 1, &[incident], 30, on_error);
@@ -329,6 +329,38 @@ fn a_blocking_read_that_is_refused_at_once_has_not_worked() {
     assert_eq!(
         row.explanation,
         "BLPOP jobs got LOADING from machine 1, and did not work again"
+    );
+}
+
+#[test]
+fn a_half_open_connection_does_not_deliver_one_more_renewal_of_a_lease() {
+    let post = |path: &str, body: &str| {
+        format!(
+            "POST /v3/lease/{path} HTTP/1.1\r\nContent-Length: {}\r\n\r\n{body}",
+            body.len()
+        )
+    };
+    let renewal = post("keepalive", r#"{"ID":7}"#);
+    // It replaces a silent connection when a whole TTL has passed since the last reply.
+    let row = row_of(System::Etcd, "half-open", |world| {
+        let mut link = world.connect("1").unwrap();
+        send(world, link, &post("grant", r#"{"ID":7,"TTL":9}"#));
+        let mut silent = 0;
+        for _ in 0..20 {
+            world.serve_guests(3 * SECOND, 0);
+            if silent == 3 {
+                link = world.connect("1").unwrap();
+            }
+            silent = if send(world, link, &renewal).is_empty() {
+                silent + 1
+            } else {
+                0
+            };
+        }
+    });
+    assert!(
+        row.explanation.starts_with("LeaseKeepAlive got lease_not_found"),
+        "{row}"
     );
 }
 

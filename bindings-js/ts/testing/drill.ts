@@ -126,25 +126,32 @@ async function perform(
   const selection = [system, incidents, skip].flat().join("\0");
   if (!ask(() => raw.drill_select(toInbox(selection), [incidents].flat().length))) throw simError();
   const names = shown<string[]>(() => undefined);
-  const workers = Math.min(jobsOf(options, jobs ?? Infinity), names.length);
+  const workers = jobsOf(options, jobs ?? Infinity);
   const probe = await runProbe(await Servers.start(system, settings), scenario, { timeout, strict });
-  const runs: Run[] = [];
-  const waiting = names.entries();
+  const planned = names.flatMap((name) => {
+    const length = ask(() => raw.drill_runs(probe.raw, toInbox(name)));
+    return Array.from({ length }, (_, index) => ({ name, index }));
+  });
+  const failures = new Map<string, Failure>();
+  const waiting = planned.values();
+  let done = 0;
   const work = async (): Promise<void> => {
-    for (const [index, name] of waiting) {
+    for (const { name, index } of waiting) {
       const servers = await Servers.start(system, settings);
       ask(() => {
-        raw.drill_plan(probe.raw, servers.world.raw, toInbox(name));
+        raw.drill_plan(probe.raw, servers.world.raw, toInbox(name), index);
       });
-      runs[index] = judge(probe, servers.world, name, await runScenario(servers, scenario, { timeout, strict }));
-      if (stderr.isTTY) stderr.write(`drill ${String(Object.keys(runs).length)} of ${String(names.length)}\r`);
+      const failure = await runScenario(servers, scenario, { timeout, strict });
+      judge(probe, servers.world, name, failure);
+      failures.set(name, failures.get(name) ?? failure);
+      if (stderr.isTTY) stderr.write(`drill ${String(++done)} of ${String(planned.length)}\r`);
     }
   };
-  await Promise.all(Array.from({ length: workers }, work));
-  const [verdict, table] = shown<[DrillRow["verdict"], string]>(() => {
+  await Promise.all(Array.from({ length: Math.min(workers, planned.length) }, work));
+  const [verdict, table, rows] = shown<[DrillRow["verdict"], string, [DrillRow, string][]]>(() => {
     raw.drill_summary(probe.raw);
   });
-  return { runs, verdict, table };
+  return { runs: rows.map(([row, text]) => ({ row, text, failure: failures.get(row.incident) })), verdict, table };
 }
 
 /** Performs the run without faults. Its world then holds the drill. */
@@ -160,7 +167,7 @@ async function runProbe(servers: Servers, scenario: Scenario, limits: RunLimits)
   return servers.world;
 }
 
-function judge(probe: World, world: World, name: string, failure: Failure): Run {
+function judge(probe: World, world: World, name: string, failure: Failure): void {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   const path = join(folder, "run.txt");
   const input = [
@@ -169,10 +176,9 @@ function judge(probe: World, world: World, name: string, failure: Failure): Run 
     env["QUORATE_LAB"] ?? "",
     ...(failure ? [String(failure.error)] : []),
   ];
-  const [text, row] = shown<[string, DrillRow]>(() => {
+  const namesScript = shown<boolean>(() => {
     raw.drill_finished(probe.raw, world.raw, toInbox(input.join("\0")));
   });
-  if (row.report) writeFileSync(path, world.toScript());
+  if (namesScript) writeFileSync(path, world.toScript());
   else rmdirSync(folder);
-  return { row, text, failure };
 }

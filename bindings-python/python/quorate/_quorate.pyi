@@ -990,14 +990,18 @@ class Drill:
         """
         Judges a run. Returns its row as JSON, and as text. `report` is called if it has failed.
         """
+    def runs(self, /, incident: str) -> int:
+        """
+        Returns the number of runs that an incident needs.
+        """
     @staticmethod
     def select(system: str, names: SupportsGetItem[int, str], skipped: SupportsGetItem[int, str]) -> list[str]:
         """
         Checks the names of incidents, and returns them in order, without the skipped ones. No name selects all.
         """
-    def summary(self, /) -> tuple[str, str]:
+    def summary(self, /) -> tuple[str, str, str]:
         """
-        Returns the verdict and the table.
+        Returns the verdict, the table, and the rows as JSON.
         """
 
 @final
@@ -1555,9 +1559,9 @@ class Listener:
         """
         Schedules an action for `after` microseconds from now.
         """
-    def plan_incident(self, /, drill: Drill, incident: str) -> None:
+    def plan_incident(self, /, drill: Drill, incident: str, index: SupportsIndex) -> None:
         """
-        Plans an incident of a drill.
+        Plans the run of a drill's incident with this index.
         """
     @property
     def ports(self, /) -> list[int]:

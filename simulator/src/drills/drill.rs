@@ -6,14 +6,17 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::row::{DrillRow, DrillVerdict};
+use super::row::{DrillRow, DrillVerdict, list};
 use super::steady::Probe;
 use crate::base::error::Error;
 use crate::guests::activities::Activities;
 use crate::guests::activities::name::WORK;
 use crate::guests::activities::trial::{Aim, Steady, Trial};
+use crate::guests::incident_steps::CLUSTER_WIDE;
 use crate::guests::system::System;
 use crate::world::World;
+
+const MAX_SHOWN_ACTIVITIES: usize = 12;
 
 /// Plans and judges the runs of a drill. The caller first runs the program without faults. For each of the system's
 /// [incidents](System::incidents), it then [plans](Self::plan) a new world, runs the program, and calls
@@ -24,7 +27,11 @@ use crate::world::World;
 #[derive(Clone, Debug)]
 pub struct Drill {
     aim: Arc<Aim>,
+    /// The activities whose shards are hit, each in a run of its own. It is empty outside a cluster.
+    targets: Vec<usize>,
     rows: Vec<DrillRow>,
+    /// For each of the `rows`, the targets of the runs that it covers.
+    covered: Vec<Vec<Option<usize>>>,
 }
 
 impl Drill {
@@ -57,7 +64,12 @@ impl Drill {
             return Err(format!("{WORK} does not succeed steadily, even without faults"));
         }
         let aim = Arc::new(Aim { steady, service_time });
-        Ok(Self { aim, rows: Vec::new() })
+        Ok(Self {
+            targets: aim.targets(),
+            aim,
+            rows: Vec::new(),
+            covered: Vec::new(),
+        })
     }
 
     /// Checks the names of incidents, and returns them in the table's order. No name selects all.
@@ -85,30 +97,66 @@ impl Drill {
         Ok(incidents)
     }
 
-    /// Plans an incident in a world that [has started](World::start_system).
+    /// Returns the number of runs that an incident needs. In a cluster, it may take one for each shard, so that it hits
+    /// every activity.
+    pub fn runs(&self, incident: &str) -> usize {
+        if CLUSTER_WIDE.contains(&incident) {
+            1
+        } else {
+            self.targets.len().max(1)
+        }
+    }
+
+    /// Plans an incident's first [run](Self::runs) in a world that [has started](World::start_system).
     ///
     /// # Errors
     /// [`Error::InvalidAction`] if its system has no such incident.
     pub fn plan(&self, world: &mut World, incident: &str) -> Result<(), Error> {
+        self.plan_run(world, incident, 0)
+    }
+
+    /// Like [`plan`](Self::plan), for the run with this index.
+    ///
+    /// # Errors
+    /// [`Error::InvalidAction`] if the system has no such incident, or the incident has no such run.
+    pub fn plan_run(&self, world: &mut World, incident: &str, index: usize) -> Result<(), Error> {
         let (incident, ..) = world.system()?.find_incident(incident)?;
-        world.engine.guests.shared.activities = Activities::for_trial(Trial::new(incident, Arc::clone(&self.aim)));
+        let runs = self.runs(incident);
+        if index >= runs {
+            return Err(Error::InvalidAction(format!(
+                "{incident} has {runs} runs, and none with the index {index}"
+            )));
+        }
+        let trial = Trial::new(incident, self.targets.get(index).copied(), Arc::clone(&self.aim));
+        world.engine.guests.shared.activities = Activities::for_trial(trial);
         Ok(())
     }
 
     /// Judges a run, and returns its row; or `None` if its world was not planned. `failure` says how the program has
-    /// failed. `details` is called for a failed row, and returns its `repeat` and its `report`.
+    /// failed. `details` is called for a failed row, and returns its `repeat` and its `report`. The runs of one
+    /// incident share one of the [`rows`](Self::rows), which is that of the worst.
     pub fn finished(
         &mut self,
         world: &World,
         failure: Option<String>,
         details: impl FnOnce() -> (String, String),
     ) -> Option<DrillRow> {
-        let mut row = world.drill_row(failure)?;
+        let (mut row, target) = (world.drill_row(failure)?, world.trial()?.target);
         (row.repeat, row.report) = (row.verdict == DrillVerdict::Failed).then(details).unzip();
-        let order = world.system().ok()?.incidents();
-        let rank = |row: &DrillRow| order.iter().position(|name| *name == row.incident);
-        self.rows
-            .insert(self.rows.partition_point(|other| rank(other) < rank(&row)), row.clone());
+        let mut known = self.rows.iter_mut().zip(&mut self.covered);
+        match known.find(|(other, covered)| other.incident == row.incident && !covered.contains(&target)) {
+            Some((other, covered)) => {
+                other.merge(&row);
+                covered.push(target);
+            }
+            None => {
+                let order = world.system().ok()?.incidents();
+                let rank = |row: &DrillRow| order.iter().position(|name| *name == row.incident);
+                let index = self.rows.partition_point(|other| rank(other) < rank(&row));
+                self.rows.insert(index, row.clone());
+                self.covered.insert(index, Vec::from([target]));
+            }
+        }
         Some(row)
     }
 
@@ -180,7 +228,7 @@ impl fmt::Display for Drill {
         for row in self.rows.iter().filter(|row| row.verdict == DrillVerdict::Failed) {
             writeln!(f, "{row}\n")?;
         }
-        writeln!(f, "activities: {}", self.activities().join(", "))?;
+        writeln!(f, "activities: {}", list(&self.activities(), MAX_SHOWN_ACTIVITIES))?;
         self.write_table(f)?;
         let [passed, failed] = [DrillVerdict::Passed, DrillVerdict::Failed].map(|verdict| self.count(verdict));
         write!(f, "drill: {passed} passed, {failed} failed")?;

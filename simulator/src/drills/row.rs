@@ -8,14 +8,14 @@ use core::fmt;
 use quorate::collections::SharedSort;
 
 use super::report::how_to_watch;
-use super::run::MAX_IDLE;
+use super::run::{HANG, MAX_IDLE};
 use super::search::count_writes;
 use super::standing::{Standing, standings};
 use crate::base::time::{MILLISECOND, SECOND, Time};
 use crate::guests::activities::name::WATCH;
 use crate::guests::activities::progress::{LastProblem, Problem};
 use crate::guests::activities::trial::Trial;
-use crate::guests::incident_steps::{COMPACTION, SLOT_MOVE};
+use crate::guests::incident_steps::{COMPACTION, HALF_OPEN, SLOT_MOVE};
 use crate::guests::journal::Findings;
 use crate::guests::system::System;
 use crate::world::World;
@@ -52,6 +52,27 @@ pub struct DrillRow {
     pub applies: bool,
     /// What gives an inconclusive run a verdict.
     pub remedy: Option<String>,
+}
+
+impl DrillRow {
+    /// Adds another run of the same incident. The worse verdict stands, and the larger of each figure.
+    pub(super) fn merge(&mut self, other: &Self) {
+        let severity = |row: &Self| (row.verdict == DrillVerdict::Failed, row.verdict != DrillVerdict::Passed);
+        let worse = if severity(other) > severity(self) {
+            other
+        } else {
+            &*self
+        };
+        *self = Self {
+            recovery_ms: self
+                .recovery_ms
+                .zip(other.recovery_ms)
+                .map(|(one, other)| one.max(other)),
+            lost: self.lost.max(other.lost),
+            repeated: self.repeated.max(other.repeated),
+            ..worse.clone()
+        };
+    }
 }
 
 /// The verdict on one incident.
@@ -228,7 +249,10 @@ impl Run<'_> {
         let missing = Vec::from_iter(self.trial.missing().map(|steady| steady.name.to_string()));
         let reason = match missing.is_empty() {
             true => "ended before the incident began".into(),
-            false => format!("ended before the incident began, which waited for {}", list(&missing)),
+            false => format!(
+                "ended before the incident began, which waited for {}",
+                list(&missing, MAX_SHOWN_NAMES)
+            ),
         };
         let remedy =
             "Every run must do what the one without faults did. If runs share a port or a file, run one job at a time";
@@ -265,7 +289,9 @@ impl Run<'_> {
 
     fn explain_failure(&self) -> String {
         let broken = Vec::from_iter(self.standings.iter().filter(|standing| !standing.is_working()));
-        let overdue = self.world.overdue_activity(MAX_IDLE);
+        let overdue = [HANG, MAX_IDLE]
+            .into_iter()
+            .find_map(|limit| self.world.overdue_activity(limit));
         let mut text = match (overdue, broken.first()) {
             (Some((standing, _)), _) => {
                 // An activity that has only slowed down has not stopped.
@@ -274,13 +300,18 @@ impl Run<'_> {
                 others.retain(|name| *name != standing.name());
                 match others.is_empty() {
                     true => standing.describe(self.end),
-                    false => format!("{}; also stopped: {}", standing.describe(self.end), list(&others)),
+                    false => format!(
+                        "{}; also stopped: {}",
+                        standing.describe(self.end),
+                        list(&others, MAX_SHOWN_NAMES)
+                    ),
                 }
             }
             (None, None) if !self.standings.is_empty() => return "worked again, but failed".into(),
             (None, standing) => return self.explain_early_end(standing.copied()),
         };
         text += match self.world.engine.guests.system {
+            _ if self.trial.incident == HALF_OPEN => "; TCP keepalive has no effect here",
             Some(System::Sentinel) if !self.trial.has_looked_up => "; never asked a sentinel",
             Some(System::Cluster) if !self.trial.has_looked_up => "; never fetched the slot map",
             _ => "",
@@ -292,8 +323,12 @@ impl Run<'_> {
         let problems = self.trial.progress.iter();
         let problems =
             problems.filter_map(|part| Some((part, part.problem.as_ref().filter(|last| last.at >= part.last)?)));
+        // A listener is the service's own, while a request may be the work command's.
         let refusals = problems.filter(|(_, last)| last.node != 0);
-        match (refusals.max_by_key(|(_, last)| last.at), broken) {
+        match (
+            refusals.max_by_key(|(part, last)| (part.sampled_at > 0, last.at)),
+            broken,
+        ) {
             (
                 Some((
                     part,
@@ -308,15 +343,15 @@ impl Run<'_> {
                 let name = &self.trial.aim.steady[part.steady].name;
                 format!("stopped working after {code} from machine {node}, in reply to {name}")
             }
-            (_, Some(standing)) => format!("ended before {} had recovered", standing.name()),
-            (_, None) => "ended during the incident".into(),
+            (_, Some(standing)) => format!("failed before {} had recovered", standing.name()),
+            (_, None) => "failed during the incident".into(),
         }
     }
 }
 
-fn list(names: &[String]) -> String {
-    match names.len().saturating_sub(MAX_SHOWN_NAMES) {
+pub(super) fn list(names: &[String], most: usize) -> String {
+    match names.len().saturating_sub(most) {
         0 => names.join(", "),
-        more => format!("{} and {more} more", names[..MAX_SHOWN_NAMES].join(", ")),
+        more => format!("{} and {more} more", names[..most].join(", ")),
     }
 }

@@ -90,21 +90,22 @@ impl World {
     /// Notes the start of the command that gives a service work. Returns false if it must wait, because the incident
     /// needs the service idle.
     pub fn drill_work_started(&mut self) -> bool {
-        let activities = &mut self.engine.guests.shared.activities;
+        let (now, activities) = (self.now(), &mut self.engine.guests.shared.activities);
         activities.has_work = true;
         let Some(trial) = &mut activities.trial else {
             return true;
         };
         let is_pending = trial.due_at.is_some() && trial.ready_at.is_none() && trial.error.is_none();
-        trial.is_work_running = !(trial.incident == IDLE_RESTART && is_pending);
-        trial.is_work_running
+        let may_start = !(trial.incident == IDLE_RESTART && is_pending);
+        trial.work_started_at = may_start.then_some(now);
+        may_start
     }
 
     /// Notes the end of that command. Its outcomes count as an activity.
     pub fn drill_work_finished(&mut self, has_succeeded: bool) {
         let (now, activities) = (self.now(), &mut self.engine.guests.shared.activities);
-        if let Some(trial) = &mut activities.trial {
-            trial.is_work_running = false;
+        if let Some(trial) = activities.followed_trial() {
+            trial.note_work_finished(has_succeeded, now);
         }
         match activities.request(Name::new(WORK, &[]), Purpose::Data, None, 0, now) {
             Some(ticket) if has_succeeded => activities.note_success(ticket, 0, now),

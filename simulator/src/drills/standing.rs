@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use crate::base::time::{SECOND, Time};
 use crate::guests::activities::name::WORK;
 use crate::guests::activities::progress::{CONFIRMATION, LastProblem, Problem, Progress};
-use crate::guests::activities::trial::{Steady, Trial};
+use crate::guests::activities::trial::{SLACK, Steady, Trial};
 
 /// With fewer successes than these, an activity may only have been part of a cleanup.
 const MIN_SUCCESSES: u64 = 3;
@@ -94,7 +94,7 @@ impl<'a> Standing<'a> {
                 State::Recovering
             };
         }
-        let per_shard = self.steady.count / self.steady.shards.max(1) as u64;
+        let per_shard = self.steady.count / self.steady.shards.len().max(1) as u64;
         if streak.count >= (per_shard / 4).clamp(1, MIN_SUCCESSES) {
             State::Working
         } else {
@@ -127,7 +127,12 @@ impl<'a> Standing<'a> {
     /// Returns its longest time without a success, and whether that was unusual for it.
     pub(super) fn longest_pause(&self) -> (Time, bool) {
         let pause = self.progress.longest_pause;
-        (pause, pause > 2 * self.progress.gap)
+        match self.progress.gap {
+            gap if pause > 2 * gap => (pause, true),
+            // A rare activity was not due for most of that time.
+            gap if gap >= SLACK => (pause.saturating_sub(gap), false),
+            _ => (pause, false),
+        }
     }
 
     /// Returns whether it has finished its work before it could show a recovery.
@@ -147,15 +152,22 @@ impl<'a> Standing<'a> {
         problem.is_some_and(|last| last.count > 1 && last.at >= self.ready_at && is_recent(last))
     }
 
-    /// Orders activities by how much they explain: those with errors, then listeners, and the work command last.
+    /// Orders activities by how much they explain: those with errors, then blocking reads, then other listeners, and the
+    /// work command last.
     pub(super) fn rank(&self) -> impl Ord + use<> {
-        let is_work = self.steady.name.command == WORK;
-        (is_work, self.open_problem().is_none(), self.progress.sampled_at == 0)
+        let command = self.steady.name.command;
+        let is_request = self.progress.sampled_at == 0;
+        (
+            command == WORK,
+            self.open_problem().is_none(),
+            is_request,
+            command.ends_with("subscribe"),
+        )
     }
 
     /// Returns the activity's name, with its shard if it has several.
     pub(super) fn name(&self) -> String {
-        match self.steady.shards {
+        match self.steady.shards.len() {
             0 | 1 => format!("{}", self.steady.name),
             _ => format!("{} on shard {}", self.steady.name, self.progress.shard),
         }

@@ -128,7 +128,7 @@ impl Probe {
             gap,
             wait: total.longest_wait,
             ends_early: self.ends_early(total),
-            shards: used.len(),
+            shards: used.iter().map(|shard| shard.shard).collect(),
             listeners: keeps_listeners.then_some(total.most_listeners),
             spread: complete_at.map_or(0, |at| at.saturating_sub(total.first)),
             // Twice the mean, since a key may be chosen at random.

@@ -10,7 +10,7 @@ use quorate::revision::gateway::{About, Front, FrontOutput};
 use quorate::revision::{Ask, Error, Reply, Request, RequestOp, Response, Served, WatchResponse};
 
 use super::activities::Ticket;
-use super::activities::name::{Name, WATCH};
+use super::activities::name::{Name, RENEWAL, WATCH};
 use super::connections::{GuestContext, GuestOutput, network_id};
 use super::targets::Purpose;
 use crate::base::network::Address;
@@ -295,7 +295,7 @@ fn name_of(request: &Request) -> Name {
         }
         Request::LeaseGrant(_) => Name::new("LeaseGrant", &[]),
         Request::LeaseRevoke(_) => Name::new("LeaseRevoke", &[]),
-        Request::LeaseKeepAlive(_) => Name::new("LeaseKeepAlive", &[]),
+        Request::LeaseKeepAlive(_) => Name::new(RENEWAL, &[]),
         other => Name {
             command: "the call",
             shape: other.path().into(),

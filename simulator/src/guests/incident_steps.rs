@@ -32,7 +32,7 @@ const INCIDENTS: [Definition; 19] = [
         steps.restart(&steps.machines.clone(), 15 * SECOND);
     }),
     ("split-brain", REPLICATED, Steps::split_brain),
-    ("half-open", ALL, |steps| steps.act("half-open".into())),
+    (HALF_OPEN, ALL, |steps| steps.act("half-open".into())),
     ("new-address", &[Sentinel, Cluster, Etcd], Steps::new_address),
     (SLOT_MOVE, &[Cluster], Steps::slot_move),
     ("sentinel-dies", &[Sentinel], Steps::sentinel_dies),
@@ -47,10 +47,13 @@ const INCIDENTS: [Definition; 19] = [
     }),
 ];
 
+pub(crate) const HALF_OPEN: &str = "half-open";
 pub(crate) const SLOT_MOVE: &str = "slot-move";
 pub(crate) const COMPACTION: &str = "compaction";
 pub(crate) const IDLE_RESTART: &str = "idle-restart";
 pub(crate) const PROXY_OUTAGE: &str = "proxy-outage";
+/// The incidents that affect all shards of a cluster alike.
+pub(crate) const CLUSTER_WIDE: [&str; 5] = ["full-restart", "long-outage", HALF_OPEN, SLOT_MOVE, PROXY_OUTAGE];
 
 /// How long a machine stays down in a quick restart.
 const BRIEFLY: Time = 300 * MILLISECOND;

@@ -41,13 +41,19 @@ pub(crate) fn steps() -> Vec<Step> {
             .after(&[NODE_PACKAGE, C_LIBRARY, "rust live tests"])
             .needs(&[Tool::Node])
             .run(
-                pytest("tests/drills -n 3 -rP")
+                pytest("tests/drills/test_public_bugs.py -n 3 -rP")
                     .env("QUORATE_C_PREFIX", absolute(&Purpose::Trial.c_prefix()))
                     .env(
                         "QUORATE_DRILL_TOKIO",
                         absolute(&format!("{}/drill-tokio", Purpose::Trial.built())),
                     ),
             ),
+        step("drills in disguise")
+            .needs(&[Tool::Node])
+            .run(pytest("tests/drills/test_disguises.py -n 7 -rP")),
+        step("drills of services")
+            .needs(&[Tool::Node])
+            .run(pytest("tests/drills/test_services.py tests/drills/test_client_settings.py -n 2 -rP")),
         step("kubernetes")
             .after(&["kube-apiserver"])
             .run(pytest("tests/third-party/test_kubernetes.py").env("QUORATE_KUBE_APISERVER", server)),

@@ -75,9 +75,7 @@ def drill(
     """
     names, limits = select(system, incidents, skip), Limits(timeout, strict)
     has_fixed_ports = any(settings.get("ports", ()))
-    if jobs is None:
-        jobs = 1 if has_fixed_ports else len(names)
-    if jobs < 1 or (has_fixed_ports and jobs > 1):
+    if jobs is not None and (jobs < 1 or (has_fixed_ports and jobs > 1)):
         raise ValueError(f"jobs must be at least 1, and 1 with fixed ports; found {jobs}")
     probe = Servers(system, **settings)
     if error := run_scenario(probe, scenario, limits):
@@ -85,20 +83,23 @@ def drill(
         raise error
     warn_of_missing_commands(probe.world)
     plan = plan_drill(probe.world)
+    planned = [(name, index) for name in names for index in range(plan.runs(name))]
 
-    def attempt(name: str) -> tuple[Servers, BaseException | None]:
+    def attempt(run: tuple[str, int]) -> tuple[Servers, BaseException | None]:
         servers = Servers(system, **settings)
-        servers._listener.plan_incident(plan, name)
+        servers._listener.plan_incident(plan, *run)
         return servers, run_scenario(servers, scenario, limits)
 
     runs = []
-    with ThreadPoolExecutor(jobs) as pool:
-        for run in pool.map(attempt, names):
+    with ThreadPoolExecutor(jobs or (1 if has_fixed_ports else len(planned))) as pool:
+        for run in pool.map(attempt, planned):
             runs.append(run)
             if sys.stderr.isatty():
-                print(f"drill {len(runs)} of {len(names)}", end="\r", file=sys.stderr)
-    rows = [judge(plan, *run, f"drill(..., incidents={[name]})")[0] for name, run in zip(names, runs, strict=True)]
-    verdict, table = plan.summary()
+                print(f"drill {len(runs)} of {len(planned)}", end="\r", file=sys.stderr)
+    for (name, _), run in zip(planned, runs, strict=True):
+        judge(plan, *run, f"drill(..., incidents={[name]})")
+    verdict, table, all_fields = plan.summary()
+    rows = [DrillRow(**fields) for fields in json.loads(all_fields)]
     if verdict == "failed":
         failure = DrillError(table)
         failure.rows = rows

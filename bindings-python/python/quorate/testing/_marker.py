@@ -59,7 +59,7 @@ def plan_incident(item: pytest.Item, servers: Servers) -> None:
         return
     if not (plan := plans_of(item).get(key_of(item))):
         pytest.fail(f"the test does not pass without faults; see its case [{NO_FAULTS}]", pytrace=False)
-    servers._listener.plan_incident(plan, incident)
+    servers._listener.plan_incident(plan, incident, 0)
 
 
 # This form of a wrapper also loads in pytest 7.

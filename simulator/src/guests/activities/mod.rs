@@ -82,7 +82,7 @@ impl Activities {
             steady = trial.aim.find(&name, purpose)?;
             let found = &trial.aim.steady[steady];
             name = found.name.clone();
-            shard = if found.shards > 0 { shard } else { 0 };
+            shard = if found.shards.is_empty() { 0 } else { shard };
         }
         let mut key = (name, shard);
         if self.histories.len() >= MAX_SHAPES && !self.ids.contains_key(&key) {

@@ -7,8 +7,9 @@ use core::fmt;
 pub(crate) const ANY: &str = "*";
 /// The name of the command that gives a service work, which is an activity without a server.
 pub(crate) const WORK: &str = "the work command";
-/// The name of etcd's watch.
+/// The names of etcd's watch, and of the call that renews a lease.
 pub(crate) const WATCH: &str = "Watch";
+pub(crate) const RENEWAL: &str = "LeaseKeepAlive";
 
 const SEPARATORS: [char; 7] = [':', '/', '.', '|', '{', '}', ' '];
 const HASH_DIGITS: usize = 6;

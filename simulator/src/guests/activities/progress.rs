@@ -23,7 +23,7 @@ pub(crate) struct LastProblem {
     pub(crate) problem: Problem,
     pub(crate) node: u64,
     pub(crate) at: Time,
-    /// The number of problems since the incident's start, or since the last confirmed streak.
+    /// The number of problems since the incident's start, or since a success long after the last one.
     pub(crate) count: u64,
 }
 
@@ -34,7 +34,7 @@ pub(crate) struct Streak {
     /// The time of the first one, unless `count` is 0.
     pub(crate) since: Time,
     /// The first and the last time at which a problem ended a streak. They differ if, for example, one client of the
-    /// activity is broken and another works. A confirmed streak clears them.
+    /// activity is broken and another works. A success long after the last problem clears them.
     pub(crate) relapses: Option<(Time, Time)>,
 }
 
@@ -43,7 +43,7 @@ pub(crate) struct Progress {
     /// The index of its steady activity.
     pub(crate) steady: usize,
     pub(crate) shard: u64,
-    /// The longest time between two successes without faults.
+    /// The longest time between two successes without faults. It grows if the work command slows down.
     pub(crate) gap: Time,
     /// Whether it must work again. Otherwise, only its errors count.
     pub(crate) is_required: bool,
@@ -133,7 +133,7 @@ impl Progress {
             self.streak.since = now;
         }
         self.streak.count += u64::from(is_ready);
-        if now - self.streak.since >= CONFIRMATION {
+        if self.problem.as_ref().is_some_and(|last| now - last.at >= CONFIRMATION) {
             self.streak.relapses = None;
             self.problem = None;
         }

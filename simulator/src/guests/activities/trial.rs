@@ -7,9 +7,10 @@ use alloc::vec::Vec;
 use quorate::collections::SharedSort;
 
 use super::history::History;
-use super::name::Name;
+use super::name::{Name, RENEWAL, WORK};
 use super::progress::{Problem, Progress};
 use crate::base::time::{MILLISECOND, SECOND, Time};
+use crate::guests::incident_steps::{HALF_OPEN, IDLE_RESTART};
 use crate::guests::targets::Purpose;
 
 /// An activity is under way once it has worked for this long, or for a quarter of its time without faults.
@@ -38,8 +39,8 @@ pub(crate) struct Steady {
     pub(crate) wait: Time,
     /// Whether it stops well before the program does.
     pub(crate) ends_early: bool,
-    /// The number of shards on which it recurs. A run may use others, since keys may contain a process's ID.
-    pub(crate) shards: usize,
+    /// The shards on which it recurs. A run may use others, since keys may contain a process's ID.
+    pub(crate) shards: Vec<u64>,
     /// Whether it keeps a fixed number of listeners open, and that number.
     pub(crate) listeners: Option<u64>,
     /// The time from its start until it has reached all those shards and listeners.
@@ -60,6 +61,21 @@ pub(crate) struct Aim {
 }
 
 impl Aim {
+    /// Returns one activity for each shard that must be hit, so that every activity is hit on some shard.
+    pub(crate) fn targets(&self) -> Vec<usize> {
+        let first_shard = |index: &usize| self.steady[*index].shards.iter().min().copied();
+        let mut sharded = Vec::from_iter((0..self.steady.len()).filter(|index| first_shard(index).is_some()));
+        sharded.shared_sort_by_key(first_shard);
+        let mut targets: Vec<usize> = Vec::new();
+        for index in sharded {
+            let is_hit = |shard| self.steady[index].shards.contains(&shard);
+            if !targets.iter().filter_map(first_shard).any(is_hit) {
+                targets.push(index);
+            }
+        }
+        targets
+    }
+
     /// Returns the index of the steady activity to which a request belongs.
     pub(super) fn find(&self, name: &Name, purpose: Purpose) -> Option<usize> {
         let position = |name: &Name| self.steady.iter().position(|steady| steady.name == *name);
@@ -84,22 +100,24 @@ pub(crate) struct Trial {
     pub(crate) over_at: Option<Time>,
     /// Why the incident could not be carried out.
     pub(crate) error: Option<String>,
-    /// The master that is to be hit in a cluster, and the slots that are to move.
-    pub(crate) master: Option<u64>,
+    /// The steady activity whose shard is to be hit, in a cluster.
+    pub(crate) target: Option<usize>,
+    /// The slots that are to move.
     pub(crate) slots: Vec<u16>,
     /// A Redis master that was replaced, for as long as it does not know. What it acknowledges is lost.
     pub(crate) stale_master: Option<u64>,
     pub(crate) has_looked_up: bool,
     /// The time of the last request of any kind.
     pub(super) last_request: Time,
-    pub(crate) is_work_running: bool,
+    /// `Some` while the work command runs.
+    pub(crate) work_started_at: Option<Time>,
     /// The real time for which the servers could not run since the incident's start, in all and at once.
     pub(crate) stalled: Time,
     pub(crate) longest_stall: Time,
 }
 
 impl Trial {
-    pub(crate) fn new(incident: &'static str, aim: Arc<Aim>) -> Self {
+    pub(crate) fn new(incident: &'static str, target: Option<usize>, aim: Arc<Aim>) -> Self {
         Self {
             incident,
             aim,
@@ -109,12 +127,12 @@ impl Trial {
             ready_at: None,
             over_at: None,
             error: None,
-            master: None,
+            target,
             slots: Vec::new(),
             stale_master: None,
             has_looked_up: false,
             last_request: 0,
-            is_work_running: false,
+            work_started_at: None,
             stalled: 0,
             longest_stall: 0,
         }
@@ -155,6 +173,25 @@ impl Trial {
         }
     }
 
+    /// On a busy machine the work command is slow, and so is all that depends on it. A run of it that the incident
+    /// cannot have held up shows the pause that is usual now.
+    pub(crate) fn note_work_finished(&mut self, has_succeeded: bool, now: Time) {
+        let Some(since) = self.work_started_at.take().filter(|_| has_succeeded) else {
+            return;
+        };
+        let is_work = |part: &&Progress| self.aim.steady[part.steady].name.command == WORK;
+        let has_recovered = self
+            .progress
+            .iter()
+            .find(is_work)
+            .is_some_and(|part| part.streak.count > 0);
+        if self.started_at.is_none() || has_recovered {
+            self.progress
+                .iter_mut()
+                .for_each(|part| part.gap = part.gap.max(now - since));
+        }
+    }
+
     pub(crate) fn note_stall(&mut self, time: Time) {
         if self.started_at.is_some() {
             self.stalled += time;
@@ -186,38 +223,41 @@ impl Trial {
         let is_settled = (count >= 2 && age >= SETTLE.min(steady.duration / 4))
             || (steady.duration < 4 * SETTLE && count >= steady.count / 4);
         let listeners: u64 = parts().map(|part| part.listeners).sum();
-        let is_complete = parts().count() >= steady.shards && listeners >= steady.listeners.unwrap_or(0);
+        let is_complete = parts().count() >= steady.shards.len() && listeners >= steady.listeners.unwrap_or(0);
         is_settled && (is_complete || age >= 2 * steady.spread + MAX_WAIT)
     }
 
-    /// Returns whether the incident starts now. It starts on a request, or else between requests if `needs_idle`.
-    pub(crate) fn is_start_due(&mut self, needs_idle: bool, has_pending_reply: bool, now: Time) -> bool {
+    /// Returns whether the incident starts now. Most start on a request, if the program sends any.
+    pub(crate) fn is_start_due(&mut self, has_pending_reply: bool, now: Time) -> bool {
         if self.due_at.is_none() && self.missing().next().is_none() {
             self.due_at = Some(now);
         }
         let Some(due_at) = self.due_at else {
             return false;
         };
-        if needs_idle {
+        if self.incident == IDLE_RESTART {
             let shortest = self.aim.steady.iter().map(|steady| steady.duration).min();
             let is_never_idle = now - due_at >= SETTLE.min(shortest.unwrap_or(0) / 4);
-            return !has_pending_reply && !self.is_work_running && (now - self.last_request >= IDLE || is_never_idle);
+            return !has_pending_reply
+                && self.work_started_at.is_none()
+                && (now - self.last_request >= IDLE || is_never_idle);
         }
-        let master = self.busiest_master();
-        let on_master = || {
-            let all = self.progress.iter();
-            all.filter(move |part| master.is_none_or(|master| part.shard == master))
+        let master = self.master();
+        let can_start = |part: &&Progress| {
+            let command = self.aim.steady[part.steady].name.command;
+            // A renewal in flight would still arrive, and so give its client more time than it has in most cases.
+            let is_spared = command == WORK || (command == RENEWAL && self.incident == HALF_OPEN);
+            !is_spared && master.is_none_or(|master| part.shard == master)
         };
-        // The work command has no machine.
-        let is_requested = |part: &Progress| part.last_request.is_some_and(|(node, at)| node != 0 && at == now);
-        on_master().any(is_requested) || on_master().all(|part| part.listeners > 0) || now - due_at >= MAX_WAIT
+        let parts = || self.progress.iter().filter(can_start);
+        let is_requested = |part: &Progress| part.last_request.is_some_and(|(_, at)| at == now);
+        parts().any(is_requested) || parts().all(|part| part.listeners > 0) || now - due_at >= MAX_WAIT
     }
 
-    /// Returns the master with the most activities. Of equal ones it is the first, on which clients rely most.
-    fn busiest_master(&self) -> Option<u64> {
-        let counts = |part: &&Progress| part.shard != 0 && (part.is_required || self.started_at.is_none());
-        let shards = || self.progress.iter().filter(counts).map(|part| part.shard);
-        shards().min_by_key(|shard| (core::cmp::Reverse(shards().filter(|it| it == shard).count()), *shard))
+    /// Returns the master to hit in a cluster: the target's first, since clients rely most on their first address.
+    pub(crate) fn master(&self) -> Option<u64> {
+        let counts = |part: &&Progress| part.is_required || (self.started_at.is_none() && part.early_count > 0);
+        self.parts(self.target?).filter(counts).map(|part| part.shard).min()
     }
 
     /// Fixes what each activity has to show after the incident.
@@ -229,7 +269,7 @@ impl Trial {
         for id in ids {
             let index = self.progress[id].steady;
             let steady = &self.aim.steady[index];
-            let is_required = self.parts(index).filter(|part| part.is_required).count() < steady.shards.max(1);
+            let is_required = self.parts(index).filter(|part| part.is_required).count() < steady.shards.len().max(1);
             let part = &mut self.progress[id];
             part.start(is_required, steady.listeners.is_some(), now);
             if let Some((slot, gap)) = histories[id].slot.zip(steady.slot_gap)
@@ -242,6 +282,5 @@ impl Trial {
                 self.slots.push(slot);
             }
         }
-        self.master = self.busiest_master();
     }
 }

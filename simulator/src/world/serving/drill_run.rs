@@ -3,7 +3,7 @@
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use crate::guests::incident_steps::{IDLE_RESTART, SLOT_MOVE};
+use crate::guests::incident_steps::SLOT_MOVE;
 use crate::guests::system::System;
 use crate::world::World;
 
@@ -18,7 +18,7 @@ impl World {
         let activities = &mut guests.shared.activities;
         let Some(trial) = &mut activities.trial else { return };
         let incident = trial.incident;
-        if !trial.is_start_due(incident == IDLE_RESTART, has_pending_reply, now) {
+        if !trial.is_start_due(has_pending_reply, now) {
             return;
         }
         trial.start(&activities.histories, incident == SLOT_MOVE, now);

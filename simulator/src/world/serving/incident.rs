@@ -62,7 +62,7 @@ impl World {
             (System::Etcd, _) => target.map(|target| target.node),
             // Commands without a slot go to any node.
             (System::Cluster, Some(trial)) => trial
-                .master
+                .master()
                 .or(target.map(|target| self.follows(target.node).unwrap_or(target.node))),
             _ => slot.and_then(owner),
         };
