@@ -94,6 +94,7 @@ def test_the_tour_for_teachers_runs():
     assert World.from_script(script).run().ok
 
 
-def test_the_testing_guide_shows_the_tested_drill_program():
-    program = re.findall(r"(?s)```py\n(.*?)```", (ROOT / "docs/testing/README.md").read_text("utf-8"))[0]
-    assert program in (ROOT / "examples/drill/orders.py").read_text("utf-8")
+def test_the_testing_guide_shows_the_drill_examples():
+    programs = re.findall(r"(?s)```py\n(import .*?)```", (ROOT / "docs/testing/README.md").read_text("utf-8"))
+    for program, name in zip(programs, ["app.py", "orders.py"], strict=True):
+        assert program in (ROOT / "examples/drill" / name).read_text("utf-8")
