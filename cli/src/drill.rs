@@ -73,8 +73,9 @@ pub(crate) async fn drill(arguments: arguments::Drill, signals: Signals) -> Resu
         session.perform(runs).await
     })
     .await?;
-    if matches!(exit, Exit::Signal(_)) {
+    if let (Exit::Signal(_), Some(drill)) = (exit, &session.drill) {
         session.print_rows();
+        write(session.junit.as_deref(), &junit::suite(session.system, drill, true))?;
     }
     Ok(exit)
 }
@@ -126,7 +127,7 @@ impl Session {
         self.print_rows();
         self.hint.inspect(|hint| crate::eprint(hint));
         let drill = self.drill.as_ref().unwrap_or(&plan);
-        write(self.junit.as_deref(), &junit::suite(self.system, drill))?;
+        write(self.junit.as_deref(), &junit::suite(self.system, drill, false))?;
         Ok(match drill.verdict() {
             DrillVerdict::Passed => Exit::Success,
             DrillVerdict::Failed => Exit::Failure,
@@ -195,7 +196,7 @@ impl Session {
         }
         crate::print(&drill.to_string());
         if missing > 0 {
-            crate::print(&format!("interrupted: {missing} runs were not finished"));
+            crate::print(&format!("interrupted; unfinished runs: {missing}"));
         }
     }
 }

@@ -2,7 +2,8 @@
 
 use quorate_simulator::{Drill, DrillVerdict};
 
-pub(crate) fn suite(system: &str, drill: &Drill) -> String {
+/// An interrupted drill gets one more case, so that it cannot look green.
+pub(crate) fn suite(system: &str, drill: &Drill, is_interrupted: bool) -> String {
     let cases = drill.rows().iter().map(|row| {
         let message = escape(&row.explanation);
         let content = match row.verdict {
@@ -15,8 +16,10 @@ pub(crate) fn suite(system: &str, drill: &Drill) -> String {
         };
         (row.incident, content)
     });
+    let cases =
+        cases.chain(is_interrupted.then(|| ("interrupted", r#"<error message="the drill did not finish"/>"#.into())));
     let skipped = drill.rows().iter().filter(|row| !row.applies).count();
-    let errors = drill.count(DrillVerdict::Inconclusive) - skipped;
+    let errors = drill.count(DrillVerdict::Inconclusive) - skipped + usize::from(is_interrupted);
     document(
         system,
         &Vec::from_iter(cases),

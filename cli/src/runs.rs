@@ -22,7 +22,7 @@ use crate::signals::Signals;
 use crate::variables::Variables;
 use crate::work::Work;
 
-pub(crate) const ADDRESS_HINT: &str = "The command finds its servers in QUORATE_URL, QUORATE_ADDRESSES or QUORATE_SENTINELS. \
+pub(crate) const ADDRESS_HINT: &str = "The command finds its servers in QUORATE_URL, QUORATE_ADDRESSES or QUORATE_SENTINELS, and any password in QUORATE_PASSWORD. \
     For another variable, add --env REDIS_URL={{QUORATE_URL}}; for a fixed address, --ports 6379.";
 pub(crate) const WORK_HINT: &str =
     "A service that waits for requests or jobs needs --work, with a command that gives it one.";

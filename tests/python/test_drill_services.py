@@ -84,7 +84,8 @@ open("runs", "a").write("x")
 for _ in range(20): call("INCR n"), wait()
 time.sleep(1000 * (open("runs").read() == "xxx"))
 """
-    arguments = [QUORATE, "drill", "redis", "-j", "1", "--incident", "idle-restart,proxy-outage", "--json", *python(program)]
+    outputs = ["--json", "--junit", "out.xml"]
+    arguments = [QUORATE, "drill", "redis", "-j", "1", "--incident", "idle-restart,proxy-outage", *outputs, *python(program)]
     with subprocess.Popen(arguments, stdout=subprocess.PIPE, cwd=tmp_path) as process:
         while process.poll() is None and not ((tmp_path / "runs").exists() and (tmp_path / "runs").read_text() == "xxx"):
             time.sleep(0.05)
@@ -92,6 +93,8 @@ time.sleep(1000 * (open("runs").read() == "xxx"))
         result = json.loads(process.communicate(timeout=PATIENCE)[0])
     assert (process.returncode, result["verdict"]) == (128 + signal.SIGTERM, "inconclusive")
     assert [(row["incident"], row["verdict"]) for row in result["rows"]] == [("idle-restart", "passed")]
+    cases = ElementTree.parse(tmp_path / "out.xml").getroot()
+    assert [(case.get("name"), len(case)) for case in cases] == [("idle-restart", 0), ("interrupted", 1)]
 
 
 def test_a_port_collision_ends_with_its_remedy(tmp_path):

@@ -29,6 +29,8 @@ struct Client {
     start: Time,
     end: Time,
     limit: u64,
+    /// Whether it closes its connection after each reply.
+    reconnects: bool,
     machine: u64,
     link: Option<u64>,
     sent: u64,
@@ -46,6 +48,7 @@ fn client(request: &'static str, habit: Habit) -> Client {
         start: 0,
         end: FOR_EVER,
         limit: u64::MAX,
+        reconnects: false,
         machine: 1,
         link: None,
         sent: 0,
@@ -99,6 +102,9 @@ impl Client {
                 match reply.lines().find(|line| line.starts_with('-')) {
                     Some(error) => self.fail(world, time, error.strip_prefix("-MOVED ")),
                     None => self.done += 1,
+                }
+                if let Some(link) = self.link.take_if(|_| self.reconnects) {
+                    world.disconnect(link).unwrap();
                 }
             }
             GuestOutput::Closed(link) if Some(*link) == self.link => self.fail(world, time, None),
@@ -428,6 +434,85 @@ fn work_that_slows_down_and_fails_a_few_times_is_no_failure() {
     (0..10).for_each(|_| work(&mut world, 9, true));
     world.drill_stop();
     assert_passed(&drill.finished(&world, None, Default::default).unwrap());
+}
+
+#[test]
+fn a_key_that_changes_with_the_time_may_move_to_another_shard() {
+    let keys = ["INCR rate:1", "INCR rate:2", "INCR rate:3", "INCR rate:4"];
+    let slot = |request: &str| quorate::cluster::key_slot(&request.as_bytes()[5..]);
+    let other = keys
+        .into_iter()
+        .find(|key| slot(key) / 5462 != slot(keys[0]) / 5462)
+        .unwrap();
+    let mut drill = plan(System::Cluster, &[correct(keys[0])], 40);
+    let clients = [
+        correct(keys[0]).during(0, 10 * SECOND),
+        correct(other).during(10 * SECOND, FOR_EVER),
+    ];
+    for incident in ["restart", "slot-move"] {
+        assert_passed(&judge(&mut drill, System::Cluster, incident, &clients, 40));
+    }
+}
+
+#[test]
+fn a_new_key_may_replace_its_sibling_but_another_database_or_group_does_not() {
+    let replaced = |before: &'static str, after: &'static str| {
+        let mut drill = plan(System::Sentinel, &[correct(before)], 30);
+        let clients = [
+            client(before, Habit::GiveUp),
+            correct(after).during(5 * SECOND, FOR_EVER),
+        ];
+        judge(&mut drill, System::Sentinel, "idle-restart", &clients, 30)
+    };
+    assert_passed(&replaced("SET status:alpha 1", "SET status:beta 1"));
+    assert_failed(
+        &replaced("SELECT 5\r\nINCR orders", "INCR orders"),
+        "INCR orders in database 5",
+    );
+    let groups = [
+        correct("XREADGROUP GROUP a c STREAMS jobs >"),
+        correct("XREADGROUP GROUP b c STREAMS jobs >"),
+    ];
+    let setup = correct("XGROUP CREATE jobs a $ MKSTREAM\r\nXGROUP CREATE jobs b $").during(0, TICK);
+    let drill = plan(System::Sentinel, &[&[setup], &groups[..]].concat(), 10);
+    assert_eq!(drill.activities(), ["XREADGROUP jobs a", "XREADGROUP jobs b"]);
+}
+
+#[test]
+fn an_incident_starts_on_the_request_of_a_slow_timer() {
+    let timer = client("SET report 1", Habit::GiveUp).every(9 * SECOND);
+    let timer = Client {
+        reconnects: true,
+        ..timer
+    };
+    let (row, _) = service_row(System::Sentinel, "restart", &[correct("INCR n"), timer]);
+    assert_failed(&row, "SET report");
+}
+
+#[test]
+fn a_later_phase_that_gets_only_errors_fails_the_run() {
+    let load = correct("SCRIPT LOAD return").during(0, TICK);
+    let script = correct("EVALSHA 63143b6f8007b98c53ca2149822777b3566f9241 0").during(35 * SECOND, FOR_EVER);
+    let script = Client {
+        habit: Habit::SameMachine,
+        ..script
+    };
+    let clients = [load, correct("SET k 1").during(0, 35 * SECOND), script];
+    let row = row(System::Sentinel, "idle-restart", &clients, 55);
+    assert_failed(&row, "the script * got NOSCRIPT from machine 1 until the end");
+}
+
+#[test]
+fn a_program_that_quits_at_its_first_error_is_told_so() {
+    let clients = [correct("INCR n")];
+    let row = judge(
+        &mut plan(System::Sentinel, &clients, 60),
+        System::Sentinel,
+        "restart",
+        &clients,
+        3,
+    );
+    assert!(row.remedy.unwrap().contains("gives up"));
 }
 
 #[test]

@@ -63,7 +63,12 @@ impl Drill {
         if activities.has_work && !steady.iter().any(|it| is_work(it) && it.usual_errors.is_empty()) {
             return Err(format!("{WORK} does not succeed steadily, even without faults"));
         }
-        let aim = Arc::new(Aim { steady, service_time });
+        let aim = Arc::new(Aim {
+            steady,
+            rest: Steady::default(),
+            known: found.names(),
+            service_time,
+        });
         Ok(Self {
             targets: aim.targets(),
             aim,

@@ -246,7 +246,7 @@ impl Run<'_> {
     }
 
     fn before_incident(&self) -> Judgement {
-        let missing = Vec::from_iter(self.trial.missing().map(|steady| steady.name.to_string()));
+        let missing = Vec::from_iter(self.trial.missing(self.end).map(|steady| steady.name.to_string()));
         let reason = match missing.is_empty() {
             true => "ended before the incident began".into(),
             false => format!(
@@ -264,6 +264,17 @@ impl Run<'_> {
 
     fn too_short(&self) -> Judgement {
         let activities = &self.world.engine.guests.shared.activities;
+        let first_success = activities.scale.map_or(self.end, |scale| scale.origin);
+        let usual_time = self.trial.aim.steady.iter().map(|steady| steady.duration).max();
+        if activities.stopped_at.is_none()
+            && self.end - first_success < usual_time.unwrap_or(0) / 2
+            && self.trial.aim.service_time.is_none()
+        {
+            return Judgement::Unjudged {
+                reason: "ended in less than half of its time without faults".into(),
+                remedy: "If the program gives up at an error, let it go on, or let it exit with an error".into(),
+            };
+        }
         let unproven = self.standings.iter().find(|standing| !standing.is_working());
         let waited = self.trial.ready_at.map(|at| (self.end - at) / SECOND);
         let reason = match (waited, unproven) {
@@ -276,7 +287,6 @@ impl Run<'_> {
             }
             (Some(seconds), None) => format!("ended {seconds}s after the incident, too early to confirm its recovery"),
         };
-        let first_success = activities.scale.map_or(self.end, |scale| scale.origin);
         let start = self.trial.started_at.unwrap_or(self.end).saturating_sub(first_success);
         let gap = self.trial.aim.steady.iter().map(|steady| steady.gap).max().unwrap_or(0);
         let seconds = (start + 2 * gap + ADVISED_WORK).div_ceil(10 * SECOND) * 10;
@@ -292,6 +302,7 @@ impl Run<'_> {
         let overdue = [HANG, MAX_IDLE]
             .into_iter()
             .find_map(|limit| self.world.overdue_activity(limit));
+        let is_silent = broken.len() == self.standings.len() || broken.iter().any(|standing| standing.is_listener());
         let mut text = match (overdue, broken.first()) {
             (Some((standing, _)), _) => {
                 // An activity that has only slowed down has not stopped.
@@ -311,7 +322,7 @@ impl Run<'_> {
             (None, standing) => return self.explain_early_end(standing.copied()),
         };
         text += match self.world.engine.guests.system {
-            _ if self.trial.incident == HALF_OPEN => "; TCP keepalive has no effect here",
+            _ if self.trial.incident == HALF_OPEN && is_silent => "; TCP keepalive has no effect here",
             Some(System::Sentinel) if !self.trial.has_looked_up => "; never asked a sentinel",
             Some(System::Cluster) if !self.trial.has_looked_up => "; never fetched the slot map",
             _ => "",
@@ -340,7 +351,7 @@ impl Run<'_> {
                 )),
                 _,
             ) => {
-                let name = &self.trial.aim.steady[part.steady].name;
+                let name = &part.name;
                 format!("stopped working after {code} from machine {node}, in reply to {name}")
             }
             (_, Some(standing)) => format!("failed before {} had recovered", standing.name()),

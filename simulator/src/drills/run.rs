@@ -2,7 +2,6 @@
 
 use alloc::format;
 use alloc::string::String;
-use alloc::vec::Vec;
 
 use super::row::obstacle;
 use super::standing::{Standing, standings};
@@ -61,9 +60,13 @@ impl World {
         if activities.has_work && ongoing.iter().all(|group| group.total.name.command != WORK) {
             return false;
         }
-        let ages = Vec::from_iter(ongoing.iter().map(|group| self.now() - group.total.first));
+        let is_older = |start: Time, age: Time| self.now() - start >= age;
         // An activity that has just begun may be followed by others.
-        ages.iter().any(|age| *age >= observation) && ages.iter().all(|age| *age >= observation.min(CONFIRMATION))
+        let has_settled = ongoing
+            .iter()
+            .all(|group| is_older(group.total.first, observation.min(CONFIRMATION)));
+        let start = probe.start_of_work(observation / 4);
+        !ongoing.is_empty() && has_settled && start.is_some_and(|start| is_older(start, observation))
     }
 
     /// Returns whether this is a service's run with an incident, and more time would not change its verdict.

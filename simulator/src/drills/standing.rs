@@ -42,7 +42,7 @@ pub(super) fn standings(trial: &Trial, now: Time) -> Vec<Standing<'_>> {
 impl<'a> Standing<'a> {
     fn new(trial: &'a Trial, progress: &'a Progress, ready_at: Time, now: Time) -> Self {
         let mut standing = Self {
-            steady: &trial.aim.steady[progress.steady],
+            steady: trial.aim.get(progress.steady),
             progress,
             trial,
             state: State::Recovering,
@@ -57,7 +57,7 @@ impl<'a> Standing<'a> {
     /// Returns `now`, unless the activity is a job that has finished.
     fn expected_end(&self, now: Time) -> Time {
         let (steady, progress) = (self.steady, self.progress);
-        if self.trial.aim.service_time.is_some() {
+        if self.trial.aim.service_time.is_some() || !progress.is_required {
             return now;
         }
         let count: u64 = self.trial.parts(progress.steady).map(|part| part.count).sum();
@@ -116,6 +116,10 @@ impl<'a> Standing<'a> {
     /// the servers can explain.
     pub(super) fn overdue(&self, limit: Time) -> Option<Time> {
         let State::Stuck(since) = self.state else { return None };
+        let since = match &self.progress.problem {
+            Some(last) if !self.progress.is_required => since.max(last.first_at),
+            _ => since,
+        };
         let time = self.until.saturating_sub(since);
         let excused = match self.has_ongoing_problem() {
             true => 0,
@@ -130,7 +134,9 @@ impl<'a> Standing<'a> {
         match self.progress.gap {
             gap if pause > 2 * gap => (pause, true),
             // A rare activity was not due for most of that time.
-            gap if gap >= SLACK => (pause.saturating_sub(gap), false),
+            gap if self.steady.duration >= SLACK * self.steady.count.saturating_sub(1).max(1) => {
+                (pause.saturating_sub(gap), false)
+            }
             _ => (pause, false),
         }
     }
@@ -138,6 +144,11 @@ impl<'a> Standing<'a> {
     /// Returns whether it has finished its work before it could show a recovery.
     pub(super) fn has_finished(&self, now: Time) -> bool {
         now - self.until > self.progress.usual_pause()
+    }
+
+    /// Returns whether it is a subscription, a watch or a blocking read.
+    pub(super) fn is_listener(&self) -> bool {
+        self.progress.sampled_at > 0
     }
 
     /// Returns a problem that no recovery has followed.
@@ -156,7 +167,7 @@ impl<'a> Standing<'a> {
     /// work command last.
     pub(super) fn rank(&self) -> impl Ord + use<> {
         let command = self.steady.name.command;
-        let is_request = self.progress.sampled_at == 0;
+        let is_request = !self.is_listener();
         (
             command == WORK,
             self.open_problem().is_none(),
@@ -168,7 +179,7 @@ impl<'a> Standing<'a> {
     /// Returns the activity's name, with its shard if it has several.
     pub(super) fn name(&self) -> String {
         match self.steady.shards.len() {
-            0 | 1 => format!("{}", self.steady.name),
+            0 | 1 => format!("{}", self.progress.name),
             _ => format!("{} on shard {}", self.steady.name, self.progress.shard),
         }
     }

@@ -6,7 +6,7 @@ use quorate::collections::SortedMap;
 
 use crate::base::time::Time;
 use crate::guests::activities::Activities;
-use crate::guests::activities::history::{History, Scale, used_buckets};
+use crate::guests::activities::history::{History, MAX_SLOTS, Scale, used_buckets};
 use crate::guests::activities::name::{Name, WORK};
 use crate::guests::activities::trial::{FREQUENT, SLACK, Steady};
 use crate::guests::targets::Purpose;
@@ -59,6 +59,17 @@ impl Probe {
         self.groups.iter().any(|group| group.total.most_listeners > 0)
     }
 
+    pub(super) fn names(&self) -> Vec<Name> {
+        Vec::from_iter(self.groups.iter().map(|group| group.total.name.clone()))
+    }
+
+    /// Returns the start of the first activity that goes on, or that has lasted for `duration`.
+    pub(super) fn start_of_work(&self, duration: Time) -> Option<Time> {
+        let totals = self.recurring().map(|group| &group.total);
+        let lasting = totals.filter(|total| self.is_ongoing(total) || total.duration() >= duration);
+        lasting.map(|total| total.first).min()
+    }
+
     /// Returns the activities that recur until the end. A service's others belong to its start.
     pub(super) fn ongoing(&self) -> Vec<&Group> {
         Vec::from_iter(self.recurring().filter(|group| self.is_ongoing(&group.total)))
@@ -104,6 +115,7 @@ impl Probe {
             shard.shard != 0
                 && buckets(shard) >= MIN_RECURRENCES.min(buckets(total))
                 && shard.duration() >= total.duration() / 4
+                && total.last - shard.last <= 4 * self.gap(shard) + SLACK
         };
         let used = Vec::from_iter(shards.iter().filter(recurs));
         // Keys reach a shard at random, so a few gaps say little about the next one.
@@ -119,6 +131,7 @@ impl Probe {
         let arrivals = used.iter().map(|shard| shard.first);
         let complete_at = arrivals.chain(keeps_listeners.then_some(total.last_opened)).max();
         let usual_errors = total.errors.iter().filter(|(_, count)| *count >= MIN_RECURRENCES);
+        let has_few_slots = total.slots.len() < MAX_SLOTS && total.count >= MIN_RECURRENCES * total.slots.len() as u64;
         let slot_recurs = total.slot_count >= MIN_RECURRENCES;
         Steady {
             name: total.name.clone(),
@@ -133,6 +146,7 @@ impl Probe {
             spread: complete_at.map_or(0, |at| at.saturating_sub(total.first)),
             // Twice the mean, since a key may be chosen at random.
             slot_gap: slot_recurs.then(|| gap.max(2 * total.duration() / total.slot_count)),
+            few_slots: has_few_slots.then(|| total.slots.clone()),
             usual_errors: usual_errors.map(|(code, _)| code.clone()).collect(),
         }
     }

@@ -299,6 +299,7 @@ fn name_of(request: &Request) -> Name {
         other => Name {
             command: "the call",
             shape: other.path().into(),
+            database: 0,
         },
     }
 }

@@ -116,7 +116,9 @@ impl RedisConnection {
             purpose: purpose_of(info),
             ticket: None,
         };
-        pending.ticket = redis_usage::note_command(name, pending.blocks, pending.purpose, &argv, guest);
+        self.usage.database = pending.selects.unwrap_or(self.usage.database);
+        pending.ticket =
+            redis_usage::note_command(name, pending.blocks, pending.purpose, self.usage.database, &argv, guest);
         if pending.blocks && self.transaction.is_none() {
             guest.open_listener(pending.ticket, self.sent.to_be_bytes().into());
         }

@@ -26,6 +26,8 @@ const SUBSCRIPTIONS: [(&str, &str); 3] = [
 pub(super) struct Usage {
     /// The commands that the server has queued since it has accepted `MULTI`. They succeed with `EXEC`.
     queued: Option<Vec<Option<Ticket>>>,
+    /// The database that it has last asked for. Commands may follow before the reply.
+    pub(super) database: u8,
 }
 
 impl Usage {
@@ -87,6 +89,7 @@ pub(super) fn note_command(
     name: &'static str,
     blocks: bool,
     purpose: Purpose,
+    database: u8,
     argv: &[Bytes],
     guest: &mut GuestContext<'_>,
 ) -> Option<Ticket> {
@@ -118,7 +121,7 @@ pub(super) fn note_command(
     }
     let key = key.map_or(&[][..], |key| key);
     let first = argv.get(1).map_or(&[][..], |word| word);
-    let (activity, purpose, slot) = match name {
+    let (mut activity, purpose, slot) = match name {
         "ssubscribe" | "spublish" => (Name::new(name, first), Purpose::Data, slot_of(first, guest)),
         "subscribe" | "psubscribe" | "publish" => (Name::new(name, first), Purpose::Data, None),
         "scan" | "keys" | "dbsize" | "randomkey" => (Name::new(name, &[]), Purpose::Data, None),
@@ -129,8 +132,15 @@ pub(super) fn note_command(
             slot,
         ),
         "evalsha" | "evalsha_ro" => (Name::of_script(first, key), purpose, slot),
+        "xreadgroup" => {
+            let group = argv.get(2).map_or(&[][..], |group| group);
+            (Name::new(name, &[key, b" ", group].concat()), purpose, slot)
+        }
         _ => (Name::new(name, key), purpose, slot),
     };
+    if !key.is_empty() && !matches!(name, "ssubscribe" | "spublish") {
+        activity.database = database;
+    }
     guest.note_request(activity, purpose, slot)
 }
 

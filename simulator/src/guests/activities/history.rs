@@ -9,6 +9,7 @@ use crate::guests::targets::Purpose;
 
 const BUCKETS: u64 = u128::BITS as u64;
 const MAX_ERROR_CODES: usize = 4;
+pub(crate) const MAX_SLOTS: usize = 16;
 
 /// Divides the time since the first success into buckets. They double in width when they run out.
 #[derive(Clone, Copy, Debug)]
@@ -52,6 +53,8 @@ pub(crate) struct History {
     /// The first slot, and the number of successes on it.
     pub(crate) slot: Option<u16>,
     pub(crate) slot_count: u64,
+    /// Its first `MAX_SLOTS` slots.
+    pub(crate) slots: Vec<u16>,
     /// How often it has got each error since its first success.
     pub(crate) errors: Vec<(String, u64)>,
     /// The open subscriptions, watches or blocking reads, now and at most.
@@ -73,7 +76,14 @@ impl History {
         self.last = now;
         self.buckets |= bucket;
         self.slot = self.slot.or(slot);
+        slot.into_iter().for_each(|slot| self.add_slot(slot));
         self.slot_count += u64::from(self.slot.is_some() && slot.is_none_or(|slot| Some(slot) == self.slot));
+    }
+
+    fn add_slot(&mut self, slot: u16) {
+        if self.slots.len() < MAX_SLOTS && !self.slots.contains(&slot) {
+            self.slots.push(slot);
+        }
     }
 
     pub(super) fn add_error(&mut self, code: &str) {
@@ -94,6 +104,7 @@ impl History {
             self.slot = other.slot;
             self.slot_count = other.slot_count;
         }
+        other.slots.iter().for_each(|slot| self.add_slot(*slot));
         self.errors.extend(other.errors.iter().cloned());
         self.most_listeners += other.most_listeners;
         self.last_opened = self.last_opened.max(other.last_opened);

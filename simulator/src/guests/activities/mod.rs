@@ -53,7 +53,7 @@ pub(crate) struct Activities {
     pub(crate) has_work: bool,
     /// When the drill decided to stop the program. Nothing counts after that.
     pub(crate) stopped_at: Option<Time>,
-    /// `Some` in a drill's run with an incident. Only the steady activities have histories then.
+    /// `Some` in a drill's run with an incident. Requests of no steady activity are then told apart only by command.
     pub(crate) trial: Option<Trial>,
 }
 
@@ -80,8 +80,12 @@ impl Activities {
         if let Some(trial) = &mut self.trial {
             trial.last_request = now;
             steady = trial.aim.find(&name, purpose)?;
-            let found = &trial.aim.steady[steady];
-            name = found.name.clone();
+            let found = trial.aim.get(steady);
+            name = if steady < trial.aim.steady.len() {
+                found.name.clone()
+            } else {
+                name.with_any_key()
+            };
             shard = if found.shards.is_empty() { 0 } else { shard };
         }
         let mut key = (name, shard);
@@ -107,7 +111,7 @@ impl Activities {
             ..History::default()
         });
         if let Some(trial) = &mut self.trial {
-            trial.add_activity(steady, key.1);
+            trial.add_activity(steady, key.0.clone(), key.1);
         }
         self.ids.insert(key, id);
         id
@@ -125,8 +129,12 @@ impl Activities {
         }
         let scale = self.scale.get_or_insert(Scale::new(now));
         let bucket = scale.bucket(now, &mut self.histories);
+        let new_slot = slot.filter(|slot| !self.histories[id].slots.contains(slot));
         self.histories[id].add_success(slot, bucket, now);
         if let Some(trial) = &mut self.trial {
+            if let Some(slot) = new_slot {
+                trial.note_new_slot(id, slot);
+            }
             trial.note_success(id, slot, listeners, node, now);
         }
     }

@@ -23,12 +23,18 @@ pub(crate) struct Name {
     pub(crate) command: &'static str,
     /// Empty if the command has no key.
     pub(crate) shape: String,
+    /// The Redis database of its key.
+    pub(crate) database: u8,
 }
 
 impl Name {
     pub(crate) fn new(command: &'static str, key: &[u8]) -> Self {
         let shape = shape_of(key);
-        Self { command, shape }
+        Self {
+            command,
+            shape,
+            database: 0,
+        }
     }
 
     /// Names a script by the start of its hash, since a client may send its text once and its hash after that.
@@ -40,7 +46,11 @@ impl Name {
             shape += &shape_of(key);
         }
         let command = "the script";
-        Self { command, shape }
+        Self {
+            command,
+            shape,
+            database: 0,
+        }
     }
 
     /// Returns the name for all keys with the same first part, such as `GET user:*`.
@@ -48,15 +58,15 @@ impl Name {
         let start = self.shape.len() - self.shape.trim_start_matches(SEPARATORS).len();
         let end = self.shape[start..].find(SEPARATORS).map_or(0, |end| start + end + 1);
         Self {
-            command: self.command,
             shape: String::from(&self.shape[..end]) + ANY,
+            ..*self
         }
     }
 
     pub(crate) fn with_any_key(&self) -> Self {
         Self {
-            command: self.command,
             shape: ANY.into(),
+            ..*self
         }
     }
 }
@@ -73,6 +83,9 @@ impl fmt::Display for Name {
         }
         if !self.shape.is_empty() {
             write!(f, " {}", self.shape)?;
+        }
+        if self.database != 0 {
+            write!(f, " in database {}", self.database)?;
         }
         Ok(())
     }

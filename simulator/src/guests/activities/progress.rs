@@ -2,6 +2,7 @@
 
 use alloc::string::String;
 
+use super::name::Name;
 use super::trial::SLACK;
 use crate::base::time::{SECOND, Time};
 
@@ -23,8 +24,10 @@ pub(crate) struct LastProblem {
     pub(crate) problem: Problem,
     pub(crate) node: u64,
     pub(crate) at: Time,
-    /// The number of problems since the incident's start, or since a success long after the last one.
+    /// The number of problems since the incident's start, or since a success long after the last one, and the
+    /// time of the first of them.
     pub(crate) count: u64,
+    pub(crate) first_at: Time,
 }
 
 /// The successes since the servers were ready, or since the last problem or long pause.
@@ -42,6 +45,7 @@ pub(crate) struct Streak {
 pub(crate) struct Progress {
     /// The index of its steady activity.
     pub(crate) steady: usize,
+    pub(crate) name: Name,
     pub(crate) shard: u64,
     /// The longest time between two successes without faults. It grows if the work command slows down.
     pub(crate) gap: Time,
@@ -71,9 +75,10 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    pub(super) fn new(steady: usize, shard: u64, gap: Time) -> Self {
+    pub(super) fn new(steady: usize, name: Name, shard: u64, gap: Time) -> Self {
         Self {
             steady,
+            name,
             shard,
             gap,
             ..Self::default()
@@ -83,6 +88,10 @@ impl Progress {
     /// Returns the longest time without a success that is no sign of trouble.
     pub(crate) fn usual_pause(&self) -> Time {
         2 * self.gap + SLACK
+    }
+
+    pub(super) fn is_requested_at(&self, time: Time) -> bool {
+        self.last_request.is_some_and(|(_, at)| at == time)
     }
 
     pub(super) fn add_early_success(&mut self, listeners: Option<u64>, now: Time) {
@@ -104,6 +113,17 @@ impl Progress {
         self.needed_listeners = if keeps_listeners { self.listeners } else { 0 };
         self.listeners = 0;
         self.paused_at = now;
+        if self.count == 0 {
+            self.early_since = now;
+        }
+    }
+
+    /// Continues where another shard of its activity has left off.
+    pub(super) fn take_over(&mut self, other: &Self) {
+        self.is_required = true;
+        self.moved_slot = None;
+        self.early_since = other.early_since;
+        self.paused_at = self.paused_at.max(other.paused_at);
     }
 
     pub(super) fn follow_slot(&mut self, slot: u16, gap: Time) {
@@ -154,7 +174,9 @@ impl Progress {
             self.streak.count = 0;
         }
         let count = self.problem.as_ref().map_or(0, |last| last.count) + 1;
+        let first_at = self.problem.as_ref().map_or(now, |last| last.first_at);
         self.problem = Some(LastProblem {
+            first_at,
             problem,
             node,
             at: now,

@@ -24,9 +24,11 @@ const MAX_WAIT: Time = 10 * SECOND;
 /// A program without a request for this long is idle.
 const IDLE: Time = 100 * MILLISECOND;
 const MAX_MOVED_SLOTS: usize = 8;
+/// The errors that a client gets for good only if it has missed an incident.
+const INCIDENT_ERRORS: [&str; 4] = ["READONLY", "NOSCRIPT", "MOVED", "ASK"];
 
 /// An activity that recurs in the run without faults.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct Steady {
     pub(crate) name: Name,
     /// `Some` if it stands for all requests with this purpose, because no single kind recurs.
@@ -47,6 +49,8 @@ pub(crate) struct Steady {
     pub(crate) spread: Time,
     /// The longest time between two successes on its first slot, if that slot recurs.
     pub(crate) slot_gap: Option<Time>,
+    /// Its slots, if it keeps to a few.
+    pub(crate) few_slots: Option<Vec<u16>>,
     /// The errors that it also gets without faults.
     pub(crate) usual_errors: Vec<String>,
 }
@@ -56,11 +60,20 @@ pub(crate) struct Steady {
 pub(crate) struct Aim {
     /// Never empty.
     pub(crate) steady: Vec<Steady>,
+    /// Stands for all other requests for data, and has the index after the last of `steady`. They need not recur, but
+    /// they must not keep getting the `INCIDENT_ERRORS`.
+    pub(crate) rest: Steady,
+    /// The names of all its activities, steady or not.
+    pub(crate) known: Vec<Name>,
     /// How long a service had worked when it was stopped. `None` if the program has ended by itself.
     pub(crate) service_time: Option<Time>,
 }
 
 impl Aim {
+    pub(crate) fn get(&self, index: usize) -> &Steady {
+        self.steady.get(index).unwrap_or(&self.rest)
+    }
+
     /// Returns one activity for each shard that must be hit, so that every activity is hit on some shard.
     pub(crate) fn targets(&self) -> Vec<usize> {
         let first_shard = |index: &usize| self.steady[*index].shards.iter().min().copied();
@@ -83,6 +96,20 @@ impl Aim {
             .or_else(|| position(&name.with_prefix()))
             .or_else(|| position(&name.with_any_key()))
             .or_else(|| self.steady.iter().position(|steady| steady.catches == Some(purpose)))
+            .or_else(|| self.find_sibling(name))
+            .or((purpose >= Purpose::Data).then_some(self.steady.len()))
+    }
+
+    /// A key that the first run has not seen may replace one with the same first part, as when a new leader writes
+    /// `status:beta` in place of `status:alpha`.
+    fn find_sibling(&self, name: &Name) -> Option<usize> {
+        let prefix = name.with_prefix();
+        if prefix == name.with_any_key() || self.known.contains(name) || self.known.contains(&prefix) {
+            return None;
+        }
+        let mut siblings = (0..self.steady.len()).filter(|index| self.steady[*index].name.with_prefix() == prefix);
+        let first = siblings.next();
+        if siblings.next().is_none() { first } else { None }
     }
 }
 
@@ -138,9 +165,30 @@ impl Trial {
         }
     }
 
-    pub(super) fn add_activity(&mut self, steady: usize, shard: u64) {
-        self.progress
-            .push(Progress::new(steady, shard, self.aim.steady[steady].gap));
+    pub(super) fn add_activity(&mut self, steady: usize, name: Name, shard: u64) {
+        let gap = self.aim.get(steady).gap;
+        self.progress.push(Progress::new(steady, name, shard, gap));
+    }
+
+    /// If an activity with few keys gets a new one, such as that of the next minute, its former shards may go silent.
+    pub(super) fn note_new_slot(&mut self, id: usize, slot: u16) {
+        let index = self.progress[id].steady;
+        let has_changed = self
+            .aim
+            .get(index)
+            .few_slots
+            .as_ref()
+            .is_some_and(|slots| !slots.contains(&slot));
+        let former = self
+            .parts(index)
+            .filter(|part| part.is_required)
+            .max_by_key(|part| part.last);
+        let (true, Some(former)) = (has_changed, former.cloned()) else {
+            return;
+        };
+        let parts = self.progress.iter_mut().filter(|part| part.steady == index);
+        parts.for_each(|part| part.is_required = false);
+        self.progress[id].take_over(&former);
     }
 
     pub(super) fn note_request(&mut self, id: usize, node: u64, now: Time) {
@@ -159,10 +207,11 @@ impl Trial {
     pub(super) fn note_error(&mut self, id: usize, slot: Option<u16>, code: &str, node: u64, now: Time) {
         let progress = &mut self.progress[id];
         if self.started_at.is_some() {
-            let is_usual = self.aim.steady[progress.steady]
-                .usual_errors
-                .iter()
-                .any(|it| it == code);
+            let is_usual = match self.aim.steady.get(progress.steady) {
+                Some(steady) => steady.usual_errors.iter().any(|usual| usual == code),
+                None if INCIDENT_ERRORS.contains(&code) => false,
+                None => return,
+            };
             let code = code.into();
             let problem = if is_usual {
                 Problem::Usual(code)
@@ -179,7 +228,7 @@ impl Trial {
         let Some(since) = self.work_started_at.take().filter(|_| has_succeeded) else {
             return;
         };
-        let is_work = |part: &&Progress| self.aim.steady[part.steady].name.command == WORK;
+        let is_work = |part: &&Progress| part.name.command == WORK;
         let has_recovered = self
             .progress
             .iter()
@@ -205,18 +254,18 @@ impl Trial {
     }
 
     /// Returns the steady activities that are not under way yet.
-    pub(crate) fn missing(&self) -> impl Iterator<Item = &Steady> {
+    pub(crate) fn missing(&self, now: Time) -> impl Iterator<Item = &Steady> {
         let all = self.aim.steady.iter().enumerate();
-        all.filter(|(index, steady)| !self.is_under_way(*index, steady))
+        all.filter(move |(index, steady)| !self.is_under_way(*index, steady, now))
             .map(|(_, steady)| steady)
     }
 
-    fn is_under_way(&self, index: usize, steady: &Steady) -> bool {
+    fn is_under_way(&self, index: usize, steady: &Steady, now: Time) -> bool {
         let parts = || self.parts(index).filter(|part| part.early_count > 0);
         let count: u64 = parts().map(|part| part.early_count).sum();
         if steady.count < FREQUENT {
             // The incident may have to start on the only request that there is.
-            return count > 0 || (steady.catches.is_some() && self.parts(index).next().is_some());
+            return count > 0 || self.parts(index).any(|part| part.is_requested_at(now));
         }
         let age = parts().map(|part| part.last - part.early_since).max().unwrap_or(0);
         // A short program may finish in a fraction of the time that its first run took on a busy machine.
@@ -229,7 +278,7 @@ impl Trial {
 
     /// Returns whether the incident starts now. Most start on a request, if the program sends any.
     pub(crate) fn is_start_due(&mut self, has_pending_reply: bool, now: Time) -> bool {
-        if self.due_at.is_none() && self.missing().next().is_none() {
+        if self.due_at.is_none() && self.missing(now).next().is_none() {
             self.due_at = Some(now);
         }
         let Some(due_at) = self.due_at else {
@@ -244,14 +293,22 @@ impl Trial {
         }
         let master = self.master();
         let can_start = |part: &&Progress| {
-            let command = self.aim.steady[part.steady].name.command;
+            let command = part.name.command;
             // A renewal in flight would still arrive, and so give its client more time than it has in most cases.
             let is_spared = command == WORK || (command == RENEWAL && self.incident == HALF_OPEN);
-            !is_spared && master.is_none_or(|master| part.shard == master)
+            let is_steady = part.steady < self.aim.steady.len();
+            is_steady && !is_spared && master.is_none_or(|master| part.shard == master)
         };
         let parts = || self.progress.iter().filter(can_start);
-        let is_requested = |part: &Progress| part.last_request.is_some_and(|(_, at)| at == now);
-        parts().any(is_requested) || parts().all(|part| part.listeners > 0) || now - due_at >= MAX_WAIT
+        // Frequent requests meet the incident anyway, but a timer's might fall outside it.
+        match parts().max_by_key(|part| part.gap).filter(|part| part.gap >= SLACK) {
+            Some(rarest) => rarest.is_requested_at(now) || now - due_at >= 2 * rarest.gap + MAX_WAIT,
+            None => {
+                parts().any(|part| part.is_requested_at(now))
+                    || parts().all(|part| part.listeners > 0)
+                    || now - due_at >= MAX_WAIT
+            }
+        }
     }
 
     /// Returns the master to hit in a cluster: the target's first, since clients rely most on their first address.
@@ -268,7 +325,9 @@ impl Trial {
         ids.shared_sort_by_key(|id| core::cmp::Reverse(self.progress[*id].last));
         for id in ids {
             let index = self.progress[id].steady;
-            let steady = &self.aim.steady[index];
+            let Some(steady) = self.aim.steady.get(index) else {
+                continue;
+            };
             let is_required = self.parts(index).filter(|part| part.is_required).count() < steady.shards.len().max(1);
             let part = &mut self.progress[id];
             part.start(is_required, steady.listeners.is_some(), now);
