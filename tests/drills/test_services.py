@@ -36,6 +36,7 @@ GUNICORN = (
 )
 
 JOB_IN_FLIGHT = "the worker exits if the server goes away while it starts or finishes a job, and reconnects only while idle"
+UNACKED_TASK = "the worker crashes if the server goes away before it has acknowledged a task"
 
 SERVICES = [
     Service(
@@ -63,6 +64,7 @@ SERVICES = [
             "demotion": "the worker exits when its BRPOP gets UNBLOCKED or READONLY",
             "half-open": "the worker's BRPOP has no deadline",
         },
+        races=dict.fromkeys(["restart", "long-outage", "proxy-outage"], UNACKED_TASK),
     ),
     Service(
         "bullmq",

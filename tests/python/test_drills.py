@@ -126,10 +126,11 @@ def test_an_unjudged_incident_fails_a_test_and_one_that_does_not_apply_is_skippe
 import contextlib, pytest, socket
 @pytest.mark.drill("long-outage", "slot-move", "restart", skip=["restart"])
 def test_work(redis_cluster):
-    with socket.create_connection((redis_cluster.host, redis_cluster.port)) as link, contextlib.suppress(OSError):
+    with socket.create_connection((redis_cluster.host, redis_cluster.port)) as link:
         for _ in range(12):
-            link.sendall(b"PUBLISH news 1\\r\\n")
-            link.recv(9)
+            with contextlib.suppress(OSError):
+                link.sendall(b"PUBLISH news 1\\r\\n")
+                link.recv(9)
             redis_cluster.advance("100ms")
 """)
     done = subprocess.run([sys.executable, "-m", "pytest", "-q"], cwd=tmp_path, capture_output=True, text=True, check=False)

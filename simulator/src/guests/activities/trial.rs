@@ -264,8 +264,9 @@ impl Trial {
         let parts = || self.parts(index).filter(|part| part.early_count > 0);
         let count: u64 = parts().map(|part| part.early_count).sum();
         if steady.count < FREQUENT {
-            // The incident may have to start on the only request that there is.
-            return count > 0 || self.parts(index).any(|part| part.is_requested_at(now));
+            // The incident may have to start on the only request that there is. Otherwise the first may be part of the
+            // program's start.
+            return count > 0 || (steady.catches.is_some() && self.parts(index).any(|part| part.is_requested_at(now)));
         }
         let age = parts().map(|part| part.last - part.early_since).max().unwrap_or(0);
         // A short program may finish in a fraction of the time that its first run took on a busy machine.
