@@ -231,7 +231,10 @@ THIRD_SET = [
         "coredis_subscriber.py",
         "coredis==4.10.3",
         "coredis==4.11.1",
-        other_bugs={"half-open": "the subscriber sends no pings, and each `get_message` restarts `stream_timeout`"},
+        other_bugs={
+            "half-open": "the subscriber sends no pings, and each `get_message` restarts `stream_timeout`",
+            "master-silent": "after a timeout, the client may raise `InvalidStateError`, and not recover",
+        },
     ),
     Pair(
         "https://github.com/redis/node-redis/pull/3395",
