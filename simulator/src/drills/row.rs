@@ -210,7 +210,7 @@ impl Run<'_> {
         if has_failed && (!is_overloaded || is_proven()) {
             return Judgement::Failed(self.explain_failure());
         }
-        if let Some(reason) = obstacle(trial).filter(|_| !has_failed) {
+        if !has_failed && let Some(reason) = obstacle(trial) {
             return Judgement::Inapplicable(reason);
         }
         if !has_failed && self.has_recovered() {

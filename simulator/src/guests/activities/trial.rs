@@ -225,9 +225,12 @@ impl Trial {
     /// On a busy machine the work command is slow, and so is all that depends on it. A run of it that the incident
     /// cannot have held up shows the pause that is usual now.
     pub(crate) fn note_work_finished(&mut self, has_succeeded: bool, now: Time) {
-        let Some(since) = self.work_started_at.take().filter(|_| has_succeeded) else {
+        let Some(since) = self.work_started_at.take() else {
             return;
         };
+        if !has_succeeded {
+            return;
+        }
         let is_work = |part: &&Progress| part.name.command == WORK;
         let has_recovered = self
             .progress
