@@ -1,7 +1,7 @@
 //! `tests/third-party` and `tests/drills`: other people's programs, unchanged, on the `quorate` command.
 //! They belong to `cargo xtask interop`.
 
-use super::packages::{C_LIBRARY, Purpose, absolute, npm_tools};
+use super::packages::{C_LIBRARY, Purpose, absolute, conda_install, npm_tools};
 use super::test::{ETCD_3_5, NODE_PACKAGE, PYTHON_WHEEL, debian_packages, pytest};
 use crate::cmd::cmd;
 use crate::env::Tool;
@@ -29,9 +29,7 @@ pub(crate) fn steps() -> Vec<Step> {
             .needs(&[Tool::Micromamba])
             .stamp(format!("{KUBERNETES}/.quorate-stamp"), &[])
             .run(cmd(format!("rm -rf {KUBERNETES}")))
-            .run(cmd(format!(
-                "micromamba create -q -y --override-channels -c conda-forge -p ./{KUBERNETES} kubernetes-server=1.34.3"
-            ))),
+            .run(conda_install("kubernetes-server=1.34.3", KUBERNETES)),
         step("etcd clients")
             .after(&[NPM_ETCD3, ETCD_3_5])
             .needs(&[Tool::Etcd, Tool::Go, Tool::JUnit, Tool::Node, Tool::PythonEtcd3])
@@ -58,9 +56,7 @@ pub(crate) fn steps() -> Vec<Step> {
         debian_packages(GO_REDIS, GO_REDIS_FOLDER, GO_REDIS_PACKAGES)
             .interop()
             .needs(&[Tool::Micromamba])
-            .run(cmd(format!(
-                "micromamba create -q -y --override-channels -c conda-forge -p ./{GO_REDIS_FOLDER}/go go-nocgo=1.26.3"
-            ))),
+            .run(conda_install("go-nocgo=1.26.3", &format!("{GO_REDIS_FOLDER}/go"))),
         step("drills of services")
             .after(&[GO_REDIS])
             .needs(&[Tool::Node])

@@ -3,7 +3,7 @@
 
 use pico_args::Arguments;
 
-use super::packages::{DEMO_PAGE, Purpose, VISUALIZER, absolute, demo_page, visualizer};
+use super::packages::{DEMO_PAGE, Purpose, VISUALIZER, absolute, conda_install, demo_page, visualizer};
 use super::serve::{SERVE, WebServer};
 use super::{manual, target, test};
 use crate::args;
@@ -97,16 +97,17 @@ fn site(purpose: Purpose, lab_step: &'static str) -> Vec<Step> {
 fn book(purpose: Purpose, lab_step: &'static str, folder: &str) -> Vec<Step> {
     let prefix = absolute(&target("mdbook"));
     let install = match Tool::Micromamba.is_installed() {
-        true => format!("micromamba create -q -y --override-channels -c conda-forge mdbook={MDBOOK_VERSION} -p"),
-        false => format!(
+        true => conda_install(&format!("mdbook={MDBOOK_VERSION}"), &target("mdbook")),
+        false => cmd(format!(
             "cargo install mdbook@{MDBOOK_VERSION} --locked --debug --no-default-features --features search --root"
-        ),
+        ))
+        .arg(&prefix),
     };
     vec![
         Step::build(Language::Rust, MDBOOK)
             .stamp(format!("{prefix}/.quorate-stamp"), &[])
             .run(cmd("rm -rf").arg(&prefix))
-            .run(cmd(install).arg(prefix)),
+            .run(install),
         Step::build(Language::JavaScript, BOOK)
             .after(&[MDBOOK, lab_step])
             .run(

@@ -7,7 +7,7 @@ use pico_args::Arguments;
 use super::consumer::{self, C_TOOLS};
 use super::packages::{
     BUILD, C_LIBRARY, COMMAND, COMMAND_PATH, LAB, NPM_PACKAGE, NPM_TOOLS, PYTHON_TOOLS, Purpose, VISUALIZER,
-    VISUALIZER_TOOLS, WHEEL, absolute, build_folder, install, install_wheel, packages, visualizer,
+    VISUALIZER_TOOLS, WHEEL, absolute, build_folder, conda_install, install, install_wheel, packages, visualizer,
 };
 use super::{VERSION, clients, demo, failover, r#gen, lint, manual, quick, site, target, torture};
 use crate::args;
@@ -414,9 +414,7 @@ fn servers() -> Step {
 pub(super) fn conda_servers(name: &'static str, stamp: &str, packages: &[(&str, &str)]) -> Step {
     let install = |step: Step, (folder, package): &(&str, &str)| {
         step.run(cmd(format!("rm -rf {folder}")))
-            .run(cmd(format!(
-                "micromamba create -q -y --override-channels -c conda-forge -p ./{folder}/package {package}"
-            )))
+            .run(conda_install(package, &format!("{folder}/package")))
             .run(cmd(format!("ln -s package/bin/redis-server {folder}/redis-server")))
     };
     let step = Step::build(Language::Rust, name)

@@ -19,7 +19,9 @@ pub(crate) use javascript::{NPM_PACKAGE, javascript};
 pub(crate) use python::{
     PYTHON, PYTHON_TOOLS, WHEEL, WHEEL_LAB, add_lab, install, install_wheel, maturin, python_tools, wheel, wheel_lab,
 };
-pub(crate) use tools::{DOCS_GENERATOR, NPM_TOOLS, docs_generator, expand_docs, generate, generator, npm_tools};
+pub(crate) use tools::{
+    DOCS_GENERATOR, NPM_TOOLS, conda_install, docs_generator, expand_docs, generate, generator, npm_tools,
+};
 pub(crate) use visualizer::{DEMO_PAGE, LAB, VISUALIZER, VISUALIZER_TOOLS, demo_page, visualizer};
 
 /// The kind of build. `Demo` and `Trial` include `broken-rules`, because they share their compiled core

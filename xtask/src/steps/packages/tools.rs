@@ -53,3 +53,11 @@ pub(crate) fn npm_tools(name: &'static str, folder: &str) -> Step {
         .stamp(format!("{folder}/node_modules/.quorate-stamp"), &[&package, &lock])
         .run(cmd("npm ci").dir(folder))
 }
+
+/// Returns the command that installs a package of conda-forge in `folder`, which must not exist yet.
+pub(crate) fn conda_install(package: &str, folder: &str) -> Cmd {
+    cmd(format!(
+        "micromamba create -q -y --override-channels -c conda-forge {package} -p"
+    ))
+    .arg(super::absolute(folder))
+}
