@@ -167,7 +167,7 @@ pub(crate) struct Test {
     /// The number of runs at a time [default: 8, all in a drill, or 1 with fixed ports]
     #[arg(short, long, value_name = "COUNT", value_parser = value_parser!(u8).range(1..))]
     pub(crate) jobs: Option<u8>,
-    /// The time after which a run is killed, and counts as failed [default: 300s]
+    /// The time after which a run is stopped. A program that should end has then failed [default: 300s]
     #[arg(long, value_name = "TIME", value_parser = time)]
     pub(crate) timeout: Option<Time>,
     /// One more variable for the command, such as REDIS_URL={{QUORATE_URL}}. May be repeated

@@ -67,6 +67,17 @@ test("an incident that was not judged fails the drill and its subtest", async ()
   await assert.rejects(withDrill("redis", brief, options)(context), { name: "NoFaultsError", message: /^long-outage/ });
 });
 
+test("withDrill skips an incident that does not apply, and throws if none applies", async () => {
+  const publish = async (servers) => {
+    for (let count = 0; count < 30; count++, servers.advance("300ms")) await send(servers.port, "PUBLISH news 1");
+  };
+  const skipped = [];
+  const context = { diagnostic() {}, test: async (name, { skip }, run) => (skip ? skipped.push(name) : run()) };
+  await withDrill("cluster", publish, { incidents: ["slot-move", "idle-restart"] })(context);
+  assert.deepEqual(skipped, ["slot-move"]);
+  await assert.rejects(withDrill("cluster", publish, { incidents: ["slot-move"] })(context), NoFaultsError);
+});
+
 test("a cluster's incident is run for each shard with an activity, and has one row", async () => {
   let runs = 0;
   const scenario = async (servers) => {

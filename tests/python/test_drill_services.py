@@ -83,6 +83,12 @@ def test_work_reaches_each_run_on_its_own_port_and_is_an_activity():
     assert (result["verdict"], result["activities"]) == ("passed", ["INCR hits", "the work command"]), done.stderr
 
 
+def test_work_that_exits_with_an_error_is_no_success():
+    work = shlex.join([sys.executable, "-c", "raise SystemExit('no job was done')"])
+    done = quorate("drill", "redis", "--timeout", "4s", "--work", work, *python("while True: call('INCR n'), wait()"))
+    assert (done.returncode, "no job was done" in done.stderr) == (1, True), done.stderr
+
+
 def test_an_unjudged_incident_gives_3_a_remedy_and_an_error_in_junit(tmp_path):
     program = python("for _ in range(20): call('INCR n'), wait()")
     done = quorate("drill", "redis", "--incident", "idle-restart,long-outage", "--junit", tmp_path / "out.xml", *program)

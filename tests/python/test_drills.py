@@ -121,6 +121,20 @@ def test_refused_plan(redis_server):
     assert done.stdout.splitlines()[-1].startswith(f"{summary} in"), done.stdout
 
 
+def test_drill_raises_for_an_unjudged_incident_unless_it_is_skipped():
+    def brief(servers):
+        for _ in range(30):
+            with contextlib.suppress(OSError), socket.create_connection((servers.host, servers.port)) as link:
+                link.sendall(b"INCR n\r\n")
+                link.recv(9)
+            servers.advance("300ms")
+
+    incidents = ["idle-restart", "long-outage"]
+    with pytest.raises(NoFaultsError, match="1 passed, 0 failed, 1 inconclusive"):
+        drill("redis", brief, incidents=incidents)
+    assert [row.verdict for row in drill("redis", brief, incidents=incidents, skip=["long-outage"])] == ["passed"]
+
+
 def test_an_unjudged_incident_fails_a_test_and_one_that_does_not_apply_is_skipped(tmp_path):
     (tmp_path / "test_it.py").write_text("""
 import contextlib, pytest, socket

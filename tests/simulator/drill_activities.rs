@@ -402,15 +402,88 @@ fn a_stall_of_the_machine_fails_no_program() {
 
 #[test]
 fn a_service_that_exits_without_an_error_has_failed() {
-    let (clients, [mut probe, mut world]) = ([correct("INCR n")], [1, 1].map(|seed| started(System::Sentinel, seed)));
+    let (clients, mut probe) = ([correct("INCR n")], started(System::Sentinel, 1));
     run(&mut probe, &clients, 20 * SECOND, |_| false);
     probe.drill_stop();
-    let mut drill = Drill::new(&probe).unwrap();
-    drill.plan(&mut world, "restart").unwrap();
-    run(&mut world, &clients, 3 * SECOND, |_| false);
+    // The second run lasts longer than the one without faults was observed.
+    for seconds in [3, 25] {
+        let row = judge(
+            &mut Drill::new(&probe).unwrap(),
+            System::Sentinel,
+            "restart",
+            &clients,
+            seconds,
+        );
+        assert_eq!(row.verdict, DrillVerdict::Failed);
+        assert!(row.failure.unwrap().contains("exited with the code 0"));
+    }
+}
+
+/// Repeats a work command that takes a second, and `succeeds` or not, beside a service that keeps working.
+fn give_work(world: &mut World, turns: usize, succeeds: bool) {
+    for _ in 0..turns {
+        let may_start = world.drill_work_started();
+        run(world, &[correct("INCR n").every(FOR_EVER / 2)], SECOND, |_| false);
+        if may_start {
+            world.drill_work_finished(succeeds);
+        }
+    }
+}
+
+/// Returns the drill of a service that is given work, and a world in which `incident` is planned.
+fn plan_with_work(incident: &str) -> (Drill, World) {
+    let [mut probe, mut world] = [1, 1].map(|seed| started(System::Sentinel, seed));
+    give_work(&mut probe, 20, true);
+    probe.drill_stop();
+    let drill = Drill::new(&probe).unwrap();
+    drill.plan(&mut world, incident).unwrap();
+    (drill, world)
+}
+
+#[test]
+fn work_that_keeps_failing_fails_the_run_although_the_requests_recover() {
+    let (mut drill, mut world) = plan_with_work("half-open");
+    give_work(&mut world, 8, true);
+    give_work(&mut world, 100, false);
+    world.drill_stop();
     let row = drill.finished(&world, None, Default::default).unwrap();
-    assert_eq!(row.verdict, DrillVerdict::Failed);
-    assert!(row.failure.unwrap().contains("exited with the code 0"));
+    assert_failed(&row, "the work command failed until the end");
+}
+
+#[test]
+fn work_pauses_only_for_the_restart_that_finds_the_service_idle() {
+    for (incident, is_paused) in [("idle-restart", true), ("restart", false)] {
+        let (_, mut world) = plan_with_work(incident);
+        let mut has_waited = false;
+        for _ in 0..100 {
+            let may_start = world.drill_work_started();
+            has_waited |= !may_start;
+            let clients = Vec::from_iter(may_start.then(|| correct("INCR n")));
+            run(&mut world, &clients, TICK, |_| false);
+            if may_start {
+                world.drill_work_finished(true);
+            }
+        }
+        assert_eq!(has_waited, is_paused, "{incident}");
+    }
+}
+
+#[test]
+fn errors_that_silence_follows_are_not_said_to_last_and_get_the_advice_for_a_backoff() {
+    let stuck = client("RPUSH orders 1", Habit::SameMachine);
+    let clients = [stuck.clone()];
+    let failure = row(System::Sentinel, "demotion", &clients, 40).failure;
+    assert!(!failure.unwrap().contains("work for longer"));
+    let mut drill = plan(System::Sentinel, &clients, 40);
+    let row = judge(
+        &mut drill,
+        System::Sentinel,
+        "demotion",
+        &[stuck.during(0, 15 * SECOND)],
+        40,
+    );
+    assert_failed(&row, "RPUSH orders got READONLY from machine 1, and did not work again");
+    assert!(row.failure.unwrap().contains("work for longer"));
 }
 
 #[test]

@@ -45,16 +45,15 @@ impl Drill {
         let Some(found) = found.filter(|found| probe.has_served_guests() || found.has_listener()) else {
             return Err(probe.unserved_message());
         };
-        let service_time = activities.stopped_at.zip(activities.scale);
-        let service_time = service_time.map(|(end, scale)| end - scale.origin);
-        let groups = if service_time.is_some() {
+        let is_service = activities.stopped_at.is_some();
+        let groups = if is_service {
             found.ongoing()
         } else {
             found.main_phase()
         };
         let mut steady = Vec::from_iter(groups.into_iter().map(|group| found.describe(group)));
         let is_work = |steady: &Steady| steady.name.command == WORK;
-        if steady.iter().all(is_work) && service_time.is_none() {
+        if steady.iter().all(is_work) && !is_service {
             steady.extend(found.catch_all());
         }
         if steady.iter().all(is_work) {
@@ -67,7 +66,7 @@ impl Drill {
             steady,
             rest: Steady::default(),
             known: found.names(),
-            service_time,
+            is_service,
         });
         Ok(Self {
             targets: aim.targets(),
@@ -172,7 +171,7 @@ impl Drill {
 
     /// Returns whether the program was stopped in its run without faults, as a service.
     pub fn is_of_service(&self) -> bool {
-        self.aim.service_time.is_some()
+        self.aim.is_service
     }
 
     /// Returns the finished rows.

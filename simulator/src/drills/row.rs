@@ -266,10 +266,7 @@ impl Run<'_> {
         let activities = &self.world.engine.guests.shared.activities;
         let first_success = activities.scale.map_or(self.end, |scale| scale.origin);
         let usual_time = self.trial.aim.steady.iter().map(|steady| steady.duration).max();
-        if activities.stopped_at.is_none()
-            && self.end - first_success < usual_time.unwrap_or(0) / 2
-            && self.trial.aim.service_time.is_none()
-        {
+        if activities.stopped_at.is_none() && self.end - first_success < usual_time.unwrap_or(0) / 2 {
             return Judgement::Unjudged {
                 reason: "ended in less than half of its time without faults".into(),
                 remedy: "If the program gives up at an error, let it go on, or let it exit with an error".into(),

@@ -37,15 +37,18 @@ impl World {
         if activities.stopped_at.is_some() {
             return self.drill_hang();
         }
-        let trial = activities.trial.as_ref()?;
-        let worked_for = self.now() - activities.scale?.origin;
-        if trial.aim.service_time.is_some_and(|time| worked_for < time) {
-            return Some("the service exited with the code 0, which it does not without faults".into());
+        if self.trial()?.aim.is_service {
+            return Some("the service exited with the code 0 before the drill stopped it".into());
         }
         let (standing, time) = self.overdue_activity(MAX_IDLE)?;
         let (name, seconds) = (standing.name(), time / SECOND);
+        let advice = if time < HANG && !standing.has_ongoing_problem() {
+            "; if its client waits longer between attempts, let it work for longer"
+        } else {
+            ""
+        };
         Some(format!(
-            "the program ended normally, but {name} had not worked for {seconds}s"
+            "the program ended normally, but {name} had not worked for {seconds}s{advice}"
         ))
     }
 
@@ -71,7 +74,7 @@ impl World {
 
     /// Returns whether this is a service's run with an incident, and more time would not change its verdict.
     pub fn drill_has_verdict(&self) -> bool {
-        let Some(trial) = self.trial().filter(|trial| trial.aim.service_time.is_some()) else {
+        let Some(trial) = self.trial().filter(|trial| trial.aim.is_service) else {
             return false;
         };
         let all = standings(trial, self.now());

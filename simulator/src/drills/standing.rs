@@ -57,7 +57,7 @@ impl<'a> Standing<'a> {
     /// Returns `now`, unless the activity is a job that has finished.
     fn expected_end(&self, now: Time) -> Time {
         let (steady, progress) = (self.steady, self.progress);
-        if self.trial.aim.service_time.is_some() || !progress.is_required {
+        if self.trial.aim.is_service || !progress.is_required {
             return now;
         }
         let count: u64 = self.trial.parts(progress.steady).map(|part| part.count).sum();
@@ -157,7 +157,8 @@ impl<'a> Standing<'a> {
         problem.filter(|last| last.at >= self.progress.last || self.progress.streak.relapses.is_some())
     }
 
-    fn has_ongoing_problem(&self) -> bool {
+    /// Returns whether it still gets errors.
+    pub(super) fn has_ongoing_problem(&self) -> bool {
         let is_recent = |last: &LastProblem| last.at + self.progress.usual_pause() >= self.until;
         let problem = self.open_problem();
         problem.is_some_and(|last| last.count > 1 && last.at >= self.ready_at && is_recent(last))

@@ -65,8 +65,8 @@ pub(crate) struct Aim {
     pub(crate) rest: Steady,
     /// The names of all its activities, steady or not.
     pub(crate) known: Vec<Name>,
-    /// How long a service had worked when it was stopped. `None` if the program has ended by itself.
-    pub(crate) service_time: Option<Time>,
+    /// Whether the run without faults had to stop the program.
+    pub(crate) is_service: bool,
 }
 
 impl Aim {
