@@ -368,6 +368,18 @@ fn silence_counts_up_over_several_timeouts() {
 }
 
 #[test]
+fn a_timeout_states_the_time_that_a_call_with_its_own_limit_has_waited() {
+    let mut net = started("redis://a:1");
+    net.wait(100_000, &mut |_, _| Some(OK.into()));
+    close_all(&mut net);
+    net.client
+        .submit_attempt(&["SET", "lock", "1"], 1_500, net.now)
+        .unwrap();
+    let message = only_error(net.wait(1_500, &mut |_, _| None)).to_string();
+    assert!(message.contains("no connection to a:1 for 1.5 s"), "{message}");
+}
+
+#[test]
 fn a_server_that_refuses_connections_is_not_called_silent() {
     let mut net = started("redis://a:1?timeout_ms=1000");
     close_all(&mut net);

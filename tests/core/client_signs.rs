@@ -1,6 +1,6 @@
 //! What the client takes from replies that scripted servers can give, and real ones only rarely.
 
-use crate::client_guarantees::{connected, results, server};
+use crate::client_guarantees::{close_all, connected, net, results, server};
 use crate::client_servers::OK;
 
 const XREAD: &str = "XREAD BLOCK 0 STREAMS bar $";
@@ -36,13 +36,14 @@ fn a_script_that_redis_6_refuses_as_a_replica_is_sent_again_on_a_new_connection(
 #[test]
 fn sessions_that_stay_open_all_get_a_connection_before_their_deadlines() {
     let mut net = connected("redis://a:1?timeout_ms=2000");
-    for _ in 0..600 {
+    for _ in 0..2_000 {
         let session = net.client.session();
         net.client.submit_in(session, &["WATCH", "k"], 0).unwrap();
     }
+    // A real server needs time to accept them, so they must not wait until the last moment.
     assert_eq!(
-        results(net.wait(2_000, &mut server(|_, _| Some(OK.into())))),
-        ["OK"; 600]
+        results(net.wait(1_500, &mut server(|_, _| Some(OK.into())))),
+        ["OK"; 2_000]
     );
 }
 
@@ -54,4 +55,42 @@ fn an_attempt_ends_with_its_callers_wait_but_gets_a_second_and_no_more_than_the_
         assert_eq!(net.wait(expected_ms - 1, &mut server(|_, _| None)), []);
         assert_eq!(results(net.wait(1, &mut server(|_, _| None))), ["timed_out"]);
     }
+}
+
+#[test]
+fn without_hello_a_client_that_has_written_waits_out_a_demotion() {
+    let mut net = connected("redis://a:1?protocol=2");
+    net.submit("INCR orders");
+    assert_eq!(results(net.settle(&mut server(|_, _| Some(OK.into())))), ["OK"]);
+    net.submit("INCR orders");
+    let read_only = "-READONLY You can't write against a read only replica.\r\n";
+    assert_eq!(net.wait(3_000, &mut server(|_, _| Some(read_only.into()))), []);
+    assert_eq!(results(net.wait(3_000, &mut server(|_, _| Some(OK.into())))), ["OK"]);
+}
+
+#[test]
+fn a_busy_script_does_not_fail_the_optional_steps_of_a_handshake() {
+    let mut net = net("redis://a:1");
+    net.shows_handshakes = true;
+    net.submit("SCRIPT KILL");
+    let ended = net.settle(&mut server(|_, command| match command.split(' ').next() {
+        Some("HELLO") => Some("%0\r\n".into()),
+        Some("CLIENT") => Some("-BUSY Redis is busy running a script.\r\n".into()),
+        _ => Some(OK.into()),
+    }));
+    assert!(net.asked.iter().any(|command| command.contains("CLIENT SETINFO")));
+    assert_eq!(results(ended), ["OK"]);
+}
+
+#[test]
+fn the_shared_connection_gets_its_name_again_after_a_reconnection() {
+    let mut net = connected("redis://a:1");
+    net.client.submit_name(b"events", 0).unwrap();
+    net.settle(&mut server(|_, _| Some(OK.into())));
+    close_all(&mut net);
+    net.shows_handshakes = true;
+    net.submit("GET bar");
+    net.wait(1_000, &mut server(|_, _| Some(OK.into())));
+    let is_named = net.asked.iter().any(|command| command.ends_with("SETNAME events"));
+    assert!(is_named, "{:?}", net.asked);
 }

@@ -2,7 +2,7 @@
 import { EventEmitter } from "node:events";
 import { type CommandArgument, sentForAll } from "../argument.js";
 import { word } from "../commands/arguments.js";
-import { CONFIRMS_SET, SEND } from "../commands/methods.js";
+import { CONFIRMS_SET, INSPECT, SEND } from "../commands/methods.js";
 import type { Reply } from "../resp/value.js";
 import { ClientError } from "./error.js";
 import { emitWarning } from "./listeners.js";
@@ -58,6 +58,8 @@ export class RedisClientType extends Redis<string, "OK", TypedMessage<string>> {
     super(...connectArguments(options));
     this[CONFIRMS_SET] = true;
     this.#options = { ...options };
+    const { keyPrefix } = options;
+    if (keyPrefix) this[INSPECT] = (argv) => this.#checkPattern(argv, keyPrefix);
     this.#hasSpares = /^\w+-(sentinel|cluster):/i.test(options.url ?? "");
     this.onEvent((event) => this.#translate(event));
   }
@@ -242,7 +244,7 @@ export class RedisClientType extends Redis<string, "OK", TypedMessage<string>> {
   override [SEND]<T>(argv: CommandArgument[], flattensMap: boolean): Promise<T> {
     // node-redis' error has no code, so programs recognize it by these words.
     if (this.#state === "closed") return Promise.reject(new ClientError("closed", "The client is closed"));
-    if (this.#options.keyPrefix) this.#checkPattern(argv, this.#options.keyPrefix);
+    this[INSPECT]?.(argv);
     return super[SEND](argv, flattensMap);
   }
 

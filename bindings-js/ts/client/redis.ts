@@ -17,7 +17,7 @@ import { type Parts, type RedisOptions, setUp } from "./setup.js";
 import { Subscription, type TopicOptions, topicsOf } from "./subscription.js";
 import type { Telemetry } from "./telemetry.js";
 import { Batch } from "../commands/batch.js";
-import { CONFIRMS_SET, SEND, Sender } from "../commands/methods.js";
+import { CONFIRMS_SET, INSPECT, SEND, Sender } from "../commands/methods.js";
 import { serverInfo } from "../commands/replies.js";
 import { CommandSession } from "../commands/session.js";
 
@@ -59,6 +59,8 @@ export class Redis<
 > extends Sender<Text, Stored> {
   /** @internal */
   [CONFIRMS_SET] = false;
+  /** @internal */
+  [INSPECT]: ((argv: CommandArgument[]) => void) | undefined;
   #parts: Parts;
   #driver: Driver;
   #telemetry: Telemetry | undefined;
@@ -359,9 +361,11 @@ export class Redis<
     commands: Iterable<Iterable<CommandArgument>>,
     run: (all: typeof commands) => Promise<Reply[]>,
   ): Promise<Reply[]> {
-    if (this.#telemetry === undefined) return this.#typed(run(commands));
+    const inspect = this[INSPECT];
+    if (this.#telemetry === undefined && inspect === undefined) return this.#typed(run(commands));
     // An iterator can be read only once.
     const all = checkList(commands, "commands", "commands").map((argv, index) => sentForAll(argv, "commands", index));
-    return this.#typed(this.#telemetry.batch(kind, all, () => run(all)));
+    if (inspect) all.forEach(inspect);
+    return this.#typed(this.#telemetry ? this.#telemetry.batch(kind, all, () => run(all)) : run(all));
   }
 }

@@ -11,6 +11,8 @@ export const SEND = Symbol("send");
 export const QUEUE = Symbol("queue");
 /** @internal The property of a client or a session that makes a plain `set` give `"OK"`. */
 export const CONFIRMS_SET = Symbol("confirmsSet");
+/** @internal The property of a client with a function that sees each command of its batches. */
+export const INSPECT = Symbol("inspect");
 
 type Pages = Record<string, (...parameters: unknown[]) => Promise<Record<string, unknown>>>;
 

@@ -136,6 +136,25 @@ describe("porting through outages", { skip, timeout: 120_000, concurrency: 4 }, 
     assert.equal(output.match(/begins with keyPrefix/g).length, 1);
   });
 
+  for (const batch of ["multi", "pipeline"]) {
+    test(`a pattern that repeats keyPrefix causes the warning in a ${batch} too`, async (t) => {
+      const server = await servers.data();
+      const [, output] = await runProgram(
+        t,
+        `const client = (await import("quorate/node")).createClient({ url: "${server.url}", keyPrefix: "app:" });
+         await client.${batch}().keys("app:*").exec();
+         await client.close();`,
+      );
+      assert.match(output, /begins with keyPrefix/);
+    });
+  }
+
+  test("a range of no entries is empty", async (t) => {
+    const client = open(t, (await servers.data()).url);
+    await client.xAdd("events", "*", { at: "1" });
+    assert.deepEqual(await client.xRange("events", "-", "+", { COUNT: 0 }), []);
+  });
+
   test("a retry of a failed exec rejects until the batch has commands again", async (t) => {
     const server = await servers.data("maxmemory 1");
     const batch = open(t, server.url).multi().incr("orders");

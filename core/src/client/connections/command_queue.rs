@@ -64,6 +64,8 @@ pub(crate) struct PendingRequest {
     pub(crate) end: u64,
     /// `u64::MAX` for none.
     pub(crate) deadline: u64,
+    /// When the caller submitted it, or `u64::MAX` without a caller. `queued_at` moves with each retry.
+    pub(crate) submitted_at: u64,
     pub(crate) queued_at: u64,
     /// The number of replies that precede the final one, as in a transaction.
     pub(crate) skip: u32,
@@ -99,6 +101,7 @@ impl PendingRequest {
             start: 0,
             end: 0,
             deadline: u64::MAX,
+            submitted_at: u64::MAX,
             queued_at: 0,
             skip: 0,
             tries: 0,

@@ -650,6 +650,7 @@ impl Client {
         };
         PendingRequest {
             request: self.requests.new_id(),
+            submitted_at: self.now,
             deadline: match self.requests.timeout_ms {
                 Some(own) => self.now.saturating_add(own),
                 None => deadline.max(self.maintenance.min_deadline()),

@@ -133,9 +133,10 @@ pub(crate) struct Diagnosis<'a> {
 impl Diagnosis<'_> {
     /// Returns when a request that has timed out began to wait.
     fn waiting_since(&self, pending: &PendingRequest) -> u64 {
-        match pending.deadline.checked_sub(self.config.timeout_ms) {
-            Some(start) if self.config.timeout_ms > 0 && !pending.may_block => start.min(pending.queued_at),
-            _ => pending.queued_at,
+        if self.config.timeout_ms > 0 && !pending.may_block {
+            pending.submitted_at.min(pending.queued_at)
+        } else {
+            pending.queued_at
         }
     }
 
