@@ -100,7 +100,7 @@ test("etcd's console form is read, warnings are shown, and unknown lines are cou
   const plain = await report(page, logs);
   assert.equal(plain, await report(page, recorded("etcd", [1, 2, 3])));
   logs["host-1.log"] +=
-    "2026-12-17 19:00:18.000000 W | etcdserver: sync duration of 2s, expected less than 1s\n<img src=x>\n";
+    "2026-12-17 19:00:40.000000 W | etcdserver: sync duration of 2s, expected less than 1s\n<img src=x>\n";
   const text = await report(page, logs);
   assert.match(text, /write-ahead log was slow\s+sync duration of 2s.*\s+m1 · /);
   const counts = (report) => /understood: (\d+) of (\d+)/.exec(report).slice(1).map(Number);
@@ -158,14 +158,20 @@ test("labels, the headers of tail, and process ids tell servers apart", async ()
     await report(page, { log: `==> /var/log/east.log <==\n${down(1, 0)}==> /var/log/west.log <==\n${down(1, 1)}` }),
     /logs of east, west\./,
   );
-  assert.match(await report(page, { log: down(7, 0) + down(8, 1) + down(7, 2) }), /logs of log \(1\), log \(2\)\./);
-  assert.match(await report(page, { log: down(7, 0) + down(8, 1) }), /logs of log \(1\), log \(2\)\./);
+  assert.match(
+    await report(page, { log: down(7, 0) + down(8, 1) + down(7, 2) }),
+    /logs of log \(pid 7\), log \(pid 8\)\./,
+  );
+  assert.match(await report(page, { log: down(7, 0) + down(8, 1) }), /logs of log \(pid 7\), log \(pid 8\)\./);
   assert.match(await report(page, { log: down(7, 0) + down(8, 1) }), /may be one server that restarted/);
   assert.doesNotMatch(await report(page, { log: down(7, 0) + down(8, 1) + down(7, 2) }), /may be one server/);
   const restart = redis("X", [
     [1, "Redis version=7.0.15, bits=64, commit=00000000, modified=0, pid=8, just started"],
   ]).replace("1:", "8:");
-  assert.match(await report(page, { log: down(7, 0) + restart + down(8, 2) }), /logs of log\./);
+  assert.match(
+    await report(page, { log: down(7, 0) + restart + down(8, 2) }),
+    /logs of log \(pid 7\), log \(pid 8\)\./,
+  );
 });
 
 test("a notable kind shows its line and its note, and unfolds to the lines of the file", async () => {
@@ -223,7 +229,7 @@ test("text from logs stays text, in the page and in the Markdown", async () => {
   const markdown = readFileSync(await download.path(), "utf8");
   assert.match(
     markdown,
-    /^### A fatal error.*\n\n1 line.*\n\n {4}`a`\.log:1: .*<img>.*\n\n.*\n\n\*\*What to check next/m,
+    /^### .* a fatal error\n\n1 line.*\n\n {4}`a`\.log:1: .*<img>.*\n\n.*\n\n\*\*What to check next/m,
   );
   assert.match(markdown, /^## Role changes\n\n.*\\<img.*\n\n {4}`a`\.log:2: [^]*^## Timeline\n\n {4}2026/m);
   assert.doesNotMatch(markdown.replace(/^ {4}.*/gm, ""), /(?<!\\)[<[`]/);

@@ -35,6 +35,7 @@ const EXAMPLES = {
   masterDown: ofRedis(`+sdown ${MASTER}`),
   quorumAgreed: ofRedis(`+odown ${MASTER} #quorum 2/2`),
   switched: ofRedis("+switch-master m 10.0.0.1 6379 10.0.0.2 6379"),
+  sameAddress: ofRedis("+switch-master m 10.0.0.1 6379 10.0.0.1 6379"),
   failoverRequested: ofRedis("Executing user requested FAILOVER of 'm'"),
   sentinelDown: ofRedis(`+sdown sentinel ${NODE} 10.0.0.2 26379 @ m 10.0.0.1 6379`),
   converted: ofRedis(`+convert-to-slave ${REPLICA}`),
@@ -60,6 +61,7 @@ const EXAMPLES = {
   addressChanged: ofRedis(`Address updated for node ${NODE} (), now 10.0.0.9:6379`),
   noFork: ofRedis("Can't save in background: fork: Cannot allocate memory"),
   noSave: ofRedis("Background saving terminated by signal 9"),
+  replicaCannotPersist: ofRedis("Guru Meditation: Replica was unable to write command to disk. #server.c:4094"),
   noExit: ofRedis("Error trying to save the DB, can't exit."),
   noAppend: ofRedis("Error writing to the AOF file: Input/output error"),
   noRewrite: ofRedis("Background AOF rewrite terminated with error"),
@@ -158,8 +160,45 @@ test("lines that only resemble a problem are not notable", () => {
     ofEtcd("request stats", { "time spent": "2.5ms" }),
     "9:signal-handler (1) Received SIGUSR1 in child, exiting now.",
     "db | FATAL: role does not exist",
+    "May 01 00:00:00 db proxy[7]: received signal SIGHUP, reloading",
+    "May 01 00:00:00 db kernel: eth0: frame dropped, crc mismatch",
+    "May 01 00:00:00 db fsck[7]: the volume cannot be repaired",
+    "May 01 00:00:00 db shop[7]: ASSERTION FAILED: the cart is empty",
   ])
     assert.deepEqual(findings(log).kinds, [], log);
+});
+
+test("a note names each of several causes or consequences, and asserts none", () => {
+  for (const [kind, pattern] of Object.entries({
+    promotionTimedOut: /Possible causes are .*connection.*refused.*undid the promotion/,
+    madeReplica: /may continue .*partial resynchronization.*or .*full copy/,
+    lostReplica: /replica.*redis-cli --rdb/,
+    fatal: /redis\.log/,
+    crashed: /Possible causes.*on purpose/,
+    lateHeartbeat: /^[^.]+\. Possible causes are .*disk.*CPU/,
+  }))
+    assert.match(findings(EXAMPLES[kind]).notables[0].note.meaning[0], pattern);
+});
+
+test("a heading says no more than any line of its kind", () => {
+  for (const [log, excess] of [
+    [EXAMPLES.noAuth, /credentials|password/],
+    [EXAMPLES.sameAddress, /changed/],
+    [ofRedis("Fatal: a script wrote this"), /error was logged/],
+    [ofRedis("Connection with replica 10.0.0.2:<unknown-replica-port> lost."), /master|replica\b/],
+  ])
+    assert.doesNotMatch(findings(log).notables[0].note.title[0], excess);
+});
+
+test("the errors of Go's libraries are not credited to etcd", () => {
+  for (const error of [
+    "x509: certificate signed by unknown authority",
+    "http: server gave HTTP response to HTTPS client",
+    "context deadline exceeded",
+  ]) {
+    const { notables } = findings(`May 01 00:00:00 db dockerd[7]: Get https://registry.example/: ${error}`);
+    assert.match(notables[0].note.meaning[0], /^Any Go program/);
+  }
 });
 
 test("words in a client's key choose no note", () => {
@@ -240,6 +279,10 @@ test("each role change restates its line", () => {
     [EXAMPLES.converted, "log told 10.0.0.2:6379 to replicate 10.0.0.1:6379."],
     [EXAMPLES.madeMaster, "log became a master on a command."],
     [EXAMPLES.madeReplica, "log became a replica of 10.0.0.1:6379 on a command."],
+    ...["Failover target 10.0.0.2:6379 is synced", "FAILOVER to 10.0.0.2:6379 time out exceeded"].map((start) => [
+      ofRedis(`${start}, failing over.`),
+      "log became a replica of 10.0.0.2:6379 during FAILOVER.",
+    ]),
     [EXAMPLES.electionWon, "log won an election, and became a master."],
     [ofRedis("Taking over the master (user request)."), "log became a master on a command, without an election."],
     [EXAMPLES.reconfigured, "log became a replica of aaaaaaaa."],
@@ -256,6 +299,8 @@ test("each role change restates its line", () => {
   ])
     assert.deepEqual(findings(log).roles, [sentence]);
   assert.deepEqual(findings(ofRedis("+switch-master m 10.0.0.1 6379 10.")).roles, []);
+  assert.deepEqual(findings(EXAMPLES.sameAddress).roles, []);
+  assert.equal(findings(ofRedis("+switch-master m 10.0.0.1 637 10.0.0.1 6379")).roles.length, 1);
 });
 
 test("an id is named only by the one log that claims it", () => {
@@ -263,6 +308,83 @@ test("an id is named only by the one log that claims it", () => {
   const roles = (logs) => findings({ a: EXAMPLES.reconfigured, ...logs }).roles;
   assert.deepEqual(roles({ b: claims(0) }), ["a became a replica of b."]);
   assert.deepEqual(roles({ b: claims(0), c: claims(1) }), ["a became a replica of aaaaaaaa."]);
+});
+
+test("a new process joins a server only if it starts on the same port, after that server's last line", () => {
+  const line = (pid, second, message) => redis("M", [[second, message]]).replace("1:", `${pid}:`);
+  const start = (pid, second, port) => line(pid, second, `Running mode=standalone, port=${port}.`);
+  const promoted = (pid, second) => line(pid, second, "MASTER MODE enabled");
+  const writers = (...lines) => findings(lines.join("")).roleChanges.map(({ server }) => server);
+  assert.deepEqual(writers(start(7, 0, 7001), promoted(8, 1)), ["log (pid 8)"]);
+  assert.deepEqual(writers(start(7, 0, 7001), promoted(7, 1), start(8, 2, 7001), promoted(8, 3)), ["7001", "7001"]);
+  assert.deepEqual(writers(start(7, 0, 7001), start(8, 1, 7002), promoted(8, 2)), ["7002"]);
+  // Two hosts use one port.
+  assert.deepEqual(writers(start(7, 0, 7001), start(8, 1, 7001), promoted(7, 2)), ["log (pid 7)"]);
+  // Two containers use one process id.
+  assert.deepEqual(writers(start(1, 0, 7001), start(1, 1, 7002), promoted(1, 2)), ["log"]);
+
+  for (const form of [
+    (text) => text.replace(/^(\d+):M (.*?) 2026/gm, "[$1] $2"),
+    (text) => text.replace(/^(\d+):M (.{24}) # (.*)/gm, 'pid=$1 role=primary timestamp="$2" level=notice message="$3"'),
+    (text) => text.replace(/^(\d+):M (.{24}) # (.*)/gm, '{"pid":$1,"role":"primary","timestamp":"$2","message":"$3"}'),
+  ])
+    assert.deepEqual(writers(form(start(7, 0, 7001) + promoted(8, 1))), ["log (pid 8)"]);
+});
+
+test("a child's and a signal handler's lines go with their own server, and not with the line above", () => {
+  const log = [
+    "7:M 01 May 2026 00:00:00.000 * Background saving started by pid 9",
+    "8:M 01 May 2026 00:00:01.000 * Ready to accept connections",
+    "9:C 01 May 2026 00:00:02.000 * DB saved on disk",
+    "7:signal-handler (1) Received SIGTERM scheduling shutdown...",
+    "10:C 01 May 2026 00:00:03.000 * DB saved on disk",
+  ];
+  const { timeline, markdown } = findings({ pasted: log.join("\n") });
+  assert.deepEqual(
+    timeline.map(({ server }) => server),
+    ["pid 8", "pid 7", "pid 7", "?"],
+  );
+  assert.match(markdown(), /logs of pid 7, pid 8\.[^]*do not say which/);
+});
+
+test("undated lines of mixed members keep their order", () => {
+  const rows = [`${A} became leader at term 2`, "slow fdatasync", `${B} became leader at term 3`, "slow fdatasync"];
+  assert.deepEqual(
+    findings(rows.join("\n")).timeline.map(({ server }) => server),
+    [A, "?", B, "?"],
+  );
+});
+
+test("lines after a step back in time are not given to the only member that has an id", () => {
+  const first = etcd([[9, `${A} became leader at term 2`]]);
+  assert.deepEqual(findings({ pasted: first + EXAMPLES.slowDisk }).recording.servers, [A, "server-2"]);
+});
+
+test("in the recordings, merged by time or joined end to end, no line or id goes to another server", () => {
+  for (const name of readdirSync(new URL("runs/", RECORDINGS))) {
+    const apart = findings(read(`runs/${name}`));
+    const { lines, servers, nameOf } = apart.recording;
+    const ids = new Set(read(`runs/${name}`).match(/\b[0-9a-f]{12,40}\b/g));
+    const byTime = lines.toSorted((a, b) => a.at - b.at);
+    for (const rows of [byTime, lines.toSorted((a, b) => a.number - b.number)]) {
+      const merged = findings({ pasted: rows.map(({ raw }) => raw).join("\n") }).recording;
+      // A name from the separate logs must be the right one, and any other name must stand for one server.
+      const meanings = new Map(servers.map((server) => [server, server]));
+      const check = (given, truth) => {
+        if (!meanings.has(given)) meanings.set(given, truth);
+        assert.equal(meanings.get(given), truth, `${name}: ${given}`);
+      };
+      for (const { server, number } of merged.lines) if (server !== "?") check(server, rows[number - 1].server);
+      for (const id of ids) if (merged.nameOf(id)) check(merged.nameOf(id), nameOf(id));
+    }
+  }
+});
+
+test("merged members keep their names if one line has both the name and the id", () => {
+  const rows = read("runs/etcd35-scale-out.log").match(/^\{.*/gm);
+  const time = (row) => Date.parse(JSON.parse(row).ts);
+  const { roles } = findings(rows.toSorted((a, b) => time(a) - time(b)).join("\n"));
+  assert.deepEqual(roles.toSorted(), run("etcd35-scale-out").roles.toSorted());
 });
 
 test("servers are named by labels, pods, member ids or numbers", () => {
@@ -310,8 +432,8 @@ test("the telling line of each recorded outage is among the first three", () => 
 });
 
 test("healthy runs and maintenance have no fault or failure", () => {
-  const names = readdirSync(new URL("runs/", RECORDINGS)).filter((name) => /healthy|scale-in|rolling/.test(name));
-  assert.equal(names.length, 8);
+  const names = readdirSync(new URL("runs/", RECORDINGS)).filter((name) => /healthy|scale|rolling|upgrade/.test(name));
+  assert.equal(names.length, 12);
   for (const name of names) {
     const severe = run(name.slice(0, -4)).kinds.filter((kind) => /fault|failure/.test(NOTES[kind].severity));
     assert.deepEqual(severe, [], name);
@@ -322,6 +444,35 @@ test("a scale-in has one role change, and its notes name resharding and del-node
   const { roles, markdown } = run("redis7-scale-in");
   assert.deepEqual(roles, ["14790 became a replica of 15540."]);
   assert.match(markdown(), /state changed: fail\n\n.*del-node[^]*Configuration change detected.*\n\n.*resharding/);
+});
+
+test("a scale-out changes no master, and a new member only recognizes the leader", () => {
+  assert.deepEqual(run("redis7-scale-out").roles, []);
+  assert.deepEqual(
+    run("etcd35-scale-out").roles.filter((role) => /became|^e3/.test(role)),
+    ["e2 became the leader of term 2.", "e3 recognized e2 as the leader of term 2."],
+  );
+});
+
+test("an upgrade leads with the shutdowns, and each server keeps its name in the new version", () => {
+  for (const [name, servers, changes] of [
+    [
+      "redis7-to-8-upgrade",
+      ["19401", "19417", "19420", "19422", "19424"],
+      ["19417 became a master on a command.", "19401 became a replica of 127.0.0.1:19417 on a command."],
+    ],
+    [
+      "etcd34-to-35-upgrade",
+      ["e0", "e1", "e2"],
+      ["e2 became the leader of term 2.", "e0 became the leader of term 3."],
+    ],
+  ]) {
+    const { kinds, roles, recording } = run(name);
+    assert.deepEqual(
+      [kinds[0], recording.servers, roles.filter((role) => role.includes("became"))],
+      ["shutDown", servers, changes],
+    );
+  }
 });
 
 test("a rolling restart leads with the shutdowns, and its note on unknown peers names stopping", () => {

@@ -69,6 +69,10 @@ const MESSAGES = {
     "The process id changes at $1:$2. Each process is read as a server, but they may be one server that restarted.",
     "$1:$2 处进程号改变。每个进程按一台服务器处理，但也可能是同一台服务器重启了。",
   ],
+  mixed: [
+    "$1 mixes several servers or processes. Lines that do not say which of them wrote them are marked with “?”.",
+    "$1 混有多台服务器或多个进程的日志。无法确定由谁写出的行以“?”标注。",
+  ],
   backwards: [
     "The time goes backwards at $1:$2. The lines from there on are read as another server's log.",
     "$1:$2 处时间倒退。此后的内容按另一台服务器的日志处理。",

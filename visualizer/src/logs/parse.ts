@@ -9,7 +9,7 @@ export interface ParsedLine {
   readonly source: string;
   /** Undefined if the line has only a message. */
   readonly format: "redis" | "etcd" | undefined;
-  /** Redis' letter for the process: `M` (master), `S` (replica), `X` (sentinel) or `C` (child). */
+  /** Redis' letter for the process: `M` (master), `S` (replica), `X` (sentinel) or `C` (child). The old format has none. */
   readonly role?: string | undefined;
   /** Redis' process id. */
   readonly pid?: string | undefined;
@@ -45,8 +45,8 @@ const POD = /(?<![\w.-])[a-z][\w-]*-\d\d?(?![\w:-])/;
 const REDIS: readonly RegExp[] = [
   /(?:(?<!\d)(?<pid>\d+|\b[A-Z]{2,3}):(?<role>[A-Z])|\[(?<oldPid>\d+)(?: \| [\w ]+)?\]|^) ?(?<time>(?:\d\d? \w{3} (?:\d{4} )?)?\d\d?:\d\d:[\d.]+|\d{4}-\S+|\d{13})? ?(?<= |^)[#*.-] (?<text>.*)/,
   // The signal handler's time is in UTC while the other lines have local time, so it is not used.
-  /\b\d+:signal-handler \(\d+\) (?<text>.*)/,
-  /\bpid=\d+ role=(?<role>\S+) timestamp="(?<time>[^"]+)" level=\w+ message="(?<text>.*)"/,
+  /\b(?<pid>\d+):signal-handler \(\d+\) (?<text>.*)/,
+  /\bpid=(?<pid>\d+) role=(?<role>\S+) timestamp="(?<time>[^"]+)" level=\w+ message="(?<text>.*)"/,
 ];
 const ETCD: readonly RegExp[] = [
   /(?:(?<time>(?:\d{4}-\d\d-\d\d )?\d\d:[\d:.]+) |^)[A-Z] \| [\w/.]+: (?<text>.*)/,
@@ -73,7 +73,13 @@ const FIELDS = [
   "exceeded-duration",
   "error",
 ];
-const ROLES: Readonly<Record<string, string>> = { primary: "M", master: "M", replica: "S", sentinel: "X" };
+const ROLES: Readonly<Record<string, string>> = {
+  primary: "M",
+  master: "M",
+  replica: "S",
+  sentinel: "X",
+  "RDB/AOF": "C",
+};
 
 export function parseLine(line: string): ParsedLine {
   let rest = line
@@ -124,18 +130,16 @@ export function parseLine(line: string): ParsedLine {
   if (fields["msg"] && (fields["ts"] || fields["caller"] || /\.go:\d+"/.test(rest)))
     return build("etcd", fields["msg"], fields["ts"]);
   if (fields["message"] && fields["timestamp"])
-    return build("redis", fields["message"], fields["timestamp"], fields["role"]);
+    return build("redis", fields["message"], fields["timestamp"], fields["role"], fields["pid"]);
   for (const pattern of [...REDIS, ...ETCD]) {
     const match = pattern.exec(rest);
-    const { text, time, role, pid: newPid, oldPid } = match?.groups ?? {};
+    const { text, time, role, pid, oldPid } = match?.groups ?? {};
     if (text === undefined) continue;
-    // The old format does not mark a child's lines, but no child logs a sentinel's events.
-    const pid = newPid ?? (/^[+-][a-z]/.test(text) ? oldPid : undefined);
     const unknownPrefix = rest.slice(0, Math.min(match!.index, MAX_PREFIX));
     source ||= POD.exec(unknownPrefix)?.[0] ?? "";
     // A bullet or a comment alone is no log line.
     const format = ETCD.includes(pattern) ? "etcd" : /^[#*.-] /.test(rest) ? undefined : "redis";
-    return build(format, unknownPrefix.endsWith('"') ? text.replace(/"$/, "") : text, time, role, pid);
+    return build(format, unknownPrefix.endsWith('"') ? text.replace(/"$/, "") : text, time, role, pid ?? oldPid);
   }
   const [, time, text = ""] =
     /^(?:(\d\d:\d\d:[\d.]+) )?(?:(?:raft|rafthttp|etcdserver|embed|INFO|WARN): )?(.*)/.exec(rest) ?? [];

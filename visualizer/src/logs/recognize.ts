@@ -37,6 +37,7 @@ const STEP = anyOf([
   // Replication and persistence.
   /^(?:Full resync from|Successful partial resync|Done loading RDB|Ready to accept|DB saved on disk)/,
   /sync: (?:Flushing old data|Finished with success)|^Synchronization with .* succeeded|^AOF write error looks solved/,
+  /^FAILOVER (?:requested|to .*aborted)/,
   // etcd.
   /^[0-9a-f]{8,16} became (?:follower|(?:pre-)?candidate)|\] (?:cast|rejected|ignored) Msg(?:Pre)?Vote /,
   /message with higher term from|^(?:peer|the connection with) (?:\w+ )?became active/,

@@ -11,7 +11,7 @@ export interface RoleChange {
 const CHANGES: readonly (readonly [RegExp, Sentence])[] = [
   // sentinelFailoverSwitchToPromotedSlave, sentinelProcessHelloMessage and sentinelRefreshInstanceInfo
   [
-    /^\+switch-master (\S+) (\S+ \d+) (\S+ \d+)/,
+    /^\+switch-master (\S+) (?<old>\S+ \d+) (?!\k<old>\b)(\S+ \d+)/,
     ["$1 changed the master of $2 from $3 to $4.", "$1 把 $2 的主节点从 $3 改为 $4。"],
   ],
   [/^\+promoted-slave \w+ \S+ (\S+ \d+)/, ["$1 saw $2 report the role of master.", "$1 看到 $2 报告了主节点角色。"]],
@@ -24,6 +24,11 @@ const CHANGES: readonly (readonly [RegExp, Sentence])[] = [
   [
     /^(?:REPLICAOF|SLAVE OF|REPLICA OF) (\S+) enabled/,
     ["$1 became a replica of $2 on a command.", "$1 按命令成为 $2 的副本。"],
+  ],
+  // updateFailoverStatus, which then calls replicationSetMaster. "Before turning into a replica" also comes at a start.
+  [
+    /^(?:Failover target|FAILOVER to) (\S+) (?:is synced|time out exceeded), failing over/,
+    ["$1 became a replica of $2 during FAILOVER.", "$1 在 FAILOVER 过程中成为 $2 的副本。"],
   ],
   // clusterHandleSlaveFailover, clusterCommandSpecial, clusterUpdateSlotsConfigWith and clusterHandleSlaveMigration
   [/^Failover election won/, ["$1 won an election, and became a master.", "$1 赢得选举，成为主节点。"]],

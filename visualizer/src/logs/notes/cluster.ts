@@ -37,8 +37,8 @@ export const CLUSTER = {
     severity: "failure",
     title: ["A manual failover timed out", "手动故障转移超时"],
     meaning: [
-      "The replica and its master each log this when CLUSTER FAILOVER has not finished in time, by default five seconds. The master may be unreachable, the replica may lag, or votes may be missing.",
-      "CLUSTER FAILOVER 没有按时（默认五秒）完成时，副本和它的主节点都会记录这一行。可能是主节点联系不上、副本落后，或选票不足。",
+      "The replica or its master logs this when CLUSTER FAILOVER has not finished in time, by default five seconds. The master may be unreachable, the replica may lag, or votes may be missing.",
+      "CLUSTER FAILOVER 没有按时（默认五秒）完成时，副本或它的主节点会记录这一行。可能是主节点联系不上、副本落后，或选票不足。",
     ],
     check: [
       "Check the replica's link and lag in INFO replication. If the master is down, CLUSTER FAILOVER needs FORCE.",

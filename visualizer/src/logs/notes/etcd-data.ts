@@ -38,8 +38,8 @@ export const ETCD_DATA = {
     severity: "fault",
     title: ["A member's log was shorter than the commit index that it was given", "成员的日志短于它收到的提交索引"],
     meaning: [
-      "Raft panics with this when it is told to commit entries that it does not have. The usual cause is a member that kept its ID, while its data directory was erased or rolled back.",
-      "Raft 被要求提交自己没有的条目时会这样 panic。常见的原因是成员的 ID 没变，而数据目录被清空或回退了。",
+      "Raft panics with this when it is told to commit entries that it does not have. The member may have kept its ID while its data directory was erased or rolled back, or its disk may have lost synced writes.",
+      "Raft 被要求提交自己没有的条目时会这样 panic。可能是成员的 ID 没变，而数据目录被清空或回退了；也可能是磁盘丢失了已同步的写入。",
     ],
     check: [
       "If a majority still runs, replace the member: etcdctl member remove, move its data directory aside, then member add. Otherwise restore a snapshot.",
@@ -49,12 +49,12 @@ export const ETCD_DATA = {
   // NewServer, recoverSnapshotBackend, readWAL and raft.loadState, and bbolt's checks of its pages
   corrupt: {
     match:
-      /crc mismatch|^failed to find \[SNAPSHOT-INDEX\]|failed to recover v3 backend|recovering backend from snapshot error|cannot be repaired|state\.commit \d+ is out of range|wal: (?:file not found|max entry size)|freepages: failed|invalid freelist page|database file \S+ (?:of the backend is missing|does not match)/,
+      /(?:^|(?:wal|walpb|snap): )crc mismatch|^failed to find \[SNAPSHOT-INDEX\]|failed to recover v3 backend|recovering backend from snapshot error|(?:WAL,|(?:WAL|wal) error .*) cannot be repaired|state\.commit \d+ is out of range|wal: (?:file not found|max entry size)|freepages: failed|invalid freelist page|database file \S+ (?:of the backend is missing|does not match)/,
     severity: "fault",
-    title: ["A member found damaged or missing data", "成员发现数据损坏或缺失"],
+    title: ["Damaged or missing data was found", "发现数据损坏或缺失"],
     meaning: [
-      "etcd logs this when its log, snapshot or database fails a check, or when they do not fit together. Possible causes are a power cut, a faulty or full disk, and files that were deleted or copied in part.",
-      "日志、快照或数据库未通过校验，或彼此对不上时，etcd 会记录这一行。可能的原因有断电、磁盘故障或写满，以及文件被删除或只复制了一部分。",
+      "etcd logs this when its log, snapshot or database fails a check, or when they do not fit together. Other programs that use bbolt log the same errors about its pages. Possible causes are a power cut, a faulty or full disk, and files that were deleted or copied in part.",
+      "日志、快照或数据库未通过校验，或彼此对不上时，etcd 会记录这一行。使用 bbolt 的其他程序也会记录同样的页面错误。可能的原因有断电、磁盘故障或写满，以及文件被删除或只复制了一部分。",
     ],
     check: [
       "If a majority still runs, replace the member: etcdctl member remove, move its data directory aside, then member add. Otherwise restore a snapshot.",
@@ -85,8 +85,8 @@ export const ETCD_DATA = {
       "其他进程持有数据库的锁，或文件载入缓慢时，etcd 会记录这一行，并继续等待。",
     ],
     check: [
-      "Look for another etcd with the same --data-dir. Otherwise the file is large or the disk slow: give the start more time.",
-      "查找是否有另一个 etcd 使用相同的 --data-dir。否则是文件太大或磁盘太慢：请给启动留出更多时间。",
+      "Look for another etcd with the same --data-dir. Otherwise the file may be large or the disk slow: give the start more time.",
+      "查找是否有另一个 etcd 使用相同的 --data-dir。否则可能是文件太大或磁盘太慢：请给启动留出更多时间。",
     ],
   },
   // restartAsStandaloneNode

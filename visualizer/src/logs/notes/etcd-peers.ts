@@ -8,8 +8,8 @@ export const ETCD_PEERS = {
     severity: "fault",
     title: ["Two peers had different cluster IDs", "两个对端的集群 ID 不同"],
     meaning: [
-      "Both sides log this when a message comes from another cluster. A member may have been started afresh or restored separately, or an old member may still use this address. Members with different cluster IDs ignore each other's votes and entries.",
-      "消息来自另一个集群时，双方都会记录这一行。可能有成员被重新初始化或单独恢复过，也可能有旧成员仍在使用这个地址。集群 ID 不同的成员会忽略彼此的选票和日志条目。",
+      "Either side can log this when a message comes from another cluster. A member may have been started afresh or restored separately, or an old member may still use this address. Members with different cluster IDs ignore each other's votes and entries.",
+      "消息来自另一个集群时，任何一方都可能记录这一行。可能有成员被重新初始化或单独恢复过，也可能有旧成员仍在使用这个地址。集群 ID 不同的成员会忽略彼此的选票和日志条目。",
     ],
     check: [
       "Find the member whose data directory or --initial-cluster is from another cluster. Move its data aside, and add it again with --initial-cluster-state existing.",
@@ -65,8 +65,8 @@ export const ETCD_PEERS = {
     severity: "fault",
     title: ["A certificate was refused or missing", "证书被拒绝或缺失"],
     meaning: [
-      'etcd logs this when a certificate has expired, has an unknown CA, lacks the name or usage in question, or was not sent. "remote error" means that the other side refused. That side may be a member, a client or a probe.',
-      "证书已过期、CA 未知、缺少所需的名称或用途，或根本没有发送时，etcd 会记录这一行。“remote error”表示是对方拒绝的。对方可能是成员、客户端或探针。",
+      'Any Go program, such as etcd, can log this when a certificate is missing or fails a check. It may have expired, have an unknown CA, or lack the name or usage in question. "remote error" means that the other side refused. For etcd, that side may be a member, a client or a probe.',
+      "证书缺失或未通过检查时，etcd 等任何 Go 程序都可能记录这一行。证书可能已过期、CA 未知，或缺少所需的名称或用途。“remote error”表示是对方拒绝的。对 etcd 来说，对方可能是成员、客户端或探针。",
     ],
     check: [
       "Check each certificate's expiry, its CA, and that its subject alternative names include the address in the URL.",
@@ -79,12 +79,12 @@ export const ETCD_PEERS = {
     severity: "failure",
     title: ["Only one end of a connection used TLS", "连接只有一端使用 TLS"],
     meaning: [
-      "etcd logs this when it expects TLS and receives something else. The other side may be a member, a client or a probe.",
-      "期待 TLS 却收到其他内容时，etcd 会记录这一行。对方可能是成员、客户端或探针。",
+      "Any Go program, such as etcd, can log this when it expects TLS and receives something else. For etcd, the other side may be a member, a client or a probe.",
+      "期待 TLS 却收到其他内容时，etcd 等任何 Go 程序都可能记录这一行。对 etcd 来说，对方可能是成员、客户端或探针。",
     ],
     check: [
-      "Compare http and https in the listen URLs, in etcdctl member list, and in clients and probes.",
-      "比较监听 URL、etcdctl member list、客户端和探针中的 http 与 https。",
+      "Compare http and https on both sides. For etcd, check the listen URLs, etcdctl member list, and clients and probes.",
+      "比较两端的 http 与 https。对于 etcd，请检查监听 URL、etcdctl member list、客户端和探针。",
     ],
   },
   // streamHandler.ServeHTTP

@@ -22,8 +22,8 @@ export const ETCD_RAFT = {
     severity: "failure",
     title: ["A leader sent heartbeats late", "领导者没能按时发送心跳"],
     meaning: [
-      "A leader logs this when more than two intervals pass between its heartbeats to a member. The line guesses at the disk, but a busy CPU or a paused process has the same effect. Followers start an election if a delay exceeds their election timeout.",
-      "发给某个成员的两次心跳相隔超过两个周期时，领导者会记录这一行。日志猜测是磁盘的问题，但 CPU 繁忙或进程被暂停也有同样的效果。延迟超过选举超时，跟随者就会发起选举。",
+      "A leader logs this when more than two intervals pass between its heartbeats to a member. Possible causes are a slow disk, a busy CPU and a paused process, and etcd cannot tell them apart. Followers can start an election if a delay exceeds their election timeout.",
+      "发给某个成员的两次心跳相隔超过两个周期时，领导者会记录这一行。可能的原因有磁盘缓慢、CPU 繁忙和进程被暂停，etcd 无法区分它们。延迟超过选举超时，跟随者就可能发起选举。",
     ],
     check: [
       "Check the leader's disk and CPU, then --heartbeat-interval and --election-timeout.",
@@ -150,12 +150,12 @@ export const ETCD_RAFT = {
     severity: "symptom",
     title: ["A request timed out", "请求超时"],
     meaning: [
-      "etcd and its clients log this when a request does not finish by its deadline. There may be no leader or no majority, a member may be slow or unreachable, or the deadline may be short. A write that timed out may still be applied.",
-      "请求没有在期限内完成时，etcd 及其客户端会记录这一行。可能没有领导者或多数派，可能某个成员缓慢或联系不上，也可能期限太短。超时的写入仍可能生效。",
+      "Any Go program, such as etcd or its clients, can log this when a request does not finish by its deadline. If the request was to etcd, there may be no leader or no majority, a member may be slow or unreachable, or the deadline may be short. A write that timed out may still be applied.",
+      "请求没有在期限内完成时，etcd 及其客户端等任何 Go 程序都可能记录这一行。如果请求是发给 etcd 的，可能没有领导者或多数派，可能某个成员缓慢或联系不上，也可能期限太短。超时的写入仍可能生效。",
     ],
     check: [
-      "Run etcdctl endpoint status on each member. Without a leader, check that a majority runs and is reachable. With one, check the disks.",
-      "对每个成员运行 etcdctl endpoint status。没有领导者时，确认多数派在运行且可以访问；有领导者时，检查磁盘。",
+      "If the request was to etcd, run etcdctl endpoint status on each member. Without a leader, check that a majority runs and is reachable. With one, check the disks.",
+      "如果请求是发给 etcd 的，对每个成员运行 etcdctl endpoint status。没有领导者时，确认多数派在运行且可以访问；有领导者时，检查磁盘。",
     ],
   },
 } as const satisfies Record<string, Note>;

@@ -6,10 +6,10 @@ export const LEVELS = {
   fatal: {
     match: /^(?:panic:|[Ff]atal error\b|\*\*\* FATAL)/,
     severity: "fault",
-    title: ["A fatal error was logged", "记录了致命错误"],
+    title: ["A line has the level or the wording of a fatal error", "某行日志的级别或措辞表示致命错误"],
     meaning: [
-      "A server logs at this level, or in these words, when it cannot go on. The process usually ends.",
-      "服务器无法继续运行时，会使用这个级别或这样的措辞。进程通常随即结束。",
+      "A server logs at this level, or in these words, when it cannot go on, and then usually ends. A script's redis.log, a module or another program can use the same words while the server keeps running.",
+      "服务器无法继续运行时会使用这个级别或这样的措辞，随后通常会结束。脚本的 redis.log、模块或其他程序也可能使用同样的措辞，而服务器照常运行。",
     ],
     check: [
       "This report has no specific advice for that error. Read the lines around it, and back up the data before any repair.",

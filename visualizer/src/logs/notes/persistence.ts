@@ -28,8 +28,22 @@ export const PERSISTENCE = {
       "无法写入 RDB 文件，或负责写入的子进程失败或被终止时，Redis 会记录这一行。后台保存失败后，配置了 save 的主节点会以 MISCONF 拒绝写入，直到保存成功，除非关闭了 stop-writes-on-bgsave-error。",
     ],
     check: [
-      "Check that dir and dbfilename are the ones that you set, and writable. A failed fork points to process limits, and signal 9 to the OOM killer. Then run BGSAVE.",
-      "确认 dir 和 dbfilename 是你设置的值，且可以写入。fork 失败多因进程数限制，信号 9 多因 OOM killer。然后运行 BGSAVE。",
+      "Check that dir and dbfilename are the ones that you set, and writable. After a failed fork, check the limits on processes. Signal 9 may be from the OOM killer. Then run BGSAVE.",
+      "确认 dir 和 dbfilename 是你设置的值，且可以写入。如果是 fork 失败，检查进程数限制。信号 9 可能来自 OOM killer。然后运行 BGSAVE。",
+    ],
+  },
+  // processCommand
+  replicaCannotPersist: {
+    match: /^Guru Meditation: Replica was unable to write command to disk/,
+    severity: "fault",
+    title: ["A replica stopped because it could not persist writes", "副本因无法持久化写入而停止"],
+    meaning: [
+      "A replica panics on purpose when its master sends a write while its last background save, or a write or sync of its AOF, has failed. Possible causes are a full, read-only or faulty disk, a failed fork, and a child that was killed.",
+      "上一次后台保存失败，或 AOF 的写入或同步失败之后，如果主节点又发来写入，副本会主动 panic。可能的原因有磁盘已满、只读或有故障，fork 失败，以及子进程被终止。",
+    ],
+    check: [
+      "Find the error of the save or the AOF in the lines before it. With replica-ignore-disk-write-errors yes, a replica keeps running without persistence instead.",
+      "在它之前的日志中查找保存或 AOF 的错误。设置 replica-ignore-disk-write-errors yes 后，副本会在无法持久化的情况下继续运行。",
     ],
   },
   // finishShutdown
@@ -38,8 +52,8 @@ export const PERSISTENCE = {
     severity: "fault",
     title: ["A shutdown failed", "关闭失败"],
     meaning: [
-      "Redis logs this when it gives up a shutdown and keeps running, because the final save failed or its first append-only file is unfinished. Killing the process loses its unsaved writes.",
-      "退出前的保存失败，或第一个 AOF 文件尚未写完时，Redis 会放弃关闭、继续运行，并记录这一行。强行结束进程会丢失尚未保存的写入。",
+      "Redis logs this when it gives up a shutdown and keeps running, as when the final save fails or its first append-only file is unfinished. Killing the process can lose its unsaved writes.",
+      "Redis 放弃关闭并继续运行时会记录这一行，例如退出前的保存失败，或第一个 AOF 文件尚未写完。强行结束进程可能丢失尚未保存的写入。",
     ],
     check: [
       "Let a save succeed first, or give up those writes with SHUTDOWN NOSAVE.",
@@ -53,8 +67,8 @@ export const PERSISTENCE = {
     severity: "fault",
     title: ["The append-only file could not be written", "无法写入 AOF 文件"],
     meaning: [
-      "Redis logs this when opening, writing or syncing its AOF fails, as on a full, read-only or faulty disk. Without a writable AOF, a server refuses writes with MISCONF, or exits.",
-      "打开、写入或同步 AOF 失败时，Redis 会记录这一行，例如磁盘已满、只读或有故障。AOF 不可写时，服务器以 MISCONF 拒绝写入，或者退出。",
+      "Redis logs this when opening, writing or syncing its AOF fails, as on a full, read-only or faulty disk. The server may then refuse writes with MISCONF, exit, or leave the AOF off.",
+      "打开、写入或同步 AOF 失败时，Redis 会记录这一行，例如磁盘已满、只读或有故障。服务器随后可能以 MISCONF 拒绝写入、退出，或保持 AOF 关闭。",
     ],
     check: ["Check the owner, permissions, free space and disk of dir.", "检查 dir 的属主、权限、剩余空间和所在磁盘。"],
   },
@@ -65,8 +79,8 @@ export const PERSISTENCE = {
     severity: "fault",
     title: ["A rewrite of the append-only file failed", "AOF 重写失败"],
     meaning: [
-      "Redis logs this when it cannot fork for a rewrite, cannot write or rename the new file, or when the child is killed. The file grows until a rewrite succeeds.",
-      "无法为重写而 fork、无法写入或重命名新文件，或子进程被终止时，Redis 会记录这一行。重写成功之前，文件会不断增大。",
+      "Redis logs this when it cannot fork for a rewrite, cannot write or rename the new file, or when the child is killed. A file that is in use grows until a rewrite succeeds.",
+      "无法为重写而 fork、无法写入或重命名新文件，或子进程被终止时，Redis 会记录这一行。重写成功之前，正在使用的文件会不断增大。",
     ],
     check: [
       "Check the permissions and free space of dir. After a failed fork or signal 9, check free memory and vm.overcommit_memory. Then run BGREWRITEAOF.",
@@ -122,8 +136,8 @@ export const PERSISTENCE = {
     severity: "failure",
     title: ["An append-only file was loaded without its end", "载入了末尾不完整的 AOF 文件"],
     meaning: [
-      "Redis logs this when its AOF ends within a command or a transaction. It drops that incomplete part, and starts.",
-      "AOF 在某条命令或某个事务的中间结束时，Redis 会记录这一行。它丢弃不完整的部分，然后启动。",
+      "Redis logs this when its AOF ends within a command or a transaction. It drops that incomplete part, and goes on.",
+      "AOF 在某条命令或某个事务的中间结束时，Redis 会记录这一行。它丢弃不完整的部分，然后继续。",
     ],
     check: ["Look for a power cut or a full disk, and check appendfsync.", "排查断电或磁盘写满，并检查 appendfsync。"],
   },

@@ -4,13 +4,13 @@ import type { Note } from "./note.js";
 export const REDIS = {
   // sigsegvHandler, _serverAssert and _serverPanic, in a process with the role C
   childCrashed: {
-    match: /crashed by signal|ASSERTION FAILED|^==> .* is not true|^Guru Meditation/,
+    match: /crashed by signal|=== (?:RECURSIVE )?ASSERTION FAILED|^==> .* is not true|^Guru Meditation/,
     role: "C",
     severity: "fault",
-    title: ["A child process crashed", "子进程崩溃"],
+    title: ["A child process, or a server that was starting, crashed", "子进程或正在启动的服务器崩溃"],
     meaning: [
-      "A child logs this on a fatal signal or a failed assertion. The child's save, rewrite or copy fails, while the server keeps running.",
-      "子进程收到致命信号或断言失败时会记录这一行。子进程负责的保存、重写或复制失败，服务器本身继续运行。",
+      "A child logs this on a fatal signal, a failed assertion or a panic. Its save, rewrite or copy fails, which need not end the server. A server marks its own lines as a child's in the first moments of its start.",
+      "子进程收到致命信号、断言失败或 panic 时会记录这一行。它负责的保存、重写或复制失败，但服务器不一定因此结束。服务器刚开始启动时，也会把自己的日志标为子进程的。",
     ],
     check: [
       "Search the issues of the server and its modules for the top of the stack trace, and try the latest patch release.",
@@ -19,12 +19,12 @@ export const REDIS = {
   },
   // sigsegvHandler, _serverAssert and _serverPanic
   crashed: {
-    match: /crashed by signal|ASSERTION FAILED|^==> .* is not true|^Guru Meditation/,
+    match: /crashed by signal|=== (?:RECURSIVE )?ASSERTION FAILED|^==> .* is not true|^Guru Meditation/,
     severity: "fault",
     title: ["A process crashed", "进程崩溃"],
     meaning: [
-      "Redis logs this on a fatal signal, a failed assertion or a panic. Possible causes are a bug in the server or a module, damaged data, faulty or exhausted memory, and a signal from another process.",
-      "收到致命信号、断言失败或 panic 时，Redis 会记录这一行。可能的原因有服务器或模块的缺陷、数据损坏、内存故障或耗尽，以及其他进程发来的信号。",
+      "Redis logs this on a fatal signal, a failed assertion or a panic. Possible causes are a bug in the server or a module, damaged data, faulty or exhausted memory, and a signal from another process. Redis also panics on purpose after some errors, which the line then names.",
+      "收到致命信号、断言失败或 panic 时，Redis 会记录这一行。可能的原因有服务器或模块的缺陷、数据损坏、内存故障或耗尽，以及其他进程发来的信号。遇到某些错误时 Redis 也会主动 panic，这一行会给出原因。",
     ],
     check: [
       "Search the issues of the server and its modules for the top of the stack trace, and try the latest patch release.",
@@ -38,8 +38,8 @@ export const REDIS = {
     severity: "fault",
     title: ["A configuration file could not be written", "无法写入配置文件"],
     meaning: [
-      "Redis logs this when CONFIG REWRITE fails, and a sentinel when it cannot save its state. Changes, such as a new master, are forgotten at a restart. A sentinel does not start with a read-only file.",
-      "CONFIG REWRITE 失败时 Redis 会记录这一行；哨兵无法保存状态时也是如此。新主节点等变更会在重启时丢失。配置文件只读时，哨兵无法启动。",
+      "Redis logs this when CONFIG REWRITE fails, and a sentinel when it cannot save its state. Changes, such as a new master, are forgotten at a restart unless a later write succeeds. A sentinel does not start with a read-only file.",
+      "CONFIG REWRITE 失败时 Redis 会记录这一行；哨兵无法保存状态时也是如此。除非之后写入成功，新主节点等变更会在重启时丢失。配置文件只读时，哨兵无法启动。",
     ],
     check: [
       "Make the file and its directory writable. In a container, mount the directory instead of the file.",

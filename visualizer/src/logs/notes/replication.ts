@@ -21,10 +21,10 @@ export const REPLICATION = {
     match:
       /^Unable to AUTH to|^(?:\(Non critical\)|Unexpected reply to PSYNC|Error reply to PING|Dual channel sync failed|\w+ aborted replication).*(?:NOAUTH|WRONGPASS|NOPERM)/,
     severity: "fault",
-    title: ["A master refused a replica's credentials", "主节点不接受副本的认证"],
+    title: ["A replica was not authenticated or authorized by its master", "副本没有通过主节点的认证或授权"],
     meaning: [
-      "A replica logs this when its master answers the handshake with an error about authentication. The password may be wrong, missing or not expected, or the ACL user may lack a command.",
-      "主节点在握手时返回认证方面的错误，副本就会记录这一行。密码可能错误、缺失或多余，ACL 用户也可能缺少某条命令的权限。",
+      "A replica logs this when its AUTH fails, or when its master answers the handshake with NOAUTH, WRONGPASS or NOPERM. The password may be wrong, missing or not expected, the ACL user may lack a command, or the line may name another error.",
+      "AUTH 失败，或主节点在握手时回复 NOAUTH、WRONGPASS 或 NOPERM 时，副本会记录这一行。密码可能错误、缺失或多余，ACL 用户可能缺少某条命令的权限，也可能是这一行给出的其他错误。",
     ],
     check: [
       "Make masterauth and masteruser match the master's requirepass or ACL. Set them on masters too, which become replicas after a failover.",
@@ -51,8 +51,8 @@ export const REPLICATION = {
     severity: "fault",
     title: ["A replica could not load its master's copy", "副本无法载入主节点发来的数据"],
     meaning: [
-      "A replica logs this when a full copy is damaged, incomplete, or needs another version or module. It may have deleted its own data by then, and it tries again.",
-      "全量数据已损坏、不完整，或需要其他版本或模块时，副本会记录这一行。此时它可能已经清空了自己的数据，随后会重试。",
+      "A replica logs this when loading a full copy fails. The copy may be damaged or incomplete, or need another version or module. The replica may have deleted its own data by then.",
+      "载入全量数据失败时，副本会记录这一行。数据可能已损坏、不完整，或需要其他版本或模块。此时副本可能已经清空了自己的数据。",
     ],
     check: [
       "Check that the master in INFO replication is yours, and that the replica has its version and modules.",
@@ -177,8 +177,8 @@ export const REPLICATION = {
     severity: "symptom",
     title: ["A replica's synchronization broke off", "副本的同步中断"],
     meaning: [
-      "A replica logs this when its master closes the connection, falls silent, or gives an unexpected answer during a synchronization, or when it cancels one itself. The replica tries again.",
-      "同步期间主节点关闭连接、没有响应或给出意外的回复，或副本自己取消同步时，副本会记录这一行。副本会重试。",
+      "A replica logs this when its master closes the connection, falls silent, or gives an unexpected answer during a synchronization, or when it cancels one itself. It tries again if it is still a replica.",
+      "同步期间主节点关闭连接、没有响应或给出意外的回复，或副本自己取消同步时，副本会记录这一行。如果它仍是副本，就会重试。",
     ],
     check: [
       "Read the master's log at this time. Look for client-output-buffer-limit, repl-timeout, a failed save, or a master that is itself a disconnected replica.",
@@ -205,12 +205,12 @@ export const REPLICATION = {
     severity: "notice",
     title: ["A replica had another replication history", "副本的复制历史不同"],
     meaning: [
-      "A master logs this when it does not know a replica's replication ID. The replica needs a full copy, which replaces its data.",
-      "主节点不认识副本的复制 ID 时会记录这一行。该副本需要全量复制，其数据将被替换。",
+      "A master logs this when it does not know a replica's replication ID. The replica needs a full copy, which replaces its data if it succeeds.",
+      "主节点不认识副本的复制 ID 时会记录这一行。该副本需要全量复制；复制成功后，其数据会被替换。",
     ],
     check: [
-      "That is normal for a new replica. Otherwise check whether the master restarted, and with which data.",
-      "对新副本来说这是正常的。否则请检查主节点是否重启过，以及重启时载入了哪些数据。",
+      "That is normal for a new replica. Otherwise check whether either server restarted or changed its role, and with which data.",
+      "对新副本来说这是正常的。否则请检查两者是否重启过或改变过角色，以及当时有哪些数据。",
     ],
   },
   // replicaofCommand and syncCommand
@@ -233,8 +233,8 @@ export const REPLICATION = {
     severity: "notice",
     title: ["A server was told to replicate another", "服务器被要求复制另一台服务器"],
     meaning: [
-      "Redis logs this on REPLICAOF, which sentinels send in failovers, and operators during setup. A full copy then replaces the server's data.",
-      "收到 REPLICAOF 时 Redis 会记录这一行；哨兵在故障转移时、运维人员在部署时都会发送它。如果随后进行全量复制，服务器的数据会被替换。",
+      "Redis logs this on REPLICAOF, which sentinels send in failovers, and operators during setup. The server may continue with a partial resynchronization, which keeps its data, or need a full copy, which replaces it.",
+      "收到 REPLICAOF 时 Redis 会记录这一行；哨兵在故障转移时、运维人员在部署时都会发送它。服务器随后可能进行部分重同步并保留数据，也可能需要全量复制，数据因此被替换。",
     ],
     check: [
       "Check that the master's address and the sender's addr in the line are yours. If not, close the port and set a password.",
@@ -256,11 +256,11 @@ export const REPLICATION = {
   lostReplica: {
     match: /^Connection with (?:replica|slave) .*lost/,
     severity: "notice",
-    title: ["A master's connection to a replica closed", "主节点与副本的连接关闭"],
+    title: ["A connection that was opened for replication closed", "为复制而建立的连接关闭"],
     meaning: [
-      "A master logs this whenever that connection closes: when the replica stops or changes its role, when the master drops it, or when the network fails.",
-      "只要该连接关闭，主节点就会记录这一行：副本停止或改变角色、主节点主动断开或网络故障时都是如此。",
+      "A server logs this whenever such a connection closes. A replica may have stopped, changed its role or been dropped, or the network may have failed. It is also routine after redis-cli --rdb, and for the extra connection of a full copy in newer servers.",
+      "只要这类连接关闭，服务器就会记录这一行。可能是副本停止、改变角色或被断开，也可能是网络故障。redis-cli --rdb 结束后，或较新的服务器关闭全量复制所用的额外连接时，这也是正常的。",
     ],
-    check: ["Read the replica's log at this time.", "查看副本同一时间的日志。"],
+    check: ["Read the other side's log or output at this time.", "查看对方同一时间的日志或输出。"],
   },
 } as const satisfies Record<string, Note>;

@@ -8,8 +8,8 @@ export const SENTINEL = {
     severity: "fault",
     title: ["A sentinel told a master to replicate its own address", "哨兵让主节点复制它自己的地址"],
     meaning: [
-      "A sentinel logs this when it lists the master's address among the replicas too, and sends REPLICAOF there. A server that replicates itself refuses writes.",
-      "哨兵把主节点的地址也列为副本，并向它发送 REPLICAOF 时，会记录这一行。复制自己的服务器会拒绝写入。",
+      "A sentinel logs this when it lists the master's address among the replicas too, and sends REPLICAOF there. A server that replicates itself refuses writes by default.",
+      "哨兵把主节点的地址也列为副本，并向它发送 REPLICAOF 时，会记录这一行。复制自己的服务器默认会拒绝写入。",
     ],
     check: [
       "Find why the master is listed among its replicas: known-replica in the sentinel's file, NAT or replica-announce-ip. Then run SENTINEL RESET, and REPLICAOF NO ONE on the master.",
@@ -64,8 +64,8 @@ export const SENTINEL = {
     severity: "failure",
     title: ["A sentinel entered or left TILT mode", "哨兵进入或退出 TILT 模式"],
     meaning: [
-      "A sentinel enters TILT when its timer is more than two seconds late, or its clock goes back. A sentinel starts no failover for 30 s after each TILT.",
-      "定时器延迟超过两秒或时钟倒退时，哨兵会进入 TILT。每次 TILT 之后的 30 秒内，哨兵不会发起故障转移。",
+      "A sentinel enters TILT when its timer is more than two seconds late, or its clock goes back. It starts no failover until it leaves TILT, which by default takes 30 s without another such jump.",
+      "定时器延迟超过两秒或时钟倒退时，哨兵会进入 TILT。退出 TILT 之前，它不会发起故障转移；默认要连续 30 秒没有再出现这种跳变才会退出。",
     ],
     check: [
       "Look for CPU throttling, slow DNS, a slow disk and steps of the clock.",
@@ -78,8 +78,8 @@ export const SENTINEL = {
     severity: "failure",
     title: ["A sentinel found a new process at a master's address", "哨兵在主节点的地址上发现了新进程"],
     meaning: [
-      "A sentinel logs this when the run ID at that address changes, as after a planned or unplanned restart. A master that restarts before a failover stays the master, and its replicas copy whatever data it loaded.",
-      "该地址上的 run ID 改变时，哨兵会记录这一行，例如计划内或计划外的重启之后。在故障转移之前重启的主节点仍是主节点，副本会复制它载入的任何数据。",
+      "A sentinel logs this when the run ID at that address changes, as after a planned or unplanned restart. A master that restarts before a failover can stay the master, and its replicas then copy whatever data it loaded.",
+      "该地址上的 run ID 改变时，哨兵会记录这一行，例如计划内或计划外的重启之后。在故障转移之前重启的主节点可能仍是主节点，这时副本会复制它载入的任何数据。",
     ],
     check: [
       "Read the master's log for the reason, and check save and appendonly. A master without persistence must not restart automatically.",
@@ -120,8 +120,8 @@ export const SENTINEL = {
     severity: "symptom",
     title: ["A sentinel considered a master down", "哨兵认为主节点已下线"],
     meaning: [
-      "A sentinel logs this when a master has given it no valid answer for down-after-milliseconds, or keeps reporting the role of replica. The master may be stopped, stalled or cut off, or this sentinel may have the wrong address, password or TLS settings. It is one sentinel's view, and starts no failover by itself.",
-      "主节点超过 down-after-milliseconds 没有给出有效回复，或持续报告副本角色时，哨兵会记录这一行。主节点可能已停止、卡顿或被隔离，也可能是这个哨兵的地址、密码或 TLS 设置有误。这只是一个哨兵的看法，本身不会引发故障转移。",
+      "A sentinel logs this when a master has given it no valid answer for down-after-milliseconds, or keeps reporting the role of replica. The master may be stopped, stalled or cut off, or this sentinel may have the wrong address, password or TLS settings. It is one sentinel's view, and an automatic failover needs the configured quorum of them.",
+      "主节点超过 down-after-milliseconds 没有给出有效回复，或持续报告副本角色时，哨兵会记录这一行。主节点可能已停止、卡顿或被隔离，也可能是这个哨兵的地址、密码或 TLS 设置有误。这只是一个哨兵的看法；持这种看法的哨兵达到配置的法定人数，才会自动进行故障转移。",
     ],
     check: [
       "Read the master's log at this time. From the sentinel's host, PING the master with its auth-user and auth-pass. If you expected a failover, run SENTINEL CKQUORUM.",
@@ -140,6 +140,20 @@ export const SENTINEL = {
     check: [
       "Read the logs of the master and its host: look for a shutdown, a crash, the OOM killer or a slow command.",
       "查看主节点及其主机的日志：排查关闭、崩溃、OOM killer 或慢命令。",
+    ],
+  },
+  // sentinelFailoverSwitchToPromotedSlave and sentinelProcessHelloMessage
+  sameAddress: {
+    match: /^\+switch-master \S+ (?<same>\S+ \d+) \k<same>\b/,
+    severity: "symptom",
+    title: ["A sentinel logged a switch between two equal addresses", "哨兵记录了一次前后地址相同的切换"],
+    meaning: [
+      "A sentinel logs this when it completes a failover, or learns of a newer configuration, and the master's new address reads like the old one. A replica may announce its master's address, or one name may stand for several servers.",
+      "哨兵完成故障转移或得知更新的配置，而主节点的新地址与旧地址写法相同时，会记录这一行。可能是副本公布了主节点的地址，也可能是同一个名称对应多台服务器。",
+    ],
+    check: [
+      "Run ROLE at that address. Check replica-announce-ip, NAT and DNS, so that each server has an address of its own.",
+      "在该地址上运行 ROLE。检查 replica-announce-ip、NAT 和 DNS，确保每台服务器都有自己的地址。",
     ],
   },
   // sentinelFailoverSwitchToPromotedSlave and sentinelProcessHelloMessage

@@ -8,8 +8,8 @@ export const SYSTEM = {
     severity: "fault",
     title: ["No space was left on a device", "设备空间不足"],
     meaning: [
-      "The operating system gives this error when a volume has no free blocks or inodes, or when a quota is used up. When they cannot persist data, Redis and Valkey by default refuse writes with MISCONF, and etcd exits.",
-      "卷上没有空闲的块或 inode，或配额用尽时，操作系统会返回这个错误。无法持久化时，Redis 和 Valkey 默认以 MISCONF 拒绝写入，etcd 则会退出。",
+      "The operating system gives this error when a volume has no free blocks or inodes, or when a quota or another limit is used up. When they cannot persist data, Redis and Valkey by default refuse writes with MISCONF, and etcd exits.",
+      "卷上没有空闲的块或 inode，或配额等限额用尽时，操作系统会返回这个错误。无法持久化时，Redis 和 Valkey 默认以 MISCONF 拒绝写入，etcd 则会退出。",
     ],
     check: [
       "Check the data volume with df -h and df -i. Free space or enlarge it, without deleting the server's data files.",
@@ -90,7 +90,7 @@ export const SYSTEM = {
   // Redis' prepareForShutdown and sigShutdownHandler, and etcd's HandleInterrupts.
   shutDown: {
     match:
-      /^User requested shutdown|^Received (?:SIG(?:TERM|INT)|shutdown signal)|^You insist|is now ready to exit|^received (?:\w+ )?signal/,
+      /^User requested shutdown|^Received (?:SIG(?:TERM|INT)|shutdown signal)|^You insist|is now ready to exit|^received (?:\w+ )?signal[,;] shutting down/,
     severity: "symptom",
     title: ["A server was asked to stop", "服务器被要求停止"],
     meaning: [
