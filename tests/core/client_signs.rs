@@ -5,6 +5,7 @@ use crate::client_servers::OK;
 
 const XREAD: &str = "XREAD BLOCK 0 STREAMS bar $";
 const MOVED: &str = "-MOVED 5061 b:1\r\n";
+const READONLY: &str = "-READONLY You can't write against a read only replica.\r\n";
 
 #[test]
 fn a_read_from_a_streams_end_follows_a_redirect_only_if_it_has_not_blocked() {
@@ -63,8 +64,7 @@ fn without_hello_a_client_that_has_written_waits_out_a_demotion() {
     net.submit("INCR orders");
     assert_eq!(results(net.settle(&mut server(|_, _| Some(OK.into())))), ["OK"]);
     net.submit("INCR orders");
-    let read_only = "-READONLY You can't write against a read only replica.\r\n";
-    assert_eq!(net.wait(3_000, &mut server(|_, _| Some(read_only.into()))), []);
+    assert_eq!(net.wait(3_000, &mut server(|_, _| Some(READONLY.into()))), []);
     assert_eq!(results(net.wait(3_000, &mut server(|_, _| Some(OK.into())))), ["OK"]);
 }
 
@@ -93,4 +93,18 @@ fn the_shared_connection_gets_its_name_again_after_a_reconnection() {
     net.wait(1_000, &mut server(|_, _| Some(OK.into())));
     let is_named = net.asked.iter().any(|command| command.ends_with("SETNAME events"));
     assert!(is_named, "{:?}", net.asked);
+}
+
+#[test]
+fn a_demotion_that_one_connection_sees_closes_the_idle_ones_too() {
+    let mut net = connected("redis://a:1");
+    net.submit("BLPOP jobs 1");
+    assert_eq!(results(net.settle(&mut server(|_, _| Some(OK.into())))), ["OK"]);
+    let before = Vec::from_iter(net.links.keys().copied());
+    assert_eq!(before.len(), 2);
+    let mut error = Some(READONLY.to_string());
+    net.submit("INCR orders");
+    let ended = net.wait(1_000, &mut server(|_, _| error.take().or(Some(OK.into()))));
+    assert_eq!(results(ended), ["OK"]);
+    assert!(before.iter().all(|link| !net.links.contains_key(link)));
 }
