@@ -193,12 +193,20 @@ test("the workbench opens at the step's moment with its logs, and leads back", a
   await page.getByText("5 of 11").waitFor();
 });
 
-test("Next reveals an answer without praise", async () => {
+test("Next reveals an answer without praise, if the question names no subject", async () => {
+  const script = "raft\nquestion en Safe?\noption en Yes\noption en No\nanswer-is en 2\nrun 1ms\nsay en It is not.";
+  const page = await browser.open({ hash: runLink(script), still: true });
+  for (const text of [/The answer is “No”/, /It is not/]) {
+    await press(page, "Next");
+    assert.match(await page.locator(".card").innerText(), text);
+  }
+});
+
+test("Next leads from a prediction straight to its outcome", async () => {
   const page = await browser.open({ hash: "#tour=raft/r00-why-consensus&step=5" });
   for (const [button, text] of [
     ["Cut the network", /The network is cut/],
     ["Next", /safely go on/],
-    ["Next", /The answer is “No”/],
     ["Next", /makes c1 wait/],
   ]) {
     await press(page, button);

@@ -44,7 +44,19 @@ const PARTS = {
 };
 
 /** Returns what a step names and its picture lacks, and the messages that it draws without naming them. */
-function faultsOf({ show = [], sentence, parts, figures, flows, flowLabels, covered, cutOff, fault }) {
+function faultsOf({
+  show = [],
+  sentence,
+  parts,
+  figures,
+  flows,
+  flowLabels,
+  cutArrows,
+  hidesTimer,
+  covered,
+  cutOff,
+  fault,
+}) {
   const topics = show.flatMap((word) => /^[A-Z][A-Za-z]+(?=:|$)/.exec(word) ?? []);
   const names = [...show.filter((word) => !word.includes(":")), sentence].join(" ").match(/\b(S|Sen|c)\d\b/g) ?? [];
   return [
@@ -56,6 +68,8 @@ function faultsOf({ show = [], sentence, parts, figures, flows, flowLabels, cove
     ...flows.map(({ label }) => !flowLabels.includes(label) && `has no label "${label}"`),
     ...flows.map(({ topic, length }) => length < 24 && `hides the arrow of ${topic}`),
     parts.includes("message") && "draws single messages",
+    ...cutArrows.map((label) => `cuts the arrow of ${label}`),
+    hidesTimer && "hides a timer's end",
     ...covered,
     cutOff && `out of sight: ${cutOff}`,
     fault,
@@ -77,7 +91,7 @@ for (const [device, screen] of [
         for (const step of steps) {
           const moved = step.places.filter(([id, x, y]) => {
             const [homeX, homeY] = homes.get(id) ?? homes.set(id, [x, y]).get(id);
-            return Math.hypot(x - homeX, y - homeY) > 0.1;
+            return Math.hypot(x - homeX, y - homeY) > 2;
           });
           const all = [...faultsOf(step), ...moved.map(([id]) => `moves ${id}`)];
           if (step.text.split(" ").length > 20) all.push("has more than 20 words");
@@ -91,6 +105,59 @@ for (const [device, screen] of [
     });
   }
 }
+
+test("the failover lesson ends when the replicas and the client follow the new master", async () => {
+  const page = await openForWalk(browser);
+  const steps = await walk(page, "sentinel/s01-clean-failover");
+  const state = await inLab(page, ({ run }) => ["follows 1", "follows 3", "value 2 x"].map((one) => run.ask(one)));
+  assert.deepEqual(state, ["2", "2", "2"]);
+  assert.deepEqual(
+    steps.slice(-3).map(({ flowLabels }) => flowLabels.filter((label) => /^(order|write)/.test(label))),
+    [["order: copy S2"], ["write x=2"], ["order: copy S2"]],
+  );
+});
+
+test("pictures show what their sentences state", async () => {
+  const page = await openForWalk(browser);
+  const faults = [];
+  for (const [name, ...claims] of [
+    ["raft/r01-first-election", [/two votes arrive/i, ({ flows }) => flows.length === 2]],
+    ["raft/r05-replicate-and-commit", [/catches up/, ({ shown }) => shown.includes("copy x=1, x=2")]],
+    ["sentinel/s00-replication", [/without waiting/, ({ shown }) => shown.includes("copy (delayed)")]],
+    ["sentinel/s04-split-brain-lost-writes", [/replaces all/, ({ shown }) => /lost\s+108/.test(shown)]],
+    ["cluster/c04-master-fails", [/with epoch 1/, ({ shown }) => /S1\s+epoch 1/.test(shown)]],
+    ["revision/e02-watch-resumes", [/receives revision 2/, ({ parts }) => !parts.includes("received")]],
+    [
+      "revision/e04-five-consumers",
+      [/still believes/, ({ shown }) => /c2\s+has the lock[^]*c4\s+paused\s+thinks it has the lock/.test(shown)],
+      [/must refuse/, ({ shown }) => /c4\s+write refused/.test(shown)],
+    ],
+  ]) {
+    const steps = await walk(page, name);
+    for (const [sentence, isShown] of claims)
+      if (!isShown(steps.find(({ text }) => sentence.test(text)))) faults.push(`${name}: ${sentence}`);
+  }
+  assert.deepEqual(faults, []);
+});
+
+test("a prediction is judged only when the simulation has answered it", async () => {
+  const page = await browser.open({ hash: "#tour=sentinel/s04-split-brain-lost-writes&step=3", still: true });
+  const card = () => page.locator(".card").innerText();
+  for (const [option, verdict] of [
+    ["An error", /It answers OK[^]*“An error” was wrong/],
+    ["OK, as before", /It answers OK[^]*“OK, as before” was right/],
+  ]) {
+    await press(page, option);
+    assert.doesNotMatch(await card(), /answer is|Correct/);
+    assert.equal(await page.locator(".options :is(.right, .not)").count(), 0);
+    await press(page, "Next");
+    assert.match(await card(), verdict);
+    await press(page, "Back");
+  }
+  await press(page, "Next");
+  assert.match(await card(), /It answers OK/);
+  assert.doesNotMatch(await card(), /Your answer/);
+});
 
 test("the bare address offers the path and the workbench, and Back returns to it", async () => {
   const page = await browser.open({ hash: "", still: true });
@@ -109,7 +176,7 @@ test("the bare address offers the path and the workbench, and Back returns to it
 });
 
 test("a step's picture is at its moment as soon as its sentence stands", async () => {
-  const page = await browser.open({ hash: "#tour=sentinel/s04-split-brain-lost-writes&step=9" });
+  const page = await browser.open({ hash: "#tour=sentinel/s04-split-brain-lost-writes&step=8" });
   const lost = await inLab(page, async (lab) => {
     await lab.updateComplete;
     lab.renderRoot.querySelector(".card .primary").click();

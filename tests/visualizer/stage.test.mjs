@@ -200,6 +200,36 @@ test("a busy recorded program is drawn with few lines and messages", async () =>
   assert.ok(most.lines > 0 && most.lines < 1_000 && most.messages > 0 && most.messages < 100, JSON.stringify(most));
 });
 
+test("on a phone, a busy client's messages and caption cover nothing", async () => {
+  const page = await browser.open({ hash: "#tour=sentinel/s05-split-brain-bounded&step=2", width: 390, height: 664 });
+  await press(page, "Open the workbench");
+  const faults = await lab(page, async (lab) => {
+    const faults = new Set();
+    const boxes = (selector) => [...lab.renderRoot.querySelectorAll(selector)].map((part) => part.getBoundingClientRect());
+    const overlap = (a, b) => a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+    const places = () => String(boxes(".body").map(({ x, y }) => [x, y]));
+    for (let before; before !== places(); await new Promise(requestAnimationFrame), await new Promise(requestAnimationFrame)) before = places();
+    for (const end = lab.time + 2_000_000; lab.time < end; await new Promise(requestAnimationFrame)) {
+      const arrived = [...lab.renderRoot.querySelectorAll(".message")].filter(({ dataset }) => lab.run.view.flights.every(({ id }) => `#${id}` !== dataset.id));
+      const points = arrived.map((message) => message.transform.baseVal[0].matrix);
+      if (points.some((a, at) => points.slice(0, at).some((b) => Math.hypot(a.e - b.e, a.f - b.f) < 20))) faults.add("messages cover each other");
+      if (boxes(".client .role").some((caption) => boxes(".halo").some((master) => overlap(caption, master)))) faults.add("a caption covers the master");
+    }
+    return [...faults];
+  });
+  assert.deepEqual(faults, []);
+  assert.doesNotMatch(await page.locator(".figures").textContent(), /replica\s+replica/);
+});
+
+test("Compare shows both branches whole and side by side on a laptop", async () => {
+  const page = await browser.open({ height: 720, still: true });
+  await lab(page, (lab) => (lab.seek(1_000_000), lab.seek(300_000), lab.act("crash 1")));
+  await press(page, "Compare");
+  const [one, two, leaf] = await Promise.all([".compare .one", ".compare .two", ".leaf:has(.compare)"].map((part) => page.locator(part).boundingBox()));
+  assert.equal(one.y, two.y);
+  assert.ok(one.width >= 300 && two.y + two.height <= Math.min(leaf.y + leaf.height, 720), JSON.stringify([one, two, leaf]));
+});
+
 test("a headline counts one write in the singular", async () => {
   const script = "sentinel\nat 11s partition 1 | 2 3 4 5 6\nat 50s guest 1 connect 1\nat 51s guest 1 write INCR%20n%0d%0a\nat 52s\n";
   const page = await browser.open({ hash: `#run=${deflateRawSync(script).toString("base64url")}` });

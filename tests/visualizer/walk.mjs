@@ -91,19 +91,27 @@ export const walk = (page, name) =>
         ],
         figures: all(".scene [data-id]").map(({ dataset }) => dataset.id),
         places: all(".figure").map((figure) => {
-          const { e, f } = figure.transform.baseVal[0].matrix;
-          const { width, height } = figure.ownerSVGElement.viewBox.baseVal;
-          return [figure.querySelector("[data-id]").dataset.id, e / width, f / height];
+          const { e, f } = figure.getScreenCTM();
+          return [figure.querySelector("[data-id]").dataset.id, e, f];
         }),
         flows: all(".flow").map(({ dataset, firstElementChild }) => ({
           ...dataset,
           length: firstElementChild.getTotalLength(),
         })),
         flowLabels: all(".flow .label").map(({ textContent }) => textContent),
+        cutArrows: all(".shaft")
+          .filter((shaft) => shaft.getAttribute("d").lastIndexOf("M") > 0)
+          .map(({ parentNode }) => parentNode.dataset.label ?? "a replica's link"),
+        hidesTimer: all(".figure:has(.timer) .badge").some(
+          (badge) =>
+            badge.getBoundingClientRect().bottom >
+            badge.closest(".figure").querySelector(".timer").getBoundingClientRect().top,
+        ),
         marked: lab.renderRoot.querySelectorAll(".options .right").length,
       };
       steps.push(step);
-      if (question) pageDown();
+      // A question without a subject first reveals its answer.
+      if (question && !show) pageDown();
       pageDown();
     }
     return steps;

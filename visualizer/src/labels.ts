@@ -43,13 +43,18 @@ export class Labels {
     return parts;
   }
 
-  /** Reserves a box if it is free, and returns whether it was. */
-  claim(x: number, y: number, width: number, height: number): boolean {
-    const isTaken = this.#boxes.some(
+  /** Returns whether a box overlaps none that is reserved. */
+  isFree(x: number, y: number, width: number, height: number): boolean {
+    return !this.#boxes.some(
       (box) => Math.abs(box.x - x) * 2 < box.width + width && Math.abs(box.y - y) * 2 < box.height + height,
     );
-    if (!isTaken) this.reserve(x, y, width, height);
-    return !isTaken;
+  }
+
+  /** Reserves a box if it is free, and returns whether it was. */
+  claim(x: number, y: number, width: number, height: number): boolean {
+    const isFree = this.isFree(x, y, width, height);
+    if (isFree) this.reserve(x, y, width, height);
+    return isFree;
   }
 }
 

@@ -8,7 +8,7 @@ import { type Diagram, PRESENT } from "./spacetime.js";
 import { figuresOf, isGuestRequest } from "./stage/figures.js";
 import { Tempo } from "./tempo.js";
 import type { Language } from "./texts.js";
-import { REVEALED, inLanguage } from "./narration.js";
+import { REVEALED, type Translations, inLanguage } from "./narration.js";
 import { type Chapter, type Tour } from "./tour.js";
 import { words } from "./words.js";
 
@@ -79,6 +79,8 @@ export class Session {
   readonly #page: Page;
   /** How far somebody has been in each branch of a tour. */
   readonly #been = new Map<number, number>();
+  /** The option that was chosen at each prediction, by its place. */
+  readonly #predictions = new Map<number, number | undefined>();
   #isPlaying = false;
   /** The frame that is asked for, when the last one was, and when panels of text were drawn last. */
   #waiting = 0;
@@ -298,6 +300,19 @@ export class Session {
     return this.isTold && this.chapter?.question !== undefined && this.answer === undefined;
   }
 
+  /** Whether the simulation answers this step's question in the next step. That holds for a question that names its subject. */
+  get isPrediction(): boolean {
+    return this.chapter?.question !== undefined && this.chapter.show !== undefined && this.place + 1 < this.tour.chapters.length;
+  }
+
+  /** What was predicted in the step before, if anything. */
+  get prediction(): { option: Translations; isRight: boolean } | undefined {
+    const question = this.tour.chapters[this.place - 1]?.question;
+    const chosen = this.#predictions.get(this.place - 1) ?? REVEALED;
+    const option = question?.options[chosen];
+    return option && { option, isRight: chosen === question.answer };
+  }
+
   /** The place of the text that comes next, if the run is still the tour's. */
   #ahead(): number | undefined {
     const next = this.tour.chapters.findIndex(({ branch, moment }, at) => (at > this.place || (at === this.place && moment.at > this.run.now)) && branch === this.run.branch && moment.at >= this.run.now);
@@ -348,11 +363,11 @@ export class Session {
     if (this.place === this.tour.chapters.length - 1 && !isAsked) return;
     this.#reading = window.setTimeout(() => {
       this.#reading = 0;
-      if (!question || !isAsked) return this.next();
+      if (!isAsked || this.isPrediction) return this.next();
       this.answer = REVEALED;
       this.#page.refresh();
       this.read();
-    }, (question && !isAsked ? 6_000 : 2_500) + letters * READING[language]);
+    }, (question && !isAsked && !this.isPrediction ? 6_000 : 2_500) + letters * READING[language]);
   }
 
   #stopReading(): void {
@@ -364,7 +379,8 @@ export class Session {
   next(): void {
     const { run } = this;
     const next = this.tour.chapters[this.place + 1];
-    if (!next || this.isAsked) return;
+    if (!next || (this.isAsked && !this.isPrediction)) return;
+    if (this.isPrediction) this.#predictions.set(this.place, this.answer);
     if (this.#isPlaying) this.tell(this.place);
     // A sentence that names its subject must be true of the picture at once. Only running timers are worth watching.
     const isImmediate = next.show?.every((word) => word !== "timers" && word !== "leases");
@@ -378,7 +394,7 @@ export class Session {
   /** What a presenter's clicker does: it also answers questions, and without a tour goes from turn to turn. Returns false at an end. */
   page(by: 1 | -1): boolean {
     if (!this.isTold) return this.step(by, "turn");
-    if (by > 0 && this.isAsked) this.answer = REVEALED;
+    if (by > 0 && this.isAsked && !this.isPrediction) this.answer = REVEALED;
     else if (!this.tour.chapters[this.place + by]) return false;
     else if (by < 0) this.tell(this.place - 1);
     else this.next();

@@ -15,7 +15,7 @@ const say = texts(
     slave: "replica",
     down: "down",
     member: (name: string, role: string, slots: number, epoch: number, state: string) => `${name}: ${role}, ${slots} slot${slots === 1 ? "" : "s"} since epoch ${epoch}; to it the cluster is ${state}`,
-    follows: (node: number) => `replica of S${node}`,
+    follows: (node: number) => `copies S${node}`,
     count: (slots: number) => `${slots} slot${slots === 1 ? "" : "s"}`,
     slots: "16,384 slots",
     slotsHint: "A square a slot, row by row. Each master has its colour; what nobody serves is blank. Choose a slot, or type a key.",

@@ -15,7 +15,7 @@ const say = texts(
     watches: (master: string, isDown: boolean) => (isDown ? `“${master} is down”` : `watches ${master}`),
     slave: "replica",
     down: "down",
-    follows: (node: number) => `replica of S${node}`,
+    follows: (node: number) => `copies S${node}`,
     server: (name: string, role: string, writes: number) => `${name}: ${role}, has ${writes} write${writes === 1 ? "" : "s"}`,
     watcher: (name: string, epoch: number, master: string, isDown: boolean) => `${name}: sentinel in epoch ${epoch}; its master is ${master}${isDown ? ", which it thinks is down" : ""}`,
     votes: "Quorum and majority",

@@ -8,6 +8,7 @@ import { UNDIVIDED, divide } from "../stage/islands.js";
 import { type Layout, type Point, islandsOf, layOut, reaches, sizeOfFigure, unitsOf } from "../stage/layout.js";
 import type { Picture } from "../stage/stage.js";
 import { type Language, texts } from "../texts.js";
+import { words } from "../words.js";
 import { type Flow, drawFlows } from "./flows.js";
 import { type Subject, idOf } from "./subject.js";
 
@@ -16,7 +17,7 @@ const say = texts(
     client: "client",
     server: "server",
     waits: "waits",
-    votes: (count: number, all: number) => `${count} of ${all} votes`,
+    votes: (count: number) => `has ${count} vote${count === 1 ? "" : "s"}`,
     suspects: (names: string) => `suspects ${names}`,
     failed: (names: string) => `“${names} has failed”`,
     map: (slot: string, node: string) => `map: ${slot} → S${node}`,
@@ -25,7 +26,7 @@ const say = texts(
     client: "客户端",
     server: "服务器",
     waits: "等待中",
-    votes: (count, all) => `${all} 票中的 ${count} 票`,
+    votes: (count) => `已有 ${count} 票`,
     suspects: (names) => `怀疑 ${names}`,
     failed: (names) => `“${names} 已故障”`,
     map: (slot, node) => `映射：${slot} → S${node}`,
@@ -81,19 +82,16 @@ function serverOf(
   const hasRole = !isRaft || !machine.up || known.has("roles");
   const hasTerm = known.has("terms") || known.has("epochs");
   const values = machine.kind === "sentinel" ? undefined : Object.entries(machine.values).slice(0, 2);
-  const votes = isRaft && named.has("votes") && machine.up && machine.role !== "follower" ? machine : undefined;
+  const votes = isRaft && named.has("votes") && machine.up && figure.standing === "asks" ? machine : undefined;
   const yes = votes && new Set([votes.node, ...votes.votes.flatMap(({ voter, granted }) => (granted ? voter : []))]);
-  const notes = [
-    yes && t.votes(yes.size, votes.members.voters.length),
-    machine.up && known.has("opinions") && opinionOf(figure, machine, language),
-  ];
+  const notes = [yes && t.votes(yes.size), machine.up && known.has("opinions") && opinionOf(figure, machine, language)];
   const entries = isRaft && known.has("logs") ? machine.log.filter(({ text }) => text.includes("=")) : undefined;
   return {
     ...figure,
     role: hasRole ? figure.role : t.server,
     standing: hasRole && (isRaft || figure.standing === "leads") ? figure.standing : "follows",
     tone: hasTerm || run.kind === "cluster" ? figure.tone : null,
-    badge: hasTerm ? figure.badge : undefined,
+    badge: hasTerm ? (figure.badge ?? lastEpochOf(machine, run.view, language)) : undefined,
     timer: known.has("timers") ? figure.timer : undefined,
     votes: [],
     note: notes.filter(Boolean).join("\n"),
@@ -104,6 +102,13 @@ function serverOf(
       isFilled: isRaft && index <= machine.commit,
     })),
   };
+}
+
+/** Returns the badge of a cluster's master that is down, with the epoch that the others remember. */
+function lastEpochOf({ node, up }: MachineView, { machines }: View, language: Language): string | undefined {
+  const peers = machines.flatMap((machine) => (machine.kind === "member" ? machine.peers : []));
+  const peer = up ? undefined : peers.find((peer) => peer.node === node && peer.flags.split(",").includes("master"));
+  return peer && words(language).era(true, peer.configEpoch);
 }
 
 /** Returns what a sentinel or a cluster's master believes about the masters. */

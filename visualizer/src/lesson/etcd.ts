@@ -12,7 +12,9 @@ const say = texts(
     workers: "What each worker believes",
     queue: "The queue in etcd: the oldest key is first",
     holds: "has the lock",
+    thinksItHolds: "thinks it has the lock",
     leads: "leads",
+    thinksItLeads: "thinks it leads",
     waits: "waits",
     dead: "not running",
     asleep: "paused",
@@ -34,7 +36,9 @@ const say = texts(
     workers: "每个工作者自己认为的状态",
     queue: "etcd 中的队列：最早的键排在最前",
     holds: "持有锁",
+    thinksItHolds: "以为自己持有锁",
     leads: "领导",
+    thinksItLeads: "以为自己在领导",
     waits: "等待",
     dead: "未运行",
     asleep: "停顿中",
@@ -83,17 +87,20 @@ export function drawQueue(scene: Scene, subject: Subject | undefined): TemplateR
   const drawWorker = ({ client, doing }: Pick<ClientView, "client" | "doing">) => {
     const token = isKnown("holder") ? /holds (\d+)/.exec(doing)?.[1] : undefined;
     const fault = doing === "dead" ? t.dead : doing.startsWith("asleep") ? t.asleep : undefined;
+    const isRefused = subject !== undefined && run.ask(`txn c${client}`) === "no";
+    const hasKey = places.some(({ createRevision }) => String(createRevision) === token);
+    const [holds, leads] = hasKey ? [t.holds, t.leads] : [t.thinksItHolds, t.thinksItLeads];
     const belief = token
       ? isElection
-        ? t.leads
-        : t.holds
+        ? leads
+        : holds
       : hasQueue
         ? /waits|stands|holds/.test(doing)
           ? t.waits
           : t.idle
         : revision.doing!(doing.replace(/^asleep,? ?/, ""), language);
-    return html`<li class="${token ? "holder" : ""} ${fault ? "down" : ""} ${pointer(client)}" data-id="c${client}"><h3>c${client}</h3>
-      <p class="fault">${fault}</p><p>${doing === "dead" ? nothing : belief}</p><small>${hasQueue ? (token && !subject ? t.token(token) : nothing) : t.ids(run.ask(`ids c${client}`))}</small></li>`;
+    return html`<li class="${hasKey ? "holder" : ""} ${fault ? "down" : ""} ${pointer(client)}" data-id="c${client}"><h3>c${client}</h3>
+      <p class="fault">${fault ?? (isRefused ? t.refused : nothing)}</p><p>${doing === "dead" ? nothing : belief}</p><small>${hasQueue ? (token && !subject ? t.token(token) : nothing) : t.ids(run.ask(`ids c${client}`))}</small></li>`;
   };
   const work = store?.keys.find(({ key }) => key === "work");
   return html`<h2>${subject ? t.cast : t.workers}</h2><ul class="boxes workers">${workers.map(drawWorker)}</ul>

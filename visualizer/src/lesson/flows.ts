@@ -8,7 +8,10 @@ import { type Language, texts } from "../texts.js";
 import type { Subject } from "./subject.js";
 import { topicOf } from "./topics.js";
 
-const say = texts({ late: (label: string) => `${label} (slow)` }, { late: (label) => `${label}（慢）` });
+const say = texts({ late: (label: string) => `${label} (delayed)` }, { late: (label) => `${label}（延迟）` });
+
+/** The most entries that a label lists. */
+const LISTED = 3;
 
 export interface Flow {
   readonly topic: string;
@@ -35,8 +38,9 @@ export function flowsOf(run: Run, { routes, since }: Subject, language: Language
   ];
   const busy = new Set(view.clients.flatMap(({ client, busy }) => (busy ? `c${client}` : [])));
   const flows = new Map<string, Flow>();
+  const carried = new Map<string, string[]>();
   for (const { kind, text, from, to, message } of messages) {
-    const [topic, label = ""] =
+    const [topic, name = "", entries = []] =
       topicOf({ kind, text, isRoutine: busy.has(from) || busy.has(to) }, run.kind, language) ?? [];
     const route = routes.find(
       (one) => one.topic === topic && [from, ""].includes(one.from) && [to, ""].includes(one.to),
@@ -45,15 +49,18 @@ export function flowsOf(run: Run, { routes, since }: Subject, language: Language
     const isBlocked = !delivered.has(message ?? -1) && (isDown || !reaches(view, from, to));
     const flight = view.flights.find(({ id }) => id === message);
     const isLate = flight !== undefined && (flight.held || view.slow.some(({ address }) => address === to));
-    if (route)
-      flows.set(`${topic} ${from} ${to}`, {
-        topic: route.topic,
-        from,
-        to,
-        label: isLate ? say(language).late(label) : label,
-        isBlocked,
-        isLate,
-      });
+    if (!route) continue;
+    const key = `${topic} ${from} ${to}`;
+    carried.set(key, [...new Set([...(carried.get(key) ?? []), ...entries])]);
+    const label = `${name} ${carried.get(key)!.slice(-LISTED).join(", ")}`.trim();
+    flows.set(key, {
+      topic: route.topic,
+      from,
+      to,
+      label: isLate ? say(language).late(label) : label,
+      isBlocked,
+      isLate,
+    });
   }
   return [...flows.values()];
 }
@@ -64,8 +71,12 @@ const SIDE = 11;
 const STOPS_AT = 0.62;
 /** The shortest part of an arrow that is drawn. Its head needs that much. */
 const SHORTEST = 24;
+/** How far a figure's caption reaches along an arrow. */
+const STUB = 70;
 /** Where along an arrow its label is tried, in this order. */
 const LABEL_SHARES = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8];
+/** The room that a label keeps from other labels and lines, tried in this order. Only the last lets it cut a line. */
+const CLEARANCES = [20, 10, 2, undefined];
 
 /** Places the flows' labels, and returns the function that draws them once all labels have their places. */
 export function drawFlows(
@@ -84,13 +95,6 @@ export function drawFlows(
     const hasFlow = flows.some((flow) => [flow.from, flow.to].every((id) => id === master || id === replica));
     return from && to && isUp && !hasFlow && reaches(view, master, replica) ? lineBetween(from, to, 0) : [];
   });
-  const lines = [
-    ...links,
-    ...flows.flatMap(({ from, to }) =>
-      places.has(from) && places.has(to) ? lineBetween(places.get(from)!, places.get(to)!, 0) : [],
-    ),
-  ];
-  const written = new Set<string>();
   const arrows = flows
     .toSorted((a, b) => Number(a.isBlocked) - Number(b.isBlocked))
     .flatMap((flow) => {
@@ -99,41 +103,46 @@ export function drawFlows(
       const isTwoWay = flows.some((other) => other.from === flow.to && other.to === flow.from);
       const { at, normal } = lineBetween(from, to, isTwoWay ? SIDE : 0);
       const end = flow.isBlocked || flow.isLate ? STOPS_AT : 1;
+      return { flow, isTwoWay, normal, at: (share: number) => at(share * end) };
+    });
+  const spots = new Map<Flow, Point>();
+  for (const clearance of CLEARANCES) {
+    for (const own of arrows) {
+      const { flow, isTwoWay, normal, at } = own;
+      // Of three or more equal arrows, one has the label.
+      const equals = flows.filter(({ label }) => label === flow.label);
+      if (spots.has(flow) || (equals.length > 2 && equals.some((equal) => spots.has(equal)))) continue;
       const [width, height] = [widthOf(flow.label, font), font * 1.3];
+      const [wide, high] = [width + 2 * (clearance ?? 0), height + 2 * (clearance ?? 0)];
+      const others = clearance === undefined ? [] : [...links, ...arrows.filter((other) => other !== own)];
       // Beside the arrow, on its outer side.
       const away = 8 + (Math.abs(normal.x) * width + Math.abs(normal.y) * height) / 2;
-      const spots = (isTwoWay ? [away, away + height, 0] : [away, -away, 0, away + height, -away - height]).flatMap(
-        (offset) =>
-          LABEL_SHARES.map((share) => at(share * end)).map(({ x, y }) => ({
-            x: x + normal.x * offset,
-            y: y + normal.y * offset,
-          })),
-      );
-      const isOnStage = ({ x, y }: Point) =>
-        Math.abs(2 * x - layout.width) + width < layout.width &&
-        Math.abs(2 * y - layout.height) + height < layout.height;
-      // Of three or more equal arrows, one has the label.
-      const spot =
-        written.has(flow.label) && flows.filter(({ label }) => label === flow.label).length > 2
-          ? undefined
-          : [...spots.filter((spot) => !crossesAny(lines, spot, width - 2 * SIDE, height - SIDE)), ...spots].find(
-              (spot) => isOnStage(spot) && labels.claim(spot.x, spot.y, width, height),
-            );
-      if (spot) written.add(flow.label);
-      return { flow, start: at(0), end: at(end), spot };
-    });
+      const beside = isTwoWay ? [away] : [away, -away];
+      const offsets = clearance === undefined ? [...beside, 0, away + height, -away - height] : beside;
+      const spot = offsets
+        .flatMap((offset) =>
+          LABEL_SHARES.map(at).map(({ x, y }) => ({ x: x + normal.x * offset, y: y + normal.y * offset })),
+        )
+        .find(
+          ({ x, y }) =>
+            Math.abs(2 * x - layout.width) + width < layout.width &&
+            Math.abs(2 * y - layout.height) + height < layout.height &&
+            labels.isFree(x, y, wide, high) &&
+            !crossesAny(others, { x, y }, wide, high),
+        );
+      if (!spot) continue;
+      labels.reserve(spot.x, spot.y, width, height);
+      spots.set(flow, spot);
+    }
+  }
   return () => [
     links.map(({ at }) => svg`<g class="copies">${arrow(at(0), at(1), labels, false)}</g>`),
-    arrows.map(
-      ({
-        flow,
-        start,
-        end,
-        spot,
-      }) => svg`<g class="flow ${flow.isBlocked ? "blocked" : ""}" data-topic=${flow.topic} data-label=${flow.label}>
-        ${arrow(start, end, labels, flow.isBlocked)}
-        ${spot ? svg`<text class="label" x=${spot.x} y=${spot.y} font-size=${font}>${flow.label}</text>` : nothing}</g>`,
-    ),
+    arrows.map(({ flow, at }) => {
+      const spot = spots.get(flow);
+      return svg`<g class="flow ${flow.isBlocked ? "blocked" : ""}" data-topic=${flow.topic} data-label=${flow.label}>
+        ${arrow(at(0), at(1), labels, flow.isBlocked)}
+        ${spot ? svg`<text class="label" x=${spot.x} y=${spot.y} font-size=${font}>${flow.label}</text>` : nothing}</g>`;
+    }),
   ];
 }
 
@@ -163,6 +172,8 @@ function lineBetween(from: Place, to: Place, side: number): { at: (share: number
 /** Draws a line that leaves out the labels. Its head, or a cross, is where its last visible part ends. */
 function arrow(start: Point, end: Point, labels: Labels, isBlocked: boolean): unknown {
   const parts = labels.visibleParts(start, end).filter(([from, to]) => distance(from, to) >= SHORTEST);
+  // An arrow that passes its sender's caption starts behind it.
+  if (parts.length > 1 && distance(start, parts[0]![1]) < STUB) parts.shift();
   const { x, y } = parts.at(-1)?.[1] ?? end;
   const degrees = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI;
   return svg`<path class="shaft" d=${parts.map(([from, to]) => `M${from.x} ${from.y}L${to.x} ${to.y}`).join("")} />

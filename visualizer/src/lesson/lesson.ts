@@ -54,6 +54,7 @@ export function drawLesson(session: Session, scene: Scene, host: Host): Template
       ${scene.run.kind === "cluster" && named?.planned.includes("slots") ? drawSlotBar(scene, named) : nothing}
       ${!panel || panel.isSecondary ? (named ? drawCast(session, scene, host.stage, named) : drawServers(session, scene, host.stage)) : nothing}
       ${panel && html`<div class="leaf wide ${subject}">${drawPanel(panel, session, scene, named)}</div>`}
+      ${!panel && named?.planned.includes("writes") ? html`<div class="leaf wide ledger"></div>` : nothing}
       ${named?.unknown.map((word) => html`<p class="fault">${say(scene.language).unknown(word)}</p>`)}
     </section>
   </main>`;
@@ -124,6 +125,8 @@ function drawStep(session: Session, host: Host): TemplateResult {
       count: tour.chapters.length,
       chapter,
       answer: session.answer,
+      isPrediction: session.isPrediction,
+      prediction: session.prediction,
       hint:
         place > 0 && tour.chapters[place - 1]!.branch !== chapter.branch
           ? w.wentBack(time(chapter.moment.at))

@@ -18,7 +18,7 @@ const say = texts(
     wrote: "wrote",
     watcher: "watcher",
     cut: "cut off",
-    read: (key: string) => `read ${key}`,
+    read: (key: string) => `read “${key}”`,
     none: "no key",
     error: "error",
     now: "The store now:",
@@ -31,7 +31,7 @@ const say = texts(
     wrote: "写入",
     watcher: "监听者",
     cut: "被隔离",
-    read: (key) => `读取 ${key}`,
+    read: (key) => `读取“${key}”`,
     none: "没有键",
     error: "错误",
     now: "当前的存储：",
@@ -55,7 +55,7 @@ export function drawRevisions({ run, view, language }: Scene, subject: Subject):
     const deleted = keysAt(revision - 1).filter((key) => !keys.includes(key));
     return [
       ...written.map((key) => html`<code>${key}=${run.ask(`at ${node} ${key} ${revision}`)}</code>`),
-      ...deleted.map((key) => html`<small><s>${key}</s> ${t.deleted}</small>`),
+      ...deleted.map((key) => html`<small>“${key}” ${t.deleted}</small>`),
     ];
   };
   const clients = [...subject.known].filter((id) => /^c\d+$/.test(id));
@@ -68,7 +68,8 @@ export function drawRevisions({ run, view, language }: Scene, subject: Subject):
       const told = ask(`told ${id}`).map(Number);
       const isCut = view.machines.every((machine) => !reaches(view, id, String(machine.node)));
       if (revision === told.at(-1)) return tag(id, isCut ? t.cut : t.watcher, isCut);
-      return told.includes(revision) ? html`<span class="received">✓</span>` : nothing;
+      // Revision 1 is the empty store, for which etcd sends nothing.
+      return revision > 1 && told.includes(revision) ? html`<span class="received">✓</span>` : nothing;
     }),
     ...subject.argumentsOf("read").map((word) => {
       const [key = "", at] = word.split("@");

@@ -31,6 +31,7 @@ const say = texts(
     mastersDown: (count: number) => `masters down: ${count}`,
     rules: { drop: "Lost", hold: "Held back", delay: "Delayed" },
     cut: "Cut",
+    replicaOf: (node: number) => `replica of S${node}`,
   },
   {
     members: "成员",
@@ -49,6 +50,7 @@ const say = texts(
     mastersDown: (count) => `${count} 个主节点下线`,
     rules: { drop: "丢失", hold: "被扣住", delay: "被延迟" },
     cut: "已切断",
+    replicaOf: (node) => `复制 S${node}`,
   },
 );
 
@@ -153,19 +155,13 @@ function describe(figure: Figure, machine: MachineView, session: Session, langua
       [figure.note, ...raftNotes(machine, session, language)],
     ];
   }
-  if (machine.kind === "member")
-    return [
-      { ...shown, role: (machine.follows && figure.note) || figure.role },
-      clusterNotes(figure, machine, session, language),
-    ];
+  const role = machine.up && machine.follows ? say(language).replicaOf(machine.follows) : figure.role;
+  if (machine.kind === "member") return [{ ...shown, role }, clusterNotes(figure, machine, session, language)];
   const hasPriorities = view.machines.some(
     (other) => other.kind === "server" && other.up && other.priority !== machine.priority,
   );
   if (view.machines.length > 9) return [shown, [machine.group]];
-  return [
-    { ...shown, role: (machine.up && figure.note) || figure.role },
-    [hasPriorities && `${say(language).priority} ${machine.priority}`],
-  ];
+  return [{ ...shown, role }, [hasPriorities && `${say(language).priority} ${machine.priority}`]];
 }
 
 function raftNotes(node: RaftNode, { subject, run, hidesAnswer }: Session, language: Language): Note[] {

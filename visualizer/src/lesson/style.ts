@@ -21,6 +21,10 @@ export const lessonStyle = html`<style>
   .extras :is(button, a) { color: var(--accent); text-decoration: underline; }
 
   .card button.act { background: var(--tone-2); border-color: var(--tone-2); color: #111; }
+  .card .options [aria-pressed="true"]:not(.right, .not) { border-color: var(--ink); background: var(--ink); color: var(--panel); opacity: 1; }
+  .prediction { font-weight: 650; }
+  .prediction.right { color: var(--good); }
+  .prediction.not { color: var(--bad); }
   .more { color: var(--faint); }
   .more summary { width: fit-content; min-height: 24px; color: var(--accent); cursor: pointer; }
 
@@ -78,6 +82,8 @@ export const lessonStyle = html`<style>
   .lesson :is(.log, .history, .lock, .slots, .votes, .ledger).leaf { font-size: clamp(12px, min(2.9cqw, 3.9cqh), 40px); --small: max(11px, 0.74em); line-height: 1.25;
     display: flex; flex-direction: column; align-items: stretch; justify-content: safe center; gap: 0.4em; }
   .lesson .floor ~ .leaf { flex: none; }
+  /* The counters have their room from the first step, so that the servers keep their places. */
+  .lesson.guided .floor ~ .ledger { min-height: max(5.6em, 88px); justify-content: start; }
   .lesson :is(.history, .votes, .ledger) > .hint, .lesson .ledger > p, .lesson .counts > :is(:nth-child(2), :last-child:not(.refused)) { display: none; }
   .lesson .counts { margin: 0; justify-content: space-around; text-align: center; gap: 0 1em; }
   .lesson .beads { gap: 0.12em; justify-content: center; }
@@ -137,8 +143,9 @@ export const lessonStyle = html`<style>
     .card .options button { padding: 0.5em 0.7em; }
   }
   @container (max-width: 480px) {
-    /* Most steps then leave the picture the same room. */
-    .guided .narration { min-height: 8.2em; }
+    /* A question of two lines with two rows of options fits, so all steps leave the picture the same room. */
+    .guided .narration { min-height: 10em; }
+    .guided .card .buttons button { min-height: 2.8em; padding-block: 0; }
     .card .options { display: flex; flex-wrap: wrap; font-size: 14px; }
     .card .options button { flex: auto; min-height: 32px; }
   }

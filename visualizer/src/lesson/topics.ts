@@ -81,7 +81,8 @@ export const TOPICS = [
   "Where",
 ] as const;
 
-type Topic = [topic: (typeof TOPICS)[number], label: string];
+/** `entries` are the writes that a copy carries. An arrow's label lists those of all its messages. */
+type Topic = [topic: (typeof TOPICS)[number], label: string, entries?: readonly string[]];
 
 /** Returns undefined for a message that no lesson draws. */
 export function topicOf(message: Message, world: Kind, language: Language): Topic | undefined {
@@ -98,7 +99,7 @@ function ofRaft({ kind, text }: Message, t: Words): Topic | undefined {
       return ["Vote", text?.endsWith("no") ? t.no : t.vote];
     case "App":
       if (text && !text.includes("[")) return ["Commit", t.committed];
-      return ["Copy", command ? `${t.copy} ${command}` : t.copy];
+      return ["Copy", t.copy, text?.match(/[^ ]+=[^ \]]*/g) ?? []];
     case "AppResp":
       return ["Stored", text?.includes("reject") ? t.no : t.stored];
     case "Heartbeat":

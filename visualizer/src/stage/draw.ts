@@ -55,7 +55,8 @@ export function drawStage(state: StageState): TemplateResult {
   const flights = [...view.flights.filter((flight) => state.linger === 0 || flight.held || !kind.isQuiet(flight)), ...lingering(state)];
   // Every label has its place before any line is drawn. A name is written once.
   const names = new Set<string>();
-  const messages = flights.map((flight) => message(flight, state, labels, names));
+  const signs = new Labels();
+  const messages = flights.map((flight) => message(flight, state, labels, names, signs));
   const overlay = state.overlay?.(state.layout, labels, state.unit);
   const groups = islands.length ? islands.map(({ ids }) => ids.filter((id) => !isClient(id))) : [[...places.keys()].filter((id) => !isClient(id))];
   return svg`${islands.map(({ outline }) => svg`<polygon class="island" points=${outline.map(({ x, y }) => `${x},${y}`).join(" ")} />`)}
@@ -114,7 +115,9 @@ function machine(figure: Figure, { x, y, size }: Place, state: StageState, label
   const notes = [ballots, ...(state.isPicture || isClient(id) || state.layout.scale > 0.85 ? (figure.note?.split("\n") ?? []) : [])].filter(Boolean);
   const roleY = size + (isClient(id) ? 6 : 12) + roleFont * 0.55;
   const noteY = (line: number) => roleY + roleFont * 0.6 + font * (line * 1.2 + 0.6);
-  const badgeY = -size - font * 0.3;
+  const around = size + 9;
+  // A timer's ring ends at the top, so the badge stands above it.
+  const badgeY = timer === undefined ? -size - font * 0.3 : -around - 5 - font * 0.7;
   const badgeWidth = widthOf(badge ?? "", font) + 6;
   labels.reserve(x, y, size * 2, size * 2);
   labels.reserve(x, y + roleY, widthOf(figure.role, roleFont * 1.1), roleFont * LINE);
@@ -134,7 +137,6 @@ function machine(figure: Figure, { x, y, size }: Place, state: StageState, label
     state.chosen === id ? "chosen" : "",
     state.hovered === id ? "hovered" : "",
   ].join(" ");
-  const around = size + 9;
   const length = 2 * Math.PI * around;
   const isFirst = (state.chosen ?? state.view.machines[0]?.node.toString()) === id;
   return svg`<g class=${classes} transform="translate(${x.toFixed(1)} ${y.toFixed(1)})">
@@ -175,7 +177,7 @@ function messageOf(event: MouseEvent): string | undefined {
 }
 
 /** Places a message's label, and returns the function that draws both. */
-function message(flight: InFlight, state: StageState, labels: Labels, names: Set<string>) {
+function message(flight: InFlight, state: StageState, labels: Labels, names: Set<string>, signs: Labels) {
   const { places } = state.layout;
   const [from, to] = [places.get(flight.from), places.get(flight.to)];
   if (!from || !to) return undefined;
@@ -198,9 +200,11 @@ function message(flight: InFlight, state: StageState, labels: Labels, names: Set
   const free = spots.map((share) => at(first + share * (last - first))).find(({ x, y }) => labels.claim(x + ux * 8, y + uy * 8, 24 + 18 * Math.abs(ux), 24 + 18 * Math.abs(uy)));
   if (state.isPicture && !state.isPlaying && !free) return undefined;
   const { x, y } = free ?? exact;
+  const isRoutine = kind.linger > 0 && (isClient(flight.from) || isClient(flight.to));
+  // A busy client's link is short, so a message that has arrived is left out where it would cover another.
+  if (isRoutine && !signs.claim(x, y, 26, 26) && flight.arrives <= view.now) return undefined;
   const classes = `message ${kind.isQuiet(flight) ? "quiet" : ""} ${flight.held ? "held" : ""} ${look.filled ? "filled" : "hollow"} ${look.mark === "-" ? "no" : ""} ${state.chosen === id ? "chosen" : ""} ${state.hovered === id ? "hovered" : ""}`;
   const name = state.name?.(flight.kind);
-  const isRoutine = kind.linger > 0 && (isClient(flight.from) || isClient(flight.to));
   const font = Math.max(16, 12 * state.unit);
   const width = widthOf(name ?? "", font);
   const [beside, above] = [width / 2 + 30, font * 0.63 + 30];

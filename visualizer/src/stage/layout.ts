@@ -156,7 +156,7 @@ function spotBeside(client: string, machine: string, points: ReadonlyMap<string,
   // Any machine may become the leader, so each is given a leader's room. Labels are below the figures.
   const reach = SIZES.leads * scale + SIZES.client + 22;
   const covers = ({ x, y }: Point, id: string, other: Point) => {
-    const [across, above, below] = isClient(id) ? [AISLE, 84, 84] : [reach + (y > other.y + 1 ? 36 : 14), reach + 44, reach + foot - 78];
+    const [across, above, below] = isClient(id) ? [AISLE, 84, 84] : [reach + 36, reach + 44, reach + foot - 78];
     return Math.abs(x - other.x) < across && y > other.y - above && y < other.y + below;
   };
   const isFree = (spot: Point) =>

@@ -69,6 +69,9 @@ export const layout = css`
   @container (min-width: 900px) {
     main.world, main.resp:not(.lesson) { grid-template: auto minmax(0, 1fr) / minmax(0, 4fr) minmax(0, 3fr); }
     main.world { flex: 1 1 600px; min-height: 460px; max-height: 70cqw; contain: size; }
+    main.world:has(.compare) { grid-template-columns: minmax(0, 2fr) minmax(0, 3fr); }
+    .world:has(.compare) .headline { flex-wrap: wrap; }
+    .world:has(.compare) .headline h2 { flex-basis: 100%; min-height: 2.5em; font-size: 1.05em; }
     .scene, .work { grid-area: 1 / 1 / 3; height: auto; }
     .desk, .side { grid-area: 1 / 2 / 3; height: auto; }
     .lab.lecture { font-size: 1.45cqw; --small: max(13px, 1cqw); }

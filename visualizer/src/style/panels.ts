@@ -65,7 +65,7 @@ export const panels = css`
   .pips i.need { margin-inline-end: 8px; position: relative; }
   .pips i.need::after { content: ""; position: absolute; inset: -6px -9px -6px auto; border-inline-end: 3px solid var(--accent); }
   .why { min-height: 1.5em; margin: 4px 0; }
-  .compare { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 340px), 1fr)); gap: 12px; }
+  .compare { display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 300px), 1fr)); gap: 12px; }
   .desk:has(.compare) .pinned { display: none; }
   .compare canvas { width: 100%; height: 260px; }
   .compare .differs { background: var(--wash); font-weight: 650; }
