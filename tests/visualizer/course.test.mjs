@@ -58,7 +58,7 @@ test("in reveal.js, a lesson fits its slide, and keys turn the slide only after 
   assert.deepEqual(await overhangs(page.locator("quorum-lab")), []);
   assert.equal(await page.locator(".card").evaluate((card) => getComputedStyle(card).textAlign), "start");
   const slide = () => page.evaluate(() => globalThis.Reveal.getIndices().h);
-  for (const key of [" ", "ArrowRight", ...Array(11).fill("PageDown")]) await page.keyboard.press(key);
+  for (const key of [" ", "ArrowRight", ...Array(9).fill("PageDown")]) await page.keyboard.press(key);
   assert.deepEqual([await page.locator(".card small").innerText(), await slide()], ["13 of 13", 0]);
   await page.keyboard.press("PageDown");
   assert.equal(await slide(), 1);

@@ -195,7 +195,8 @@ test("the workbench opens at the step's moment with its logs, and leads back", a
 
 test("Next reveals an answer without praise, if the question names no subject", async () => {
   const script = "raft\nquestion en Safe?\noption en Yes\noption en No\nanswer-is en 2\nrun 1ms\nsay en It is not.";
-  const page = await browser.open({ hash: runLink(script), still: true });
+  const page = await browser.open({ still: true });
+  await inLab(page, (lab, script) => lab.load(script), script);
   for (const text of [/The answer is “No”/, /It is not/]) {
     await press(page, "Next");
     assert.match(await page.locator(".card").innerText(), text);
