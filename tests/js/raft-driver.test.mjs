@@ -1,7 +1,7 @@
 // The mistakes of a driver that a node corrects or refuses, as JavaScript sees them. tests/core/raft_driver.rs has the rules.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { HardState, Node, ReadyNode, Stored } from "quorate/raft";
+import { Entry, HardState, Message, Node, ReadyNode, Stored } from "quorate/raft";
 
 const CONFIG = { id: 1, seed: 1 };
 const adding = (nodeId) => ({ changes: [{ kind: "add_node", nodeId }] });
@@ -91,7 +91,35 @@ test("a misshapen change or message is refused, and not taken for another", () =
     [() => node.step({ kind: "vote", log_term: 1 }), /log_term must be in camel case/],
     [() => Stored.group([1], { learners: [2] }), /Stored\.group\(\[1, 2, 3\]\)/],
     [() => new Node({ id: 1, seed: 1 }, [1], { groupId: 7 }), /Stored\.group\(voters\)/],
+    [() => new Node({ id: 1, seed: 1 }, Stored.group([1]), 7), /\{ groupId: 7 \}/],
+    [() => node.step(Message.encode({ kind: "heartbeat" })), /Message\.decode\(bytes\)/],
   ]) {
     assert.throws(run, { name: "ArgumentError", message });
   }
+});
+
+test("the end of a joint configuration cannot be declined", () => {
+  const disk = {};
+  const node = leader(disk, { groupId: 7 });
+  const nextChange = () => Entry.confChange(run(node, disk).at(-1).entries[0]);
+  node.applied(2);
+  node.proposeConfChange({ changes: [{ kind: "add_learner_node", nodeId: 2 }], transition: "joint_implicit" });
+  node.applyConfChange(nextChange());
+  node.applied(3);
+  const leave = nextChange();
+  assert.throws(() => node.applied(4), { name: "ConfChangeSkipped", code: "conf_change_skipped", index: 4 });
+  node.applyConfChange(leave);
+  node.applied(4);
+});
+
+test("a follower reports a leader that ignores its request for a snapshot", () => {
+  const node = new Node({ ...CONFIG, electionTick: 10 }, Stored.group([1, 2]), { groupId: undefined });
+  const append = { kind: "app", to: 1, from: 2, term: 1, logTerm: 1, index: 1 };
+  node.step(append);
+  node.requestSnapshot();
+  for (let ticks = 0; ticks < 200; ticks += 1) {
+    node.step(append);
+    node.tick();
+  }
+  assert.throws(() => node.step(append), { name: "SnapshotOverdue", code: "snapshot_overdue" });
 });

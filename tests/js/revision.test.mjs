@@ -110,6 +110,24 @@ test("a wrong shape's error shows the right call", () => {
   assert.equal(store.revision, 1);
 });
 
+test("the short form of txn refuses an operand that it would ignore", () => {
+  const store = new Store();
+  for (const [compare, message] of [
+    [{ key: "k", value: "mine" }, /compare\[0\]\.value needs target: "VALUE"/],
+    [{ key: "k", value: "" }, /target: "VALUE"/],
+    [{ key: "k", mod_revision: 3 }, /target: "MOD"/],
+    [{ key: "k", target: "CREATE", version: 1n }, /target: "VERSION"/],
+  ]) {
+    assert.throws(() => store.txn([compare]), { name: "ArgumentError", message });
+    // etcd's own request keeps etcd's meaning.
+    assert.equal(store.txn({ compare: [compare] }).succeeded, true);
+  }
+  // A lock's guard has every field.
+  const guard = { key: "k", target: "CREATE", version: 0, mod_revision: 0n, value: new Uint8Array(0), lease: 0 };
+  assert.equal(store.txn([guard]).succeeded, true);
+  assert.equal(store.txn([{ key: "k", target: "VALUE", value: "mine" }]).succeeded, false);
+});
+
 test("transactions have the gateway's fields", () => {
   const store = new Store();
   const request = {

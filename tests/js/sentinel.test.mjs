@@ -21,6 +21,11 @@ function settled(sentinel) {
   return all;
 }
 
+test("checkQuorum takes its own result with another count", () => {
+  assert.deepEqual(api.checkQuorum({ ...api.checkQuorum(5, 3, 2), available: 2 }), api.checkQuorum(5, 2, 2));
+  assert.throws(() => api.checkQuorum({ known: 5, reachable: 3, quorum: 2 }), { name: "ArgumentError" });
+});
+
 test("three sentinels find each other, elect one leader and promote a replica", () => {
   const { net, servers, seats } = group({ trace: true });
   net.run(5000);

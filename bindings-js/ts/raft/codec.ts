@@ -3,7 +3,7 @@
  * zigzag, bytes and lists after their length.
  */
 import { ArgumentError, describe, isBytes, isInstance } from "../error.js";
-import { checkConfChange, checkMessageSpelling, checkSingleChange, checkStored, checkStoredEntry } from "./fields.js";
+import { checkConfChange, checkMessageShape, checkSingleChange, checkStored, checkStoredEntry } from "./fields.js";
 import { putByte, putBytes } from "../scratch.js";
 import { memory, raw } from "./wasm.js";
 import { traceOf } from "./trace.js";
@@ -194,7 +194,7 @@ export function putConfChangeV1(change: ConfChangeV1Init, what: string): void {
 
 export function putMessage(message: MessageInit, what: string): void {
   checkObject(message, what);
-  checkMessageSpelling(message, what);
+  checkMessageShape(message, what);
   putWord(message.kind, MESSAGE_KINDS, `${what}.kind`);
   putWide(message.to, `${what}.to`);
   putWide(message.from, `${what}.from`);

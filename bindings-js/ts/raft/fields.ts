@@ -82,9 +82,11 @@ export function checkSingleChange(change: unknown, what: string): void {
   checkPart(change, what, SINGLE, ["nodeId"]);
 }
 
-/** Throws if a message has a field under its name in Python, and not under its own. */
-export function checkMessageSpelling(message: object, what: string): void {
+/** Throws if a message is still encoded, or has a field under its name in Python and not under its own. */
+export function checkMessageShape(message: object, what: string): void {
   const fields = message as Record<string, unknown>;
+  if (fields.kind === undefined && "byteLength" in message)
+    throw new ArgumentError(`${what} is still encoded; pass Message.decode(bytes)`);
   const check = (wrong: unknown, right: unknown, name: string): void => {
     if (wrong !== undefined && right === undefined) throw new ArgumentError(`${what}.${name} must be in camel case`);
   };

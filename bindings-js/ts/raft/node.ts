@@ -83,6 +83,7 @@ export class Node {
       this.#handle = config;
       return;
     }
+    if (typeof options === "number") throw new ArgumentError(`options must be an object, as in new Node(config, stored, { groupId: ${String(options)} })`);
     checkFields(options, "options", { groupId: true });
     const { groupId } = options;
     if (groupId !== undefined && !(Number.isSafeInteger(groupId) && groupId >= 0)) throw new ArgumentError(`options.groupId must be a whole number, or undefined for none; found ${describe(groupId)}`);
@@ -332,7 +333,7 @@ export class Node {
   /**
    * {@core}
    *
-   * @throws {ProposalDropped} while no leader is known, or a snapshot is under way.
+   * @throws {ProposalDropped} on the leader, while no leader is known, or while a snapshot is being installed.
    */
   requestSnapshot(): void {
     const node = this.#handle.live;

@@ -68,6 +68,23 @@ export function checkNoOthers(options: object): void {
   for (const name of Object.keys(options)) throw new ArgumentError(`${name} is no option of this call`);
 }
 
+/** The operand that each target of a comparison uses. */
+const OPERANDS = { VERSION: "version", CREATE: "create_revision", MOD: "mod_revision", VALUE: "value", LEASE: "lease" };
+
+/** Throws if a comparison has an operand that its target ignores. Beside a target, an empty operand counts as left out. */
+export function checkOperands(comparisons: unknown): void {
+  if (!Array.isArray(comparisons)) return;
+  for (const [index, compare] of comparisons.entries()) {
+    if (!isRecord(compare)) continue;
+    for (const [target, name] of Object.entries(OPERANDS)) {
+      const operand = compare[name];
+      if (operand === undefined || operand === null || target === (compare.target ?? "VERSION")) continue;
+      const isEmpty = !operand || (isBytes(operand) && operand.length === 0);
+      if (!compare.target || !isEmpty) throw new ArgumentError(`compare[${index}].${name} needs target: "${target}"`);
+    }
+  }
+}
+
 export function timeOf(argument: unknown): number {
   if (!isRecord(argument)) return argument as number;
   const { now, ...others } = argument;

@@ -6,7 +6,7 @@ import { checkCount, checkData } from "../instance.js";
 import { ALL, ask, call, checkState, left, leftText, made, packedArguments, put } from "./call.js";
 import { checkInt, int, optional, struct } from "./codec.js";
 import { type StoreOutput, storeOutputs } from "./output.js";
-import { type Now, type Options, checkNoOthers, fieldsOf, timeOf, withRequest, withUsage } from "./short-forms.js";
+import { type Now, type Options, checkNoOthers, checkOperands, fieldsOf, timeOf, withRequest, withUsage } from "./short-forms.js";
 import * as types from "./types.js";
 import { Handle, fromOutbox, raw, toInbox } from "./wasm.js";
 
@@ -148,6 +148,8 @@ export class Store {
   ): types.TxnResponse;
   txn(request: types.TxnRequest): types.TxnResponse;
   txn(...args: unknown[]): types.TxnResponse {
+    // A request object keeps etcd's meaning, which ignores the other operands.
+    checkOperands(args[0]);
     return withRequest("txn(compare, success, failure)", args, (txn) => this.apply({ txn }).txn!);
   }
 

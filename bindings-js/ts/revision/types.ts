@@ -89,7 +89,7 @@ export interface DeleteRangeResponse {
 /** {@core revision::Compare} */
 export interface Compare {
   readonly key: Data;
-  /** {@core} Default `VERSION`. For a missing key, a value comparison always fails, and the other fields are 0. */
+  /** {@core} Default `VERSION`, whichever operand is given. For a missing key, a value comparison always fails, and the other fields are 0. */
   readonly target?: (typeof COMPARE_TARGETS)[number];
   /** {@core} Default `EQUAL`. */
   readonly result?: (typeof COMPARE_RESULTS)[number];

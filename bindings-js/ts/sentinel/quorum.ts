@@ -28,8 +28,8 @@ export function checkQuorum(counts: Pick<Quorum, "known" | "available" | "quorum
 export function checkQuorum(known: number, available: number, quorum: number): Quorum;
 export function checkQuorum(first: unknown, second?: number, third?: number): Quorum {
   const counts = typeof first === "number" ? { known: first, available: second, quorum: third } : first;
-  const { known, available, quorum, ...others } = Object(counts) as Record<string, unknown>;
-  if (known === undefined || available === undefined || quorum === undefined || Object.keys(others).length > 0) {
+  const { known, available, quorum } = Object(counts) as Record<string, unknown>;
+  if (known === undefined || available === undefined || quorum === undefined) {
     const found = typeof first === "object" && first ? `{ ${Object.keys(first).join(", ")} }` : describe(first);
     throw new ArgumentError(`expected checkQuorum({ known, available, quorum }), found ${found}`);
   }
