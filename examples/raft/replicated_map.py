@@ -132,8 +132,12 @@ class Member:
             while line:
                 (length,) = struct.unpack(">I", await reader.readexactly(4))
                 message = raft.Message.decode(await reader.readexactly(length))
-                with suppress(raft.ProposalDropped, raft.ReadDropped, raft.UnknownPeer):
+                try:
                     self.node.step(message)  # ... a message, ...
+                except (raft.ProposalDropped, raft.ReadDropped, raft.UnknownPeer):
+                    pass
+                except (raft.InvalidMessage, raft.LocalMessage) as error:
+                    print(error, file=sys.stderr)
                 self.work()
 
     async def answer(self, words: list[str]) -> str:

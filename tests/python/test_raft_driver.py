@@ -58,3 +58,32 @@ def test_dropped_changes_and_wrong_snapshots_raise_and_a_skipped_change_is_decli
     run(node, disk)
     node.applied(3)
     assert list(node.conf_state.voters) == [1]
+
+
+def test_the_end_of_a_joint_configuration_cannot_be_declined():
+    disk = {}
+    node = leader(disk)
+    node.applied(2)
+    node.propose_conf_change(raft.ConfChange(transition="joint_implicit").add_learner_node(2))
+    [enter] = run(node, disk)[-1].entries
+    node.apply_conf_change(enter.conf_change())
+    node.applied(3)
+    [leave] = run(node, disk)[-1].entries
+    with pytest.raises(raft.ConfChangeSkipped) as skipped:
+        node.applied(4)
+    assert (skipped.value.code, skipped.value.index) == ("conf_change_skipped", 4)
+    node.apply_conf_change(leave.conf_change())
+    node.applied(4)
+
+
+def test_a_follower_reports_a_leader_that_ignores_its_request_for_a_snapshot():
+    node = raft.Node(raft.Config(id=1, seed=1, election_tick=10), raft.Stored.group([1, 2]), group_id=None)
+    append = raft.Message("app", to=1, from_=2, term=1, log_term=1, index=1)
+    node.step(append)
+    node.request_snapshot()
+    for _ in range(200):
+        node.step(append)
+        node.tick()
+    with pytest.raises(raft.SnapshotOverdue) as overdue:
+        node.step(append)
+    assert overdue.value.code == "snapshot_overdue"

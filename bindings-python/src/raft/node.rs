@@ -156,6 +156,10 @@ impl Node {
 
     /// Requests a snapshot from the leader, for when this node's own state is unusable. A raft-rs extension.
     ///
+    /// The node takes no further entries until the snapshot arrives or it restarts, and repeats the request to each
+    /// later leader. An etcd leader never answers. If a leader still sends entries after 20 election timeouts, `step`
+    /// raises `SnapshotOverdue`.
+    ///
     /// Raises `ProposalDropped` on the leader, while no leader is known, or while a snapshot is being installed.
     fn request_snapshot(&self, py: Python<'_>) -> PyResult<()> {
         self.0.lock(py)?.request_snapshot().map_err(error::raft)

@@ -33,6 +33,10 @@ macro_rules! node_methods {
             ///
             /// Call this for each membership change among the entries to apply. Raises `MembershipError` if it is
             /// invalid.
+            ///
+            /// To decline a change, leave out this call or pass a change of node 0, on every member. The empty change
+            /// with which the leader itself leaves a joint configuration cannot be declined: reporting it as applied
+            /// without this call raises `ConfChangeSkipped`.
             fn apply_conf_change(&self, py: Python<'_>, change: ConfChange) -> PyResult<ConfState> {
                 let state = self.0.lock(py)?.apply_conf_change(&change.0);
                 state.map(ConfState).map_err(error::raft)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import socket
+import struct
 import subprocess
 import sys
 import time
@@ -11,6 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from quorate import raft
 from sentinels import free_port
 
 EXAMPLE = Path(__file__).resolve().parents[3] / "examples" / "raft" / "replicated_map.py"
@@ -105,6 +107,22 @@ def test_acknowledged_writes_survive_crashes_and_a_torn_log(group: Group) -> Non
 def test_missing_key_is_empty_and_a_malformed_command_gets_an_error(group: Group) -> None:
     assert group.ask("get nothing") == ""
     assert group.ask("put only") == "expected put KEY VALUE or get KEY"
+
+
+def test_misdelivered_message_is_logged_and_the_connection_goes_on(capfd: pytest.CaptureFixture[str], tmp_path: Path) -> None:
+    group = Group(tmp_path)  # Its processes must inherit the captured stderr.
+    try:
+        assert group.ask("put a 1") == "ok"
+        data = raft.Message("heartbeat", to=9, from_=2, term=1).encode()
+        with socket.create_connection(("127.0.0.1", group.ports[group.lead - 1]), timeout=DEADLINE) as connection:
+            connection.sendall(b"member\n" + 2 * (struct.pack(">I", len(data)) + data))
+            connection.shutdown(socket.SHUT_WR)
+            assert connection.recv(1) == b""
+    finally:
+        for id in list(group.processes):
+            group.kill(id)
+    errors = capfd.readouterr().err
+    assert (errors.count("addressed to another member"), "Traceback" in errors) == (2, False)
 
 
 def test_follower_redirects_writes_and_serves_no_stale_read(group: Group) -> None:
