@@ -1,6 +1,9 @@
 //! Mistakes of a driver that a node detects, and a disk that hangs.
 
-use quorate::raft::{ConfChangeV2, Config, Error, Message, MessageKind, Node, Output, ReadyNode, Role, Stored, Trace};
+use quorate::raft::wire::{Dialect, decode_message, encode_message};
+use quorate::raft::{
+    APPLY_THREAD, ConfChangeV2, Config, Error, Message, MessageKind, Node, Output, ReadyNode, Role, Stored, Trace,
+};
 
 use crate::group::*;
 
@@ -34,6 +37,136 @@ fn rule_44_a_message_for_another_member_changes_nothing() {
     assert_eq!(node.step(proposal).unwrap_err().code(), "invalid_message");
 }
 
+#[test]
+fn rule_44_a_leader_takes_a_proposal_that_was_meant_for_another_member() {
+    let mut node = leader_of(3, 1);
+    let proposal = Message {
+        to: 3,
+        entries: entries(1, &[0]),
+        ..message(MessageKind::Prop, 2, 0)
+    };
+    node.step(proposal).unwrap();
+    assert_eq!(node.last().index, 2);
+}
+
+#[test]
+fn a_leader_refuses_the_proposals_and_reads_of_another_group() {
+    let elected = |group_id| {
+        let start = |id| Node::with_group_id(config(id), Stored::group(&[1, 2, 3]), group_id).unwrap();
+        let mut group = Group::of([1, 2, 3].map(start));
+        group.campaign(1);
+        group
+    };
+    let (mut own, mut other) = (elected(7), elected(8));
+    own.node(2).propose(&b"x"[..]).unwrap();
+    own.node(2).propose_conf_change(&change(&[(LEARN, 4)])).unwrap();
+    own.node(2).read_index([1]).unwrap();
+    let forwarded = work(own.node(2)).sent;
+    assert_eq!(forwarded.len(), 3);
+    for sent in forwarded {
+        let sent = decode_message(&encode_message(&sent, Dialect::Etcd), Dialect::Etcd).unwrap();
+        let before = other.node(1).clone();
+        assert_eq!(other.node(1).step(sent.clone()).unwrap_err().code(), "invalid_message");
+        assert_eq!(*other.node(1), before);
+        own.node(1).step(sent.clone()).unwrap();
+        // A member of an earlier release names no group.
+        other.node(1).step(Message { log_term: 0, ..sent }).unwrap();
+    }
+    for group in [&mut own, &mut other] {
+        group.settle();
+        assert_eq!(group.commands(3), ["x"]);
+    }
+    assert_eq!(own.reads[&2].len(), 1);
+}
+
+#[test]
+fn a_member_without_the_first_voters_refuses_a_log_that_does_not_name_them() {
+    let mut node = node_with(Stored::default());
+    let before = node.clone();
+    let log = append(2, 1, (0, 0), entries(1, &[1]), 1);
+    assert_eq!(node.step(log.clone()).unwrap_err().code(), "invalid_message");
+    assert_eq!(node, before);
+
+    // A driver from etcd may set the voters up itself.
+    node.apply_conf_change(&change(&[(ADD, 2)])).unwrap();
+    node.step(log).unwrap();
+    assert_eq!(node.last().index, 1);
+}
+
+#[test]
+fn a_member_without_the_first_voters_takes_the_log_of_etcds_bootstrap() {
+    let mut node = node_with(Stored::default());
+    let log = [(1, 2), (2, 3), (3, 1)].map(|(index, id)| change_entry(1, index, &change(&[(ADD, id)])));
+    node.step(append(2, 2, (0, 0), Vec::new(), 0)).unwrap();
+    node.step(append(2, 2, (0, 0), log.to_vec(), 0)).unwrap();
+    node.step(append(2, 2, (1, 3), entries(4, &[2]), 4)).unwrap();
+    work(&mut node);
+    assert_eq!(node.conf_state().voters, [1, 2, 3]);
+}
+
+#[test]
+fn a_member_without_a_snapshot_restarts_from_a_first_write_that_lost_its_hard_state() {
+    let mut node = node(3);
+    node.step(append(2, 2, (0, 0), entries(1, &[1, 2]), 2)).unwrap();
+    let first = outputs(&mut node).into_iter().find_map(|output| match output {
+        Output::Persist { entries, .. } => Some(entries),
+        _ => None,
+    });
+    let torn = Stored {
+        entries: first.unwrap(),
+        ..empty_log(3)
+    };
+    assert_eq!(node_with(torn).hard_state(), hard(2, 0, 0));
+}
+
+#[test]
+fn the_voter_0_is_named_as_the_reason_for_a_refused_start() {
+    let error = Node::without_group_id(config(1), Stored::group(&[0, 1, 2])).unwrap_err();
+    assert_eq!(error.code(), "invalid_stored");
+    assert!(error.to_string().contains("node id 0"), "{error}");
+}
+
+#[test]
+fn a_leader_that_requests_a_snapshot_is_not_told_that_there_is_no_leader() {
+    let error = leader_of(3, 1).request_snapshot().unwrap_err();
+    assert_eq!(error.code(), "proposal_dropped");
+    assert!(error.to_string().contains("no other member"), "{error}");
+}
+
+#[test]
+fn rule_16_a_rejection_of_an_acknowledged_entry_fences_only_a_member_that_lost_it() {
+    for (terms, result) in [(&[1][..], Err("corrupt")), (&[1, 1, 1], Ok(()))] {
+        let mut leader = leader_of(3, 3);
+        leader.report_unreachable(3).unwrap();
+        let rejection = Message {
+            reject: true,
+            reject_hint: 1,
+            log_term: 1,
+            ..ack(3, 1, 3)
+        };
+        leader.step(rejection).unwrap();
+        let probe = encode_message(&work(&mut leader).sent[0], Dialect::Etcd);
+        let mut follower = Node::without_group_id(config(3), stored(3, hard(1, 1, 1), terms)).unwrap();
+        let stepped = follower.step(decode_message(&probe, Dialect::Etcd).unwrap());
+        assert_eq!(stepped.map_err(|error| error.code()), result);
+    }
+}
+
+#[test]
+fn rule_16_a_member_that_lost_acknowledged_entries_is_fenced_and_not_probed_without_end() {
+    let mut leader = leader_of(3, 3);
+    let mut follower = Node::without_group_id(config(3), stored(3, hard(1, 1, 1), &[1])).unwrap();
+    leader.propose(&b"x"[..]).unwrap();
+    leader.propose(&b"y"[..]).unwrap();
+    let error = (0..10).find_map(|_| {
+        let sent = work(&mut leader).sent.into_iter().filter(|message| message.to == 3);
+        let error = follower.step_many(sent).err();
+        leader.step_many(work(&mut follower).sent).unwrap();
+        error
+    });
+    assert_eq!(error.map(|error| error.code()), Some("corrupt"));
+}
+
 /// Returns a leader of three whose write of entry 2 is outstanding, and that write's ticket.
 fn leader_with_outstanding_write(acknowledgers: &[u64]) -> (Node, u64) {
     let traced = Config {
@@ -55,6 +188,16 @@ fn tick(node: &mut Node, ticks: u64) -> Role {
     node.soft_state().role
 }
 
+/// Ticks a leader of term 1, while `peers` store each of its entries at once.
+fn tick_with(node: &mut Node, ticks: u64, peers: &[u64]) -> Role {
+    for _ in 0..ticks {
+        let last = node.last().index;
+        node.step_many(peers.iter().map(|&peer| ack(peer, 1, last))).unwrap();
+        node.tick().unwrap();
+    }
+    node.soft_state().role
+}
+
 #[test]
 fn rule_45_a_leader_whose_disk_hangs_gives_way_also_if_it_is_saved_meanwhile() {
     let (mut node, _) = leader_with_outstanding_write(&[2, 3]);
@@ -73,16 +216,54 @@ fn rule_45_a_leader_whose_disk_hangs_gives_way_also_if_it_is_saved_meanwhile() {
 }
 
 #[test]
-fn rule_45_a_leader_stays_if_its_disk_is_only_slow_or_the_others_need_it() {
+fn rule_45_a_leader_whose_disk_hangs_gives_way_later_if_it_reaches_no_quorum() {
+    // Member 3 may be connected to member 2 alone.
+    let (mut node, _) = leader_with_outstanding_write(&[2]);
+    assert_eq!(tick_with(&mut node, 8 * ELECTION - 1, &[2]), Role::Leader);
+    let mut restored = Node::from_state(&node.state()).unwrap();
+    assert_eq!(tick(&mut restored, 1), Role::Follower);
+    assert_eq!(work(&mut restored).sent(MessageKind::TimeoutNow)[0].to, 2);
+}
+
+#[test]
+fn rule_45_a_leader_whose_disk_hangs_gives_way_if_it_still_counts_a_removed_voter() {
+    let mut node = leader_of(4, 1);
+    node.propose_conf_change(&change(&[(REMOVE, 4)])).unwrap();
+    until_persist(&mut node);
+    node.step_many([2, 3, 4].map(|peer| ack(peer, 1, 2))).unwrap();
+    assert_eq!(tick_with(&mut node, 8 * ELECTION, &[2, 3]), Role::Follower);
+}
+
+#[test]
+fn rule_45_a_leader_stays_while_entries_commit_through_a_slow_disk() {
     let (mut needed, _) = leader_with_outstanding_write(&[2]);
-    assert_eq!(tick(&mut needed, 10 * ELECTION), Role::Leader);
+    for _ in 0..5 {
+        assert_eq!(tick_with(&mut needed, 7 * ELECTION, &[2]), Role::Leader);
+        needed.propose(&b"y"[..]).unwrap();
+        let (_, ticket) = until_persist(&mut needed);
+        needed.persisted(ticket).unwrap();
+        needed.propose(&b"z"[..]).unwrap();
+    }
+
+    let (mut hung, _) = leader_with_outstanding_write(&[2]);
+    for _ in 0..5 {
+        assert_eq!(tick_with(&mut hung, 7 * ELECTION, &[2]), Role::Leader);
+        hung.step(ack(3, 1, hung.last().index)).unwrap();
+    }
+}
+
+#[test]
+fn rule_45_a_leader_stays_if_its_disk_is_only_slow_or_no_other_voter_is_fast() {
+    for acknowledgers in [&[][..], &[2]] {
+        let (mut needed, _) = leader_with_outstanding_write(acknowledgers);
+        assert_eq!(tick(&mut needed, 20 * ELECTION), Role::Leader);
+    }
 
     let (mut slow, mut ticket) = leader_with_outstanding_write(&[2, 3]);
-    for index in 3..8 {
+    for _ in 0..5 {
         slow.propose(&b"y"[..]).unwrap();
         let (_, next) = until_persist(&mut slow);
-        slow.step_many([ack(2, 1, index), ack(3, 1, index)]).unwrap();
-        assert_eq!(tick(&mut slow, 2 * ELECTION - 1), Role::Leader);
+        assert_eq!(tick_with(&mut slow, 2 * ELECTION - 1, &[2, 3]), Role::Leader);
         slow.persisted(std::mem::replace(&mut ticket, next)).unwrap();
     }
 }
@@ -194,6 +375,15 @@ fn rule_25_the_change_that_leaves_a_joint_configuration_cannot_be_declined() {
     ready.apply_conf_change(&leave).unwrap();
     ready.advance().unwrap();
     assert_eq!(ready.status().log.applied, 2);
+
+    let mut threaded = ReadyNode::new(config(1), log(&[&enter, &leave]), true).unwrap();
+    let mut messages = threaded.ready().messages.into_iter();
+    let report = messages.find(|it| it.to == APPLY_THREAD).unwrap().responses.remove(0);
+    threaded.apply_conf_change(&enter).unwrap();
+    assert_eq!(threaded.step(report.clone()), Err(Error::ConfChangeSkipped(2)));
+    threaded.apply_conf_change(&leave).unwrap();
+    threaded.step(report).unwrap();
+    assert_eq!(threaded.status().log.applied, 2);
 
     // A report may lag behind the next joint configuration.
     let changes = [&enter, &leave, &enter];

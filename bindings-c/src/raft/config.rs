@@ -52,7 +52,7 @@ pub struct quorate_raft_config {
 /// - To start from a snapshot alone, fill it with quorate_raft_stored_snapshot.
 /// - For a member that restarts, set each field from the persisted data.
 /// - For a member that is added later, set it to all zeros. The node then waits for a snapshot that lists it as a
-///   member.
+///   member. If the group started without a snapshot, set `conf_state` to its first voters instead.
 #[derive(Clone, Copy)]
 #[repr(C)]
 pub struct quorate_raft_stored {

@@ -200,7 +200,7 @@ function of(kind: ConfChangeKind, nodeId: NodeId): ConfChange {
  * - The persisted state: for any member that restarts.
  *
  * A group may also start without a snapshot, as with etcd's `Bootstrap`: `{ confState: { voters } }`. A member that is
- * added later must then be given the same.
+ * added later must then be given the same. An empty one refuses the log with `InvalidMessage`.
  */
 export type Stored = StoredValue;
 export const Stored = {

@@ -169,9 +169,9 @@ pub enum ConfigError {
 /// - The persisted state: for any member that restarts.
 ///
 /// A group may also start without a snapshot, as with etcd's `Bootstrap`: `conf_state` lists the voters, and everything
-/// else is empty. A member that is added later must then be given the same `conf_state`. If it started empty, it would
-/// receive a log that does not list the initial voters, and would consider itself the only member. No write holds that
-/// `conf_state`, so pass it again at each restart until there is a snapshot.
+/// else is empty. A member that is added later must then be given the same `conf_state`. An empty one refuses a log that
+/// does not begin with membership changes, with [`Error::InvalidMessage`](super::Error::InvalidMessage). No write holds
+/// that `conf_state`, so pass it again at each restart until there is a snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub struct Stored {

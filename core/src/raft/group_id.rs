@@ -39,11 +39,19 @@ pub(super) fn claim(stored: &mut Stored, group_id: u64) -> Result<(), Error> {
     }
 }
 
-/// Rejects a message of another group. Proposals and reads have no term, but go only to a leader whose messages were
-/// accepted.
+/// Names the group in a proposal or a read. These have no term, and earlier releases ignore their `log_term`.
+pub(super) fn stamp(request: &mut Message, group_id: u64) {
+    request.log_term = group_id.saturating_mul(TERMS_PER_GROUP);
+}
+
+/// Rejects a message of another group. It accepts a proposal or a read without a [stamp], as earlier releases send them.
 pub(super) fn check(message: &Message, group_id: u64) -> Result<(), Error> {
-    let has_term = message.term != 0 || message.kind == MessageKind::PreVoteResp;
-    match has_term && message.term / TERMS_PER_GROUP != group_id {
+    let term = match message.kind {
+        MessageKind::Prop | MessageKind::ReadIndex if message.term == 0 => message.log_term,
+        _ => message.term,
+    };
+    let has_term = term != 0 || message.kind == MessageKind::PreVoteResp;
+    match has_term && term / TERMS_PER_GROUP != group_id {
         true => Err(Error::InvalidMessage(
             message.kind,
             "it is from a group with another id",

@@ -1,6 +1,6 @@
 //! A leader whose own disk hangs gives way (rule 45).
 //!
-//! It does so only if the others can replace it. Members whose writes take longer than an election timeout can follow a
+//! It does so only if the others may replace it. Members whose writes take longer than an election timeout can follow a
 //! leader, but they cannot elect one. So the leader first times them with an empty entry.
 
 use alloc::vec::Vec;
@@ -11,35 +11,57 @@ use super::quorum::VoteResult;
 use super::state::{Raft, Wait};
 use super::trace::Trace;
 
-/// The election timeouts for which a leader waits for a write that a quorum of the others has completed.
+/// The election timeouts for which a leader waits for a write that another voter has completed. Then it times the others.
 const DISK_TIMEOUTS: u64 = 2;
+
+/// The election timeouts for which it waits while nothing commits. It cannot tell whether its own disk is needed, or the
+/// others have a quorum that it does not see: it may lack a link, or a membership change that it cannot apply.
+///
+/// If the disk is needed and only slow, giving way stops the group, so the wait is long. It leaves the election more than
+/// half of the progress guarantee's 20 timeouts.
+const STALLED_TIMEOUTS: u64 = 8;
 
 impl Raft {
     /// Counts a tick of a leader's wait for its disk. Returns whether it must [give way](Self::give_way).
     #[inline]
     pub(super) fn tick_disk(&mut self) -> bool {
-        if !self.log.has_unstable() || !self.others_have(self.log.first_unstable()) {
+        let is_behind = self.log.has_unstable() && (self.wait.ticks > 0 || self.a_voter_has(self.log.first_unstable()));
+        if !is_behind {
             self.wait = Wait::default();
             return false;
         }
         self.wait.ticks += 1;
-        if self.wait.probe == 0 {
-            if self.wait.ticks >= self.config.election_tick.saturating_mul(DISK_TIMEOUTS) {
+        let (Wait { ticks, probe }, timeout) = (self.wait, self.config.election_tick);
+        if probe == 0 {
+            if ticks >= timeout.saturating_mul(DISK_TIMEOUTS) {
                 self.probe_others();
             }
             return false;
         }
-        if self.wait.ticks > self.config.election_tick.saturating_mul(DISK_TIMEOUTS + 1) {
+        let probe_deadline = timeout.saturating_mul(DISK_TIMEOUTS + 1);
+        if ticks <= probe_deadline {
+            return self.a_quorum_has(probe);
+        }
+        let are_all_slow = ticks - 1 == probe_deadline && !self.a_voter_has(probe);
+        if are_all_slow || self.log.committed >= probe {
             self.wait = Wait::default();
             return false;
         }
-        self.others_have(self.wait.probe)
+        ticks >= timeout.saturating_mul(STALLED_TIMEOUTS)
     }
 
-    /// Returns whether a quorum without this node has stored `index`, or could but for this node's disk.
-    fn others_have(&self, index: u64) -> bool {
-        let has = |id| id != self.id() && (self.members.matched(id) >= index || self.waits_for_fetch(id));
-        self.members.config.vote_result(|id| Some(has(id))) == VoteResult::Won
+    fn a_quorum_has(&self, index: u64) -> bool {
+        self.members.config.vote_result(|id| Some(self.peer_has(id, index))) == VoteResult::Won
+    }
+
+    fn a_voter_has(&self, index: u64) -> bool {
+        let mut members = self.members.iter();
+        members.any(|(id, progress)| !progress.is_learner && self.peer_has(id, index))
+    }
+
+    /// Returns whether `id` is another member and has stored `index`, or could but for this node's disk.
+    fn peer_has(&self, id: NodeId, index: u64) -> bool {
+        id != self.id() && (self.members.matched(id) >= index || self.waits_for_fetch(id))
     }
 
     /// Returns whether a member responds, and needs entries or a requested snapshot from this node's disk.

@@ -243,7 +243,8 @@ pub struct Message {
     pub from: NodeId,
     /// The sender's term; 0 in local messages and in forwarded proposals and reads.
     pub term: u64,
-    /// The term of the entry at `index`; in a rejected append, that of the entry at `reject_hint`.
+    /// The term of the entry at `index`; in a rejected append, that of the entry at `reject_hint`. In a forwarded
+    /// proposal or read, the first term of the sender's group if that has an ID.
     pub log_term: u64,
     /// The index of the entry before `entries`, or the index that is acknowledged, rejected or requested.
     pub index: u64,
@@ -259,7 +260,8 @@ pub struct Message {
     pub snapshot: Option<Box<Snapshot>>,
     /// Whether the sender rejects the request.
     pub reject: bool,
-    /// In a rejected append, the highest index at which the sender's log may match the leader's.
+    /// In a rejected append, the highest index at which the sender's log may match the leader's. In an append, `index`
+    /// if the recipient has both acknowledged and rejected that index.
     pub reject_hint: u64,
     /// Opaque bytes: a read token that the response echoes, or the reason for a vote request.
     pub context: Vec<u8>,

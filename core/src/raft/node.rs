@@ -407,7 +407,7 @@ impl Node {
     /// - [`Error::ProposalDropped`], [`Error::ReadDropped`]: a forwarded proposal or read was dropped. This happens
     ///   during leader changes, and the originator retries.
     /// - [`Error::LocalMessage`], [`Error::InvalidMessage`], [`Error::Membership`]: the sender or the transport is faulty,
-    ///   or the message is addressed to another member. That is worth logging.
+    ///   the message is addressed to another member, or this node [lacks the first voters](Stored). That is worth logging.
     /// - [`Error::SnapshotOverdue`]: see [`request_snapshot`](Self::request_snapshot). That is worth logging too.
     #[inline]
     pub fn step(&mut self, mut message: Message) -> Result<(), Error> {
@@ -549,10 +549,18 @@ impl Node {
         if changes_members {
             self.conf_changes.proposed();
         }
-        Ok(match self.raft.role {
-            Role::Leader => Proposed::At(self.raft.last()),
-            _ => Proposed::Forwarded(self.raft.lead),
-        })
+        if self.raft.role == Role::Leader {
+            return Ok(Proposed::At(self.raft.last()));
+        }
+        self.stamp_forwarded();
+        Ok(Proposed::Forwarded(self.raft.lead))
+    }
+
+    /// Names the group in the request that was just forwarded, because it may reach another group's leader.
+    fn stamp_forwarded(&mut self) {
+        if let Some(request) = self.raft.messages.last_mut() {
+            group_id::stamp(request, self.group_id);
+        }
     }
 
     /// Applies a committed membership change from [`Output::Apply`], and returns the new membership. To decline a
@@ -584,6 +592,7 @@ impl Node {
         message.entries = Vec::from([Entry::normal(context)]);
         self.raft.step(&mut message)?;
         if let Some(context) = forwarded {
+            self.stamp_forwarded();
             self.fail_reads_of_old_leader();
             let ticks = 2 * self.raft.config.election_tick;
             self.reads.forward(context, (self.raft.term, self.raft.lead), ticks);

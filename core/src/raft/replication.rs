@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::error::Error;
-use super::log::{EntryId, encoded_sizes, payload_sizes, within_size};
+use super::log::{Conflict, EntryId, encoded_sizes, payload_sizes, within_size};
 use super::message::{ConfChangeV2, Entry, EntryKind, Message, MessageKind, NONE, NodeId};
 use super::progress::ProgressState;
 use super::quorum::Acked;
@@ -421,7 +421,16 @@ impl Raft {
             if progress.state == ProgressState::Replicate {
                 progress.become_probe();
             }
-            self.send_append(from);
+            let acknowledged = progress.matched;
+            // Rule 16: the rejection is stale, or the member has lost entries and would reject this probe without end.
+            // Only the member can tell, so the probe says what it has acknowledged.
+            if self.maybe_send_append(from, true)
+                && message.index == acknowledged
+                && let Some(probe) = self.messages.last_mut()
+                && probe.kind == MessageKind::App
+            {
+                probe.reject_hint = acknowledged;
+            }
         }
     }
 
@@ -555,6 +564,11 @@ impl Raft {
                 MessageKind::App,
                 "it contradicts the snapshot; check that both members have the same group id and belong to one group",
             ));
+        }
+        // Rule 16: this node has acknowledged the entry that it lacks.
+        let (index, committed) = (previous.index, self.log.committed);
+        if message.reject_hint == index && index > committed {
+            return Err(self.fence(Conflict { index, committed }));
         }
         self.tracer.emit(|| Trace::AppendRejected {
             from: to,

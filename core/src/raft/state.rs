@@ -147,7 +147,13 @@ impl Raft {
             wait: Wait::default(),
             config,
         };
-        let members = Members::restore(window, &stored.conf_state, last).map_err(Error::Membership)?;
+        let members = match Members::restore(window, &stored.conf_state, last) {
+            Ok(members) => members,
+            Err(_) if stored.conf_state.voters.contains(&NONE) => {
+                return Err(Error::Stored("a voter has the node id 0, but ids start at 1"));
+            }
+            Err(error) => return Err(Error::Membership(error)),
+        };
         raft.switch_members(members);
         let HardState { term, vote, commit } = stored.hard_state;
         (raft.term, raft.vote, raft.log.committed) = (term, vote, commit);

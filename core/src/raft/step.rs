@@ -19,6 +19,9 @@ pub(super) const OUT_OF_RANGE: &str = "a term or index is 2^62 or more";
 
 const MISDELIVERED: &str = "it is addressed to another member, whose address this node may have taken over";
 
+const NO_FIRST_VOTERS: &str =
+    "its log does not name the group's first voters; start this member with the conf_state that they started with";
+
 impl Raft {
     /// Processes a message from another member. Rejects local-only kinds.
     #[inline]
@@ -41,10 +44,19 @@ impl Raft {
         if message.term == 0 && message.kind.needs_term() && !refusal {
             return Err(Error::InvalidMessage(message.kind, "it has no term"));
         }
+        if message.index == 0 && message.kind == MessageKind::App && self.would_miss_first_voters(message) {
+            return Err(Error::InvalidMessage(message.kind, NO_FIRST_VOTERS));
+        }
         if message.reject && message.term < MESSAGE_LIMIT {
             self.compare_commit_indexes(message);
         }
         self.step(message)
+    }
+
+    /// Returns whether this node knows no voters, and the start of the log does not add any, as that of etcd's `Bootstrap`
+    /// does. The node would take the members that are added later for the whole group, and could elect itself.
+    fn would_miss_first_voters(&self, append: &Message) -> bool {
+        self.members.config.incoming.is_empty() && append.entries.first().is_some_and(|entry| !entry.is_conf_change())
     }
 
     /// Takes the message's entries, snapshot and context if it needs them. A message is too large to move cheaply.

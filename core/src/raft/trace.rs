@@ -199,7 +199,7 @@ pub enum Trace {
     ReadPostponed,
     /// The leader steps down, because no quorum was recently active (rule 33).
     QuorumLost,
-    /// The leader steps down, because its own disk lacks entries that a quorum has long stored (rule 45).
+    /// The leader steps down, because its own disk lacks entries that other voters have long stored (rule 45).
     DiskOverdue,
     /// A leadership transfer started.
     TransferStarted { to: NodeId, term: u64 },
@@ -291,7 +291,7 @@ impl ConfChangeRefusal {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Dropped {
-    /// No leader is known.
+    /// No other member is known to lead. A request for a snapshot also gets this while one is being installed.
     NoLeader,
     /// This node is not the leader, and proposal forwarding is disabled.
     NotForwarded {

@@ -28,7 +28,8 @@ pub(crate) struct Outcome {
     pub(crate) traffic: f64,
 }
 
-/// Ends the faults, but stops some members or their disks for good. Then makes each kind of request, in random order.
+/// Ends the faults, but stops some members or their disks for good. A leader whose disk hangs may lose a link too. Then
+/// makes each kind of request, in random order.
 pub(crate) fn check(mut group: Group) -> Outcome {
     group.faults = Faults::default();
     let late: Vec<Message> = group
@@ -44,6 +45,10 @@ pub(crate) fn check(mut group: Group) -> Outcome {
         // A driver that waits for each write does nothing else while its disk hangs.
         if group.random.bool() && group.member(id).settings.interface != Interface::Ready {
             group.faults.stalls.push((id, Stall::Write));
+            let other = group.any_id();
+            if group.leader().is_some_and(|leader| leader.id == id) && group.random.bool() {
+                group.faults.cut_links.extend([(id, other), (other, id)]);
+            }
         } else {
             group.member(id).is_up = false;
         }
@@ -139,9 +144,11 @@ impl Recovery {
     fn settle(&mut self) {
         let is_settled = |group: &Group| {
             let Some(leader) = group.leader() else { return false };
+            // An idle leader has no write that could hang, so it may stay although it has lost a link.
+            let is_reached = |id| group.is_healthy(id) && !group.faults.cut_links.contains(&(leader.id, id));
             let mut members = group
                 .running()
-                .filter(|member| group.is_healthy(member.id()) && group.history.is_member(member.id()));
+                .filter(|member| is_reached(member.id()) && group.history.is_member(member.id()));
             !leader.config.auto_leave
                 && members.all(|member| {
                     member.state.index == leader.last.index
@@ -199,6 +206,7 @@ impl Recovery {
             let id = self.group.any_id();
             if !self.group.is_healthy(id) {
                 self.group.faults.stalls.retain(|(stalled, _)| *stalled != id);
+                self.group.faults.cut_links.retain(|&(from, to)| from != id && to != id);
                 self.group.member(id).restart();
                 self.connected_at = self.group.now;
             }
@@ -239,18 +247,21 @@ impl Recovery {
     }
 }
 
-/// Returns whether a majority of the voters is healthy, also of those that any running member knows. Group commit may
+/// Returns whether a majority of the voters is healthy, also of those that any healthy member knows. Group commit may
 /// need all of them.
 fn has_majority(group: &Group) -> bool {
     let is_won = |members: &Membership| members.vote_result(|id| Some(group.is_healthy(id))) == VoteResult::Won;
     is_won(Members::of(&group.history.members).unwrap().config())
-        && group.running().all(|member| {
-            let members = member.machine.status().config;
-            match member.settings.config.group_commit {
-                true => members.voters().as_slice().iter().all(|&id| group.is_healthy(id)),
-                false => is_won(&members),
-            }
-        })
+        && group
+            .running()
+            .filter(|member| group.is_healthy(member.id()))
+            .all(|member| {
+                let members = member.machine.status().config;
+                match member.settings.config.group_commit {
+                    true => members.voters().as_slice().iter().all(|&id| group.is_healthy(id)),
+                    false => is_won(&members),
+                }
+            })
 }
 
 /// The payload that one leader sent to one member.

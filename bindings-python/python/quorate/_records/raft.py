@@ -289,7 +289,8 @@ class Stored:  # {@members raft::Stored}
     - The persisted state: for any member that restarts.
 
     A group may also start without a snapshot, as with etcd's ``Bootstrap``: ``Stored(conf_state=ConfState(voters))``. A
-    member that is added later must then be given the same `conf_state`.
+    member that is added later must then be given the same `conf_state`. An empty one refuses the log with
+    `InvalidMessage`.
     """
 
     hard_state: HardState = HardState()  # {@core}
