@@ -1,5 +1,7 @@
 //! The operation's handling of its inputs. Storms and live tests cover its work on clusters.
 
+use std::cell::Cell;
+
 use quorate::cluster::Address;
 use quorate::cluster::operation::{Config, Error, Goal, Operation, Output, Report};
 use quorate::resp::RequestDecoder;
@@ -11,28 +13,40 @@ fn config() -> Config {
 }
 
 /// Runs an operation against servers whose replies arrive one byte at a time, a millisecond after each pipeline.
-fn run(goal: Goal, mut answer: impl FnMut(&str, &str) -> String) -> Result<Report, Error> {
-    let (mut operation, mut hosts, mut now) = (Operation::new(config(), goal, 0)?, vec![String::new()], 0);
+fn run(goal: Goal, answer: impl FnMut(&str, &str) -> String) -> Result<Report, Error> {
+    run_with(config(), goal, &Cell::new(0), answer)
+}
+
+/// Like [`run`]. A server takes time for a command by advancing `now`.
+fn run_with(
+    config: Config,
+    goal: Goal,
+    now: &Cell<u64>,
+    mut answer: impl FnMut(&str, &str) -> String,
+) -> Result<Report, Error> {
+    let (mut operation, mut hosts) = (Operation::new(config, goal, 0)?, vec![String::new()]);
     loop {
         match operation.poll() {
             Some(Output::Connect { node, .. }) => hosts.push(node.host),
             Some(Output::Send { link, bytes }) => {
                 let mut requests = RequestDecoder::default();
                 requests.feed(&bytes);
-                now += 1;
+                now.set(now.get() + 1);
                 while let Some(request) = requests.poll().unwrap() {
                     let command = Vec::from_iter(request.args().map(String::from_utf8_lossy)).join(" ");
-                    answer(&hosts[link as usize], &command)
+                    let reply = answer(&hosts[link as usize], &command);
+                    operation.tick(now.get());
+                    reply
                         .bytes()
-                        .for_each(|byte| operation.received(link, &[byte], now));
+                        .for_each(|byte| operation.received(link, &[byte], now.get()));
                 }
             }
             Some(Output::Done { report }) => return Ok(report),
             Some(Output::Failed { error }) => return Err(error),
             Some(_) => assert!(!format!("{operation:?}").contains("secret")),
             None => {
-                now = operation.next_tick_ms().expect("a timer until the end");
-                operation.tick(now);
+                now.set(operation.next_tick_ms().expect("a timer until the end"));
+                operation.tick(now.get());
             }
         }
     }
@@ -233,4 +247,107 @@ fn an_atomic_import_that_receives_nothing_is_cancelled_at_the_timeout() {
     let expected = "b:1: is running an atomic slot migration (state: auth-reply); also: the atomic migration has made \
                     no progress; check that the nodes reach each other's data ports, or move key by key";
     assert_eq!((result.unwrap_err().to_string(), is_running), (expected.into(), false));
+}
+
+#[test]
+fn the_wait_for_a_silent_node_ends_at_a_short_timeout() {
+    for (goal, silent_at) in [(Goal::Fix, "CLUSTER NODES"), (move_slot(0), "PING")] {
+        let (mut config, now) = (config(), Cell::new(0));
+        config.timeout_ms = 1_000;
+        let result = run_with(config, goal, &now, |host, command| match host {
+            "b" if command == silent_at => String::new(),
+            _ => frozen_cluster(host, command),
+        });
+        let expected = "b:1: unreachable: no answer within 1000 ms";
+        assert_eq!(
+            (result.unwrap_err().to_string(), now.get() / 100),
+            (expected.into(), 10)
+        );
+    }
+}
+
+/// Moves a key of `size` bytes at a node timeout of three seconds, to a receiver that needs `restore_ms` for it. The
+/// key stays on its source, as after a failover. Returns the result, and the start and the end of each `MIGRATE`.
+fn move_key(mut config: Config, size: u64, restore_ms: u64) -> (Result<Report, Error>, Vec<(u64, u64)>) {
+    let (now, mut attempts) = (Cell::new(0), Vec::new());
+    config.timeout_ms = 60_000;
+    let result = run_with(config, move_slot(0), &now, |host, command| match command {
+        "CONFIG GET cluster-node-timeout" => "*2\r\n+cluster-node-timeout\r\n+3000\r\n".into(),
+        "INFO" if host == "a" => {
+            let info = format!("used_memory:{size}\nused_memory_dataset:{size}\ndb0:keys=1");
+            format!("${}\r\n{info}\r\n", info.len())
+        }
+        _ if command.starts_with("MEMORY USAGE") => format!(":{size}\r\n"),
+        _ if command.starts_with("MIGRATE") => {
+            let timeout_ms: u64 = command.split(' ').nth(5).unwrap().parse().unwrap();
+            let start = now.replace(now.get() + timeout_ms.min(restore_ms));
+            attempts.push((start, now.get()));
+            assert!(attempts.len() < 10, "it retries for ever");
+            match attempts.len() {
+                _ if timeout_ms < restore_ms => "-IOERR error or timeout reading to target instance\r\n".into(),
+                2.. => "-NOAUTH\r\n".into(),
+                _ => "+OK\r\n".into(),
+            }
+        }
+        _ => frozen_cluster(host, command),
+    });
+    (result, attempts)
+}
+
+#[test]
+fn a_source_rests_between_three_equal_attempts_to_reach_a_silent_receiver() {
+    let (result, attempts) = move_key(config(), 100, u64::MAX);
+    let blocked = Vec::from_iter(attempts.iter().map(|(start, end)| end - start));
+    assert_eq!(
+        (result.unwrap_err().code(), blocked),
+        ("node_unreachable", vec![1_000; 3])
+    );
+    assert!(
+        attempts.windows(2).all(|pair| pair[1].0 - pair[0].1 >= 2_000),
+        "{attempts:?}"
+    );
+}
+
+#[test]
+fn a_key_at_the_size_limit_gets_one_attempt_of_two_thirds_of_the_node_timeout() {
+    let (result, attempts) = move_key(config(), 75_000_000, u64::MAX);
+    let blocked = Vec::from_iter(attempts.iter().map(|(start, end)| end - start));
+    assert_eq!((result.unwrap_err().code(), blocked), ("key_too_large", vec![2_000]));
+    let (result, attempts) = move_key(config(), 75_000_001, 0);
+    assert_eq!((result.unwrap_err().code(), attempts), ("key_too_large", vec![]));
+}
+
+#[test]
+fn an_allowed_large_key_is_awaited_and_is_not_sent_again_after_it_has_blocked_its_source() {
+    let mut config = config();
+    config.allow_large_keys = true;
+    let (result, attempts) = move_key(config, 500_000_000, 20_000);
+    let error = result.unwrap_err().to_string();
+    assert!(
+        error.contains("is still there after it has blocked its source"),
+        "{error}"
+    );
+    assert_eq!((error.contains("blocked it for 20001 ms"), attempts.len()), (true, 1));
+}
+
+#[test]
+fn the_plan_warns_of_each_way_in_which_a_key_below_the_limit_can_cause_a_failover() {
+    for (size, is_allowed, expected) in [
+        (20_000_000, false, None),
+        (74_000_000, false, Some("(slot 0, about 74 MB)")),
+        (74_000_000, true, Some("(slot 0, about 74 MB)")),
+        (20_000_000, true, Some("large keys are allowed")),
+        (1_000, true, None),
+    ] {
+        let mut config = config();
+        config.dry_run = true;
+        config.allow_large_keys = is_allowed;
+        let problems = move_key(config, size, 0).0.unwrap().problems;
+        let is_warning =
+            |problem: &String| problem.contains("can cause a failover") && problem.contains(expected.unwrap());
+        match expected {
+            Some(_) => assert!(problems.iter().any(is_warning), "{size}: {problems:?}"),
+            None => assert_eq!(problems, [""; 0]),
+        }
+    }
 }

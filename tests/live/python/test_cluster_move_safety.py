@@ -10,7 +10,7 @@ import pytest
 from clusters import Member
 from operations import Ledger, drive, once
 from quorate.cluster import tag_for_slot
-from quorate.cluster.operation import AddNode, Check, Create, Fix, MoveSlots, Reshard, run
+from quorate.cluster.operation import AddNode, Check, Create, Fix, MoveSlots, Rebalance, RemoveNode, Reshard, run
 from sentinels import eventually, free_port, redis_server
 from test_cluster_operations import ATOMIC, failure, half_move
 
@@ -28,6 +28,15 @@ def number(member, name):
 
 def calls(member, command):
     return number(member, re.escape(f"cmdstat_{command}:calls"))
+
+
+def leave_free(member, policy, free):
+    member.tell("CONFIG", "SET", "maxmemory-policy", policy, "maxmemory", number(member, "used_memory") + free)
+
+
+def open_slot(source, target, slot):
+    target.tell("CLUSTER", "SETSLOT", slot, "IMPORTING", source.id)
+    source.tell("CLUSTER", "SETSLOT", slot, "MIGRATING", target.id)
 
 
 def refusal(group, goal, **options):
@@ -173,6 +182,90 @@ def test_evictions_are_announced_and_counted(group, caplog):
     assert int(count.split()[2]) <= number(target, "evicted_keys")
 
 
+@pytest.mark.parametrize(("count", "size", "is_fix"), [(600, 10_000, True), (600, 10_000, False), (70, 10_000, True)])
+def test_finishing_an_open_slot_announces_evictions(group, count, size, is_fix):
+    source, _, target = group.members
+    source.pipeline([("SET", key(7, index), os.urandom(size)) for index in range(count)])
+    target.pipeline([("SET", key(12_000, index), "x" * 10_000) for index in range(1_000)])
+    open_slot(source, target, 7)
+    goal, evicted = Fix() if is_fix else MoveSlots([7], target.id), {}
+    assert run(source.address, goal, dry_run=True).problems == []
+    leave_free(target, "allkeys-lru", count * size // 2)
+    [warning] = run(source.address, goal, dry_run=True).problems
+    report = run(source.address, goal, progress=lambda one: evicted.setdefault(one.text, number(target, "evicted_keys")))
+    assert ("will evict" in warning, evicted[warning], report.problems[0]) == (True, 0, warning)
+    assert "keys during the move" in report.problems[1]
+
+
+@pytest.mark.parametrize("is_allowed", [False, True])
+def test_stray_keys_cause_no_eviction_without_a_warning(group, is_allowed):
+    owner, _, holder = group.members
+    # The slots return in two parts, of which each would fit.
+    for slot in range(128):
+        holder.tell("CLUSTER", "SETSLOT", slot, "IMPORTING", owner.id)
+        holder.pipeline([("ASKING",), ("SET", key(slot), os.urandom(100_000))])
+    leave_free(owner, "allkeys-lru", 11_000_000)
+    for dry_run in (True, False):
+        if is_allowed:
+            assert "will evict" in run(owner.address, Fix(), dry_run=dry_run).problems[0]
+        else:
+            error = failure(owner.address, Fix(), dry_run=dry_run, allow_eviction=False)
+            assert ("allow eviction" in str(error), number(owner, "evicted_keys")) == (True, 0)
+
+
+@pytest.mark.parametrize("cause", ["large key", "noeviction", "allkeys-lru"])
+def test_fix_names_the_reason_for_a_move_that_it_undoes(group, cause):
+    source, _, target = group.members
+    if cause == "large key":
+        source.tell("SETRANGE", key(9), 60_000_000, "x")
+    else:
+        # These are more keys than are listed at once.
+        source.tell("EVAL", "for i = 1, 40000 do redis.call('SET', KEYS[1] .. i, ARGV[1]) end", 1, key(9), "x" * 200)
+        leave_free(target, cause, 8_000_000)
+    open_slot(source, target, 9)
+    for dry_run in (True, False):
+        report = run(source.address, Fix(), dry_run=dry_run, allow_eviction=False)
+        [problem] = report.problems
+        assert (key(9) if cause == "large key" else "OOM") in problem
+        assert {change.split(" on ")[0] for change in report.changes} == {"close slot 9"}
+    assert (group.owner(9), target.tell("DBSIZE"), run(source.address, Check()).problems) == (source, 0, [])
+
+
+def test_fix_reports_the_move_that_it_finishes_beside_one_that_it_undoes(group):
+    source, ledger = group.members[0], Ledger(group, [7])
+    first, second = sorted(group.members[1:], key=lambda member: member.id)
+    ledger.write(2)
+    half_move(source, first, 7, ledger.keys[:1])
+    source.tell("SETRANGE", key(9), 60_000_000, "x")
+    open_slot(source, second, 9)
+    expected = [f"finish moving slot 7 from {source.address} to {first.address}", f"close slot 9 on {second.address}"]
+    assert [run(source.address, Fix(), dry_run=dry_run).changes[:2] for dry_run in (True, False)] == [expected] * 2
+
+
+def test_a_partly_moved_slot_that_cannot_finish_stays_usable_until_force_reverses_it(group):
+    (source, _, target), ledger = group.members, Ledger(group, [9])
+    ledger.write(2)
+    source.tell("SETRANGE", key(9, "large"), 60_000_000, "x")
+    half_move(source, target, 9, ledger.keys[:1])
+    assert failure(source.address, Fix(), dry_run=True).code == "key_too_large"
+    target.tell("CLUSTER", "SETSLOT", 9, "STABLE")
+    error = failure(source.address, Fix())
+    assert (error.code, error.open_slots, ledger.missing()) == ("key_too_large", [9], [])
+    for dry_run in (True, False):
+        assert key(9, "large") in run(source.address, Fix(), dry_run=dry_run, force=True).problems[0]
+    assert (source.tell("DBSIZE"), run(source.address, Check()).problems) == (3, [])
+
+
+def test_a_stream_that_differs_from_its_copy_is_saved(group):
+    source, _, target = group.members
+    source.tell("XADD", key(7), "1-1", "field", "older")
+    half_move(source, target, 7, [key(7)], "COPY")
+    source.tell("XADD", key(7), "2-1", "field", "newer")
+    [problem] = run(source.address, Fix()).problems
+    [saved] = target.tell("KEYS", "quorate:conflict:*")
+    assert ("may differ" in problem, target.tell("XLEN", key(7)), target.tell("XLEN", saved)) == (True, 2, 1)
+
+
 def test_equal_copies_are_no_conflict(group):
     source, _, target = group.members
     members = [f"member {index}" for index in range(1_000)]
@@ -283,3 +376,74 @@ def test_a_dry_run_after_a_crash_plans_each_slot_once(group):
     half_move(source, target, 7, ledger.keys[:1])
     for goal in (MoveSlots([6, 7], target.id), Reshard(5_463, target.id)):
         assert len(run(source.address, goal, dry_run=True).moves) == 1
+
+
+def test_a_check_and_a_dry_run_evict_nothing_on_a_nearly_full_node(group):
+    source, _, target = group.members
+    source.pipeline([("SET", key(0, index), "x" * 100) for index in range(2_000)])
+    # A command's first call allocates its statistics.
+    run(source.address, Check())
+    leave_free(source, "allkeys-lru", 600_000)
+    assert run(source.address, Check()).problems == []
+    [problem] = run(source.address, MoveSlots([0], target.id), dry_run=True).problems
+    assert (problem.startswith(f"{source.address}: is nearly full"), number(source, "evicted_keys")) == (True, 0)
+
+
+def test_evictions_on_the_source_are_counted(group):
+    source, _, target = group.members
+    Ledger(group, [0, 1]).write(5)
+
+    def evict():
+        source.tell("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", 1)
+        source.tell("CONFIG", "SET", "maxmemory", 0)
+
+    report = drive(source.address, MoveSlots([0], target.id), once("IMPORTING", evict), atomic=False)
+    assert report.problems == [f"{source.address}: evicted 10 keys during the move"]
+
+
+def test_the_growth_of_a_receivers_backlog_needs_room_too(group):
+    source, _, target = group.members
+    target.tell("CONFIG", "SET", "repl-backlog-size", "10mb")
+    run(source.address, AddNode(group.start_member().address, target.id))
+    source.pipeline([("SET", key(0, index), os.urandom(10_000)) for index in range(800)])
+    leave_free(target, "allkeys-lru", 14_000_000)
+    assert "OOM" in str(refusal(group, MoveSlots([0], target.id), allow_eviction=False))
+
+
+@pytest.mark.parametrize("server", ATOMIC)
+def test_a_plan_warns_of_each_future_replica_that_is_too_old(group, server, tmp_path):
+    program = shutil.which("redis-server", path=os.defpath)
+    seed, new = group.members[0].address, [group.start_member() for _ in range(3)]
+    old = [Member(tmp_path, free_port(), 2_000, program, 1) for _ in range(3)]
+    group.members += old
+
+    def named(goal, seeds=seed):
+        problems = run(seeds, goal, dry_run=True).problems
+        return {problem.split(": ")[0] for problem in problems if "may not read the snapshot" in problem}
+
+    addresses = [str(member.address) for member in old]
+    assert named(Create(1), [member.address for member in new + old]) == set(addresses)
+    run(seed, AddNode(old[0].address))
+    run(seed, AddNode(old[1].address, old[0].id))
+    assert named(RemoveNode(old[0].id)) == {addresses[1]}
+    old[0].tell("CLUSTER", "SETSLOT", 0, "IMPORTING", group.members[0].id)
+    old[0].tell("CLUSTER", "SETSLOT", 0, "NODE", old[0].id)
+    eventually("it has a slot", lambda: not run(seed, Check()).problems)
+    assert (named(RemoveNode(old[0].id)), named(Rebalance({old[0].id: 0}))) == ({addresses[1]}, set(addresses[:2]))
+
+
+def test_a_plan_warns_of_fewer_than_three_primaries(group):
+    seed, _, last = group.members
+    for goal in (RemoveNode(last.id), Rebalance({last.id: 0}), Reshard(16_384, seed.id)):
+        [problem] = run(seed.address, goal, dry_run=True).problems
+        assert "cannot fail over" in problem
+
+
+def test_a_primary_that_needs_its_replica_is_named_before_and_after_its_removal(group):
+    primary, replica = group.members[0], group.start_member()
+    run(primary.address, AddNode(replica.address, primary.id))
+    primary.tell("CONFIG", "SET", "min-replicas-to-write", 1)
+    assert any("may refuse writes" in line for line in run(primary.address, RemoveNode(replica.id), dry_run=True).problems)
+    run(primary.address, RemoveNode(replica.id))
+    expected = [f"{primary.address}: refuses writes, since it has no good replica"]
+    eventually("a check finds it", lambda: run(primary.address, Check()).problems == expected)

@@ -382,7 +382,7 @@ def test_keys_of_all_databases_move(tmp_path, atomic):
         run(source.address, MoveSlots(range(300), target.id), atomic=atomic)
         assert [target.tell_in(database, "GET", tag_for_slot(0)) for database in (0, 3, 15)] == [b"0", b"3", b"15"]
         small = group.add_primary()
-        assert "out of range" in str(failure(source.address, MoveSlots([0], small.id), atomic=atomic))
+        assert "raise its cluster-databases" in str(failure(source.address, MoveSlots([0], small.id), atomic=atomic))
         assert small.tell("DBSIZE") == 0
 
 

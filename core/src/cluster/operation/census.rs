@@ -14,7 +14,7 @@ use super::survey::Survey;
 use super::task::{Kind, Task};
 use super::{Goal, Remedy};
 use crate::cluster::bus::SlotSet;
-use crate::cluster::planning::Servers;
+use crate::cluster::planning::{Servers, field};
 use crate::cluster::{OpenWay, SLOTS, key_slot};
 use crate::collections::SortedMap;
 use crate::resp::Value;
@@ -44,6 +44,7 @@ enum Method {
     List,
     CountForeign,
     /// Redis 8.4 and later count no keys in a slot that they neither own nor import. Only `DBSIZE` shows them.
+    /// The transaction must stay short: its queue counts against `maxmemory`, so a command per slot would evict keys.
     CompareTotal {
         hidden: SlotSet,
         id: String,
@@ -55,6 +56,10 @@ enum Method {
 }
 
 impl Count {
+    fn imported(&self, hidden: &SlotSet) -> impl Iterator<Item = u16> {
+        self.foreign.iter().filter(|slot| !hidden.contains(*slot))
+    }
+
     fn task(self, peer: &Peer) -> Task {
         let pipeline = Pipeline::in_database(self.database);
         let count = |pipeline: Pipeline, slot| pipeline.for_slots("COUNTKEYSINSLOT", &[slot], &[]);
@@ -63,7 +68,8 @@ impl Count {
             Method::CountForeign => self.foreign.iter().fold(pipeline, count),
             Method::CompareTotal { hidden, .. } => {
                 let start = pipeline.and(&["UNWATCH"]).and(&["MULTI"]);
-                others(hidden).fold(start, count).and(&["DBSIZE"]).and(&["EXEC"])
+                let owned = start.and(&["CLUSTER", "SLOT-STATS", "SLOTSRANGE", "0", "16383"]);
+                self.imported(hidden).fold(owned, count).and(&["DBSIZE"]).and(&["EXEC"])
             }
             Method::Probe { id } => self.foreign.iter().fold(pipeline, |pipeline, slot| {
                 let opened = pipeline.for_slots("SETSLOT", &[slot], &["IMPORTING", id]);
@@ -165,7 +171,11 @@ impl Planner {
             (Method::CountForeign, _) => count.foreign.iter().zip(numbers(replies)).collect(),
             (Method::Probe { .. }, _) => count.foreign.iter().zip(numbers(replies).skip(1).step_by(3)).collect(),
             (Method::CompareTotal { hidden, id }, _) => {
-                match numbers(last).rev().reduce(u64::saturating_sub).unwrap_or(0) {
+                let owned = last.first().map_or(0, keys_in_slot_stats);
+                let counts = last.get(1..).unwrap_or_default();
+                let imported = count.imported(hidden).zip(numbers(counts)).collect();
+                let not_imported = numbers(counts).rev().reduce(u64::saturating_sub).unwrap_or(0);
+                match not_imported.saturating_sub(owned) {
                     0 => {}
                     keys if self.config.dry_run && self.goal != Goal::Check => {
                         self.note_change(format!(
@@ -192,7 +202,7 @@ impl Planner {
                         );
                     }
                 }
-                others(hidden).zip(numbers(last)).collect()
+                imported
             }
         };
         if let Some(census) = &mut self.census {
@@ -208,8 +218,15 @@ impl Planner {
     }
 }
 
-fn others(slots: &SlotSet) -> impl Iterator<Item = u16> {
-    (0..SLOTS).filter(|slot| !slots.contains(*slot))
+/// Adds up the keys in a reply to `CLUSTER SLOT-STATS`, which lists the node's own slots.
+fn keys_in_slot_stats(reply: &Value) -> u64 {
+    let counts = reply
+        .items()
+        .iter()
+        .filter_map(|slot| field(slot.items().last()?, "key-count"));
+    counts
+        .flat_map(|count| numbers(core::slice::from_ref(count)))
+        .fold(0, u64::saturating_add)
 }
 
 pub(super) fn numbers(replies: &[Value]) -> impl DoubleEndedIterator<Item = u64> {

@@ -6,7 +6,8 @@ use alloc::vec::Vec;
 
 use super::connections::{Peer, Pipeline};
 use super::duplicates::Duplicate;
-use super::memory::take_room;
+use super::inventory::stored_size;
+use super::memory::Room;
 use super::migrate::{BYTES_PER_MIGRATE, Key, Route};
 use super::obstacle::{Obstacle, is_error_with, require_success, text};
 use super::planner::Planner;
@@ -29,10 +30,9 @@ pub(super) struct Drain {
     database: u32,
     /// The size of a key that is not measured.
     average: u64,
-    /// False if all of the sender's keys together would be a small command.
+    /// False if all of the sender's keys together would be a small command, and the receiver has no `maxmemory`.
     is_measured: bool,
-    /// The bytes that the receiver takes before it evicts keys, if it has such a limit.
-    room: Option<u64>,
+    room: Option<Room>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -85,14 +85,15 @@ impl Planner {
     }
 
     fn start_drain(&mut self, from: &Status, to: &Status, slots: &[u16], purpose: Purpose) {
+        let room = Room::new(from, to);
         let drain = Drain {
             route: Route::new(from, to),
             receiver: to.peer.clone(),
             purpose,
             database: 0,
             average: from.key_size(),
-            is_measured: from.number("used_memory_dataset") > BYTES_PER_MIGRATE,
-            room: self.room_before_eviction(to),
+            is_measured: from.number("used_memory_dataset") > BYTES_PER_MIGRATE || room.is_some(),
+            room,
         };
         let query = Pipeline::of(&["INFO", "keyspace"]);
         self.tasks.push_back(drain.task(query, Stage::Databases(slots.into())));
@@ -176,7 +177,7 @@ impl Planner {
         }
         let with_keys = slots.into_iter().zip(listed.keys).filter(|(_, keys)| !keys.is_empty());
         let (slots, keys) = with_keys.unzip();
-        self.send_listed(drain, slots, keys)
+        self.send_listed(&drain, slots, keys)
     }
 
     /// The probe blocks the sender and takes the receiver's memory as a move does. A dry run risks that only for a
@@ -200,22 +201,25 @@ impl Planner {
     }
 
     /// Returns a task for each `MIGRATE`: in a pipeline, a frozen receiver would block the sender once for each.
-    fn send_listed(&mut self, mut drain: Drain, slots: Vec<u16>, keys: Vec<Vec<Key>>) -> Result<Vec<Task>, Obstacle> {
+    fn send_listed(&mut self, drain: &Drain, slots: Vec<u16>, keys: Vec<Vec<Key>>) -> Result<Vec<Task>, Obstacle> {
         for key in keys.iter().flatten() {
             self.require_movable(&drain.route.from.address, key)?;
         }
-        if drain.is_measured {
-            drain.room = take_room(&drain.receiver.address, drain.room, &keys)?;
+        if let Some(room) = &drain.room {
+            let bytes = keys.iter().map(|keys| stored_size(keys)).fold(0, u64::saturating_add);
+            let largest = keys.iter().flatten().map(|key| key.size).max().unwrap_or(0);
+            self.require_room_in_open_slots(room, bytes, largest)?;
+            self.take_room(room, bytes);
         }
         let mut tasks = Vec::new();
         for mut rest in keys.iter().map(Vec::as_slice) {
             while !rest.is_empty() {
                 let (first, others) = rest.split_at(self.fitting_keys(rest));
-                tasks.push(self.send(&drain, first));
+                tasks.push(self.send(drain, first));
                 rest = others;
             }
         }
-        tasks.extend((!slots.is_empty()).then(|| self.list(&drain, slots)));
+        tasks.extend((!slots.is_empty()).then(|| self.list(drain, slots)));
         Ok(tasks)
     }
 

@@ -4,12 +4,14 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::Cause;
+use super::formats::may_not_replicate;
 use super::health::{self, WrongView};
 use super::output::describe;
 use super::planner::Planner;
 use super::status::Status;
 use super::survey::Survey;
-use crate::cluster::{Address, Health, NodeRole, OpenWay};
+use crate::cluster::{Address, ClusterNode, Health, NodeRole, OpenWay};
 
 /// A member of a cluster, as a check has found it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,6 +31,8 @@ pub struct NodeSummary {
     pub keys: Option<u64>,
     /// Its server and version, such as `Redis 7.0.15`, if it answered.
     pub version: Option<String>,
+    /// Whether it is running, but has answered with an error, such as a refusal of the login.
+    pub has_refused: bool,
 }
 
 /// The way to repair a problem.
@@ -60,21 +64,28 @@ impl Planner {
         self.nodes = summaries(survey);
         for violation in health::members(survey) {
             let silent = survey.absent.iter().find(|node| node.address == violation.node);
-            let remedy = silent.map_or(WAIT_FOR_GOSSIP, |node| restart_or_remove(survey, &node.id));
+            let remedy = match silent {
+                Some(node) => remedy_for_absent(survey, node),
+                None => reconnection(survey).unwrap_or(WAIT_FOR_GOSSIP),
+            };
             self.note_finding(violation.text(), remedy);
         }
         for view in health::views(survey).iter().map(WrongView::obstacle) {
-            self.note_finding(view.text(), Remedy::Fix);
+            self.note_finding(view.text(), reconnection(survey).unwrap_or(Remedy::Fix));
         }
-        let unowned = survey.unowned();
-        let absent_owner = self
-            .nodes
-            .iter()
-            .find(|node| node.keys.is_none() && !node.slots.is_empty());
-        let coverage = absent_owner.map_or(Remedy::Fix, |node| restart_or_remove(survey, &node.id));
+        let mut unserved = survey.unowned();
+        for node in survey.absent.iter().filter(|node| node.health == Health::Online) {
+            let slots = listed_slots(survey, &node.id);
+            unserved.retain(|slot| slots.binary_search(slot).is_err());
+            let text = format!("node {} could not be asked, so this check omits its", node.id);
+            self.note_slots(&text, &slots, remedy_for_absent(survey, node));
+        }
+        let coverage = absent_owner(survey).map_or(Remedy::Fix, |node| remedy_for_absent(survey, node));
         for violation in health::serving(survey) {
-            let remedy = if unowned.is_empty() {
-                WAIT_FOR_GOSSIP
+            let remedy = if survey.nodes.len() == 1 && !survey.absent.is_empty() {
+                Remedy::Manual("start the other nodes; if they have new addresses, run fix with all nodes as seeds")
+            } else if survey.unowned().is_empty() {
+                reconnection(survey).unwrap_or(WAIT_FOR_GOSSIP)
             } else {
                 coverage.clone()
             };
@@ -83,7 +94,7 @@ impl Planner {
         for violation in health::migrations(survey) {
             self.note_finding(violation.text(), Remedy::Manual("wait for its end"));
         }
-        self.note_slots("no node serves", &unowned, coverage);
+        self.note_slots("no node serves", &unserved, coverage);
         survey.primaries().for_each(|node| self.check_slots(node));
         true
     }
@@ -106,7 +117,7 @@ impl Planner {
         }
     }
 
-    /// Reports the members that are known to be down, the replicas that may lack keys, and full primaries.
+    /// Reports the members that are known to be down, the replicas that may lack keys, and the primaries that refuse writes.
     pub(super) fn note_outages(&mut self, survey: &Survey) {
         let leaving = self.leaving.clone();
         for node in survey.absent.iter().filter(|node| Some(&node.id) != leaving.as_ref()) {
@@ -115,13 +126,16 @@ impl Planner {
                 Some(address) => format!("{address}: node {} is down", node.id),
                 None => format!("node {} is down, and has no address", node.id),
             };
-            self.note_finding(text, restart_or_remove(survey, &node.id));
+            self.note_finding(text, remedy_for_absent(survey, node));
         }
         for node in survey.nodes.iter().filter(|node| !node.is_primary()) {
             if node.info("master_link_status") == "down" {
-                let remedy = Remedy::Manual(
-                    "wait for its synchronization; if that fails, see its log, masterauth and client-output-buffer-limit",
-                );
+                let primary = node.primary().and_then(|id| survey.node(id));
+                let remedy = Remedy::Manual(if primary.is_some_and(|primary| may_not_replicate(node, primary)) {
+                    "upgrade or remove it, since its version may not read its primary's snapshot"
+                } else {
+                    "wait for its synchronization; if that fails, see its log, masterauth and client-output-buffer-limit"
+                });
                 self.note_finding(format!("{node}: is not synchronized with its primary"), remedy);
             }
             if node.number("unexpected_error_replies") > 0 {
@@ -138,18 +152,60 @@ impl Planner {
             let remedy = Remedy::Manual("raise its maxmemory, or move slots away from it");
             self.note_finding(format!("{node}: has reached its maxmemory"), remedy);
         }
+        for node in survey.primaries() {
+            if !node.slots.is_empty() && node.info("min_slaves_good_slaves") == "0" {
+                let remedy = Remedy::Manual("give it a replica, or set min-replicas-to-write to 0");
+                self.note_finding(format!("{node}: refuses writes, since it has no good replica"), remedy);
+            }
+        }
     }
 }
 
-fn restart_or_remove(survey: &Survey, id: &str) -> Remedy {
-    let has_slots = !listed_slots(survey, id).is_empty();
-    if has_slots && survey.replicas_of(id).next().is_some() {
+/// Returns the remedy for members that gossip will not bring together again, if there are any.
+fn reconnection(survey: &Survey) -> Option<Remedy> {
+    let has_moved = |node: &Status| {
+        survey.listing(node).is_none() && survey.nodes.iter().any(|viewer| viewer.has_old_address_of(node))
+    };
+    if survey.nodes.iter().any(has_moved) {
+        return Some(Remedy::Fix);
+    }
+    if survey.nodes.len() > 1 && survey.nodes.iter().any(Status::is_alone) {
+        return Some(Remedy::Manual(
+            "a member knows no other node, as after CLUSTER RESET; run add-node or remove-node for it",
+        ));
+    }
+    None
+}
+
+fn has_refused(survey: &Survey, node: &ClusterNode) -> bool {
+    let failure = node.address.as_ref().map(|address| survey.failure_at(address));
+    node.health == Health::Online && failure.is_some_and(|failure| matches!(failure.cause, Cause::Refused(_)))
+}
+
+fn absent_owner(survey: &Survey) -> Option<&ClusterNode> {
+    let owners = survey
+        .absent
+        .iter()
+        .filter(|node| !listed_slots(survey, &node.id).is_empty());
+    owners.min_by_key(|node| node.health == Health::Online)
+}
+
+fn remedy_for_absent(survey: &Survey, node: &ClusterNode) -> Remedy {
+    if has_refused(survey, node) {
+        return Remedy::Manual("the node is running; correct the login, or remove the cause of its error");
+    }
+    let has_slots = !listed_slots(survey, &node.id).is_empty();
+    if has_slots && survey.replicas_of(&node.id).next().is_some() {
         return Remedy::Manual(
             "wait for the failover, or start the primary; else run CLUSTER FAILOVER TAKEOVER on its replica",
         );
     }
+    // A removal waits for all slots to be served.
+    if !has_slots && absent_owner(survey).is_some() {
+        return Remedy::Manual("start the node; if it is gone for good, repair the missing primary and check again");
+    }
     Remedy::RestartOrRemove {
-        node: id.into(),
+        node: node.id.clone(),
         force: has_slots,
     }
 }
@@ -170,6 +226,7 @@ fn summaries(survey: &Survey) -> Vec<NodeSummary> {
         slots: node.slots.clone(),
         keys: Some(node.keys()),
         version: Some(node.version()),
+        has_refused: false,
     });
     let absent = survey.absent.iter().map(|node| NodeSummary {
         id: node.id.clone(),
@@ -183,6 +240,7 @@ fn summaries(survey: &Survey) -> Vec<NodeSummary> {
         slots: listed_slots(survey, &node.id),
         keys: None,
         version: None,
+        has_refused: has_refused(survey, node),
     });
     present.chain(absent).collect()
 }

@@ -75,7 +75,23 @@ impl Server {
     }
 }
 
+/// Returns whether a node may be unable to load a primary's snapshot, to judge by their versions.
+pub(super) fn may_not_replicate(replica: &Status, primary: &Status) -> bool {
+    !Server::new(replica, None).reads(&Server::new(primary, None)) || replica.release() < primary.release()
+}
+
 impl Planner {
+    /// Warns of a future replica that may never synchronize.
+    pub(super) fn check_future_replica(&mut self, replica: &Status, primary: &Status) {
+        if may_not_replicate(replica, primary) {
+            let (own, other) = (replica.version(), primary.version());
+            self.warn(format!(
+                "{replica}: runs {own}, and may not read the snapshot of {other} as a replica of {primary}; a failover \
+                 to it would then lose that shard's keys, so upgrade or remove it"
+            ));
+        }
+    }
+
     /// Queues the tasks that fail if a node of the receiver's shard would refuse the source's keys. They write nothing.
     pub(super) fn compare_formats(&mut self, survey: &Survey, from: &Status, to: &Status) {
         let source = Server::new(from, None);

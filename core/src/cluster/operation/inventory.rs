@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::census::numbers;
 use super::connections::{Peer, Pipeline};
+use super::memory::Room;
 use super::migrate::Key;
 use super::obstacle::{Obstacle, is_error_with};
 use super::planner::Planner;
@@ -72,21 +73,43 @@ impl Inventory {
 /// A query of some slots, which visits one database after the other.
 #[derive(Clone)]
 pub(super) struct Tally {
+    purpose: Purpose,
     slots: Vec<u16>,
     found: Vec<Contents>,
     /// The databases that are left. The last is the current one.
     databases: Vec<u32>,
     average: u64,
-    is_measured: bool,
     /// The counts and the listed keys of the current database, while those are being measured.
     listed: Option<(Vec<u64>, Measurement)>,
 }
 
+#[derive(Clone)]
+enum Purpose {
+    Plan {
+        is_measured: bool,
+    },
+    /// Checks the keys that a repair is about to move. They stay out of the inventory, whose slots are still whole.
+    Repair {
+        is_importer: bool,
+        room: Option<Room>,
+    },
+}
+
+impl Purpose {
+    fn is_measured(&self) -> bool {
+        !matches!(self, Self::Plan { is_measured: false })
+    }
+}
+
 impl Tally {
+    pub(super) fn is_for_plan(&self) -> bool {
+        matches!(self.purpose, Purpose::Plan { .. })
+    }
+
     fn task(self, peer: &Peer) -> Option<Task> {
         let database = *self.databases.last()?;
         let counts = Pipeline::in_database(database).for_slots("COUNTKEYSINSLOT", &self.slots, &[]);
-        let query = match self.is_measured {
+        let query = match self.purpose.is_measured() {
             true => counts.for_slots("GETKEYSINSLOT", &self.slots, &[&KEYS_PER_LIST.to_string()]),
             false => counts,
         };
@@ -119,18 +142,34 @@ impl Planner {
             known.is_none_or(|known| is_measured && !known.is_measured)
         };
         let missing = Vec::from_iter(slots.iter().copied().filter(is_missing));
+        self.tally(from, &missing, from.key_size(), &Purpose::Plan { is_measured });
+    }
+
+    /// Queues the tasks that check the size of the keys that a repair moves, if it could matter.
+    pub(super) fn check_repair(&mut self, from: &Status, to: &Status, slots: &[u16]) {
+        let room = Room::new(from, to);
+        if room.is_some() || from.number("used_memory") > self.harmless_size() {
+            let is_importer = slots.iter().all(|slot| from.slots.binary_search(slot).is_err());
+            self.compare_encodings(from, to);
+            // A dry run cannot measure stray keys in a closed slot. An assumed size could refuse a harmless repair.
+            self.tally(from, slots, 0, &Purpose::Repair { is_importer, room });
+        }
+    }
+
+    fn tally(&mut self, from: &Status, slots: &[u16], average: u64, purpose: &Purpose) {
+        let is_measured = purpose.is_measured();
         let fitting = KEYS_PER_LIST * from.slots.len() as u64 / from.keys().max(1);
         let per_task = match is_measured {
             true => fitting.clamp(1, MAX_SLOTS_PER_LIST) as usize,
             false => usize::MAX,
         };
-        for slots in missing.chunks(per_task) {
+        for slots in slots.chunks(per_task) {
             let tally = Tally {
+                purpose: purpose.clone(),
                 slots: slots.into(),
                 found: alloc::vec![Contents { is_measured, ..Contents::default() }; slots.len()],
                 databases: from.databases().iter().map(|(number, _)| *number).collect(),
-                average: from.key_size(),
-                is_measured,
+                average,
                 listed: None,
             };
             self.tasks.extend(tally.task(&from.peer));
@@ -147,7 +186,8 @@ impl Planner {
             None => {
                 let (counts, lists) = replies.split_at(tally.slots.len().min(replies.len()));
                 let database = tally.databases.last().copied().unwrap_or(0);
-                let listed = Measurement::new(lists, tally.average, database, false, self.key_size_limit());
+                let is_importer = matches!(tally.purpose, Purpose::Repair { is_importer: true, .. });
+                let listed = Measurement::new(lists, tally.average, database, is_importer, self.key_size_limit());
                 (numbers(counts).collect(), listed)
             }
         };
@@ -155,7 +195,7 @@ impl Planner {
             tally.listed = Some((counts, listed));
             return Ok(Vec::from([Task::new(peer, query, Kind::Tally(tally))]));
         }
-        if !self.is_atomic {
+        if !(self.is_atomic && tally.is_for_plan()) {
             listed
                 .keys
                 .iter()
@@ -166,11 +206,30 @@ impl Planner {
         if !tally.databases.is_empty() {
             return Ok(Vec::from_iter(tally.task(peer)));
         }
-        self.has_progressed = true;
-        for (slot, contents) in tally.slots.into_iter().zip(tally.found) {
-            self.inventory.slots.insert(slot, contents);
+        match tally.purpose {
+            Purpose::Plan { .. } => {
+                self.has_progressed = true;
+                for (slot, contents) in tally.slots.into_iter().zip(tally.found) {
+                    self.inventory.slots.insert(slot, contents);
+                }
+            }
+            Purpose::Repair { room, .. } => self.repair_tallied(room.as_ref(), &tally.found)?,
         }
         Ok(Vec::new())
+    }
+
+    fn repair_tallied(&mut self, room: Option<&Room>, found: &[Contents]) -> Result<(), Obstacle> {
+        if let Some(room) = room {
+            let bytes = found.iter().map(|slot| slot.bytes).fold(0, u64::saturating_add);
+            let largest = found.iter().map(|slot| slot.largest).max().unwrap_or(0);
+            self.require_room_in_open_slots(room, bytes, largest)?;
+            if self.is_read_only() {
+                self.take_room(room, bytes);
+            }
+        }
+        // A real run measures again before each retry, which must not put off its timeout.
+        self.has_progressed |= self.is_read_only();
+        Ok(())
     }
 
     fn warn_if_unmeasured(&mut self, peer: &Peer, replies: &[Value]) {

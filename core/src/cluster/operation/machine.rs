@@ -59,7 +59,7 @@ impl Operation {
     pub fn new(config: Config, goal: Goal, now: u64) -> Result<Self, Error> {
         config.check(&goal)?;
         let mut operation = Self {
-            surveyor: Surveyor::new(config.seeds.clone(), goal.addresses()),
+            surveyor: Surveyor::new(config.seeds.clone(), goal.addresses(), config.timeout_ms),
             connections: Connections::new(&config.login()),
             planner: Planner::new(config, goal, now),
             phase: Phase::Paused { until: now },
@@ -242,7 +242,7 @@ impl Operation {
                 Obstacle::unsettled(&task.peer.address, "the nodes answer too slowly for a safe handover")
             }
             Kind::Drain(..) if self.is_overdue(Wait::UntilTimeout) => self.stalled(),
-            Kind::Tally(_) if self.is_stopping => Cause::Stopped.into(),
+            Kind::Tally(tally) if self.is_stopping && tally.is_for_plan() => Cause::Stopped.into(),
             kind => {
                 let timeout_ms = self.reply_timeout_ms(task.is_patient);
                 self.planner.sent_at = now;
@@ -262,10 +262,10 @@ impl Operation {
             ..
         } = &self.planner;
         if is_patient {
-            return config.timeout_ms.saturating_add(MIN_REPLY_TIMEOUT_MS);
+            return config.timeout_ms;
         }
         let ordinary = (*node_timeout_ms).max(MIN_REPLY_TIMEOUT_MS) + self.planner.migrate_timeout_ms();
-        ordinary.min(config.timeout_ms).max(MIN_REPLY_TIMEOUT_MS)
+        ordinary.min(config.timeout_ms)
     }
 
     fn stalled(&self) -> Obstacle {
@@ -316,7 +316,8 @@ impl Operation {
         let is_migrating = !self.planner.attempts.slots.is_empty();
         let is_refused = (obstacle.wait == Wait::Never || matches!(obstacle.cause, Cause::Refused(_)))
             && self.planner.last_failure.is_some()
-            && !self.planner.opened.is_empty();
+            && !self.planner.opened.is_empty()
+            && !self.planner.repairs.is_gathering;
         if self.planner.refusal.is_some() || self.is_stopping || !(is_migrating || is_refused) {
             return self.fail(obstacle);
         }
@@ -345,6 +346,15 @@ impl Operation {
 
     fn fail(&mut self, obstacle: Obstacle) {
         self.planner.report_evictions();
+        if !self.is_stopping
+            && self
+                .planner
+                .refusal
+                .as_ref()
+                .is_some_and(|first| first.cause != obstacle.cause)
+        {
+            self.planner.note_problem(obstacle.text());
+        }
         let error = Error {
             open_slots: self.planner.opened.iter().collect(),
             problems: core::mem::take(&mut self.planner.report.problems).into(),

@@ -16,14 +16,16 @@ use crate::host::is_ip;
 
 const NOT_EMPTY: &str = "is not empty: it has keys or slots, or knows the nodes of another cluster";
 
+pub(super) const TOO_FEW_PRIMARIES: &str = "with fewer than three primaries, the cluster cannot fail over by itself";
+
 impl Planner {
     pub(super) fn create(&mut self, survey: &Survey, replicas: usize) -> Result<bool, Obstacle> {
-        let nodes = self.config.seeds.iter().map(|seed| survey.at(seed));
+        let nodes = self.config.seeds.iter().map(|seed| survey.only_node_at(seed));
         let nodes = nodes.collect::<Result<Vec<_>, _>>()?;
         // The plan's indexes are those of the seeds, and so of `nodes`.
         let creation = self.config.plan_creation(replicas)?;
         if creation.primaries.len() < 3 {
-            self.note_problem("with fewer than three primaries, the cluster cannot fail over by itself".into());
+            self.note_problem(TOO_FEW_PRIMARIES.into());
         }
         let slots_of = |index: usize| -> Vec<u16> {
             let ranges = creation.primaries.iter().filter(|(primary, _)| *primary == index);
@@ -66,6 +68,12 @@ impl Planner {
             self.note_change("introduce the nodes to each other".into());
         }
         if self.is_read_only() {
+            pairs
+                .iter()
+                .for_each(|(replica, primary)| self.plan_synchronization(replica, primary));
+            if self.report.changes.is_empty() && !health::serving(survey).is_empty() {
+                self.note_change("wait until the cluster accepts commands".into());
+            }
             return Ok(true);
         }
         for (index, node) in nodes.iter().enumerate() {
@@ -92,7 +100,7 @@ impl Planner {
         address: &Address,
         replica_of: Option<&str>,
     ) -> Result<bool, Obstacle> {
-        let node = survey.at(address)?;
+        let node = survey.only_node_at(address)?;
         if replica_of.is_some_and(|name| survey.resolve(name).is_ok_and(|id| id == node.id())) {
             return Err(Obstacle::invalid(address, "cannot be its own replica"));
         }
@@ -117,11 +125,8 @@ impl Planner {
                 None => format!("add {address} as a primary"),
             });
         }
-        if let Some(primary) = primary.filter(|primary| self.config.dry_run && node.release() < primary.release()) {
-            let (own, other) = (node.version(), primary.version());
-            self.note_problem(format!(
-                "{address}: runs {own}, and may not read the snapshot of {other}"
-            ));
+        if let Some(primary) = primary.filter(|_| self.is_read_only()) {
+            self.plan_synchronization(node, primary);
         }
         let others = Vec::from_iter(survey.nodes.iter().filter(|other| other.id() != node.id()));
         if !self.is_read_only() {
@@ -157,6 +162,7 @@ impl Planner {
             .iter()
             .chain(&survey.outsiders)
             .find(|node| node.id() == id);
+        self.warn_of_min_replicas(survey, &id);
         for replica in survey.replicas_of(&id) {
             self.note_change(format!("give the replica {replica} another primary"));
         }
@@ -175,13 +181,15 @@ impl Planner {
             .filter(is_staying)
             .filter(|other| !other.slots.is_empty());
         let neediest = primaries.min_by_key(|other| survey.replicas_of(other.id()).count());
-        if let Some((replica, primary)) = survey
-            .replicas_of(&id)
-            .next()
-            .zip(neediest)
-            .filter(|_| !self.is_read_only())
-        {
-            return self.attach(replica, primary).map(|()| false);
+        if let Some(primary) = neediest {
+            for replica in survey.replicas_of(&id) {
+                if node.is_none_or(|node| node.slots.is_empty()) {
+                    self.check_future_replica(replica, primary);
+                }
+                if !self.is_read_only() {
+                    return self.attach(replica, primary).map(|()| false);
+                }
+            }
         }
         self.note_change(format!("remove {name}"));
         if self.is_read_only() {
@@ -200,6 +208,20 @@ impl Planner {
             .for_each(|other| self.command(other, &["CLUSTER", "FORGET", &id]));
         node.inspect(|node| self.command(node, &["CLUSTER", "RESET", "HARD"]));
         Ok(aware.count() == 0)
+    }
+
+    /// Warns if the primary of a replica that leaves may refuse writes without it. `INFO` lacks the number that it needs.
+    fn warn_of_min_replicas(&mut self, survey: &Survey, id: &str) {
+        // A primary that gives away its slots is a replica for a moment, which no primary has counted on.
+        if self.plan.is_none()
+            && let Some(replica) = survey.node(id).filter(|node| !node.is_primary())
+            && let Ok(primary) = self.primary_for(survey, id)
+            && !primary.info("min_slaves_good_slaves").is_empty()
+        {
+            self.warn(format!(
+                "{primary}: has min-replicas-to-write, so it may refuse writes without {replica}"
+            ));
+        }
     }
 
     /// Returns the ID of the node to remove, or `None` if an earlier run may have removed it.
@@ -223,10 +245,7 @@ impl Planner {
         let mut has_moved = false;
         for node in survey.nodes.iter().filter(|node| survey.listing(node).is_none()) {
             for viewer in survey.nodes.iter().filter(|viewer| viewer.id() != node.id()) {
-                if viewer
-                    .view_of(node.id())
-                    .is_some_and(|line| !line.is_reached() && line.address.as_ref() != Some(node.address()))
-                {
+                if viewer.has_old_address_of(node) {
                     self.note_change(format!("tell the other nodes the address {node}"));
                     has_moved = true;
                     if !self.is_read_only() {
@@ -268,6 +287,17 @@ impl Planner {
         let words = ["CLUSTER", "MEET", ip, &port].into_iter().chain(bus_port.as_deref());
         self.command(node, &Vec::from_iter(words));
         Ok(())
+    }
+
+    /// Reports what [`Self::attach`] would meet. An earlier run may have left only the wait.
+    fn plan_synchronization(&mut self, replica: &Status, primary: &Status) {
+        if replica.info("master_link_status") == "up" {
+            return;
+        }
+        if !replica.is_primary() {
+            self.note_change(format!("wait until {replica} has synchronized with {primary}"));
+        }
+        self.check_future_replica(replica, primary);
     }
 
     /// Waits until a node replicates a primary. Before its first snapshot it cannot replace that primary.

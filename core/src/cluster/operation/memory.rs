@@ -1,4 +1,4 @@
-//! Keeps a move from filling its receiver, and counts the keys that the receiver evicts.
+//! Keeps a move from filling its receiver, and counts the keys that either side evicts.
 
 use alloc::format;
 use alloc::string::String;
@@ -6,8 +6,7 @@ use alloc::vec::Vec;
 
 use super::Cause;
 use super::connections::{Peer, Pipeline};
-use super::inventory::stored_size;
-use super::migrate::{BYTES_PER_MIGRATE, Key};
+use super::migrate::BYTES_PER_MIGRATE;
 use super::obstacle::{Obstacle, Wait, text};
 use super::planner::Planner;
 use super::preflight::Move;
@@ -18,7 +17,7 @@ use super::task::{Kind, Task};
 use crate::cluster::Address;
 use crate::resp::Value;
 
-/// A receiver's count of evicted keys before its first batch, and at the last survey.
+/// A node's count of evicted keys before its first batch, and at the last survey.
 #[derive(Clone)]
 pub(super) struct Evictions {
     address: Address,
@@ -41,41 +40,104 @@ impl Encodings {
     }
 }
 
-impl Planner {
-    /// Fails unless a receiver has room for keys of `bytes` in all, or may evict keys for them.
-    pub(super) fn require_room(&mut self, Move { from, to, slots }: &Move<'_>, bytes: u64) -> Result<(), Obstacle> {
-        let largest = self.inventory.largest(slots);
+/// The memory of a receiver that has a `maxmemory`, at the last survey.
+#[derive(Clone)]
+pub(super) struct Room {
+    receiver: Peer,
+    free: u64,
+    /// The bytes that its clients' buffers take already.
+    buffered: u64,
+    /// The bytes by which its replication backlog can still grow.
+    backlog: u64,
+    can_evict: bool,
+}
+
+impl Room {
+    pub(super) fn new(from: &Status, to: &Status) -> Option<Self> {
+        let backlog = match to.number("repl_backlog_active") {
+            0 => 0,
+            _ => to.number("repl_backlog_size"),
+        };
+        Some(Self {
+            receiver: to.peer.clone(),
+            free: to.free_memory()?,
+            buffered: to.number("mem_clients_normal"),
+            backlog: backlog.saturating_sub(to.number("mem_replication_backlog")),
+            can_evict: to.can_evict_with(from),
+        })
+    }
+
+    /// Returns whether keys of `bytes` in all could be too much, apart from the buffers that carry them.
+    pub(super) fn may_lack(&self, bytes: u64) -> bool {
+        self.free < self.stored(bytes)
+    }
+
+    fn stored(&self, bytes: u64) -> u64 {
+        bytes.saturating_add(bytes.min(self.backlog))
+    }
+
+    /// Returns the most memory that keys of `bytes` in all take while they arrive.
+    fn peak(&self, bytes: u64, largest: u64) -> u64 {
         // A command is in the query buffer and among the arguments while its key is built. Earlier ones leave buffers.
         let buffers = largest.max(bytes.min(BYTES_PER_MIGRATE)).saturating_mul(2);
-        let needed = bytes.saturating_add(buffers.saturating_sub(to.number("mem_clients_normal")));
-        let Some(free) = to.free_memory().filter(|free| *free < needed) else {
-            return Ok(());
-        };
-        let can_evict = to.can_evict_with(from);
-        if !(self.config.allow_eviction && can_evict) {
-            return Err(out_of_memory(to.address(), free, needed, can_evict));
-        }
-        self.warn(eviction_warning(to));
+        self.stored(bytes).saturating_add(buffers.saturating_sub(self.buffered))
+    }
+}
+
+impl Planner {
+    /// Fails unless a receiver has room for planned keys of `bytes` in all, or may evict keys for them.
+    pub(super) fn require_room(&mut self, Move { from, to, slots }: &Move<'_>, bytes: u64) -> Result<(), Obstacle> {
+        let Some(room) = Room::new(from, to) else { return Ok(()) };
+        let needed = room.peak(self.with_arrivals(&room, bytes), self.inventory.largest(slots));
         // Once it has no other key to evict, an import takes Redis past its limit, and fails on Valkey.
-        if self.is_atomic {
+        if self.must_evict(&room, needed)? && self.is_atomic {
             self.fall_back(&format!("{to} has to evict keys"));
         }
         Ok(())
     }
 
-    /// Returns the bytes that a receiver may get, if it would evict keys for more and that is not allowed.
-    pub(super) fn room_before_eviction(&self, to: &Status) -> Option<u64> {
-        let free = to
-            .free_memory()
-            .filter(|_| to.may_evict() && !self.config.allow_eviction)?;
-        Some(free.saturating_add(to.number("mem_clients_normal")))
+    /// Like [`Self::require_room`], for keys of slots that are open already. A receiver that cannot evict needs room
+    /// only for the keys themselves, since its refusal of a command does no harm.
+    pub(super) fn require_room_in_open_slots(&mut self, room: &Room, bytes: u64, largest: u64) -> Result<(), Obstacle> {
+        let total = self.with_arrivals(room, bytes);
+        let needed = if room.can_evict {
+            room.peak(total, largest)
+        } else {
+            total
+        };
+        if bytes > 0 {
+            self.must_evict(room, needed)?;
+        }
+        Ok(())
+    }
+
+    /// Counts keys against a receiver's room until a survey shows them.
+    pub(super) fn take_room(&mut self, room: &Room, bytes: u64) {
+        self.arrivals
+            .insert(room.receiver.link, self.with_arrivals(room, bytes));
+    }
+
+    fn with_arrivals(&self, room: &Room, bytes: u64) -> u64 {
+        bytes.saturating_add(self.arrivals.get(&room.receiver.link).copied().unwrap_or(0))
+    }
+
+    /// Returns whether a receiver has to evict keys, and then warns. Fails if it cannot, or if that is not allowed.
+    fn must_evict(&mut self, room: &Room, needed: u64) -> Result<bool, Obstacle> {
+        if needed <= room.free {
+            return Ok(false);
+        }
+        if !(self.config.allow_eviction && room.can_evict) {
+            return Err(out_of_memory(room, needed));
+        }
+        self.warn(eviction_warning(&room.receiver.address));
+        Ok(true)
     }
 
     /// Returns the first slots that take at most an eighth of a receiver's free memory, at least one. The keys may
     /// take several times as much there, with other limits on compact encodings.
     pub(super) fn fitting_slots<'a>(&self, to: &Status, slots: &'a [u16]) -> &'a [u16] {
         match to.free_memory() {
-            Some(free) if !self.report.problems.contains(&eviction_warning(to)) => {
+            Some(free) if !self.report.problems.contains(&eviction_warning(to.address())) => {
                 fitting(slots, free / 8, |slot| self.inventory.of(*slot).bytes)
             }
             _ => slots,
@@ -111,13 +173,23 @@ impl Planner {
         }
     }
 
-    pub(super) fn watch_evictions(&mut self, to: &Status) {
-        if self.evictions.iter().all(|known| known.run_id != to.info("run_id")) {
+    /// Watches a source, whose replies and commands take memory until they are sent. Warns if that may evict keys.
+    pub(super) fn watch_source(&mut self, from: &Status) {
+        self.watch_evictions(from);
+        if from.free_memory().is_some_and(|free| free < 2 * BYTES_PER_MIGRATE) && from.can_evict_with(from) {
+            self.warn(format!(
+                "{from}: is nearly full, so it may evict keys for the buffers of the move"
+            ));
+        }
+    }
+
+    pub(super) fn watch_evictions(&mut self, node: &Status) {
+        if self.evictions.iter().all(|known| known.run_id != node.info("run_id")) {
             self.evictions.push(Evictions {
-                address: to.address().clone(),
-                run_id: to.info("run_id").into(),
-                before: to.number("evicted_keys"),
-                latest: to.number("evicted_keys"),
+                address: node.address().clone(),
+                run_id: node.info("run_id").into(),
+                before: node.number("evicted_keys"),
+                latest: node.number("evicted_keys"),
             });
         }
     }
@@ -132,6 +204,7 @@ impl Planner {
 
     /// Adds the evictions to the report. Call it at the end.
     pub(super) fn report_evictions(&mut self) {
+        let run = if self.is_read_only() { "dry run" } else { "move" };
         for Evictions {
             address,
             before,
@@ -140,29 +213,19 @@ impl Planner {
         } in core::mem::take(&mut self.evictions)
         {
             if latest > before {
-                self.note_problem(format!("{address}: evicted {} keys during the move", latest - before));
+                self.note_problem(format!("{address}: evicted {} keys during the {run}", latest - before));
             }
         }
     }
 }
 
-/// Returns the room that is left after these keys. Fails if they do not fit, with the command that carries the largest.
-pub(super) fn take_room(to: &Address, room: Option<u64>, keys: &[Vec<Key>]) -> Result<Option<u64>, Obstacle> {
-    let Some(free) = room else { return Ok(None) };
-    let stored = keys.iter().map(|keys| stored_size(keys)).fold(0, u64::saturating_add);
-    let largest = keys.iter().flatten().map(|key| key.size).max().unwrap_or(0);
-    match stored.saturating_add(largest) {
-        needed if needed > free => Err(out_of_memory(to, free, needed, true)),
-        _ => Ok(Some(free - stored)),
-    }
-}
-
-fn eviction_warning(to: &Status) -> String {
+fn eviction_warning(to: &Address) -> String {
     format!("{to}: lacks the memory for its new slots, so it will evict keys if it can")
 }
 
-fn out_of_memory(to: &Address, free: u64, needed: u64, may_evict: bool) -> Obstacle {
-    let remedy = match may_evict {
+fn out_of_memory(room: &Room, needed: u64) -> Obstacle {
+    let (to, free) = (&room.receiver.address, room.free);
+    let remedy = match room.can_evict {
         true => "raise its maxmemory, move fewer slots, or allow eviction",
         false => "raise its maxmemory, or move fewer slots",
     };

@@ -25,6 +25,9 @@ const BYTES_PER_MS: u64 = 25_000;
 /// A probe's receiver only has to read a small key and refuse it.
 const PROBE_TIMEOUT_MS: u64 = 1_000;
 
+/// The part of `timeout_ms` that is kept for the reply to a `MIGRATE` that has timed out, unless half of it is less.
+const REPLY_MARGIN_MS: u64 = 3_000;
+
 const MAX_ATTEMPTS: u32 = 3;
 const MIN_REST_MS: u64 = 1_000;
 
@@ -94,6 +97,19 @@ impl Planner {
         self.node_timeout_ms.saturating_mul(BYTES_PER_MS).max(BYTES_PER_MIGRATE)
     }
 
+    /// Returns the size of the largest key that needs no warning. It moves within the node timeout on a server that is
+    /// three times slower than assumed, and no slow receiver can prolong that.
+    pub(super) fn harmless_size(&self) -> u64 {
+        match self.config.allow_large_keys {
+            true => BYTES_PER_MIGRATE,
+            false => self.third_of_size_limit(),
+        }
+    }
+
+    fn third_of_size_limit(&self) -> u64 {
+        (self.key_size_limit() / 3).max(BYTES_PER_MIGRATE)
+    }
+
     /// Returns whether a key could outlast the ordinary timeout on a server that is ten times slower than assumed.
     fn is_large(&self, size: u64) -> bool {
         size > (self.key_size_limit() / 30).max(BYTES_PER_MIGRATE)
@@ -101,7 +117,13 @@ impl Planner {
 
     /// Returns the timeout of an ordinary `MIGRATE`. The server may wait twice, as it retries once by itself.
     pub(super) fn migrate_timeout_ms(&self) -> u64 {
-        (self.node_timeout_ms / 3).min(self.config.timeout_ms / 2).max(100)
+        self.within_timeout(self.node_timeout_ms / 3)
+    }
+
+    /// Shortens the timeout of a `MIGRATE`, so that its reply arrives within `timeout_ms`.
+    fn within_timeout(&self, wanted_ms: u64) -> u64 {
+        let margin_ms = REPLY_MARGIN_MS.min(self.config.timeout_ms / 2);
+        wanted_ms.max(100).min(self.config.timeout_ms - margin_ms)
     }
 
     /// Returns whether a command on a key of this size may take all of `timeout_ms`.
@@ -114,6 +136,7 @@ impl Planner {
     }
 
     /// Fails if a key could block its sender for the node timeout, unless that is allowed and has not happened yet.
+    /// Warns of one that could do so with slower nodes.
     pub(super) fn require_movable(&mut self, from: &Address, key: &Key) -> Result<(), Obstacle> {
         if self.retries.blocking_keys.contains(&key.name) {
             let reason = "is still there after it has blocked its source, probably because of a failover; raise \
@@ -121,6 +144,7 @@ impl Planner {
             return Err(too_large(from, format!("{} {reason}", key.describe())));
         }
         if key.size <= self.key_size_limit() {
+            self.warn_of_slow_nodes(from, key);
             return Ok(());
         }
         let risk = format!(
@@ -137,10 +161,24 @@ impl Planner {
         Err(too_large(from, format!("{risk}; {remedy}")))
     }
 
+    fn warn_of_slow_nodes(&mut self, from: &Address, key: &Key) {
+        let cause = if key.size > self.third_of_size_limit() {
+            format!("{} may block it for much of the node timeout", key.describe())
+        } else if self.may_block(key.size) {
+            "large keys are allowed, so each may block it until the operation's timeout".into()
+        } else {
+            return;
+        };
+        self.warn(format!("{from}: {cause}; with a slow node, that can cause a failover"));
+    }
+
     /// `REPLACE` is never used: after a timeout, the receiver could still overwrite a newer value.
     pub(super) fn migrate(&self, route: &Route, database: u32, keys: &[Key]) -> Pipeline {
         let timeout_ms = match keys {
-            [key] if self.may_block(key.size) => self.config.timeout_ms,
+            [key] if self.may_block(key.size) => self.within_timeout(u64::MAX),
+            // It gets one attempt. The sender needs about a third of a key's time to serialize it, so even a key at the
+            // size limit leaves this much of the node timeout to the receiver.
+            [key] if self.is_large(key.size) => self.within_timeout(self.node_timeout_ms / 3 * 2),
             _ => self.migrate_timeout_ms(),
         };
         self.migrate_command(route, database, timeout_ms, &[], keys)

@@ -4,6 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use super::membership::TOO_FEW_PRIMARIES;
 use super::obstacle::Obstacle;
 use super::output::describe;
 use super::planner::Planner;
@@ -33,7 +34,10 @@ impl Planner {
             return Ok(false);
         }
         match self.refusal.clone() {
-            Some(_) if self.goal == Goal::Fix && survey.open_slots().next().is_none() => return Ok(true),
+            Some(refusal) if self.goal == Goal::Fix && !self.repairs.leave_open(survey) => {
+                self.note_problem(format!("an interrupted move cannot finish: {}", refusal.text()));
+                return Ok(true);
+            }
             Some(refusal) => return Err(refusal),
             None if self.plan.is_none() => {
                 let moves = self.choose(survey)?;
@@ -122,16 +126,37 @@ impl Planner {
             }
             plan.push(Assignment { to, slots });
         }
-        for node in survey.primaries() {
-            let given = moves.iter().filter(|one| one.from == node.id()).count();
-            if self.leaving.is_none() && given > 0 && given == settled_slots(survey, node).len() {
-                self.note_change(format!(
-                    "leave {node} without slots; by default, its shard then replicates their last receiver"
-                ));
-            }
-        }
+        self.note_emptied(survey, &moves);
         self.plan = Some(plan);
         self.report.moves.extend(moves);
+    }
+
+    /// Reports the consequences for the primaries that give away all their slots. `moves` are in the plan's order.
+    fn note_emptied(&mut self, survey: &Survey, moves: &[SlotMove]) {
+        let (mut before, mut after) = (0, 0);
+        for node in survey.primaries() {
+            let own = settled_slots(survey, node).len();
+            let given = Vec::from_iter(moves.iter().filter(|one| one.from == node.id()));
+            before += usize::from(own > 0);
+            after += usize::from(own > given.len() || moves.iter().any(|one| one.to == node.id()));
+            let last_receiver = given.last().and_then(|one| survey.node(&one.to));
+            if given.len() == own
+                && let Some(receiver) = last_receiver
+            {
+                if self.leaving.is_none() {
+                    self.note_change(format!(
+                        "leave {node} without slots; by default, its shard then replicates their last receiver"
+                    ));
+                    self.check_future_replica(node, receiver);
+                }
+                for replica in survey.replicas_of(node.id()) {
+                    self.check_future_replica(replica, receiver);
+                }
+            }
+        }
+        if after < before.min(3) {
+            self.warn(TOO_FEW_PRIMARIES.into());
+        }
     }
 
     fn choose(&mut self, survey: &Survey) -> Result<Vec<SlotMove>, Obstacle> {

@@ -97,7 +97,11 @@ pub(super) fn require_success(node: &Address, replies: &[Value]) -> Result<(), O
     };
     // The arguments of an unknown command may include the password.
     let error = error.split(", with args").next().unwrap_or_default();
-    let obstacle = Obstacle::new(node, Cause::Refused(error.into()));
+    let remedy = match error.contains("DB index is out of range") {
+        true => "; raise its cluster-databases",
+        false => "",
+    };
+    let obstacle = Obstacle::new(node, Cause::Refused([error, remedy].concat()));
     Err(match PERMANENT_ERRORS.iter().any(|part| error.contains(part)) {
         true => obstacle.waiting(Wait::Never),
         false => obstacle,

@@ -14,6 +14,7 @@ use super::migrate::Retries;
 use super::moves::Assignment;
 use super::obstacle::Obstacle;
 use super::preflight::Checked;
+use super::repair::Repairs;
 use super::status::{DEFAULT_NODE_TIMEOUT_MS, Status};
 use super::survey::Survey;
 use super::task::Task;
@@ -48,6 +49,7 @@ pub(super) struct Planner {
     /// The primary that each node last replicated. A dead primary's successor is among them.
     replicated: SortedMap<String, String>,
     pub(super) census: Option<Census>,
+    pub(super) repairs: Repairs,
     pub(super) drained: Option<Drained>,
     /// The slots that may be open.
     pub(super) opened: SlotSet,
@@ -58,6 +60,8 @@ pub(super) struct Planner {
     pub(super) is_atomic: bool,
     pub(super) inventory: Inventory,
     pub(super) checked: Vec<Checked>,
+    /// The bytes that each link's node has got since the last survey. In a dry run, those that repairs would send it.
+    pub(super) arrivals: SortedMap<u64, u64>,
     pub(super) evictions: Vec<Evictions>,
     pub(super) retries: Retries,
     /// The latest failure of a task since the last progress.
@@ -85,6 +89,7 @@ impl Planner {
             leaving: None,
             replicated: SortedMap::new(),
             census: None,
+            repairs: Repairs::default(),
             drained: None,
             opened: SlotSet::new(),
             disagreement: None,
@@ -92,6 +97,7 @@ impl Planner {
             is_atomic: false,
             inventory: Inventory::default(),
             checked: Vec::new(),
+            arrivals: SortedMap::new(),
             evictions: Vec::new(),
             retries: Retries::default(),
             last_failure: None,
@@ -107,6 +113,10 @@ impl Planner {
         }
         let unowned = self.opened.iter().filter(|slot| survey.owner(*slot).is_none());
         self.opened = unowned.chain(survey.open_slots()).collect();
+        self.repairs.is_gathering = false;
+        if !self.is_read_only() {
+            self.arrivals = SortedMap::new();
+        }
         self.observe_evictions(survey);
         survey
             .primaries()
@@ -138,6 +148,8 @@ impl Planner {
     pub(super) fn abandon_tasks(&mut self, obstacle: Obstacle) -> Obstacle {
         self.tasks.clear();
         self.checked.clear();
+        self.repairs.abandon_rehearsal();
+        self.arrivals = SortedMap::new();
         (self.census, self.drained) = (None, None);
         self.last_failure = Some(obstacle.clone());
         obstacle

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 
 use super::Cause;
 use super::connections::Pipeline;
+use super::memory::Room;
 use super::migrate::BYTES_PER_MIGRATE;
 use super::obstacle::{Obstacle, text};
 use super::planner::Planner;
@@ -45,6 +46,7 @@ impl Planner {
         self.step = "checking that the slots can move".into();
         for one in moves {
             require_replicas(one.to)?;
+            self.watch_source(one.from);
             self.avoid_atomic_risks(survey, one.from, one.to);
         }
         self.is_atomic = self.dialect(survey, first.from).is_some();
@@ -55,9 +57,9 @@ impl Planner {
         for one in moves {
             let at_most = into(one.to).map(|one| one.from.number("used_memory"));
             let at_most = at_most.fold(0, u64::saturating_add);
-            let may_not_fit = one.to.free_memory().is_some_and(|free| free < at_most);
+            let may_not_fit = Room::new(one.from, one.to).is_some_and(|room| room.may_lack(at_most));
             let size = one.from.number("used_memory");
-            let may_block = !self.is_atomic && size > self.key_size_limit();
+            let may_block = !self.is_atomic && size > self.harmless_size();
             let may_overflow = size > DEFAULT_REPLICA_BUFFER && (!self.is_atomic || has_replicas(survey, one.to));
             self.take_inventory(one.from, &one.slots, may_not_fit || may_block || may_overflow);
         }

@@ -14,8 +14,9 @@ use super::status::Status;
 use super::survey::Survey;
 use super::task::Kind;
 use super::transfer::{MAX_OPEN_SLOTS, first_batch};
+use crate::cluster::bus::SlotSet;
 use crate::cluster::planning::PlanningError;
-use crate::cluster::{ClusterNode, NodeRole, OpenWay, SLOTS};
+use crate::cluster::{Address, ClusterNode, NodeRole, OpenWay, SLOTS};
 use crate::collections::{SortedMap, SortedSet};
 
 /// How long gossip may take to correct a node's view.
@@ -30,6 +31,8 @@ enum Action {
     Assign,
     /// Completes a move. Reversing it would hide the keys that have moved.
     Finish,
+    /// Lets clients find the moved keys of a move that cannot finish.
+    Reopen,
     /// Returns stray keys to their owner.
     Gather,
     Close,
@@ -47,10 +50,47 @@ impl Repair<'_> {
         let (from, to, slots) = (self.from, self.to, describe(&self.slots));
         match self.action {
             Action::Assign => format!("assign the unowned {slots} to {to}"),
-            Action::Finish => format!("finish moving {slots} from {from} to {to}"),
+            Action::Finish => finish_text(&self.slots, from.address(), to.address()),
+            Action::Reopen => format!("reopen {slots} on {to}"),
             Action::Gather => format!("return any keys of {slots} from {from} to {to}"),
             Action::Close => format!("close {slots} on {from}"),
         }
+    }
+}
+
+fn finish_text(slots: &[u16], from: &Address, to: &Address) -> String {
+    format!("finish moving {} from {from} to {to}", describe(slots))
+}
+
+/// A move that the report calls finished, from the start of its repair on.
+#[derive(Clone, PartialEq, Eq)]
+struct Finish {
+    slots: Vec<u16>,
+    from: Address,
+    to: Address,
+    to_id: String,
+}
+
+#[derive(Clone, Default)]
+pub(super) struct Repairs {
+    /// The moves whose outcome is not known yet.
+    finishes: Vec<Finish>,
+    /// Whether the queued tasks return stray keys. Unlike a move, that cannot be undone after a refusal.
+    pub(super) is_gathering: bool,
+    /// The text and the slots of the repair that a dry run is checking.
+    rehearsal: Option<(String, Vec<u16>)>,
+    /// The slots whose repair a dry run has planned.
+    planned: SlotSet,
+}
+
+impl Repairs {
+    pub(super) fn abandon_rehearsal(&mut self) {
+        self.rehearsal = None;
+    }
+
+    /// Returns whether a slot is open, and would stay so after a dry run's plan.
+    pub(super) fn leave_open(&self, survey: &Survey) -> bool {
+        survey.open_slots().any(|slot| !self.planned.contains(slot))
     }
 }
 
@@ -76,26 +116,88 @@ impl Planner {
         if drained.is_some_and(|drained| self.claim_if_unchanged(survey, drained)) || !self.has_census(survey) {
             return Ok(false);
         }
-        let repairs = self.repairs(survey, &unowned)?;
-        if self.is_read_only() {
-            repairs.iter().for_each(|repair| self.note_change(repair.text()));
-            for WrongView { viewer, owner, slots } in health::views(survey) {
-                if self.goal == Goal::Fix {
-                    self.note_change(format!("tell {viewer} that {owner} owns {}", describe(&slots)));
-                }
-            }
-            return Ok(true);
+        if let Some((text, slots)) = self.repairs.rehearsal.take() {
+            self.plan_repair(text, &slots);
         }
+        let mut repairs = self.needed_repairs(survey, &unowned)?;
+        self.warn_of_lost_keys(survey, &repairs);
         // A primary that gives away its last slot drops the keys that it holds for others.
         let empties =
-            |repair: &&Repair<'_>| repair.action == Action::Finish && repair.slots.len() == repair.from.slots.len();
-        let next = repairs.iter().min_by_key(|repair| {
+            |repair: &Repair<'_>| repair.action == Action::Finish && repair.slots.len() == repair.from.slots.len();
+        while let Some(next) = (0..repairs.len()).min_by_key(|index| {
+            let repair = &repairs[*index];
             (
                 empties(repair),
                 empties(repair) && self.stray_slots(repair.from).next().is_some(),
             )
-        });
-        Ok(next.map(|repair| self.start(survey, repair)).is_none())
+        }) {
+            let repair = repairs.remove(next);
+            self.repairs.is_gathering = repair.action == Action::Gather;
+            match repair.action {
+                _ if !self.is_read_only() => self.start(survey, &repair),
+                Action::Finish | Action::Gather => self.rehearse(survey, &repair),
+                Action::Reopen => continue,
+                Action::Assign | Action::Close => {
+                    self.plan_repair(repair.text(), &repair.slots);
+                    continue;
+                }
+            }
+            return Ok(false);
+        }
+        if self.is_read_only() && self.goal == Goal::Fix {
+            for WrongView { viewer, owner, slots } in health::views(survey) {
+                self.note_change(format!("tell {viewer} that {owner} owns {}", describe(&slots)));
+            }
+        }
+        self.retract_unfinished(survey);
+        Ok(true)
+    }
+
+    /// Queues a dry run's checks of a repair that moves keys. It enters the plan if they pass.
+    fn rehearse(&mut self, survey: &Survey, repair: &Repair<'_>) {
+        self.watch_source(repair.from);
+        self.check_receiver(survey, repair.from, repair.to);
+        self.compare_functions(repair.from, repair.to);
+        self.check_repair(repair.from, repair.to, &repair.slots);
+        self.repairs.rehearsal = Some((repair.text(), repair.slots.clone()));
+    }
+
+    fn plan_repair(&mut self, text: String, slots: &[u16]) {
+        self.note_change(text);
+        slots.iter().for_each(|slot| _ = self.repairs.planned.insert(*slot));
+    }
+
+    /// Removes the slots that have not arrived from the report's finished moves. Call it once no repair is left.
+    fn retract_unfinished(&mut self, survey: &Survey) {
+        for Finish { slots, from, to, to_id } in core::mem::take(&mut self.repairs.finishes) {
+            let owned = self.primary_for(survey, &to_id).map_or(&[][..], |node| &node.slots);
+            let arrived = Vec::from_iter(slots.iter().copied().filter(|slot| owned.binary_search(slot).is_ok()));
+            let (changes, noted) = (&mut self.report.changes, finish_text(&slots, &from, &to));
+            if arrived.is_empty() {
+                changes.retain(|change| *change != noted);
+            } else if let Some(change) = changes.iter_mut().find(|change| **change == noted) {
+                *change = finish_text(&arrived, &from, &to);
+            }
+        }
+    }
+
+    /// Names the primaries whose keys `force` gives up in these repairs.
+    fn warn_of_lost_keys(&mut self, survey: &Survey, repairs: &[Repair<'_>]) {
+        for node in &survey.absent {
+            let had_keys = |repair: &Repair<'_>, slot: u16| match repair.action {
+                Action::Assign => survey.listed_owner(slot).is_some_and(|owner| owner.id == node.id),
+                Action::Close => repair.from.open_to(slot, OpenWay::Migrating) == Some(&node.id),
+                _ => false,
+            };
+            if self.config.force
+                && self.primary_for(survey, &node.id).is_err()
+                && repairs
+                    .iter()
+                    .any(|repair| repair.slots.iter().any(|slot| had_keys(repair, *slot)))
+            {
+                self.warn(format!("force gives up the keys on primary {}, which is down", node.id));
+            }
+        }
     }
 
     /// Fails if unowned slots may belong to a primary that is down. The others may not know its latest claims.
@@ -185,7 +287,7 @@ impl Planner {
         }
     }
 
-    fn repairs<'a>(&self, survey: &'a Survey, unowned: &[u16]) -> Result<Vec<Repair<'a>>, Obstacle> {
+    fn needed_repairs<'a>(&self, survey: &'a Survey, unowned: &[u16]) -> Result<Vec<Repair<'a>>, Obstacle> {
         let mut repairs = SortedMap::new();
         let mut add = |action, from: &'a Status, to: &'a Status, slot| {
             let repair = Repair {
@@ -225,7 +327,8 @@ impl Planner {
             .flat_map(|census| census.strays.keys())
             .map(|(slot, _)| *slot);
         for slot in survey.open_slots().chain(strays).collect::<SortedSet<u16>>() {
-            if let Some(owner) = survey.owner(slot)
+            if !self.repairs.planned.contains(slot)
+                && let Some(owner) = survey.owner(slot)
                 && let Some((action, from, to)) = self.repair_of(survey, owner, slot)?
             {
                 add(action, from, to, slot);
@@ -271,7 +374,7 @@ impl Planner {
                     (0, Some(_)) => close(target),
                     (0, None) => close(owner),
                     (_, Some(_)) => None,
-                    (_, None) => Some((Action::Finish, owner, target)),
+                    (_, None) => Some((Action::Reopen, owner, target)),
                 },
             });
         }
@@ -329,13 +432,27 @@ impl Planner {
                 // Clients find the moved keys only while both sides have the slot open.
                 self.open(from, to, slots);
                 self.prepare_receiver(survey, from, to);
-                self.drain_batch(from, to, first_batch(from, slots));
+                let batch = first_batch(from, slots);
+                self.check_repair(from, to, batch);
+                self.drain_batch(from, to, batch);
+                let finish = Finish {
+                    slots: slots.clone(),
+                    from: from.address().clone(),
+                    to: to.address().clone(),
+                    to_id: to.id().into(),
+                };
+                if !self.repairs.finishes.contains(&finish) {
+                    self.repairs.finishes.push(finish);
+                }
             }
+            Action::Reopen => self.open(from, to, slots),
             Action::Gather => {
                 self.prepare_receiver(survey, from, to);
                 for slots in slots.chunks(MAX_OPEN_SLOTS) {
                     // `MIGRATE` is redirected unless the slot is open.
                     self.set_slots(from, slots, &["IMPORTING", to.id()], Kind::Command);
+                    slots.iter().for_each(|slot| _ = self.opened.insert(*slot));
+                    self.check_repair(from, to, slots);
                     self.drain(from, to, slots);
                     self.set_slots(from, slots, &["STABLE"], Kind::Command);
                 }

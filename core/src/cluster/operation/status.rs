@@ -143,6 +143,12 @@ impl Status {
         self.map.node(self.map.find_id(id)?)
     }
 
+    /// Returns whether it tries in vain to reach a node at another address than the one at which that has answered.
+    pub(super) fn has_old_address_of(&self, node: &Self) -> bool {
+        self.view_of(node.id())
+            .is_some_and(|line| !line.myself && !line.is_reached() && line.address.as_ref() != Some(node.address()))
+    }
+
     /// Returns the other side of a slot that it is migrating or importing.
     pub(super) fn open_to(&self, slot: u16, way: OpenWay) -> Option<&str> {
         let at = self.open.binary_search_by_key(&slot, |(slot, _)| *slot).ok()?;

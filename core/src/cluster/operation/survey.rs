@@ -13,7 +13,7 @@ use crate::cluster::{Address, ClusterNode, SLOTS};
 use crate::collections::{SharedSort, SortedMap};
 use crate::hash::StateHasher;
 
-const TIMEOUT_MS: u64 = 3_000;
+const MAX_TIMEOUT_MS: u64 = 3_000;
 
 /// Runs one survey after another.
 #[derive(Clone, Default)]
@@ -26,14 +26,16 @@ pub(super) struct Surveyor {
     dialects: SortedMap<Address, Option<Servers>>,
     answers: SortedMap<Address, Status>,
     failures: SortedMap<Address, Obstacle>,
+    timeout_ms: u64,
     pub(super) started: u64,
 }
 
 impl Surveyor {
-    pub(super) fn new(seeds: Vec<Address>, named: Vec<Address>) -> Self {
+    pub(super) fn new(seeds: Vec<Address>, named: Vec<Address>, timeout_ms: u64) -> Self {
         Self {
             seeds,
             named,
+            timeout_ms: timeout_ms.min(MAX_TIMEOUT_MS),
             ..Self::default()
         }
     }
@@ -74,7 +76,7 @@ impl Surveyor {
         for (&address, hostname) in missing.iter() {
             let peer = connections.connect(address.clone(), hostname.cloned());
             let query = Status::query(self.dialects.get(address).copied().flatten());
-            connections.send(&peer, query, TIMEOUT_MS, now);
+            connections.send(&peer, query, self.timeout_ms, now);
         }
         missing.is_empty().then(|| self.finish(&members, absent))
     }
@@ -108,7 +110,7 @@ impl Surveyor {
         let ids = self
             .answers
             .iter()
-            .map(|(address, status)| (address.clone(), status.id().into()));
+            .map(|(address, status)| (address.clone(), status.id().into(), status.info("run_id").into()));
         let ids = ids.collect();
         let nodes = Vec::from_iter(members.iter().filter_map(|address| self.answers.remove(address)));
         if !nodes.is_empty() {
@@ -148,7 +150,8 @@ pub(super) struct Survey {
     pub(super) absent: Vec<ClusterNode>,
     /// The nodes that answered, and that no member knows.
     pub(super) outsiders: Vec<Status>,
-    ids: Vec<(Address, String)>,
+    /// The node ID and the run ID at each address that answered.
+    ids: Vec<(Address, String, String)>,
     failures: SortedMap<Address, Obstacle>,
     /// For each slot, the index of a node that claims it.
     owners: Vec<u16>,
@@ -207,13 +210,28 @@ impl Survey {
 
     /// Returns the node that answered at an address, whether or not it is a member.
     pub(super) fn at(&self, address: &Address) -> Result<&Status, Obstacle> {
-        let id = self.ids.iter().find(|(asked, _)| asked == address).map(|(_, id)| &**id);
+        let id = self
+            .ids
+            .iter()
+            .find(|(asked, ..)| asked == address)
+            .map(|(_, id, _)| &**id);
         let found = self
             .nodes
             .iter()
             .chain(&self.outsiders)
             .find(|node| Some(node.id()) == id);
         found.ok_or_else(|| self.failure_at(address))
+    }
+
+    /// Like [`Self::at`], but fails if another process has that node's ID, as with a copied `nodes.conf`.
+    pub(super) fn only_node_at(&self, address: &Address) -> Result<&Status, Obstacle> {
+        if let Some((_, id, run_id)) = self.ids.iter().find(|(asked, ..)| asked == address)
+            && let Some((twin, ..)) = self.ids.iter().find(|other| other.1 == *id && other.2 != *run_id)
+        {
+            let reason = format!("has the same node ID as {twin}; run CLUSTER RESET HARD on the new node");
+            return Err(Obstacle::invalid(address, reason));
+        }
+        self.at(address)
     }
 
     pub(super) fn failure_at(&self, address: &Address) -> Obstacle {

@@ -60,6 +60,7 @@ impl Planner {
     /// Queues the tasks that precede each batch of keys. During a long move, a deployment may load a function or
     /// replace a replica.
     pub(super) fn prepare_receiver(&mut self, survey: &Survey, from: &Status, to: &Status) {
+        self.watch_source(from);
         self.watch_evictions(to);
         self.check_receiver(survey, from, to);
         self.copy_functions(from, to);
