@@ -10,6 +10,7 @@ mod tls;
 use std::io::{self, IsTerminal};
 
 use quorate::cluster::operation::{self, Cause, Config, Goal, Operation, Report};
+use quorate::cluster::planning::PlanningError;
 use quorate_simulator::MILLISECOND;
 
 use crate::error::{Error, Exit};
@@ -35,8 +36,8 @@ pub(crate) fn cluster(arguments: &Cluster) -> Result<Exit, Error> {
         config.atomic = !moving.no_atomic;
         config.keys_per_migrate = moving.keys_per_migrate.unwrap_or(config.keys_per_migrate);
         config.allow_large_keys = moving.allow_large_keys;
-        config.allow_eviction = moving.allow_eviction;
     }
+    config.allow_eviction = arguments.action.moving().is_some_and(|moving| moving.allow_eviction);
     crate::with_signals(|mut signals| async move {
         if let Some(exit) = log_in(&mut config, &arguments.connection, &mut signals).await? {
             return Ok(exit);
@@ -79,21 +80,33 @@ impl Session {
     }
 
     async fn change(&mut self, consent: &Consent) -> Result<Exit, Error> {
-        let (operation, plan) = match self.run(None).await? {
-            Ok(done) => done,
-            Err(exit) => return Ok(exit),
+        let mut confirmed: Option<Report> = None;
+        // The cluster can change while the question is open, so each answer is followed by another dry run.
+        let plan = loop {
+            let (operation, plan) = match self.run(None).await? {
+                Ok(done) => done,
+                Err(exit) => return Ok(exit),
+            };
+            if let Some(confirmed) = confirmed {
+                if plan.changes.iter().all(|change| confirmed.changes.contains(change)) {
+                    break confirmed;
+                }
+                self.printer.outdated();
+            }
+            self.printer.plan(&operation, &plan);
+            if consent.dry_run || plan.changes.is_empty() {
+                self.printer.unchanged(&operation, &plan, consent.dry_run);
+                return Ok(Exit::Success);
+            }
+            if consent.yes {
+                break plan;
+            }
+            if let Some(exit) = self.ask().await? {
+                self.printer.declined();
+                return Ok(exit);
+            }
+            confirmed = Some(plan);
         };
-        self.printer.plan(&operation, &plan);
-        if consent.dry_run || plan.changes.is_empty() {
-            self.printer.unchanged(&operation, &plan, consent.dry_run);
-            return Ok(Exit::Success);
-        }
-        if !consent.yes
-            && let Some(exit) = self.ask().await?
-        {
-            self.printer.declined();
-            return Ok(exit);
-        }
         let started = std::time::Instant::now();
         Ok(match self.run(Some(&plan)).await? {
             Ok((operation, report)) => {
@@ -130,7 +143,9 @@ impl Session {
     fn exit_for(&self, error: &operation::Error, is_read_only: bool) -> Exit {
         let is_seed = error.node.as_ref().is_some_and(|node| self.config.seeds.contains(node));
         match error.cause {
-            Cause::InvalidConfig(_) | Cause::UnknownNode(_) => Exit::Unusable,
+            Cause::InvalidConfig(_) | Cause::UnknownNode(_) | Cause::Planning(PlanningError::InvalidWeight) => {
+                Exit::Unusable
+            }
             Cause::Unreachable(_) if is_read_only && is_seed && !self.driver.has_heard => Exit::Unusable,
             _ => Exit::Failure,
         }

@@ -84,6 +84,10 @@ impl Printer {
         }
     }
 
+    pub(super) fn outdated(&self) {
+        self.line("The cluster has changed since that plan.");
+    }
+
     pub(super) fn declined(&self) {
         self.line("Nothing was changed.");
         if self.is_json {
@@ -144,23 +148,30 @@ impl Printer {
     }
 
     /// Returns the advice for a problem, and the command with which it ends, if there is one.
-    fn remedy(&self, operation: &Operation, problem: &str) -> Option<(&'static str, Option<String>)> {
+    fn remedy(&self, operation: &Operation, problem: &str) -> Option<(String, Option<String>)> {
         let seeds = Vec::from_iter(self.seeds.iter().map(Address::to_string)).join(",");
         let command = |words: &[&str]| {
             let options = self.options.iter().map(String::as_str);
             shlex::try_join(["quorate", "cluster"].iter().chain(words).copied().chain(options)).ok()
         };
+        // The problem may be that of another node.
+        let start = |id: &str| {
+            let summary = operation.nodes().iter().find(|node| node.id == id);
+            match summary.and_then(|node| node.address.as_ref()) {
+                Some(address) => format!("start {address}; if it is gone for good,"),
+                None => format!("start node {id}; if it is gone for good,"),
+            }
+        };
         Some(match operation.remedy(problem)? {
-            Remedy::Fix => ("run", command(&["fix", &seeds])),
-            Remedy::RestartOrRemove { node, force: false } => (
-                "start the node; if it is gone for good, run",
-                command(&["remove-node", &seeds, node]),
-            ),
+            Remedy::Fix => ("run".into(), command(&["fix", &seeds])),
+            Remedy::RestartOrRemove { node, force: false } => {
+                (format!("{} run", start(node)), command(&["remove-node", &seeds, node]))
+            }
             Remedy::RestartOrRemove { node, force: true } => (
-                "start the node; if it is gone for good, give up its keys with",
+                format!("{} give up its keys with", start(node)),
                 command(&["remove-node", &seeds, node, "--force"]),
             ),
-            Remedy::Manual(advice) => (advice, None),
+            Remedy::Manual(advice) => ((*advice).into(), None),
             _ => return None,
         })
     }
@@ -264,12 +275,13 @@ fn table(nodes: &[&NodeSummary]) -> Vec<String> {
     let mut rows = vec![["NODE", "ROLE", "KEYS", "SERVER", "ID", "SLOTS"].map(String::from)];
     for node in nodes {
         let indent = if node.role == NodeRole::Primary { "" } else { "  " };
+        let silence = if node.has_refused { "refused" } else { "no answer" };
         let address = node.address.as_ref().map_or("no address".into(), Address::to_string);
         rows.push([
             format!("{indent}{address}"),
             role(node).into(),
             node.keys.map_or("?".into(), count),
-            node.version.clone().unwrap_or("no answer".into()),
+            node.version.clone().unwrap_or(silence.into()),
             node.id.clone(),
             if node.role == NodeRole::Primary {
                 slots_cell(&node.slots)

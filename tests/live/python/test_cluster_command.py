@@ -18,10 +18,10 @@ import pytest
 from clusters import Member
 from operations import Ledger
 from quorate import Error, blocking
-from quorate.cluster import tag_for_slot
 from quorate.resp import ReplyError
 from sentinels import eventually, free_port, redis_server
-from test_cluster_operations import MANUAL, counts, half_move
+from test_cluster_move_safety import calls, key, leave_free
+from test_cluster_operations import ATOMIC, MANUAL, counts, half_move
 
 QUORATE = os.environ.get("QUORATE_COMMAND", str(Path(sys.executable).with_name("quorate")))
 
@@ -161,6 +161,51 @@ def test_each_command_that_a_check_prints_repairs_its_problem(group):
     assert (quorate("check", source.address).stdout.endswith("\nNo problems.\n"), ledger.missing()) == (True, [])
 
 
+def test_a_remedy_names_the_node_to_start(group):
+    seed, _, dead = group.members
+    dead.kill()
+    eventually("the cluster is down", lambda: b"cluster_state:fail" in seed.tell("CLUSTER", "INFO"))
+    output = quorate("check", seed.address, code=1).stdout
+    assert f"Problem: {seed.address}: reports cluster_state:fail\n  Remedy: start {dead.address}; if it" in output
+
+
+def test_eviction_needs_its_option(group):
+    source, _, target = group.members
+    source.tell("SET", key(0), os.urandom(3_000_000))
+    leave_free(target, "allkeys-lru", 2_000_000)
+    move = ["move", source.address, "--to", target.id, "--slots", 0]
+    assert ("allow eviction" in quorate(*move, "--yes", code=1).stderr, group.owner(0)) == (True, source)
+    assert "will evict" in quorate(*move, "--dry-run", "--allow-eviction").stdout
+
+
+def test_the_options_reach_the_operation(group):
+    source, _, target = group.members
+    source.tell("SETRANGE", key(0), 60_000_000, "x")
+    move = ["move", source.address, "--to", target.id, "--slots", 0, "--no-atomic", "--dry-run"]
+    assert "allow large keys" in quorate(*move, code=1).stderr
+    assert "can cause a failover" in quorate(*move, "--allow-large-keys").stdout
+    target.stand_still()
+    assert "no answer within 2000 ms" in quorate(*move, "--timeout", "2s", code=1).stderr
+    target.kill()
+    eventually("it is down", lambda: "is down" in quorate("check", source.address, code=1).stdout)
+    plan = quorate("fix", source.address, "--force", "--dry-run", "--timeout", "10s").stdout
+    assert ("assign the unowned" in plan, f"force gives up the keys on primary {target.id}" in plan) == (True, True)
+
+
+@pytest.mark.parametrize("server", ATOMIC)
+def test_no_atomic_moves_key_by_key(group, server):
+    source, _, target = group.members
+    Ledger(group, [0]).write(3)
+    quorate("move", source.address, "--to", target.id, "--slots", 0, "--no-atomic", "--yes")
+    assert calls(target, "restore-asking") == 3
+
+
+def test_a_cluster_of_one_shard_is_created_after_a_warning(start):
+    member = start()
+    assert "cannot fail over" in quorate("create", member.address, "--yes").stdout
+    assert member.tell("SET", "key", "kept") == b"OK"
+
+
 def test_fix_plans_and_repairs_changed_addresses(group):
     for member in group.members:
         member.kill()
@@ -169,6 +214,8 @@ def test_fix_plans_and_repairs_changed_addresses(group):
         member.command += ["--port", str(member.port)]
         member.start()
     seeds = [f"127.0.0.1:{member.port}" for member in group.members]
+    assert "run fix with all nodes as seeds" in quorate("check", seeds[0], code=1).stdout
+    assert "Remedy: run quorate cluster fix" in quorate("check", *seeds, code=1).stdout
     assert "tell the other nodes the address" in quorate("fix", *seeds, "--yes").stdout
     quorate("check", seeds[0])
 
@@ -238,7 +285,69 @@ def test_a_risk_that_comes_up_after_the_plan_is_announced(group):
     pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
     with subprocess.Popen([QUORATE, "cluster", *move], text=True, **pipes) as process:
         assert process.stdout.readline() == "Plan:\n"
-        used = int(re.search(r"used_memory:(\d+)", target.tell("INFO", "memory"))[1])
-        source.tell("SET", f"{{{tag_for_slot(0)}}}", os.urandom(3_000_000))
-        target.tell("CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", used + 2_000_000)
+        source.tell("SET", key(0), os.urandom(3_000_000))
+        leave_free(target, "allkeys-lru", 2_000_000)
         assert f"Warning: {target.address}: lacks the memory" in process.communicate("yes\n")[1]
+
+
+def test_a_plan_that_grows_while_the_question_is_open_needs_another_answer(group):
+    seed, replica = group.members[0], group.start_member()
+    quorate("add-node", replica.address, seed.address, "--replica-of", group.members[2].id, "--yes")
+    command = [QUORATE, "cluster", "remove-node", str(seed.address), replica.id]
+    pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
+    with subprocess.Popen(command, text=True, **pipes) as process:
+        assert process.stderr.read(8) == "Proceed?"
+        replica.tell("CLUSTER", "FAILOVER", "TAKEOVER")
+        eventually("it is a primary", lambda: group.owner(16_000) is replica)
+        output = process.communicate("yes\nno\n")[0]
+    assert (process.returncode, "Slots to move: 5,461" in output, group.owner(16_000)) == (1, True, replica)
+
+
+def test_a_check_does_not_call_a_node_dead_that_refuses_its_login(group):
+    seed, _, other = group.members
+    other.tell("CONFIG", "SET", "requirepass", "other")
+    output = quorate("check", seed.address, code=1).stdout
+    assert ("NOAUTH" in output, "this check omits its 5461 slots" in output) == (True, True)
+    assert re.findall("no answer|no node serves|remove-node|TAKEOVER", output) == []
+
+
+def test_a_check_names_the_repair_of_a_member_that_was_reset(group):
+    seed, member = group.members[0], group.add_primary()
+    member.tell("CLUSTER", "RESET", "SOFT")
+    output = quorate("check", seed.address, code=1).stdout
+    assert ("run add-node" in output, "cluster fix" in output) == (True, False)
+
+
+def test_a_check_offers_only_the_primarys_removal_while_a_whole_shard_is_down(group):
+    seed, _, primary = group.members
+    replica = group.start_member()
+    quorate("add-node", replica.address, seed.address, "--replica-of", primary.id, "--yes")
+    replica.kill()
+    primary.kill()
+    assert set(re.findall(r"remove-node \S+ (.*)", quorate("check", seed.address, code=1).stdout)) == {f"{primary.id} --force"}
+
+
+def test_a_repeated_run_still_waits_for_a_replica_that_has_not_synchronized(start):
+    primary, replica = start(), start()
+    primary.tell("ACL", "SETUSER", "default", "-psync", "-sync")
+    create = ["create", primary.address, replica.address, "--replicas", 1, "--yes"]
+    with subprocess.Popen([QUORATE, "cluster", *map(str, create)], stdout=subprocess.DEVNULL) as process:
+        eventually("it is a replica", lambda: replica.tell("ROLE")[0] == b"slave")
+        process.kill()
+    for words in (create, ["add-node", replica.address, primary.address, "--replica-of", primary.id, "--yes"]):
+        assert "has not synchronized" in quorate(*words, "--timeout", "2s", code=1).stderr
+
+
+def test_a_node_with_a_copied_id_is_refused(group):
+    seed, copy = group.members[0], group.start_member()
+    copy.kill()
+    (copy.folder / "nodes.conf").write_text(
+        f"{seed.id} :0@0 myself,master - 0 0 0 connected\nvars currentEpoch 0 lastVoteEpoch 0\n"
+    )
+    copy.start()
+    for action in ("add-node", "create"):
+        assert f"has the same node ID as {seed.address}" in quorate(action, copy.address, seed.address, "--yes", code=1).stderr
+
+
+def test_weights_that_are_all_0_are_invalid_input(group):
+    quorate("rebalance", group.members[0].address, "--weight", *[f"{member.id}=0" for member in group.members], code=2)
