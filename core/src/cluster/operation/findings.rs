@@ -117,7 +117,7 @@ impl Planner {
         }
     }
 
-    /// Reports the members that are known to be down, the replicas that may lack keys, and the primaries that refuse writes.
+    /// Reports the members that are known to be down, replicas that may lack keys, and primaries that refuse writes.
     pub(super) fn note_outages(&mut self, survey: &Survey) {
         let leaving = self.leaving.clone();
         for node in survey.absent.iter().filter(|node| Some(&node.id) != leaving.as_ref()) {
@@ -134,7 +134,8 @@ impl Planner {
                 let remedy = Remedy::Manual(if primary.is_some_and(|primary| may_not_replicate(node, primary)) {
                     "upgrade or remove it, since its version may not read its primary's snapshot"
                 } else {
-                    "wait for its synchronization; if that fails, see its log, masterauth and client-output-buffer-limit"
+                    "wait for its synchronization; if that fails, see its log, masterauth and \
+                     client-output-buffer-limit"
                 });
                 self.note_finding(format!("{node}: is not synchronized with its primary"), remedy);
             }

@@ -210,7 +210,7 @@ impl Planner {
         Ok(aware.count() == 0)
     }
 
-    /// Warns if the primary of a replica that leaves may refuse writes without it. `INFO` lacks the number that it needs.
+    /// Warns if the primary of a replica that leaves may refuse writes without it. `INFO` lacks the minimum.
     fn warn_of_min_replicas(&mut self, survey: &Survey, id: &str) {
         // A primary that gives away its slots is a replica for a moment, which no primary has counted on.
         if self.plan.is_none()
