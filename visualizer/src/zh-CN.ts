@@ -248,7 +248,7 @@ export const raft: ReturnType<typeof raftTexts> = {
       `S${node} 拒绝 S${who} 的条目：与自己的日志接不上（${why.replace(/^term (\d+) at (\d+), has nothing/, "$2 处应为任期 $1，这里没有条目").replace(/^term (\d+) at (\d+), has term (\d+)/, "$2 处应为任期 $1，这里是任期 $3")}）`,
     drops: (node, index, terms) =>
       `S${node} 丢弃条目 ${index} 及其后的日志：${terms.replace(/term (\d+), not (\d+)/, "那里是任期 $1 的条目，领导者的却属于任期 $2")}`,
-    "gives way": (node) => `S${node} 不再领导：多数派早已保存的条目还没有写入它的磁盘`,
+    "gives way": (node) => `S${node} 不再领导：其他投票者早已保存的条目还没有写入它的磁盘`,
     "steps down": (node) => `S${node} 不再领导：得不到多数派的回应`,
     "refuses members": (node) => `S${node} 暂不接受新的成员变更：一次只能进行一项`,
   },

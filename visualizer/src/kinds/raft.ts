@@ -33,7 +33,7 @@ export const say = deferredTexts(
       rejects: (node: number, who: string, why: string) => `S${node} rejects AppendEntries from S${who}: the previous entry does not match (${why})`,
       drops: (node: number, index: string, terms: string) => `S${node} drops its log from entry ${index} on: it has ${terms.replace(", not", " there, and the leader has term")}`,
       "steps down": (node: number) => `S${node} steps down: no majority responds`,
-      "gives way": (node: number) => `S${node} steps down: its disk lacks entries that a majority has long stored`,
+      "gives way": (node: number) => `S${node} steps down: its disk lacks entries that other voters have long stored`,
       "refuses members": (node: number) => `S${node} takes no new members yet: one change at a time`,
     } as { readonly [channel: string]: (node: number, who: string, rest: string) => string },
     elect: "Trigger election timeout",
