@@ -832,7 +832,7 @@ typedef struct quorate_raft_entries {
  * - To start from a snapshot alone, fill it with quorate_raft_stored_snapshot.
  * - For a member that restarts, set each field from the persisted data.
  * - For a member that is added later, set it to all zeros. The node then waits for a snapshot that lists it as a
- *   member.
+ *   member. If the group started without a snapshot, set `conf_state` to its first voters instead.
  */
 typedef struct quorate_raft_stored {
     /**
@@ -944,7 +944,8 @@ typedef struct quorate_raft_message {
      */
     uint64_t term;
     /**
-     * The term of the entry at `index`; in a rejected append, that of the entry at `reject_hint`.
+     * The term of the entry at `index`; in a rejected append, that of the entry at `reject_hint`. In a forwarded
+     * proposal or read, the first term of the sender's group if that has an ID.
      */
     uint64_t log_term;
     /**
@@ -972,7 +973,8 @@ typedef struct quorate_raft_message {
      */
     const struct quorate_raft_snapshot *snapshot;
     /**
-     * In a rejected append, the highest index at which the sender's log may match the leader's.
+     * In a rejected append, the highest index at which the sender's log may match the leader's. In an append,
+     * `index` if the recipient has both acknowledged and rejected that index.
      */
     uint64_t reject_hint;
     /**

@@ -1929,6 +1929,10 @@ class Node:
 
         Call this for each membership change among the entries to apply. Raises `MembershipError` if it is
         invalid.
+
+        To decline a change, leave out this call or pass a change of node 0, on every member. The empty change
+        with which the leader itself leaves a joint configuration cannot be declined: reporting it as applied
+        without this call raises `ConfChangeSkipped`.
         """
     def assign_commit_groups(self, /, groups: Mapping[int, SupportsIndex]) -> None:
         """
@@ -2067,6 +2071,10 @@ class Node:
     def request_snapshot(self, /) -> None:
         """
         Requests a snapshot from the leader, for when this node's own state is unusable. A raft-rs extension.
+
+        The node takes no further entries until the snapshot arrives or it restarts, and repeats the request to each
+        later leader. An etcd leader never answers. If a leader still sends entries after 20 election timeouts, `step`
+        raises `SnapshotOverdue`.
 
         Raises `ProposalDropped` on the leader, while no leader is known, or while a snapshot is being installed.
         """
@@ -2393,6 +2401,10 @@ class ReadyNode:
 
         Call this for each membership change among the entries to apply. Raises `MembershipError` if it is
         invalid.
+
+        To decline a change, leave out this call or pass a change of node 0, on every member. The empty change
+        with which the leader itself leaves a joint configuration cannot be declined: reporting it as applied
+        without this call raises `ConfChangeSkipped`.
         """
     def campaign(self, /) -> None:
         """
