@@ -23,6 +23,8 @@ enum Reaction {
     Serve,
     Ignore,
     Respond(u16, &'static str),
+    /// Ends a gRPC call with this status and message.
+    Trailers(&'static str, &'static str),
     Fail(HttpFailure),
     /// Applies the request, and breaks the connection.
     LoseResponse,
@@ -108,6 +110,7 @@ impl Rig {
             }
             Reaction::Ignore => return drop(self.open.insert(stream, request)),
             Reaction::Fail(failure) => return self.http.failed(stream, failure, "broken", now),
+            Reaction::Trailers(status, message) => return self.http.trailers(stream, status, message, now),
             Reaction::Respond(status, body) => (status, body.into()),
             Reaction::LoseResponse => {
                 self.store.serve(&request.path, &request.body, now);

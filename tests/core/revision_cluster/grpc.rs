@@ -8,9 +8,10 @@ use quorate::revision::gateway::grpc::{Frame, FrameDecoder};
 use quorate::revision::gateway::{self, Gateway, HttpClient, HttpFailure, HttpRequest};
 use quorate::revision::{self, Namespace, PutRequest, Request, Store};
 
-use super::{PUT, Reaction, Rig, put};
+use super::{PUT, Reaction, Rig, get, put, tracker, with_login};
 
 const RANGE: &str = "/etcdserverpb.KV/Range";
+const GRPC_PUT: &str = "/etcdserverpb.KV/Put";
 const WATCH: &str = "/etcdserverpb.Watch/Watch";
 const KEEP_ALIVE: &str = "/etcdserverpb.Lease/LeaseKeepAlive";
 const PROGRESS_REQUEST: &[u8] = b"\0\0\0\0\x02\x1a\0";
@@ -19,8 +20,18 @@ fn has_logged(http: &mut HttpClient, text: &str) -> bool {
     matches!(http.client_mut().take_log(), Some(Log::Info(line)) if line.contains(text))
 }
 
-fn automatic() -> HttpClient {
-    HttpClient::new(ClusterClient::with_pools(Config::new(["a"]), Protocol::Auto).unwrap())
+fn automatic(change: impl FnOnce(&mut Config)) -> HttpClient {
+    let mut config = Config::new(["a"]);
+    change(&mut config);
+    HttpClient::new(ClusterClient::with_pools(config, Protocol::Auto).unwrap())
+}
+
+/// Returns a client with default settings, whose gRPC requests get this reaction.
+fn without_grpc(reaction: Reaction) -> Rig {
+    Rig {
+        http: automatic(|_| {}),
+        ..Rig::new(move |it| if it.is_grpc { reaction } else { Reaction::Delay(10) })
+    }
 }
 
 #[test]
@@ -29,9 +40,9 @@ fn an_endpoint_without_grpc_gets_json_and_that_is_logged() {
     for refusal in refusals
         .into_iter()
         .chain([Reaction::Respond(404, ""), Reaction::Ignore])
+        .chain(["7", "12", "14"].map(|status| Reaction::Trailers(status, "refused by the proxy")))
     {
-        let mut rig = Rig::new(move |it| if it.is_grpc { refusal } else { Reaction::Delay(10) });
-        rig.http = automatic();
+        let mut rig = without_grpc(refusal);
         let ids = [rig.submit(put()), rig.submit(put())];
         rig.run(5_000);
         assert!(rig.sent[0].is_grpc && ids.iter().all(|id| rig.results[id].is_ok()));
@@ -39,8 +50,87 @@ fn an_endpoint_without_grpc_gets_json_and_that_is_logged() {
         rig.sent.clear();
         rig.run(60_000);
         assert!(rig.call(put()).0.is_ok());
-        assert!(rig.sent.iter().all(|it| !it.is_grpc) && rig.count(PUT) == 1);
+        assert!(rig.sent.iter().all(|it| !it.is_grpc || it.path == RANGE) && rig.count(PUT) == 1);
         assert_eq!(rig.http.client_mut().take_log(), None);
+    }
+}
+
+#[test]
+fn a_proxy_without_a_gateway_rejects_a_call_only_by_a_final_status() {
+    for (status, code) in [("7", "connection_rejected"), ("14", "unreachable")] {
+        let mut rig = Rig::new(move |request| match request.is_grpc {
+            true => Reaction::Trailers(status, "refused by the proxy"),
+            false => Reaction::Respond(404, ""),
+        });
+        rig.http = automatic(|_| {});
+        let error = rig.call(put()).0.unwrap_err();
+        assert!(
+            error.code() == code && error.to_string().contains("by the proxy"),
+            "{error}"
+        );
+    }
+}
+
+#[test]
+fn the_first_call_succeeds_with_any_timeout_where_grpc_is_ignored() {
+    for timeout_ms in [100, 500, 1_000, 2_000, 4_000, 10_000] {
+        for endpoints in [1, 3] {
+            let mut rig = without_grpc(Reaction::Ignore);
+            rig.http = automatic(|config| {
+                config.timeout_ms = timeout_ms;
+                config.endpoints = vec!["a".into(); endpoints];
+            });
+            let (result, elapsed_ms) = rig.call(put());
+            assert!(result.is_ok() && elapsed_ms <= 300, "{result:?} after {elapsed_ms}");
+            assert_eq!(rig.http.client().next_tick_ms(), None, "a timer keeps Node running");
+            rig.http.client_mut().close(rig.now);
+            rig.settle();
+            assert!(rig.open.is_empty());
+        }
+    }
+}
+
+#[test]
+fn callers_that_give_up_early_reach_the_gateway_where_grpc_is_ignored() {
+    let mut rig = without_grpc(Reaction::Ignore);
+    let results = [(); 3].map(|()| {
+        let id = rig.submit(put());
+        rig.run(50);
+        rig.http.client_mut().cancel(id, rig.now);
+        rig.settle();
+        rig.results[&id].is_ok()
+    });
+    assert_eq!(results, [false, true, true]);
+}
+
+#[test]
+fn first_writes_over_the_gateway_use_checked_connections() {
+    let mut rig = without_grpc(Reaction::Ignore);
+    let ids = [rig.submit(put()), rig.submit(put())];
+    rig.run(300);
+    assert!(ids.iter().all(|id| rig.results.get(id).is_some_and(Result::is_ok)));
+    let mut paths = BTreeMap::<_, Vec<_>>::new();
+    for request in rig.sent.iter().filter(|it| !it.is_grpc) {
+        let connection = (request.pool, request.generation);
+        paths.entry(connection).or_default().push(&*request.path);
+    }
+    assert_eq!(Vec::from_iter(paths.into_values()), [["/v3/kv/range", PUT]; 2]);
+}
+
+#[test]
+fn checks_of_grpc_back_off_and_disturb_neither_a_json_watch_nor_the_login() {
+    for refusal in [Reaction::Fail(HttpFailure::Lost), Reaction::Ignore] {
+        let mut rig = without_grpc(refusal);
+        rig.http = automatic(with_login);
+        let watch = rig.start(tracker());
+        rig.run(2_500);
+        assert!(rig.http.client().is_live(watch, rig.now));
+        rig.run(100_000);
+        assert_eq!((rig.count("/v3/watch"), rig.count(super::LOGIN)), (1, 1));
+        rig.sent.clear();
+        rig.run(300_000);
+        assert!((6..=10).contains(&rig.count(RANGE)), "{}", rig.count(RANGE));
+        assert!(rig.sent.iter().all(|it| it.is_urgent || it.path == "/v3/kv/range"));
     }
 }
 
@@ -53,10 +143,23 @@ enum Server {
     Proxy,
     /// It closes each HTTP/2 connection, and has a gateway.
     OnlyJson,
+    /// It takes so many milliseconds to establish an HTTP/2 connection.
+    Slow(u64),
     /// It takes no keep-alive from the streams that are open now.
     Stuck(u64),
     /// It takes 400 ms for each keep-alive, as `etcd grpc-proxy` may.
     Late,
+}
+
+/// Returns the answer to a progress request. The revision must be below 128.
+fn progress(revision: u8) -> Vec<u8> {
+    let no_watch = b"\x10\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01";
+    [&b"\0\0\0\0\x0f\x0a\x02\x18"[..], &[revision], no_watch].concat()
+}
+
+fn token_of(request: &HttpRequest) -> Option<char> {
+    let (_, token) = request.headers.iter().find(|(name, _)| *name == "token")?;
+    token.chars().next()
 }
 
 /// A client with open streams on an in-memory server.
@@ -71,11 +174,24 @@ struct Streams {
     /// The call whose messages are dropped.
     dead: Option<u32>,
     opened: Vec<HttpRequest>,
+    /// The time at which each HTTP/2 connection is established, and the requests that wait for theirs.
+    connected_at: BTreeMap<(u32, u32), u64>,
+    waiting: BTreeMap<(u64, u64), HttpRequest>,
+    /// The status and the body of all the gateway's responses, if it is broken.
+    gateway_error: Option<(u16, &'static str)>,
+    /// The only auth token that new requests may have.
+    token: char,
+    /// The bytes that the server has sent to watches.
+    watched_bytes: usize,
 }
 
 impl Streams {
     fn new(server: Server) -> Self {
-        let mut http = automatic();
+        Self::with(|_| {}, server)
+    }
+
+    fn with(change: impl FnOnce(&mut Config), server: Server) -> Self {
+        let mut http = automatic(change);
         http.keep_streams_open();
         Self {
             http,
@@ -86,6 +202,11 @@ impl Streams {
             may_create: true,
             dead: None,
             opened: Vec::new(),
+            connected_at: BTreeMap::new(),
+            waiting: BTreeMap::new(),
+            gateway_error: None,
+            token: 'a',
+            watched_bytes: 0,
         }
     }
 
@@ -102,14 +223,16 @@ impl Streams {
 
     fn write(&mut self, link: u32, mut bytes: &[u8]) {
         let request = self.calls[&link].0.clone();
-        while let Some(length) = bytes.get(4) {
-            let mut message = bytes.split_off(..5 + usize::from(*length)).unwrap().to_vec();
+        while let Some(&[_, length @ ..]) = bytes.first_chunk::<5>() {
+            let mut message = bytes
+                .split_off(..5 + u32::from_be_bytes(length) as usize)
+                .unwrap()
+                .to_vec();
             match self.server {
                 _ if self.dead == Some(link) => continue,
                 Server::Stuck(until) if request.path == KEEP_ALIVE && request.stream <= until => continue,
                 Server::Old if message == PROGRESS_REQUEST => {
-                    let ahead = b"\0\0\0\0\x0f\x0a\x02\x18\x7f\x10\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01";
-                    self.http.received(request.stream, 200, ahead, self.now);
+                    self.http.received(request.stream, 200, &progress(127), self.now);
                     continue;
                 }
                 Server::Proxy if request.path == WATCH && message[5] == 0x0a => {
@@ -131,11 +254,30 @@ impl Streams {
         self.opened.push(request.clone());
         if !request.is_grpc {
             let served = Store::new(revision::Config::default()).serve(&request.path, &request.body, 0);
-            self.http
-                .received(request.stream, 200, served.body.as_bytes(), self.now);
-            return self.http.ended(request.stream, 200, self.now);
-        } else if self.server == Server::OnlyJson {
-            return self.http.failed(request.stream, HttpFailure::Lost, "closed", self.now);
+            let (status, body) = self.gateway_error.unwrap_or((200, &served.body));
+            self.http.received(request.stream, status, body.as_bytes(), self.now);
+            return self.http.ended(request.stream, status, self.now);
+        }
+        if let Server::Slow(handshake_ms) = self.server {
+            let connection = self.connected_at.entry((request.pool, request.generation));
+            let at = *connection.or_insert(self.now + handshake_ms);
+            if at > self.now {
+                return drop(self.waiting.insert((at, request.stream), request));
+            }
+        }
+        self.serve(&request);
+    }
+
+    fn serve(&mut self, request: &HttpRequest) {
+        let (stream, now) = (request.stream, self.now);
+        if self.server == Server::OnlyJson {
+            return self.http.failed(stream, HttpFailure::Lost, "closed", now);
+        } else if token_of(request).is_some_and(|token| token != self.token) {
+            return self.http.trailers(stream, "16", "etcdserver: invalid auth token", now);
+        } else if request.path.ends_with("/Authenticate") {
+            let response = format!("\0\0\0\0\x03\x12\x01{}", self.token);
+            self.http.received(stream, 200, response.as_bytes(), now);
+            return self.http.trailers(stream, "0", "", now);
         }
         let link = self.gateway.accept();
         self.calls.insert(link, (request.clone(), FrameDecoder::default()));
@@ -151,6 +293,7 @@ impl Streams {
             return;
         };
         self.may_create |= request.path == WATCH;
+        self.watched_bytes += if request.path == WATCH { bytes.len() } else { 0 };
         frames.feed(bytes);
         while let Some(frame) = frames.poll() {
             match frame {
@@ -159,16 +302,27 @@ impl Streams {
                     self.http.trailers(request.stream, &code.to_string(), message, self.now);
                     return drop(self.calls.remove(&link));
                 }
+                Frame::Flush => {
+                    let mut flushed = Vec::new();
+                    Frame::Flush.encode(&mut flushed);
+                    self.gateway.received(link, &flushed, self.now);
+                }
                 other => panic!("{other:?}"),
             }
         }
     }
 
     fn abort(&mut self, stream: u64) {
+        self.waiting.retain(|_, request| request.stream != stream);
         if let Some(link) = self.link(stream) {
             self.calls.remove(&link);
             self.gateway.closed(link, self.now);
         }
+    }
+
+    fn next_tick_ms(&self) -> Option<u64> {
+        let connected_at = self.waiting.keys().next().map(|(at, _)| *at);
+        connected_at.into_iter().chain(self.http.client().next_tick_ms()).min()
     }
 
     fn run(&mut self, milliseconds: u64) {
@@ -180,11 +334,15 @@ impl Streams {
                 Some(Output::Abort { stream }) => self.abort(stream),
                 Some(Output::Done { result, .. }) => drop(result.unwrap()),
                 Some(_) => {}
-                None => match (self.gateway.poll(), self.http.client().next_tick_ms()) {
+                None => match (self.gateway.poll(), self.next_tick_ms()) {
                     (Some(gateway::Output::Send { link, bytes }), _) => self.deliver(link, &bytes),
                     (Some(_), _) => {}
                     (None, Some(at)) if at <= end => {
                         self.now = self.now.max(at);
+                        if let Some(first) = self.waiting.first_entry().filter(|it| it.key().0 <= at) {
+                            let request = first.remove();
+                            self.serve(&request);
+                        }
                         self.gateway.tick(self.now);
                         self.http.client_mut().tick(self.now);
                     }
@@ -216,8 +374,13 @@ impl Streams {
     }
 
     fn put(&mut self, key: &str) {
+        self.put_value(key, Vec::new());
+    }
+
+    fn put_value(&mut self, key: &str, value: Vec<u8>) {
         let put = Request::Put(PutRequest {
             key: key.into(),
+            value,
             ..PutRequest::default()
         });
         self.http.client_mut().call(put, &Namespace::default(), self.now);
@@ -232,6 +395,13 @@ impl Streams {
             _ => Vec::new(),
         });
         changes.map(|it| String::from_utf8_lossy(&it.kv.key).into()).collect()
+    }
+
+    fn revision(&self, watch: u64) -> i64 {
+        match self.http.client().recipe(watch).unwrap() {
+            revision::client::Client::WatchTracker(tracker) => tracker.revision(),
+            _ => unreachable!(),
+        }
     }
 
     fn count(&self, path: &str) -> usize {
@@ -278,17 +448,70 @@ fn a_quiet_watch_reads_nothing_and_advances_only_by_ordered_notifications() {
             rig.opened.iter().all(|it| it.path != RANGE || it.is_urgent),
             "{server:?}"
         );
-        let revision::client::Client::WatchTracker(tracker) = rig.http.client().recipe(watch).unwrap() else {
-            unreachable!()
-        };
         assert_eq!(
-            (tracker.revision(), rig.count(WATCH)),
+            (rig.revision(watch), rig.count(WATCH)),
             (revision, streams),
             "{server:?}"
         );
         rig.put("quiet");
         assert_eq!((rig.changes(watch), rig.calls.len()), (vec!["quiet".into()], 1));
     }
+}
+
+#[test]
+fn a_notification_does_not_advance_a_watch_whose_creation_has_overtaken_it() {
+    let mut rig = Streams::new(Server::Current);
+    rig.watch("quiet");
+    rig.run(10_000);
+    let (link, (request, _)) = rig.calls.first_key_value().unwrap();
+    let stream = request.stream;
+    rig.dead = Some(*link);
+    let watch = rig.watch("k");
+    rig.run(0);
+    // It is created at revision 4, and has yet to get the events since its listing.
+    let created = b"\0\0\0\0\x08\x0a\x02\x18\x04\x10\x7f\x18\x01";
+    rig.http.received(stream, 200, created, rig.now);
+    for (notified, revision) in [(4, 1), (5, 5)] {
+        rig.http.received(stream, 200, &progress(notified), rig.now);
+        assert_eq!(rig.revision(watch), revision);
+    }
+}
+
+#[test]
+fn a_slow_reader_s_watch_is_cancelled_while_another_on_its_stream_goes_on() {
+    let mut rig = Streams::new(Server::Current);
+    let (slow, other) = (rig.watch("large"), rig.watch("small"));
+    rig.run(0);
+    for _ in 0..16 {
+        rig.put_value("large", vec![0; 1 << 20]);
+    }
+    rig.watched_bytes = 0;
+    rig.put_value("large", vec![0; 1 << 20]);
+    assert!(rig.watched_bytes < 1 << 20, "the server still has the paused watch");
+    assert!(rig.http.client().is_live(other, rig.now));
+    rig.put("small");
+    assert_eq!(rig.changes(other), ["small"]);
+    assert_eq!(rig.changes(slow).len(), 16);
+    rig.run(1_000);
+    assert_eq!(rig.changes(slow).len(), 1);
+}
+
+#[test]
+fn watches_and_keep_alives_join_no_stream_of_an_earlier_login() {
+    let mut rig = Streams::with(with_login, Server::Current);
+    rig.watch("a");
+    rig.session();
+    rig.run(5_000);
+    rig.token = 'b';
+    rig.put("k");
+    rig.opened.clear();
+    rig.watch("b");
+    rig.run(0);
+    assert_eq!(rig.count(WATCH), 1);
+    rig.run(5_000);
+    assert_eq!(rig.count(KEEP_ALIVE), 1);
+    let mut streams = rig.opened.iter().filter(|it| it.stays_open);
+    assert!(streams.any(|it| it.path == WATCH && token_of(it) == Some('b')));
 }
 
 #[test]
@@ -335,16 +558,92 @@ fn the_protocol_is_chosen_again_after_the_endpoint_has_changed() {
     rig.put("k");
     rig.run(2_000);
     assert!(rig.count(PUT) == 1 && has_logged(&mut rig.http, "JSON"));
+    // The next regular check of gRPC is now many seconds away.
+    for _ in 0..40 {
+        rig.put("k");
+    }
     rig.server = Server::Current;
-    rig.http
-        .client_mut()
-        .call(super::get(false), &Namespace::default(), rig.now);
+    rig.http.client_mut().call(get(false), &Namespace::default(), rig.now);
     let Some(Output::Send(read)) = rig.http.poll() else {
         unreachable!()
     };
     rig.http.failed(read.stream, HttpFailure::Lost, "closed", rig.now);
+    rig.run(100);
     rig.put("k");
-    assert!(rig.count(PUT) == 1 && has_logged(&mut rig.http, "gRPC again"));
+    assert!(rig.count(PUT) == 41 && has_logged(&mut rig.http, "gRPC again"));
+}
+
+#[test]
+fn grpc_is_tried_again_after_transient_failures() {
+    for (failing_s, delay_s) in [(1, 2), (200, 33)] {
+        let mut rig = Streams::new(Server::OnlyJson);
+        (0..failing_s).for_each(|_| rig.put("k"));
+        assert_eq!(rig.count(PUT), failing_s);
+        rig.server = Server::Current;
+        (0..delay_s).for_each(|_| rig.put("k"));
+        assert!(rig.count(GRPC_PUT) > 0 && has_logged(&mut rig.http, "gRPC again"));
+    }
+}
+
+#[test]
+fn a_slow_handshake_ends_on_grpc_although_each_call_is_over_sooner() {
+    for handshake_ms in [400, 1_500, 2_400, 5_000] {
+        let mut rig = Streams::new(Server::Slow(handshake_ms));
+        rig.put("k");
+        assert_eq!(rig.count(PUT), 1);
+        (0..20).for_each(|_| rig.put("k"));
+        rig.opened.clear();
+        (0..5).for_each(|_| rig.put("k"));
+        assert_eq!(rig.count(GRPC_PUT), 5, "{handshake_ms}");
+    }
+}
+
+#[test]
+fn watches_take_no_json_connections_after_one_slow_or_failed_check() {
+    for server in [Server::Slow(1_500), Server::OnlyJson] {
+        let mut rig = Streams::new(server);
+        let watch = rig.watch("k");
+        let check = std::iter::from_fn(|| rig.http.poll()).find_map(|output| match output {
+            Output::Send(request) => Some(request),
+            _ => None,
+        });
+        rig.open(check.unwrap());
+        rig.server = Server::Slow(1_500);
+        rig.run(2_000);
+        assert!(rig.http.client().is_live(watch, rig.now));
+        assert_eq!((rig.count("/v3/watch"), rig.count(WATCH)), (0, 1), "{server:?}");
+    }
+}
+
+#[test]
+fn a_broken_gateway_is_not_blamed_on_a_member_with_slow_grpc() {
+    for error in [
+        (503, r#"{"code":14,"message":"connection closed"}"#),
+        (400, r#"{"code":3,"message":"unknown field"}"#),
+        (400, "CommonName of client sending a request against gateway"),
+        (404, "404 page not found"),
+    ] {
+        for handshake_ms in [1_500, 3_000] {
+            let mut rig = Streams::new(Server::Slow(handshake_ms));
+            rig.gateway_error = Some(error);
+            rig.put("k");
+            rig.run(5_000);
+            assert_eq!((rig.count(GRPC_PUT), rig.http.client_mut().take_log()), (1, None));
+        }
+    }
+}
+
+#[test]
+fn a_few_failed_checks_do_not_lead_to_the_gateway_once_grpc_has_worked() {
+    let mut rig = Streams::new(Server::Current);
+    rig.put("k");
+    rig.run(2_000);
+    rig.server = Server::OnlyJson;
+    rig.http.client_mut().call(put(), &Namespace::default(), rig.now);
+    rig.run(100);
+    rig.server = Server::Slow(1_000);
+    rig.run(2_000);
+    assert!(rig.count(GRPC_PUT) == 2 && rig.opened.iter().all(|request| request.is_grpc));
 }
 
 #[test]

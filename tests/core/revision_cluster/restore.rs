@@ -1,6 +1,6 @@
 //! The cluster goes back to a backup.
 
-use quorate::revision::client::Output as Event;
+use quorate::revision::client::{Output as Event, SnowflakeConfig, Worker};
 
 use super::{HttpRequest, LOGIN, PUT, Reaction, Rig, get, lock, put, tracker, with_login};
 
@@ -76,6 +76,19 @@ fn an_earlier_revision_ends_a_lock_and_lists_a_watch_again() {
     let next = rig.start(lock());
     rig.run(30_000);
     assert!(rig.http.client().is_held(next, rig.now));
+}
+
+#[test]
+fn an_earlier_revision_takes_a_worker_s_number() {
+    let mut rig = Rig::new(|_| Reaction::Serve);
+    let backup = rig.store.clone();
+    let mut worker = Worker::new(b"ids", 10, SnowflakeConfig::default()).unwrap();
+    worker.claim(1_800_000_000_000, 0);
+    let worker = rig.start(worker);
+    assert!(rig.http.client().is_held(worker, rig.now));
+    rig.store = backup;
+    rig.call(get(false)).0.unwrap();
+    assert_eq!(rig.events(worker).unwrap_err().code(), "session_expired");
 }
 
 #[test]

@@ -4,6 +4,7 @@ import asyncio
 import socket
 import subprocess
 import sys
+import threading
 import time
 from contextlib import closing, suppress
 
@@ -48,6 +49,22 @@ def test_a_port_with_one_protocol_needs_no_setting(relay, refused):
     asyncio.run(watch_keys(relay.url, 3))
 
 
+def test_a_port_that_ignores_grpc_serves_calls_with_a_short_timeout(relay):
+    async def main():
+        async with asyncio.timeout(60), Etcd(relay.url, timeout=1) as etcd:
+            # On a busy machine, any one call may be late.
+            while True:
+                with suppress(RevisionError):
+                    return await etcd.get("missing")
+
+    ended = threading.Event()
+    relay.cut(lambda first: first.startswith(b"PRI") and ended.wait())
+    try:
+        assert asyncio.run(main()) is None
+    finally:
+        ended.set()
+
+
 @pytest.mark.parametrize("protocol", ["auto", "json"])
 def test_no_write_is_the_first_request_of_its_connection(relay, protocol):
     async def write():
@@ -70,7 +87,9 @@ def test_watches_share_one_connection_beyond_the_servers_limit_of_streams(relay)
     opened = []
     relay.cut(opened.append)
     asyncio.run(watch_keys(relay.url, 1_000))
-    assert len(opened) <= 3  # A slow first check opens two more.
+    # A slow first check opens two more, and lets the first reads take the gateway.
+    assert sum(first.startswith(b"PRI") for first in opened) <= 3
+    assert not any(b"/v3/watch" in first for first in opened)
 
 
 def test_json_watches_that_run_out_of_files_fail(server):

@@ -34,3 +34,6 @@ pub use profile::Profile;
 pub use range::prefix_end;
 pub use request::{Request, Response};
 pub use stream::{Ask, Reply, StreamId};
+
+/// The body with which Go's server answers a path that has no handler, as etcd does while its gateway is off.
+pub(super) const NO_HANDLER: &str = "404 page not found";

@@ -231,11 +231,13 @@ impl ClusterClient {
 
     /// Returns the time in milliseconds at which [`tick`](Self::tick) is next due, or `None` if no timer is pending.
     pub fn next_tick_ms(&self) -> Option<u64> {
-        let timers = [
-            self.calls.next_tick_ms(),
-            self.recipes.next_tick_ms(),
-            self.members.next_tick_ms(),
-        ];
+        // A timer for an idle client's probe would keep a Node program from ending.
+        let probes = if self.calls.is_empty() {
+            None
+        } else {
+            self.members.next_tick_ms()
+        };
+        let timers = [self.calls.next_tick_ms(), self.recipes.next_tick_ms(), probes];
         timers.into_iter().flatten().min()
     }
 

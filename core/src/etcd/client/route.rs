@@ -2,18 +2,12 @@
 //!
 //! An endpoint may be a balancer or a name with several addresses, so that a new connection reaches another member.
 //! Over gRPC, a route's checks, calls and watches share one connection, and so a check vouches for all of them.
-//!
-//! No single failure shows that an endpoint lacks gRPC: an HTTP/1 proxy may close the connection or stay silent, just
-//! as a balancer does whose member has failed. So the protocols take turns, and the gateway is used only if gRPC fails
-//! both before and after an answer of the gateway.
 
 use super::message::{Attempt, Message, Secret};
 use crate::etcd::api::StreamId;
 
 /// The shortest life of a route's connections in milliseconds. An election would otherwise cause a flood of handshakes.
 const MIN_LIFE_MS: u64 = 1_000;
-/// The failed checks in a row after which the gateway is tried at an endpoint that has spoken gRPC.
-const GRPC_FAILURES: u8 = 8;
 
 /// How a client talks to its members.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -39,10 +33,8 @@ pub(super) struct Route {
     pub(super) generation: u32,
     renewable_at: u64,
     pub(super) is_grpc: bool,
-    /// Whether the gateway has answered since the endpoint last spoke gRPC or refused a connection.
-    pub(super) has_gateway: bool,
     /// The number of further checks over gRPC that may fail before the gateway is tried.
-    grpc_credit: u8,
+    pub(super) grpc_credit: u8,
     is_only_endpoint: bool,
 }
 
@@ -59,12 +51,18 @@ impl Route {
         }
     }
 
-    /// Gives up the connections, unless they are new. The next ones start with gRPC again. Returns whether it did.
+    /// Returns the route to the same endpoint's gateway, whose index is higher by `offset`.
+    pub(super) fn into_fallback(mut self, offset: usize) -> Self {
+        self.index += offset as u32;
+        self.is_grpc = false;
+        self
+    }
+
+    /// Gives up the connections, unless they are new. Returns whether it did.
     pub(super) fn renew(&mut self, generation: u32, now: u64) -> bool {
         let is_due = self.protocol.is_some() && now >= self.renewable_at;
         if is_due {
             self.generation = generation;
-            self.is_grpc |= self.is_automatic();
             self.renewable_at = now.saturating_add(MIN_LIFE_MS);
         }
         is_due
@@ -72,24 +70,6 @@ impl Route {
 
     pub(super) fn is_automatic(&self) -> bool {
         self.protocol == Some(Protocol::Auto)
-    }
-
-    pub(super) fn grpc_answered(&mut self) {
-        self.grpc_credit = GRPC_FAILURES;
-        self.has_gateway = false;
-    }
-
-    /// Returns whether the gateway may be used. After its first answer, gRPC gets another check.
-    pub(super) fn gateway_answered(&mut self) -> bool {
-        self.is_grpc = self.is_automatic() && !self.has_gateway;
-        self.has_gateway = true;
-        !self.is_grpc
-    }
-
-    /// Records a check that etcd has not answered. Returns whether the next one goes to the gateway instead.
-    pub(super) fn gives_up_grpc(&mut self) -> bool {
-        self.grpc_credit = self.grpc_credit.saturating_sub(u8::from(self.is_grpc));
-        self.is_automatic() && self.is_grpc && self.grpc_credit == 0
     }
 
     /// Returns the likely mistake if connections end before etcd has ever answered.

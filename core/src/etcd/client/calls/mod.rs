@@ -361,7 +361,7 @@ impl ClusterClient {
     fn next_waiting_call(&self) -> Option<(Priority, OperationId)> {
         let first = *self.calls.waiting.first()?;
         let route = self.members.route(self.members.current);
-        let holds_watches = route.is_grpc && self.calls.opening >= MAX_OPENING_WATCHES;
+        let holds_watches = (route.is_grpc && self.calls.opening >= MAX_OPENING_WATCHES) || self.members.awaits_grpc();
         match first.0 == Priority::Watch && holds_watches && self.members.confirmed_at().is_some() {
             true => self.calls.waiting.range((Priority::Limited, 0)..).next().copied(),
             false => Some(first),

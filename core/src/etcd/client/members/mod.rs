@@ -6,17 +6,19 @@
 //!
 //! A member here is whatever a [`Route`] leads to. Several routes may share an endpoint.
 
+mod fallback;
 mod results;
 
 use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use super::machine::{ClusterClient, Stream};
+use super::machine::{ClusterClient, Phase, Stream};
 use super::message::{Incoming, Message};
 use super::route::{Protocol, Route};
 use crate::etcd::api;
 use crate::etcd::api::{ErrorClass, RangeRequest, Request, StreamId};
+use fallback::Recheck;
 
 /// The head start in milliseconds that each probe of a search gets before the next member is probed too.
 const HEAD_START_MS: u64 = 250;
@@ -30,8 +32,9 @@ pub(super) const NO_RESPONSE: &str = "no response";
 
 #[derive(Clone, Debug)]
 pub(super) struct Members {
-    /// One for each endpoint of the settings, in their order.
+    /// `count` members, which repeat the endpoints in their order. With [`Protocol::Auto`], their fallbacks follow.
     all: Vec<Member>,
+    count: usize,
     /// The index in `all` of the member that gets the calls.
     pub(super) current: usize,
     /// The time at which the current member last showed that it has a quorum; `None` if it has failed since.
@@ -51,6 +54,7 @@ pub(super) struct Members {
     has_spoken_grpc: bool,
     /// The endpoint in use, if it was found not to speak gRPC.
     fallback: Option<u32>,
+    recheck: Recheck,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -59,19 +63,15 @@ struct Member {
     /// The stream and the deadline of the probe in flight.
     probe: Option<(StreamId, u64)>,
     probed_at: u64,
-    /// The number of failed probes in this search, and the time of the next one.
+    /// The number of failed probes in this search, and the time of the next one; `u64::MAX` for a fallback that is not due.
     failures: u32,
     retry_at: u64,
     /// The number of probes that timed out since the last prompt response.
     timeouts: u32,
     /// The error of the last probe; empty if it succeeded.
     last_error: String,
-    /// The error over gRPC that has led to the latest check of the gateway.
-    grpc_error: String,
     /// Whether the last probe of this search failed in a way that a retry cannot fix.
     is_rejected: bool,
-    /// The number of the gateway's refusals in this search since a probe has timed out.
-    refusals: u32,
     /// The number of requests in flight that count toward the limit.
     in_flight: u32,
 }
@@ -87,7 +87,11 @@ struct Search {
 impl Members {
     pub(super) fn new(endpoints: usize, protocol: Option<Protocol>) -> Self {
         let count = protocol.map_or(endpoints, |_| endpoints.max(MIN_ROUTES));
-        Self::of((0..count).map(|index| Route::new(index, endpoints, protocol)), 0)
+        let mut routes = Vec::from_iter((0..count).map(|index| Route::new(index, endpoints, protocol)));
+        if protocol == Some(Protocol::Auto) {
+            routes.extend((0..count).map(|index| Route::new(index, endpoints, protocol).into_fallback(count)));
+        }
+        Self::of(routes.into_iter(), count, 0)
     }
 
     pub(super) fn sibling(&self) -> Self {
@@ -95,18 +99,25 @@ impl Members {
             has_answered: self.has_answered,
             has_spoken_grpc: self.has_spoken_grpc,
             fallback: self.fallback,
-            ..Self::of(self.all.iter().map(|member| member.route.clone()), self.current)
+            recheck: self.recheck,
+            ..Self::of(
+                self.all.iter().map(|member| member.route.clone()),
+                self.count,
+                self.current,
+            )
         }
     }
 
-    fn of(routes: impl Iterator<Item = Route>, current: usize) -> Self {
+    fn of(routes: impl Iterator<Item = Route>, count: usize, current: usize) -> Self {
         Self {
             all: routes
                 .map(|route| Member {
                     route,
+                    retry_at: u64::MAX,
                     ..Member::default()
                 })
                 .collect(),
+            count,
             current,
             confirmed_at: None,
             search: None,
@@ -118,13 +129,15 @@ impl Members {
             has_answered: false,
             has_spoken_grpc: false,
             fallback: None,
+            recheck: Recheck::default(),
         }
     }
 
     /// Replaces a member's connections by new ones, which start with the endpoint's next address.
     pub(super) fn renew(&mut self, member: usize, now: u64) {
+        let &Route { endpoint, is_grpc, .. } = self.route(member);
         let routes = self.all.iter().map(|member| &member.route);
-        let siblings = routes.filter(|route| route.endpoint == self.route(member).endpoint);
+        let siblings = routes.filter(|route| (route.endpoint, route.is_grpc) == (endpoint, is_grpc));
         let next = siblings
             .map(|route| route.generation.wrapping_add(1))
             .max()
@@ -133,22 +146,8 @@ impl Members {
         let Member { route, probe, .. } = &mut self.all[member];
         if probe.is_none() && route.renew(next, now) && member == self.current {
             self.confirmed_at = None;
+            self.recheck.due_at = 0;
         }
-    }
-
-    /// Records that etcd has answered a check. Returns whether the member may be used with that protocol.
-    fn answered(&mut self, member: usize) -> bool {
-        self.has_answered = true;
-        let route = &mut self.all[member].route;
-        if !route.is_grpc {
-            return route.gateway_answered();
-        }
-        let endpoint = route.endpoint;
-        for sibling in self.all.iter_mut().filter(|it| it.route.endpoint == endpoint) {
-            sibling.route.grpc_answered();
-        }
-        self.has_spoken_grpc = true;
-        true
     }
 
     /// Records which member has shown a quorum on the current route. A check that lacks a permission does not tell.
@@ -222,23 +221,34 @@ impl Members {
         let deadlines = self.all.iter().filter_map(|member| Some(member.probe?.1));
         let idle = self.searched().map(|index| &self.all[index]);
         let retries = idle.filter_map(|member| member.probe.is_none().then_some(member.retry_at));
-        let widening = self.search.filter(|search| search.width < self.all.len());
+        let widening = self.search.filter(|search| search.width < self.count);
         deadlines
-            .chain(retries)
+            .chain(retries.filter(|at| *at < u64::MAX))
             .chain(widening.map(|search| search.widen_at))
             .min()
     }
 
-    /// Returns the indices of the members that the search covers.
+    /// Returns the indices of the members that the search covers. A fallback in use is first probed alone.
     fn searched(&self) -> impl Iterator<Item = usize> + use<> {
         let (first, width) = self.search.map_or((0, 0), |search| (search.first, search.width));
-        let count = self.all.len();
-        (first..first + width).map(move |index| index % count)
+        let (count, end) = (self.count, self.all.len());
+        let skipped = if width == 1 { self.grpc_of(self.current) } else { None };
+        let members = (first..first + width).flat_map(move |index| (index % count..end).step_by(count));
+        members.filter(move |index| Some(*index) != skipped)
+    }
+
+    /// Returns the error of a member's last probe, unless that succeeded and no other is in flight.
+    fn cause(&self, member: usize) -> Option<&str> {
+        let member = self.all.get(member)?;
+        match &*member.last_error {
+            "" => member.probe.map(|_| NO_RESPONSE),
+            cause => Some(cause),
+        }
     }
 
     fn widen_search(&mut self, now: u64) {
         if let Some(search) = &mut self.search {
-            search.width = self.all.len().min(search.width + 1);
+            search.width = self.count.min(search.width + 1);
             search.widen_at = now.saturating_add(HEAD_START_MS);
         }
     }
@@ -252,11 +262,12 @@ impl ClusterClient {
 
     fn start_search(&mut self, first: usize) {
         if self.members.search.is_none() {
-            for member in &mut self.members.all {
+            for (index, member) in self.members.all.iter_mut().enumerate() {
                 member.failures = 0;
-                member.retry_at = 0;
                 member.is_rejected = false;
-                member.refusals = 0;
+                if index < self.members.count || index == self.members.current {
+                    member.retry_at = 0;
+                }
             }
             self.members.search = Some(Search {
                 first,
@@ -293,32 +304,49 @@ impl ClusterClient {
                 self.send_probe(index);
             }
         }
+        if let Some(grpc) = self.members.grpc_of(self.members.current)
+            && self.members.all[grpc].probe.is_none()
+            && self.members.recheck.due_at <= self.now
+        {
+            self.send_probe(grpc);
+        }
     }
 
     fn send_probe(&mut self, index: usize) {
         let stream = self.next_id();
         let timeout_ms = PROBE_TIMEOUT_MS << self.members.all[index].timeouts.min(2);
         let deadline = self.now.saturating_add(self.members.with_round_trips(timeout_ms, 2));
+        // Most of a call's timeout must be left for the gateway.
+        let latest = self.now.saturating_add(self.config.timeout_ms / 4);
+        let fallback_at = self.members.head_start_until(self.now).min(latest);
+        self.members.allow_fallback(index, fallback_at);
+        let is_upgrade = self.members.is_upgrade(index);
         let member = &mut self.members.all[index];
         member.probe = Some((stream, deadline));
         member.probed_at = self.now;
         let mut attempt = member.route.attempt(stream, probe(), true);
-        attempt.token = self.login.lend(stream);
+        // An unanswered probe would put the token in doubt.
+        if !is_upgrade {
+            attempt.token = self.login.lend(stream);
+        }
         if member.route.tracks_connection(&attempt.message) {
             self.connections.assign(&mut attempt, &member.route);
         }
         self.open_stream(Stream::Probe(index), attempt);
     }
 
-    /// Ends the search and aborts all probes, because no request needs a member.
+    /// Ends the search and aborts the probes, because no request needs a member. One that may end a fallback stays,
+    /// because each call over JSON may be over sooner than gRPC's handshake.
     pub(super) fn stop_probing(&mut self) {
         let was_searching = self.members.search.take().is_some();
         for index in 0..self.members.all.len() {
-            if let Some((stream, _)) = self.members.all[index].probe.take() {
+            let stays = self.phase == Phase::Open && self.members.is_upgrade(index);
+            if !stays && let Some((stream, _)) = self.members.all[index].probe.take() {
                 self.abort_stream(stream);
-                // Callers with short timeouts would otherwise stay on a dead connection.
+                // Callers with short timeouts would otherwise stay on a dead connection, or a silent protocol.
                 if was_searching {
                     self.members.renew(index, self.now);
+                    self.members.spend_credit(index, self.now);
                 }
             }
         }
@@ -326,11 +354,14 @@ impl ClusterClient {
 
     /// Lists the members whose last probe failed or is unanswered, each with the cause.
     pub(super) fn describe_members(&self) -> String {
-        let members = self.members.all[..self.config.endpoints.len()].iter().enumerate();
-        let causes = members.filter_map(|(index, member)| match (&*member.last_error, member.probe) {
-            ("", None) => None,
-            ("", Some(_)) => Some(self.describe(index, NO_RESPONSE)),
-            (cause, _) => Some(self.describe(index, cause)),
+        let causes = (0..self.config.endpoints.len()).filter_map(|index| {
+            let fallback = index + self.members.count;
+            let cause = match (self.members.cause(index)?, self.members.cause(fallback)) {
+                (_, None) if fallback == self.members.current => return None,
+                (grpc, Some(json)) if !json.starts_with(grpc) => &format!("over gRPC, {grpc}; over JSON, {json}"),
+                (first, json) => json.unwrap_or(first),
+            };
+            Some(self.describe(index, cause))
         });
         causes.collect::<Vec<_>>().join("; ")
     }

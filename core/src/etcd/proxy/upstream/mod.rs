@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::Proxy;
 use crate::collections::{SortedMap, SortedSet};
 use crate::etcd::api::document::write;
-use crate::etcd::api::{Ask, Error, Profile, Reply, Request, StreamId, WatchCreateRequest, WatchResponse};
+use crate::etcd::api::{Ask, Error, NO_HANDLER, Profile, Reply, Request, StreamId, WatchCreateRequest, WatchResponse};
 use crate::etcd::proxy;
 use crate::etcd::wire::http::{self, Body, Head, Malformed, Piece, Reader};
 use crate::etcd::wire::limits::{LONG_RESPONSE, MAX_RESPONSE};
@@ -27,8 +27,6 @@ const MEMBER_LIST: &str = "/v3/cluster/member/list";
 const GRPC_ONLY: &str = "does not answer in HTTP/1, which the proxy needs. If etcd has --listen-client-http-urls, \
     this port speaks only gRPC: give the proxy those URLs. If the port has TLS, use https://";
 const GATEWAY_OFF: &str = "has no JSON gateway, which the proxy needs: start etcd with --enable-grpc-gateway=true";
-/// The body with which Go's server answers a path that has no handler.
-const NO_HANDLER: &[u8] = b"404 page not found";
 
 #[derive(Clone, Debug)]
 pub(crate) struct Upstream {
@@ -103,7 +101,7 @@ impl Upstream {
     fn explain(&self, reply: &Reply) -> Option<Reply> {
         match reply {
             Reply::Lost | Reply::Answer(Err(Error::TimeoutDueToConnectionLost)) => {}
-            Reply::Other { status: 404, body } if body.as_bytes().starts_with(NO_HANDLER) => {}
+            Reply::Other { status: 404, body } if body.starts_with(NO_HANDLER) => {}
             _ => return None,
         }
         let describe = |(member, problem): (&u32, &Option<&str>)| {
@@ -209,7 +207,7 @@ impl Upstream {
             let is_api = !matches!(ask, Ask::Other { path, .. } if !path.starts_with("/v3/"));
             match piece {
                 Piece::Head(_) => _ = self.problems.insert(link.member, None),
-                Piece::End if is_api && link.body.bytes.starts_with(NO_HANDLER) => {
+                Piece::End if is_api && link.body.bytes.starts_with(NO_HANDLER.as_bytes()) => {
                     self.problems.insert(link.member, Some(GATEWAY_OFF));
                 }
                 _ => {}
