@@ -1,11 +1,14 @@
 // The etcd client on ports that speak one protocol, behind a name and with many watches; and its options.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import dns from "node:dns";
 import { once } from "node:events";
 import http2 from "node:http2";
 import { connect, createServer } from "node:net";
 import { pipeline } from "node:stream";
 import { after, before, describe, test } from "node:test";
+import { promisify } from "node:util";
 import { Etcd } from "quorate/etcd";
 import { Etcd as Server, isMissing } from "./etcd.mjs";
 
@@ -21,6 +24,22 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
     return etcd;
   }
 
+  /** Returns the URL of a relay. It forwards a connection unless `intercept`, which gets its first bytes, returns true. */
+  async function relay(t, intercept) {
+    const listener = createServer((near) =>
+      near
+        .on("error", () => undefined)
+        .once("data", (first) => {
+          near.pause().unshift(first);
+          if (intercept(String(first), near)) near.resume();
+          else pipeline(near, connect(port(), "127.0.0.1"), near, () => undefined);
+        }),
+    ).listen(0, "127.0.0.1");
+    await once(listener, "listening");
+    t.after(() => listener.close());
+    return `http://127.0.0.1:${listener.address().port}`;
+  }
+
   for (const [refused, count] of [
     ["PRI", 3],
     ["POST", 3],
@@ -28,19 +47,12 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
   ]) {
     test(`has ${count} watches on few connections to a port that refuses ${refused}`, async (t) => {
       let opened = 0;
-      const relay = createServer((near) =>
-        near
-          .on("error", () => undefined)
-          .once("data", (first) => {
-            opened += 1;
-            near.pause().unshift(first);
-            if (String(first).startsWith(refused)) near.destroy();
-            else pipeline(near, connect(port(), "127.0.0.1"), near, () => undefined);
-          }),
-      ).listen(0, "127.0.0.1");
-      await once(relay, "listening");
-      t.after(() => relay.close());
-      const etcd = client(t, `http://127.0.0.1:${relay.address().port}`);
+      const url = await relay(t, (first, socket) => {
+        opened += 1;
+        if (first.startsWith(refused)) socket.destroy();
+        return socket.destroyed;
+      });
+      const etcd = client(t, url);
       const watches = Array.from({ length: count }, () => etcd.watch("k"));
       await Promise.all(watches.map((watch) => watch.next()));
       const revision = await etcd.put("k", "");
@@ -49,21 +61,28 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
     });
   }
 
+  test("publishes its change to JSON", async (t) => {
+    const url = await relay(t, (first) => first.startsWith("PRI"));
+    const messages = [];
+    const record = ({ message }) => messages.push(message);
+    subscribe("quorate:etcd", record);
+    t.after(() => unsubscribe("quorate:etcd", record));
+    await client(t, url).put("k", "");
+    assert.ok(messages.some((message) => message.includes(url) && message.includes("using the JSON gateway")));
+  });
+
+  test("lets Node end while its check of gRPC is unanswered", async (t) => {
+    const program = `import { Etcd } from "quorate/etcd"; await new Etcd(process.argv[1]).get("k");
+      setTimeout(() => process.exit(1), 20_000).unref();`;
+    const url = await relay(t, (first) => first.startsWith("PRI"));
+    const options = { cwd: import.meta.dirname };
+    await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program, url], options);
+  });
+
   test("writes only on connections that have passed a check", async (t) => {
     const firsts = [];
-    const relay = createServer((near) =>
-      near
-        .on("error", () => undefined)
-        .once("data", (first) => {
-          near.pause().unshift(first);
-          // Every third connection leads to a frozen member.
-          if (firsts.push(String(first)) % 3 === 0) near.resume();
-          else pipeline(near, connect(port(), "127.0.0.1"), near, () => undefined);
-        }),
-    ).listen(0, "127.0.0.1");
-    await once(relay, "listening");
-    t.after(() => relay.close());
-    const etcd = new Etcd(`http://127.0.0.1:${relay.address().port}`, { timeoutMs: 30_000 });
+    // Every third connection leads to a frozen member.
+    const etcd = new Etcd(await relay(t, (first) => firsts.push(first) % 3 === 0), { timeoutMs: 30_000 });
     t.after(() => etcd.close());
     await Promise.all(Array.from({ length: 30 }, () => etcd.call("/v3/kv/put", { key: "aw==" })));
     assert.deepEqual(
@@ -88,6 +107,7 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
 
   for (const [refusal, code, sent] of [
     ["GOAWAY", "permission_denied", 2],
+    ["a GOAWAY that names it", "unknown_outcome", 1],
     ["REFUSED_STREAM", "unknown_outcome", 1],
   ]) {
     test(`sends a write ${sent} times after ${refusal}`, async (t) => {
@@ -98,7 +118,12 @@ describe("the etcd client with default settings", { skip: isMissing(), timeout: 
         const denied = { "grpc-status": 7, "grpc-message": "etcdserver: permission denied" };
         if (!headers[":path"].endsWith("/Put") || (puts += 1) > 1) stream.respond(denied, { endStream: true });
         else if (refusal === "GOAWAY") stream.session.goaway(0, stream.id - 2);
-        else stream.close(http2.constants.NGHTTP2_REFUSED_STREAM);
+        else if (refusal === "REFUSED_STREAM") stream.close(http2.constants.NGHTTP2_REFUSED_STREAM);
+        else {
+          const { session } = stream;
+          session.goaway(0, stream.id);
+          setImmediate(() => session.destroy());
+        }
       });
       await once(proxy, "listening");
       t.after(() => proxy.close());

@@ -504,7 +504,7 @@ fn on_etcd_3_5() -> Vec<Step> {
             .interop()
             .run(pytest("tests/live/python -k").arg("etcd or revision")),
         step(Language::JavaScript, "node live, etcd 3.5", Count::Node, NODE_PACKAGE).interop().run(cmd(
-            "node --test --test-reporter=spec tests/live/js/client-etcd.test.mjs tests/live/js/etcd-grpc.test.mjs tests/live/js/revision.test.mjs",
+            "node --test --test-reporter=spec tests/live/js/client-etcd.test.mjs tests/live/js/etcd-deployments.test.mjs tests/live/js/etcd-grpc.test.mjs tests/live/js/revision.test.mjs",
         )),
     ]
 }

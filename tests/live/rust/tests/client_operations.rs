@@ -21,8 +21,8 @@ fn url(server: &Process, query: &str) -> String {
 
 /// Records the events up to `INFO`, and calls the client from within each.
 #[derive(Clone, Default)]
-struct Recorder {
-    lines: Arc<Mutex<Vec<String>>>,
+pub(crate) struct Recorder {
+    pub(crate) lines: Arc<Mutex<Vec<String>>>,
     redis: Arc<Mutex<Option<Redis>>>,
 }
 

@@ -10,6 +10,8 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
+use crate::client_operations::Recorder;
+
 /// The first member refuses connections.
 fn config(server: &Server) -> Config {
     Config::new([
@@ -229,6 +231,35 @@ async fn grpc_replaces_a_connection_that_the_network_has_dropped_silently() -> R
     drop_all.send_replace(());
     assert!(timeout(Duration::from_millis(300), etcd.get("a")).await.is_err());
     assert_eq!(etcd.get("a").await?, Some(b"1".into()));
+    Ok(())
+}
+
+#[tokio::test]
+async fn the_change_to_json_reaches_tracing() -> Result<(), Error> {
+    let Some(server) = Server::start("tokio fallback") else {
+        return Ok(());
+    };
+    let relay = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let (url, port) = (format!("http://{}", relay.local_addr().unwrap()), server.port);
+    tokio::spawn(async move {
+        while let Ok((mut near, _)) = relay.accept().await {
+            tokio::spawn(async move {
+                let mut first = [0; 2];
+                if near.peek(&mut first).await.is_ok() && &first != b"PR" {
+                    let mut far = TcpStream::connect(("127.0.0.1", port)).await.unwrap();
+                    _ = tokio::io::copy_bidirectional(&mut near, &mut far).await;
+                }
+            });
+        }
+    });
+    let recorder = Recorder::default();
+    let _guard = tracing::subscriber::set_default(recorder.clone());
+    etcd::connect([url])?.put("k", "").await?;
+    let lines = recorder.lines.lock().unwrap();
+    assert!(
+        matches!(&lines[..], [line] if line.starts_with("INFO") && line.contains("using the JSON gateway")),
+        "{lines:?}"
+    );
     Ok(())
 }
 
