@@ -759,6 +759,30 @@ fn a_limited_wait_takes_a_free_lock_and_leaves_the_queue_of_a_held_one() {
 }
 
 #[test]
+fn a_limited_wait_whose_watch_is_held_back_reads_the_queue_at_its_end() {
+    for (is_released, result) in [(true, Ok(1)), (false, Err("locked"))] {
+        let mut rig = Rig::new(|it| {
+            if it.is_watch {
+                Reaction::Ignore
+            } else {
+                Reaction::Delay(10)
+            }
+        });
+        let holder = rig.start(lock());
+        rig.run(100);
+        let id = rig.start(lock());
+        rig.http.client_mut().limit_wait(id, 10_000).unwrap();
+        rig.run(2_000);
+        if is_released {
+            rig.http.client_mut().cancel(holder, rig.now);
+        }
+        rig.run(8_100);
+        let events = rig.events(id);
+        assert_eq!(events.map(|events| events.len()).map_err(|error| error.code()), result);
+    }
+}
+
+#[test]
 fn a_put_with_a_ttl_repeats_its_grant_but_not_its_write() {
     for (path, code) in [("/v3/lease/grant", None), (PUT, Some("unknown_outcome"))] {
         let mut rig = Rig::new(once(path, Reaction::LoseResponse));

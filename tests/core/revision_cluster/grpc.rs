@@ -141,6 +141,8 @@ enum Server {
     Old,
     /// `etcd grpc-proxy`: it chooses the IDs of watches, and must get no progress request.
     Proxy,
+    /// A proxy that has lost its own watch: it confirms each watch, and sends nothing more.
+    MuteProxy,
     /// It closes each HTTP/2 connection, and has a gateway.
     OnlyJson,
     /// It takes so many milliseconds to establish an HTTP/2 connection.
@@ -233,6 +235,11 @@ impl Streams {
                 Server::Stuck(until) if request.path == KEEP_ALIVE && request.stream <= until => continue,
                 Server::Old if message == PROGRESS_REQUEST => {
                     self.http.received(request.stream, 200, &progress(127), self.now);
+                    continue;
+                }
+                Server::MuteProxy if request.path == WATCH => {
+                    self.http
+                        .received(request.stream, 200, b"\0\0\0\0\x02\x18\x01", self.now);
                     continue;
                 }
                 Server::Proxy if request.path == WATCH && message[5] == 0x0a => {
@@ -397,6 +404,15 @@ impl Streams {
         changes.map(|it| String::from_utf8_lossy(&it.kv.key).into()).collect()
     }
 
+    /// Sends a put of `k` to the watch of a mute proxy. Both revisions must be below 128.
+    fn notify(&mut self, mod_revision: u8, header_revision: u8) {
+        let request = self.opened.iter().rfind(|request| request.path == WATCH).unwrap();
+        let (header, event) = (b"\0\0\0\0\x0d\x0a\x02\x18", b"\x5a\x07\x12\x05\x0a\x01k\x18");
+        let message = [&header[..], &[header_revision], event, &[mod_revision]].concat();
+        self.http.received(request.stream, 200, &message, self.now);
+        self.run(0);
+    }
+
     fn revision(&self, watch: u64) -> i64 {
         match self.http.client().recipe(watch).unwrap() {
             revision::client::Client::WatchTracker(tracker) => tracker.revision(),
@@ -527,6 +543,43 @@ fn a_silent_stream_is_replaced_and_its_watches_miss_nothing() {
         rig.run(delay_ms);
         assert_eq!(watches.map(|id| rig.changes(id)), [["k"], ["k"]]);
     }
+}
+
+#[test]
+fn a_proxy_s_watch_is_reopened_a_few_times_while_it_may_skip_events() {
+    let mut rig = Streams::new(Server::MuteProxy);
+    let watch = rig.watch("k");
+    rig.run(0);
+    for (mod_revision, header_revision, revision, streams) in [
+        (2, 2, 2, 1),
+        // A batch that may be cut, a current event in place of its repeat, and that repeat in a batch.
+        (3, 9, 3, 2),
+        (10, 10, 3, 3),
+        (3, 10, 3, 4),
+        // In a busy cluster, this would never end.
+        (4, 12, 4, 4),
+        (13, 13, 13, 4),
+    ] {
+        rig.notify(mod_revision, header_revision);
+        assert_eq!((rig.revision(watch), rig.count(WATCH)), (revision, streams));
+    }
+}
+
+#[test]
+fn a_watch_that_has_missed_a_change_is_not_live_until_it_gets_an_event() {
+    let mut rig = Streams::new(Server::MuteProxy);
+    let watch = rig.watch("k");
+    rig.run(100_000);
+    assert!(rig.http.client().is_live(watch, rig.now));
+    rig.put("k");
+    rig.run(60_000);
+    for _ in 0..300 {
+        assert!(!rig.http.client().is_live(watch, rig.now), "at {}", rig.now);
+        rig.run(1_000);
+    }
+    assert_eq!(rig.changes(watch), ["k"]);
+    rig.notify(3, 3);
+    assert!(rig.http.client().is_live(watch, rig.now));
 }
 
 #[test]

@@ -193,6 +193,38 @@ def test_watches_and_keep_alives_work_behind_etcds_proxy(grpc_proxy):
     asyncio.run(renew())
 
 
+def test_watches_that_are_far_behind_skip_nothing_behind_etcds_proxy(grpc_proxy):
+    """etcd sends 1,000 revisions at a time, and the proxy then merges their watch into a current one."""
+
+    async def read(watch, end):
+        revisions = []
+        while end not in revisions:
+            revisions.append((await anext(watch)).revision)
+        await watch.aclose()
+        return revisions
+
+    async def main():
+        async with asyncio.timeout(100), Etcd(grpc_proxy, timeout=60).namespace("behind/") as etcd:
+            current = etcd.watch("k")
+            await anext(current)
+            written = sorted(await asyncio.gather(*(etcd.put("k", "") for _ in range(2_100))))
+            for skips in ([0], [0, 500], [0, 999]):
+                watches = [etcd.watch("k", start_revision=written[skip]) for skip in skips]
+                firsts = await asyncio.gather(*map(anext, watches))
+                written.append(await etcd.put("k", ""))
+                rests = await asyncio.gather(*(read(watch, written[-1]) for watch in watches))
+                for skip, first, rest in zip(skips, firsts, rests, strict=True):
+                    assert [first.revision, *rest] == written[skip:]
+
+    asyncio.run(main())
+
+
+def test_a_write_that_etcds_proxy_cannot_forward_is_too_large(grpc_proxy):
+    with pytest.raises(RevisionError) as caught:
+        asyncio.run(Etcd(grpc_proxy, timeout=60).put("large", bytes(3 << 20)))
+    assert caught.value.code == "request_too_large"
+
+
 def test_a_quiet_watch_asks_for_progress(server, monkeypatch):
     clock, skipped = time.clock_gettime_ns, [0]
     monkeypatch.setattr(time, "clock_gettime_ns", lambda kind: clock(kind) + skipped[0])

@@ -195,8 +195,10 @@ impl Error {
         if message == "raft: stopped" {
             return Self::ServerStopped;
         }
-        // The text goes on with the sizes.
-        if message.starts_with("grpc: received message larger than max") {
+        // The texts go on with the sizes. The second is from `etcd grpc-proxy`, which has not forwarded the request.
+        if message.starts_with("grpc: received message larger than max")
+            || message.starts_with("trying to send message larger than max")
+        {
             return Self::MessageTooLarge;
         }
         let known = Self::ALL.into_iter().find(|known| known.to_string() == message);

@@ -486,6 +486,20 @@ impl WatchTracker {
         }
     }
 
+    /// Replaces a live watch by one that starts where it stands.
+    #[cfg(feature = "grpc")]
+    pub(crate) fn reopen(&mut self) {
+        if self.is_live() {
+            self.outputs.push_back(Output::EndWatch);
+            self.open();
+        }
+    }
+
+    /// Returns whether a check of the live watch is still open. After the check's read, the watch has missed a change.
+    pub(crate) fn is_overdue(&self) -> bool {
+        self.is_live() && self.progress_requested_at.is_some()
+    }
+
     /// Checks a silent watch without a progress request: if no key has changed, the watch has missed nothing. Otherwise
     /// it must deliver something before its timeout.
     pub(crate) fn check_by_read(&mut self) {

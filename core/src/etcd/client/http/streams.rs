@@ -319,7 +319,10 @@ impl HttpClient {
         if response.created {
             self.handle_creation(id, response, now);
         } else if let Some(&(attempt, _)) = stream.watches.get(&(response.watch_id as u64)) {
-            self.client.received(attempt, Incoming::Watch(response), now);
+            match stream.is_member {
+                true => self.client.received(attempt, Incoming::Watch(response), now),
+                false => self.client.received_from_proxy(attempt, response, now),
+            }
         }
     }
 

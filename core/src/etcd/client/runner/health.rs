@@ -4,13 +4,18 @@ use crate::etcd::client::members::PROBE_TIMEOUT_MS;
 use crate::etcd::client::{ClusterClient, OperationId};
 use crate::etcd::recipes::{Client, Failure};
 #[cfg(feature = "grpc")]
-use crate::etcd::{api::StreamId, client::calls::Owner, client::machine::Stream, recipes::WatchTracker};
+use crate::etcd::{
+    api::{StreamId, WatchResponse},
+    client::{Incoming, calls::Owner, machine::Stream, runner::catch_up::Action},
+    recipes::WatchTracker,
+};
 
 impl ClusterClient {
     /// Returns whether a recipe's watch is established on a member that has a quorum, at `now` in milliseconds. After a
     /// fault this is false within the health interval plus two seconds, even if no timer has run since.
     pub fn is_live(&self, id: OperationId, now: u64) -> bool {
-        let watch = self.recipes.all.get(&id).and_then(|running| running.watch);
+        let running = self.recipes.all.get(&id).filter(|running| !running.is_mute);
+        let watch = running.and_then(|running| running.watch);
         let max_age = self.config.health_interval_ms.saturating_add(PROBE_TIMEOUT_MS);
         watch.is_some_and(|watch| self.calls.watching_on(watch, self.members.target()).is_some())
             && self
@@ -49,12 +54,37 @@ impl ClusterClient {
         }
     }
 
-    /// Passes an input to the tracker whose watch has this stream.
+    /// Handles a watch's response from `etcd grpc-proxy`. Other recipes than trackers read the keys before each watch.
     #[cfg(feature = "grpc")]
-    pub(crate) fn with_tracker(&mut self, stream: StreamId, input: impl FnOnce(&mut WatchTracker)) {
+    pub(crate) fn received_from_proxy(&mut self, stream: StreamId, response: WatchResponse, now: u64) {
+        let action = match self.watcher(stream).and_then(|id| self.recipes.live(id)) {
+            Some(running) if matches!(running.recipe, Client::WatchTracker(_)) => running.catch_up.judge(&response),
+            _ => Action::Deliver,
+        };
+        self.set_time(now);
+        if action != Action::Reopen {
+            self.received(stream, Incoming::Watch(response), now);
+        }
+        if action != Action::Deliver {
+            self.with_tracker(stream, WatchTracker::reopen);
+        }
+    }
+
+    /// Returns the recipe whose watch has this stream.
+    #[cfg(feature = "grpc")]
+    fn watcher(&self, stream: StreamId) -> Option<OperationId> {
         if let Some(&Stream::Call(call)) = self.streams.get(&stream)
             && let Some(&Owner::Watch(id)) = self.calls.owner(call)
         {
+            return Some(id);
+        }
+        None
+    }
+
+    /// Passes an input to the tracker whose watch has this stream.
+    #[cfg(feature = "grpc")]
+    pub(crate) fn with_tracker(&mut self, stream: StreamId, input: impl FnOnce(&mut WatchTracker)) {
+        if let Some(id) = self.watcher(stream) {
             self.drive(id, |recipe| {
                 if let Client::WatchTracker(tracker) = recipe {
                     input(tracker);

@@ -1,5 +1,7 @@
 //! Runs client recipes on the cluster client: it sends their calls and watches, and keeps their events for the user.
 
+#[cfg(feature = "grpc")]
+mod catch_up;
 mod health;
 mod wait_limit;
 
@@ -47,6 +49,10 @@ struct Running {
     backlog: usize,
     /// Whether the watch is closed because of the backlog.
     is_paused: bool,
+    /// Whether a read has shown a change that the watch missed, and no watch has delivered anything since.
+    is_mute: bool,
+    #[cfg(feature = "grpc")]
+    catch_up: catch_up::CatchUp,
     /// The reason that the recipe no longer runs.
     error: Option<Error>,
     is_revoking: bool,
@@ -125,6 +131,9 @@ impl ClusterClient {
             events: VecDeque::new(),
             backlog: 0,
             is_paused: false,
+            is_mute: false,
+            #[cfg(feature = "grpc")]
+            catch_up: catch_up::CatchUp::default(),
             error: None,
             is_revoking: false,
             is_cancelled: false,
@@ -271,6 +280,8 @@ impl ClusterClient {
         let Some(running) = self.recipes.live(id) else { return };
         let is_renewal = matches!(running.recipe.asked(call), Some(Request::LeaseKeepAlive(_)))
             && running.recipe.any_session().is_some_and(Session::is_alive);
+        let is_comparison = result.is_ok()
+            && matches!(running.recipe.asked(call), Some(Request::Range(range)) if range.min_mod_revision != 0);
         let answer = match result {
             Ok(response) => Ok(running.namespace.response(response)),
             Err(Error::UnknownOutcome(_)) => Err(CallFailure::Lost),
@@ -283,6 +294,9 @@ impl ClusterClient {
         self.drive(id, |recipe| recipe.answer(call, answer, now));
         if is_renewal {
             self.start_key_check(id);
+        }
+        if is_comparison && let Some(running) = self.recipes.live(id) {
+            running.is_mute |= matches!(&running.recipe, Client::WatchTracker(tracker) if tracker.is_overdue());
         }
     }
 
@@ -337,6 +351,8 @@ impl ClusterClient {
     pub(super) fn deliver_watch_response(&mut self, id: OperationId, response: WatchResponse) {
         let Some(running) = self.recipes.live(id) else { return };
         let (response, now) = (running.namespace.watched(response), self.now);
+        // A proxy confirms a watch by itself.
+        running.is_mute &= response.created;
         if response.canceled {
             self.end_watch(id);
         }

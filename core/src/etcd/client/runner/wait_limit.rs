@@ -1,6 +1,6 @@
 //! Limits the wait for a lock.
 
-use crate::etcd::client::members::NO_RESPONSE;
+use crate::etcd::client::members::{NO_RESPONSE, PROBE_TIMEOUT_MS};
 use crate::etcd::client::{ClusterClient, Error, OperationId};
 use crate::etcd::recipes::{Client, Failure};
 
@@ -10,6 +10,8 @@ pub(super) struct WaitLimit {
     ends_at: u64,
     deadline: u64,
     has_seen_holder: bool,
+    /// Whether the wait is over, so that the next read of the queue decides.
+    is_final: bool,
 }
 
 impl WaitLimit {
@@ -36,6 +38,7 @@ impl ClusterClient {
             ends_at: self.now.saturating_add(wait_ms),
             deadline: self.now.saturating_add(wait_ms.max(self.config.timeout_ms)),
             has_seen_holder: false,
+            is_final: false,
         });
         self.update(id, self.now, |_| ())
     }
@@ -46,9 +49,20 @@ impl ClusterClient {
             running.wait_limit = None;
         }
         let Some(limit) = &mut running.wait_limit else { return };
+        limit.is_final |= !limit.has_seen_holder && limit.ends_at <= self.now;
         limit.has_seen_holder |= running.watch.is_some();
-        if limit.due_at() > self.now {
+        let is_decided = limit.is_final && running.watch.is_some();
+        if limit.due_at() > self.now && !is_decided {
             return;
+        }
+        // Without an established watch, the holder may be long gone. A proxy may hold back every watch.
+        let watch = running
+            .watch
+            .and_then(|watch| self.calls.watching_on(watch, self.members.target()));
+        if !limit.is_final && watch.is_none() && self.members.confirmed_at().is_some() {
+            limit.is_final = true;
+            limit.ends_at = self.now.saturating_add(PROBE_TIMEOUT_MS);
+            return self.lose_watch(id);
         }
         let error = match (limit.has_seen_holder, self.describe_members()) {
             (true, _) => Failure::Locked.into(),
