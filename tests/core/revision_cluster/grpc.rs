@@ -130,7 +130,9 @@ fn checks_of_grpc_back_off_and_disturb_neither_a_json_watch_nor_the_login() {
         rig.sent.clear();
         rig.run(300_000);
         assert!((6..=10).contains(&rig.count(RANGE)), "{}", rig.count(RANGE));
-        assert!(rig.sent.iter().all(|it| it.is_urgent || it.path == "/v3/kv/range"));
+        // The watch reads its key each minute, and no call checks the token.
+        let mut calls = rig.sent.iter().filter(|it| !it.is_urgent);
+        assert!(calls.all(|it| String::from_utf8_lossy(&it.body).contains("min_mod_revision")));
     }
 }
 
