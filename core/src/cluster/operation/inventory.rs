@@ -113,7 +113,7 @@ impl Tally {
             true => counts.for_slots("GETKEYSINSLOT", &self.slots, &[&KEYS_PER_LIST.to_string()]),
             false => counts,
         };
-        Some(Task::new(peer, query, Kind::Tally(self)))
+        Some(Task::new(peer, query, Kind::Tally(self.into())))
     }
 
     fn add_database(&mut self, counts: &[u64], keys: &[Vec<Key>]) {
@@ -193,7 +193,7 @@ impl Planner {
         };
         if let Some(query) = listed.query() {
             tally.listed = Some((counts, listed));
-            return Ok(Vec::from([Task::new(peer, query, Kind::Tally(tally))]));
+            return Ok(Vec::from([Task::new(peer, query, Kind::Tally(tally.into()))]));
         }
         if !(self.is_atomic && tally.is_for_plan()) {
             listed

@@ -46,7 +46,7 @@ pub(super) enum Kind {
         largest: u64,
         has_replicas: bool,
     },
-    Tally(Tally),
+    Tally(Box<Tally>),
 }
 
 impl Task {
@@ -94,7 +94,7 @@ impl Planner {
                 self.limits_read(&peer.address, largest, has_replicas, replies);
                 Vec::new()
             }
-            Kind::Tally(tally) => self.tallied(peer, tally, replies)?,
+            Kind::Tally(tally) => self.tallied(peer, *tally, replies)?,
             Kind::Duplicate(duplicate, step) => self.copy_read(peer, *duplicate, step, replies)?,
             Kind::Count(count) => self.counted(peer, count, replies)?,
             Kind::Drain(drain, stage) => self.continue_drain(*drain, stage, replies)?,
