@@ -575,7 +575,7 @@ static void errors(void) {
     CHECK_TEXT(error.reason, "");
 
     CHECK_STATUS(propose_text(node, "x", NULL), QUORATE_ERR_PROPOSAL_DROPPED);
-    check_error(node, QUORATE_ERR_PROPOSAL_DROPPED, "proposal dropped: no other member is known to lead", &error);
+    check_error(node, QUORATE_ERR_PROPOSAL_DROPPED, "proposal dropped: no leader is known", &error);
     CHECK_TEXT(error.reason, "no_leader");
     CHECK_INT(quorate_raft_node_error(node, text, sizeof text), 36);
     CHECK_TEXT(text, "proposa");

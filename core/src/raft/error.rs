@@ -128,7 +128,7 @@ impl Dropped {
     /// Returns the reason as human-readable text.
     pub fn text(self) -> &'static str {
         match self {
-            Self::NoLeader => "no other member is known to lead",
+            Self::NoLeader => "no leader is known",
             Self::NotForwarded { .. } => "not the leader, and forwarding is disabled",
             Self::Removed => "this leader was removed from the group",
             Self::Transferring { .. } => "leadership transfer in progress",

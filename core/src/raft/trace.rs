@@ -291,7 +291,7 @@ impl ConfChangeRefusal {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Dropped {
-    /// No other member is known to lead. A request for a snapshot also gets this while one is being installed.
+    /// No leader is known. A request for a snapshot also gets this on the leader, and while one is being installed.
     NoLeader,
     /// This node is not the leader, and proposal forwarding is disabled.
     NotForwarded {
