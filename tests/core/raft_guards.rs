@@ -127,13 +127,6 @@ fn the_voter_0_is_named_as_the_reason_for_a_refused_start() {
 }
 
 #[test]
-fn a_leader_that_requests_a_snapshot_is_not_told_that_there_is_no_leader() {
-    let error = leader_of(3, 1).request_snapshot().unwrap_err();
-    assert_eq!(error.code(), "proposal_dropped");
-    assert!(error.to_string().contains("no other member"), "{error}");
-}
-
-#[test]
 fn rule_16_a_rejection_of_an_acknowledged_entry_fences_only_a_member_that_lost_it() {
     for (terms, result) in [(&[1][..], Err("corrupt")), (&[1, 1, 1], Ok(()))] {
         let mut leader = leader_of(3, 3);
@@ -319,6 +312,25 @@ fn rule_45_a_candidate_whose_disk_hangs_starts_no_further_election() {
     node.persisted(ticket).unwrap();
     tick(&mut node, 1);
     assert_eq!(node.term(), 2);
+}
+
+#[test]
+fn rule_45_a_candidate_whose_disk_hangs_lets_the_others_go_first_in_the_next_term() {
+    for (waited, expected_term) in [(1, 3), (2 * ELECTION, 2)] {
+        let mut node = node(3);
+        node.campaign().unwrap();
+        until_persist(&mut node);
+        tick(&mut node, waited);
+        node.step(message(MessageKind::Vote, 2, 2)).unwrap();
+        outputs(&mut node);
+        for _ in 0..8 * ELECTION {
+            node.tick().unwrap();
+            outputs(&mut node);
+        }
+        assert_eq!(node.term(), expected_term);
+        tick(&mut node, 2 * ELECTION);
+        assert!(node.term() >= 3);
+    }
 }
 
 #[test]

@@ -9,6 +9,7 @@ use super::message::{Entry, NONE, NodeId};
 use super::progress::ProgressState;
 use super::quorum::VoteResult;
 use super::state::{Raft, Wait};
+use super::step::LIMIT;
 use super::trace::Trace;
 
 /// The election timeouts for which a leader waits for a write that another voter has completed. Then it times the others.
@@ -81,6 +82,13 @@ impl Raft {
         self.append_entries(Vec::from([Entry::normal(Vec::new())]));
         self.wait.probe = self.log.last_index();
         self.broadcast_append();
+    }
+
+    /// Lets the others go first, after this node was a candidate whose disk did not store its vote. Two such members would
+    /// otherwise depose each other in turn, and each granted vote restarts the timers of those that could win.
+    pub(super) fn postpone_campaign(&mut self) {
+        let delay = self.config.election_tick.saturating_mul(STALLED_TIMEOUTS);
+        self.election_timeout = self.election_timeout.saturating_add(delay).min(LIMIT - 1);
     }
 
     /// Steps down, and lets the voter with the longest log campaign at once. This node cannot win an election before its

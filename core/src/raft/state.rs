@@ -418,7 +418,7 @@ impl Raft {
 
     /// Rule 45: returns whether the disk has been given this candidate's vote, and has not stored it yet. If it hangs,
     /// each further election would take the others' votes from a member that can win.
-    fn awaits_own_vote(&self) -> bool {
+    pub(super) fn awaits_own_vote(&self) -> bool {
         let is_counted = self.votes.iter().any(|(voter, _)| *voter == self.id());
         let is_unpolled = self.after_append.iter().any(|message| message.to == self.id());
         self.role == Role::Candidate && !is_counted && !is_unpolled

@@ -105,9 +105,12 @@ impl Raft {
                 let from_leader = matches!(kind, Kind::App | Kind::Heartbeat | Kind::Snap);
                 let timer = (self.election_elapsed, self.election_timeout);
                 let keeps_timer = kind == Kind::Vote && self.role != Role::Leader && !self.rules.is_legacy;
+                let is_vote_overdue = self.awaits_own_vote() && self.election_elapsed >= self.election_timeout;
                 self.become_follower(message_term, if from_leader { from } else { NONE });
-                // Rule 41: only a granted vote restarts the timer, or a candidate that cannot win would delay all others.
-                if keeps_timer && self.vote_refusal(message).is_some() {
+                if is_vote_overdue {
+                    self.postpone_campaign();
+                } else if keeps_timer && self.vote_refusal(message).is_some() {
+                    // Rule 41: only a granted vote restarts the timer, or a candidate that cannot win would delay the others.
                     (self.election_elapsed, self.election_timeout) = timer;
                 }
             }

@@ -252,16 +252,13 @@ impl Recovery {
 fn has_majority(group: &Group) -> bool {
     let is_won = |members: &Membership| members.vote_result(|id| Some(group.is_healthy(id))) == VoteResult::Won;
     is_won(Members::of(&group.history.members).unwrap().config())
-        && group
-            .running()
-            .filter(|member| group.is_healthy(member.id()))
-            .all(|member| {
-                let members = member.machine.status().config;
-                match member.settings.config.group_commit {
-                    true => members.voters().as_slice().iter().all(|&id| group.is_healthy(id)),
-                    false => is_won(&members),
-                }
-            })
+        && group.running().all(|member| {
+            let members = member.machine.status().config;
+            match member.settings.config.group_commit {
+                true => members.voters().as_slice().iter().all(|&id| group.is_healthy(id)),
+                false => !group.is_healthy(member.id()) || is_won(&members),
+            }
+        })
 }
 
 /// The payload that one leader sent to one member.
