@@ -8,23 +8,29 @@ use std::time::Instant;
 use quorate::client::{Client, Config, Output};
 use quorate::resp::{Decoder, Limits, RequestDecoder, RequestLimits};
 
-/// So large that quadratic work stands out from what fresh memory costs the larger input, which is several times the work itself
-/// where pages are dear.
 const FACTOR: usize = 64;
 /// Half way (by factors) between the 1 of linear work and the 64 of quadratic work.
 const MOST: f64 = 8.0;
+/// The unit of the times in Linux' `stat` files, in seconds.
+const CLOCK_TICK: f64 = 0.01;
 
-/// Seconds that `work` kept this thread busy; where the system does not tell, seconds that passed.
+/// Returns the clock ticks that this thread has spent in user mode, if the system tells.
+fn user_ticks() -> Option<f64> {
+    let stat = fs::read_to_string("/proc/thread-self/stat").ok()?;
+    let (_, after_name) = stat.rsplit_once(") ")?;
+    after_name.split(' ').nth(11)?.parse().ok()
+}
+
+/// Returns the seconds that `work` spent in user mode, or else the seconds that passed.
+///
+/// The kernel's time must not count. Only the large input needs fresh pages, and in a virtual machine those can cost
+/// twenty times as much as the work itself.
 fn seconds(work: impl FnOnce()) -> f64 {
-    let busy = || -> Option<f64> {
-        let text = fs::read_to_string("/proc/thread-self/schedstat").ok()?;
-        text.split(' ').next()?.parse().ok()
-    };
     let start = Instant::now();
-    let before = busy();
+    let before = user_ticks();
     work();
-    match (before, busy()) {
-        (Some(before), Some(after)) if after > before => (after - before) / 1e9,
+    match (before, user_ticks()) {
+        (Some(before), Some(after)) => (after - before).max(1.0) * CLOCK_TICK,
         _ => start.elapsed().as_secs_f64(),
     }
 }
