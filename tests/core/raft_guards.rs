@@ -261,6 +261,83 @@ fn rule_45_a_leader_stays_if_its_disk_is_only_slow_or_no_other_voter_is_fast() {
     }
 }
 
+/// Three members. The first leads, and takes `write_ticks` for each write. The third starts out down.
+struct SlowLeader {
+    nodes: Vec<Node>,
+    running: usize,
+    write_ticks: u64,
+    /// The first member's pending writes: the ticks that each has waited, and its ticket.
+    writes: Vec<(u64, u64)>,
+}
+
+impl SlowLeader {
+    fn new(write_ticks: u64) -> Self {
+        let mut group = Group::new(3);
+        group.campaign(1);
+        Self {
+            nodes: (1..=3).map(|id| group.node(id).clone()).collect(),
+            running: 2,
+            write_ticks,
+            writes: Vec::new(),
+        }
+    }
+
+    /// Proposes a command once per election timeout. Returns whether the second member applies a new one in time.
+    fn commits_within(&mut self, timeouts: u64) -> bool {
+        let before = self.nodes.iter().map(|node| node.last().index).max().unwrap();
+        (0..timeouts * ELECTION).any(|tick| {
+            if tick % ELECTION == 0 {
+                _ = self.nodes[1].propose(&b"x"[..]);
+            }
+            self.tick();
+            self.nodes[1].status().log.applied > before
+        })
+    }
+
+    fn tick(&mut self) {
+        self.writes.iter_mut().for_each(|(waited, _)| *waited += 1);
+        for (_, ticket) in self.writes.extract_if(.., |(waited, _)| *waited >= self.write_ticks) {
+            self.nodes[0].persisted(ticket).unwrap();
+        }
+        let mut sent = Vec::new();
+        while let Some(output) = self.nodes[0].poll() {
+            match output {
+                Output::Send(message) => sent.push(message),
+                Output::Persist { ticket, .. } => self.writes.push((0, ticket)),
+                Output::Apply(entries) => apply(&mut self.nodes[0], &entries),
+                _ => {}
+            }
+        }
+        let running = &mut self.nodes[..self.running];
+        sent.extend(running[1..].iter_mut().flat_map(|node| work(node).sent));
+        for message in sent {
+            if let Some(node) = running.get_mut(message.to as usize - 1) {
+                let code = node.step(message).err().map(|error| error.code());
+                assert!(matches!(code, None | Some("proposal_dropped")), "{code:?}");
+            }
+        }
+        running.iter_mut().for_each(|node| node.tick().unwrap());
+    }
+}
+
+#[test]
+fn rule_45_a_group_that_needs_a_slow_disk_goes_on_below_eight_timeouts_a_write() {
+    let mut group = SlowLeader::new(7 * ELECTION);
+    assert!((0..10).all(|_| group.commits_within(20)));
+    assert_eq!(group.nodes[0].term(), 1);
+}
+
+#[test]
+fn rule_45_a_group_that_needs_a_hung_disk_goes_on_once_it_has_a_healthy_majority() {
+    let repairs: [fn(&mut SlowLeader); 2] = [|group| group.write_ticks = 1, |group| group.running = 3];
+    for repair in repairs {
+        let mut group = SlowLeader::new(12 * ELECTION);
+        assert!(!group.commits_within(100));
+        repair(&mut group);
+        assert!(group.commits_within(20));
+    }
+}
+
 #[test]
 fn rule_45_a_leader_stays_until_the_others_write_fast_enough_to_elect() {
     let (mut node, _) = leader_with_outstanding_write(&[2, 3]);
