@@ -107,11 +107,11 @@ impl Surveyor {
     }
 
     fn finish(&mut self, members: &[Address], mut absent: Vec<ClusterNode>) -> Survey {
-        let ids = self
-            .answers
-            .iter()
-            .map(|(address, status)| (address.clone(), status.id().into(), status.info("run_id").into()));
-        let ids = ids.collect();
+        let processes = Vec::from_iter(self.answers.iter().map(|(address, status)| Process {
+            address: address.clone(),
+            node_id: status.id().into(),
+            run_id: status.info("run_id").into(),
+        }));
         let nodes = Vec::from_iter(members.iter().filter_map(|address| self.answers.remove(address)));
         if !nodes.is_empty() {
             self.known = nodes
@@ -136,10 +136,17 @@ impl Surveyor {
             failures: self.failures.clone(),
             nodes,
             absent,
-            ids,
+            processes,
             owners,
         }
     }
+}
+
+/// The server that answered at an address.
+struct Process {
+    address: Address,
+    node_id: String,
+    run_id: String,
 }
 
 /// The views of all nodes, at about one time.
@@ -150,8 +157,7 @@ pub(super) struct Survey {
     pub(super) absent: Vec<ClusterNode>,
     /// The nodes that answered, and that no member knows.
     pub(super) outsiders: Vec<Status>,
-    /// The node ID and the run ID at each address that answered.
-    ids: Vec<(Address, String, String)>,
+    processes: Vec<Process>,
     failures: SortedMap<Address, Obstacle>,
     /// For each slot, the index of a node that claims it.
     owners: Vec<u16>,
@@ -210,11 +216,7 @@ impl Survey {
 
     /// Returns the node that answered at an address, whether or not it is a member.
     pub(super) fn at(&self, address: &Address) -> Result<&Status, Obstacle> {
-        let id = self
-            .ids
-            .iter()
-            .find(|(asked, ..)| asked == address)
-            .map(|(_, id, _)| &**id);
+        let id = self.process_at(address).map(|process| &*process.node_id);
         let found = self
             .nodes
             .iter()
@@ -225,13 +227,19 @@ impl Survey {
 
     /// Like [`Self::at`], but fails if another process has that node's ID, as with a copied `nodes.conf`.
     pub(super) fn only_node_at(&self, address: &Address) -> Result<&Status, Obstacle> {
-        if let Some((_, id, run_id)) = self.ids.iter().find(|(asked, ..)| asked == address)
-            && let Some((twin, ..)) = self.ids.iter().find(|other| other.1 == *id && other.2 != *run_id)
-        {
+        let twin = self.process_at(address).and_then(|process| {
+            let is_twin = |other: &&Process| other.node_id == process.node_id && other.run_id != process.run_id;
+            self.processes.iter().find(is_twin)
+        });
+        if let Some(Process { address: twin, .. }) = twin {
             let reason = format!("has the same node ID as {twin}; run CLUSTER RESET HARD on the new node");
             return Err(Obstacle::invalid(address, reason));
         }
         self.at(address)
+    }
+
+    fn process_at(&self, address: &Address) -> Option<&Process> {
+        self.processes.iter().find(|process| process.address == *address)
     }
 
     pub(super) fn failure_at(&self, address: &Address) -> Obstacle {
