@@ -1,6 +1,7 @@
 //! Checks the properties other than Leader Completeness, in one pass.
 //!
 //! Each check compares facts that hold for a whole run, so the order of different nodes' events does not matter.
+//! An unknown value is never evidence.
 
 use std::collections::{HashMap, HashSet};
 use std::hash::Hash;

@@ -1,4 +1,6 @@
 //! The ledger: which acknowledged writes are replicated, at risk or lost.
+//!
+//! It is separate from the servers, because no single server can know what is lost.
 
 use alloc::vec::Vec;
 

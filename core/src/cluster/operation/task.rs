@@ -1,4 +1,5 @@
 //! The commands between two surveys. They run one pipeline at a time, and the first failure cancels the rest.
+//! Any failure leads to a new survey, so recovery has no code of its own.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;

@@ -6,6 +6,8 @@
 //!
 //! Each call gets a new interpreter, so scripts share nothing but [`Settings`]. Garbage is never collected while
 //! a library function holds values, so they need no rooting.
+//!
+//! No interpreter outlives its call, so worlds stay cloneable. omniLua runs in WebAssembly without imports.
 
 mod api;
 mod budget;
