@@ -1,6 +1,9 @@
 //! Goes through every run of a small world: `cargo run --release -p quorate-simulator --example explore -- [--nodes 3] [--term 3]
 //! [--proposals 1] [--restarts 0] [--heartbeats 0] [--most 1000000] [--broken RULE]
 //! [--slow 0] [--writes 0] [--applies 0]`. The last three are the fields of `Pending`.
+//!
+//! This search completes: `--term 2 --proposals 0 --restarts 1 --slow 1 --writes 2 --applies 1`. It has one term of
+//! elections, one crash, and one slow node, whose writes and applies stay pending for any time.
 
 use std::time::Instant;
 

@@ -1,5 +1,9 @@
 //! Handling of a slow or failing disk. Outputs are held back during a write, and that delay must not make peers look
 //! unresponsive.
+//!
+//! As in Redis, two changes do not wait for the disk. A candidate asks for votes before its new epoch is durable, but
+//! it cannot win until its own vote is. A newer config epoch for an unchanged address is saved with the next write;
+//! after a crash, the next hello brings it again.
 
 use alloc::vec::Vec;
 

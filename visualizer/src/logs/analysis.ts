@@ -26,6 +26,7 @@ export interface Analysis {
   readonly timeline: readonly Line[];
 }
 
+/** The most lines that the report quotes for one kind. */
 const MAX_QUOTES = 3;
 const MAX_NAMES = 9;
 const MAX_MESSAGE = 400;

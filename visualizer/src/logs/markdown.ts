@@ -4,6 +4,7 @@ import { type Analysis, abridge, messageOf, restate, timeOf } from "./analysis.j
 import { type Text, text } from "./messages.js";
 import type { Line, RawLine } from "./recording.js";
 
+// The export is abridged to these numbers of lines: for each kind, for role changes, and for the timeline.
 const MAX_LINES = 10;
 const MAX_ROLE_CHANGES = 100;
 const MAX_TIMELINE = 1_000;

@@ -18,6 +18,7 @@ import { type Message, text } from "./messages.js";
 import type { Line, RawLine, Recording } from "./recording.js";
 import { style } from "./style.js";
 
+/** The most lines that a kind's count unfolds to. */
 const MAX_LINES = 1_000;
 const MAX_SERVERS = 30;
 /** How many lines each click on "Show earlier lines" adds. */
