@@ -44,6 +44,7 @@ pub(super) fn is_other_user(config: &Config, username: Option<&str>) -> bool {
     username.is_some_and(|user| user != config.username.as_deref().unwrap_or("default"))
 }
 
+/// Returns when a provider whose answer was of no use is asked again: after `max_backoff_ms`.
 fn next_attempt_at(cx: &Context<'_>) -> u64 {
     cx.now.saturating_add(cx.config.max_backoff_ms.max(MIN_RENEWAL_MS))
 }

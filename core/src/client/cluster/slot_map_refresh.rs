@@ -84,6 +84,7 @@ impl Topology {
         self.deadline.is_some()
     }
 
+    /// Returns whether a refresh has ended within the last second. If not, a command for every shard causes one.
     pub(crate) fn is_recent(&self, now: u64) -> bool {
         now.saturating_sub(self.ended_at) <= MAP_TIMEOUT_MS
     }
