@@ -39,6 +39,7 @@ use crate::resp::Value;
 
 /// The limit of a batch. Each costs the source a fork, and progress shows only between them.
 const MAX_SLOTS: usize = 2_048;
+/// The number of failed migrations after which the slots move key by key.
 const MAX_FAILURES: u32 = 5;
 
 /// The commands in which Redis sends keys. They may have been renamed.

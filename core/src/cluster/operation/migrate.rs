@@ -28,7 +28,9 @@ const PROBE_TIMEOUT_MS: u64 = 1_000;
 /// The part of `timeout_ms` that is kept for the reply to a `MIGRATE` that has timed out, unless half of it is less.
 const REPLY_MARGIN_MS: u64 = 3_000;
 
+/// The number of `IOERR` replies in a row at which the operation stops.
 const MAX_ATTEMPTS: u32 = 3;
+/// After an `IOERR`, a sender is left to its clients for twice as long as it was blocked, and at least this long.
 const MIN_REST_MS: u64 = 1_000;
 
 /// A sender, and its receiver's address as the sender knows it.
