@@ -152,7 +152,7 @@ pub(crate) fn with_dependencies(steps: &[Step], wanted: impl Fn(&Step) -> bool) 
 
 /// Says what a plan does, about how long that takes from a clean clone, and whether it changes the Rust toolchain.
 pub(crate) fn announce(activity: &str, duration: &str, steps: &[Step]) {
-    println!("{activity}. On two cores, the first run takes {duration}.");
+    println!("{activity}. On two fast cores, the first run takes {duration}.");
     if steps.iter().any(|step| step.needs.contains(&Tool::Wasm)) && !Tool::Wasm.is_installed() {
         println!("This adds the target wasm32-unknown-unknown to your Rust toolchain, with rustup.");
     }

@@ -66,7 +66,7 @@ pub(crate) fn dist(mut args: Arguments) -> Result<bool, String> {
         Some("wheels") => LONGER_THAN_DIST,
         Some("python" | "js" | "c") => DURATION_OF_ONE,
         None if lab_only => DURATION_OF_ONE,
-        _ => "20 to 45 minutes",
+        _ => "about 25 minutes",
     };
     plan::announce("Building the release packages", duration, &steps);
     let outcome = plan::run(steps, progress);

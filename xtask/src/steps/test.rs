@@ -44,8 +44,8 @@ pub(crate) fn test(mut args: Arguments) -> Result<bool, String> {
         None => only.is_none() || step.live,
     });
     match (is_quick, only.is_none() && named.is_empty()) {
-        (true, true) => plan::announce("Running the quick tests", "about 10 minutes", &steps),
-        (false, true) => plan::announce("Running all tests", "about 45 minutes", &steps),
+        (true, true) => plan::announce("Running the quick tests", "about 5 minutes", &steps),
+        (false, true) => plan::announce("Running all tests", "about 30 minutes", &steps),
         (_, false) => {}
     }
     Ok(run(steps, progress))

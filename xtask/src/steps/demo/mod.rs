@@ -24,8 +24,8 @@ use crate::step::{Language, Step};
 const PURPOSE: Purpose = Purpose::Demo;
 
 /// The rounded build times of the page and of the whole demo, from `docs/performance.md`.
-const PAGE_DURATION: &str = "about 4 minutes";
-const DURATION: &str = "about 8 minutes";
+const PAGE_DURATION: &str = "about 2 minutes";
+const DURATION: &str = "about 5 minutes";
 
 /// Replies of a real server, and the commands that it was sent.
 const RECORDINGS: &str = "tests/corpus/recordings";
