@@ -127,6 +127,15 @@ fn the_voter_0_is_named_as_the_reason_for_a_refused_start() {
 }
 
 #[test]
+fn a_leader_that_requests_a_snapshot_is_not_told_that_there_is_no_leader() {
+    let error = leader_of(3, 1).request_snapshot().unwrap_err();
+    assert!(matches!(error, Error::ProposalDropped(_)));
+    assert!(error.to_string().contains("this node is the leader"), "{error}");
+    let error = node(3).request_snapshot().unwrap_err();
+    assert!(error.to_string().contains("no leader is known"), "{error}");
+}
+
+#[test]
 fn rule_16_a_rejection_of_an_acknowledged_entry_fences_only_a_member_that_lost_it() {
     for (terms, result) in [(&[1][..], Err("corrupt")), (&[1, 1, 1], Ok(()))] {
         let mut leader = leader_of(3, 3);

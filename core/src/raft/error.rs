@@ -2,7 +2,7 @@
 
 use super::config::ConfigError;
 use super::membership::MembershipError;
-use super::message::{MessageKind, NodeId};
+use super::message::{MessageKind, NONE, NodeId};
 use super::trace::{ConfChangeRefusal, Dropped};
 
 /// The reason why a Raft node rejected an input. The node's state is unchanged, except after [`Error::Corrupt`].
@@ -129,6 +129,7 @@ impl Dropped {
     pub fn text(self) -> &'static str {
         match self {
             Self::NoLeader => "no leader is known",
+            Self::NotForwarded { lead: NONE } => "no snapshot is needed: this node is the leader, or is installing one",
             Self::NotForwarded { .. } => "not the leader, and forwarding is disabled",
             Self::Removed => "this leader was removed from the group",
             Self::Transferring { .. } => "leadership transfer in progress",

@@ -18,7 +18,10 @@ impl Raft {
     // ---- the follower
 
     pub(super) fn request_snapshot(&mut self) -> Result<(), Error> {
-        if self.role == Role::Leader || self.lead == NONE || self.log.has_incoming_snapshot() {
+        if self.role == Role::Leader || self.log.has_incoming_snapshot() {
+            return Err(Error::ProposalDropped(Dropped::NotForwarded { lead: NONE }));
+        }
+        if self.lead == NONE {
             return Err(self.dropped(Dropped::NoLeader));
         }
         self.request_snapshot = self.log.last_index().max(1);

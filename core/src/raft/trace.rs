@@ -291,9 +291,10 @@ impl ConfChangeRefusal {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, crate::de::Deserialize))]
 pub enum Dropped {
-    /// No leader is known. A request for a snapshot also gets this on the leader, and while one is being installed.
+    /// No leader is known.
     NoLeader,
-    /// This node is not the leader, and proposal forwarding is disabled.
+    /// This node is not the leader, and proposal forwarding is disabled. A request for a snapshot gets this on the
+    /// leader, and while one is being installed; `lead` is then 0.
     NotForwarded {
         /// The leader's ID.
         lead: NodeId,
