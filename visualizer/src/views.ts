@@ -9,6 +9,7 @@ export const PATH = [
   "raft/r05-replicate-and-commit",
   "raft/r04-even-and-odd",
   "sentinel/s00-replication",
+  "sentinel/s00-sentinels",
   "sentinel/s01-clean-failover",
   "sentinel/s04-split-brain-lost-writes",
   "sentinel/s05-split-brain-bounded",
