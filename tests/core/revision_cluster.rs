@@ -798,15 +798,19 @@ fn a_put_with_a_ttl_repeats_its_grant_but_not_its_write() {
 
 #[test]
 fn a_refusal_by_the_gateway_is_final_unless_it_shows_that_grpc_will_work() {
-    for (body, code, cause) in [
+    let refusals = [
         ("404 page not found", "connection_rejected", "--enable-grpc-gateway"),
         ("CommonName", "unreachable", "CommonName"),
-    ] {
+    ];
+    for ((body, code, cause), keeps_streams) in refusals.into_iter().flat_map(|it| [(it, false), (it, true)]) {
         let mut rig = Rig::new(move |request| match request.is_grpc {
             true => Reaction::Fail(HttpFailure::Lost),
             false => Reaction::Respond(400, body),
         });
         rig.http = HttpClient::new(ClusterClient::with_pools(Config::new(["a"]), Protocol::Auto).unwrap());
+        if keeps_streams {
+            rig.http.keep_streams_open();
+        }
         let error = rig.call(get(false)).0.unwrap_err();
         assert!(error.code() == code && error.to_string().contains(cause), "{error}");
         assert!(rig.sent.iter().filter(|request| request.is_grpc).count() >= 9);

@@ -118,7 +118,8 @@ impl Etcd {
             ));
         }
         config.seed ^= RandomState::new().hash_one(std::process::id());
-        let client = HttpClient::new(ClusterClient::with_pools(config, protocol)?);
+        let mut client = HttpClient::new(ClusterClient::with_pools(config, protocol)?);
+        client.keep_streams_open();
         let pools = Pools::new(&client)?;
         Ok(Self {
             driver: Driver::new(client, pools, tls.map(Tls::from).unwrap_or_default()),

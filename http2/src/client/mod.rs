@@ -43,6 +43,8 @@ pub enum Output {
 
 /// The connection pools of a client from [`with_pools`](cluster::ClusterClient::with_pools). Pass that client to every
 /// method, and drain [`poll`](Self::poll) after any input to it. Times are in milliseconds.
+///
+/// To start with gRPC, call [`keep_streams_open`](HttpClient::keep_streams_open) before the first operation.
 pub struct Pools {
     endpoints: Vec<Endpoint>,
     links: BTreeMap<u64, Link>,

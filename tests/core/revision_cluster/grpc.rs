@@ -23,7 +23,9 @@ fn has_logged(http: &mut HttpClient, text: &str) -> bool {
 fn automatic(change: impl FnOnce(&mut Config)) -> HttpClient {
     let mut config = Config::new(["a"]);
     change(&mut config);
-    HttpClient::new(ClusterClient::with_pools(config, Protocol::Auto).unwrap())
+    let mut http = HttpClient::new(ClusterClient::with_pools(config, Protocol::Auto).unwrap());
+    http.keep_streams_open();
+    http
 }
 
 /// Returns a client with default settings, whose gRPC requests get this reaction.
@@ -50,7 +52,10 @@ fn an_endpoint_without_grpc_gets_json_and_that_is_logged() {
         rig.sent.clear();
         rig.run(60_000);
         assert!(rig.call(put()).0.is_ok());
-        assert!(rig.sent.iter().all(|it| !it.is_grpc || it.path == RANGE) && rig.count(PUT) == 1);
+        // A check of gRPC is due, unless the last one is still unanswered.
+        let checks = usize::from(!matches!(refusal, Reaction::Ignore));
+        let grpc = rig.sent.iter().filter(|it| it.is_grpc).count();
+        assert_eq!((grpc, rig.count(RANGE), rig.count(PUT)), (checks, checks, 1));
         assert_eq!(rig.http.client_mut().take_log(), None);
     }
 }
@@ -115,6 +120,50 @@ fn first_writes_over_the_gateway_use_checked_connections() {
         paths.entry(connection).or_default().push(&*request.path);
     }
     assert_eq!(Vec::from_iter(paths.into_values()), [["/v3/kv/range", PUT]; 2]);
+}
+
+/// Returns a client like [`without_grpc`], whose driver ends each request at once.
+fn without_open_streams(reaction: Reaction) -> Rig {
+    Rig {
+        http: HttpClient::new(ClusterClient::with_pools(Config::new(["a"]), Protocol::Auto).unwrap()),
+        ..without_grpc(reaction)
+    }
+}
+
+#[test]
+fn a_driver_without_open_streams_starts_at_once_on_one_json_connection() {
+    let mut rig = without_open_streams(Reaction::Ignore);
+    let ids = [rig.submit(put()), rig.submit(put())];
+    rig.run(30);
+    assert!(ids.iter().all(|id| rig.results.get(id).is_some_and(Result::is_ok)));
+    assert!(rig.sent.iter().all(|it| it.is_grpc || it.pool == rig.sent[0].pool));
+    assert!(rig.open.values().any(|it| it.is_grpc));
+    assert!(has_logged(&mut rig.http, "gRPC has not answered"));
+}
+
+#[test]
+fn a_driver_without_open_streams_checks_grpc_twice_a_minute() {
+    let mut rig = without_open_streams(Reaction::Fail(HttpFailure::Lost));
+    let counts = [(); 5].map(|()| {
+        assert!(rig.call(put()).0.is_ok());
+        rig.run(20_000);
+        rig.count(RANGE)
+    });
+    assert_eq!(counts, [3, 3, 4, 4, 5]);
+}
+
+#[test]
+fn the_gateway_s_round_trip_extends_the_wait_for_grpc_s_handshakes() {
+    let mut rig = without_grpc(Reaction::Ignore);
+    rig.react = Box::new(|it| match it.is_grpc {
+        true => Reaction::Ignore,
+        false => Reaction::Delay(800),
+    });
+    rig.start(tracker());
+    for (milliseconds, is_open) in [(3_500, true), (200, false)] {
+        rig.run(milliseconds);
+        assert_eq!(rig.open.contains_key(&rig.sent[0].stream), is_open);
+    }
 }
 
 #[test]
@@ -195,10 +244,8 @@ impl Streams {
     }
 
     fn with(change: impl FnOnce(&mut Config), server: Server) -> Self {
-        let mut http = automatic(change);
-        http.keep_streams_open();
         Self {
-            http,
+            http: automatic(change),
             gateway: Gateway::of_store(Store::new(revision::Config::default()), "http://a"),
             server,
             now: 0,
@@ -262,6 +309,12 @@ impl Streams {
     fn open(&mut self, request: HttpRequest) {
         self.opened.push(request.clone());
         if !request.is_grpc {
+            // Requests are answered in their order.
+            while let Some(output) = self.gateway.poll() {
+                if let gateway::Output::Send { link, bytes } = output {
+                    self.deliver(link, &bytes);
+                }
+            }
             let served = Store::new(revision::Config::default()).serve(&request.path, &request.body, 0);
             let (status, body) = self.gateway_error.unwrap_or((200, &served.body));
             self.http.received(request.stream, status, body.as_bytes(), self.now);
@@ -623,7 +676,6 @@ fn the_protocol_is_chosen_again_after_the_endpoint_has_changed() {
         unreachable!()
     };
     rig.http.failed(read.stream, HttpFailure::Lost, "closed", rig.now);
-    rig.run(100);
     rig.put("k");
     assert!(rig.count(PUT) == 41 && has_logged(&mut rig.http, "gRPC again"));
 }

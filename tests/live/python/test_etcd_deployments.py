@@ -6,6 +6,7 @@ import subprocess
 import sys
 import threading
 import time
+import uuid
 from contextlib import closing, suppress
 
 import pytest
@@ -33,7 +34,7 @@ def relay(server):
 
 async def watch_keys(url, count, **options):
     """Watches keys, and checks that each gets its change."""
-    async with asyncio.timeout(100), Etcd(url, **options).namespace(url) as etcd:
+    async with asyncio.timeout(100), Etcd(url, **options).namespace(uuid.uuid4().hex) as etcd:
         watches = [etcd.watch(f"k{number}") for number in range(count)]
         await asyncio.gather(*map(anext, watches))
         for first in range(0, count, 100):
@@ -84,12 +85,16 @@ def test_json_on_a_grpc_port_names_the_remedy(relay):
 
 
 def test_watches_share_one_connection_beyond_the_servers_limit_of_streams(relay):
-    opened = []
-    relay.cut(opened.append)
-    asyncio.run(watch_keys(relay.url, 1_000))
-    # A slow first check opens two more, and lets the first reads take the gateway.
-    assert sum(first.startswith(b"PRI") for first in opened) <= 3
-    assert not any(b"/v3/watch" in first for first in opened)
+    def count_connections():
+        opened = []
+        relay.cut(opened.append)
+        asyncio.run(watch_keys(relay.url, 1_000))
+        assert sum(first.startswith(b"PRI") for first in opened) <= 3
+        assert not any(b"/v3/watch" in first for first in opened)
+        return len(opened)
+
+    # A slow first check opens two more, and may let the first reads take the gateway.
+    assert any(count_connections() <= 3 for _ in range(5))
 
 
 def test_json_watches_that_run_out_of_files_fail(server):

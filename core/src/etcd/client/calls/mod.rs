@@ -380,7 +380,8 @@ impl ClusterClient {
     }
 
     fn has_room(&mut self, member: usize) -> bool {
-        *self.members.in_flight(member) < self.config.max_in_flight
+        let is_serial = self.members.is_starting_on_gateway();
+        *self.members.in_flight(member) < if is_serial { 1 } else { self.config.max_in_flight }
     }
 
     fn send_call(&mut self, id: OperationId, member: usize) {

@@ -347,8 +347,10 @@ impl HttpClient {
 
     /// Promises that the driver obeys [`HttpRequest::stays_open`] and [`Output::Write`]. A client from
     /// [`with_pools`](ClusterClient::with_pools) then has its watches share one gRPC stream, and its keep-alives another.
-    /// Without this, neither works behind `etcd grpc-proxy`, and a silent watch reads its keys each minute.
+    /// Without this, neither works behind `etcd grpc-proxy`, a silent watch reads its keys each minute, and
+    /// [`Protocol::Auto`](super::Protocol::Auto) starts with the JSON gateway.
     pub fn keep_streams_open(&mut self) {
+        self.client.members.prefers_grpc = true;
         self.client.quiet_watches.get_or_insert_default();
     }
 

@@ -55,13 +55,15 @@ pub(super) struct Members {
     /// The endpoint in use, if it was found not to speak gRPC.
     fallback: Option<u32>,
     recheck: Recheck,
+    /// Whether the driver keeps streams open, so that gRPC gets a head start.
+    pub(super) prefers_grpc: bool,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Member {
     route: Route,
-    /// The stream and the deadline of the probe in flight.
-    probe: Option<(StreamId, u64)>,
+    /// The stream of the probe in flight.
+    probe: Option<StreamId>,
     probed_at: u64,
     /// The number of failed probes in this search, and the time of the next one; `u64::MAX` for a fallback that is not due.
     failures: u32,
@@ -130,6 +132,7 @@ impl Members {
             has_spoken_grpc: false,
             fallback: None,
             recheck: Recheck::default(),
+            prefers_grpc: false,
         }
     }
 
@@ -217,8 +220,14 @@ impl Members {
         &mut self.all[member].in_flight
     }
 
+    /// Returns the deadline of a member's probe. Another probe's answer may show meanwhile that the link is slow.
+    fn deadline(&self, member: &Member) -> Option<u64> {
+        let timeout_ms = self.with_round_trips(PROBE_TIMEOUT_MS << member.timeouts.min(2), 2);
+        member.probe.map(|_| member.probed_at.saturating_add(timeout_ms))
+    }
+
     pub(super) fn next_tick_ms(&self) -> Option<u64> {
-        let deadlines = self.all.iter().filter_map(|member| Some(member.probe?.1));
+        let deadlines = self.all.iter().filter_map(|member| self.deadline(member));
         let idle = self.searched().map(|index| &self.all[index]);
         let retries = idle.filter_map(|member| member.probe.is_none().then_some(member.retry_at));
         let widening = self.search.filter(|search| search.width < self.count);
@@ -298,31 +307,32 @@ impl ClusterClient {
         if self.members.search.is_some_and(|search| search.widen_at <= self.now) {
             self.members.widen_search(self.now);
         }
-        for index in self.members.searched() {
-            let member = &self.members.all[index];
-            if member.probe.is_none() && member.retry_at <= self.now {
-                self.send_probe(index);
-            }
-        }
         if let Some(grpc) = self.members.grpc_of(self.members.current)
             && self.members.all[grpc].probe.is_none()
             && self.members.recheck.due_at <= self.now
         {
             self.send_probe(grpc);
         }
+        for index in self.members.searched() {
+            let member = &self.members.all[index];
+            if member.probe.is_none() && member.retry_at <= self.now {
+                if let Some(fallback) = self.members.leading_fallback(index) {
+                    self.send_probe(fallback);
+                }
+                self.send_probe(index);
+            }
+        }
     }
 
     fn send_probe(&mut self, index: usize) {
         let stream = self.next_id();
-        let timeout_ms = PROBE_TIMEOUT_MS << self.members.all[index].timeouts.min(2);
-        let deadline = self.now.saturating_add(self.members.with_round_trips(timeout_ms, 2));
         // Most of a call's timeout must be left for the gateway.
         let latest = self.now.saturating_add(self.config.timeout_ms / 4);
         let fallback_at = self.members.head_start_until(self.now).min(latest);
         self.members.allow_fallback(index, fallback_at);
         let is_upgrade = self.members.is_upgrade(index);
         let member = &mut self.members.all[index];
-        member.probe = Some((stream, deadline));
+        member.probe = Some(stream);
         member.probed_at = self.now;
         let mut attempt = member.route.attempt(stream, probe(), true);
         // An unanswered probe would put the token in doubt.
@@ -341,7 +351,7 @@ impl ClusterClient {
         let was_searching = self.members.search.take().is_some();
         for index in 0..self.members.all.len() {
             let stays = self.phase == Phase::Open && self.members.is_upgrade(index);
-            if !stays && let Some((stream, _)) = self.members.all[index].probe.take() {
+            if !stays && let Some(stream) = self.members.all[index].probe.take() {
                 self.abort_stream(stream);
                 // Callers with short timeouts would otherwise stay on a dead connection, or a silent protocol.
                 if was_searching {

@@ -17,8 +17,9 @@ const COMMON_NAME: &str = "CommonName";
 impl ClusterClient {
     pub(crate) fn tick_probes(&mut self) {
         for index in 0..self.members.all.len() {
+            let deadline = self.members.deadline(&self.members.all[index]);
             let member = &mut self.members.all[index];
-            if let Some((stream, _)) = member.probe.take_if(|(_, deadline)| *deadline <= self.now) {
+            if let Some(stream) = member.probe.take_if(|_| deadline <= Some(self.now)) {
                 member.timeouts = member.timeouts.saturating_add(1);
                 self.abort_stream(stream);
                 self.probe_failed(index, NO_RESPONSE.into(), false);
@@ -108,6 +109,7 @@ impl ClusterClient {
         let fallback = grpc.map(|_| self.member());
         if core::mem::replace(&mut self.members.fallback, fallback) != fallback {
             let choice = match grpc.map(|grpc| self.members.cause(grpc).unwrap_or(NO_RESPONSE)) {
+                Some(NO_RESPONSE) => "using the JSON gateway, because gRPC has not answered".into(),
                 Some(cause) => format!("using the JSON gateway, because gRPC fails: {cause}"),
                 None => "using gRPC again".into(),
             };
