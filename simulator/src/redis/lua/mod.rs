@@ -4,10 +4,10 @@
 //! omniLua supplies the compiler, the virtual machine and coroutines. The libraries are our own, because its functions
 //! follow Lua 5.4 in places, expose addresses, use the platform's math library, and do unbounded work.
 //!
-//! Each call gets a new interpreter, so scripts share nothing but [`Settings`]. Garbage is never collected while
-//! a library function holds values, so they need no rooting.
+//! Each call gets a new interpreter, so worlds stay cloneable, and scripts share nothing but [`Settings`]. Garbage is
+//! never collected while a library function holds values, so they need no rooting.
 //!
-//! No interpreter outlives its call, so worlds stay cloneable. omniLua runs in WebAssembly without imports.
+//! omniLua runs in WebAssembly without imports.
 
 mod api;
 mod budget;
