@@ -193,11 +193,10 @@ impl Cluster {
             .collect()
     }
 
-    /// Who serves a slot.
+    /// Returns who serves a slot. In a failover, a node may learn of the old primary's demotion before it knows the new one.
     pub fn owner(&self, slot: u16) -> usize {
-        let alive = self.alive();
-        let view = view(&self.addresses[alive[0]]);
-        self.place(&view.node_for_slot(slot).expect("an owner").id)
+        let address = &self.addresses[self.alive()[0]];
+        until("an owner", || Some(self.place(&view(address).node_for_slot(slot)?.id)))
     }
 
     pub fn place(&self, id: &str) -> usize {
