@@ -50,6 +50,23 @@ def test_a_port_with_one_protocol_needs_no_setting(relay, refused):
     asyncio.run(watch_keys(relay.url, 3))
 
 
+def test_a_client_starts_with_grpc():
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        etcd = Etcd(f"http://127.0.0.1:{listener.getsockname()[1]}")
+
+        def read_first_bytes():
+            with listener.accept()[0] as connection:
+                return connection.recv(3)
+
+        async def main():
+            call = asyncio.create_task(etcd.get("k"))
+            first = await asyncio.to_thread(read_first_bytes)
+            call.cancel()
+            return first
+
+        assert asyncio.run(main()) == b"PRI"
+
+
 def test_a_port_that_ignores_grpc_serves_calls_with_a_short_timeout(relay):
     async def main():
         async with asyncio.timeout(60), Etcd(relay.url, timeout=1) as etcd:

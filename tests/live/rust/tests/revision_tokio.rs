@@ -293,3 +293,14 @@ async fn try_lock_put_with_ttl_pages_and_watch_from_work_against_etcd() -> Resul
     assert_eq!(pages.next().await?, None);
     Ok(())
 }
+
+#[tokio::test]
+async fn a_client_starts_with_grpc() {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let etcd = etcd::connect([format!("http://{}", listener.local_addr().unwrap())]).unwrap();
+    tokio::spawn(async move { etcd.get("k").await });
+    let (socket, _) = listener.accept().await.unwrap();
+    let mut first = [0; 3];
+    socket.peek(&mut first).await.unwrap();
+    assert_eq!(&first, b"PRI");
+}
