@@ -61,6 +61,27 @@ fn an_endpoint_without_grpc_gets_json_and_that_is_logged() {
 }
 
 #[test]
+fn a_working_gateway_is_logged_without_advice_about_the_address() {
+    let mut rig = without_grpc(Reaction::Fail(HttpFailure::Lost));
+    assert!(rig.call(put()).0.is_ok());
+    let line = "a: using the JSON gateway, because gRPC fails: broken";
+    assert_eq!(rig.http.client_mut().take_log(), Some(Log::Info(line.into())));
+}
+
+#[test]
+fn an_outage_of_the_whole_server_is_not_logged_as_a_failure_of_grpc() {
+    let mut rig = without_grpc(Reaction::Ignore);
+    rig.react = Box::new(|_| Reaction::Fail(HttpFailure::NotSent));
+    let id = rig.submit(put());
+    rig.run(1_000);
+    rig.react = without_grpc(Reaction::Ignore).react;
+    rig.run(1_500);
+    assert!(rig.results[&id].is_ok());
+    let line = "a: using the JSON gateway, because gRPC has not answered";
+    assert_eq!(rig.http.client_mut().take_log(), Some(Log::Info(line.into())));
+}
+
+#[test]
 fn a_proxy_without_a_gateway_rejects_a_call_only_by_a_final_status() {
     for (status, code) in [("7", "connection_rejected"), ("14", "unreachable")] {
         let mut rig = Rig::new(move |request| match request.is_grpc {

@@ -8,7 +8,7 @@
 //! A driver that cannot keep streams open gains little from gRPC. Its first probes go to the gateway as well, and it
 //! checks gRPC at the longest interval.
 
-use super::{HEAD_START_MS, Members};
+use super::{HEAD_START_MS, Members, NO_RESPONSE};
 
 /// The failed probes in a row after which the gateway is tried at an endpoint that has spoken gRPC.
 const GRPC_CREDIT: u8 = 8;
@@ -42,6 +42,16 @@ impl Members {
     /// Returns whether calls share one connection, because the gateway may only have been the first to answer.
     pub(in crate::etcd::client) fn is_starting_on_gateway(&self) -> bool {
         !self.prefers_grpc && self.awaits_grpc()
+    }
+
+    /// Returns the error for which the current fallback replaces gRPC, or `None` if it has only answered first.
+    pub(super) fn grpc_error(&self, grpc: usize) -> Option<&str> {
+        let member = &self.all[grpc];
+        // The error before a probe that is still open may date from an outage of the whole server.
+        let is_outdated = member.probe.is_some() && member.probed_at < self.all[self.current].probed_at;
+        let cause = self.cause(grpc).filter(|cause| *cause != NO_RESPONSE && !is_outdated)?;
+        // The gateway has answered, so the address is right.
+        Some(cause.strip_suffix(member.route.hint()).unwrap_or(cause))
     }
 
     /// Returns a member's fallback, if that is to be probed just before it.

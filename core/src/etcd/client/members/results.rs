@@ -108,9 +108,9 @@ impl ClusterClient {
         let grpc = self.members.grpc_of(self.members.current);
         let fallback = grpc.map(|_| self.member());
         if core::mem::replace(&mut self.members.fallback, fallback) != fallback {
-            let choice = match grpc.map(|grpc| self.members.cause(grpc).unwrap_or(NO_RESPONSE)) {
-                Some(NO_RESPONSE) => "using the JSON gateway, because gRPC has not answered".into(),
-                Some(cause) => format!("using the JSON gateway, because gRPC fails: {cause}"),
+            let choice = match grpc.map(|grpc| self.members.grpc_error(grpc)) {
+                Some(None) => "using the JSON gateway, because gRPC has not answered".into(),
+                Some(Some(cause)) => format!("using the JSON gateway, because gRPC fails: {cause}"),
                 None => "using gRPC again".into(),
             };
             self.log = Some(Log::Info(self.describe(self.members.current, &choice)));
