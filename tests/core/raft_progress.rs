@@ -208,6 +208,20 @@ fn rule_43_a_request_waits_for_an_entry_of_each_new_leader() {
 }
 
 #[test]
+fn rule_43_a_request_outlasts_the_requester_s_own_term_as_leader() {
+    let mut node = node(3);
+    answer(&mut node, append(2, 1, (0, 0), entries(1, &[1]), 1));
+    node.request_snapshot().unwrap();
+    node.campaign().unwrap();
+    work(&mut node);
+    answer(&mut node, message(MessageKind::VoteResp, 3, 2));
+    assert_eq!(node.status().role, Role::Leader);
+    answer(&mut node, append(3, 3, (2, 2), entries(3, &[3]), 2));
+    let sent = answer(&mut node, message(MessageKind::Heartbeat, 3, 3)).sent;
+    assert!(sent.iter().any(|message| message.request_snapshot == 3));
+}
+
+#[test]
 fn commit_groups_survive_a_snapshot() {
     let mut node = node(3);
     node.assign_commit_groups(&[(2, 7)]);

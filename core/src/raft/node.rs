@@ -684,9 +684,12 @@ impl Node {
 
     /// Requests a snapshot from the leader, for when this node's own state is unusable. A raft-rs extension.
     ///
-    /// The node takes no further entries until the snapshot arrives or it restarts, and repeats the request to each
-    /// later leader. An etcd leader never answers. If a leader still sends entries after 20 election timeouts,
-    /// [`step`](Self::step) reports that with [`Error::SnapshotOverdue`].
+    /// The request lasts until the snapshot arrives or the node restarts, and is repeated to each later leader. Until
+    /// then the node refuses entries once it has one of the leader's term. It may still apply entries and win an
+    /// election, so serve nothing from its state, and transfer leadership away if it leads.
+    ///
+    /// An etcd leader never answers. If a leader still sends entries after 20 election timeouts, [`step`](Self::step)
+    /// reports that with [`Error::SnapshotOverdue`].
     ///
     /// # Errors
     /// [`Error::ProposalDropped`] on the leader, while no leader is known, or while a snapshot is being installed.
