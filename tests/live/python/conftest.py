@@ -16,6 +16,7 @@ from clusters import cluster
 from guest_pair import HOST, Pair
 from members import reserve_port
 from quorate.testing import Servers
+from sentinels import release_ports
 
 
 @pytest.fixture(scope="session")
@@ -27,6 +28,13 @@ def port() -> int:
             pytest.fail(reason)
         pytest.skip(reason)
     return int(port)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def reserved_ports() -> Iterator[None]:
+    """Releases a file's ports after its other fixtures have stopped their servers."""
+    yield
+    release_ports()
 
 
 @pytest.fixture(params=[2, 3], ids=["RESP2", "RESP3"])

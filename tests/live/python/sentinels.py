@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import atexit
 import contextlib
+import itertools
 import os
 import shutil
 import socket
@@ -34,21 +35,29 @@ def redis_server() -> str:
     return program
 
 
-_RESERVED: list[socket.socket] = []
+_PORTS = range(19_400, 22_700)
+# Going round keeps a new server away from the clients of an old one.
+_CANDIDATES = itertools.cycle(_PORTS)
+_RESERVED = contextlib.ExitStack()
+atexit.register(_RESERVED.close)
 
 
 def free_port() -> int:
-    """A port that stays free, as does that of its cluster bus: no outgoing connection gets one so low, and other runs of these
-    tests find it taken for UDP."""
-    for port in range(19_400, 22_700):
+    """A port that stays free until `release_ports`, as does that of its cluster bus: no outgoing connection gets one so low, and
+    other runs of these tests find it taken for UDP."""
+    for port in itertools.islice(_CANDIDATES, len(_PORTS)):
         with contextlib.suppress(OSError), socket.socket(type=socket.SOCK_DGRAM) as mark:
             mark.bind(("127.0.0.1", port))
             for one in (port, port + 10_000):
                 socket.create_server(("127.0.0.1", one)).close()
-            _RESERVED.append(mark.dup())
-            atexit.register(_RESERVED[-1].close)
+            _RESERVED.enter_context(mark.dup())
             return port
     raise OSError("no port is free")
+
+
+def release_ports() -> None:
+    """Ends all reservations. Each holds a file descriptor, and `select` accepts only the first 1,024."""
+    _RESERVED.close()
 
 
 def eventually(what: str, holds: Callable[[], object], patience: float = PATIENCE) -> Any:
